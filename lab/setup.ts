@@ -57,6 +57,7 @@ export async function setup(
   await provide({
     ...PACKAGES,
     ...(zookeeper === undefined ? {} : ZOOKEEPER),
+    ...(zookeeper === "3.10" ? { maven: "fetches ZooKeeper's jars" } : {}),
     ...(kafka === undefined ? {} : KAFKA),
   });
   allowInotify();

@@ -4,12 +4,12 @@
  * @module
  */
 import { builtEtcd } from "./build.ts";
-import { mavenKafka } from "./kafka/install.ts";
+import { fromMaven } from "./maven.ts";
 import { type Later, ofLaterDebian } from "./later.ts";
 
 /** The newest that is known of a minor version, or exactly one from 3.5 on. 3.4 is Debian 12's own. */
 export type EtcdVersion = "3.4" | "3.5" | "3.6" | "3.7" | `3.${number}.${number}`;
-export type ZooKeeperVersion = "3.8" | "3.9";
+export type ZooKeeperVersion = "3.8" | "3.9" | "3.10";
 
 /** No Debian has these yet. */
 const BUILT = { "3.6": "3.6.17", "3.7": "3.7.4" } as const;
@@ -31,11 +31,16 @@ export function laterEtcd(version: EtcdVersion = "3.4"): Later | undefined {
   return builtEtcd(exact, ETCD_PACKAGES);
 }
 
-/** Debian 12 has all that the classes of 3.9 load, and a Java that takes them. */
-export const laterZooKeeper = (version?: ZooKeeperVersion): Later | undefined =>
-  version === "3.9"
-    ? ofLaterDebian("zookeeper", version, "usr/share/java", ["libzookeeper-java"])
-    : undefined;
+const ZOOKEEPER_3_10_SHA256 = "1a1966b538b6150fd14803c6c5d458b0b9371d15060be488f592d2d4ca985302";
+
+export function laterZooKeeper(version: ZooKeeperVersion = "3.8"): Later | undefined {
+  if (version === "3.8") return undefined;
+  const folder = "usr/share/java";
+  const packages = ["libzookeeper-java"];
+  // Debian 12 has all libraries that 3.9 needs.
+  if (version === "3.9") return ofLaterDebian("zookeeper", version, folder, packages);
+  return { ...fromMaven("zookeeper", "3.10.0", ZOOKEEPER_3_10_SHA256), folder, packages };
+}
 
 /** Each release of Kafka, with the SHA-256 of what `sha256sum *.jar` prints for its jars. */
 const KAFKA = {
@@ -47,4 +52,4 @@ export type KafkaVersion = keyof typeof KAFKA;
 export const isKafkaVersion = (text: string): text is KafkaVersion => Object.hasOwn(KAFKA, text);
 
 export const laterKafka = (version?: KafkaVersion): Later | undefined =>
-  version && mavenKafka(KAFKA[version].release, KAFKA[version].sha256);
+  version && fromMaven("kafka", KAFKA[version].release, KAFKA[version].sha256);

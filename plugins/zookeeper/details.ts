@@ -30,6 +30,8 @@ interface Own {
   readonly wildcard: string;
   /** The server's own line binds its client port to one address. */
   readonly boundInList: true;
+  /** The server's own line has a TLS port. */
+  readonly tlsPortInList: true;
   /** Why the server could not listen on the node's address. */
   readonly unusable: "loopback" | "foreign" | "unresolved";
 }

@@ -21,6 +21,7 @@ import { isTrue } from "./check/member_list.ts";
 import { LOCAL, provesNoQuorum } from "./check/read.ts";
 import { votersIn, withRestarts } from "./restart_advice.ts";
 import { weighedForbids } from "./settings/weights.ts";
+import { listedTlsPortForbids } from "./settings/listed_tls_port.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
 import { loggedOut, nobodyMay } from "./super_user.ts";
@@ -66,9 +67,19 @@ export function zookeeperForbids(
   }
   const writesSettings = change.case === "bootstrap" || change.case === "repairConfig" || joins(change);
   return allObjections([
-    ...writesSettings ? [numbersForbid(options), ...unwritable(options)] : [],
+    ...writesSettings
+      ? [numbersForbid(options, installedVersions(change, seen)), ...unwritable(options)]
+      : [],
     serversForbid(options, nodes, change, seen),
   ]);
+}
+
+/** The versions that will read the settings: those of the members, and of the nodes that the change starts. */
+function installedVersions(change: Change, seen: Observation): readonly string[] {
+  const names = seen.members.flatMap(({ node }) => node ?? []);
+  if (change.case === "bootstrap") names.push(...change.nodes.map(({ name }) => name));
+  if (joins(change)) names.push(change.node.name);
+  return names.flatMap((name) => seen.nodes[name]?.installed ?? []);
 }
 
 const unwritable = ({ settings }: ZooKeeperOptions): readonly Refusal[] =>
@@ -112,6 +123,7 @@ function serversForbid(
   const unsupported = allObjections([
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
     weighedForbids(change, seen),
+    listedTlsPortForbids(options, change, seen),
     ownAddressForbids(options, nodes, change, seen),
   ]);
   if (unsupported !== undefined) return unsupported;

@@ -87,7 +87,8 @@ export const zookeeper = definePlugin({
   readSnapshot,
   unsupportedOptions: ({ options, nodes, optionsOn }) => {
     const all = optionsOn === undefined ? [options] : nodes.map((n) => optionsOn(n.name));
-    return portsForbid(all) ?? all.map(numbersForbid).find((found) => found !== undefined);
+    return portsForbid(all) ??
+      all.map((ofNode) => numbersForbid(ofNode)).find((found) => found !== undefined);
   },
   backup: zookeeperBackup,
   describe: orInContainer(({ name, options, nodes, optionsOn }) => ({

@@ -168,7 +168,7 @@ export const zookeeperOptions = {
   },
   java: {
     kind: "path",
-    doc: "The Java binary on the node, version 9 or later.",
+    doc: "The Java binary on the node, version 9 or later. ZooKeeper 3.10 needs 17 or later.",
     default: "/usr/bin/java",
     perNode: true,
   },

@@ -24,7 +24,7 @@ zk_stage() {
 
 # JAVA CLASSPATH: both are installed.
 zk_can_run() {
-	command -v "$1" >/dev/null || { quorate_fail "there is no $1 here: install a Java runtime, 9 or later"; return 1; }
+	command -v "$1" >/dev/null || { quorate_fail "there is no $1 here: install a Java runtime, 9 or later (17 for ZooKeeper 3.10)"; return 1; }
 	zk_has_server "$2" || quorate_fail "ZooKeeper is not in the class path $2: install it"
 }
 

@@ -166,7 +166,7 @@ export function notesOf(
     OPTIONAL,
   );
   noteOn(
-    (zk) => !(Number(zk.settings["autopurge.purgeInterval"]) > 0),
+    (zk) => !(Number.parseInt(zk.settings["autopurge.purgeInterval"] ?? "0") > 0),
     (names) => `autopurge is off on ${names}, so transaction logs and snapshots will fill the disk`,
     'unless a job runs zkCleanup.sh there, set autopurge.purgeInterval: "1" under options.settings after the first apply',
   );

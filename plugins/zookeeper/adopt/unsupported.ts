@@ -15,6 +15,7 @@ import {
   trimmed,
 } from "./discovery.ts";
 import { isTrue } from "../check/member_list.ts";
+import { hasTlsPort, LISTED_TLS_PORT } from "../settings/listed_tls_port.ts";
 import { idMismatch } from "../check/myid.ts";
 import { rejoinSafely, standaloneRisk } from "../check/standalone.ts";
 import { hostIn, plainHost } from "../address.ts";
@@ -52,6 +53,7 @@ export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): read
   const misplaced = inEnsemble ? outsideOfList(zk, all) : undefined;
   if (misplaced !== undefined) return [misplaced];
   const own = ownLine(zk);
+  if (hasTlsPort(own ?? "")) return [noRestart(LISTED_TLS_PORT.evidence, LISTED_TLS_PORT.unblock)];
   const client = own?.split(";")[1];
   const port = /(?:^|:)(\d+)$/.exec(client ?? s.clientPort ?? s.secureClientPort ?? "")?.[1];
   const listens = boundTo(zk);

@@ -58,7 +58,7 @@ function readServer(
   isHost: (peerAddress: string) => boolean,
 ): RecordedMember | undefined {
   const [, id, addresses, role = "participant", client] =
-    /^server\.(\d{1,3})=([^;]+?)(?::(participant|observer))?(?:;([^;]+)(?:;.*)?)?$/.exec(line) ?? [];
+    /^server\.(\d{1,3})=([^;]+?)(?::(participant|observer))?(?:;([^;]+)?(?:;.*)?)?$/.exec(line) ?? [];
   if (id === undefined || addresses === undefined) return undefined;
   const peerUrls = addresses.split("|").map(plainAddress);
   const [first = ""] = peerUrls;

@@ -20,6 +20,9 @@ zk_needs_server() {
 	[ $? != 124 ] || return 124
 	case $said in
 	*'Unrecognized option: --dry-run'*) quorate_refuse "$1 is older than Java 9" "install a newer Java, and set options.java to its path" ;;
+	*UnsupportedClassVersion*)
+		quorate_refuse "$1 is too old for this ZooKeeper" "install a newer Java (17 for ZooKeeper 3.10), and set options.java to its path"
+		;;
 	*ClassNotFound* | *NoClassDefFound*)
 		quorate_refuse "options.classPath lacks jars of ZooKeeper: $(printf '%s\n' "$said" | tail -n 1)" "$(zk_class_path_advice)"
 		;;

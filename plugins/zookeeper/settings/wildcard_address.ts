@@ -21,6 +21,7 @@ import {
 } from "quorate";
 import { bracketed, hostIn, isWildcard, plainHost } from "../address.ts";
 import { hostAddresses, isLoopback } from "./address_change.ts";
+import { hasTlsPort } from "./listed_tls_port.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { isTrue, readServers, serverLines } from "../check/member_list.ts";
 import { readSession } from "../check/session.ts";
@@ -89,6 +90,7 @@ export function ownLineDetails(asks: Asks): ZooKeeperDetails {
   const bound = /;(\[.*\]|[^:;]+):\d+/.exec(line ?? "")?.[1]?.replace(/^\[|\]$/g, "");
   return {
     ...bound !== undefined && !isWildcard(bound) && { boundInList: true },
+    ...hasTlsPort(line ?? "") && { tlsPortInList: true },
     wildcard: host !== undefined && isWildcard(host) ? bracketed(host) : undefined,
     unusable: whyUnusable(asks),
   };

@@ -4,6 +4,7 @@
  * @module
  */
 import { type BackupCommands, fullBackupTitles, type NodeReading, sh } from "quorate";
+import { purgesLogs } from "../settings/numbers.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 
 export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOptions }> = {
@@ -28,7 +29,7 @@ export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOpti
 export function withPurgeNotice(reading: NodeReading): NodeReading {
   const { view, settings = {}, notices } = reading;
   const isKnown = view?.local === "yes" && settings.dataDir !== undefined;
-  if (!isKnown || Number(settings["autopurge.purgeInterval"] ?? 0) > 0) return reading;
+  if (!isKnown || purgesLogs(settings)) return reading;
   const text =
     'ZooKeeper never purges its logs, so they will fill the disk: set autopurge.purgeInterval: "1" under options.settings. ' +
     "If a disk is already full, first run `zkCleanup.sh -n 3` (the class PurgeTxnLog) there; never delete logs by hand";

@@ -1,0 +1,40 @@
+/**
+ * Since ZooKeeper 3.10, a server's line can have its TLS port after a second semicolon. Quorate writes lines without it, and
+ * the server would then stop serving TLS clients.
+ *
+ * @module
+ */
+import type { Change, Observation, Refusal } from "quorate";
+import { detailsOf } from "../details.ts";
+import { isStatic, type ZooKeeperOptions } from "../options.ts";
+
+export const hasTlsPort = (serverLine: string): boolean => /;[^;]*;\s*\S/.test(serverLine);
+
+export const LISTED_TLS_PORT = {
+  evidence: "its server.N line has a TLS port, which Quorate would omit when it writes the list of servers",
+  unblock: "remove the TLS port from each server.N line (with `reconfig` in a dynamic ensemble), then set " +
+    "secureClientPort in that server's zoo.cfg, and restart it. Do this on one server at a time, while all others serve",
+} as const;
+
+/** Refuses a change that would write a list without the TLS ports (S22). */
+export function listedTlsPortForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
+  const joins = change.case === "add" || change.case === "replace";
+  const changesFiles = change.case === "remove" || (change.case === "repairConfig" && !change.latchOnly);
+  const writesList = joins || (isStatic(options) && changesFiles);
+  if (!writesList) return undefined;
+  const node = seen.members.find(({ health, node = "" }) =>
+    health === "healthy" && detailsOf(seen.nodes[node]).tlsPortInList
+  )?.node;
+  if (node === undefined) return undefined;
+  return {
+    rule: "S22",
+    evidence: `${node}: ${LISTED_TLS_PORT.evidence}`,
+    unblock: LISTED_TLS_PORT.unblock,
+    reason: { kind: "unsupported", what: "tlsPortInList", node },
+    preconditions: [{ kind: "changedByHand", what: "tlsPortInList", node }],
+  };
+}

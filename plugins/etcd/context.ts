@@ -1,5 +1,5 @@
 /**
- * What the steps of etcd are made from.
+ * The context from which etcd's steps are built.
  *
  * @module
  */
@@ -18,9 +18,12 @@ export interface Bound {
 export type Context = PlanContext<EtcdOptions> & Pick<Bound, "version">;
 
 /** While TLS is being switched on, the options are those of the current phase. kubeadm's static pods have no such phases. */
-export function contextOf(f: CaseContext<Bound>): Context {
-  const { etcd, version } = f.options;
-  return { ...planContext(f, etcd.manifest === undefined ? inTransition(etcd, f.seen) : etcd), version };
+export function contextOf(facts: CaseContext<Bound>): Context {
+  const { etcd, version } = facts.options;
+  return {
+    ...planContext(facts, etcd.manifest === undefined ? inTransition(etcd, facts.seen) : etcd),
+    version,
+  };
 }
 
 export const layout = ({ service, options }: Context): ServiceLayout => ({

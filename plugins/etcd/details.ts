@@ -1,5 +1,5 @@
 import type { DetailsOf, PluginDetails } from "quorate";
-import type { PodDetails } from "./kubeadm/reading.ts";
+import type { PodDetails } from "./kubeadm/pod_details.ts";
 
 /** What a check reads of etcd besides its settings. */
 interface Own {

@@ -16,7 +16,7 @@ import { clientUrl, type EtcdOptions, isSelfSigned, tlsFor, TRANSITION, withSche
 
 const loopback = /^https?:\/\/(localhost|127\.|\[::1\])/;
 
-/** Where a member serves clients: as the record says, or as its node's options do where that says only localhost. */
+/** The member's client URL from the member list. If that has only loopback URLs, the URL from its node's options. */
 export const ownEndpoint = (
   member: Member,
   host: HostNode | undefined,
@@ -30,8 +30,8 @@ export const localEndpoint = ({ clientUrls: [url, ...more] }: Member): string | 
   more.length === 0 && url?.startsWith("http:") && loopback.test(url) ? url : undefined;
 
 /**
- * The client URLs of the voters that serve now; `not` leaves out the member that is about to go. etcdctl tries them
- * in turn, and finds the leader among them where it needs the leader.
+ * The client URLs of the healthy voters, without the member that is `leaving`. etcdctl tries them in turn, and
+ * finds the leader among them if it needs it.
  */
 export const endpoints = (
   { seen, nodes, options }: {
@@ -39,10 +39,10 @@ export const endpoints = (
     readonly nodes: readonly HostNode[];
     readonly options: EtcdOptions;
   },
-  not?: Member,
+  leaving?: Member,
 ): readonly string[] =>
   withOneScheme(seen.members.flatMap((member) => {
-    if (member.role !== "voter" || member.health !== "healthy" || member.id === not?.id) return [];
+    if (member.role !== "voter" || member.health !== "healthy" || member.id === leaving?.id) return [];
     return ownEndpoint(member, nodes.find((n) => n.name === member.node), options) ?? [];
   }));
 
@@ -51,39 +51,38 @@ export const withOneScheme = (urls: readonly string[]): readonly string[] =>
   urls.some((url) => url.startsWith("https:")) ? urls.map((url) => withScheme(url, "https")) : urls;
 
 /**
- * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node and never leave it; then all goes
- * by environment, because etcdctl refuses a flag for what a variable says. In a step, `etcdctl` is the function of tools.sh.
+ * etcdctl with its endpoints and credentials. Those of `ctlEnv` are read on the node, and never leave it. With
+ * `ctlEnv`, everything is passed in variables, because etcdctl rejects a flag beside its variable. In a step,
+ * `etcdctl` is the function of tools.sh.
  */
-export function etcdctl(options: EtcdOptions, to: readonly string[] | Late, prints?: "json"): Command {
-  const urls = "late" in to ? to : to.join(",");
+export function etcdctl(options: EtcdOptions, targets: readonly string[] | Late, prints?: "json"): Command {
+  const urls = "late" in targets ? targets : targets.join(",");
   // As a variable, because etcdctl refuses a flag beside one that the environment may have.
   const format = prints === undefined ? sh`ETCDCTL_API=3` : sh`ETCDCTL_API=3 ETCDCTL_WRITE_OUT=${prints}`;
-  const isPlain = !("late" in to) && to.length > 0 && to.every((url) => url.startsWith("http:"));
-  const api = isSelfSigned(options, "clients") && !isPlain
+  const isPlain = !("late" in targets) && targets.length > 0 &&
+    targets.every((url) => url.startsWith("http:"));
+  const variables = isSelfSigned(options, "clients") && !isPlain
     ? sh`${format} ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false`
     : format;
   // Before TLS is on, a node may not have the files yet.
   const tls = isPlain && options[TRANSITION] ? undefined : tlsFor(options, "clients");
-  const ca = tls?.ca;
-  const cert = tls?.clientCert ?? tls?.cert;
-  const key = tls?.clientKey ?? tls?.key;
-  const known = ca !== undefined && cert !== undefined && key !== undefined && { ca, cert, key };
+  const files = tls && { ca: tls.ca, cert: tls.clientCert ?? tls.cert, key: tls.clientKey ?? tls.key };
   if (options.ctlEnv === undefined) {
-    const flags = known ? sh` --cacert=${known.ca} --cert=${known.cert} --key=${known.key}` : sh``;
-    return sh`${api} etcdctl --endpoints=${urls}${flags}`;
+    const flags = files ? sh` --cacert=${files.ca} --cert=${files.cert} --key=${files.key}` : sh``;
+    return sh`${variables} etcdctl --endpoints=${urls}${flags}`;
   }
-  const first = known
-    ? sh`set -a && ETCDCTL_CACERT=${known.ca} && ETCDCTL_CERT=${known.cert} && ETCDCTL_KEY=${known.key} && set +a && `
+  const exportFiles = files
+    ? sh`set -a && ETCDCTL_CACERT=${files.ca} && ETCDCTL_CERT=${files.cert} && ETCDCTL_KEY=${files.key} && set +a && `
     : sh``;
-  return sh`${first}quorate_load_variables ${options.ctlEnv} ETCDCTL_ && ${api} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
+  return sh`${exportFiles}quorate_load_variables ${options.ctlEnv} ETCDCTL_ && ${variables} ETCDCTL_ENDPOINTS=${urls} etcdctl`;
 }
 
-/** Where the leader of now serves clients. */
+/** The client URL of the current leader. */
 export const leaderUrl = (
   seen: Observation,
   nodes: readonly HostNode[],
   options: EtcdOptions,
 ): string | undefined => {
-  const leads = seen.members.find((m) => m.leader && takesPart(m));
-  return leads && ownEndpoint(leads, nodes.find((n) => n.name === leads.node), options);
+  const leader = seen.members.find((m) => m.leader && takesPart(m));
+  return leader && ownEndpoint(leader, nodes.find((n) => n.name === leader.node), options);
 };

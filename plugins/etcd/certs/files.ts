@@ -14,23 +14,19 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   const server: Leaf = { use: "server", cert, key, ca };
   const peer: Leaf = { use: "peer", cert: peerCert, key: peerKey, ca: peerCa };
   const client: Leaf = { use: "client", cert: clientCert, key: clientKey, ca };
+  const forClients = options.tls.only !== "peers";
+  const forPeers = options.tls.only !== "clients";
   return {
     issue,
-    leaves: options.tls.only === "peers"
-      ? [peer]
-      : options.tls.only === "clients"
-      ? [server, client]
-      : [server, peer, client],
-    otherClient: options.ctlEnv === undefined || options.tls.only === "peers"
+    leaves: [server, peer, client].filter(({ use }) => use === "peer" ? forPeers : forClients),
+    otherClient: options.ctlEnv === undefined || !forClients
       ? undefined
       : sh`quorate_load_variables ${options.ctlEnv} ETCDCTL_ >/dev/null && printf %s "$ETCDCTL_CERT"`,
     ports: [
-      ...options.tls.only === "peers"
-        ? []
-        : [{ port: options.clientPort, presents: server, accepts: client, http: true } as const],
-      ...options.tls.only === "clients"
-        ? []
-        : [{ port: options.peerPort, presents: peer, accepts: peer, http: true } as const],
+      ...forClients
+        ? [{ port: options.clientPort, presents: server, accepts: client, http: true } as const]
+        : [],
+      ...forPeers ? [{ port: options.peerPort, presents: peer, accepts: peer, http: true } as const] : [],
     ],
     reloads: true,
     user: options.user,

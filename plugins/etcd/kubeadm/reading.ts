@@ -1,31 +1,19 @@
 /**
  * Reads the node check of etcd in a static pod.
  *
- * The kubelet starts etcd on a wiped disk at once. Unless the manifest is sealed, that makes an empty cluster of one, and on the
- * first node it has the real cluster id and the real member id. So ids prove nothing here. But such data lists one member and
- * no removed ones, which the data of a cluster that ever had two members cannot (check.sh).
+ * The kubelet starts etcd on a wiped disk at once. Unless the manifest is sealed, the result is an "impostor": an
+ * empty cluster of one. On the first node it even has the real cluster id and member id, so ids prove nothing
+ * here. But its data lists one member and no removed ones, which is impossible for a cluster that ever had two
+ * members (check.sh).
  *
  * @module
  */
-import {
-  type Asks,
-  type HostNode,
-  type NodeFacts,
-  type NodeReading,
-  type Notice,
-  type PodFacts,
-  readPod,
-} from "quorate";
+import { type Asks, type HostNode, type NodeFacts, type NodeReading, type Notice, readPod } from "quorate";
 import { readEtcd } from "../check/read.ts";
 import { detailsOf } from "../details.ts";
 import type { EtcdOptions } from "../options.ts";
-import { flawOf, forcesNewCluster, isSealed, type Manifest, readManifest } from "./manifest.ts";
-
-export interface PodDetails extends Omit<PodFacts, "manifest"> {
-  readonly manifest: Manifest | undefined;
-  /** The member id in the data of an impostor. The node's facts have that of the latch. */
-  readonly impostorId?: string | undefined;
-}
+import { flawOf, forcesNewCluster, isSealed, readManifest } from "./manifest.ts";
+import type { PodDetails } from "./pod_details.ts";
 
 /** Undefined if the node was not checked. */
 export const podOf = (facts: Pick<NodeFacts, "details"> | undefined): PodDetails | undefined =>

@@ -6,12 +6,13 @@
  */
 import { type Change, minorOf, type Observation, parseVersion, type Refusal } from "quorate";
 
-const [FIRST, LAST] = [304, 307];
+const FIRST_MINOR = 304;
+const LAST_MINOR = 307;
 
-/** False only for a version that is known to be another one. */
+/** An unknown version passes. */
 export function hasKnownFormat(installed: string | undefined): boolean {
   const version = parseVersion(installed);
-  return version === undefined || (minorOf(version) >= FIRST && minorOf(version) <= LAST);
+  return version === undefined || (minorOf(version) >= FIRST_MINOR && minorOf(version) <= LAST_MINOR);
 }
 
 /** Refuses `recover` on other releases. A recovery that was interrupted after its data was prepared may finish. */

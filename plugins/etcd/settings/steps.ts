@@ -24,7 +24,7 @@ import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
-import { rollBackFrom } from "../upgrade/steps.ts";
+import { rollBackFrom } from "../upgrade/rollback.ts";
 import { otherName } from "../versions/settings.ts";
 import { updateOwnAddress } from "./address_change.ts";
 import { type Cluster, lostSettings, settingsToJoin } from "./member_settings.ts";
@@ -35,24 +35,24 @@ import { toWrite } from "./own_files.ts";
 import { configFileOf, IN_UNIT, overriding, UNREAD } from "./sources.ts";
 
 /** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
-export function reconfigure(n: HostNode, context: Context, change: Changes["repairConfig"]) {
+export function reconfigure(host: HostNode, context: Context, change: Changes["repairConfig"]) {
   const { [FORMER]: _, ...settings } = change.settings;
   const ctl = etcdctl(context.options, endpoints(context));
   return [
     ...given(change.peerUrl, (url) => [
-      step(`update:${n.name}`, run(sh`${ctl} member update ${change.member.id} --peer-urls=${url}`), {
-        title: `record ${url} as the peer URL of ${n.name}`,
-        on: node(n),
+      step(`update:${host.name}`, run(sh`${ctl} member update ${change.member.id} --peer-urls=${url}`), {
+        title: `record ${url} as the peer URL of ${host.name}`,
+        on: node(host),
         effect: { does: "updatesPeerUrl", member: change.member.id, peerUrl: url },
         idempotent: true,
       }),
     ]),
-    { ...write(n, context, settings), ...takeBack(n, context, change) },
+    { ...writeSettings(host, context, settings), ...undoSettings(host, context, change) },
     {
-      ...restartStep(n, layout(context)),
-      title: `restart etcd on ${n.name}`,
+      ...restartStep(host, layout(context)),
+      title: `restart etcd on ${host.name}`,
       timeoutMs: 90_000,
-      ...rollBackFrom(n, context, change.member.version),
+      ...rollBackFrom(host, context, change.member.version),
     },
   ];
 }
@@ -61,23 +61,27 @@ export function reconfigure(n: HostNode, context: Context, change: Changes["repa
  * Puts the former values of `options.env` back if a healthy member does not start with the new ones. Quorate keeps only the variables
  * that the config lists, so a wrong one would otherwise stay on the node after the operator has deleted it.
  */
-function takeBack(
+function undoSettings(
   node: HostNode,
-  { options: o, seen }: Context,
+  { options, seen }: Context,
   change: Changes["repairConfig"],
 ): Pick<Step, "undo"> {
-  const there = seen.nodes[node.name]?.settings ?? {};
-  const keys = Object.keys(change.settings).filter((key) => key in o.env || (otherName(key) ?? "") in o.env);
+  const present = seen.nodes[node.name]?.settings ?? {};
+  const keys = Object.keys(change.settings).filter((key) =>
+    key in options.env || (otherName(key) ?? "") in options.env
+  );
   // An upgrade has a rollback of its own.
   const isUpgrading = detailsOf(seen.nodes[node.name]).former !== undefined;
   if (keys.length === 0 || change.member.health !== "healthy" || isUpgrading) return {};
   // etcd ignores an empty variable.
-  const former = keys.map((
-    key,
-  ) => [key, there[key] ?? there[otherName(key) ?? ""] ?? there[IN_UNIT + key] ?? ""]);
+  const formerValue = (key: string): string =>
+    present[key] ?? present[otherName(key) ?? ""] ?? present[IN_UNIT + key] ?? "";
+  const former = keys.map((key) => [key, formerValue(key)]);
   return {
     undo: {
-      command: sh`etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(Object.fromEntries(former))}`,
+      command: sh`etcd_set_keys ${options.unit} ${options.envFile} ${
+        settingWords(Object.fromEntries(former))
+      }`,
       if: not(running(node)),
       effect: configures(node, "unchanged"),
     },
@@ -85,66 +89,75 @@ function takeBack(
 }
 
 /** Corrects drift that needs no restart: the leftovers of an upgrade, and settings that only matter at a start. */
-export function setForNextStart({ node: n, settings: drift }: Changes["repairConfig"], context: Context) {
+export function setForNextStart({ node, settings: drift }: Changes["repairConfig"], context: Context) {
   const { [FORMER]: leftover, ...settings } = drift;
   return [
-    ...removeLeftovers(n, context, leftover),
-    ...given(Object.keys(settings).length > 0, () => [write(n, context, settings, " before its next start")]),
+    ...removeLeftovers(node, context, leftover),
+    ...given(
+      Object.keys(settings).length > 0,
+      () => [writeSettings(node, context, settings, " before its next start")],
+    ),
   ];
 }
 
-function write(n: HostNode, { options: o }: Context, settings: Readonly<Record<string, string>>, when = "") {
+function writeSettings(
+  host: HostNode,
+  { options }: Context,
+  settings: Readonly<Record<string, string>>,
+  when = "",
+) {
   // An interrupted upgrade may have renamed a variable, and 3.6 does not start with both names.
   const names = Object.keys(settings).flatMap((key) => {
     const other = otherName(key);
     return other === undefined ? [] : [text`${other}=${key}`];
   });
-  const rename = names.length === 0 ? sh`` : sh`etcd_rename ${o.envFile} ${names} && `;
-  const command = sh`${rename}etcd_set_keys ${o.unit} ${o.envFile} ${settingWords(settings)}`;
-  return step(`configure:${n.name}`, run(command), {
-    title: `set ${Object.keys(settings).join(", ") || "nothing"} on ${n.name}${when}`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
+  const rename = names.length === 0 ? sh`` : sh`etcd_rename ${options.envFile} ${names} && `;
+  const command = sh`${rename}etcd_set_keys ${options.unit} ${options.envFile} ${settingWords(settings)}`;
+  return step(`configure:${host.name}`, run(command), {
+    title: `set ${Object.keys(settings).join(", ") || "nothing"} on ${host.name}${when}`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
     idempotent: true,
   });
 }
 
 /** The settings that a change writes on a node, without those of a join's first start. */
 export function etcdWrites(change: Change, node: HostNode, cluster: Cluster): Settings {
-  const { settings: there = {}, installed } = cluster.seen.nodes[node.name] ?? {};
+  const { settings: present = {}, installed } = cluster.seen.nodes[node.name] ?? {};
   if (change.case === "repairConfig") {
     const { [FORMER]: _, ...settings } = change.settings;
     return settings;
   }
-  if (configFileOf(there) !== undefined) return {};
-  const all = change.case === "repairCrashed"
+  if (configFileOf(present) !== undefined) return {};
+  const desired = change.case === "repairCrashed"
     ? lostSettings(node, cluster)
     : toWrite(node, cluster, settingsToJoin(node, cluster, installed));
   return Object.fromEntries(
-    Object.entries(all).filter(([key, value]) =>
-      there[UNREAD] === undefined && overriding(there, key) === undefined && there[IN_UNIT + key] !== value
+    Object.entries(desired).filter(([key, value]) =>
+      present[UNREAD] === undefined && overriding(present, key) === undefined &&
+      present[IN_UNIT + key] !== value
     ),
   );
 }
 
 /** Corrects the settings with which a stopped member would not start, or would leave its cluster. */
-export function repairSettings({ node: n }: Changes["repairCrashed"], context: Context) {
-  const { seen, options: o } = context;
-  const facts = seen.nodes[n.name];
+export function repairSettings({ node: host }: Changes["repairCrashed"], context: Context) {
+  const { seen, options } = context;
+  const facts = seen.nodes[host.name];
   // A host that was reinstalled may have kept the data and lost the settings.
-  const lost = settingWords(lostSettings(n, context));
+  const lost = settingWords(lostSettings(host, context));
   return [
     // An earlier version of Quorate may have written a variable beside a flag.
-    ...unshadow(n, facts?.settings, o),
-    ...clearForceNewCluster(n, seen, o),
+    ...unshadow(host, facts?.settings, options),
+    ...clearForceNewCluster(host, seen, options),
     ...given(lost.length > 0, () => [
-      step(`configure:${n.name}`, run(sh`etcd_set_keys ${o.unit} ${o.envFile} ${lost}`), {
-        title: `restore the lost settings of ${n.name}`,
-        on: node(n),
-        effect: configures(n, "formed"),
+      step(`configure:${host.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${lost}`), {
+        title: `restore the lost settings of ${host.name}`,
+        on: node(host),
+        effect: configures(host, "formed"),
         idempotent: true,
       }),
     ]),
-    ...updateOwnAddress(n, seen, o),
+    ...updateOwnAddress(host, seen, options),
   ];
 }

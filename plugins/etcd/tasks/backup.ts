@@ -14,19 +14,24 @@ export const etcdBackup: BackupCommands<Bound> = {
   titles: fullBackupTitles,
   data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
   take({ options, seen, member, node, dir, file }) {
-    const o = inTransition(options.etcd, seen);
+    const current = inTransition(options.etcd, seen);
     return sh`etcd_backup ${
-      clientText(o, ownEndpoint(member, node, o) ?? clientUrl(node, o))
+      clientText(current, ownEndpoint(member, node, current) ?? clientUrl(node, current))
     } ${dir} ${file}`;
   },
   verify({ options, seen, node, dir, file }) {
-    const o = inTransition(options.etcd, seen);
-    const own = o[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(o, "clients");
-    const url = `${own === undefined ? "http" : "https"}://127.0.0.1:2379`;
+    const current = inTransition(options.etcd, seen);
+    const clientTls = current[TRANSITION]?.hasPlainClients(node.name)
+      ? undefined
+      : tlsFor(current, "clients");
+    const url = `${clientTls === undefined ? "http" : "https"}://127.0.0.1:2379`;
     // The snapshot has the cluster's users, and a client may be known only by its certificate.
-    const tls = own === undefined ? [] : [`--cert-file=${own.cert}`, `--key-file=${own.key}`];
-    if (own?.clientCertAuth) tls.push(`--trusted-ca-file=${own.ca}`, "--client-cert-auth");
-    return sh`etcd_verify ${clientText(o, url)} ${dir} ${file} ${[o.binary, url, ...tls]}`;
+    const tlsFlags = clientTls === undefined
+      ? []
+      : [`--cert-file=${clientTls.cert}`, `--key-file=${clientTls.key}`];
+    if (clientTls?.clientCertAuth) tlsFlags.push(`--trusted-ca-file=${clientTls.ca}`, "--client-cert-auth");
+    return sh`etcd_verify ${clientText(current, url)} ${dir} ${file} ${[current.binary, url, ...tlsFlags]}`;
   },
-  readBack: (f, revision) => sh`echo ${revision} >${`${f.dir}/expected`} && ${etcdBackup.verify(f)}`,
+  readBack: (facts, revision) =>
+    sh`echo ${revision} >${`${facts.dir}/expected`} && ${etcdBackup.verify(facts)}`,
 };

@@ -41,13 +41,13 @@ type Facts = TaskFacts<Bound>;
 /** Longer than the timeout of etcdctl in defrag.sh. */
 const TIMEOUT_MS = 660_000;
 /** The alarm stays while a member is above this share of its quota: it would be raised again at once. */
-const FULL = 0.9;
+const FULL_SHARE = 0.9;
 /** Each commit leaves a few pages unused, also right after a defragmentation. */
-const SLACK = MIB / 4;
+const SLACK_BYTES = MIB / 4;
 /** Bytes per second that a defragmentation is assumed to write. A slow cloud disk is no faster. */
 const SLOW_DISK = 25 * MIB;
 /** Earlier releases may corrupt a member that receives a snapshot during a defragmentation (versions/advisories.ts). */
-const FIXED: readonly Version[] = [[3, 4, 38], [3, 5, 23], [3, 6, 5]];
+const FIRST_SAFE_PATCHES: readonly Version[] = [[3, 4, 38], [3, 5, 23], [3, 6, 5]];
 
 export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
   ...(policy.compact ? [compact, defragFull, disarm] : []),
@@ -57,25 +57,30 @@ export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
     requestedMs: policy.requestedMs,
     due(facts) {
       const { space } = spaceDetails(facts.host);
-      if (policy.requestedMs !== undefined) return obstacle(facts, space) ?? "an operator asked for it";
+      if (policy.requestedMs !== undefined) return defragObstacle(facts, space) ?? "an operator asked for it";
       // With fewer than 3 voters the service would stop, so only an operator decides when.
       const isDue = space !== undefined && voters(facts.seen).length >= 3 &&
         inTimeWindow(policy.window, facts.nowMs) &&
-        space.size >= policy.minSizeMiB * MIB && unused(space) * 100 >= space.size * policy.unusedPercent;
-      return isDue ? obstacle(facts, space) ?? probeObstacle(facts, space) ?? unusedText(space) : undefined;
+        isWorthDefragmenting(space, policy);
+      return isDue
+        ? defragObstacle(facts, space) ?? probeObstacle(facts, space) ?? unusedText(space)
+        : undefined;
     },
     steps: defragSteps,
   },
 ];
 
+const isWorthDefragmenting = (space: Space, policy: DefragPolicy): boolean =>
+  space.size >= policy.minSizeMiB * MIB && unused(space) * 100 >= space.size * policy.unusedPercent;
+
 const unused = ({ size, inUse }: Space): number => size - inUse;
 const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
 const isReclaimable = (space: Space): boolean =>
-  unused(space) >= Math.max(SLACK, Math.min(space.quota, space.size) / 50);
-const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL;
+  unused(space) >= Math.max(SLACK_BYTES, Math.min(space.quota, space.size) / 50);
+const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL_SHARE;
 
 /** Why this member must not be defragmented. */
-function obstacle(
+function defragObstacle(
   { member, node: { name }, host: { disk } }: Pick<Facts, "member" | "host"> & {
     readonly node: Pick<HostNode, "name">;
   },
@@ -92,7 +97,10 @@ function obstacle(
       preconditions: [{ kind: "serviceWorks", node: name }],
     };
   }
-  const fixed = FIXED.find((one) => one[0] === version[0] && one[1] === version[1] && below(version, one));
+  const [major, minor] = version;
+  const fixed = FIRST_SAFE_PATCHES.find((patch) =>
+    patch[0] === major && patch[1] === minor && below(version, patch)
+  );
   if (fixed !== undefined) {
     return {
       rule: "S22",
@@ -155,7 +163,7 @@ function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
     const { node: name = "" } = member;
     const host = seen.nodes[name];
     const { space } = spaceDetails(host);
-    return (host && obstacle({ member, node: { name }, host }, space && { ...space, inUse: 0 })) ?? [];
+    return (host && defragObstacle({ member, node: { name }, host }, space && { ...space, inUse: 0 })) ?? [];
   })[0];
 }
 
@@ -166,16 +174,16 @@ const clientOf = ({ etcd }: Bound, member: Member, host: HostNode): string =>
 const onNode = (id: string, title: string, host: HostNode, command: Command): Step =>
   step(id, run(command), { title, on: node(host), effect: nothing, idempotent: true, timeoutMs: TIMEOUT_MS });
 
-function defragSteps(f: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
-  const client = clientOf(f.options, f.member, f.node);
-  const seconds = probeSeconds(f.seen.nodes[f.node.name]);
-  const defrag = sh`etcd_defrag_durably ${f.options.etcd.dataDir} ${client}`;
+function defragSteps(facts: Pick<Facts, "options" | "member" | "node" | "seen">): readonly Step[] {
+  const client = clientOf(facts.options, facts.member, facts.node);
+  const seconds = probeSeconds(facts.seen.nodes[facts.node.name]);
+  const defrag = sh`etcd_defrag_durably ${facts.options.etcd.dataDir} ${client}`;
   const command = seconds === undefined ? defrag : sh`${defrag} ${`${seconds}`}`;
   return [
-    step(`defrag:${f.node.name}`, run(command), {
-      title: `defragment ${f.node.name}, which does not serve meanwhile`,
-      on: node(f.node),
-      effect: pauses(f.node),
+    step(`defrag:${facts.node.name}`, run(command), {
+      title: `defragment ${facts.node.name}, which does not serve meanwhile`,
+      on: node(facts.node),
+      effect: pauses(facts.node),
       idempotent: true,
       timeoutMs: TIMEOUT_MS,
     }),
@@ -199,27 +207,28 @@ const compact: Task<Bound> = {
   name: "compact",
   once: true,
   due(facts) {
-    const all = spaces(facts);
-    if (all === undefined) return undefined;
+    const sizes = spaces(facts);
+    if (sizes === undefined) return undefined;
     const blocked = compactionObstacle(facts);
     // After the quota was raised, only the alarm is left to clear.
-    if (blocked !== undefined) return all.some(isFull) ? blocked : undefined;
+    if (blocked !== undefined) return sizes.some(isFull) ? blocked : undefined;
     const lastMs = facts.completedMs("compact");
     const ageMs = Math.abs(facts.nowMs - lastMs);
     const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > 1_800_000;
     // An operator may have deleted keys since the last compaction.
-    const isStuck = ageMs > 30_000 && all.some(isFull) && !all.some(isReclaimable);
-    return (isNewAlarm && !facts.isPlanned("compact")) || isStuck ? "the alarm NOSPACE is raised" : undefined;
+    const isStuck = ageMs > 30_000 && sizes.some(isFull) && !sizes.some(isReclaimable);
+    const isDue = (isNewAlarm && !facts.isPlanned("compact")) || isStuck;
+    return isDue ? "the alarm NOSPACE is raised" : undefined;
   },
-  steps(f) {
-    const revision = `${detailsOf(f.seen.nodes[f.node.name]).revision ?? 1}`;
-    return voters(f.seen).flatMap((member) =>
-      f.options.nodes.filter(({ name }) => name === member.node).map((host) =>
+  steps(facts) {
+    const revision = `${detailsOf(facts.seen.nodes[facts.node.name]).revision ?? 1}`;
+    return voters(facts.seen).flatMap((member) =>
+      facts.options.nodes.filter(({ name }) => name === member.node).map((host) =>
         onNode(
           `compact:${host.name}`,
           `discard the history before revision ${revision}, and wait until ${host.name} has done so`,
           host,
-          sh`etcd_compact ${clientOf(f.options, member, host)} ${revision}`,
+          sh`etcd_compact ${clientOf(facts.options, member, host)} ${revision}`,
         )
       )
     );
@@ -231,9 +240,9 @@ const defragFull: Task<Bound> = {
   name: "defrag-full",
   due(facts) {
     const { space } = spaceDetails(facts.host);
-    if (facts.isPlanned("compact")) return obstacle(facts, space) ?? "the compaction frees space";
+    if (facts.isPlanned("compact")) return defragObstacle(facts, space) ?? "the compaction frees space";
     return space !== undefined && isReclaimable(space)
-      ? obstacle(facts, space) ?? unusedText(space)
+      ? defragObstacle(facts, space) ?? unusedText(space)
       : undefined;
   },
   steps: defragSteps,
@@ -244,12 +253,15 @@ const disarm: Task<Bound> = {
   name: "disarm",
   once: true,
   due(facts) {
-    const all = spaces(facts);
-    if (all === undefined) return undefined;
-    const full = all.filter(isFull);
+    const sizes = spaces(facts);
+    if (sizes === undefined) return undefined;
+    const full = sizes.filter(isFull);
     if (full.length === 0 || facts.isPlanned("defrag-full")) return "all members are below their quota";
-    const stuck = full.find((one) => !isReclaimable(one));
-    return stuck === undefined || facts.isPlanned("compact") || compactionObstacle(facts) ? undefined : {
+    const stuck = full.find((space) => !isReclaimable(space));
+    if (stuck === undefined) return undefined;
+    const awaitsCompaction = facts.isPlanned("compact") || compactionObstacle(facts) !== undefined;
+    if (awaitsCompaction) return undefined;
+    return {
       rule: "alarm",
       evidence: `live data fills the quota: after compaction, ${stuck.node} uses ${mib(stuck.inUse)} of ${
         mib(stuck.quota)
@@ -260,12 +272,12 @@ const disarm: Task<Bound> = {
       preconditions: [{ kind: "configured", key: "options.env.ETCD_QUOTA_BACKEND_BYTES" }],
     };
   },
-  steps: (f) => [
+  steps: (facts) => [
     onNode(
       "disarm",
       "clear the alarm NOSPACE",
-      f.node,
-      sh`etcd_disarm ${clientOf(f.options, f.member, f.node)}`,
+      facts.node,
+      sh`etcd_disarm ${clientOf(facts.options, facts.member, facts.node)}`,
     ),
   ],
 };

@@ -1,5 +1,5 @@
 /**
- * Ends what an upgrade or a downgrade has begun on the cluster and on its nodes, while all members run on.
+ * Cancels an unfinished upgrade or downgrade. No member restarts for this.
  *
  * @module
  */
@@ -25,24 +25,23 @@ import {
   wait,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
-import type { Context } from "../context.ts";
-import type { Bound } from "../context.ts";
+import type { Bound, Context } from "../context.ts";
 import { again } from "./install.ts";
 import { detailsOf } from "../details.ts";
-import { cancellation } from "./path.ts";
+import { cancellation } from "./refusals.ts";
 
-/** Puts the program that the member runs back on its disk. */
-export function takeBack(n: HostNode, context: Context) {
-  const { installed } = context.seen.nodes[n.name] ?? {};
-  return given(detailsOf(context.seen.nodes[n.name]).former, (former) => [
+/** Installs the version that the member runs again. */
+export function takeBack(host: HostNode, context: Context) {
+  const { installed } = context.seen.nodes[host.name] ?? {};
+  return given(detailsOf(context.seen.nodes[host.name]).former, (former) => [
     step(
-      `take-back:${n.name}`,
+      `take-back:${host.name}`,
       run(sh`etcd_give_up ${context.options.unit} ${context.options.binary} ${again(context, former)}`),
       {
         title:
-          `reinstall etcd ${former}, the running version, on ${n.name}, so that the next start does not use ${installed}`,
-        on: node(n),
-        effect: installs(n, former),
+          `reinstall etcd ${former}, the running version, on ${host.name}, so that the next start does not use ${installed}`,
+        on: node(host),
+        effect: installs(host, former),
         idempotent: true,
         timeoutMs: 900_000,
       },
@@ -51,45 +50,52 @@ export function takeBack(n: HostNode, context: Context) {
 }
 
 /**
- * Cancels a downgrade that is under way. Until then no member can be upgraded, and no etcd of any version can join (seen with 3.6.17
- * and 3.7.4). After it an earlier version cannot start any more, so it must not wait on a disk. Only 3.6 and later report a
- * downgrade, and only their etcdctl can cancel it. `but`: the node that is upgraded next.
+ * Cancels an unfinished downgrade. Until then, no member can be upgraded, and none can join (seen with 3.6.17 and
+ * 3.7.4). Afterwards the earlier version cannot start, so it must not stay installed on any node. Only 3.6 and
+ * later report a downgrade, and only their etcdctl can cancel it.
  */
-export function cancelDowngrade(context: Context, but?: HostNode) {
-  const told = (node: HostNode): string | undefined => detailsOf(context.seen.nodes[node.name]).downgrade;
-  const on = context.nodes.filter((n) => told(n) !== undefined);
-  return given(on.find((n) => n.name !== but?.name) ?? on[0], (at) => [
-    ...context.nodes.filter((n) => n.name !== but?.name && waits(n, context)).flatMap((n) =>
-      takeBack(n, context)
-    ),
-    // `|| true`: a downgrade ends by itself some seconds after its last member, and then there is nothing to cancel.
+export function cancelDowngrade(context: Context, upgradedNext?: HostNode) {
+  const targetOn = (node: HostNode): string | undefined => detailsOf(context.seen.nodes[node.name]).downgrade;
+  const reporting = context.nodes.filter((n) => targetOn(n) !== undefined);
+  const runner = reporting.find((n) => n.name !== upgradedNext?.name) ?? reporting[0];
+  if (runner === undefined) return [];
+  const toReinstall = context.nodes.filter((node) =>
+    node.name !== upgradedNext?.name && hasPendingVersion(node, context)
+  );
+  return [
+    ...toReinstall.flatMap((n) => takeBack(n, context)),
+    // A downgrade ends automatically some seconds after its last member. Then there is nothing to cancel.
     step(
-      `cancel:${at.name}`,
+      `cancel:${runner.name}`,
       run(sh`${etcdctl(context.options, endpoints(context))} downgrade cancel || true`),
       {
-        title: `cancel the unfinished downgrade to ${told(at)}`,
-        on: node(at),
+        title: `cancel the unfinished downgrade to ${targetOn(runner)}`,
+        on: node(runner),
         effect: nothing,
-        onlyIf: setting(at, "downgrade", told(at) ?? ""),
+        onlyIf: setting(runner, "downgrade", targetOn(runner) ?? ""),
       },
     ),
-    step("wait-cancelled", wait(all(...on.map((n) => not(setting(n, "downgrade", told(n) ?? ""))))), {
-      title: "wait until no member reports the downgrade",
-      timeoutMs: 60_000,
-    }),
-  ]);
+    step(
+      "wait-cancelled",
+      wait(all(...reporting.map((n) => not(setting(n, "downgrade", targetOn(n) ?? ""))))),
+      {
+        title: "wait until no member reports the downgrade",
+        timeoutMs: 60_000,
+      },
+    ),
+  ];
 }
 
-/** Whether another program than the one that runs waits on the disk for the next start. */
-function waits({ name }: HostNode, { seen }: Context): boolean {
+/** Whether Quorate has installed a version that the member will run only after its next start. */
+function hasPendingVersion({ name }: HostNode, { seen }: Context): boolean {
   const runs = memberOn(seen, name)?.version;
   return runs !== undefined && seen.nodes[name]?.installed !== runs &&
     detailsOf(seen.nodes[name]).former === runs;
 }
 
 /**
- * Why nobody joins during a downgrade: it would have to be cancelled first. Without `version:` a person downgrades by hand. And once
- * it is cancelled, an earlier program that a person has installed cannot start any more.
+ * Refuses a join during a downgrade that Quorate must not cancel. Without `version:`, the downgrade is an
+ * operator's. And an earlier version that an operator has installed could not start after the cancellation.
  */
 export function cancelForbids(
   bound: Bound,
@@ -98,30 +104,33 @@ export function cancelForbids(
 ): Refusal | undefined {
   const { members, nodes } = seen;
   if (change.case !== "add" && change.case !== "replace" && change.case !== "repairWiped") return undefined;
-  const to = Object.values(nodes).map((f) => detailsOf(f).downgrade).find((one) => one !== undefined);
+  const to = Object.values(nodes).map((f) => detailsOf(f).downgrade).find((version) => version !== undefined);
   if (to === undefined) return undefined;
-  const early = members.find((m) => {
-    const facts = nodes[m.node ?? ""];
-    const [next, runs] = [versionsIn([facts?.installed])[0], versionsIn([m.version])[0]];
-    return next !== undefined && runs !== undefined && minorOf(next) < minorOf(runs) &&
-      detailsOf(facts).former !== m.version;
+  const endangered = members.find((member) => {
+    const facts = nodes[member.node ?? ""];
+    const next = versionsIn([facts?.installed])[0];
+    const runs = versionsIn([member.version])[0];
+    const isEarlierInstalled = next !== undefined && runs !== undefined && minorOf(next) < minorOf(runs);
+    const canReinstall = detailsOf(facts).former === member.version;
+    return isEarlierInstalled && !canReinstall;
   });
-  if (bound.version !== undefined && early === undefined) return undefined;
+  if (bound.version !== undefined && endangered === undefined) return undefined;
   const cancel = cancellation(bound.etcd, bound.nodes, seen);
-  const first = early && `install etcd ${early.version} again on ${early.node} without a restart, then `;
+  const reinstall = endangered &&
+    `install etcd ${endangered.version} again on ${endangered.node} without a restart, then `;
   return {
     rule: "S22",
     evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${
-      early === undefined
+      endangered === undefined
         ? ""
-        : `; ${memberText(early)} could not start if the downgrade were cancelled, because ${
-          nodes[early.node ?? ""]?.installed
+        : `; ${memberText(endangered)} could not start if the downgrade were cancelled, because ${
+          nodes[endangered.node ?? ""]?.installed
         } is installed there`
     }`,
-    unblock: `finish the downgrade, or ${first ?? ""}run \`${cancel.command}\` on ${cancel.node}`,
+    unblock: `finish the downgrade, or ${reinstall ?? ""}run \`${cancel.command}\` on ${cancel.node}`,
     reason: { kind: "unsupported", what: "downgradeUnderWay", version: to },
-    ...(early === undefined
+    ...(endangered === undefined
       ? { remedies: [cancel] }
-      : { preconditions: [{ kind: "installed", node: early.node, version: early.version }] }),
+      : { preconditions: [{ kind: "installed", node: endangered.node, version: endangered.version }] }),
   };
 }

@@ -31,29 +31,33 @@ import { called, minorIn } from "./next_version.ts";
 /** Enables the downgrade to `minor`, and waits until all members have converted their data. */
 export function enableDowngrade(
   minor: number,
-  { node: n, seen }: Facts<"downgrade", unknown>,
+  { node: host, seen }: Facts<"downgrade", unknown>,
   context: Context,
 ) {
-  const [to, form] = [called(minor), `${called(minor)}.0`];
+  const to = called(minor);
+  const format = `${called(minor)}.0`;
   const ctl = etcdctl(context.options, endpoints(context));
   const nodes = context.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
-  // etcdctl before 3.6 cannot do this, and may be installed on the first node already. Members come first: only they have a status.
-  const at = minorIn(seen.nodes[n.name]?.installed) !== minor
-    ? n
-    : [...nodes, ...context.nodes].find(({ name }) => (minorIn(seen.nodes[name]?.installed) ?? 0) > minor) ??
-      n;
+  // etcdctl before 3.6 has no `downgrade`, and may already be installed on the first node. Prefer a member's node
+  // then, because only members have a status.
+  const hasLaterVersion = ({ name }: HostNode): boolean =>
+    (minorIn(seen.nodes[name]?.installed) ?? 0) > minor;
+  const isDowngraded = minorIn(seen.nodes[host.name]?.installed) === minor;
+  const runner = isDowngraded ? [...nodes, ...context.nodes].find(hasLaterVersion) ?? host : host;
   return [
-    step(`go-back:${n.name}`, run(sh`${ctl} downgrade validate ${to} && ${ctl} downgrade enable ${to}`), {
+    step(`go-back:${host.name}`, run(sh`${ctl} downgrade validate ${to} && ${ctl} downgrade enable ${to}`), {
       title: `enable the downgrade of the cluster to ${to}`,
-      on: node(at),
+      on: node(runner),
       effect: nothing,
-      unless: setting(nodes.includes(at) ? at : n, "downgrade", form),
+      unless: setting(nodes.includes(runner) ? runner : host, "downgrade", format),
       // Some seconds after the last member has its new version, the cluster version rises, and a former downgrade ends.
       retry: { forMs: 60_000, everyMs: 500, when: "etcdserver: " },
     }),
     step(
       "wait-stored",
-      wait(all(...nodes.flatMap((one) => [healthy(one), ...converted(one, form, at, context)]))),
+      wait(
+        all(...nodes.flatMap((member) => [healthy(member), ...converted(member, format, runner, context)])),
+      ),
       {
         title: `wait until all members store their data in the format of ${to}`,
         timeoutMs: 120_000,
@@ -63,19 +67,27 @@ export function enableDowngrade(
 }
 
 /**
- * Whether the member on `n` has converted its data to `form`. Just after an upgrade, members still report the earlier format: their
- * cluster version has not risen yet. So the format only counts in a status that also reports the downgrade.
+ * Whether the member has converted its data to `format`. Just after an upgrade, members still report the earlier
+ * format, because the cluster version has not risen yet. So the format counts only in a status that also reports
+ * the downgrade.
  *
- * etcdctl 3.5 prints neither. If the check of `n` has no other source, the later etcdctl on `at` asks for the status.
+ * etcdctl 3.5 prints neither. If the node check has no other source, the later etcdctl on `runner` asks.
  */
-function converted(n: HostNode, form: string, at: HostNode, { seen, options }: Context): readonly Probe[] {
-  const facts = seen.nodes[n.name];
-  const member = memberOn(seen, n.name);
-  const url = member && ownEndpoint(member, n, options);
-  if (detailsOf(facts).stored !== undefined || minorIn(facts?.installed) !== 305 || url === undefined) {
-    return [setting(n, "downgrade", form), setting(n, "stored", form)];
+function converted(
+  host: HostNode,
+  format: string,
+  runner: HostNode,
+  { seen, options }: Context,
+): readonly Probe[] {
+  const facts = seen.nodes[host.name];
+  const member = memberOn(seen, host.name);
+  const url = member && ownEndpoint(member, host, options);
+  const checkLacksFormat = detailsOf(facts).stored === undefined && minorIn(facts?.installed) === 305;
+  if (!checkLacksFormat || url === undefined) {
+    return [setting(host, "downgrade", format), setting(host, "stored", format)];
   }
   const status = sh`${etcdctl(options, [url], "json")} endpoint status`;
-  const [stored, target] = [`"storageVersion":"${form}"`, `"targetVersion":"${form}"`];
-  return [answers(sh`${status} | grep -F ${stored} | grep -qF ${target}`, node(at))];
+  const stored = `"storageVersion":"${format}"`;
+  const target = `"targetVersion":"${format}"`;
+  return [answers(sh`${status} | grep -F ${stored} | grep -qF ${target}`, node(runner))];
 }

@@ -43,36 +43,38 @@ const archiveOf = (version: string, context: Context): string =>
   `${programFolder(programsOf(context), version)}.tar.gz`;
 
 /** `from`: the version that may have to be put back. No steps if the config does not say where `version` comes from. */
-export const copyVersion = (node: HostNode, version: string, context: Context, from?: string) =>
-  given(
-    sourceOf(context.options, version),
-    (source) =>
-      source.by === "archive"
-        ? [bringFile(`bring:${node.name}`, node, source.file, archiveOf(version, context), `etcd ${version}`)]
-        : [
-          ...bringPackages(node, programsOf(context), version),
-          ...given(from, (old) => bringPackages(node, programsOf(context), old, ":former")),
-        ],
-  );
+export function copyVersion(node: HostNode, version: string, context: Context, from?: string) {
+  const source = sourceOf(context.options, version);
+  if (source === undefined) return [];
+  if (source.by === "archive") {
+    return [
+      bringFile(`bring:${node.name}`, node, source.file, archiveOf(version, context), `etcd ${version}`),
+    ];
+  }
+  return [
+    ...bringPackages(node, programsOf(context), version),
+    ...given(from, (former) => bringPackages(node, programsOf(context), former, ":former")),
+  ];
+}
 
 /** Installs what `copyVersion` has copied. */
-export const installVersion = (n: HostNode, version: string, context: Context, from?: string) =>
+export const installVersion = (host: HostNode, version: string, context: Context, from?: string) =>
   given(sourceOf(context.options, version), () => {
     const { unit, dataDir, binary, envFile } = context.options;
     const how = howToInstall(programsOf(context), version);
     const former = from === undefined ? undefined : howToInstall(programsOf(context), from);
     return [
       step(
-        `install:${n.name}`,
+        `install:${host.name}`,
         run(
           how === undefined
             ? sh`etcd_install ${unit} ${dataDir} ${binary} ${version} ${archiveOf(version, context)}`
             : sh`etcd_install_by ${unit} ${dataDir} ${binary} ${version} ${envFile} ${how} ${former ?? []}`,
         ),
         {
-          title: `install etcd ${version} on ${n.name}, without a restart`,
-          on: node(n),
-          effect: installs(n, version),
+          title: `install etcd ${version} on ${host.name}, without a restart`,
+          on: node(host),
+          effect: installs(host, version),
           idempotent: true,
           timeoutMs: how === undefined ? 180_000 : 900_000,
         },
@@ -80,13 +82,18 @@ export const installVersion = (n: HostNode, version: string, context: Context, f
     ];
   });
 
-/** For a version that other hands have installed: a restart of a unit that starts another program would change nothing. */
-export const startsIt = (n: HostNode, version: string, { seen, options }: Context) => {
-  const facts = seen.nodes[n.name];
-  return given(facts?.installed === version && detailsOf(facts).former === undefined && options, (o) => [
-    step(`starts-it:${n.name}`, run(sh`etcd_install ${o.unit} ${o.dataDir} ${o.binary} ${version}`), {
-      title: `check that ${o.unit} on ${n.name} starts ${o.binary}, which is already etcd ${version}`,
-      on: node(n),
+/**
+ * If an operator has installed the version, checks that the unit starts that binary. Otherwise a restart would
+ * change nothing.
+ */
+export const startsIt = (host: HostNode, version: string, { seen, options }: Context) => {
+  const facts = seen.nodes[host.name];
+  const { unit, dataDir, binary } = options;
+  const isInstalledByOperator = facts?.installed === version && detailsOf(facts).former === undefined;
+  return given(isInstalledByOperator, () => [
+    step(`starts-it:${host.name}`, run(sh`etcd_install ${unit} ${dataDir} ${binary} ${version}`), {
+      title: `check that ${unit} on ${host.name} starts ${binary}, which is already etcd ${version}`,
+      on: node(host),
       effect: nothing,
       idempotent: true,
     }),
@@ -100,19 +107,21 @@ export function again(context: Context, version: string): readonly string[] {
 }
 
 /**
- * Checks the files of the versions after `next`, on the way to `wanted`, before the first member changes. Otherwise a damaged one
- * would be found when the members have come as far as the version before it. Those of `next` are checked when they are copied.
+ * Verifies the archives of all versions after `next`, up to `wanted`, so that a damaged one does not stop the
+ * upgrade halfway. The files of `next` are verified when they are copied.
  */
 export function wholeWay(next: string, wanted: string | undefined, { options }: Context) {
-  const [from, to] = [parseVersion(next), wantedOf(wanted ?? "")];
+  const from = parseVersion(next);
+  const to = wantedOf(wanted ?? "");
   if (from === undefined || to === undefined) return [];
-  const versions = later({ minor: minorOf(from) }, to).map((one) => brought(options, one))
+  const versions = later({ minor: minorOf(from) }, to).map((stage) => brought(options, stage))
     .filter((v) => v !== undefined);
   const files = versions.flatMap((v) => programFiles(options, versionText(v)));
-  return given(files.length > 0 && files, (all) => [
+  const checksums = files.map(({ sha256, path }) => `${sha256}  ${path}`);
+  return given(files.length > 0, () => [
     step(
       "archives",
-      run(sh`printf '%s\\n' ${all.map((f) => `${f.sha256}  ${f.path}`)} | sha256sum --check --quiet`),
+      run(sh`printf '%s\\n' ${checksums} | sha256sum --check --quiet`),
       {
         title: `verify the checksums of the archives for ${
           versions.map(versionText).join(" and ")

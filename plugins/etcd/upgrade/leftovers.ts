@@ -1,23 +1,26 @@
 /**
- * What an upgrade leaves on a node if its run ended early. It is put in order while the member runs on.
+ * Cleans up after an interrupted upgrade, while the member keeps running.
  *
  * @module
  */
 import { given, type HostNode, type Member, type NodeFacts, type Observation } from "quorate";
 import type { Context } from "../context.ts";
 import { takeBack } from "./cancel.ts";
-import { clean, isLike, works } from "./steps.ts";
+import { clean, works } from "./steps.ts";
+import { isLike } from "./rollback.ts";
 import { detailsOf } from "../details.ts";
 
-/** The key of a drift that asks to put in order what an upgrade has left. */
+/** The drift key for the leftovers of an upgrade. Its value says what is to be done. */
 export const FORMER = "former";
-const [BACK, WORKS, CLEAN] = ["is what runs", "is not needed by this member", "is not needed"];
+const REINSTALL_FORMER = "is what runs";
+const RECORD_SUCCESS = "is not needed by this member";
+const DELETE_FORMER = "is not needed";
 
 /**
- * `{ [FORMER]: … }` if there is something to put in order on the node of this healthy member.
+ * The drift that an interrupted upgrade has left on the node of a healthy member.
  *
- * If another program is installed than the one that runs, its next crash would start it unwatched. An upgrade that can go on is
- * found before this (`findBegunUpgrade`); any other one begins anew when it may.
+ * If the installed version is not the running one, the next crash would start it unsupervised. `findBegunUpgrade`
+ * comes first, and continues the upgrade if it can. Otherwise the upgrade starts over later.
  */
 export function leftover(
   { details, installed }: Pick<NodeFacts, "details" | "installed">,
@@ -28,24 +31,24 @@ export function leftover(
   if (former === undefined || installed === undefined || version === undefined || health !== "healthy") {
     return {};
   }
-  if (installed !== version) return former === version ? { [FORMER]: BACK } : {};
-  if (age !== undefined) return { [FORMER]: WORKS };
-  const isOver = seen.members.every((m) =>
-    m.health === "healthy" && m.version !== undefined &&
-    (m.node === node || !isLike(m.version, former, version))
+  if (installed !== version) return former === version ? { [FORMER]: REINSTALL_FORMER } : {};
+  if (age !== undefined) return { [FORMER]: RECORD_SUCCESS };
+  const isOver = seen.members.every((member) =>
+    member.health === "healthy" && member.version !== undefined &&
+    (member.node === node || !isLike(member.version, former, version))
   );
-  return isOver ? { [FORMER]: CLEAN } : {};
+  return isOver ? { [FORMER]: DELETE_FORMER } : {};
 }
 
 /** The steps for what {@linkcode leftover} has found. */
-export function removeLeftovers(node: HostNode, context: Context, what: string | undefined) {
+export function removeLeftovers(node: HostNode, context: Context, drift: string | undefined) {
   const { installed } = context.seen.nodes[node.name] ?? {};
-  switch (what) {
-    case BACK:
+  switch (drift) {
+    case REINSTALL_FORMER:
       return takeBack(node, context);
-    case WORKS:
+    case RECORD_SUCCESS:
       return given(installed, (version) => [works(node, version, context)]);
-    case CLEAN:
+    case DELETE_FORMER:
       return [clean(node, context)];
     default:
       return [];

@@ -41,48 +41,56 @@ export interface Stage extends Programs {
  * The patch that all members need before a downgrade from this minor version. 3.6 before 3.6.5 may never convert its data to the
  * earlier format (etcd-io/etcd#20496). 3.7 before 3.7.2 may call its log readable for 3.6 although it is not (#22201).
  */
-const patchBack: Readonly<Record<number, Version>> = { 306: [3, 6, 5], 307: [3, 7, 2] };
+const PATCH_BEFORE_DOWNGRADE: Readonly<Record<number, Version>> = { 306: [3, 6, 5], 307: [3, 7, 2] };
 
 export function stageOf(running: readonly Version[], wanted: Wanted): Stage {
   const minors = [...running.map(minorOf), wanted.minor];
-  const [lowest, highest] = [Math.min(...minors), Math.max(...minors)];
+  const lowest = Math.min(...minors);
+  const highest = Math.max(...minors);
   const { minor, exact } = wanted;
   if (highest > minor) {
     // If another member runs an earlier minor version, no data was converted to the later format yet.
-    const converted = running.every((v) => minorOf(v) === highest);
-    return (converted ? onPatch(running, highest, patchBack[highest]) : undefined) ??
-      { ...programsOf(highest - 1, wanted), due: (v) => minorOf(v) === highest, down: true };
+    const isConverted = running.every((v) => minorOf(v) === highest);
+    const patchFirst = isConverted
+      ? patchStage(running, highest, PATCH_BEFORE_DOWNGRADE[highest])
+      : undefined;
+    return patchFirst ??
+      { ...rangeFor(highest - 1, wanted), due: (version) => minorOf(version) === highest, down: true };
   }
   if (lowest < minor) {
     const next = lowest + 1;
-    return onPatch(running, lowest, patchBefore[next]) ??
-      { ...programsOf(next, wanted), due: (v) => minorOf(v) === lowest };
+    return patchStage(running, lowest, patchBefore[next]) ??
+      { ...rangeFor(next, wanted), due: (version) => minorOf(version) === lowest };
   }
-  const above = (version: Version): boolean => exact !== undefined && below(exact, version);
-  return running.some(above)
-    ? { minor, exact, due: above, down: true }
-    : { minor, exact, due: (v) => exact !== undefined && below(v, exact) };
+  const isTooNew = (version: Version): boolean => exact !== undefined && below(exact, version);
+  return running.some(isTooNew)
+    ? { minor, exact, due: isTooNew, down: true }
+    : { minor, exact, due: (version) => exact !== undefined && below(version, exact) };
 }
 
 /** The stage that brings members of this minor version to the required patch. Undefined if all have it. */
-function onPatch(running: readonly Version[], minor: number, least: Version | undefined): Stage | undefined {
-  const early = (version: Version): boolean =>
+function patchStage(
+  running: readonly Version[],
+  minor: number,
+  least: Version | undefined,
+): Stage | undefined {
+  const lacksPatch = (version: Version): boolean =>
     minorOf(version) === minor && least !== undefined && below(version, least);
-  return running.some(early) ? { minor, least, due: early } : undefined;
+  return running.some(lacksPatch) ? { minor, least, due: lacksPatch } : undefined;
 }
 
 /** The acceptable versions of a minor version on the way. Before the last one, the patch must allow the next change. */
-const programsOf = (minor: number, { minor: last, exact }: Wanted): Programs =>
-  minor === last
-    ? { minor, exact }
-    : { minor, least: minor < last ? patchBefore[minor + 1] : patchBack[minor] };
+function rangeFor(minor: number, { minor: last, exact }: Wanted): Programs {
+  if (minor === last) return { minor, exact };
+  return { minor, least: minor < last ? patchBefore[minor + 1] : PATCH_BEFORE_DOWNGRADE[minor] };
+}
 
 /** The stages after this one. A node has only one version installed, so the config must say where the later ones come from. */
 export function later({ minor }: Pick<Stage, "minor">, wanted: Wanted): readonly Programs[] {
-  const by = Math.sign(wanted.minor - minor);
+  const direction = Math.sign(wanted.minor - minor);
   return Array.from(
     { length: Math.abs(wanted.minor - minor) },
-    (_, i) => programsOf(minor + by * (i + 1), wanted),
+    (_, i) => rangeFor(minor + direction * (i + 1), wanted),
   );
 }
 
@@ -95,10 +103,11 @@ export const minorIn = (version: string | undefined): number | undefined => {
   return parsed && minorOf(parsed);
 };
 
+/** Minor versions are numbers such as 306, which is written "3.6". */
 export const called = (minor: number): string => `3.${minor - 300}`;
-export const nameOf = ({ minor, exact, least }: Programs): string =>
-  exact !== undefined
-    ? versionText(exact)
-    : least !== undefined
-    ? `${versionText(least)} or a later ${called(minor)}`
-    : called(minor);
+
+export function nameOf({ minor, exact, least }: Programs): string {
+  if (exact !== undefined) return versionText(exact);
+  if (least !== undefined) return `${versionText(least)} or a later ${called(minor)}`;
+  return called(minor);
+}

@@ -17,29 +17,30 @@ import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
 
 type Upgrade = PhaseFacts<"upgrade", Bound>;
 type Downgrade = PhaseFacts<"downgrade", Bound>;
-type Either = Upgrade | Downgrade;
+type VersionChange = Upgrade | Downgrade;
 
 /** The minor version that a downgrade goes back to, if it is an earlier one. A member whose version is unknown may run any. */
-function earlierMinor({ from, to }: Either): number | undefined {
+function earlierMinor({ from, to }: VersionChange): number | undefined {
   const next = minorIn(to) ?? 0;
   return (minorIn(from) ?? Infinity) > next ? next : undefined;
 }
 
 /** For each other member, whether it already runs the new version. */
-const progress = (change: Either): readonly boolean[] =>
-  change.seen.members.filter((m) => m.id !== change.member.id).map(({ version }) =>
-    change.case === "upgrade" ? isThere(version, change.from, change.to) : version === change.to ||
-      (earlierMinor(change) !== undefined && minorIn(version) === earlierMinor(change))
-  );
-const isFirst = (change: Either): boolean => !progress(change).includes(true);
-const isLast = (change: Either): boolean =>
-  !progress(change).includes(false) && (change.case === "downgrade" || progress(change).length > 0);
-const isInstalled = ({ seen, node, to }: Either): boolean => seen.nodes[node.name]?.installed === to;
+const othersDone = (change: VersionChange): readonly boolean[] =>
+  change.seen.members.filter((m) => m.id !== change.member.id).map(({ version }) => {
+    if (change.case === "upgrade") return isThere(version, change.from, change.to);
+    const minor = earlierMinor(change);
+    return version === change.to || (minor !== undefined && minorIn(version) === minor);
+  });
+const isFirst = (change: VersionChange): boolean => !othersDone(change).includes(true);
+const isLast = (change: VersionChange): boolean =>
+  !othersDone(change).includes(false) && (change.case === "downgrade" || othersDone(change).length > 0);
+const isInstalled = ({ seen, node, to }: VersionChange): boolean => seen.nodes[node.name]?.installed === to;
 
 export const upgradePhases = {
-  checkUnit: (change: Either, context: Context) => startsIt(change.node, change.to, context),
+  checkUnit: (change: VersionChange, context: Context) => startsIt(change.node, change.to, context),
   cancelDowngrade: (change: Upgrade, context: Context) => cancelDowngrade(context, change.node),
-  checkFiles: (change: Either, context: Context) =>
+  checkFiles: (change: VersionChange, context: Context) =>
     given(isFirst(change) && !isInstalled(change) && sourceOf(context.options, change.to), () => [
       ...given(change.case === "upgrade", () => wholeWay(change.to, context.version, context)),
       ...room(context),
@@ -49,23 +50,23 @@ export const upgradePhases = {
     isFirst(change)
       ? [...readable(change, context), ...written(change, context)]
       : readable(change, { ...context, nodes: [change.node] }),
-  snapshotOnce: (change: Either, context: Context) => given(isFirst(change), () => snapshot(context)),
-  copy: (change: Either, context: Context) =>
+  snapshotOnce: (change: VersionChange, context: Context) => given(isFirst(change), () => snapshot(context)),
+  copy: (change: VersionChange, context: Context) =>
     given(!isInstalled(change), () => copyVersion(change.node, change.to, context, change.from)),
   // If one member already runs the earlier version, the downgrade is enabled.
   enableDowngrade: (change: Downgrade, context: Context) =>
     given(isFirst(change) && earlierMinor(change), (minor) => enableDowngrade(minor, change, context)),
-  install: (change: Either, context: Context) =>
+  install: (change: VersionChange, context: Context) =>
     given(!isInstalled(change), () => installVersion(change.node, change.to, context, change.from)),
   prepareCluster: (change: Upgrade, context: Context) => [
     ...given(isFirst(change), () => agreement(change, context)),
     ...readAsVoters(change, context),
   ],
-  adaptSettings: (change: Either, context: Context) => [
+  adaptSettings: (change: VersionChange, context: Context) => [
     ...renameOn(change.node, change.to, context),
     ...clearForceNewCluster(change.node, context.seen, context.options),
   ],
-  switchVersion: (change: Either, context: Context) => [
+  switchVersion: (change: VersionChange, context: Context) => [
     ...yielded(change.member, context),
     restarted(
       change,
@@ -74,6 +75,6 @@ export const upgradePhases = {
     ),
     waitSettled("wait-all", [change.node], context.seen),
   ],
-  endUpgrade: (change: Either, context: Context) =>
+  endUpgrade: (change: VersionChange, context: Context) =>
     isLast(change) ? cleaned(context) : [works(change.node, change.to, context)],
 };

@@ -28,37 +28,43 @@ import { named, otherName } from "../versions/settings.ts";
 /** The variables to rename before this version starts: the present name, and the one that it has then. */
 export function renames(
   { configureMembers, env }: EtcdOptions,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   version: Version | undefined,
 ): readonly (readonly [string, string])[] {
-  if (!configureMembers || !inFile(told) || configFileOf(told) !== undefined) return [];
-  return Object.keys(named(env, version, told)).flatMap((name) => {
+  if (!configureMembers || !inFile(settings) || configFileOf(settings) !== undefined) return [];
+  return Object.keys(named(env, version, settings)).flatMap((name) => {
     const former = otherName(name);
-    return former === undefined || told[former] === undefined || told[name] !== undefined
-      ? []
-      : [[former, name] as const];
+    if (former === undefined) return [];
+    const hasOnlyFormerName = settings[former] !== undefined && settings[name] === undefined;
+    return hasOnlyFormerName ? [[former, name] as const] : [];
   });
 }
 
 /** The settings of a node as they are after these renames. */
-export const renamed = (told: EtcdSettings, pairs: readonly (readonly [string, string])[]): EtcdSettings =>
+export const renamed = (
+  settings: EtcdSettings,
+  pairs: readonly (readonly [string, string])[],
+): EtcdSettings =>
   Object.fromEntries(
-    Object.entries(told).map(([key, value]) => [pairs.find(([former]) => former === key)?.[1] ?? key, value]),
+    Object.entries(settings).map(([key, value]) => [
+      pairs.find(([former]) => former === key)?.[1] ?? key,
+      value,
+    ]),
   );
 
 /** Renames them on the node of a member that is about to restart with this version. */
-export function renameOn(n: HostNode, version: string, { seen, options }: Context) {
-  const pairs = renames(options, seen.nodes[n.name]?.settings ?? {}, parseVersion(version));
-  return given(pairs.length > 0 && n, (at) => [
+export function renameOn(host: HostNode, version: string, { seen, options }: Context) {
+  const pairs = renames(options, seen.nodes[host.name]?.settings ?? {}, parseVersion(version));
+  return given(pairs.length > 0, () => [
     step(
-      `rename:${n.name}`,
+      `rename:${host.name}`,
       run(sh`etcd_rename ${options.envFile} ${pairs.map(([former, name]) => text`${former}=${name}`)}`),
       {
         title: `rename ${
           pairs.map(([former, name]) => `${former} to ${name}`).join(", ")
         } in ${options.envFile}`,
-        on: node(at),
-        effect: configures(n, "unchanged"),
+        on: node(host),
+        effect: configures(host, "unchanged"),
         idempotent: true,
       },
     ),

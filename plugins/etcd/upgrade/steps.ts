@@ -7,64 +7,59 @@
  */
 import {
   below,
-  type Command,
-  compareVersions,
   configures,
   eachInLane,
   effect,
   type Facts,
   given,
-  healthy,
   type HostNode,
   type Member,
   minorOf,
   node,
   not,
   nothing,
-  type Observation,
   parseVersion,
-  programId,
   roomFor,
   run,
   sh,
   startOwn,
   starts,
-  type Step,
   step,
   up,
-  type Version,
-  versionsIn,
-  versionText,
   waitServed,
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { type Context, layout } from "../context.ts";
 import { startTogether, transfer } from "../shared_steps.ts";
-import { again, copyVersion, installVersion } from "./install.ts";
+import { copyVersion, installVersion } from "./install.ts";
 import { versionForJoin } from "./version_to_install.ts";
 import { detailsOf } from "../details.ts";
+import { rollback, rollbackInLaterRun } from "./rollback.ts";
 
-/** Only the leader's restart would stall writes, so it hands over first. */
+/** Only the leader's restart would stall writes, so it transfers leadership first. */
 export const yielded = (member: Member, context: Context) =>
-  transfer(member, context).map((one) =>
-    Object.freeze({ ...one, title: `${one.title}: writes stall for less than one election` })
+  transfer(member, context).map((transferStep) =>
+    Object.freeze({
+      ...transferStep,
+      title: `${transferStep.title}: writes stall for less than one election`,
+    })
   );
 
 /** Restarts a member with the program that is installed by then. The former program is put back if it does not get healthy. */
 export function restarted(
-  { node: n, from, to, seen }: Facts<"upgrade", unknown>,
+  { node: host, from, to, seen }: Facts<"upgrade", unknown>,
   context: Context,
   note = "",
 ) {
-  const facts = seen.nodes[n.name];
-  return step(`restart:${n.name}`, run(sh`quorate_restart ${context.options.unit}`), {
-    title: `restart etcd on ${n.name} while writes go on: ${from} becomes ${to}${note}`,
-    on: node(n),
-    effect: effect("restarts", n),
+  const facts = seen.nodes[host.name];
+  return step(`restart:${host.name}`, run(sh`quorate_restart ${context.options.unit}`), {
+    title: `restart etcd on ${host.name} while writes go on: ${from} becomes ${to}${note}`,
+    on: node(host),
+    effect: effect("restarts", host),
     idempotent: true,
     timeoutMs: 90_000,
     // If the operator's own tools installed the new program, there may be no former one.
-    ...goesBack(n, context, facts?.installed === to ? detailsOf(facts).former : from, to),
+    ...rollback(host, context, facts?.installed === to ? detailsOf(facts).former : from, to),
   });
 }
 
@@ -75,17 +70,20 @@ export const room = ({ nodes, seen, options }: Context) =>
     options.binary.slice(0, options.binary.lastIndexOf("/")),
   );
 
+/** Deletes the former binary on all members, after the last one is upgraded. */
 export const cleaned = (context: Context) =>
   eachInLane(
     context.nodes.filter(({ name }) =>
       context.seen.nodes[name]?.reached && context.seen.members.some((m) => m.node === name)
     ),
-    (one) => [clean(one, context)],
+    (host) => [clean(host, context)],
   );
 
 /** Whether a member runs `to` or a later version. If `to` is another minor version than `from`, any patch of it counts. */
 export const isThere = (version: string | undefined, from: string, to: string): boolean => {
-  const [runs, former, wanted] = [parseVersion(version), parseVersion(from), parseVersion(to)];
+  const runs = parseVersion(version);
+  const former = parseVersion(from);
+  const wanted = parseVersion(to);
   if (runs === undefined || wanted === undefined) return version === to;
   return former !== undefined && minorOf(former) < minorOf(wanted)
     ? minorOf(runs) >= minorOf(wanted)
@@ -93,19 +91,19 @@ export const isThere = (version: string | undefined, from: string, to: string): 
 };
 
 /** From now on, an unhealthy member is no reason to put its former program back. */
-export const works = (n: HostNode, version: string, { options }: Context) =>
-  step(`works:${n.name}`, run(sh`etcd_works ${options.binary}`), {
-    title: `record that etcd ${version} works on ${n.name}`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
+export const works = (host: HostNode, version: string, { options }: Context) =>
+  step(`works:${host.name}`, run(sh`etcd_works ${options.binary}`), {
+    title: `record that etcd ${version} works on ${host.name}`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
     idempotent: true,
   });
 
-export const clean = (n: HostNode, { service, options }: Context) =>
-  step(`clean:${n.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
-    title: `delete the previous etcd binary on ${n.name}`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
+export const clean = (host: HostNode, { service, options }: Context) =>
+  step(`clean:${host.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
+    title: `delete the previous etcd binary on ${host.name}`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
     idempotent: true,
   });
 
@@ -115,16 +113,16 @@ export const install = (
   context: Context,
   version = versionForJoin(context.options, node, context.seen),
 ) =>
-  given(
-    version,
-    (
-      one,
-    ) => [...copyVersion(node, one, context), ...installVersion(node, one, context), clean(node, context)],
-  );
+  given(version, (toInstall) => [
+    ...copyVersion(node, toInstall, context),
+    ...installVersion(node, toInstall, context),
+    clean(node, context),
+  ]);
 
 /** What the title adds if etcd cannot go back after this restart. */
 export function lastOne(from: string, to: string): string {
-  const [former, next] = [parseVersion(from), parseVersion(to)];
+  const former = parseVersion(from);
+  const next = parseVersion(to);
   return former === undefined || next === undefined || minorOf(former) === minorOf(next)
     ? ""
     : ` (the last member: ${former[0]}.${former[1]} cannot start after this)`;
@@ -138,17 +136,18 @@ export function lastOne(from: string, to: string): string {
  * A cluster can only be downgraded to the minor version before its own. So `etcdctl downgrade validate` with that version
  * succeeds once the cluster version is the expected one. etcdctl has this command since 3.6, which is installed by then.
  */
-export const agreement = ({ node: n, from, to }: Facts<"upgrade", unknown>, context: Context) => {
+export const agreement = ({ node: host, from, to }: Facts<"upgrade", unknown>, context: Context) => {
   const next = parseVersion(to);
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
-  return given(next !== undefined && minor >= 5 && next[1] > minor && n, (at) => [
+  const mustWait = next !== undefined && minor >= 5 && next[1] > minor;
+  return given(mustWait, () => [
     step(
-      `agreed:${at.name}`,
+      `agreed:${host.name}`,
       run(sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${minor - 1}`}`),
       {
         title: `wait until the cluster version is 3.${minor}`,
-        on: node(at),
+        on: node(host),
         effect: nothing,
         idempotent: true,
         retry: { forMs: 60_000, everyMs: 500, when: "target version" },
@@ -165,95 +164,19 @@ export function startOrRollBack(node: HostNode, context: Context) {
   const facts = context.seen.nodes[node.name];
   const { age } = detailsOf(facts);
   return [
-    Object.freeze({ ...startOwn(node, context.seen, layout(context)), ...stillGoesBack(node, context) }),
+    Object.freeze({ ...startOwn(node, context.seen, layout(context)), ...rollbackInLaterRun(node, context) }),
     waitServed(node, context.seen, context.joinTimeoutMs, age),
     ...given(age && facts?.installed, (version) => [works(node, version, context)]),
   ];
 }
 
 /**
- * For a start in a later run. A program that has worked only gives way while other members run the former version: after that the
- * upgrade is over, and the member failed for another reason.
- */
-function stillGoesBack(node: HostNode, context: Context, putBack?: Command): Pick<Step, "undo"> {
-  const { installed } = context.seen.nodes[node.name] ?? {};
-  const { former: from, age } = detailsOf(context.seen.nodes[node.name]);
-  if (from === undefined || installed === undefined) return {};
-  const isUnderWay = versionsBeside(node, context.seen).some((v) => isLike(versionText(v), from, installed));
-  return age !== undefined || isUnderWay ? goesBack(node, context, from, installed, putBack) : {};
-}
-
-/** Whether a member with `version` still runs what others ran before their change from `from` to `to`. */
-export function isLike(version: string, from: string, to: string): boolean {
-  const [runs, former, next] = [version, from, to].map(parseVersion);
-  if (runs === undefined || former === undefined || next === undefined) return version === from;
-  return minorOf(former) === minorOf(next) ? version === from : minorOf(runs) === minorOf(former);
-}
-
-/** For a restart that takes a program that the member, which runs `version`, has never run. */
-export const rollBackFrom = (
-  node: HostNode,
-  context: Context,
-  version: string | undefined,
-): Pick<Step, "undo"> => {
-  const facts = context.seen.nodes[node.name];
-  return detailsOf(facts).former === version ? goesBack(node, context, version, facts?.installed) : {};
-};
-
-/**
- * Starts a member while the quorum is lost. If another member failed while this one was upgraded, only the former program may bring
- * the cluster back. No member is healthy then, so the former program is put back if the process is not up. That interrupts
- * nothing: such a member serves no clients. The node itself looks again right
- * before, because an election may have brought the quorum back.
+ * Starts a member while the quorum is lost. If another member failed during this one's upgrade, only the former
+ * version may restore the quorum. No member is healthy then, so the rollback depends on whether the process is up.
+ * The node checks that again right before, because an election may have restored the quorum.
  */
 export function startTogetherOrRollBack(node: HostNode, context: Context) {
-  const { undo } = stillGoesBack(node, context, sh`etcd_put_back_unless_up`);
-  const back = undo && { undo: { ...undo, if: not(up(node)), effect: starts(node, "itself") } };
-  return Object.freeze({ ...startTogether(node, context), ...back });
+  const { undo } = rollbackInLaterRun(node, context, sh`etcd_put_back_unless_up`);
+  const withRollback = undo && { undo: { ...undo, if: not(up(node)), effect: starts(node, "itself") } };
+  return Object.freeze({ ...startTogether(node, context), ...withRollback });
 }
-
-/**
- * Puts the former program back if the member does not become healthy after its upgrade. A patch of one minor version can always
- * start, and a later minor version, too. An earlier one can until the cluster version has risen. That is certain while another
- * member runs it, whatever its patch. After the last member was restarted, the cluster is asked: its version only rises once that
- * member has told its own.
- */
-function goesBack(
-  node: HostNode,
-  context: Context,
-  from: string | undefined,
-  to: string | undefined,
-  putBack: Command = sh`etcd_put_back`,
-): Pick<Step, "undo"> {
-  const [former, next] = [parseVersion(from), parseVersion(to)];
-  if (former === undefined || next === undefined || compareVersions(former, next) === 0) return {};
-  const { options } = context;
-  const others = versionsBeside(node, context.seen);
-  const may = minorOf(next) <= minorOf(former) || others.some((v) => minorOf(v) === minorOf(former));
-  const asked = may ? sh`` : isStill(former, context);
-  if (asked === undefined) return {};
-  return {
-    undo: {
-      command: sh`${asked}${putBack} ${options.unit} ${options.binary} ${
-        programId(options, versionText(next))
-      } ${again(context, versionText(former))}`,
-      if: not(healthy(node)),
-      effect: effect("restarts", node),
-    },
-  };
-}
-
-/** Succeeds while the cluster version is still that of `former`; see {@linkcode agreement}. Undefined if it cannot be asked. */
-const isStill = (former: Version, context: Context) =>
-  context.seen.state !== "held" || minorOf(former) < 305
-    ? undefined
-    : sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${former[1] - 1}`} && `;
-
-/** The versions that the other members run. If the quorum is lost: the versions that they would start with. */
-const versionsBeside = (node: HostNode, { state, members, nodes }: Observation): readonly Version[] =>
-  versionsIn(
-    state === "held"
-      ? members.filter((m) => m.node !== node.name).map((m) => m.version)
-      : Object.values(nodes).filter((f) => f.node !== node.name && f.data.state === "present")
-        .map((f) => f.view?.version ?? f.installed),
-  );

@@ -24,56 +24,61 @@ import { minorIn } from "./next_version.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
 export const readable = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
-  given(isTo306(from, to) && context, checks);
+  given(isTo306(from, to), () => checkEachMember(context));
 
-/** See {@linkcode recorded}. */
+/** Keeps 3.6 from mistaking voters for learners; see {@linkcode rewriteVoters}. */
 export const readAsVoters = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
-  given(isTo306(from, to) && context, recorded);
+  given(isTo306(from, to), () => rewriteVoters(context));
 
 const isTo306 = (from: string | undefined, to: string | undefined): boolean =>
   (minorIn(from) ?? 305) === 305 && (minorIn(to) ?? 306) === 306;
 
-/** The same before a new node joins members of 3.5 with 3.6: it gets their data, so it could do the same harm as an upgrade. */
+/** A node that joins members of 3.5 with 3.6 gets their data, so it needs the same preparation as an upgrade. */
 export function checkDataForJoin(node: HostNode, context: Context) {
   const next = minorIn(versionForJoin(context.options, node, context.seen) ?? installedOn(node, context));
-  const older = context.seen.members.some((m) => m.node !== node.name && minorIn(m.version) === 305);
-  return given(next === 306 && older && context, prepared);
+  const hasOlderMember = context.seen.members.some((m) => m.node !== node.name && minorIn(m.version) === 305);
+  return given(next === 306 && hasOlderMember, () => checkAndRewrite(context));
 }
 
 /** The same before a member of 3.5 is restarted for its settings, and starts a 3.6 that somebody has installed. */
 export const checkDataForRestart = (node: HostNode, version: string | undefined, context: Context) =>
-  given(minorIn(version) === 305 && minorIn(installedOn(node, context)) === 306 && context, prepared);
+  given(
+    minorIn(version) === 305 && minorIn(installedOn(node, context)) === 306,
+    () => checkAndRewrite(context),
+  );
 
 const installedOn = (node: HostNode, { seen }: Context): string | undefined =>
   seen.nodes[node.name]?.installed;
-const prepared = (context: Context) => [...checks(context), ...recorded(context)];
+const checkAndRewrite = (context: Context) => [...checkEachMember(context), ...rewriteVoters(context)];
 
-const checks = ({ seen, nodes, options }: Context) => {
+const checkEachMember = ({ seen, nodes, options }: Context) => {
   const ids = seen.members.map((m) => m.id);
-  return nodes.filter((n) => seen.members.some((m) => m.node === n.name && m.health === "healthy")).map((n) =>
-    step(`check-data:${n.name}`, run(sh`etcd_check_data ${n.name} ${options.dataDir} ${ids}`), {
-      title: `check that etcd 3.6 can start with the data of ${n.name}`,
-      on: node(n),
-      // It reads all data of a voter, so it must not run on all voters at the same time.
-      effect: preflightOn(n, { once: true }),
-      idempotent: true,
-      timeoutMs: 600_000,
-    })
+  return nodes.filter((node) => seen.members.some((m) => m.node === node.name && m.health === "healthy")).map(
+    (host) =>
+      step(`check-data:${host.name}`, run(sh`etcd_check_data ${host.name} ${options.dataDir} ${ids}`), {
+        title: `check that etcd 3.6 can start with the data of ${host.name}`,
+        on: node(host),
+        // It reads all data of a voter, so it must not run on all voters at the same time.
+        effect: preflightOn(host, { once: true }),
+        idempotent: true,
+        timeoutMs: 600_000,
+      }),
   );
 };
 
 /**
- * Has etcd write each voter anew, with the URLs that it has. 3.5.1 to 3.5.19 did not store who was promoted where 3.6 reads it: 3.6
- * takes such a voter for a learner, and does not start where it finds two. From 3.5.20 on a member writes another one again when
- * that one restarts, so what is missing depends on the order of the restarts (etcd-io/etcd#19557; seen with 3.5.12, 3.5.33, 3.6.17).
+ * Makes etcd store each voter again, with unchanged URLs. 3.5.1 to 3.5.19 did not write promotions to the store
+ * that 3.6 reads. So 3.6 mistakes such a voter for a learner, and does not start if it finds two. Since 3.5.20, a
+ * member rewrites another's entry when that one restarts, so the result depends on the order of the restarts
+ * (etcd-io/etcd#19557; seen with 3.5.12, 3.5.33, 3.6.17).
  */
-function recorded(context: Context) {
+function rewriteVoters(context: Context) {
   const ctl = etcdctl(context.options, endpoints(context));
-  const [first, ...others] = context.seen.members.filter((m) => m.role === "voter").map((m) =>
-    sh`${ctl} member update ${m.id} --peer-urls=${derived(`${URLS}${m.id}`)}`
+  const [first, ...others] = context.seen.members.filter((m) => m.role === "voter").map((member) =>
+    sh`${ctl} member update ${member.id} --peer-urls=${derived(`${URLS}${member.id}`)}`
   );
-  return given(first, (one) => [
-    step("record-voters", run(others.reduce((all, next) => sh`${all} && ${next}`, one)), {
+  return given(first, (firstUpdate) => [
+    step("record-voters", run(others.reduce((chain, next) => sh`${chain} && ${next}`, firstUpdate)), {
       title:
         "rewrite each voter's entry in the member list, so that etcd 3.6 does not mistake the voter for a learner",
       on: anyVoter(),
@@ -91,13 +96,13 @@ function recorded(context: Context) {
  * member tells all others that they were removed, and they exit (seen with 3.4.23, 3.5.33, 3.6.17;
  * CleanupZombieMembersIfNeeded in 3.5).
  */
-export const written = ({ node: n, from, to }: Facts<"upgrade", unknown>, context: Context) =>
-  given(minorIn(from) === 304 && minorIn(to) === 305 && n, (at) => {
+export const written = ({ node: host, from, to }: Facts<"upgrade", unknown>, context: Context) =>
+  given(minorIn(from) === 304 && minorIn(to) === 305, () => {
     const ctl = etcdctl(context.options, endpoints(context));
     return [
-      step(`write:${at.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {
+      step(`write:${host.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {
         title: "write a key and delete it, so that etcd 3.5 does not replay earlier membership changes",
-        on: node(at),
+        on: node(host),
         effect: nothing,
         idempotent: true,
       }),

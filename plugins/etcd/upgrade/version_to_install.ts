@@ -31,20 +31,21 @@ export function broughtBy(options: EtcdOptions, change: Change, seen: Observatio
 export function versionForJoin(options: EtcdOptions, node: HostNode, seen: Observation): string | undefined {
   const running = versionsIn(seen.members.filter((m) => m.node !== node.name).map((m) => m.version))
     .toSorted(compareVersions);
-  const [oldest, newest] = [running.at(0), running.at(-1)];
+  const oldest = running.at(0);
+  const newest = running.at(-1);
   if (oldest === undefined || newest === undefined) return undefined;
-  const own = parseVersion(seen.nodes[node.name]?.installed);
-  const fits = own === undefined
+  const installed = parseVersion(seen.nodes[node.name]?.installed);
+  const fits = installed === undefined
     ? !hasNone(node, seen)
-    : minorOf(own) >= minorOf(oldest) && minorOf(own) <= minorOf(newest) + 1;
-  return fits ? undefined : like(options, oldest);
+    : minorOf(installed) >= minorOf(oldest) && minorOf(installed) <= minorOf(newest) + 1;
+  return fits ? undefined : closestAvailable(options, oldest);
 }
 
 /** The version that a node has when it joins. */
 export const versionToStart = (
   node: HostNode,
-  s: { readonly options: EtcdOptions; readonly seen: Observation },
-) => versionForJoin(s.options, node, s.seen) ?? s.seen.nodes[node.name]?.installed;
+  cluster: { readonly options: EtcdOptions; readonly seen: Observation },
+) => versionForJoin(cluster.options, node, cluster.seen) ?? cluster.seen.nodes[node.name]?.installed;
 
 /**
  * The version to install on a node of a first cluster that has no etcd: that of the other nodes, else the newest that
@@ -57,7 +58,7 @@ export function versionForBootstrap(
 ): string | undefined {
   if (!hasNone(node, seen)) return undefined;
   const [other] = versionsIn(Object.values(seen.nodes).map((f) => f.installed)).toSorted(compareVersions);
-  if (other !== undefined) return like(etcd, other);
+  if (other !== undefined) return closestAvailable(etcd, other);
   const wanted = broughtVersions(etcd).filter((v) => `${versionText(v)}.`.startsWith(`${version ?? 3}.`));
   const newest = wanted.toSorted(compareVersions).at(-1);
   return newest && versionText(newest);
@@ -66,10 +67,11 @@ export function versionForBootstrap(
 export const hasNone = ({ name }: HostNode, { nodes }: Observation): boolean =>
   detailsOf(nodes[name]).noProgram !== undefined;
 
-function like(options: EtcdOptions, version: Version): string | undefined {
-  const same = broughtVersions(options).filter((v) => minorOf(v) === minorOf(version)).toSorted(
+/** This version if the config has it, else the newest available patch of its minor version. */
+function closestAvailable(options: EtcdOptions, version: Version): string | undefined {
+  const sameMinor = broughtVersions(options).filter((v) => minorOf(v) === minorOf(version)).toSorted(
     compareVersions,
   );
-  const to = same.find((v) => compareVersions(v, version) === 0) ?? same.at(-1);
-  return to && versionText(to);
+  const closest = sameMinor.find((v) => compareVersions(v, version) === 0) ?? sameMinor.at(-1);
+  return closest && versionText(closest);
 }

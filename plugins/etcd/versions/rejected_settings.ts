@@ -19,45 +19,50 @@ import { renamed, renames } from "../upgrade/renamed_variables.ts";
 import { startOf } from "./rules.ts";
 import { ignoredBy, named, rejectedBy } from "./settings.ts";
 
-/** A setting with which the program on that node ends: named before a member is touched. */
+/** Refuses a setting with which etcd would exit, before any member is changed. */
 export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   const facts = start === undefined ? undefined : seen.nodes[start.node.name];
   const version = parseVersion(facts?.installed);
   if (start === undefined || facts?.settings === undefined || version === undefined) return undefined;
   const { node, how } = start;
-  const upgrades = change.case === "upgrade" || change.case === "downgrade";
-  const there = upgrades
+  const changesVersion = change.case === "upgrade" || change.case === "downgrade";
+  const present = changesVersion
     ? renamed(facts.settings, renames(options, facts.settings, version))
     : facts.settings;
-  const written = how === "start" || !options.configureMembers && how === "restart"
+  const keepsSettings = how === "start" || (how === "restart" && !options.configureMembers);
+  const written = keepsSettings
     ? {}
-    : ownSettings({ ...options, env: named(options.env, version, there) }, node);
-  const told = { ...there, ...written };
-  const [first] = rejectedBy(version, told);
-  if (first === undefined) return upgrades ? wouldIgnore(options, node.name, version, told) : undefined;
+    : ownSettings({ ...options, env: named(options.env, version, present) }, node);
+  const settings = { ...present, ...written };
+  const [first] = rejectedBy(version, settings);
+  if (first === undefined) {
+    return changesVersion ? ignoredSettingsForbid(options, node.name, version, settings) : undefined;
+  }
   return {
     rule: "S22",
     evidence: `etcd would not start on ${node.name} with ${first.setting}: ${first.evidence}`,
-    unblock: `${first.unblock} on ${node.name}, in ${placeOf(first, told, options)}, and under options.env`,
+    unblock: `${first.unblock} on ${node.name}, in ${
+      placeOf(first, settings, options)
+    }, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: node.name },
     preconditions: [{ kind: "hostSetting", node: node.name, setting: first.setting }],
   };
 }
 
 /** Refuses settings that the new version silently ignores. One may turn on a check of the data, which would then be off. */
-function wouldIgnore(
+function ignoredSettingsForbid(
   options: EtcdOptions,
   name: string,
   version: Version,
-  told: EtcdSettings,
+  settings: EtcdSettings,
 ): Refusal | undefined {
-  const ignored = ignoredBy(version, told);
-  const places = new Set(ignored.map((one) => placeOf(one, told, options)));
+  const ignored = ignoredBy(version, settings);
+  const places = new Set(ignored.map((problem) => placeOf(problem, settings, options)));
   return ignored.length === 0 ? undefined : {
     rule: "S22",
     evidence: `etcd ${versionText(version)} would ignore these settings on ${name}: ${
-      ignored.map((one) => one.setting).join(", ")
+      ignored.map((problem) => problem.setting).join(", ")
     }`,
     unblock: `remove or rename them in ${[...places].join(" and ")} on ${name}, and under options.env`,
     reason: { kind: "unsupported", what: "setting", node: name },

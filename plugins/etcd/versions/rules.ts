@@ -30,11 +30,11 @@ import { detailsOf } from "../details.ts";
 interface Start {
   /** `join`: for the first time; `restart`: it runs until then; `start`: it was stopped. */
   readonly how: "join" | "restart" | "start";
-  /** The program that starts. */
+  /** The version that starts. */
   readonly next: Version;
-  /** All members that run; the one that restarts as well. */
+  /** The versions of all running members, including one that restarts. */
   readonly running: readonly Version[];
-  /** What a downgrade that was enabled goes to. */
+  /** The target of an enabled downgrade. */
   readonly downgrade: Version | undefined;
   /** Members ask for passwords, as far as is known. */
   readonly passwords: boolean;
@@ -42,7 +42,7 @@ interface Start {
 
 /** Two versions that must not meet, or a version that must not do something. */
 interface VersionRule {
-  /** A stable word for programs. */
+  /** A stable identifier for JSON output. */
   readonly code: string;
   readonly when: (start: Start) => boolean;
   readonly rule: string;
@@ -163,7 +163,8 @@ const changesMembers = (change: Change): boolean =>
 
 /** Why this change must not be made with the versions that are there, or undefined. */
 export function etcdForbids(change: Change, seen: Observation): Refusal | undefined {
-  return learnerStays(change, seen) ?? apart(change, seen) ?? faulty(change, seen) ??
+  return learnerForbidsUpdate(change, seen) ?? versionMixForbids(change, seen) ??
+    knownFaultForbids(change, seen) ??
     besideSilent(change, seen);
 }
 
@@ -172,16 +173,17 @@ const running = (seen: Observation): readonly Version[] => versionsIn(seen.membe
 /** The first versions in which a member update keeps a learner a learner; 3.7 always does. */
 const KEEPS_LEARNERS: Readonly<Record<number, Version>> = { 305: [3, 5, 31], 306: [3, 6, 12] };
 
-function learnerStays(change: Change, seen: Observation): Refusal | undefined {
+function learnerForbidsUpdate(change: Change, seen: Observation): Refusal | undefined {
   const learner = seen.members.find((m) => m.role === "learner");
   if (change.case !== "repairConfig" || change.peerUrl === undefined || learner === undefined) {
     return undefined;
   }
-  const keeps = seen.members.every(({ version }) => {
-    const v = parseVersion(version);
-    return v !== undefined && (minorOf(v) >= 307 || !below(v, KEEPS_LEARNERS[minorOf(v)] ?? [3, 7, 0]));
+  const allKeepLearners = seen.members.every((member) => {
+    const version = parseVersion(member.version);
+    if (version === undefined) return false;
+    return minorOf(version) >= 307 || !below(version, KEEPS_LEARNERS[minorOf(version)] ?? [3, 7, 0]);
   });
-  return keeps ? undefined : {
+  return allKeepLearners ? undefined : {
     rule: "S22",
     evidence: `${learner.id} is a learner, and a member update makes etcd forget that ` +
       "(https://github.com/etcd-io/etcd/issues/21694)",
@@ -191,33 +193,33 @@ function learnerStays(change: Change, seen: Observation): Refusal | undefined {
   };
 }
 
-/** Versions on which a change of members does harm. */
-function faulty(change: Change, seen: Observation): Refusal | undefined {
+/** Refuses a change with a version whose known fault would make it harmful. */
+function knownFaultForbids(change: Change, seen: Observation): Refusal | undefined {
   const upgrades = change.case === "upgrade" || change.case === "downgrade";
   if (!changesMembers(change) && !upgrades) return undefined;
   const start = startOf(change);
   const next = versionsIn([start === undefined ? undefined : seen.nodes[start.node.name]?.installed]);
   for (const version of upgrades ? next : [...running(seen), ...next]) {
-    const found = etcdFaults.of(version).find((a) => a.how === "refused");
-    if (found === undefined) continue;
-    const fixed = etcdFaults.mendedIn(version, [found]);
+    const fault = etcdFaults.of(version).find((a) => a.how === "refused");
+    if (fault === undefined) continue;
+    const fixed = etcdFaults.mendedIn(version, [fault]);
     // Compared by identity: if a member has the same version, it is found first, and the new node is not named.
     const joining = !upgrades && next.includes(version) ? start?.node : undefined;
     return {
       rule: "S22",
-      evidence: `etcd ${versionText(version)} ${found.what} (${found.source})`,
+      evidence: `etcd ${versionText(version)} ${fault.what} (${fault.source})`,
       unblock: `upgrade etcd to ${
         fixed === undefined ? "a later version" : `${versionText(fixed)} or later`
       } before members change: on nodes that join, and on one member at a time (\`version:\` in the config does that)`,
-      reason: { kind: "unsupported", what: found.code, ...(joining && { node: joining.name }) },
+      reason: { kind: "unsupported", what: fault.code, ...(joining && { node: joining.name }) },
       preconditions: [{ kind: "installed", node: joining?.name, version: fixed && versionText(fixed) }],
     };
   }
   return undefined;
 }
 
-/** Versions that must not meet. */
-function apart(change: Change, seen: Observation): Refusal | undefined {
+/** Refuses a start that breaks one of `versionRules`. */
+function versionMixForbids(change: Change, seen: Observation): Refusal | undefined {
   const starts = startOf(change);
   const facts = starts === undefined ? undefined : seen.nodes[starts.node.name];
   const next = parseVersion(facts?.installed);
@@ -231,37 +233,40 @@ function apart(change: Change, seen: Observation): Refusal | undefined {
   const others = seen.members.filter((m) => m.node !== node.name).map((m) => parseVersion(m.version));
   const endsMix = how === "restart" && (others.length > 0 || seen.state === "held") &&
     others.every((v) => v !== undefined && minorOf(v) === 305);
-  const broken = versionRules.find((r) =>
-    !(endsMix && r.code === "passwords") &&
-    r.when({ how, next, running: running(seen), downgrade, passwords })
+  const broken = versionRules.find((rule) =>
+    !(endsMix && rule.code === "passwords") &&
+    rule.when({ how, next, running: running(seen), downgrade, passwords })
   );
   if (broken === undefined) return undefined;
   const versions = [...new Set(seen.members.flatMap((m) => m.version ?? []))].sort().join(", ");
-  const what = how === "join" ? "the node that joins" : `the binary that starts on ${node.name}`;
+  const subject = how === "join" ? "the node that joins" : `the binary that starts on ${node.name}`;
   return {
     rule: "S22",
     evidence: `${broken.rule}. The members run ${versions || "an unknown version"}, and ` +
-      `${what} has version ${facts?.installed}. The reason for this rule: ${broken.why} (${broken.source})`,
+      `${subject} has version ${facts?.installed}. The reason for this rule: ${broken.why} (${broken.source})`,
     unblock: broken.unblock.replace("NODE", node.name),
     reason: { kind: "unsupported", what: broken.code, node: node.name },
     preconditions: [{ kind: "installed", node: node.name }],
   };
 }
 
-/** A snapshot of a newer minor version: an older etcd does not know what it wrote, and ends when it reads it. */
+/** Refuses a snapshot of a newer minor version, because an older etcd exits when it reads that. */
 export function cannotRestore(
   { version }: SnapshotSight,
   { node, installed }: NodeFacts,
 ): Refusal | undefined {
-  const [taken, there] = [parseVersion(version), parseVersion(installed)];
-  if (taken === undefined || there === undefined || minorOf(taken) <= minorOf(there)) return undefined;
+  const ofSnapshot = parseVersion(version);
+  const onNode = parseVersion(installed);
+  if (ofSnapshot === undefined || onNode === undefined || minorOf(ofSnapshot) <= minorOf(onNode)) {
+    return undefined;
+  }
   return {
     rule: "S22",
     evidence: `the snapshot is from etcd ${version}, and ${node} has the older ${installed}`,
-    unblock: `install etcd ${taken[0]}.${
-      taken[1]
+    unblock: `install etcd ${ofSnapshot[0]}.${
+      ofSnapshot[1]
     } on the nodes, or choose an older snapshot (see quorate snapshots)`,
     reason: { kind: "unsupported", what: "snapshotNewer", node },
-    preconditions: [{ kind: "installed", version: `${taken[0]}.${taken[1]}` }],
+    preconditions: [{ kind: "installed", version: `${ofSnapshot[0]}.${ofSnapshot[1]}` }],
   };
 }

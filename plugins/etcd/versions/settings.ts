@@ -9,11 +9,11 @@ import { inEffect, type Setting } from "../settings/effective.ts";
 import { type EtcdSettings, flagged, flagOf, isOn } from "../settings/sources.ts";
 
 /** Sources: the upgrade guides of 3.5, 3.6 and 3.7, and etcd's server/embed and server/etcdmain of those tags. */
-interface Gone {
+interface VersionedSetting {
   /** The variable. */
   readonly key: string;
   readonly since: string;
-  /** What says the same from then on; undefined: nothing does. */
+  /** The replacement, if there is one. */
   readonly instead?: string;
 }
 
@@ -51,14 +51,14 @@ const GATES: Readonly<Record<string, string>> = {
 /** Variables that got another name in 3.6. The old name went with 3.7. */
 const renamed = RENAMED.map((name) => ({ old: `ETCD_EXPERIMENTAL_${name}`, now: `ETCD_${name}` }));
 
-/** The name that a variable has for this version. 3.6 has both names and exits if both are set, so the one in `told` stays. */
-function nameFor(version: Version, key: string, told: EtcdSettings): string {
+/** The name of a variable in this version. 3.6 has both names, and exits if both are set, so the one in use stays. */
+function nameFor(version: Version, key: string, settings: EtcdSettings): string {
   const names = renamed.find(({ old, now }) => key === old || key === now);
   if (names === undefined) return key;
   if (minorOf(version) >= 307) return names.now;
   if (minorOf(version) < 306) return names.old;
   return [names.old, names.now].find((name) =>
-    told[name] !== undefined || flagged(told, name) !== undefined
+    settings[name] !== undefined || flagged(settings, name) !== undefined
   ) ?? key;
 }
 
@@ -66,11 +66,11 @@ function nameFor(version: Version, key: string, told: EtcdSettings): string {
 export const named = (
   env: Readonly<Record<string, string>>,
   version: Version | undefined,
-  told: EtcdSettings = {},
+  settings: EtcdSettings = {},
 ): Readonly<Record<string, string>> =>
   version === undefined
     ? env
-    : Object.fromEntries(Object.entries(env).map(([key, value]) => [nameFor(version, key, told), value]));
+    : Object.fromEntries(Object.entries(env).map(([key, value]) => [nameFor(version, key, settings), value]));
 
 /** The other name of a variable, in an earlier or a later version. */
 export const otherName = (key: string): string | undefined => {
@@ -78,7 +78,7 @@ export const otherName = (key: string): string | undefined => {
   return names?.old === key ? names.now : names?.old;
 };
 
-const gone: readonly Gone[] = [
+const REMOVED: readonly VersionedSetting[] = [
   { key: "ETCD_DEBUG", since: "3.5.0", instead: "ETCD_LOG_LEVEL=debug" },
   { key: "ETCD_NEXT_CLUSTER_VERSION_COMPATIBLE", since: "3.5.0" },
   { key: "ETCD_LOG_OUTPUT", since: "3.5.0", instead: "ETCD_LOG_OUTPUTS" },
@@ -92,8 +92,8 @@ const gone: readonly Gone[] = [
   { key: "ETCD_EXPERIMENTAL_ENABLE_V2V3", since: "3.6.0" },
   ...["", "_FAILURE_WAIT", "_REFRESH_INTERVAL", "_DIAL_TIMEOUT", "_WRITE_TIMEOUT", "_READ_TIMEOUT"]
     .map((rest) => ({ key: `ETCD_PROXY${rest}`, since: "3.6.0" })),
-  ...renamed.map(({ old, now }): Gone => ({ key: old, since: "3.7.0", instead: now })),
-  ...Object.entries(GATES).map(([name, gate]): Gone => ({
+  ...renamed.map(({ old, now }): VersionedSetting => ({ key: old, since: "3.7.0", instead: now })),
+  ...Object.entries(GATES).map(([name, gate]): VersionedSetting => ({
     key: `ETCD_EXPERIMENTAL_${name}`,
     since: "3.7.0",
     instead: `${gate}=… in ETCD_FEATURE_GATES`,
@@ -106,30 +106,30 @@ const gone: readonly Gone[] = [
 /** 3.5 has it by neither name. */
 const UNARY = "ETCD_EXPERIMENTAL_WARNING_UNARY_REQUEST_DURATION";
 
-/** Settings that came with a version: an earlier one does not know them (downgrade guides). */
-const came: readonly Gone[] = [
+/** Settings that earlier versions do not know (downgrade guides). */
+const ADDED: readonly VersionedSetting[] = [
   { key: "ETCD_FEATURE_GATES", since: "3.6.0", instead: "ETCD_EXPERIMENTAL_… for each feature" },
   { key: "ETCD_LOG_FORMAT", since: "3.6.0" },
   { key: "ETCD_MAX_LEARNERS", since: "3.6.0" },
   ...(
     "TOKEN ENDPOINTS DIAL_TIMEOUT REQUEST_TIMEOUT KEEPALIVE_TIME KEEPALIVE_TIMEOUT INSECURE_TRANSPORT " +
     "INSECURE_SKIP_TLS_VERIFY CERT KEY CACERT USER PASSWORD"
-  ).split(" ").map((rest): Gone => ({ key: `ETCD_DISCOVERY_${rest}`, since: "3.6.0" })),
+  ).split(" ").map((rest): VersionedSetting => ({ key: `ETCD_DISCOVERY_${rest}`, since: "3.6.0" })),
   ...renamed.flatMap(({ old, now }) => old === UNARY ? [] : { key: now, since: "3.6.0", instead: old }),
-  ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): Gone => ({ key, since: "3.6.0" })),
+  ...[UNARY, "ETCD_WARNING_UNARY_REQUEST_DURATION"].map((key): VersionedSetting => ({ key, since: "3.6.0" })),
 ];
 
 /** Feature gates that came with 3.7. 3.6 exits on a gate that it does not know. */
 const LATER_GATES = ["FastLeaseKeepAlive", "PriorityRequest"];
 
-/** Values that end etcd. */
-const fatal = [
+/** Values with which etcd exits. */
+const FATAL_VALUES = [
   { key: "ETCD_LOGGER", value: "capnslog", since: "3.5.0", now: "set ETCD_LOGGER=zap" },
   { key: "ETCD_V2_DEPRECATION", value: "not-yet", since: "3.6.0", now: "remove ETCD_V2_DEPRECATION" },
   { key: "ETCD_DISCOVERY_FALLBACK", value: "proxy", since: "3.6.0", now: "remove ETCD_DISCOVERY_FALLBACK" },
 ];
 
-const versioned = new Set([...gone, ...came, ...fatal].map(({ key }) => key));
+const versioned = new Set([...REMOVED, ...ADDED, ...FATAL_VALUES].map(({ key }) => key));
 
 /** Some version rejects or ignores this setting. */
 export const isVersioned = (key: string): boolean => versioned.has(key);
@@ -139,63 +139,64 @@ interface SettingProblem extends Problem, Pick<Setting, "by"> {
   readonly setting: string;
 }
 
-const from = (version: Version, since: string): boolean => {
+const isAtLeast = (version: Version, since: string): boolean => {
   const first = parseVersion(since);
   return first !== undefined && !below(version, first);
 };
 
 /** Settings that this version does not know any more, or not yet. */
-const unknownTo = (version: Version): readonly Gone[] => [
-  ...gone.filter(({ since }) => from(version, since)),
-  ...came.filter(({ since }) => !from(version, since)),
+const unknownTo = (version: Version): readonly VersionedSetting[] => [
+  ...REMOVED.filter(({ since }) => isAtLeast(version, since)),
+  ...ADDED.filter(({ since }) => !isAtLeast(version, since)),
 ];
 
 /** What keeps this version from starting with these settings. */
-export function rejectedBy(version: Version, told: EtcdSettings): readonly SettingProblem[] {
+export function rejectedBy(version: Version, settings: EtcdSettings): readonly SettingProblem[] {
   const name = `etcd ${versionText(version)}`;
   // etcd parses its flags also if it then ignores them for a config file.
-  const passed = unknownTo(version).filter(({ key }) => flagged(told, key) !== undefined);
+  const passed = unknownTo(version).filter(({ key }) => flagged(settings, key) !== undefined);
   const flags = passed.map(({ key, instead }): SettingProblem => ({
     setting: flagOf(key),
     by: "flag",
     evidence: `${name} does not know this flag, and exits`,
     unblock: `remove ${flagOf(key)}${instead === undefined ? "" : `, and set ${instead}`}`,
   }));
-  const values = fatal.flatMap(({ key, value, since, now }): readonly SettingProblem[] => {
-    const set = inEffect(told, key);
+  const values = FATAL_VALUES.flatMap(({ key, value, since, now }): readonly SettingProblem[] => {
+    const effective = inEffect(settings, key);
     // 3.6 no longer reads this key of a config file.
-    const isRead = set?.by !== "configFile" || key !== "ETCD_DISCOVERY_FALLBACK";
-    return set?.value !== value || !isRead || !from(version, since) ? [] : [{
-      setting: `${set.name}=${value}`,
-      by: set.by,
+    const isRead = effective?.by !== "configFile" || key !== "ETCD_DISCOVERY_FALLBACK";
+    if (effective?.value !== value || !isRead || !isAtLeast(version, since)) return [];
+    return [{
+      setting: `${effective.name}=${value}`,
+      by: effective.by,
       evidence: `${name} does not accept this value, and exits`,
       unblock: now,
     }];
   });
-  return [...flags, ...values, ...(minorOf(version) === 306 ? rejectedBy36(name, told) : [])];
+  return [...flags, ...values, ...(minorOf(version) === 306 ? rejectedBy36(name, settings) : [])];
 }
 
 /** Only 3.6 has both names of a setting, and accepts only one of them. It also lacks the feature gates of 3.7. */
-function rejectedBy36(name: string, told: EtcdSettings): readonly SettingProblem[] {
-  const gates = inEffect(told, "ETCD_FEATURE_GATES");
+function rejectedBy36(name: string, settings: EtcdSettings): readonly SettingProblem[] {
+  const gates = inEffect(settings, "ETCD_FEATURE_GATES");
   const hasGate = (gate: string): boolean => new RegExp(`\\b${gate}=`).test(gates?.value ?? "");
   const both = [
     ...Object.entries(GATES).filter(([, gate]) => hasGate(gate)).map(([old, gate]) => ({
       old: `ETCD_EXPERIMENTAL_${old}`,
       also: `ETCD_FEATURE_GATES also sets ${gate}`,
     })),
-    ...renamed.filter(({ now }) => inEffect(told, now) !== undefined).map(({ old, now }) => ({
+    ...renamed.filter(({ now }) => inEffect(settings, now) !== undefined).map(({ old, now }) => ({
       old,
       also: `${now} is also set`,
     })),
   ];
   const twice = both.flatMap(({ old, also }): readonly SettingProblem[] => {
-    const set = inEffect(told, old);
-    return set === undefined ? [] : [{
-      setting: set.name,
-      by: set.by,
+    const effective = inEffect(settings, old);
+    return effective === undefined ? [] : [{
+      setting: effective.name,
+      by: effective.by,
       evidence: `${name} exits when ${also}`,
-      unblock: `remove ${set.name}`,
+      unblock: `remove ${effective.name}`,
     }];
   });
   const unknown = LATER_GATES.flatMap((gate): readonly SettingProblem[] =>
@@ -212,19 +213,24 @@ function rejectedBy36(name: string, told: EtcdSettings): readonly SettingProblem
 /** Settings that have an effect and that this version silently ignores. `setting` also names the replacement, if there is one. */
 export const ignoredBy = (
   version: Version,
-  told: EtcdSettings,
+  settings: EtcdSettings,
 ): readonly Pick<SettingProblem, "setting" | "by">[] =>
   unknownTo(version).flatMap(({ key, instead }) => {
-    const set = inEffect(told, key);
-    if (set === undefined || set.by === "flag" || isIdle(key, set.value, told)) return [];
-    const other = set.by === "configFile"
+    const effective = inEffect(settings, key);
+    if (
+      effective === undefined || effective.by === "flag" || hasNoEffect(key, effective.value, settings)
+    ) return [];
+    const replacement = effective.by === "configFile"
       ? instead?.replace(/ETCD_\w+/, (key) => flagOf(key).slice(2))
       : instead;
-    return [{ setting: other === undefined ? set.name : `${set.name} (use ${other})`, by: set.by }];
+    return [{
+      setting: replacement === undefined ? effective.name : `${effective.name} (use ${replacement})`,
+      by: effective.by,
+    }];
   });
 
 /** The setting switches nothing on, as in etcd's sample config file and in the templates of deployment tools. */
-const isIdle = (key: string, value: string, told: EtcdSettings): boolean =>
+const hasNoEffect = (key: string, value: string, settings: EtcdSettings): boolean =>
   key.startsWith("ETCD_PROXY")
-    ? (inEffect(told, "ETCD_PROXY")?.value ?? "off") === "off"
+    ? (inEffect(settings, "ETCD_PROXY")?.value ?? "off") === "off"
     : (key === "ETCD_ENABLE_V2" || key === "ETCD_DEBUG") && !isOn(value);

@@ -19,16 +19,16 @@ import {
   voters,
 } from "quorate";
 
-/** The first versions to which a quorum of one voter more is enough. */
-const ENOUGH: Readonly<Record<number, Version>> = { 305: [3, 5, 30], 306: [3, 6, 11] };
+/** Since these versions, it is enough that the connected members are a quorum of the enlarged cluster. */
+const MAJORITY_SUFFICES_SINCE: Readonly<Record<number, Version>> = { 305: [3, 5, 30], 306: [3, 6, 11] };
 
-/** Why no member can be added beside those that are silent, or undefined. */
+/** Refuses a join that etcd would reject because a voter does not answer. */
 export function besideSilent(change: Change, seen: Observation): Refusal | undefined {
-  const left = membersThen(change, seen);
-  const silent = left?.find((m) => isSilent(m, seen));
-  if (left === undefined || silent === undefined) return undefined;
-  const active = left.filter((m) => m.health !== "unhealthy");
-  const needed = active.some(takesMajority) ? quorumOf(left.length + 1, 0).needed : left.length;
+  const remaining = votersAtRegistration(change, seen);
+  const silent = remaining?.find((m) => isSilent(m, seen));
+  if (remaining === undefined || silent === undefined) return undefined;
+  const active = remaining.filter((m) => m.health !== "unhealthy");
+  const needed = active.some(acceptsMajority) ? quorumOf(remaining.length + 1, 0).needed : remaining.length;
   if (active.length >= needed) return undefined;
   const name = memberText(silent);
   return {
@@ -41,8 +41,8 @@ export function besideSilent(change: Change, seen: Observation): Refusal | undef
   };
 }
 
-/** The voters beside whom a new member is registered, or undefined if none is. */
-function membersThen(change: Change, seen: Observation): readonly Member[] | undefined {
+/** The voters at the time when the change registers a new member; undefined if it registers none. */
+function votersAtRegistration(change: Change, seen: Observation): readonly Member[] | undefined {
   switch (change.case) {
     case "add":
       return memberOn(seen, change.node.name) === undefined ? voters(seen) : undefined;
@@ -56,17 +56,19 @@ function membersThen(change: Change, seen: Observation): readonly Member[] | und
 }
 
 /**
- * The other members miss it, and no repair comes first: its host cannot be asked, or it has its data and stays stopped, as where
- * a person disabled its unit. One that could be started would have been by this time, and a wiped one joins again itself.
+ * Whether the member is down, and no repair will come first: its host is unreachable, or it stays stopped with its
+ * data, as with a disabled unit. Quorate would already have started a member that can start, and a wiped one
+ * rejoins.
  */
 function isSilent(member: Member, seen: Observation): boolean {
-  const f = seen.nodes[member.node ?? ""];
-  // systemd may start again and again one that ends each time: it is down also in a moment in which it runs.
-  const isStopped = (f?.process === "no" || f?.unit.active === "activating") && f.data.state === "present";
-  return member.health === "unhealthy" && (f?.reached !== true || isStopped);
+  const facts = seen.nodes[member.node ?? ""];
+  // A member in a restart loop counts as stopped, even while its process runs.
+  const isStopped = (facts?.process === "no" || facts?.unit.active === "activating") &&
+    facts.data.state === "present";
+  return member.health === "unhealthy" && (facts?.reached !== true || isStopped);
 }
 
-function takesMajority({ version }: Member): boolean {
-  const v = parseVersion(version);
-  return v === undefined || !below(v, ENOUGH[minorOf(v)] ?? [3, 7, 0]);
+function acceptsMajority({ version }: Member): boolean {
+  const parsed = parseVersion(version);
+  return parsed === undefined || !below(parsed, MAJORITY_SUFFICES_SINCE[minorOf(parsed)] ?? [3, 7, 0]);
 }

@@ -1,14 +1,15 @@
 /** Values that steps take from the newest observation, and the same for a person who types the steps. */
 import assert from "node:assert/strict";
-import { derive, lateShell } from "../../../plugins/etcd/late_values.ts";
+import { derive } from "../../../plugins/etcd/late_values.ts";
+import { lateShell } from "../../../plugins/etcd/runbook.ts";
 import { derived } from "../../../src/playbook/dsl/command.ts";
 import { cluster, target, view } from "../../unit/core_samples.ts";
 import { options } from "../../unit/etcd/options.ts";
 
 Deno.test("a node joins although a member on another node has its name", async () => {
   const t = target("n1 n2 n3", "n1 n2 n3 n4");
-  const urlOf = (n: string) => `http://10.0.0.${n.slice(1)}:2380`;
-  const at = (n: string, name = n) => ({ id: `a${n}`, name, node: n, peerUrls: [urlOf(n)] });
+  const urlOf = (node: string) => `http://10.0.0.${node.slice(1)}:2380`;
+  const at = (node: string, name = node) => ({ id: `a${node}`, name, node, peerUrls: [urlOf(node)] });
   const seen = cluster(t, "n1 n2 n3 n4", {
     members: { n1: at("n1"), n2: at("n2", "etcd-2"), n3: at("n3", "n4"), n4: at("n4", "") },
   });
@@ -17,7 +18,9 @@ Deno.test("a node joins although a member on another node has its name", async (
 
   const { ctlEnv: _, tls: _tls, ...plain } = options;
   const shell = lateShell(derived("initialCluster"), seen, t.nodes, t.nodes, plain) ?? "";
-  const lines = seen.members.map((m) => `${m.id}, started, ${m.name}, ${m.peerUrls.join()}, , false`);
+  const lines = seen.members.map((member) =>
+    `${member.id}, started, ${member.name}, ${member.peerUrls.join()}, , false`
+  );
   const etcdctl = `etcdctl() { printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")}; }`;
   const { stdout } = await new Deno.Command("sh", { args: ["-c", `${etcdctl}\n${shell}`] }).output();
   assert.deepEqual(new TextDecoder().decode(stdout).split(",").sort().join(), list);
@@ -35,7 +38,7 @@ Deno.test("leadership does not go to a member that is slow or has just started",
       members: { n1: { leader: true }, n2: { leader: false }, n3: { leader: false } },
       nodes: { n2: facts(n2, 101n), n3: facts(n3, 100n) },
     });
-    return seen.members.find((m) => m.id === derive("heir", seen, desired))?.node;
+    return seen.members.find((member) => member.id === derive("heir", seen, desired))?.node;
   };
   assert.equal(next({ checkMs: 200 }, {}), "n2");
   assert.equal(next({ checkMs: 700 }, {}), "n3");

@@ -1,0 +1,150 @@
+/**
+ * Why an upgrade or a downgrade of etcd cannot begin (S22).
+ *
+ * @module
+ */
+import {
+  type HostNode,
+  type Member,
+  memberText,
+  minorOf,
+  type Observation,
+  quote,
+  type Refusal,
+  type Remedy,
+  renderCommand,
+  sh,
+  type Version,
+  versionText,
+} from "quorate";
+import type { EtcdOptions } from "../options.ts";
+import { endpoints, etcdctl } from "../etcdctl.ts";
+import { detailsOf } from "../details.ts";
+import { called, nameOf, type Programs, type Stage, type Wanted } from "./next_version.ts";
+
+export interface RunningMember {
+  readonly member: Member;
+  readonly version: Version;
+}
+
+export const noSuchVersion = (version: string): Refusal => ({
+  rule: "S22",
+  evidence: `the config asks for etcd ${version}, which does not exist`,
+  unblock: "set `version:` to a version such as 3.6.17",
+  reason: { kind: "unsupported", what: "version", version },
+  preconditions: [{ kind: "configured", key: "version" }],
+});
+
+/** A downgrade needs a permission, because the config may just be old. */
+export const downgradeForbids = (
+  { member, version }: RunningMember,
+  { text, minor }: Wanted,
+  isPermitted: boolean,
+): Refusal | undefined =>
+  isPermitted && minor >= 305 ? undefined : {
+    rule: "S22",
+    evidence: `${memberText(member)} runs etcd ${
+      versionText(version)
+    }, but the config asks for the older version ${text}`,
+    unblock: `set \`version:\` to "${called(minorOf(version))}"` +
+      (minor < 305
+        ? " or remove `version:`, because etcd cannot be downgraded to 3.4"
+        : ", or allow the downgrade with `downgrade: true` under policy.upgrade"),
+    reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
+    remedies: [
+      { do: "set", key: "version", value: called(minorOf(version)) },
+      ...(minor < 305 ? [] : [{ do: "set", key: "policy.upgrade.downgrade", value: true } as const]),
+    ],
+  };
+
+export const downgradeUnfinished = (
+  to: string,
+  { text }: Wanted,
+  cancel: ReturnType<typeof cancellation>,
+): Refusal => ({
+  rule: "S22",
+  evidence: `the downgrade of the cluster to etcd ${to} has begun, but the config asks for ${text}`,
+  unblock: `run \`${cancel.command}\` on ${cancel.node}`,
+  reason: { kind: "unsupported", what: "downgradeUnderWay", version: text },
+  remedies: [cancel],
+});
+
+export const versionUnknown = (member: Member): Refusal => ({
+  rule: "S22",
+  evidence: `${memberText(member)} does not report its version of etcd`,
+  unblock: "repair this member first: `quorate status` shows what is wrong",
+  reason: { kind: "unsupported", what: "versionUnknown", node: member.node },
+  preconditions: [{ kind: "serviceWorks", node: member.node, member: member.id }],
+});
+
+export const notInConfig = (member: Member, { text }: Wanted): Refusal => ({
+  rule: "S22",
+  evidence: `${memberText(member)} is not on any node in the config, so it cannot be upgraded to ${text}`,
+  unblock: "add its host under `nodes:`",
+  reason: { kind: "unsupported", what: "memberElsewhere", member: member.id },
+  preconditions: [{ kind: "configured", key: "nodes" }],
+});
+
+export const nextVersionMissing = (
+  { name }: HostNode,
+  stage: Stage,
+  installed: string | undefined,
+): Refusal => ({
+  rule: "S22",
+  evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, but needs ${
+    nameOf(stage)
+  } next`,
+  unblock: `list an archive of ${
+    nameOf(stage)
+  } in options.archives, or install that version on ${name} without a restart of etcd`,
+  reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(stage) },
+  preconditions: [{ kind: "installed", node: name, version: nameOf(stage) }],
+});
+
+export const failedBefore = (node: string, version: string, { binary }: EtcdOptions): Refusal => ({
+  rule: "S22",
+  evidence:
+    `etcd ${version} did not work on ${node}: the member became healthy only after a rollback to the previous binary`,
+  unblock:
+    `find the error with \`quorate journal\`, then choose another version or archive. To retry the same version, ` +
+    `run \`rm ${binary}.quorate-failed\` on ${node}`,
+  reason: { kind: "unsupported", what: "failedBefore", node, version },
+  remedies: [{ do: "run", node, command: `rm ${quote(`${binary}.quorate-failed`)}` }],
+});
+
+export const formerVersionMissing = ({ name }: HostNode, from: string, to: string): Refusal => ({
+  rule: "S22",
+  evidence:
+    `${name} runs etcd ${from}, but the config does not say how to reinstall that version. Quorate needs it for a rollback if ${to} does not start`,
+  unblock: `add ${from} beside ${to} in options.archives or options.installCommands`,
+  reason: { kind: "unsupported", what: "noFormer", node: name, version: from },
+  preconditions: [{ kind: "configured", key: "options.archives" }],
+});
+
+export const laterVersionMissing = (
+  { name }: HostNode,
+  missing: Programs,
+  { text }: Wanted,
+  { down }: Stage,
+): Refusal => ({
+  rule: "S22",
+  evidence: `${down ? "a downgrade" : "an upgrade"} to etcd ${text} also needs ${
+    nameOf(missing)
+  }, which is missing from options.archives`,
+  unblock: `add an archive of that version to options.archives, or set \`version:\` to ${
+    down ? "a later" : "an earlier"
+  } version first`,
+  reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(missing) },
+  preconditions: [{ kind: "configured", key: "options.archives" }],
+});
+
+/** The command that cancels a downgrade, on a node that reports it. */
+export function cancellation(
+  options: EtcdOptions,
+  nodes: readonly HostNode[],
+  seen: Observation,
+): Extract<Remedy, { do: "run" }> {
+  const reporting = nodes.find((node) => detailsOf(seen.nodes[node.name]).downgrade !== undefined);
+  const command = sh`${etcdctl(options, endpoints({ seen, nodes, options }))} downgrade cancel`;
+  return { do: "run", node: reporting?.name ?? "", command: renderCommand(command, () => "") };
+}

@@ -10,27 +10,31 @@ import { type Context, layout, through } from "./context.ts";
 import { isStatic, serverSpec } from "./options.ts";
 
 /** Ids follow from the names, so that a resumed bootstrap keeps them, whatever the order of the members in the config. */
-const inOrder = ({ desired }: Context): readonly HostNode[] =>
+const sortedMembers = ({ desired }: Context): readonly HostNode[] =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1);
 
 const serversOf = (context: Context): string =>
-  inOrder(context).map((n, at) => `server.${at + 1}=${serverSpec(n, "participant", context.options)}`).join(
+  sortedMembers(context).map((node, index) =>
+    `server.${index + 1}=${serverSpec(node, "participant", context.options)}`
+  ).join(
     " ",
   );
 
 export function configureNew(node: HostNode, context: Context, { token }: ChangeOf<"bootstrap">) {
-  const id = inOrder(context).findIndex(({ name }) => name === node.name) + 1;
+  const id = sortedMembers(context).findIndex(({ name }) => name === node.name) + 1;
   return [
     configureNewStep(node, layout(context), configureCommand(node, context, id, token, serversOf(context))),
   ];
 }
 
 export function nameNewEnsemble(context: Context, { token }: ChangeOf<"bootstrap">) {
-  const o = context.options;
+  const options = context.options;
   // Without credentials in the options, the unit shows whether a static ensemble has a super user.
-  const acl = isAuthenticated(o) ? sh` ${nameAcl(o)}` : sh``;
-  const command = isStatic(o)
-    ? sh`zk_intended=${serversOf(context)} && zk_name_static ${token} ${context.service} ${o.unit}${acl}`
+  const acl = isAuthenticated(options) ? sh` ${nameAcl(options)}` : sh``;
+  const command = isStatic(options)
+    ? sh`zk_intended=${
+      serversOf(context)
+    } && zk_name_static ${token} ${context.service} ${options.unit}${acl}`
     : sh`zk_name ${token} ${context.desired.length}`;
   return [
     step("name-ensemble", run(through(context, command)), {

@@ -1,5 +1,5 @@
 /**
- * What the steps of ZooKeeper are made from.
+ * The context from which ZooKeeper's steps are built.
  *
  * @module
  */
@@ -25,8 +25,8 @@ export interface Bound {
 
 export type Context = PlanContext<ZooKeeperOptions>;
 
-export const contextOf = (f: CaseContext<Bound>): Context =>
-  planContext(f, boundAsFound(f.options.zookeeper, f.seen));
+export const contextOf = (facts: CaseContext<Bound>): Context =>
+  planContext(facts, boundAsFound(facts.options.zookeeper, facts.seen));
 
 export const layout = ({ service, options }: Context): ServiceLayout => ({
   service,
@@ -41,8 +41,8 @@ export const authWord = (options: ZooKeeperOptions): Command =>
   options.auth === undefined ? sh`` : sh` ${options.auth}`;
 
 /** The arguments of `zk_near` and `zk_with`. */
-export const clientWords = ({ service, options: o }: Context): Command =>
-  sh`${service} ${o.clientPort} ${o.java} ${o.classPath}${authWord(o)}`;
+export const clientWords = ({ service, options }: Context): Command =>
+  sh`${service} ${options.clientPort} ${options.java} ${options.classPath}${authWord(options)}`;
 
 /** Lets a command reach the ensemble through the server of its own node, with the credentials of that node. */
 export const through = (context: Context, command: Command): Command =>

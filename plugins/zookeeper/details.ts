@@ -16,7 +16,7 @@ interface Own {
   readonly noConfig: true;
   /** Why the login to the running server failed from its node (`zk_login`). */
   readonly loginError: string;
-  /** What zoo.cfg says has not come into effect. */
+  /** zoo.cfg has changed since the server started. */
   readonly restartDue: true;
   /** The lists of a static ensemble, as `listText` writes them: the one that the server runs with, that of zoo.cfg, and that of `/quorate`. */
   readonly running: string;

@@ -1,5 +1,5 @@
 /**
- * What ZooKeeper's own settings do not allow (S22).
+ * Refuses changes that the servers' settings do not allow (S22).
  *
  * @module
  */
@@ -99,27 +99,27 @@ function serversForbid(
   change: Change,
   seen: Observation,
 ): Objection | undefined {
-  const local = Object.values(seen.nodes).find((f) => provesNoQuorum(f.settings, options));
-  if (local !== undefined && change.case !== "restart" && change.case !== "repairCrashed") {
+  const withLocalSessions = Object.values(seen.nodes).find((f) => provesNoQuorum(f.settings, options));
+  if (withLocalSessions !== undefined && change.case !== "restart" && change.case !== "repairCrashed") {
     return {
       rule: "S22",
-      evidence: `${local.node} has localSessionsEnabled: ${LOCAL.evidence}`,
+      evidence: `${withLocalSessions.node} has localSessionsEnabled: ${LOCAL.evidence}`,
       unblock: LOCAL.change,
-      reason: { kind: "unsupported", what: "localSessions", node: local.node },
+      reason: { kind: "unsupported", what: "localSessions", node: withLocalSessions.node },
       preconditions: [{
         kind: "hostSetting",
-        node: local.node,
+        node: withLocalSessions.node,
         setting: "localSessionsEnabled",
         value: null,
       }],
     };
   }
-  const unheard = goesThroughServers(options, change, seen) ? loggedOut(change, seen) : undefined;
-  if (unheard !== undefined) return unheard;
-  const early = plannedHighestId(options, seen) === undefined
+  const loginRefusal = goesThroughServers(options, change, seen) ? loggedOut(change, seen) : undefined;
+  if (loginRefusal !== undefined) return loginRefusal;
+  const nameRefusal = plannedHighestId(options, seen) === undefined
     ? beforeItsName(change, seen, options.goneServers)
     : undefined;
-  if (early !== undefined) return early;
+  if (nameRefusal !== undefined) return nameRefusal;
   const unsupported = allObjections([
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
     weighedForbids(change, seen),
@@ -146,26 +146,31 @@ function serversForbid(
   if (!joins(change) && change.case !== "remove") {
     return isStatic(options) ? staticForbids(options, nodes, change, seen) : undefined;
   }
-  // Who is recorded already has an id.
-  const comes = joins(change) && memberOn(seen, change.node.name) === undefined;
-  if (comes && seen.state === "held" && derive("nextId", seen, options, nodes) === undefined) {
+  // A recorded server already has an id.
+  const needsId = joins(change) && memberOn(seen, change.node.name) === undefined;
+  if (needsId && seen.state === "held" && derive("nextId", seen, options, nodes) === undefined) {
     return noId(options, seen);
   }
-  // Each change of a static ensemble writes the list beside the ids: a bootstrap that was broken off may have left none.
+  // Each change of a static ensemble writes its list after the highest id, which an interrupted bootstrap may not
+  // have recorded.
   if (isStatic(options) && seen.state === "held" && !idsAreWritten(seen)) return noId(options, seen);
   if (isStatic(options)) return staticForbids(options, nodes, change, seen);
-  const waits = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
-  if (waits !== undefined) return waits;
-  const fixed = seen.members.find((m) => {
-    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+  const joinRefusal = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
+  return joinRefusal ?? reconfigDisabled(seen) ?? nobodyMay(options, change, seen);
+}
+
+function reconfigDisabled(seen: Observation): Refusal | undefined {
+  const withoutReconfig = seen.members.find((member) => {
+    const settings = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
     // A server that a plan only expects has no id yet, and no zoo.cfg.
-    return m.health === "healthy" && /^\d+$/.test(m.id) && there !== undefined &&
-      !isTrue(there.reconfigEnabled);
+    return member.health === "healthy" && /^\d+$/.test(member.id) && settings !== undefined &&
+      !isTrue(settings.reconfigEnabled);
   });
-  return fixed === undefined ? nobodyMay(options, change, seen) : {
+  if (withoutReconfig === undefined) return undefined;
+  return {
     rule: "S22",
     evidence:
-      `${fixed.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
+      `${withoutReconfig.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
     unblock: `set membership: static, and Quorate changes the list in each zoo.cfg${
       wildcardIn(seen) !== undefined
         ? ""
@@ -174,7 +179,7 @@ function serversForbid(
         }`
     }`,
     remedies: [{ do: "set", key: "options.membership", value: "static" }],
-    reason: { kind: "unsupported", what: "reconfigDisabled", node: fixed.node },
+    reason: { kind: "unsupported", what: "reconfigDisabled", node: withoutReconfig.node },
   };
 }
 

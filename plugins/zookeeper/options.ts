@@ -1,5 +1,5 @@
 /**
- * What a ZooKeeper service's `options:` say, and the addresses that follow from them.
+ * The options of a ZooKeeper service, and the addresses that follow from them.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import type { zookeeperOptions } from "./options_spec.ts";
 
 export type ZooKeeperOptions = OptionsOf<typeof zookeeperOptions>;
 
-/** What zoo.cfg takes as it is. */
+/** Values that need no escaping in zoo.cfg. */
 export const PLAIN = /^[A-Za-z0-9_./:=,@%+*-]*$/;
 
-/** The list of servers stands in each server's zoo.cfg, and nowhere else. */
+/** In a static ensemble, each server reads the list of servers from its own zoo.cfg. */
 export const isStatic = (options: ZooKeeperOptions): boolean => options.membership === "static";
 
 /** Where a server's peers reach it, as the record writes it: `ADDRESS:QUORUMPORT:ELECTIONPORT`. */
@@ -29,36 +29,39 @@ export const boundSettings = (node: HostNode, options: ZooKeeperOptions): Readon
     ? { [options.clientTls ? "secureClientPortAddress" : "clientPortAddress"]: plainHost(node.address) }
     : {};
 
-/** Where a list says that a server serves clients. It has no place for a port that takes only TLS. */
-const servesAt = (
+/** The client part of a server's line. A TLS port is set in zoo.cfg instead. */
+function clientPart(
   options: ZooKeeperOptions,
   host: string,
   port: string | number = options.clientPort,
-): string =>
-  options.clientTls ? "" : `;${options.clientPortBound ? bracketed(plainHost(host)) : "0.0.0.0"}:${port}`;
+): string {
+  if (options.clientTls) return "";
+  const address = options.clientPortBound ? bracketed(plainHost(host)) : "0.0.0.0";
+  return `;${address}:${port}`;
+}
 
-/** A server as a reconfiguration and a server list name it, all but its id. */
+/** The value of a `server.N` line for this node. */
 export const serverSpec = (
   node: HostNode,
   role: "participant" | "observer",
   options: ZooKeeperOptions,
-): string => `${peerAddress(node, options)}:${role}${servesAt(options, node.address)}`;
+): string => `${peerAddress(node, options)}:${role}${clientPart(options, node.address)}`;
 
 /** A line of a server list for a member of the record. */
 export const serverLine = (
-  m: Pick<Member, "id" | "role" | "peerUrls" | "clientUrls">,
+  member: Pick<Member, "id" | "role" | "peerUrls" | "clientUrls">,
   options: ZooKeeperOptions,
 ): string => {
-  const port = /:(\d+)$/.exec(m.clientUrls[0] ?? "")?.[1];
-  const role = m.role === "voter" ? "participant" : "observer";
-  return `server.${m.id}=${m.peerUrls.join("|")}:${role}${
-    servesAt(options, hostIn(m.clientUrls[0] ?? m.peerUrls[0] ?? ""), port)
+  const port = /:(\d+)$/.exec(member.clientUrls[0] ?? "")?.[1];
+  const role = member.role === "voter" ? "participant" : "observer";
+  return `server.${member.id}=${member.peerUrls.join("|")}:${role}${
+    clientPart(options, hostIn(member.clientUrls[0] ?? member.peerUrls[0] ?? ""), port)
   }`;
 };
 
 /** Host and port of a client address, e.g. `10.0.0.1:2181` or `[fd00::1]:2181`. */
 export function hostAndPort(url: string): { readonly host: string; readonly port: string } | undefined {
-  const [, six, four, port] = /^(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(url) ?? [];
-  const host = six ?? four;
+  const [, ipv6, nameOrIpv4, port] = /^(?:\[([^\]]+)\]|([^:]+)):(\d+)$/.exec(url) ?? [];
+  const host = ipv6 ?? nameOrIpv4;
   return host === undefined || port === undefined ? undefined : { host, port };
 }

@@ -16,26 +16,31 @@ export const idsAreWritten = (seen: Observation): boolean =>
  * check never finds a node that is both unnamed and latched.
  */
 export function plannedHighestId(options: ZooKeeperOptions, seen: Observation): string | undefined {
-  const isLatched = Object.values(seen.nodes).some((f) =>
-    detailsOf(f).unnamed && typeof f.latch !== "string"
+  const isLatched = Object.values(seen.nodes).some((facts) =>
+    detailsOf(facts).unnamed && typeof facts.latch !== "string"
   );
   return isLatched && !isStatic(options) ? options.ensemble?.split(" ")[1] : undefined;
 }
 
-/** One that joins needs an id that nobody ever had. */
+/** The refusal if all ids are used, or if `/quorate` does not record which ones are. */
 export function noId(options: ZooKeeperOptions, seen: Observation): Refusal {
   const written = idsAreWritten(seen);
   // In a static ensemble the list of servers follows.
-  const more = `${isStatic(options) ? " followed by the rest of its old value" : ""}, where HIGHEST is`;
-  const set = (verb: string, rest = more) => inShell(`${verb} /quorate "${seen.clusterId} HIGHEST"${rest}`);
+  const explanation = `${
+    isStatic(options) ? " followed by the rest of its old value" : ""
+  }, where HIGHEST is`;
+  const advice = (verb: string, rest = explanation) =>
+    inShell(`${verb} /quorate "${seen.clusterId} HIGHEST"${rest}`);
   return {
     rule: "S22",
     evidence: written
       ? "all 255 server ids have been used, and a new server needs an unused one"
       : "/quorate does not say which server ids have been used, and Quorate needs that list to change members",
     unblock: written
-      ? `make sure that no disk of a former server can come back; then, ${set("set")} the highest id in use`
-      : `${set("create", ", where HIGHEST is")} the highest id that a server of this ensemble ever had`,
+      ? `make sure that no disk of a former server can come back; then, ${
+        advice("set")
+      } the highest id in use`
+      : `${advice("create", ", where HIGHEST is")} the highest id that a server of this ensemble ever had`,
     reason: { kind: "unsupported", what: written ? "allIdsGiven" : "idsNotWritten" },
     preconditions: [{ kind: "changedByHand", what: "serverIds" }],
   };

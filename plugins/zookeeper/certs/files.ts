@@ -15,22 +15,23 @@ export function zookeeperCertificates(service: string, options: ZooKeeperOptions
     );
     return cert?.startsWith("/") && ca?.startsWith("/") ? [{ use, cert, key: cert, ca }] : [];
   };
-  const [server, peer] = [stores("server", "ssl"), stores("peer", "ssl.quorum")];
+  const server = stores("server", "ssl");
+  const peer = stores("peer", "ssl.quorum");
   const issue = options.tls?.issue;
   if (issue === undefined && server.length + peer.length === 0) return undefined;
-  const at = (port: number) => (leaf: Leaf) => ({ port, presents: leaf, accepts: leaf });
+  const onPort = (port: number) => (leaf: Leaf) => ({ port, presents: leaf, accepts: leaf });
   return {
     issue,
     leaves: [...server, ...peer],
     // Only the leader listens on the quorum port.
     ports: [
-      ...options.clientTls ? server.map(at(options.clientPort)) : [],
-      ...usesTls(options.settings) ? peer.map(at(options.electionPort)) : [],
+      ...options.clientTls ? server.map(onPort(options.clientPort)) : [],
+      ...usesTls(options.settings) ? peer.map(onPort(options.electionPort)) : [],
     ],
     reloads: false,
     // ZOOKEEPER-4992
     oneCaPerSubject: true,
     user: options.user,
-    restart: (n) => sh`zk_restart ${service} ${options.unit} ${clientAddress(n, options)}`,
+    restart: (node) => sh`zk_restart ${service} ${options.unit} ${clientAddress(node, options)}`,
   };
 }

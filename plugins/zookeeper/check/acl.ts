@@ -8,31 +8,31 @@ import type { Tri } from "quorate";
 const WRITE = 2;
 
 /**
- * May write `/zookeeper/config`, which is what a reconfiguration asks for: as a super user, or by the ACL of that znode. Both
- * answers are hexadecimal digits, without their length.
+ * Whether the user may write `/zookeeper/config`, as a reconfiguration requires: as a super user, or by that
+ * znode's ACL. Both answers are hexadecimal, without their length prefix.
  */
 export function mayReconfigure(whoAmI: string | undefined, acl: string | undefined): Tri {
-  const who = listIn(whoAmI, idIn);
-  const rules = listIn(acl, (from) => ({ perms: from.number(), ...idIn(from) }));
-  if (who === undefined || rules === undefined) return "unknown";
-  const isSuper = who.some((one) => one.scheme === "super");
+  const identities = listIn(whoAmI, idIn);
+  const rules = listIn(acl, (reader) => ({ perms: reader.number(), ...idIn(reader) }));
+  if (identities === undefined || rules === undefined) return "unknown";
+  const isSuper = identities.some((identity) => identity.scheme === "super");
   const isNamed = rules.some(({ perms, scheme, id }) =>
     (perms & WRITE) !== 0 &&
-    (scheme === "world" || who.some((one) => one.scheme === scheme && one.id === id))
+    (scheme === "world" || identities.some((identity) => identity.scheme === scheme && identity.id === id))
   );
   return isSuper || isNamed ? "yes" : "no";
 }
 
 /** Scheme and id, or scheme and name. */
-const idIn = (from: Reader) => ({ scheme: from.text(), id: from.text() });
+const idIn = (reader: Reader) => ({ scheme: reader.text(), id: reader.text() });
 
 /** The entries of an answer's list; undefined where there is no whole answer, or an error. */
-function listIn<T>(packet: string | undefined, entry: (from: Reader) => T): readonly T[] | undefined {
-  // Behind xid and zxid there is the error code.
+function listIn<T>(packet: string | undefined, entry: (reader: Reader) => T): readonly T[] | undefined {
+  // The error code follows the xid and the zxid.
   if (packet === undefined || packet.slice(24, 32) !== "00000000") return undefined;
-  const from = new Reader(packet.slice(32));
+  const reader = new Reader(packet.slice(32));
   try {
-    return Array.from({ length: Math.min(from.number(), 1000) }, () => entry(from));
+    return Array.from({ length: Math.min(reader.number(), 1000) }, () => entry(reader));
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

@@ -6,18 +6,18 @@
 import type { RecordedMember } from "quorate";
 import { plainAddress } from "../address.ts";
 
-/** The members, and the version of what names them, as digits: of the configuration, or of `/quorate`. */
+/** The members, and the version of the znode that lists them: `/zookeeper/config` or `/quorate`. */
 export interface Ensemble {
   readonly members: readonly RecordedMember[];
   readonly version: string;
 }
 
 /**
- * Reads `/zookeeper/config`. A list counts whole or not at all: one member that cannot be read must not look like one
- * that is not there. `clientPort` is where servers of a list without client addresses serve clients.
+ * Reads `/zookeeper/config`: all members, or undefined, so that an unreadable one is not mistaken for a missing
+ * one. `clientPort` applies to lines without a client address.
  *
- * Servers do not vote as observers. One on a host of the config is what a join has begun with (S8), so it is a learner;
- * any other is somebody's observer, and none of our business: `isHost` tells, by a peer address.
+ * An observer on a host of the config (`isHost`) is an unfinished join, and counts as a learner (S8). Quorate does
+ * not manage other observers.
  */
 export function readEnsemble(
   text: string,
@@ -49,8 +49,8 @@ export function readServers(
 }
 
 /**
- * `server.3=10.0.0.13:2888:3888:participant;0.0.0.0:2181`; several addresses stand with `|` between. A second address of
- * clients is for TLS.
+ * Reads a line such as `server.3=10.0.0.13:2888:3888:participant;0.0.0.0:2181`. `|` separates several peer
+ * addresses. A second client address is for TLS.
  */
 function readServer(
   line: string,
@@ -66,13 +66,14 @@ function readServer(
   if (host === undefined) return undefined;
   const [, listens, port] = /^(?:(\[[^\]]+\]|[^:]+):)?(\d+)$/.exec(client ?? `${clientPort}`) ?? [];
   if (port === undefined) return undefined;
-  const anywhere = listens === undefined || listens === "0.0.0.0" || /^\[[0:]*\]$/.test(listens);
+  const listensOnAll = listens === undefined || listens === "0.0.0.0" || /^\[[0:]*\]$/.test(listens);
+  const roleWithoutVote = peerUrls.some(isHost) ? "learner" : "observer";
   return {
     id: String(Number(id)),
     name: `server.${Number(id)}`,
-    role: role === "participant" ? "voter" : peerUrls.some(isHost) ? "learner" : "observer",
+    role: role === "participant" ? "voter" : roleWithoutVote,
     peerUrls,
-    clientUrls: [plainAddress(`${anywhere ? host : listens}:${port}`)],
+    clientUrls: [plainAddress(`${listensOnAll ? host : listens}:${port}`)],
   };
 }
 
@@ -81,7 +82,7 @@ export interface Name {
   readonly ensemble: string;
   /** The highest id that a server of this ensemble was ever given. */
   readonly highest: number;
-  /** A line each; none where the servers' own lists are all that there is. */
+  /** The `server.N` lines. Empty until Quorate has changed the list of a static ensemble. */
   readonly servers: readonly string[];
 }
 
@@ -100,7 +101,7 @@ export function readName(text: string): Name | undefined {
 export function readProperties(text: string): Readonly<Record<string, string>> {
   const lines = text.split(/\r\n|\r|\n/).reduce<readonly string[]>((all, line) => {
     const before = all.at(-1);
-    return before !== undefined && goesOn(before)
+    return before !== undefined && isContinued(before)
       ? [...all.slice(0, -1), before.slice(0, -1) + line.trimStart()]
       : [...all, line];
   }, []);
@@ -108,13 +109,13 @@ export function readProperties(text: string): Readonly<Record<string, string>> {
     lines.flatMap((line) => {
       const [, key, value] =
         /^[ \t\f]*([^#!\s=:\\](?:\\.|[^\s=:\\])*)[ \t\f]*[=:]?[ \t\f]*(.*?)[ \t\f]*$/.exec(line) ?? [];
-      return key === undefined || value === undefined ? [] : [[plainText(key), plainText(value)]];
+      return key === undefined || value === undefined ? [] : [[unescaped(key), unescaped(value)]];
     }),
   );
 }
-const plainText = (text: string): string => text.replace(/\\(.)/g, "$1");
-/** Not in a comment, and not after another backslash. */
-const goesOn = (line: string): boolean => !/^\s*[#!]/.test(line) && /(?<!\\)(\\\\)*\\$/.test(line);
+const unescaped = (text: string): string => text.replace(/\\(.)/g, "$1");
+/** A final backslash continues the line, unless it is escaped or in a comment. */
+const isContinued = (line: string): boolean => !/^\s*[#!]/.test(line) && /(?<!\\)(\\\\)*\\$/.test(line);
 
 /** Reads a boolean as ZooKeeper does, which ignores case (`QuorumPeerConfig.parseBoolean`). */
 export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === "true";

@@ -1,6 +1,6 @@
 /**
- * The session of the node check, as the server answered it: ZooKeeper's own protocol (jute), each answer behind its
- * length. Ids and counters of 64 bits stay exact: they are hexadecimal text or bigints.
+ * Parses the server's answers in the session of the node check. In ZooKeeper's protocol (jute), each answer has a
+ * length prefix. 64-bit values are kept as hexadecimal text or bigints, so that they stay exact.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { mayReconfigure } from "./acl.ts";
 /** What one znode held. */
 interface Znode {
   readonly text: string;
-  /** How often its data was written: what `set -v` goes by. */
+  /** The number of writes to its data, which `set -v` compares. */
   readonly version: number;
 }
 
@@ -25,7 +25,7 @@ export interface Session {
   readonly own: Znode | "none" | "unreadable";
   /** `/zookeeper/config`: the members. */
   readonly config: Znode | "none" | "unreadable";
-  /** The user who has logged in for it may change the members; undefined where nobody logs in. */
+  /** Whether the session's user may change the members; undefined without a login. */
   readonly mayReconfigure: Tri | undefined;
 }
 
@@ -36,7 +36,7 @@ export function readSession(hex: string): Session | undefined {
   if (!/^([0-9a-f]{2})+$/.test(hex)) return undefined;
   const [hello, own, config, ...more] = packetsOf(hex);
   if (hello === undefined || own === undefined || config === undefined) return undefined;
-  // Protocol, timeout in milliseconds, session id: a server that lets nobody in answers with zeros.
+  // Protocol, timeout in milliseconds, session id. A server that rejects the session answers with zeros.
   const timeout = hello.slice(8, 16);
   const id = hello.slice(16, 32);
   if (id.length < 16 || /^0*$/.test(timeout) || /^0*$/.test(id)) return undefined;
@@ -59,19 +59,19 @@ const GET_ACL = "00000007";
 const answerTo = (xid: string, packets: readonly string[]): string | undefined =>
   packets.find((packet) => packet.startsWith(xid));
 
-/** Payloads, as hexadecimal digits; what is not whole is not there. */
+/** The payloads in hexadecimal, without an incomplete last one. */
 export function packetsOf(hex: string): readonly string[] {
   const packets: string[] = [];
-  for (let at = 0; at + 8 <= hex.length;) {
-    const length = 2 * parseInt(hex.slice(at, at + 8), 16);
-    if (at + 8 + length > hex.length) break;
-    packets.push(hex.slice(at + 8, at + 8 + length));
-    at += 8 + length;
+  for (let offset = 0; offset + 8 <= hex.length;) {
+    const length = 2 * parseInt(hex.slice(offset, offset + 8), 16);
+    if (offset + 8 + length > hex.length) break;
+    packets.push(hex.slice(offset + 8, offset + 8 + length));
+    offset += 8 + length;
   }
   return packets;
 }
 
-/** Xid, zxid and error code; without an error the data behind its length, and the node's stat. */
+/** An answer has the xid, the zxid and an error code. On success, the data with its length and the stat follow. */
 function znodeOf(packet: string, xid: number): Znode | "none" | "unreadable" {
   if (packet.length < 32 || parseInt(packet.slice(0, 8), 16) !== xid) return "unreadable";
   const error = parseInt(packet.slice(24, 32), 16);

@@ -1,6 +1,6 @@
 /**
- * What a snapshot of an ensemble holds (`zk_backup`): a tar file of the newest snapshots and the logs since, and of what the
- * ensemble was then. It is read without ZooKeeper.
+ * Reads a backup without ZooKeeper. It is a tar file (`zk_backup`) with the newest snapshots, the later logs, and
+ * a description of the ensemble.
  *
  * @module
  */
@@ -17,8 +17,8 @@ import { readEnsemble } from "../check/member_list.ts";
 /** The last thing in a snapshot is the text `/`, with its length before it. */
 const SEAL = "000000012f";
 const LARGEST_TEXT = 64 * 1024;
-/** Only `recover` and `restore` take a young ensemble to this epoch. */
-const RECOVERED = 1_000n;
+/** A young ensemble reaches this epoch only through `recover` or `restore`. */
+const RECOVERED_EPOCH = 1_000n;
 
 /** Reads a snapshot; never throws for what the file holds. */
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
@@ -26,7 +26,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   const none = { revision: undefined, hash };
   const found: Found = { trees: 0, last: -1n, about: "" };
   try {
-    for await (const entry of tarEntries(file)) await see(entry, found);
+    for await (const entry of tarEntries(file)) await readEntry(entry, found);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
@@ -40,7 +40,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     revision: found.last,
     hash,
     damage: undefined,
-    ...(found.last >> 32n >= RECOVERED ? { recovered: true } : {}),
+    ...(found.last >> 32n >= RECOVERED_EPOCH ? { recovered: true } : {}),
     called: `zxid 0x${found.last.toString(16)}`,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
@@ -48,6 +48,7 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
 }
 
 interface Found {
+  /** The number of complete snapshot files. */
   trees: number;
   /** The last transaction. */
   last: bigint;
@@ -56,7 +57,7 @@ interface Found {
   damage?: string;
 }
 
-async function see({ name, size, content }: TarEntry, found: Found): Promise<void> {
+async function readEntry({ name, size, content }: TarEntry, found: Found): Promise<void> {
   const [, kind, digits, method] =
     /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})(?:\.(gz|snappy))?$/.exec(name) ?? [];
   if (name === "quorate-snapshot") {
@@ -70,7 +71,7 @@ async function see({ name, size, content }: TarEntry, found: Found): Promise<voi
     found.trees++;
     found.last = later(found.last, BigInt(`0x${digits}`));
   } else if (kind === "log") {
-    const last = await lastIn(content);
+    const last = await lastZxidIn(content);
     if (last !== undefined) found.last = later(found.last, last);
   }
 }
@@ -106,7 +107,7 @@ async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
 }
 
 /** The last zxid of a log, whose format txn_log.sh describes. */
-async function lastIn(log: TarEntry["content"]): Promise<bigint | undefined> {
+async function lastZxidIn(log: TarEntry["content"]): Promise<bigint | undefined> {
   let last: bigint | undefined;
   if (text(await log.take(16)).slice(0, 4) !== "ZKLG") return undefined;
   for (;;) {
@@ -121,16 +122,17 @@ async function lastIn(log: TarEntry["content"]): Promise<bigint | undefined> {
   }
 }
 
-const later = (a: bigint, b: bigint): bigint => (a > b ? a : b);
+const later = (left: bigint, right: bigint): bigint => (left > right ? left : right);
 const text = (bytes: Uint8Array): string => String.fromCharCode(...bytes);
 
-/** Of a newer minor version: what that writes an older ZooKeeper may not be able to read. */
+/** Refuses a snapshot of a newer minor version, which an older ZooKeeper may be unable to read. */
 export function cannotRestore(
   { version }: SnapshotSight,
   { node, installed }: NodeFacts,
 ): Refusal | undefined {
-  const [taken, there] = [minorOf(version), minorOf(installed)];
-  if (taken === undefined || there === undefined || taken <= there) return undefined;
+  const ofSnapshot = minorOf(version);
+  const onNode = minorOf(installed);
+  if (ofSnapshot === undefined || onNode === undefined || ofSnapshot <= onNode) return undefined;
   return {
     rule: "S22",
     evidence: `the snapshot is from ZooKeeper ${version}, and ${node} has the older ${installed}`,

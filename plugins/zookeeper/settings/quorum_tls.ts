@@ -1,6 +1,6 @@
 /**
- * TLS and SASL between servers: who can connect to whom. TLS is turned on and off while they serve; this has the settings that
- * a server should have at this moment.
+ * Turns TLS between the servers on or off while they serve, and judges which servers can connect with TLS and
+ * SASL.
  *
  * A server with `sslQuorum` connects with TLS and accepts nothing else; one without it neither connects nor listens that way.
  * So a server that was simply switched over could reach none of the others. With `portUnification` it accepts both. Hence
@@ -15,7 +15,7 @@ import { detailsOf } from "../details.ts";
 
 type Settings = Readonly<Record<string, string>>;
 
-/** Who names both keys has it done in rounds. */
+/** The switch is made in rounds if the config sets both keys. */
 const isInRounds = (wanted: Settings): boolean =>
   wanted.sslQuorum !== undefined && wanted.portUnification !== undefined;
 
@@ -26,7 +26,7 @@ interface Server {
   readonly portUnification?: string;
   readonly restartDue?: true | undefined;
 }
-/** What this voter has in its zoo.cfg; undefined where that cannot be seen, or is lost: its server still runs with it. */
+/** Undefined if this voter's zoo.cfg is unreadable, or was lost while its server runs. */
 const settingsOn = (member: Member, { nodes }: Seen): Server | undefined => {
   const facts = nodes[member.node ?? ""];
   const { noConfig, restartDue } = detailsOf(facts);
@@ -42,31 +42,32 @@ export function atThisMoment(
   seen: Seen,
 ): ZooKeeperOptions {
   if (!isInRounds(options.settings)) return options;
-  // Lost, and written like that of a new server (`configuring`).
+  // A lost zoo.cfg is written like that of a new server.
   if (detailsOf(own).noConfig) return toJoin(options, "", seen);
-  const all = settingsOf(seen);
-  // What differs then is refused (`unseenVoter`): one that is not seen may be in an earlier round.
-  if (all.includes(undefined) || all.every((s) => connects(s, options.settings))) return options;
-  const takeBoth = all.every((s) => !s?.restartDue && isTrue(s?.portUnification));
-  return inBetween(options, takeBoth ? options.settings : own.settings ?? {});
+  const servers = settingsOf(seen);
+  // An unchecked server may be in an earlier round, so any drift is then refused (`unseenVoter`).
+  if (servers.includes(undefined) || servers.every((s) => connectsAsWanted(s, options.settings))) {
+    return options;
+  }
+  const allAcceptBoth = servers.every((s) => !s?.restartDue && isTrue(s?.portUnification));
+  return acceptingBoth(options, allAcceptBoth ? options.settings : own.settings ?? {});
 }
 
-/** The same for a server that starts without data: it has to find the others now, also where not all of them are seen. */
+/** The same for a server without data. It must reach the others now, even if not all of them could be checked. */
 export function toJoin(
   options: ZooKeeperOptions,
   node: string,
   { members, nodes }: Seen,
 ): ZooKeeperOptions {
-  const all = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
-  if (!isInRounds(options.settings)) return likeOthers(options, all.filter((s) => s !== undefined));
-  const isThrough = (server: Server) =>
-    connects(server, options.settings) &&
+  const servers = settingsOf({ members: members.filter((m) => m.node !== node), nodes });
+  if (!isInRounds(options.settings)) return likeOthers(options, servers.filter((s) => s !== undefined));
+  const hasFinished = (server: Server) =>
+    connectsAsWanted(server, options.settings) &&
     isTrue(server.portUnification) === isTrue(options.settings.portUnification);
-  const others = all.filter((s) => s !== undefined);
-  return others.every((s) => connects(s, options.settings)) &&
-      (others.length === all.length || others.every(isThrough))
-    ? options
-    : inBetween(options, others[0] ?? {});
+  const others = servers.filter((s) => s !== undefined);
+  const allHaveSwitched = others.every((server) => connectsAsWanted(server, options.settings));
+  const noneCanBeBehind = others.length === servers.length || others.every(hasFinished);
+  return allHaveSwitched && noneCanBeBehind ? options : acceptingBoth(options, others[0] ?? {});
 }
 
 /** A switch in one step is refused for the members (`switchedAtOnce`). A server that made it alone could not reach them. */
@@ -79,12 +80,12 @@ function likeOthers(options: ZooKeeperOptions, others: readonly Server[]): ZooKe
     : options;
 }
 
-/** It runs with this way to connect to others. */
-const connects = (s: Server | undefined, wanted: Settings): boolean =>
-  !s?.restartDue && isTrue(s?.sslQuorum) === isTrue(wanted.sslQuorum);
+/** Whether the running server already makes its connections as desired. */
+const connectsAsWanted = (server: Server | undefined, wanted: Settings): boolean =>
+  !server?.restartDue && isTrue(server?.sslQuorum) === isTrue(wanted.sslQuorum);
 
 /** A server that accepts both, and connects as these settings say. */
-const inBetween = (options: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
+const acceptingBoth = (options: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperOptions => ({
   ...options,
   settings: { ...options.settings, portUnification: "true", sslQuorum: String(isTrue(sslQuorum)) },
 });
@@ -93,7 +94,7 @@ const inBetween = (options: ZooKeeperOptions, { sslQuorum }: Server): ZooKeeperO
 export const usesTls = ({ sslQuorum, portUnification }: Settings): boolean =>
   isTrue(sslQuorum) || isTrue(portUnification);
 
-/** A voter on another node of which it is not known how it talks. */
+/** A voter on another node whose TLS settings are unknown. */
 export const unseenVoter = (node: string, seen: Observation): Member | undefined =>
   voters(seen).find((m) => m.node !== node && settingsOn(m, seen) === undefined);
 
@@ -110,11 +111,12 @@ export const bySasl: Reaches = (from, to) =>
     ? isTrue(to["quorum.auth.enableSasl"])
     : !isTrue(to["quorum.auth.serverRequireSasl"]);
 
-/** A voter with which this node could not talk any more once its zoo.cfg says this. */
+/** The node of a voter that would lose its connection to `node` with the `next` settings. */
 export function cutOff(node: string, next: Settings, seen: Observation, reaches = byTls): string | undefined {
   const other = voters(seen).find((member) => {
-    const there = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
-    return member.node !== node && there !== undefined && !(reaches(next, there) && reaches(there, next));
+    const present = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
+    return member.node !== node && present !== undefined &&
+      !(reaches(next, present) && reaches(present, next));
   });
   return other?.node;
 }

@@ -12,16 +12,16 @@ export function switchedAtOnce(
   { node, settings }: Extract<Change, { readonly case: "repairConfig" }>,
   seen: Observation,
 ): Refusal | undefined {
-  const there = seen.nodes[node.name]?.settings;
-  if (there === undefined) return undefined;
-  const stranger = Object.keys(settings).some((key) => key.startsWith("quorum.auth."))
-    ? cutOff(node.name, { ...there, ...settings }, seen, bySasl)
+  const present = seen.nodes[node.name]?.settings;
+  if (present === undefined) return undefined;
+  const cutOffBySasl = Object.keys(settings).some((key) => key.startsWith("quorum.auth."))
+    ? cutOff(node.name, { ...present, ...settings }, seen, bySasl)
     : undefined;
-  if (stranger !== undefined) {
+  if (cutOffBySasl !== undefined) {
     return {
       rule: "S22",
       evidence:
-        `with these settings ${node.name} could not talk to ${stranger}: only one of them would use SASL`,
+        `with these settings ${node.name} could not talk to ${cutOffBySasl}: only one of them would use SASL`,
       unblock:
         "turn SASL on in three applies. In each apply, set one more of these settings to true, in this order: quorum.auth.enableSasl, " +
         "quorum.auth.learnerRequireSasl, quorum.auth.serverRequireSasl. To turn SASL off, use the opposite order",
@@ -32,28 +32,29 @@ export function switchedAtOnce(
   if ((settings.sslQuorum ?? settings.portUnification) === undefined) return undefined;
   const silent = unseenVoter(node.name, seen);
   if (silent !== undefined) {
-    const who = silent.node ?? `server ${silent.id}`;
-    if (detailsOf(seen.nodes[who]).noConfig !== undefined) {
+    const name = silent.node ?? `server ${silent.id}`;
+    if (detailsOf(seen.nodes[name]).noConfig !== undefined) {
       return {
         rule: "S22",
-        evidence: `zoo.cfg on ${who} is missing or has no dataDir, so it is unknown whether ${who} uses TLS`,
-        unblock: `write zoo.cfg on ${who} by hand, with the settings of the running server, and apply again`,
-        reason: { kind: "unsupported", what: "configLost", node: who },
-        preconditions: [{ kind: "hostSetting", node: who, setting: "dataDir" }],
+        evidence:
+          `zoo.cfg on ${name} is missing or has no dataDir, so it is unknown whether ${name} uses TLS`,
+        unblock: `write zoo.cfg on ${name} by hand, with the settings of the running server, and apply again`,
+        reason: { kind: "unsupported", what: "configLost", node: name },
+        preconditions: [{ kind: "hostSetting", node: name, setting: "dataDir" }],
       };
     }
     return {
       rule: "S24",
-      evidence: `${who} cannot be asked whether it uses TLS, and all servers must switch together`,
-      unblock: `bring ${who} back, or put its host under nodes:`,
+      evidence: `${name} cannot be asked whether it uses TLS, and all servers must switch together`,
+      unblock: `bring ${name} back, or put its host under nodes:`,
       reason: { kind: "memberSilent", member: silent.id, node: silent.node },
     };
   }
-  const other = cutOff(node.name, { ...there, ...settings }, seen);
-  return other === undefined ? undefined : {
+  const cutOffByTls = cutOff(node.name, { ...present, ...settings }, seen);
+  return cutOffByTls === undefined ? undefined : {
     rule: "S22",
     evidence:
-      `with these settings ${node.name} could not talk to ${other}: one of them would use TLS, and the other would not`,
+      `with these settings ${node.name} could not talk to ${cutOffByTls}: one of them would use TLS, and the other would not`,
     unblock:
       'under options.settings, set both sslQuorum: "true" and portUnification: "false" (or both to "false" ' +
       "to turn TLS off). Quorate then switches all servers over in rounds",

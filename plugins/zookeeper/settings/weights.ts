@@ -1,6 +1,7 @@
 /**
- * Quorums of groups and weights (`group.N`, `weight.N`). Quorate keeps the servers of such an ensemble, and leaves the list to
- * a person: ZooKeeper takes no incremental change of it, and which one keeps the quorum follows from more than a count.
+ * Quorums of groups and weights (`group.N`, `weight.N`). Quorate repairs such servers, but leaves changes of the
+ * list to an operator. ZooKeeper accepts no incremental change of it, and a count of votes does not show whether
+ * one is safe.
  *
  * @module
  */
@@ -18,15 +19,15 @@ export const weighing = (config: string): Settings =>
     }),
   );
 
-/** The same text for all settings that count votes in the same way: a running server also tells weights of 1, the default. */
+/**
+ * The groups and weights in a canonical form. A running server also reports the default weight of 1, which is
+ * omitted.
+ */
 export const votesIn = (settings: Settings): string =>
-  Object.entries(settings).flatMap(([key, value]) =>
-    key.startsWith("group.")
-      ? value.split(":").toSorted().join(":")
-      : key.startsWith("weight.") && value !== "1"
-      ? `${key}=${value}`
-      : []
-  ).toSorted().join(" ");
+  Object.entries(settings).flatMap(([key, value]) => {
+    if (key.startsWith("group.")) return value.split(":").toSorted().join(":");
+    return key.startsWith("weight.") && value !== "1" ? `${key}=${value}` : [];
+  }).toSorted().join(" ");
 
 /**
  * These servers hold a quorum: more than half of the weight in each of more than half of the groups; a group without weight
@@ -47,32 +48,34 @@ const weighingKey = (settings: Settings | undefined): string | undefined =>
 /**
  * How votes count for a server that serves; its zoo.cfg may have changed since it started. A server that lost its files gets the
  * same: with plain majorities it could go on leading without a quorum of the others, and these would elect a second leader.
- * Undefined where no such server tells; empty with plain majorities.
+ * Undefined if no healthy server reports it; empty with plain majorities.
  */
 export function weighedAs(seen: Observation): readonly string[] | undefined {
-  const told = voters(seen).filter((m) => m.health === "healthy")
+  const reported = voters(seen).filter((m) => m.health === "healthy")
     .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).counts ?? []);
-  return told.length === 0 ? undefined : told.find((words) => words !== "")?.split(" ") ?? [];
+  return reported.length === 0 ? undefined : reported.find((words) => words !== "")?.split(" ") ?? [];
 }
 
 /** Why this change must not be made where votes are weighed, or undefined. */
 export function weighedForbids(change: Change, seen: Observation): Refusal | undefined {
   if (change.case === "recover" || change.case === "restore") {
     // Whether the quorum is lost was judged by plain majorities.
-    const before =
+    const firstAdvice =
       "start ZooKeeper on all hosts that have their data: with their vote weights, those servers may form a quorum. If they do not, ";
-    return groupsLeft(Object.keys(seen.nodes), seen, change.case === "recover" ? before : "");
+    return leftoverGroupsForbid(Object.keys(seen.nodes), seen, change.case === "recover" ? firstAdvice : "");
   }
-  const apart = countsApart(change, seen);
-  if (apart !== undefined) return apart;
-  const found = voters(seen).flatMap((m) => {
-    const settings = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+  const mismatch = differsFromRunning(change, seen);
+  if (mismatch !== undefined) return mismatch;
+  const found = voters(seen).flatMap((member) => {
+    const settings = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
     const key = weighingKey(settings);
-    return settings === undefined || key === undefined ? [] : [{ node: m.node ?? m.name, settings, key }];
+    return settings === undefined || key === undefined
+      ? []
+      : [{ node: member.node ?? member.name, settings, key }];
   })[0];
   if (found === undefined) {
     return change.case === "add" || change.case === "replace"
-      ? groupsLeft([change.node.name], seen)
+      ? leftoverGroupsForbid([change.node.name], seen)
       : undefined;
   }
   const { node, settings, key } = found;
@@ -99,18 +102,28 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
   };
 }
 
+/** The nodes whose servers a change may start with their present zoo.cfg. */
+function startedNodes(change: Change, seen: Observation): readonly string[] {
+  switch (change.case) {
+    case "repairConfig":
+      // The others may be restarted, too, for the list of servers (`finishRoll`).
+      return change.latchOnly ? [] : voters(seen).flatMap((m) => m.node ?? []);
+    case "repairCrashed":
+    case "upgrade":
+    case "downgrade":
+      return [change.node.name];
+    case "restart":
+      return change.nodes.map(({ name }) => name);
+    default:
+      return [];
+  }
+}
+
 /** A server that starts with other groups or weights than the others run with could lead beside their leader. */
-function countsApart(change: Change, seen: Observation): Refusal | undefined {
+function differsFromRunning(change: Change, seen: Observation): Refusal | undefined {
   const running = weighedAs(seen);
-  if (running === undefined) return nextApart(change, seen);
-  const starts = change.case === "repairConfig" && !change.latchOnly
-    // The others may be restarted, too, for the list of servers (`finishRoll`).
-    ? voters(seen).flatMap((m) => m.node ?? [])
-    : change.case === "repairCrashed" || change.case === "upgrade" || change.case === "downgrade"
-    ? [change.node.name]
-    : change.case === "restart"
-    ? change.nodes.map((n) => n.name)
-    : [];
+  if (running === undefined) return filesDiffer(change, seen);
+  const starts = startedNodes(change, seen);
   const votes = votesIn(weighing(running.join("\n")));
   const node = starts.find((name) => (detailsOf(seen.nodes[name]).nextCounts ?? votes) !== votes);
   return node === undefined ? undefined : {
@@ -127,8 +140,8 @@ function countsApart(change: Change, seen: Observation): Refusal | undefined {
   };
 }
 
-/** The same where no server tells how votes count: then all have to start with the same. */
-function nextApart(change: Change, seen: Observation): Refusal | undefined {
+/** If no running server reports its groups and weights, all must start with the same ones. */
+function filesDiffer(change: Change, seen: Observation): Refusal | undefined {
   if (change.case !== "restart" && change.case !== "repairCrashed") return undefined;
   const next = voters(seen).flatMap(({ node = "" }) => {
     const votes = detailsOf(seen.nodes[node]).nextCounts;
@@ -150,14 +163,19 @@ function nextApart(change: Change, seen: Observation): Refusal | undefined {
  * The server on such a node gets an id that is in none of these groups, and ZooKeeper would not start with them
  * (`QuorumHierarchical.parse`).
  */
-function groupsLeft(names: readonly string[], { nodes }: Observation, before = ""): Refusal | undefined {
-  const left = names.filter((name) => weighingKey(nodes[name]?.settings) !== undefined);
-  const on = left.join(", ");
-  return left[0] === undefined ? undefined : {
+function leftoverGroupsForbid(
+  names: readonly string[],
+  { nodes }: Observation,
+  firstAdvice = "",
+): Refusal | undefined {
+  const withGroups = names.filter((name) => weighingKey(nodes[name]?.settings) !== undefined);
+  const nodeList = withGroups.join(", ");
+  return withGroups[0] === undefined ? undefined : {
     rule: "S22",
-    evidence: `zoo.cfg on ${on} has vote groups or weights that do not include the new server`,
-    unblock: `${before}delete the lines group.N and weight.N in zoo.cfg on ${on}, and run the command again`,
-    reason: { kind: "unsupported", what: "weights", node: left[0] },
-    preconditions: [{ kind: "hostSetting", node: left[0], setting: "weight.N", value: null }],
+    evidence: `zoo.cfg on ${nodeList} has vote groups or weights that do not include the new server`,
+    unblock:
+      `${firstAdvice}delete the lines group.N and weight.N in zoo.cfg on ${nodeList}, and run the command again`,
+    reason: { kind: "unsupported", what: "weights", node: withGroups[0] },
+    preconditions: [{ kind: "hostSetting", node: withGroups[0], setting: "weight.N", value: null }],
   };
 }

@@ -31,18 +31,18 @@ import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 type Members = readonly RecordedMember[];
 
 /** The host in the first peer address of a server. */
-export const hostOf = (m: Pick<RecordedMember, "peerUrls"> | undefined): string | undefined =>
-  m?.peerUrls[0] === undefined ? undefined : hostIn(m.peerUrls[0]);
+export const hostOf = (member: Pick<RecordedMember, "peerUrls"> | undefined): string | undefined =>
+  member?.peerUrls[0] === undefined ? undefined : hostIn(member.peerUrls[0]);
 
-export const hasWildcard = (m: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(m));
+export const hasWildcard = (member: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(member));
 
 /** The same server with this host in place of a wildcard. */
-export function at<M extends RecordedMember>(m: M, host: string | undefined): M {
-  const put = (url: string): string =>
+export function at<M extends RecordedMember>(member: M, host: string | undefined): M {
+  const withHost = (url: string): string =>
     host !== undefined && isWildcard(hostIn(url))
       ? url.replace(/^(\[[^\]]+\]|[^:]+)/, () => bracketed(plainHost(host)))
       : url;
-  return { ...m, peerUrls: m.peerUrls.map(put), clientUrls: m.clientUrls.map(put) };
+  return { ...member, peerUrls: member.peerUrls.map(withHost), clientUrls: member.clientUrls.map(withHost) };
 }
 
 /** The list in a node's files, as `zk_list_of` printed it. */
@@ -86,7 +86,9 @@ const listsOfOthers = (asks: Asks): readonly (Members | undefined)[] =>
 /** The details of a node that concern its own line in the list. */
 export function ownLineDetails(asks: Asks): ZooKeeperDetails {
   const host = hostOf(listedIn(asks, 1)?.find((m) => m.id === ownId(asks)));
-  const line = serverLines(outputOf(asks.list) ?? "").find((one) => one.startsWith(`server.${ownId(asks)}=`));
+  const line = serverLines(outputOf(asks.list) ?? "").find((entry) =>
+    entry.startsWith(`server.${ownId(asks)}=`)
+  );
   const bound = /;(\[.*\]|[^:;]+):\d+/.exec(line ?? "")?.[1]?.replace(/^\[|\]$/g, "");
   return {
     ...bound !== undefined && !isWildcard(bound) && { boundInList: true },
@@ -100,7 +102,7 @@ function whyUnusable(asks: Asks): ZooKeeperDetails["unusable"] {
   if (asks.resolved === undefined) return asks.loopback?.code === 0 ? "loopback" : undefined;
   const found = outputOf(asks.resolved)?.match(/^[0-9a-f.:]+(?=\s)/gm) ?? [];
   // Java prefers IPv4.
-  const address = found.find((one) => !one.includes(":")) ?? found[0];
+  const address = found.find((entry) => !entry.includes(":")) ?? found[0];
   if (address === undefined) return "unresolved";
   if (isLoopback(address)) return "loopback";
   return hostAddresses(asks)?.includes(plainHost(address)) === true ? undefined : "foreign";
@@ -115,13 +117,13 @@ export function wildcardIn({ members, nodes }: Observation): string | undefined 
 
 /** The members, each with its node's address if its own line has a wildcard. */
 export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]): Members =>
-  seen.members.map((m) => {
-    const address = nodes.find((n) => n.name === m.node)?.address;
-    if (address === undefined || detailsOf(seen.nodes[m.node ?? ""]).wildcard === undefined) {
-      return at(m, address);
+  seen.members.map((member) => {
+    const address = nodes.find((n) => n.name === member.node)?.address;
+    if (address === undefined || detailsOf(seen.nodes[member.node ?? ""]).wildcard === undefined) {
+      return at(member, address);
     }
     return at(
-      { ...m, peerUrls: m.peerUrls.map((url) => url.replace(/^(\[[^\]]+\]|[^:]+)/, "0.0.0.0")) },
+      { ...member, peerUrls: member.peerUrls.map((url) => url.replace(/^(\[[^\]]+\]|[^:]+)/, "0.0.0.0")) },
       address,
     );
   });
@@ -140,35 +142,35 @@ export function ownAddressForbids(
         (detailsOf(seen.nodes[name]).wildcard ? "" : options.settings.quorumListenOnAllIPs),
     );
   const concerned = nodes.filter((n) => getsAddress(n.name, change, seen));
-  const those = (why: ZooKeeperDetails["unusable"]) =>
+  const unusableFor = (why: ZooKeeperDetails["unusable"]) =>
     concerned.filter((n) => detailsOf(seen.nodes[n.name]).unusable === why);
-  const named = (found: readonly HostNode[]): string =>
+  const addressList = (found: readonly HostNode[]): string =>
     found.map((n) => `${n.address} on ${n.name}`).join(", ");
   const why =
     "all servers of a dynamic ensemble share one list, so each server must listen on its listed address";
-  const unnamed = [
-    ...those("loopback").filter((n) =>
-      detailsOf(seen.nodes[n.name]).wildcard !== undefined || !listensOnAll(n.name)
+  const unresolvable = [
+    ...unusableFor("loopback").filter((node) =>
+      detailsOf(seen.nodes[node.name]).wildcard !== undefined || !listensOnAll(node.name)
     ),
-    ...those("unresolved"),
+    ...unusableFor("unresolved"),
   ];
-  if (unnamed[0] !== undefined) {
+  if (unresolvable[0] !== undefined) {
     return {
       rule: "S22",
       evidence: `${why}, but these host names resolve to a loopback address or do not resolve: ${
-        named(unnamed)
+        addressList(unresolvable)
       }`,
       unblock: `set the IP address of each host in the config (${
-        unnamed.map((n) => `nodes.${n.name}.address`).join(", ")
+        unresolvable.map((n) => `nodes.${n.name}.address`).join(", ")
       }), or correct /etc/hosts there. No server needs a restart`,
-      reason: { kind: "unsupported", what: "otherAddress", node: unnamed[0].name },
-      preconditions: [{ kind: "configured", key: `nodes.${unnamed[0].name}.address` }],
+      reason: { kind: "unsupported", what: "otherAddress", node: unresolvable[0].name },
+      preconditions: [{ kind: "configured", key: `nodes.${unresolvable[0].name}.address` }],
     };
   }
-  const foreign = those("foreign").filter((n) => !listensOnAll(n.name));
+  const foreign = unusableFor("foreign").filter((n) => !listensOnAll(n.name));
   return foreign[0] === undefined ? undefined : {
     rule: "S22",
-    evidence: `${why}, but no network interface has these addresses: ${named(foreign)}`,
+    evidence: `${why}, but no network interface has these addresses: ${addressList(foreign)}`,
     unblock: `set quorumListenOnAllIPs: "true" under options.settings${
       // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
       seen.state === "held" && (seen.quorum.margin < 1 || !options.configureMembers)

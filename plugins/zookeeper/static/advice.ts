@@ -39,11 +39,11 @@ const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`,
 export const nameOf = (member: Member): string => member.node ?? `the host of server ${member.id}`;
 
 /** Adds the pause to a refusal that `options.allowPause` would lift. */
-export const orPause = (stop: Refusal): Refusal => ({
-  ...stop,
-  evidence: `${stop.evidence}, and options.allowPause is not set`,
+export const orPause = (refusal: Refusal): Refusal => ({
+  ...refusal,
+  evidence: `${refusal.evidence}, and options.allowPause is not set`,
   unblock: "set options.allowPause: true, and apply. Quorate then restarts the servers anyway, and clients " +
-    `wait a few seconds for each server that is removed or added. Alternatively, ${stop.unblock}`,
+    `wait a few seconds for each server that is removed or added. Alternatively, ${refusal.unblock}`,
   remedies: [{ do: "set", key: "options.allowPause", value: true }],
 });
 
@@ -52,18 +52,18 @@ export const orPause = (stop: Refusal): Refusal => ({
  * the new list are never in use together, because all of these servers stop before the first one starts.
  */
 export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): string {
-  const up = voters(seen).filter((m) => m.health === "healthy");
+  const healthy = voters(seen).filter((m) => m.health === "healthy");
   const ids = [
     ...Object.values(seen.nodes).map((f) => detailsOf(f).highest ?? 0),
     ...seen.members.map((m) => m.id),
   ];
-  const lacksConf = up.some((m) => detailsOf(seen.nodes[m.node ?? ""]).running === undefined);
+  const lacksConf = healthy.some((member) => detailsOf(seen.nodes[member.node ?? ""]).running === undefined);
   const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(options, seen)} there` : "";
-  const record = [seen.clusterId, Math.max(...ids.map(Number)), ...up.map((m) => serverLine(m, options))]
+  const record = [seen.clusterId, Math.max(...ids.map(Number)), ...healthy.map((m) => serverLine(m, options))]
     .join(" ");
   return "keep the lost hosts powered off, and change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on " +
     `all of ${
-      up.map(nameOf).join(", ")
+      healthy.map(nameOf).join(", ")
     }. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${
       inShell(`enter \`set /quorate "${record}"\``)
     }. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
@@ -78,8 +78,8 @@ export function finishByHand(
   seen: Observation,
   member: Member,
 ): string | undefined {
-  const all = voters(seen);
-  const healthy = all.filter((m) => m.health === "healthy");
+  const allVoters = voters(seen);
+  const healthy = allVoters.filter((m) => m.health === "healthy");
   // An unknown list may share no quorum with the recorded one.
   const isAccountedFor = (member: Member): boolean => {
     const facts = seen.nodes[member.node ?? ""];
@@ -87,20 +87,20 @@ export function finishByHand(
       (member.diverged === true || toldLists(seen).has(member.id) ||
         (facts.process === "no" && hasTheList(seen, member) === "yes"));
   };
-  const recorded = new Set(all.map((m) => m.id));
+  const recorded = new Set(allVoters.map((m) => m.id));
   const outdated = healthy.filter((m) => hasTheList(seen, m) !== "yes");
-  if (
-    !member.diverged || outdated.length === 0 || quorumOf(all.length, healthy.length).margin < 0 ||
-    runningLists(seen).some((list) => !shareQuorum(new Set(idsIn(list)), recorded))
-  ) return undefined;
-  const unknown = all.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
+  if (!member.diverged || outdated.length === 0) return undefined;
+  const hasQuorumWithoutIt = quorumOf(allVoters.length, healthy.length).margin >= 0;
+  const listsOverlap = runningLists(seen).every((list) => shareQuorum(new Set(idsIn(list)), recorded));
+  if (!hasQuorumWithoutIt || !listsOverlap) return undefined;
+  const unknown = allVoters.filter((m) => !isAccountedFor(m)).map(nameOf).join(", ");
   if (unknown !== "") {
     return `the list of servers on ${unknown} must be known first. Make each of these hosts reachable, ` +
       `and repeat this command. ${CONF_WHILE_DIVERGED}`;
   }
-  const diverged = all.filter((m) => m.diverged).map(nameOf).join(", ");
+  const diverged = allVoters.filter((m) => m.diverged).map(nameOf).join(", ");
   const hosts = outdated.map(nameOf).join(", ");
-  const lines = all.map((m) => `\`${serverLine(m, options)}\``).join(", ");
+  const lines = allVoters.map((m) => `\`${serverLine(m, options)}\``).join(", ");
   return "if another server is down and still has its data, bring it back. Otherwise finish the interrupted change of the list by hand, " +
     `during a short outage. Set policy.paused: true. Stop and disable ZooKeeper on ${diverged}. On ${hosts}, leave exactly these ` +
     `voters in zoo.cfg, each on a line of its own: ${lines}. If a server has 0.0.0.0 as its own address, keep that address. ` +
@@ -136,7 +136,9 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
 }
 
 const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
-  withConf(voters(seen).map((v) => seen.nodes[v.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)));
+  withConf(
+    voters(seen).map((version) => seen.nodes[version.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)),
+  );
 
 /** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */
 export const confByHand = (options: ZooKeeperOptions, seen: Observation): string =>
@@ -153,12 +155,13 @@ export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice 
       preconditions: [{ kind: "hostSetting", setting: WORDS, value: words }],
     };
   }
-  const also = [
+  const furtherOptions = [
     ...(options.configureMembers ? [] : ["options.configureMembers: true"]),
     ...(hasNoneToSpare(seen) && needsPause && !options.allowPause ? ["options.allowPause: true"] : []),
   ];
   return {
-    unblock: `allow the word conf: ${[set, ...also.map((key) => `set ${key}`)].join(", ")}, and apply. ` +
+    unblock:
+      `allow the word conf: ${[set, ...furtherOptions.map((key) => `set ${key}`)].join(", ")}, and apply. ` +
       `Quorate restarts the servers one at a time${
         hasNoneToSpare(seen) ? "; the service stops for a few seconds during each restart" : ""
       }`,

@@ -20,7 +20,9 @@ const ELECTION_SECONDS = 3;
 /** The other serving voters that lack the recorded list, if `fenced` leads. A vacated id gets no votes, so it blocks no election. */
 function lateElectors(fenced: Member, { seen, nodes, options }: Context): readonly HostNode[] {
   if (!isStatic(options) || !fenced.leader || vacated(seen, nodes, options) !== undefined) return [];
-  const late = voters(seen).filter((m) => m.id !== fenced.id && m.health === "healthy" && isLate(seen, m));
+  const late = voters(seen).filter((member) =>
+    member.id !== fenced.id && member.health === "healthy" && isLate(seen, member)
+  );
   return nodes.filter((n) => late.some((m) => m.node === n.name));
 }
 
@@ -30,14 +32,14 @@ export const prepareElection = (fenced: Member, context: Context) =>
 
 /** After the fence of `fenced`. */
 export const forceElection = (fenced: Member, context: Context) =>
-  lateElectors(fenced, context).map((n) =>
+  lateElectors(fenced, context).map((host) =>
     step(
-      `elect:${n.name}`,
+      `elect:${host.name}`,
       run(through(context, sh`zk_anew ${context.service} ${context.options.unit} ${ELECTION_SECONDS}`)),
       {
-        title: `restart ZooKeeper on ${n.name} with the recorded list of servers, if it finds no leader`,
-        on: node(n),
-        effect: starts(n, "itself", { stopsFirst: true }),
+        title: `restart ZooKeeper on ${host.name} with the recorded list of servers, if it finds no leader`,
+        on: node(host),
+        effect: starts(host, "itself", { stopsFirst: true }),
         timeoutMs: 120_000,
         idempotent: true,
       },

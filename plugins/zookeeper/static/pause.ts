@@ -38,9 +38,9 @@ interface Situation {
 function needsPause({ seen, nodes, options }: Situation, leaving?: Member): boolean {
   const staying = voters(seen).filter((m) => m.id !== leaving?.id);
   if (staying.length < 2 || staying.some((m) => m.health !== "healthy")) return false;
-  if (leaving === undefined ? vacated(seen, nodes, options) !== undefined : leaving.health !== "unhealthy") {
-    return false;
-  }
+  const canReuseId = leaving === undefined && vacated(seen, nodes, options) !== undefined;
+  const leaverMayVote = leaving !== undefined && leaving.health !== "unhealthy";
+  if (canReuseId || leaverMayVote) return false;
   const up = serving(seen);
   return [staying.map((m) => m.id), ...runningLists(seen).map(idsIn)]
     .some((ids) => quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 1);
@@ -69,7 +69,8 @@ export function withPause(drift: Drift, member: Member, situation: Situation): D
   const words = drift.settings[WORDS];
   const lacksConf = options.membership === "static" && member.health === "healthy" &&
     detailsOf(seen.nodes[member.node ?? ""]).running === undefined;
-  if (words !== undefined && lacksConf && (growsAgain(seen) || options.allowPause && hasNoneToSpare(seen))) {
+  const mayPause = growsAgain(seen) || (options.allowPause && hasNoneToSpare(seen));
+  if (words !== undefined && lacksConf && mayPause) {
     return { settings: { [WORDS]: words }, mayStop: true };
   }
   if (drift.shared) return pauses(situation) ? { ...drift, mayStop: true } : { ...drift, repairs: true };

@@ -25,57 +25,65 @@ import { detailsOf } from "../details.ts";
 
 export type Ids = ReadonlySet<string>;
 export const voterIds = (seen: Observation): Ids => new Set(voters(seen).map((m) => m.id));
-export const plus = (ids: Ids, one: string): Ids => new Set([...ids, one]);
-export const without = (ids: Ids, id: string): Ids => new Set([...ids].filter((one) => one !== id));
-const told = (ids: Iterable<string>): string => [...ids].sort((a, b) => Number(a) - Number(b)).join(",");
+export const plus = (ids: Ids, id: string): Ids => new Set([...ids, id]);
+export const without = (ids: Ids, id: string): Ids => new Set([...ids].filter((other) => other !== id));
+const idsText = (ids: Iterable<string>): string => [...ids].sort((a, b) => Number(a) - Number(b)).join(",");
 
-/** A list that servers are restarted with: these, or all that it names. */
+/** A rolling restart that brings one list into effect. */
 export interface Roll {
   readonly list: Ids;
+  /** The servers that restart; by default, all of the list. */
   readonly whom?: Ids;
   /** The service may stop during these restarts (`pause.ts`). */
   readonly pauses?: boolean;
 }
 
-/** S6, for each of the restarts by which servers come to work with these lists, one after the other. */
+/**
+ * Plays these rolling restarts in order, and refuses if one could split the ensemble or lose the quorum (S6).
+ * `vacatedId` is an id that lists still count, but that no server has.
+ */
 export function costs(
   seen: Observation,
   rolls: readonly Roll[],
-  serve: Ids,
-  ghost: string | undefined,
+  servingIds: Ids,
+  vacatedId: string | undefined,
 ): Refusal | undefined {
-  // One that takes the place over votes like any other, where it is counted.
-  const gone = seen.members.some((m) => m.id === ghost && m.role !== "voter") ? undefined : ghost;
-  const order = (id: string): number => restartRank(seen, id, serve.has(id));
-  const worked = workedLists(seen);
-  // One that leads and is no member gives way before anything else (`yieldStray`).
+  // A server that has begun to reuse the id votes with it.
+  const neverVotes = seen.members.some((m) => m.id === vacatedId && m.role !== "voter")
+    ? undefined
+    : vacatedId;
+  const order = (id: string): number => restartRank(seen, id, servingIds.has(id));
+  const listInUse = listsInUse(seen);
+  // A leader that is no longer a member is stopped first (`yieldStray`).
   const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
-  const stop = stray === undefined ? leadsUnseen(seen) : missed(seen, stray);
+  const leaderRefusal = stray === undefined ? unknownLeaderForbids(seen) : missed(seen, stray);
   // With a pause all members leave that leader, and elect one of them.
-  if (stop !== undefined && !rolls.every((roll) => roll.pauses)) return stop;
-  let serves = serve;
+  if (leaderRefusal !== undefined && !rolls.every((roll) => roll.pauses)) return leaderRefusal;
+  let servingThen = servingIds;
   for (const { list: next, whom = next, pauses = growsAgain(seen) } of rolls) {
-    for (const list of [...worked.values(), next]) {
-      if (!shareQuorum(list, next, gone)) return apart(list, next);
+    for (const list of [...listInUse.values(), next]) {
+      if (!shareQuorum(list, next, neverVotes)) return listsApart(list, next);
     }
     // A server that serves nothing comes first, and is waited for; the leader comes last (`roll`, `finishRoll`).
-    for (const id of [...whom].filter((one) => worked.has(one)).sort((a, b) => order(a) - order(b))) {
-      // While it restarts each of the others has to find a majority by the list that it works with itself.
-      const up = without(serves, id);
-      const others = [...next].filter((one) => up.has(one)).map((one) => worked.get(one) ?? next);
-      const short = serves.has(id) && !pauses
+    for (const id of [...whom].filter((other) => listInUse.has(other)).sort((a, b) => order(a) - order(b))) {
+      // During this restart, each other server needs a majority of its own list.
+      const up = without(servingThen, id);
+      const others = [...next].filter((other) => up.has(other)).map((other) => listInUse.get(other) ?? next);
+      const withoutMajority = servingThen.has(id) && !pauses
         ? [next, ...others].find((list) => !isMajority(list, up))
         : undefined;
-      if (short !== undefined) return nobodySpared(short, serves, freeIds(seen));
-      worked.set(id, next);
-      serves = plus(serves, id);
+      if (withoutMajority !== undefined) {
+        return everyServerNeeded(withoutMajority, servingThen, freeIds(seen));
+      }
+      listInUse.set(id, next);
+      servingThen = plus(servingThen, id);
     }
   }
   return undefined;
 }
 
-/** By the id of the voter that works with it; of whom it is not told, the one that is recorded. */
-function workedLists(seen: Observation): Map<string, Ids> {
+/** The list that each voter uses, by its id. An unknown list counts as the recorded one. */
+function listsInUse(seen: Observation): Map<string, Ids> {
   const lists = toldLists(seen);
   return new Map(
     voters(seen).map(({ id }) => {
@@ -86,36 +94,37 @@ function workedLists(seen: Observation): Map<string, Ids> {
 }
 
 /**
- * S6: an id that nobody has is in no majority, and a server that takes it over is, in each list that names it. A list from before the
- * last change and the recorded one may share no quorum then, so not both may be in use, nor be in a zoo.cfg for the next start.
+ * Refuses the reuse of an id that would let two lists elect separate leaders (S6). A vacated id is in no majority,
+ * but a reused one votes in every list that names it. An older list may then share no quorum with the recorded
+ * one. So they must not both be in use, or in a zoo.cfg for the next start.
  */
 export function apartOnceTaken(seen: Observation): Refusal | undefined {
-  const now = voterIds(seen);
+  const recorded = voterIds(seen);
   const written = voters(seen).filter((m) => toldLists(seen).has(m.id))
     .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).written ?? []);
-  const lists = [...workedLists(seen).values(), ...written.map((list): Ids => new Set(idsIn(list)))];
-  const other = lists.some((list) => told(list) === told(now))
-    ? lists.find((list) => !shareQuorum(list, now))
+  const lists = [...listsInUse(seen).values(), ...written.map((list): Ids => new Set(idsIn(list)))];
+  const other = lists.some((list) => idsText(list) === idsText(recorded))
+    ? lists.find((list) => !shareQuorum(list, recorded))
     : undefined;
   return other && {
-    ...apart(other, now),
+    ...listsApart(other, recorded),
     unblock:
       "first repair other servers; the next run then gives all servers the list that is recorded in /quorate",
   };
 }
 
-const inBoth = (list: Ids, up: Ids): number => [...list].filter((id) => up.has(id)).length;
-const isMajority = (list: Ids, up: Ids): boolean => quorumOf(list.size, inBoth(list, up)).margin >= 0;
+const countServing = (list: Ids, up: Ids): number => [...list].filter((id) => up.has(id)).length;
+const isMajority = (list: Ids, up: Ids): boolean => quorumOf(list.size, countServing(list, up)).margin >= 0;
 
-/** `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`; an id that was given stays given. */
+/** `NAME HIGHEST server.1=…` becomes `NAME HIGHEST`, so that used ids stay recorded. */
 const forgetList = inShell(
   'set /quorate "NAME HIGHEST": the first two words of `get /quorate`, with HIGHEST raised to the highest id in the new list',
 );
 
-const apart = (list: Ids, next: Ids): Refusal => ({
+const listsApart = (list: Ids, next: Ids): Refusal => ({
   rule: "S6",
-  evidence: `some servers would use the list ${told(list)} and others ${
-    told(next)
+  evidence: `some servers would use the list ${idsText(list)} and others ${
+    idsText(next)
   }: each group could elect its own leader`,
   unblock:
     "restarts in turn could split the ensemble, so change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on all " +
@@ -125,40 +134,49 @@ const apart = (list: Ids, next: Ids): Refusal => ({
   preconditions: [{ kind: "changedByHand", what: "listsApart" }],
 });
 
-const nobodySpared = (list: Ids, serve: Ids, free: readonly string[]): Refusal => {
+const everyServerNeeded = (list: Ids, servingIds: Ids, free: readonly string[]): Refusal => {
   const former = free.filter((id) => list.has(id));
-  const { needed, healthy } = quorumOf(list.size, inBoth(list, serve));
-  return {
+  const { needed, healthy } = quorumOf(list.size, countServing(list, servingIds));
+  const refusal = {
     rule: "S6",
     evidence:
       `the change restarts servers, but the quorum needs every server that is up: ${healthy} of the servers ${
-        told(list)
+        idsText(list)
       } serve, and ${needed} are needed. The service would stop during each restart (no data is at risk)`,
-    unblock: list.size < 3
-      ? 'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "One or two servers". Or let ' +
-        "ZooKeeper manage the member list (membership: dynamic)"
-      : former.length > 0
-      ? `server ${
-        told(former)
-      } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, keep that ` +
-        "server stopped, stop all others, remove it from each zoo.cfg, and start them"
-      : "first repair other servers; `quorate status` names the unhealthy ones",
     reason: { kind: "serverNeeded", members: [...list].sort(), needed, healthy },
-    preconditions: [
-      list.size < 3
-        ? { kind: "changedByHand", what: "twoServers" }
-        : former.length > 0
-        ? { kind: "freeNode" }
-        : { kind: "serviceWorks", member: [...list].find((id) => !serve.has(id)) },
-    ],
+  } as const;
+  if (list.size < 3) {
+    return {
+      ...refusal,
+      unblock:
+        'if a short outage is acceptable, change the list by hand: docs/zookeeper.md has the steps under "One or two servers". Or let ' +
+        "ZooKeeper manage the member list (membership: dynamic)",
+      preconditions: [{ kind: "changedByHand", what: "twoServers" }],
+    };
+  }
+  if (former.length > 0) {
+    return {
+      ...refusal,
+      unblock:
+        `server ${
+          idsText(former)
+        } is no longer a member, but its vote is still counted. Add another node, which can take over that server id. Alternatively, during a planned outage, keep that ` +
+        "server stopped, stop all others, remove it from each zoo.cfg, and start them",
+      preconditions: [{ kind: "freeNode" }],
+    };
+  }
+  return {
+    ...refusal,
+    unblock: "first repair other servers; `quorate status` names the unhealthy ones",
+    preconditions: [{ kind: "serviceWorks", member: [...list].find((id) => !servingIds.has(id)) }],
   };
 };
 
 /**
- * Who leads may be no member any more, on a host that cannot be seen: who has the list of the record would not follow it. It
- * could only be one whom somebody still counts.
+ * Refuses while the leader may be a former member on an unreachable host, which servers with the recorded list
+ * would not follow. That is possible only while some list still counts a former member.
  */
-function leadsUnseen(seen: Observation): Refusal | undefined {
+function unknownLeaderForbids(seen: Observation): Refusal | undefined {
   if (freeIds(seen).length === 0 || seen.members.some((m) => m.leader)) return undefined;
   return {
     rule: "S24",
@@ -170,28 +188,31 @@ function leadsUnseen(seen: Observation): Refusal | undefined {
   };
 }
 
-/** S6: without this server, which others count, each of those that serve finds a majority by its own list. */
+/** Refuses to stop this server if another one would then lack a majority of its own list (S6). */
 export function missed(seen: Observation, id: string): Refusal | undefined {
   const up = without(voting(seen), id);
-  const lists = [...toldLists(seen)].filter(([one]) => up.has(one)).map(([, list]): Ids =>
+  const lists = [...toldLists(seen)].filter(([other]) => up.has(other)).map(([, list]): Ids =>
     new Set(idsIn(list))
   );
-  const short = lists.find((list) => list.has(id) && !isMajority(list, up));
-  return short && {
+  const withoutMajority = lists.find((list) => list.has(id) && !isMajority(list, up));
+  return withoutMajority && {
     rule: "S6",
-    evidence: `server ${id} would have to stop. Then ${inBoth(short, up)} of the servers ${
-      told(short)
-    } would serve, and ${quorumOf(short.size, 0).needed} are needed`,
-    unblock: byHand(seen, id, short, up) ??
+    evidence: `server ${id} would have to stop. Then ${countServing(withoutMajority, up)} of the servers ${
+      idsText(withoutMajority)
+    } would serve, and ${quorumOf(withoutMajority.size, 0).needed} are needed`,
+    unblock: strayLeaderAdvice(seen, id, withoutMajority, up) ??
       "first repair other servers; `quorate status` names the unhealthy ones",
     reason: {
       kind: "serverNeeded",
-      members: [...short].sort(),
-      needed: quorumOf(short.size, 0).needed,
-      healthy: inBoth(short, up),
+      members: [...withoutMajority].sort(),
+      needed: quorumOf(withoutMajority.size, 0).needed,
+      healthy: countServing(withoutMajority, up),
       without: id,
     },
-    preconditions: [{ kind: "serviceWorks", member: [...short].find((one) => one !== id && !up.has(one)) }],
+    preconditions: [{
+      kind: "serviceWorks",
+      member: [...withoutMajority].find((other) => other !== id && !up.has(other)),
+    }],
   };
 }
 
@@ -217,14 +238,14 @@ export function mayBeMissed(
 }
 
 /**
- * Those with the recorded list cannot follow a leader that is no member any more. They would another one, but that it is
- * this that ails them is nothing that could be proven from outside.
+ * Advice for servers that have the recorded list, and so cannot follow a leader that is no longer a member.
+ * Quorate cannot prove that this is their only fault, so it does not stop that leader itself.
  */
-function byHand(seen: Observation, stray: string, counted: Ids, up: Ids): string | undefined {
+function strayLeaderAdvice(seen: Observation, stray: string, counted: Ids, up: Ids): string | undefined {
   const others = voters(seen).filter((member) => {
-    const f = member.node === undefined ? undefined : seen.nodes[member.node];
-    return member.health === "unhealthy" && f?.process === "yes" && counted.has(member.id) &&
-      detailsOf(f).written === listText(seen.members) && detailsOf(f).restartDue === undefined;
+    const facts = member.node === undefined ? undefined : seen.nodes[member.node];
+    return member.health === "unhealthy" && facts?.process === "yes" && counted.has(member.id) &&
+      detailsOf(facts).written === listText(seen.members) && detailsOf(facts).restartDue === undefined;
   });
   const former = seen.members.every((m) => m.id !== stray);
   if (!former || !isMajority(counted, new Set([...up, ...others.map((m) => m.id)]))) return undefined;

@@ -27,7 +27,9 @@ import {
  */
 export function mayReuseId(seen: Observation): boolean {
   const isUnknown = toldLists(seen).size === 0 && hasRecordedList(seen);
-  return seen.members.some((m) => m.role === "learner" && (isUnknown || isCounted(seen, m.id)));
+  return seen.members.some((member) =>
+    member.role === "learner" && (isUnknown || isCounted(seen, member.id))
+  );
 }
 
 export const needsLeadersList = (node: HostNode, seen: Observation): boolean =>
@@ -72,23 +74,23 @@ export function lacksLeadersList(node: HostNode, seen: Observation): Refusal | u
 }
 
 /**
- * It has taken over an id that servers count. The record has to name it until it is seen to be fenced: another server
- * would be given the id once that is free (`vacated`), and both would vote.
+ * Refuses to remove an unreachable server that has reused an id. It must stay recorded until it is fenced.
+ * Otherwise another server could get the same id (`vacated`), and both would vote.
  */
 export function atLarge(member: Member, seen: Observation): Refusal | undefined {
   const reached = member.node !== undefined && seen.nodes[member.node]?.reached === true;
-  const who = member.node ?? `the host of server ${member.id}`;
+  const name = member.node ?? `the host of server ${member.id}`;
   return reached || !isCounted(seen, member.id) ? undefined : {
     rule: "S24",
     evidence:
-      `${who} cannot be reached, so it may still run as server ${member.id}, and other servers count that vote`,
+      `${name} cannot be reached, so it may still run as server ${member.id}, and other servers count that vote`,
     unblock:
-      `bring ${who} back, so that Quorate can fence it. Alternatively, add the node to the members list again, so that it rejoins when it is back`,
+      `bring ${name} back, so that Quorate can fence it. Alternatively, add the node to the members list again, so that it rejoins when it is back`,
     reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
 
-/** A former server that others count, or may: its vote is worth having until nobody does. */
+/** Refuses to fence a former member while other servers may still count its vote (S7). */
 export function stillCounted(
   options: ZooKeeperOptions,
   node: HostNode,
@@ -97,23 +99,23 @@ export function stillCounted(
   const { view } = seen.nodes[node.name] ?? {};
   const id = view?.linearizable === "yes" ? view.identity?.memberId : undefined;
   if (id === undefined) return undefined;
-  const counts = runningLists(seen).find((list) =>
+  const countingList = runningLists(seen).find((list) =>
     addressIn(list, id)?.split("|").includes(peerAddress(node, options))
   );
-  // Of whom the others say nothing bad it may be the vote that holds the quorum.
+  // A voter with an unknown list may need this vote for its quorum.
   const silent = voters(seen).find((m) => mayUseOlderList(seen, m));
-  if (counts === undefined && silent !== undefined) {
-    const who = silent.node ?? `server ${silent.id}`;
+  if (countingList === undefined && silent !== undefined) {
+    const name = silent.node ?? `server ${silent.id}`;
     return {
       rule: "S7",
-      evidence: `${node.name} is no longer a member, but ${who} may still count its vote`,
-      unblock: `make ${who} reachable; the next run continues`,
+      evidence: `${node.name} is no longer a member, but ${name} may still count its vote`,
+      unblock: `make ${name} reachable; the next run continues`,
       reason: { kind: "listNotSeen", member: silent.id },
     };
   }
-  return counts === undefined ? undefined : {
+  return countingList === undefined ? undefined : {
     rule: "S7",
-    evidence: `${node.name} is no longer a member, but some servers still count its vote (${counts})`,
+    evidence: `${node.name} is no longer a member, but some servers still count its vote (${countingList})`,
     unblock:
       `nothing to do on ${node.name}: Quorate fences it once these servers run with the new list of servers`,
     reason: { kind: "stillCounted", node: node.name },

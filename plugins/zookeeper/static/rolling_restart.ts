@@ -49,16 +49,16 @@ export function roll(
   withPause = leaving === undefined ? pausesToGrow(context) : pauses(context, leaving),
 ) {
   if (!isStatic(context.options)) return [];
-  const stays = voters(context.seen).filter((m) => m.id !== leaving?.id)
-    .sort(inOrder(context));
-  const nodes = stays.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
+  const staying = voters(context.seen).filter((m) => m.id !== leaving?.id)
+    .sort(restartOrder(context));
+  const nodes = staying.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
   if (withPause) {
     const all = joined === undefined ? nodes : [...nodes, joined];
     return [
       ...all.map((n) => writeList(`list:${n.name}`, n, context)),
-      ...nodes.map((n) => renew(`reload:${n.name}`, n, context)),
+      ...nodes.map((n) => reloadWithPause(`reload:${n.name}`, n, context)),
       ...given(joined, (node) => [{
-        ...renew(`reload:${node.name}`, node, context),
+        ...reloadWithPause(`reload:${node.name}`, node, context),
         title: `restart ZooKeeper on ${node.name}, unless it has started with this list of servers`,
       }]),
     ];
@@ -77,25 +77,22 @@ export function roll(
 }
 
 /**
- * A change of the list that did not come to all of them is finished before another begins; also with those that are to go,
- * because a leader with an older list yet could lead beside those that go by the next one (`hasTheList`). There is nothing
- * to finish where the list has a place for one that takes it over. `also`: whose zoo.cfg differs in this, at least.
+ * Finishes an interrupted change of the list before the next one begins. That includes servers that are about to
+ * leave, because with an even older list they could elect a second leader (`hasTheList`). Nothing is finished
+ * while a vacated id waits for its new server. `also` gets the list in any case.
  */
 export function finishRoll(context: Context, also?: HostNode) {
-  if (
-    !isStatic(context.options) ||
-    also === undefined && vacated(context.seen, context.nodes, context.options) !== undefined
-  ) {
-    return [];
-  }
-  const late = voters(context.seen).filter((m) =>
-    m.node !== undefined && (m.node === also?.name || isLate(context.seen, m))
-  ).sort(inOrder(context));
+  if (!isStatic(context.options)) return [];
+  const hasVacatedId = vacated(context.seen, context.nodes, context.options) !== undefined;
+  if (also === undefined && hasVacatedId) return [];
+  const late = voters(context.seen).filter((leaving) =>
+    leaving.node !== undefined && (leaving.node === also?.name || isLate(context.seen, leaving))
+  ).sort(restartOrder(context));
   const nodes = late.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
   if (pauses(context)) {
     return nodes.length === 0 ? [] : [
       ...nodes.map((n) => writeList(`finish:${n.name}`, n, context)),
-      ...nodes.map((n) => renew(`finish-reload:${n.name}`, n, context)),
+      ...nodes.map((node) => reloadWithPause(`finish-reload:${node.name}`, node, context)),
       waitSettled("wait-finished", nodes, context.seen),
     ];
   }
@@ -113,33 +110,33 @@ export function finishRoll(context: Context, also?: HostNode) {
  * The order of restarts. If the leader has yielded, the highest id among the up-to-date servers is likely to lead by then. If
  * another server leads, its restart is refused on its node.
  */
-function inOrder({ seen }: Context): (a: Member, b: Member) => number {
+function restartOrder({ seen }: Context): (left: Member, right: Member) => number {
   const rank = (member: Member): number => restartRank(seen, member.id, member.health === "healthy");
-  return (a, b) => rank(a) - rank(b) || Number(a.id) - Number(b.id);
+  return (left, right) => rank(left) - rank(right) || Number(left.id) - Number(right.id);
 }
 
 /** Another restart, or an election, is not over yet. */
-const notSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };
+const untilSpared = { forMs: 30_000, everyMs: 500, when: "not yet spared" };
 
-/** Writes the list, and what else differs; a restart is due from then on, also after a crash in between. */
+/** Writes the list and these settings. A mark records that a restart is due, in case the run is interrupted. */
 export const writeList = <const Id extends string>(
   id: Id,
-  n: HostNode,
+  host: HostNode,
   context: Context,
   settings: Readonly<Record<string, string>> = {},
-  list = listFor(n),
+  list = listFor(host),
 ) =>
   step(
     id,
     run(
-      sh`${setKeys(n, context, settings, list)} && zk_servers ${context.options.config} ${list}`,
+      sh`${setKeys(host, context, settings, list)} && zk_servers ${context.options.config} ${list}`,
     ),
     {
       title: `write the list of servers${
         Object.keys(keysOf(settings)).map((key) => `, ${key}`).join("")
-      } into zoo.cfg on ${n.name}`,
-      on: node(n),
-      effect: configures(n, "unchanged"),
+      } into zoo.cfg on ${host.name}`,
+      on: node(host),
+      effect: configures(host, "unchanged"),
       idempotent: true,
     },
   );
@@ -153,34 +150,34 @@ const reloadWith = (node: HostNode, context: Context, list: Late) =>
   );
 
 /** Restarts a server with what its zoo.cfg says, if the others can spare it. */
-export const reload = <const Id extends string>(id: Id, n: HostNode, context: Context) =>
+export const reload = <const Id extends string>(id: Id, host: HostNode, context: Context) =>
   step(
     id,
-    reloadWith(n, context, listFor(n)),
+    reloadWith(host, context, listFor(host)),
     {
-      title: `restart ZooKeeper on ${n.name}, once the other servers have a quorum without it`,
-      on: node(n),
-      effect: restarts(n, { elects: true }),
-      retry: notSpared,
+      title: `restart ZooKeeper on ${host.name}, once the other servers have a quorum without it`,
+      on: node(host),
+      effect: restarts(host, { elects: true }),
+      retry: untilSpared,
       timeoutMs: 120_000,
       idempotent: true,
     },
   );
 
 /** The last check before a server is stopped. In a static ensemble, each server counts the majority by its own list. */
-export const mustBeSpare = (n: HostNode, context: Context) =>
+export const mustBeSpare = (host: HostNode, context: Context) =>
   step(
-    `spare:${n.name}`,
+    `spare:${host.name}`,
     run(
       isStatic(context.options)
-        ? through(context, sh`zk_may_stop ${memberId({ node: n.name })} ${listFor(n)}`)
+        ? through(context, sh`zk_may_stop ${memberId({ node: host.name })} ${listFor(host)}`)
         : sh`zk_keeps_log`,
     ),
     {
-      title: `check that the other servers can spare ${n.name}`,
-      on: node(n),
+      title: `check that the other servers can spare ${host.name}`,
+      on: node(host),
       effect: nothing,
-      retry: notSpared,
+      retry: untilSpared,
       idempotent: true,
     },
   );
@@ -189,7 +186,7 @@ export const mustBeSpare = (n: HostNode, context: Context) =>
  * The same as `reload` if no server can be spared and the service may stop for the restart (`pause.ts`). It takes the list from
  * zoo.cfg, because a late value needs a quorum, and there is none after the first of these restarts.
  */
-const renew = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
+const reloadWithPause = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
   pausing(
     id,
     node,
@@ -200,81 +197,81 @@ const renew = <const Id extends string>(id: Id, node: HostNode, context: Context
 export const restartWithPause = <const Id extends string>(id: Id, node: HostNode, context: Context) =>
   pausing(id, node, sh`zk_restart ${context.service} ${context.options.unit}`);
 
-const pausing = <const Id extends string>(id: Id, n: HostNode, command: Command) =>
+const pausing = <const Id extends string>(id: Id, host: HostNode, command: Command) =>
   step(id, run(command), {
-    title: `restart ZooKeeper on ${n.name}: the ensemble is unavailable for a few seconds`,
-    on: node(n),
-    effect: starts(n, "itself", { stopsFirst: true }),
+    title: `restart ZooKeeper on ${host.name}: the ensemble is unavailable for a few seconds`,
+    on: node(host),
+    effect: starts(host, "itself", { stopsFirst: true }),
     timeoutMs: 120_000,
     idempotent: true,
   });
 
 /**
- * Nobody with a list that lacks the leader can follow it, and the roll would take the quorum away server by server. So a
- * leader that is to go is stopped first, while all still have it in their lists, until the others have elected another.
+ * A server cannot follow a leader that its list lacks, so each restart would cost a vote. A leader that is about
+ * to leave is therefore stopped first, while all lists still name it, until the others have elected another.
  */
-export const yieldFirst = (n: HostNode | undefined, m: Member, context: Context) =>
-  given(n, (at) => [
-    step(`yield:${at.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
-      title: `stop ZooKeeper on ${at.name}, so that another server becomes the leader before the removal`,
-      on: node(at),
-      effect: restarts(at, { elects: true }),
-      onlyIf: leader(member(m.id)),
-      verify: not(leader(member(m.id))),
-      retry: notSpared,
+export const yieldFirst = (leavingNode: HostNode | undefined, leaving: Member, context: Context) =>
+  given(leavingNode, (host) => [
+    step(`yield:${host.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
+      title: `stop ZooKeeper on ${host.name}, so that another server becomes the leader before the removal`,
+      on: node(host),
+      effect: restarts(host, { elects: true }),
+      onlyIf: leader(member(leaving.id)),
+      verify: not(leader(member(leaving.id))),
+      retry: untilSpared,
       timeoutMs: 150_000,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], context.seen),
+    waitSettled(`wait-yield:${host.name}`, [], context.seen),
   ]);
 
-/** The same where the record does not name the leader any more: a run was broken off, or an election came in between. */
+/** The same for a leader that is no longer recorded, after an interrupted run or an unexpected election. */
 export const yieldStray = (context: Context) => {
   const stray = strayLeader(context.seen);
-  return given(context.nodes.find((n) => n.name === stray), (at) => [
-    step(`yield:${at.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
+  return given(context.nodes.find((n) => n.name === stray), (host) => [
+    step(`yield:${host.name}`, run(through(context, sh`zk_yield ${context.options.unit}`)), {
       title:
-        `stop ZooKeeper on ${at.name}, the leader, which is no longer a member: another server takes over`,
-      on: node(at),
-      effect: restarts(at, { elects: true }),
-      retry: notSpared,
+        `stop ZooKeeper on ${host.name}, the leader, which is no longer a member: another server takes over`,
+      on: node(host),
+      effect: restarts(host, { elects: true }),
+      retry: untilSpared,
       timeoutMs: 150_000,
       idempotent: true,
     }),
-    waitSettled(`wait-yield:${at.name}`, [], context.seen),
+    waitSettled(`wait-yield:${host.name}`, [], context.seen),
   ]);
 };
 
 /** Restarts a server that finds no leader with the list that it was started with. It may find one with the list in its zoo.cfg. */
-export const restartLeaderless = (n: HostNode, context: Context) =>
-  step(`start:${n.name}`, run(through(context, sh`zk_anew ${context.service} ${context.options.unit}`)), {
-    title: `restart ZooKeeper on ${n.name} with the list of servers that is now in its zoo.cfg`,
-    on: node(n),
-    effect: starts(n, "itself"),
+export const restartLeaderless = (host: HostNode, context: Context) =>
+  step(`start:${host.name}`, run(through(context, sh`zk_anew ${context.service} ${context.options.unit}`)), {
+    title: `restart ZooKeeper on ${host.name} with the list of servers that is now in its zoo.cfg`,
+    on: node(host),
+    effect: starts(host, "itself"),
     timeoutMs: 90_000,
     idempotent: true,
   });
 
 /**
- * It serves nothing, and finds the leader by the list that this one works with (`listToJoin`). One that only answers late is
- * restarted only if the others can spare it.
+ * Restarts a server that does not serve, with the leader's list (`listToJoin`). If it was only slow to answer, it
+ * restarts only when the others can spare it.
  */
-export const followLeader = (n: HostNode, context: Context) => {
-  const list = derived(`led:${n.name}`);
+export const followLeader = (host: HostNode, context: Context) => {
+  const list = derived(`led:${host.name}`);
   return [
-    writeList(`configure:${n.name}`, n, context, {}, list),
-    step(`start:${n.name}`, reloadWith(n, context, list), {
-      title: `restart ZooKeeper on ${n.name} with the list of servers that the leader has`,
-      on: node(n),
-      effect: starts(n, "itself"),
-      retry: notSpared,
+    writeList(`configure:${host.name}`, host, context, {}, list),
+    step(`start:${host.name}`, reloadWith(host, context, list), {
+      title: `restart ZooKeeper on ${host.name} with the list of servers that the leader has`,
+      on: node(host),
+      effect: starts(host, "itself"),
+      retry: untilSpared,
       timeoutMs: 120_000,
       idempotent: true,
     }),
     formerLeader(context.seen) === undefined
-      ? waitSettled("wait-all", [n], context.seen)
-      // No member leads before the one that does has given way (`yieldStray`), and that takes this server.
-      : step("wait-all", wait(healthy(n)), {
-        title: `wait until ${n.name} is healthy`,
+      ? waitSettled("wait-all", [host], context.seen)
+      // No member can lead until the former one has stopped (`yieldStray`), and that needs this server's vote.
+      : step("wait-all", wait(healthy(host)), {
+        title: `wait until ${host.name} is healthy`,
         timeoutMs: 120_000,
       }),
   ];

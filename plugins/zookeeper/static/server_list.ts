@@ -3,12 +3,14 @@
  * list that all should have is recorded in `/quorate`, behind the ensemble's name: `NAME HIGHEST server.1=… server.2=…`.
  * If a server's list differs from that record, a change is under way, and the record says how it has to end.
  *
- * Why lists may differ for a while. A leader counts votes by its own list, and so does whoever elects one. Two lists are
- * safe side by side if any majority of the one and any majority of the other share a server: then no two leaders can have
- * a majority each, nor can a leader by the one have missed what a leader by the other has acknowledged. They do if both
- * majorities together are more servers than there are in both lists (`shareQuorum`): so it is where one voter comes or
- * goes, ⌊n/2⌋+1 + ⌊(n+1)/2⌋+1 = n+2 of n+1, and not where one is exchanged: {1,3} of 1,2,3 and {2,4} of 1,2,4. So one
- * voter comes or goes at a time, and every server has the list before the next change begins.
+ * A server counts votes by its own list. Two lists can safely be in use together if every majority of one shares a
+ * server with every majority of the other. Then there is at most one leader, and it has every acknowledged write.
+ * That holds if the two majorities add up to more than the servers of both lists (`shareQuorum`):
+ *
+ * - It holds if one voter is added or removed: ⌊n/2⌋+1 + ⌊(n+1)/2⌋+1 = n+2, of n+1 servers.
+ * - It fails if one voter is exchanged: {1,3} is a majority of 1,2,3, and {2,4} of 1,2,4.
+ *
+ * So each change adds or removes one voter, and every server gets that list before the next change begins.
  *
  * @module
  */
@@ -28,109 +30,115 @@ import {
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
-/** The keys of a drift that are no settings: the list that a server is to get, and a restart that is due. */
+/** Drift keys that are not settings: the list that a server must get, and a pending restart. */
 export const SERVERS = "servers";
 export const RESTART = "restart";
 
-/** The voters of a list, comparable: `1=10.0.0.1:2888:3888 2=…`. */
+/** The voters of a list in a canonical form: `1=10.0.0.1:2888:3888 2=…`. */
 export const listText = (members: readonly Pick<RecordedMember, "id" | "role" | "peerUrls">[]): string =>
   members.filter((m) => m.role === "voter").toSorted((a, b) => Number(a.id) - Number(b.id))
     .map((m) => `${m.id}=${[...m.peerUrls].sort().join("|")}`).join(" ");
 
 /** The ids in such a text. */
 export const idsIn = (list: string): readonly string[] =>
-  list === "" ? [] : list.split(" ").map((one) => one.slice(0, one.indexOf("=")));
+  list === "" ? [] : list.split(" ").map((entry) => entry.slice(0, entry.indexOf("=")));
 /** Where server `id` of such a list is reached by its peers. */
 export const addressIn = (list: string, id: string): string | undefined =>
-  list.split(" ").find((one) => one.startsWith(`${id}=`))?.slice(id.length + 1);
+  list.split(" ").find((entry) => entry.startsWith(`${id}=`))?.slice(id.length + 1);
 
-/** Any majorities of two lists share a server; one that can never vote again is in none of them. */
-export function shareQuorum(a: ReadonlySet<string>, b: ReadonlySet<string>, ghost?: string): boolean {
-  const all = new Set([...a, ...b].filter((id) => id !== ghost));
-  return quorumOf(a.size, 0).needed + quorumOf(b.size, 0).needed > all.size;
+/** Whether all majorities of two lists share a server. `vacatedId` can never vote again, so it is in no majority. */
+export function shareQuorum(
+  first: ReadonlySet<string>,
+  second: ReadonlySet<string>,
+  vacatedId?: string,
+): boolean {
+  const all = new Set([...first, ...second].filter((id) => id !== vacatedId));
+  return quorumOf(first.size, 0).needed + quorumOf(second.size, 0).needed > all.size;
 }
 
-/** A node's facts are as old as this observation: in a plan later changes are judged by what is expected. */
-const isNow = (facts: NodeFacts, seen: Observation): boolean =>
+/** Whether the node's facts match the members. They do not in a plan that predicts the members after earlier changes. */
+const isCurrent = (facts: NodeFacts, seen: Observation): boolean =>
   (detailsOf(facts).servers ?? detailsOf(facts).running ?? listText(seen.members)) === listText(seen.members);
 
 /**
- * The lists that voters work with; where a plan looks ahead, the one that is recorded then. Who does not run works with what
- * its zoo.cfg says as soon as it does.
+ * The distinct lists that the voters use. A stopped server counts with the list in its zoo.cfg. If none is known,
+ * as for the later changes of a plan, it is the recorded list.
  */
 export function runningLists(seen: Observation): readonly string[] {
-  const told = toldLists(seen);
-  return told.size === 0 ? [listText(seen.members)] : [...new Set(told.values())];
+  const lists = toldLists(seen);
+  return lists.size === 0 ? [listText(seen.members)] : [...new Set(lists.values())];
 }
 /**
- * A person let the ensemble begin again (S19), and some of its servers work with a list of less than three: none of them can
- * be spared for the restart that a longer list takes. So all of them stop for some seconds, which endangers no data.
+ * Whether the ensemble is growing after a recovery (S19), and still uses a list of fewer than three servers. None
+ * can be spared for a restart, so the service stops for some seconds. That endangers no data.
  */
 export const growsAgain = (seen: Observation): boolean =>
   formerClusters(seen.nodes).size > 0 && runningLists(seen).some((list) => idsIn(list).length < 3);
 
 /**
- * The list by which a server finds the leader. It only follows a leader that a majority of its own list follows. If a change of
- * the list was broken off, that may be too few servers of the new list while the leader works with the former one, or the leader is
- * no member any more, and the new list does not name it. Then the server joins with the leader's list, as an observer if that does
- * not name it, and gets the new one together with the others.
+ * The list with which a server can find the leader. It follows only a leader that a majority of its own list
+ * follows. After an interrupted change, the recorded list may have too few such servers, or lack the leader. The
+ * server then joins with the leader's list, as an observer if that does not name it. It gets the recorded list
+ * together with the others.
  *
  * The same applies if the leader's list is two changes behind the record, and lacks this server. The two lists share no quorum
  * then. The leader's list is in use already, and an observer adds no vote to it.
  */
 export function listToJoin(seen: Observation, member: Member): string {
   const recorded = listText(seen.members);
-  const led = member.health === "healthy" ? undefined : ledBy(seen);
-  if (led === undefined) return recorded;
-  if (formerLeader(seen) !== undefined) return led;
-  const [ids, up] = [idsIn(recorded), voting(seen)];
-  const counted = new Set(idsIn(led));
-  if (!counted.has(member.id) && !shareQuorum(counted, new Set(ids))) return led;
-  return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? led : recorded;
+  const leadersList = member.health === "healthy" ? undefined : ledBy(seen);
+  if (leadersList === undefined) return recorded;
+  if (formerLeader(seen) !== undefined) return leadersList;
+  const ids = idsIn(recorded);
+  const up = voting(seen);
+  const counted = new Set(idsIn(leadersList));
+  if (!counted.has(member.id) && !shareQuorum(counted, new Set(ids))) return leadersList;
+  return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? leadersList : recorded;
 }
-/** The list that the leader works with, also where it is no member any more. */
+/** The list that the leader uses, even if it is no longer a member. */
 export function ledBy(seen: Observation): string | undefined {
   const former = seen.nodes[formerLeader(seen) ?? ""];
-  if (former !== undefined) return isNow(former, seen) ? listOf(former) : undefined;
+  if (former !== undefined) return isCurrent(former, seen) ? listOf(former) : undefined;
   return toldLists(seen).get(seen.members.find((m) => m.leader)?.id ?? "");
 }
 
-/** By the id of the voter that works with it. */
+/** The known list of each voter, by its id. */
 export const toldLists = (seen: Observation): ReadonlyMap<string, string> =>
   new Map(
     voters(seen).flatMap((member) => {
       const facts = member.node === undefined ? undefined : seen.nodes[member.node];
-      const list = facts === undefined ? undefined : listOf(facts);
-      return facts === undefined || list === undefined || !isNow(facts, seen)
-        ? []
-        : [[member.id, list] as const];
+      if (facts === undefined || !isCurrent(facts, seen)) return [];
+      const list = listOf(facts);
+      return list === undefined ? [] : [[member.id, list] as const];
     }),
   );
 const listOf = (facts: NodeFacts): string | undefined =>
   detailsOf(facts).running ?? (facts.process === "no" ? detailsOf(facts).written : undefined);
 
 /**
- * The list of a voter that is to go: a leader that goes by one from before the last change could lead beside those that
- * go by the next one, with whom that list need not share a majority. Where it cannot be asked, the latches tell: all
- * servers have had the list before any of them is latched with its voters.
+ * Whether this voter has the recorded list. An older list need not share a majority with the next one, so it could
+ * elect a second leader. If the server cannot be asked, the other nodes' latches answer: a latch names new voters
+ * only after all servers have that list.
  */
 export function hasTheList(seen: Observation, member: Member): Tri {
   const facts = member.node === undefined ? undefined : seen.nodes[member.node];
   const list = facts?.reached ? listOf(facts) : undefined;
-  // Where there is no list nobody goes by one.
+  // A stopped server without a list cannot use an old one.
   if (facts?.reached && facts.process === "no" && detailsOf(facts).written === undefined) {
     return facts.settings === undefined ? "unknown" : "yes";
   }
-  if (list !== undefined && facts !== undefined && isNow(facts, seen)) {
+  if (list !== undefined && facts !== undefined && isCurrent(facts, seen)) {
     return known(list === listText(seen.members));
   }
   const names = voters(seen).map((v) => v.node).sort().join();
-  const latches = voters(seen).flatMap((v) => {
-    const f = v === member || v.node === undefined ? undefined : seen.nodes[v.node];
-    return f?.reached ? [f.latch] : [];
+  const latches = voters(seen).flatMap((voter) => {
+    const other = voter === member || voter.node === undefined ? undefined : seen.nodes[voter.node];
+    return other?.reached ? [other.latch] : [];
   });
-  const all = latches.every((l) => typeof l === "object" && [...l.voters].sort().join() === names);
-  return all && latches.length > 0 ? "yes" : "unknown";
+  const allAgree = latches.every((latch) =>
+    typeof latch === "object" && [...latch.voters].sort().join() === names
+  );
+  return allAgree && latches.length > 0 ? "yes" : "unknown";
 }
 
 /** Whether `/quorate` has a list. Until then, Quorate has changed no list and reused no id. */
@@ -147,7 +155,7 @@ export function withholdsList(seen: Observation, member: Member): boolean {
   return facts?.view?.linearizable === "yes" && detailsOf(facts).running === undefined;
 }
 
-/** Servers, by id, that serve a read just now: those of the record, and those that run on after they were taken out. */
+/** The ids of the servers that serve reads, including removed ones that still run. */
 export const serving = (seen: Observation): ReadonlySet<string> =>
   new Set([
     ...voters(seen).filter((m) => m.health === "healthy").map((m) => m.id),
@@ -176,23 +184,24 @@ export function restartRank(seen: Observation, id: string, serves: boolean): num
 }
 
 /**
- * A voter that has not got the recorded list, and can be given it: one that serves, or one that runs and serves nothing,
- * maybe because its list does not have the leader; to restart that one costs nothing, and helps where it was not started
- * with the recorded list since. One of which nothing is known may serve.
+ * Whether a voter lacks the recorded list, and may be restarted for it. A server that runs without serving may
+ * lack the leader in its list, and its restart costs no vote. One of unknown health may be serving, so it is left
+ * alone.
  */
 export function isLate(seen: Observation, member: Member): boolean {
   const facts = member.node === undefined ? undefined : seen.nodes[member.node];
   const list = hasTheList(seen, member);
-  const there = detailsOf(facts);
-  return member.health === "healthy"
-    ? list === "no"
-    : member.health === "unhealthy" && facts?.reached === true && facts.process === "yes" && list !== "yes" &&
-      (there.restartDue !== undefined || there.written !== listText(seen.members));
+  if (member.health === "healthy") return list === "no";
+  const runsWithoutServing = member.health === "unhealthy" && facts?.reached === true &&
+    facts.process === "yes";
+  const { restartDue, written } = detailsOf(facts);
+  const startedWithOtherList = restartDue !== undefined || written !== listText(seen.members);
+  return runsWithoutServing && list !== "yes" && startedWithOtherList;
 }
 
 /**
- * What it was can be put away for good, so that another may be it (`vacated`): its data is seen on its own host, whose
- * processes can be told, nowhere else can there be more of it, and no other id is counted that nobody has.
+ * Whether this member can be retired so that another server may reuse its id (`vacated`). Its data must be on its
+ * own reachable host, no unchecked host may have a copy, and no other id may be vacant.
  */
 export const canVacate = (
   seen: Observation,
@@ -200,35 +209,38 @@ export const canVacate = (
   host: HostNode | undefined,
   nodes: readonly HostNode[],
 ): boolean => {
-  const f = host === undefined ? undefined : seen.nodes[host.name];
-  return f?.reached === true && f.process !== "unknown" && f.data.state === "present" &&
-    typeof f.data.identity === "object" && f.data.identity.memberId === member.id &&
-    unseen(seen, nodes).length === 0 && freeIds(seen).length === 0;
+  const facts = host === undefined ? undefined : seen.nodes[host.name];
+  if (facts?.reached !== true || facts.process === "unknown") return false;
+  const hasOwnData = facts.data.state === "present" && typeof facts.data.identity === "object" &&
+    facts.data.identity.memberId === member.id;
+  return hasOwnData && unseen(seen, nodes).length === 0 && freeIds(seen).length === 0;
 };
 
-/** Ids that are counted, and that no voter of the record has. */
+/** Ids that some list counts, but that no recorded voter has. */
 export const freeIds = (seen: Observation): readonly string[] => {
   const recorded = new Set(voters(seen).map((m) => m.id));
   return [...new Set(runningLists(seen).flatMap(idsIn))].filter((id) => !recorded.has(id));
 };
 
-/** Hosts of no member that cannot be seen: one may have taken an id over once, and its data may still be there. */
+/** The nodes without a member whose data is unknown. One may have reused an id earlier, and still have that data. */
 export const unseen = (seen: Observation, nodes: readonly HostNode[]): readonly string[] =>
   nodes.map((n) => n.name).filter((name) => {
-    const f = seen.nodes[name];
-    return memberOn(seen, name) === undefined && (f?.reached !== true || f.data.state === "unknown");
+    const facts = seen.nodes[name];
+    return memberOn(seen, name) === undefined && (facts?.reached !== true || facts.data.state === "unknown");
   });
 
-/** Somebody counts the vote of this id. */
+/** Whether any list in use counts the vote of this id. */
 export const isCounted = (seen: Observation, id: string): boolean =>
   runningLists(seen).some((list) => idsIn(list).includes(id));
 
 /**
- * An id that servers still count, and that nobody has: its voter was taken out of the record, its host is fenced, and
- * its data was set aside there. The fence is lifted again where that host itself is made ready to join: it does not start
- * by itself then until it is configured, and that comes after its registration. A server that is empty may take it over, as
- * a wiped one gets its own back: it has no vote before a leader has brought it up to date, and the others hold the quorum
- * meanwhile. So who is dead in an ensemble of three can be replaced, although none of the others can be spared for a restart.
+ * An id that servers still count, but that no server has: its voter is removed from the record, its host is
+ * fenced, and its data is set aside. If that host prepares to join again, its unit is disabled instead of fenced,
+ * until it is registered and configured.
+ *
+ * An empty server may reuse this id, as a wiped one does its own. It has no vote until a leader has synchronized
+ * it, and the others hold the quorum meanwhile. So a dead server of three can be replaced, although no other can
+ * be spared for a restart.
  */
 export function vacated(
   seen: Observation,
@@ -237,7 +249,7 @@ export function vacated(
 ): string | undefined {
   const [id, ...more] = freeIds(seen);
   if (id === undefined || more.length > 0) return undefined;
-  // One that has begun to take it over was registered only because all this was seen.
+  // A server that has begun to reuse the id was registered only after these conditions were checked.
   return seen.members.some((m) => m.id === id) || isRetired(id, seen, nodes, options) ? id : undefined;
 }
 
@@ -260,25 +272,27 @@ function isRetired(
   options: ZooKeeperOptions,
 ): boolean {
   const hostOf = (addresses: string | undefined) =>
-    nodes.find((n) => addresses?.split("|").includes(peerAddress(n, options)))?.name;
-  // Some may have got a list without it before it was put away.
-  const homes = runningLists(seen).flatMap((list) => addressIn(list, id) ?? []).map(hostOf);
-  const gone = homes.every((home) => {
-    const f = home === undefined ? undefined : seen.nodes[home];
-    return f?.reached === true && f.process === "no" && f.data.state === "empty" &&
-      (f.fenced === "yes" || f.fenced === "no" && f.unit.enabled === "disabled") &&
-      f.aside.some((a) => a.memberId === id && a.clusterId === seen.clusterId);
+    nodes.find((node) => addresses?.split("|").includes(peerAddress(node, options)))?.name;
+  // Some servers may already have a list without this id.
+  const hosts = runningLists(seen).flatMap((list) => addressIn(list, id) ?? []).map(hostOf);
+  const isRetiredEverywhere = hosts.every((host) => {
+    const facts = host === undefined ? undefined : seen.nodes[host];
+    if (facts?.reached !== true || facts.process !== "no" || facts.data.state !== "empty") return false;
+    const staysStopped = facts.fenced === "yes" ||
+      (facts.fenced === "no" && facts.unit.enabled === "disabled");
+    const isSetAside = facts.aside.some((data) => data.memberId === id && data.clusterId === seen.clusterId);
+    return staysStopped && isSetAside;
   });
-  const left = Object.values(seen.nodes).some((facts) =>
+  const isStillInUse = Object.values(seen.nodes).some((facts) =>
     facts.view?.identity?.memberId === id ||
     (typeof facts.data.identity === "object" && facts.data.identity.memberId === id)
   );
-  return gone && !left && unseen(seen, nodes).length === 0;
+  return isRetiredEverywhere && !isStillInUse && unseen(seen, nodes).length === 0;
 }
 
 /**
- * The id that the server of this node takes over when it joins, or has begun to. It is decided when a change is planned
- * and judged, and its registration asks for it by name.
+ * The id that this node's server reuses when it joins. It is chosen when the change is judged, and the
+ * registration fails unless it gets exactly that id.
  */
 export function takesOver(
   node: HostNode,
@@ -292,13 +306,13 @@ export function takesOver(
   return seen.members.some((m) => m.id === id) ? undefined : id;
 }
 
-/** Who leads, and is no member any more: followers that have the new list do not know it. */
+/** The node of a leader that is no longer a member. Servers with the new list cannot follow it. */
 export const strayLeader = (seen: Observation): string | undefined =>
   Object.values(seen.nodes).find(({ view }) =>
     view?.identity !== undefined && view.leaderId === view.identity.memberId &&
     seen.members.every((m) => m.id !== view.identity?.memberId)
   )?.node;
 
-/** The same where no member leads: beside one that does, it leads another ensemble. */
+/** The same, unless a member leads: then the other leader belongs to another ensemble. */
 export const formerLeader = (seen: Observation): string | undefined =>
   seen.members.some((m) => m.leader) ? undefined : strayLeader(seen);

@@ -10,19 +10,19 @@ import type { ZooKeeperOptions } from "../options.ts";
 export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOptions }> = {
   titles: fullBackupTitles,
   data: ({ options }) => `${options.zookeeper.dataDir}/version-2`,
-  take: ({ service, options: { zookeeper: o }, dir, file }) =>
+  take: ({ service, options: { zookeeper: options }, dir, file }) =>
     sh`zk_near ${[
       service,
-      o.clientPort,
-      o.java,
-      o.classPath,
-    ]} && zk_noted_backup ${o.dataDir} ${dir} ${file}`,
-  verify: ({ options: { zookeeper: o }, dir, file }) =>
-    sh`zk_verify ${dir} ${file} ${o.java} ${o.classPath} ${o.jvm} ${o.config} ${o.dataDir}`,
-  readBack: (f, revision) =>
-    sh`echo ${`0x${BigInt(revision).toString(16)}`} | tee ${`${f.dir}/before`} >${`${f.dir}/after`} && ${
-      zookeeperBackup.verify(f)
-    }`,
+      options.clientPort,
+      options.java,
+      options.classPath,
+    ]} && zk_noted_backup ${options.dataDir} ${dir} ${file}`,
+  verify: ({ options: { zookeeper: options }, dir, file }) =>
+    sh`zk_verify ${dir} ${file} ${options.java} ${options.classPath} ${options.jvm} ${options.config} ${options.dataDir}`,
+  readBack: (facts, revision) =>
+    sh`echo ${`0x${
+      BigInt(revision).toString(16)
+    }`} | tee ${`${facts.dir}/before`} >${`${facts.dir}/after`} && ${zookeeperBackup.verify(facts)}`,
 };
 
 /** By default ZooKeeper deletes no snapshot and no transaction log. */

@@ -10,8 +10,8 @@ import { detailsOf } from "../details.ts";
 export const FORMER = "former";
 
 /**
- * What an upgrade has left on the node of a server that is healthy: `{ [FORMER]: VERSION }` with the version that it runs. A run that
- * ended early may not have recorded that this version works, or has installed another one that never ran.
+ * The drift that an interrupted upgrade has left on the node of a healthy server, with its running version. The
+ * run may not have recorded that this version works, or may have installed another one that never ran.
  */
 export const unsettled = (
   { details, view }: Pick<NodeFacts, "details" | "view">,

@@ -46,7 +46,7 @@ const howToReinstall = (context: Context, version: string): string =>
 
 /** The service's own steps of an upgrade. */
 export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context: Context) {
-  const { node: n, member, from, to } = change;
+  const { node, member, from, to } = change;
   const { unit, classPath, config } = context.options;
   const impact = member.leader ? "the leader: writes stall for one election" : "a follower: writes go on";
   const warning = change.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
@@ -54,17 +54,17 @@ export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context:
     program: programOf(context),
     snapshot: snapshot(context),
     install: (how: string, howFormer: string) => ({
-      title: `install ZooKeeper ${to} on ${n.name}, without a restart`,
+      title: `install ZooKeeper ${to} on ${node.name}, without a restart`,
       command:
         sh`zk_install ${context.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
       timeoutMs: 900_000,
     }),
     restart: {
-      ...restart(n, context),
-      title: `restart ZooKeeper on ${n.name}: ${from} becomes ${to} (${impact})${warning}`,
-      ...rollback(n, context, from, to),
+      ...restart(node, context),
+      title: `restart ZooKeeper on ${node.name}: ${from} becomes ${to} (${impact})${warning}`,
+      ...rollback(node, context, from, to),
     },
-    end: endUpgrade(n, to, context),
+    end: endUpgrade(node, to, context),
   };
 }
 
@@ -77,7 +77,8 @@ const endUpgrade = (node: HostNode, version: string, context: Context) =>
 
 function settleCommand(node: HostNode, version: string, context: Context): Command {
   const { unit, classPath, config } = context.options;
-  const [address, how] = [clientAddress(node, context.options), howToReinstall(context, version)];
+  const address = clientAddress(node, context.options);
+  const how = howToReinstall(context, version);
   return sh`zk_settle ${context.service} ${unit} ${address} ${classPath} ${version} ${config} ${how}`;
 }
 
@@ -85,19 +86,19 @@ function settleCommand(node: HostNode, version: string, context: Context): Comma
  * Ends the interrupted upgrade of a healthy server that runs `version`. Another installed version has never run, and the next
  * crash would start it unwatched. So `version` is installed again, and the upgrade starts over if the config still asks for it.
  */
-export function endInterruptedUpgrade(n: HostNode, version: string, context: Context) {
-  const { installed = "another version" } = context.seen.nodes[n.name] ?? {};
+export function endInterruptedUpgrade(host: HostNode, version: string, context: Context) {
+  const { installed = "another version" } = context.seen.nodes[host.name] ?? {};
   // It is the only step, so without an effect the node would not be checked again.
   if (installed === version) {
-    return [{ ...endUpgrade(n, version, context), effect: configures(n, "unchanged") }];
+    return [{ ...endUpgrade(host, version, context), effect: configures(host, "unchanged") }];
   }
   return [
-    ...bringPackages(n, programOf(context), version),
-    step(`take-back:${n.name}`, run(settleCommand(n, version, context)), {
+    ...bringPackages(host, programOf(context), version),
+    step(`take-back:${host.name}`, run(settleCommand(host, version, context)), {
       title:
-        `install ZooKeeper ${version} again on ${n.name}: that version is still running, and ${installed} never ran there`,
-      on: node(n),
-      effect: installs(n, version),
+        `install ZooKeeper ${version} again on ${host.name}: that version is still running, and ${installed} never ran there`,
+      on: node(host),
+      effect: installs(host, version),
       idempotent: true,
       timeoutMs: 900_000,
     }),
@@ -105,31 +106,29 @@ export function endInterruptedUpgrade(n: HostNode, version: string, context: Con
 }
 
 /** Starts a server on its own data. If it stopped during its upgrade and does not start, the former version is installed again. */
-export function startOrRollBack(n: HostNode, context: Context) {
-  const { installed } = context.seen.nodes[n.name] ?? {};
-  const { former, back: program, age } = detailsOf(context.seen.nodes[n.name]);
+export function startOrRollBack(host: HostNode, context: Context) {
+  const { installed } = context.seen.nodes[host.name] ?? {};
+  const { former, back: program, age } = detailsOf(context.seen.nodes[host.name]);
   if (former !== undefined && program !== undefined) {
     const [failed] = program.split(" ");
     return [
-      ...bringPackages(n, programOf(context), former),
-      step(`start:${n.name}`, run(rollbackCommand(context, former, program)), {
-        title: `install ZooKeeper ${former} again on ${n.name} and restart it: ${failed} did not work`,
-        on: node(n),
-        effect: starts(n, "itself"),
+      ...bringPackages(host, programOf(context), former),
+      step(`start:${host.name}`, run(rollbackCommand(context, former, program)), {
+        title: `install ZooKeeper ${former} again on ${host.name} and restart it: ${failed} did not work`,
+        on: node(host),
+        effect: starts(host, "itself"),
         timeoutMs: 900_000,
         // It restarts the server, which may have become healthy since, while another one failed.
-        onlyIf: not(healthy(n)),
+        onlyIf: not(healthy(host)),
       }),
-      waitSettled("wait-all", [n], context.seen),
+      waitSettled("wait-all", [host], context.seen),
     ];
   }
+  const wasUpgraded = former !== undefined && former !== installed;
   return [
-    { ...startOwn(n, context), ...rollback(n, context, former, installed) },
-    waitServed(n, context.seen, context.joinTimeoutMs, age),
-    ...given(
-      former !== installed && former !== undefined && installed,
-      (version) => [endUpgrade(n, version, context)],
-    ),
+    { ...startOwn(host, context), ...rollback(host, context, former, installed) },
+    waitServed(host, context.seen, context.joinTimeoutMs, age),
+    ...given(wasUpgraded && installed, (version) => [endUpgrade(host, version, context)]),
   ];
 }
 

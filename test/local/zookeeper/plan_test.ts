@@ -1,14 +1,14 @@
 /** What follows from an observation: late values, drift, refusals, and the order of each case's steps. */
 import assert from "node:assert/strict";
-import type { DataFacts } from "../../../src/model/node.ts";
-import { derive, lateShell } from "../../../plugins/zookeeper/late_values.ts";
+import type { DataFacts, NodeFacts } from "../../../src/model/node.ts";
+import { derive } from "../../../plugins/zookeeper/late_values.ts";
+import { lateShell } from "../../../plugins/zookeeper/runbook.ts";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Observation, Target } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";

@@ -21,13 +21,17 @@ export interface Quorum {
 
 export const dataOf = (host: string): string => `/var/lib/ceph/mon/ceph-${host}`;
 
+/** Shell text for the name of a host's monitor. After a reinstallation, it has a suffix such as `_gen2`. */
+export const nameOn = (host: string): string =>
+  `$(sed -n s/^name=//p /var/lib/quorate/*/name 2>/dev/null | grep . || echo ${host})`;
+
 /**
  * Runs `ceph` on the host of a member, with that member's own key and no configuration. Without a quorum it would wait for
  * ever: it ends with exit code 124 after these seconds.
  */
 export function ceph(lab: Lab, host: string, command: string, seconds = 20): Promise<Finished> {
   // The monitor may listen on any address of its host.
-  const as = `-c /dev/null -m "$(hostname -I)" --name mon. --keyring ${dataOf(host)}/keyring`;
+  const as = `-c /dev/null -m "$(hostname -I)" --name mon. --keyring ${dataOf(nameOn(host))}/keyring`;
   return lab.on(host, `timeout ${seconds} ceph ${as} ${command}`);
 }
 
@@ -35,7 +39,9 @@ export function ceph(lab: Lab, host: string, command: string, seconds = 20): Pro
 export async function quorumOf(lab: Lab, host: string): Promise<Quorum | undefined> {
   const { code, stdout } = await ceph(lab, host, "quorum_status -f json");
   if (code !== 0) return undefined;
-  const { quorum_names: present, quorum_leader_name: leader, monmap } = JSON.parse(stdout);
+  const { quorum_names: present, quorum_leader_name: leader, monmap } = JSON.parse(
+    stdout.replaceAll(/_gen\d+/g, ""),
+  );
   const members = monmap.mons.map(({ name }: { name: string }) => name);
   return { fsid: monmap.fsid, epoch: monmap.epoch, members, present, leader };
 }
@@ -45,8 +51,9 @@ export async function monitorsOf(
   lab: Lab,
 ): Promise<readonly { readonly name: string; readonly cluster?: string }[]> {
   const said = await Promise.all(lab.hosts.map(async ({ name }) => {
-    const ask =
-      `pgrep -x ceph-mon >/dev/null || exit 3; timeout 10 ceph -c /dev/null daemon mon.${name} mon_status`;
+    const ask = `pgrep -x ceph-mon >/dev/null || exit 3; timeout 10 ceph -c /dev/null daemon mon.${
+      nameOn(name)
+    } mon_status`;
     // A killed host runs nothing.
     const { code, stdout } = await lab.on(name, ask).catch(() => ({ code: 3, stdout: "" }));
     if (code === 3) return [];
@@ -88,7 +95,7 @@ const KEYS = `
 
 /** The names of all `config-key` entries in the store of this member alone, whatever the others have. */
 export async function keysIn(lab: Lab, host: string): Promise<ReadonlySet<string>> {
-  const listed = await lab.must(host, `data=${dataOf(host)}${KEYS}`);
+  const listed = await lab.must(host, `data=${dataOf(nameOn(host))}${KEYS}`);
   return new Set(
     [...listed.matchAll(/^mon_config_key\t(.+)$/gm)].map(([, key = ""]) => decodeURIComponent(key)),
   );

@@ -12,6 +12,7 @@ import {
   type ServiceLayout,
 } from "quorate";
 import { type CephMonOptions, monitorOn, placeOf } from "./options.ts";
+import { withNewNames } from "./settings/new_name.ts";
 
 /** The options of one service, and the hosts that they are for. A custom playbook finds this as `options`. */
 export interface Bound {
@@ -25,7 +26,8 @@ export type Context = PlanContext<CephMonOptions>;
 export function contextOf(f: CaseContext<Bound>): Context {
   const urls = f.seen.members.flatMap((m) => [...m.peerUrls, ...m.clientUrls]);
   const isV2Only = urls.length > 0 && urls.every((url) => url.startsWith("v2:"));
-  return planContext(f, isV2Only ? { ...f.options.ceph, legacyPort: 0 } : f.options.ceph);
+  const options = withNewNames(f.options.ceph, f.seen);
+  return planContext(f, isV2Only ? { ...options, legacyPort: 0 } : options);
 }
 
 /** The unit and the data directory are named after the monitor. */

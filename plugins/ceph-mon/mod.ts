@@ -30,6 +30,7 @@ import { monitorLoad } from "./recovery/load.ts";
 import { monitorConsequences } from "./recovery/osd_maps.ts";
 import newClientShell from "./check/new_client.sh" with { type: "text" };
 import { clientConfig, newClient } from "./settings/mon_host.ts";
+import { newNameIn, renamingOf, withNewNames } from "./settings/new_name.ts";
 
 export { cephMonPhases, cephMonTable } from "./operations.ts";
 export { default as cephMonPlaybook } from "./playbook.ts";
@@ -47,83 +48,93 @@ export const cephMon = definePlugin({
   unsupportedOptions: ({ options, nodes }) =>
     Object.keys(options.ids).length === 0 ? undefined : nameTwice(options, nodes),
   backup: monitorBackup,
-  describe: ({ name, options, nodes }) => ({
-    facts: { ceph: options, nodes },
-    ...placeOf("ID"),
-    placeOn: (node) => placeOf(monitorOn(node, options)),
-    dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
-    process: "ceph-mon",
-    testsWrites: true,
-    launch: { openFile: "store.db/LOCK" },
-    programs: [
-      ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
-      ...(options.createCluster ? ["ceph-authtool"] : []),
-    ],
-    shell,
-    rareFunctions,
-    check: (node, reads) => monitorCheck(options, node, reads),
-    read: (asks, node) => readMonitor(asks, monitorOn(node, options), node.name),
-    claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
-    forbids: (change, seen) =>
-      nameTwice(options, nodes) ??
-        (change.case === "bootstrap"
-          ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen) ??
-            change.nodes.map((n) => badAddress(n, seen, options)).find((found) => found !== undefined)
-          : upgradeForbids(change, seen, name) ?? monitorForbids(change, seen, options, nodes)),
-    derived: (key, seen) =>
-      seen.state !== "held"
-        ? undefined
-        : key === "monitors"
-        ? seen.members.flatMap((m) => m.clientUrls.length === 0 ? [] : [`[${m.clientUrls.join(",")}]`]).join(
-          ",",
-        )
-        : key === "election"
-        ? electionOf(seen)
-        : undefined,
-    membership: {
-      joinsAs: "voter",
-      namesMembers: true,
-      newIds: () => "never",
-      compareClusterIds,
-      diskId: "ceph_disk_id",
-      installerIds: { of: (m) => m.id, toJoin: (node) => monitorOn(node, options) },
-      askPeers: (members, from) => askPeers(options, members, from),
-      readPeers,
-    },
-    configuration: { effective: monitorEffective(options) },
-    inspection: {
-      ports: () => portsOf(options),
-      clientConfig,
-      newClient,
-      comparison: storeComparison,
-      fatalLine,
-      // The epoch is odd during an election, and even after it.
-      elections: { termStep: 2, wonLine: "log_channel.* is new leader" },
-    },
-    upgrade: { upgrades: upgradesOf(name, options, nodes) },
-    nodeTests: [
-      { when: "member", on: memberNeeds(name, options) },
-      { when: "join", on: joinNeeds(options) },
-      { when: "restart", on: (node) => sh`ceph_can_return ${monitorOn(node, options)}` },
-      {
-        when: "rebuild",
-        on: (node) => ({
-          data: sh`ceph_test_data`,
-          emptyStart: sh`ceph_starts_empty ${monitorOn(node, options)} ${
-            addressesOf(node, options)
-          } ${options.port}`,
-        }),
+  describe({ name, options: configured, nodes }) {
+    const { options, renaming } = renamingOf(name, configured);
+    const listedNodes = nodes.filter(({ formerId }) => formerId === undefined);
+    return {
+      facts: { ceph: options, nodes },
+      ...placeOf("ID"),
+      placeOn: (node) => placeOf(monitorOn(node, options)),
+      dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
+      process: "ceph-mon",
+      testsWrites: true,
+      launch: { openFile: "store.db/LOCK" },
+      programs: [
+        ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],
+        ...(options.createCluster ? ["ceph-authtool"] : []),
+      ],
+      shell,
+      rareFunctions,
+      check: (node, reads) => monitorCheck(options, node, reads),
+      read: (asks, node) => ({
+        ...readMonitor(asks, monitorOn(node, options), node.name),
+        newName: newNameIn(asks, monitorOn(node, configured)),
+      }),
+      claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
+      forbids: (change, seen) =>
+        nameTwice(options, listedNodes) ??
+          (change.case === "bootstrap"
+            ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen) ??
+              change.nodes.map((n) => badAddress(n, seen, options)).find((found) => found !== undefined)
+            : upgradeForbids(change, seen, name) ??
+              monitorForbids(change, seen, withNewNames(options, seen), nodes)),
+      derived: (key, seen) =>
+        seen.state !== "held"
+          ? undefined
+          : key === "monitors"
+          ? seen.members.flatMap((m) => m.clientUrls.length === 0 ? [] : [`[${m.clientUrls.join(",")}]`])
+            .join(
+              ",",
+            )
+          : key === "election"
+          ? electionOf(seen)
+          : undefined,
+      membership: {
+        joinsAs: "voter",
+        namesMembers: true,
+        newIds: () => "onJoin",
+        renaming,
+        compareClusterIds,
+        diskId: "ceph_disk_id",
+        installerIds: { of: (m) => m.id, toJoin: renaming.nameOn },
+        askPeers: (members, from) => askPeers(options, members, from),
+        readPeers,
       },
-    ],
-    recovery: {
-      survey: { ...monitorSurvey(options), load: monitorLoad(name, options) },
-      consequences: (source) => monitorConsequences(source, options),
-      cannotRestore: (snapshot, on) => cannotRestore(snapshot, on) ?? osdsInSnapshot(snapshot, options),
-      withoutData: REBUILD_FROM_OSDS,
-    },
-    runbook: {
-      // Whoever types the steps of a runbook judges by what is there then.
-      lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
-    },
-  }),
+      configuration: { effective: monitorEffective(options) },
+      inspection: {
+        ports: () => portsOf(options),
+        clientConfig,
+        newClient,
+        comparison: storeComparison,
+        fatalLine,
+        // The epoch is odd during an election, and even after it.
+        elections: { termStep: 2, wonLine: "log_channel.* is new leader" },
+      },
+      upgrade: { upgrades: upgradesOf(name, options, nodes) },
+      nodeTests: [
+        { when: "member", on: memberNeeds(name, options) },
+        { when: "join", on: joinNeeds(options) },
+        { when: "restart", on: (node) => sh`ceph_can_return ${monitorOn(node, options)}` },
+        {
+          when: "rebuild",
+          on: (node) => ({
+            data: sh`ceph_test_data`,
+            emptyStart: sh`ceph_starts_empty ${monitorOn(node, options)} ${
+              addressesOf(node, options)
+            } ${options.port}`,
+          }),
+        },
+      ],
+      recovery: {
+        survey: { ...monitorSurvey(options), load: monitorLoad(name, options) },
+        consequences: (source) => monitorConsequences(source, options),
+        cannotRestore: (snapshot, on) => cannotRestore(snapshot, on) ?? osdsInSnapshot(snapshot, options),
+        withoutData: REBUILD_FROM_OSDS,
+      },
+      runbook: {
+        // Whoever types the steps of a runbook judges by what is there then.
+        lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
+      },
+    };
+  },
 });

@@ -10,8 +10,8 @@ import type { cephMonOptions } from "./options_spec.ts";
 export type CephMonOptions = OptionsOf<typeof cephMonOptions>;
 
 /** The name of a node's monitor, which is its member id. */
-export const monitorOn = (n: Pick<HostNode, "name">, options: CephMonOptions): string =>
-  options.ids[n.name] ?? n.name;
+export const monitorOn = (node: Pick<HostNode, "name" | "formerId">, options: CephMonOptions): string =>
+  node.formerId ?? options.ids[node.name] ?? node.name;
 
 export const placeOf = (id: string): Placement => ({
   unit: `ceph-mon@${id}.service`,

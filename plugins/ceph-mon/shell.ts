@@ -15,6 +15,7 @@ import osds from "./recovery/osds.sh" with { type: "text" };
 import position from "./check/position.sh" with { type: "text" };
 import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
+import newName from "./settings/new_name.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
@@ -31,6 +32,7 @@ export const cephMonShell: string = [
   settings,
   comparison,
   steps,
+  newName,
   apart,
   preflight,
   restartPreflight,

@@ -118,7 +118,7 @@ export const etcd = definePlugin({
       readPeers,
       caughtUp,
       diskId: "etcd_disk_id",
-      ...options.manifest === undefined && !options.container && { newIds: () => "always" as const },
+      newIds: () => "always",
       // etcd chooses the ids itself. An installer configures the names.
       installerIds: { of: (m) => m.name, toJoin: (node) => memberName(node.name, options) },
       recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),

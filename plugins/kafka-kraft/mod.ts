@@ -7,7 +7,6 @@ import { definePlugin, type Observation, sh, voters } from "quorate";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
 import brokerShell from "./broker/broker.sh" with { type: "text" };
-import { isBroker } from "./broker/broker.ts";
 import { judgeReplicas } from "./broker/replica_check.ts";
 import { stopCheck } from "./broker/steps.ts";
 import checkShell from "./check/check.sh" with { type: "text" };
@@ -101,8 +100,8 @@ export const kafkaKraft = definePlugin({
       askPeers: (members, from) => askPeers(options, members, from),
       readPeers,
       completeId,
-      // The roster does not have the disks of a broker's topics.
-      newIds: (seen) => isStatic(seen) || hasCombinedMember(seen) ? undefined : "always",
+      // A static quorum cannot remove a voter.
+      newIds: (seen) => isStatic(seen) ? undefined : "always",
       diskId: "kafka_disk_id",
       installerIds: {
         of: (m) => nodeIdIn(m.id),
@@ -151,9 +150,6 @@ export const kafkaKraft = definePlugin({
     upgrade: upgradeOf(name, options, nodes),
   }),
 });
-
-const hasCombinedMember = ({ members, nodes }: Observation): boolean =>
-  members.some(({ node = "" }) => isBroker(nodes[node]?.settings));
 
 function derivedValue(key: string, seen: Observation): string | undefined {
   if (key === "leader") return seen.members.find((m) => m.leader)?.peerUrls[0];

@@ -9,6 +9,7 @@ import {
   configures,
   configureStep,
   derived,
+  discardPackageData,
   given,
   type HostNode,
   type Late,
@@ -74,7 +75,11 @@ export const stage = (
   node: HostNode,
   context: Context,
   justFenced = false,
-) => [...writeUnit(node, context), stageStep(node, context, justFenced)];
+) => [
+  ...discardPackageData(node, context.seen, layout(context)),
+  ...writeUnit(node, context),
+  stageStep(node, context, justFenced),
+];
 
 export function stageStep(node: HostNode, context: Context, justFenced = false) {
   const { service, seen, options: o } = context;

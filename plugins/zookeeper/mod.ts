@@ -32,6 +32,7 @@ import { launch } from "./launch.ts";
 import dynamicPlaybook from "./playbook.ts";
 import staticPlaybook from "./static/playbook.ts";
 import { readPeers, readZooKeeper } from "./check/read.ts";
+import { withPackageDefault } from "./check/package_default.ts";
 import { logSearch } from "./check/position.ts";
 import { restartPreflightOf } from "./preflight/preflight.ts";
 import { withPause } from "./static/pause.ts";
@@ -118,7 +119,8 @@ export const zookeeper = definePlugin({
     ...givenName(options) !== "" && { prelude: () => givenName(options) },
     rareFunctions: rareFunctions(options),
     check: (node) => zookeeperCheck(options, node),
-    read: (asks, node) => withPurgeNotice(readZooKeeper(asks, options, nodes, node)),
+    read: (asks, node) =>
+      withPackageDefault(withPurgeNotice(readZooKeeper(asks, options, nodes, node)), asks),
     claims: (member, node) => member.peerUrls.includes(peerAddress(node, options)),
     forbids: (change, seen) =>
       (optionsOn && portsForbid(nodes.map((n) => optionsOn(n.name)))) ??
@@ -136,7 +138,8 @@ export const zookeeper = definePlugin({
       readPeers,
       caughtUp,
       diskId: "zk_disk_id",
-      ...!isStatic(options) && !options.container && !options.initScript &&
+      // In containers, Quorate changes no list of servers.
+      ...!options.container &&
         { newIds: () => "onJoin" as const },
       installerIds: {
         of: (m) => m.id,

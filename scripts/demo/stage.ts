@@ -68,7 +68,7 @@ const zookeeperWords: Stage["words"] = {
 };
 const cephWords: Stage["words"] = {
   join: "a monitor that copies the data first",
-  wiped: "Its monitor gets the current map and the key from the others, and then copies their data",
+  wiped: "Its monitor gets a new name, and copies all data from the others",
   failed: "retried",
 };
 export const wordsOf = (kind: Kind): Stage["words"] =>

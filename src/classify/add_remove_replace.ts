@@ -25,6 +25,7 @@ import {
   wait,
 } from "./input.ts";
 import { cannotJoin } from "./join_objection.ts";
+import { findNewName } from "./new_name.ts";
 import { findProvision, provisionReason, wasProvisioned } from "./provision.ts";
 import { removal, replacement } from "./removal.ts";
 import { diagnosisOf } from "./stalled.ts";
@@ -61,7 +62,12 @@ export function findMembership(input: Input): readonly Finding[] {
     unwanted.filter((member) => !isDead(member)).map((member) => ({ member })),
   );
   const leaving = [...deadVoters, ...liveVoters.map(({ member }) => member)];
-  return inSafeOrder(input, leaving, sortJoiners(input, absent, leaving[0]));
+  const joiners = sortJoiners(input, absent, leaving[0]);
+  const newNames = joiners.ready.flatMap((node) =>
+    deadVoters.filter((member) => hostNode(input, member.node)?.formerName !== undefined)
+      .flatMap((member) => findNewName(input, node, member) ?? [])
+  );
+  return newNames.length > 0 ? newNames : inSafeOrder(input, leaving, joiners);
 }
 
 /** Pairs each leaving member with a ready node. What is left over is a plain addition or removal. */
@@ -73,7 +79,8 @@ function inSafeOrder(
   const replacements = ready.flatMap((node, at) => {
     const member = leaving[at];
     if (member === undefined) return [];
-    return blocksSuccessor(input, member, node) ? removal(input, member) : replacement(input, member, node);
+    if (blocksSuccessor(input, member, node)) return removal(input, member, undefined, node);
+    return replacement(input, member, node);
   });
   const unreplaced = leaving.slice(ready.length + reservedPlaces);
   const deadRemovals = unreplaced.filter(isDead).map((member) => removal(input, member));

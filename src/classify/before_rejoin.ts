@@ -3,17 +3,22 @@
  *
  * @module
  */
+import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
-import { isDead } from "../rules/s05_health.ts";
-import { caseKey } from "../model/change_key.ts";
+import { allObjections, type Objection } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
-import { backoff, dueUnless, type Finding, type Input, refused } from "./input.ts";
+import { project } from "../playbook/projection.ts";
+import { isDead } from "../rules/s05_health.ts";
+import { dataFault } from "./data_fault.ts";
+import { backoff, due, dueUnless, type Finding, type Input, isChangeOf, refused } from "./input.ts";
 import { cannotJoin } from "./join_objection.ts";
+import { findLostName, findNewName } from "./new_name.ts";
 import { nodeObjection, policyObjections } from "./objections.ts";
 import { findProvision } from "./provision.ts";
-import { removal } from "./removal.ts";
+import { holdsNothing } from "./rebuild.ts";
 import { hasPackageDefault, reinstallationOf } from "./reinstalled.ts";
+import { removal } from "./removal.ts";
 
 /** The change that has to precede the join of a reinstalled host, if there is one. */
 export function beforeRejoin(
@@ -30,16 +35,39 @@ export function beforeRejoin(
       backoff(input, caseKey("retire", node.name));
     return dueUnless(refusal, { case: "retire", node, staleId: "pristine" });
   }
-  if (needs !== "newId" || isRequested) return undefined;
+  if (isRequested) return holdsNothing(facts) ? findLostName(input, node, member) : undefined;
+  if (needs === "newId") return findProvision(input, node) ?? removalForNewId(input, member, node, facts);
+  if (needs === "settings") return findProvision(input, node, undefined, dataFault(input, member, facts));
+  if (needs !== "repair") return undefined;
 
-  const provision = findProvision(input, node);
-  if (provision !== undefined) return provision;
-  // The member leaves only if it may join again.
+  const objection = input.judge.forbids({ case: "repairWiped", member, node }, input.seen);
+  if (!objection?.needsRemovalFirst) return undefined;
+  return removal(input, member, "its data is lost, and its host can be prepared only after its removal");
+}
+
+/** The member leaves only if its node may join again. */
+function removalForNewId(input: Input, member: Member, node: HostNode, facts: NodeFacts): Finding {
   const refusal = cannotJoin(input, node) ?? policyObjections(input, { case: "add", node })[0];
   if (refusal !== undefined) return refused(refusal);
-  return removal(
+  const found = removal(
     input,
     member,
-    `its data is lost, and it needs a new id because its former disk could return`,
+    "its data is lost, and it needs a new id because its former disk could return",
   );
+  if (!isChangeOf(found, "remove")) return found;
+
+  const change = { ...found.change, diskMayReturn: true } as const;
+  const objection = input.judge.forbids(change, input.seen) ?? objectionToNewName(input, member, node);
+  // The operator may also confirm that the disk is gone. The member then keeps its id.
+  if (objection !== undefined && !objection.passes) {
+    return refused(allObjections([dataFault(input, member, facts), objection]) ?? objection);
+  }
+  const [ofPolicy] = policyObjections(input, change);
+  if (ofPolicy !== undefined) return refused(ofPolicy);
+  return findNewName(input, node, member) ?? due(change);
 }
+
+/** A new member may need more than a repaired one does, such as a location in Ceph's stretch mode. */
+const objectionToNewName = ({ judge, seen }: Input, member: Member, node: HostNode): Objection | undefined =>
+  judge.renaming &&
+  judge.forbids({ case: "add", node }, project(seen, { does: "removes", member: member.id }));

@@ -28,7 +28,7 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
   const { target } = input;
   const { id } = member;
   const reinstallation = reinstallationOf(input, member);
-  const byRoster = reinstallation?.needs === "operator" ? reinstallation : undefined;
+  const byRoster = reinstallation && "why" in reinstallation ? reinstallation : undefined;
   const { node, data, volatile } = facts;
   const refusal = {
     rule: "S3",

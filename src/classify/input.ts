@@ -17,6 +17,7 @@ export interface Judge extends
   Pick<
     Service,
     | "newIds"
+    | "renaming"
     | "writes"
     | "certificates"
     | "placeOn"

@@ -4,10 +4,11 @@
  *
  * @module
  */
+import { firstName } from "../model/member_name.ts";
 import type { HostNode, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import { isSameMachine, recordedEntries } from "../model/roster.ts";
-import { isDeviceNumber, pointOf } from "../node/mount_proof.ts";
+import { pointOf } from "../node/mount_proof.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { isDead } from "../rules/s05_health.ts";
 import type { Input } from "./input.ts";
@@ -17,7 +18,8 @@ type Reinstallation =
   | { readonly needs: "repair" }
   /** The old disk may return, and `repairWiped` would keep its id. */
   | { readonly needs: "newId" }
-  | { readonly needs: "operator"; readonly why: string; readonly unblock?: string };
+  /** `settings`: the disks can be compared only after `provision`, or an operator, has configured the host. */
+  | { readonly needs: "operator" | "settings"; readonly why: string; readonly unblock?: string };
 
 /** Undefined if the host has marks or data, or if the roster cannot tell. */
 export function reinstallationOf({ seen, judge, target }: Input, member: Member): Reinstallation | undefined {
@@ -40,30 +42,55 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
     };
   }
   const [why] = entries.flatMap(({ disks }) =>
-    disks.flatMap((disk, at) => whyNotMounted(disk, at, machine, isSame) ?? [])
+    disks.flatMap((disk, at) => whyNotMounted(disk, machine.disks[at], machine, isSame) ?? [])
   );
   if (why !== undefined) return { needs: "operator", why };
+  const otherDisks = entries.flatMap((entry) => entry.otherDisks ?? []);
+  const obstacle = otherDiskObstacle(otherDisks, node, machine, isSame);
+  if (obstacle !== undefined) return obstacle;
 
-  if (newIds === "always") return { needs: "repair" };
+  if (judge.renaming !== undefined && !hasPlainDirectory(machine)) {
+    return {
+      needs: "operator",
+      why:
+        "its former disk could return with the same name, and a new name would not use its mount point or link",
+    };
+  }
   // Disks from one image share their UUID, so even a file system that looks emptied may be a new one.
-  if (newIds === "onJoin") return { needs: "newId" };
-  const replaced = entries.flatMap(({ disks }) =>
-    disks.filter((disk, at) => !isSameFileSystem(disk, machine.disks[at]))
-  );
-  // A new file system does not prove that the old one is gone: its disk may be attached or booted again.
-  if (isSame && replaced.length === 0) return { needs: "repair" };
-  return {
-    needs: "operator",
-    why: "nothing proves that its former disk is gone, and that disk could return with the same id",
-    unblock: `mount the former disk on ${node.name}, or bring the former machine back`,
-  };
+  return { needs: newIds === "always" ? "repair" : "newId" };
 }
+
+function otherDiskObstacle(
+  recorded: readonly MountedDisk[],
+  { name }: HostNode,
+  machine: Machine,
+  isSame: boolean,
+): Reinstallation | undefined {
+  for (const disk of recorded) {
+    const found = machine.otherDisks?.find(({ dataPath }) => dataPath === disk.dataPath);
+    if (found === undefined) {
+      return {
+        needs: "settings",
+        why: `it also had data in ${disk.dataPath}, which its settings no longer name`,
+        unblock: `restore the service's settings and mounts on ${name}`,
+      };
+    }
+    const why = whyNotMounted(disk, found, machine, isSame);
+    if (why !== undefined) return { needs: "operator", why: `it also had data in ${disk.dataPath}; ${why}` };
+  }
+  return undefined;
+}
+
+/** A renamed member gets a directory beside the old one. That is on another disk if the old one is a mount point or a link. */
+const hasPlainDirectory = ({ disks, hasLinkedData }: Machine): boolean =>
+  !hasLinkedData && disks.every(({ mount, dataPath }) => pointOf(mount) !== dataPath);
 
 /** The host has only the default instance of a package, to which nothing was written. */
 export const hasPackageDefault = ({ data, latch }: NodeFacts): boolean =>
   data.state === "pristine" && typeof data.identity === "object" && latch === "none";
 
 function isUnused(facts: NodeFacts): boolean {
+  if (facts.volatile !== undefined) return false;
   if (facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none") return false;
   // Blank data may be an operator's restore.
   return facts.data.state === "pristine" || (facts.process === "no" && facts.data.state === "empty");
@@ -75,15 +102,13 @@ function hasAddress({ address }: HostNode, { addresses }: NodeFacts): boolean {
   return ip === undefined || addresses?.all.includes(ip) === true;
 }
 
-/** `at`: the position of the recorded disk in the list of disks. */
 function whyNotMounted(
   recorded: MountedDisk,
-  at: number,
+  found: MountedDisk | undefined,
   machine: Machine,
   isSame: boolean,
 ): string | undefined {
-  const found = machine.disks[at];
-  if (found?.dataPath !== recorded.dataPath) {
+  if (found === undefined || firstName(found.dataPath) !== firstName(recorded.dataPath)) {
     return `the other members have recorded it in ${recorded.dataPath}`;
   }
   if (!isRoot(recorded) && recorded.mount !== found.mount) {
@@ -95,11 +120,6 @@ function whyNotMounted(
   const { fsUuid } = recorded;
   if (fsUuid === undefined || fsUuid === found.fsUuid || !machine.attached.includes(fsUuid)) return undefined;
   return `its disk is attached, but not mounted there: the UUID is ${fsUuid}`;
-}
-
-function isSameFileSystem(recorded: MountedDisk, found: MountedDisk | undefined): boolean {
-  if (recorded.fsUuid !== undefined) return recorded.fsUuid === found?.fsUuid;
-  return !isDeviceNumber(recorded.fsId) && recorded.fsId !== "0" && recorded.fsId === found?.fsId;
 }
 
 const isRoot = ({ mount }: MountedDisk): boolean => pointOf(mount) === "/";

@@ -15,10 +15,10 @@ import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { whyNotYetReplaced } from "./replaced_line.ts";
 
-/** `why` is given if the config still lists the node, which then joins again. */
-export function removal(input: Input, member: Member, why?: string): Finding {
+/** `why` is given if the config still lists the node, which then joins again. `blocked`: a successor that can join only afterwards. */
+export function removal(input: Input, member: Member, why?: string, blocked?: HostNode): Finding {
   const node = hostNode(input, member.node);
-  return dueUnless(cannotLeave(input, member), {
+  return dueUnless(cannotLeave(input, member, blocked), {
     case: "remove",
     member,
     ...node && { node },

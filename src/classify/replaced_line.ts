@@ -14,7 +14,8 @@ import { isDead } from "../rules/s05_health.ts";
 /** The last state in which this manager's config asked for a member. */
 interface LastListing {
   readonly name: string;
-  /** The addresses of the nodes under `members:`. */
+  readonly isSpare?: true;
+  /** The addresses of the nodes under `members:`, and for a spare also those under `spares:`. */
   readonly desired: readonly string[];
   /** The ids in the member list. */
   readonly members: readonly string[];
@@ -23,18 +24,19 @@ interface LastListing {
 interface Situation {
   readonly target: Target;
   readonly seen: Observation;
-  readonly service: Pick<Service, "claims" | "newIds">;
+  readonly service: Pick<Service, "claims">;
 }
 
 /** Why the edit of the config is no replacement of this member, as a sentence without a full stop; undefined if it is one. */
 export function whyNotReplaced(situation: Situation, member: Member, last: LastListing): string | undefined {
-  const { target, seen, service } = situation;
-  const successors = target.desired.filter(({ name, address }) =>
+  const { target, seen } = situation;
+  const staying = [...target.desired, ...target.spares ?? []];
+  const listed = last.isSpare ? staying : target.desired;
+  const successors = listed.filter(({ name, address }) =>
     !last.desired.includes(address) && !last.members.includes(memberOn(seen, name)?.id ?? "")
   );
-  const staying = [...target.desired, ...target.spares ?? []];
   const leaving = voters(seen).filter(({ node }) => !staying.some(({ name }) => name === node));
-  if (target.desired.length < last.desired.length || successors.length < leaving.length) {
+  if (listed.length < last.desired.length || successors.length < leaving.length) {
     return "The config has no new host in its place, so the file may be incomplete";
   }
   const departed = departedEntries(seen);
@@ -48,9 +50,6 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
   }
 
   if (!target.nodes.some(({ name }) => name === last.name)) return undefined;
-  if (service.newIds?.(seen) === "never") {
-    return `The new machine needs another name than ${last.name}, because the old one could return with the same id`;
-  }
   return whyNameIsTaken(member, last.name);
 }
 

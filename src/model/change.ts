@@ -16,7 +16,13 @@ export interface Changes {
   readonly restart: { readonly nodes: readonly HostNode[]; readonly later?: readonly HostNode[] };
   readonly add: { readonly node: HostNode };
   /** `why`: the config still asks for its node, which joins again afterwards. */
-  readonly remove: { readonly member: Member; readonly node?: HostNode; readonly why?: string };
+  readonly remove: {
+    readonly member: Member;
+    readonly node?: HostNode;
+    readonly why?: string;
+    /** The node was reinstalled, so a fence there does not keep the member's former disk from starting. */
+    readonly diskMayReturn?: true;
+  };
   /** `dead`: the old member is out of order, so it goes first; a healthy one goes last. */
   readonly replace: {
     readonly member: Member;

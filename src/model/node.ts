@@ -22,6 +22,8 @@ export interface HostNode {
   readonly labels: Readonly<Record<string, string>>;
   /** Set for a host that the config no longer has (S17): the name that it had there. */
   readonly formerName?: string;
+  /** The id of the member that such a host had. */
+  readonly formerId?: string;
 }
 
 /** Which member of which cluster: both ids as the service prints them (etcd: lower-case hex). */
@@ -52,6 +54,10 @@ export interface Machine {
   readonly id: string | undefined;
   /** The place of the data, and then that of a separate log. */
   readonly disks: readonly MountedDisk[];
+  /** The places of other data of the member's process, such as a Kafka broker's topics. */
+  readonly otherDisks?: readonly (MountedDisk & { readonly isUnused?: true })[];
+  /** The data directory is a symbolic link. */
+  readonly hasLinkedData?: true;
   /** The UUIDs of the file systems that udev knows. Only read on a node without a latch. */
   readonly attached: readonly string[];
 }
@@ -63,6 +69,7 @@ export interface RosterEntry {
   readonly peerUrl: string;
   readonly machine: Machine["id"];
   readonly disks: Machine["disks"];
+  readonly otherDisks?: readonly MountedDisk[];
 }
 
 /** What Quorate leaves on a node at the first healthy sight of a member (S3). */
@@ -405,6 +412,8 @@ export interface NodeFacts {
   readonly provisioning?: true;
   /** It has not joined yet, as far as is written there, and its unit is enabled only then. */
   readonly joining?: true;
+  /** The name that the node's member has in place of the configured one (`member_name.ts`). */
+  readonly newName?: string;
   /** The process also does other work. Without a member it keeps running on its data, and may join with that data. */
   readonly sharesProcess?: true;
   /** The node has the id of a lost member. */

@@ -113,6 +113,8 @@ export type RequestedWork =
   | ProvisionWork
   /** Removes the start guard from units that are not the service's. */
   | { readonly do: "unguard"; readonly units: readonly string[] }
+  /** Stores the name with which an empty node joins. */
+  | { readonly do: "rename"; readonly name: string }
   | { readonly do: "restart" | "transfer" }
   | { readonly do: "acceptRollback"; readonly serial: number; readonly nodes: readonly HostNode[] }
   | {

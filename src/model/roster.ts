@@ -59,9 +59,23 @@ function measuredEntry(seen: Observation, { id, node = "", peerUrls }: Member): 
   const hasOwnData = data?.state === "present" && typeof data.identity === "object" &&
     data.identity.memberId === id;
   if (machine === undefined || !hasOwnData) return undefined;
-  return { member: id, node, peerUrl: peerUrls[0] ?? "", machine: machine.id, disks: machine.disks };
+  const { disks, otherDisks } = machine;
+  // Its disk may be unmounted, and the roster must not record the file system below.
+  if (otherDisks?.some(({ isUnused }) => isUnused)) return undefined;
+  return {
+    member: id,
+    node,
+    peerUrl: peerUrls[0] ?? "",
+    machine: machine.id,
+    disks,
+    ...otherDisks && { otherDisks },
+  };
 }
 
 /** `fsId` is left out, because it may be a device number that changes with a boot. */
-const locationOf = ({ member, machine, disks }: RosterEntry): string =>
-  JSON.stringify([member, machine, disks.map(({ dataPath, mount, fsUuid }) => [dataPath, mount, fsUuid])]);
+const locationOf = ({ member, machine, disks, otherDisks = [] }: RosterEntry): string =>
+  JSON.stringify([
+    member,
+    machine,
+    [...disks, ...otherDisks].map(({ dataPath, mount, fsUuid }) => [dataPath, mount, fsUuid]),
+  ]);

@@ -7,11 +7,12 @@ look_machine_id() {
 	echo "machine=$machine_id"
 }
 
-# MOUNT [LOG_MOUNT]: the numbers of the mounts that `look` has found.
+# MOUNT LOG_MOUNT DIR: the numbers of the mounts that `look` has found, and the data directory. LOG_MOUNT may be empty.
 look_machine() {
 	look_machine_id
 	look_machine_disk "$1" disk-free.out ''
 	[ -z "$2" ] || look_machine_disk "$2" log-disk-free.out log.
+	[ ! -L "$3" ] || echo link=yes
 	[ -s latch.out ] || echo attached= /dev/disk/by-uuid/*
 }
 

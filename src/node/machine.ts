@@ -5,11 +5,11 @@
  */
 import type { DataPlace, Machine, MountedDisk, NodeFacts } from "../model/node.ts";
 import { outputOf } from "../playbook/checks/answers.ts";
-import type { Asks, Service } from "../playbook/contract/plugin.ts";
+import type { Asked, Asks, Service } from "../playbook/contract/plugin.ts";
 
 /** The line of the node check. A service that does not use the roster has none. */
 export const askMachine = ({ newIds }: Service): string =>
-  newIds === undefined ? "" : 'ask machine 0 look_machine "${looked_mount-}" "${log_mount-}"\n';
+  newIds === undefined ? "" : 'ask machine 0 look_machine "${looked_mount-}" "${log_mount-}" "$dir"\n';
 
 /** Undefined if a mount is unknown. Only root can read the firmware's UUID, so another user would get another id. */
 export function readMachine(
@@ -24,7 +24,26 @@ export function readMachine(
   if (place.log !== undefined) disks.push(diskOf(answer, "log.", place.log, latched?.log));
   if (!disks.every((disk) => disk !== undefined)) return undefined;
   const attached = valueOf(answer, "attached")?.match(/(?<=by-uuid\/)[^\s*]+/g) ?? [];
-  return { id: machineIdIn(answer), disks, attached };
+  const otherDisks = readOtherDisks(asks["other-disks"]);
+  if (otherDisks === undefined) return undefined;
+  return {
+    id: machineIdIn(answer),
+    disks,
+    ...otherDisks.length > 0 && { otherDisks },
+    ...valueOf(answer, "link") && { hasLinkedData: true },
+    attached,
+  };
+}
+
+/** A plugin's optional answer: one paragraph of `quorate_place_of` for each directory. Undefined if a mount is unknown. */
+function readOtherDisks(asked: Asked | undefined): Machine["otherDisks"] {
+  if (asked === undefined) return [];
+  const disks = outputOf(asked)?.split("\n\n").filter(Boolean).map((lines) => {
+    const place = { dataPath: valueOf(lines, "dataPath") ?? "", fsId: valueOf(lines, "fsId") ?? "" };
+    const disk = diskOf(lines, "", place, undefined);
+    return disk && valueOf(lines, "unused") ? { ...disk, isUnused: true as const } : disk;
+  });
+  return disks?.every((disk) => disk !== undefined) ? disks : undefined;
 }
 
 /** The id in the output of `look_machine_id`. It is hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */

@@ -69,7 +69,7 @@ const isSuccessor = (was: DataPlace, now: FoundPlace): boolean =>
   now.fsUuid !== undefined && now.attached.includes(now.fsUuid);
 
 /** The id has 64 bits, and a device's number fills the upper half only. */
-export const isDeviceNumber = (fsId: string): boolean => /^[0-9a-f]{1,8}0{8}$/.test(fsId);
+const isDeviceNumber = (fsId: string): boolean => /^[0-9a-f]{1,8}0{8}$/.test(fsId);
 
 /** The mount point in `ROOT POINT`, where the kernel writes a space as `\040`. */
 export const pointOf = (mount: string): string =>

@@ -95,6 +95,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...sight.toolsPending && { toolsPending: true },
     latch,
     ...machine && { machine },
+    ...sight.newName !== undefined && { newName: sight.newName },
     intent: readIntent(asks.intent),
     started,
     fenced: fencedOf(asks, fence, reading, service, process),

@@ -17,9 +17,9 @@ export function readRoster(line: string | undefined): readonly RosterEntry[] | u
 }
 
 function isEntry(value: unknown): value is RosterEntry {
-  const { member, node, peerUrl, machine = "", disks } = fieldsOf(value);
+  const { member, node, peerUrl, machine = "", disks, otherDisks = [] } = fieldsOf(value);
   return areStrings(member, node, peerUrl, machine) && Array.isArray(disks) && disks.length > 0 &&
-    disks.every(isDisk);
+    Array.isArray(otherDisks) && [...disks, ...otherDisks].every(isDisk);
 }
 
 function isDisk(value: unknown): boolean {

@@ -31,6 +31,8 @@ export function provisionSteps(
     return [step("refuse", refuse("config", why, `prepare ${n.name} by hand, or remove \`provision:\``))];
   }
   const onNode = { on: node(n), idempotent: true } as const;
+  const facts = seen.nodes[n.name];
+  const hasMarks = facts?.latch !== "none" || facts.started !== "none";
   const words = [unit, name, process, dataDir];
   return [
     ...discardPackageData(n, seen, { service: name, unit, dataDir, process, diskId }),
@@ -46,8 +48,8 @@ export function provisionSteps(
       idempotent: true,
       timeoutMs: provision.timeoutMs,
     }),
-    // The repair of a member handles the remains of its data.
-    ...given(memberOn(seen, n.name) === undefined, () => [
+    // The repair of a member handles the remains of its data, but only if a mark shows that they are remains.
+    ...given(memberOn(seen, n.name) === undefined || !hasMarks, () => [
       step(`set-format-aside:${n.name}`, run(sh`quorate_set_blank_aside ${words} ${diskId}`), {
         ...onNode,
         title: `set the data directory on ${n.name} aside, if the command has formatted it`,

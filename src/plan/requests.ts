@@ -77,6 +77,14 @@ const unguardStep = (host: HostNode, units: readonly string[]): Step =>
     },
   );
 
+const renameStep = ({ renaming }: Service, host: HostNode, name: string, seen: Observation): Step =>
+  step(`rename:${host.name}`, run(renaming?.command(host, name, seen) ?? sh`false`), {
+    title: `record on ${host.name} that it joins as ${name}`,
+    on: node(host),
+    effect: { does: "configures", node: host.name, join: "unchanged", newName: name },
+    idempotent: true,
+  });
+
 function requestedSteps(
   service: Service,
   task: Changes["task"],
@@ -90,6 +98,7 @@ function requestedSteps(
     return service.steps({ ...task, case: "task" }, context);
   }
   if (requested.do === "unguard") return [unguardStep(task.node, requested.units)];
+  if (requested.do === "rename") return [renameStep(service, task.node, requested.name, context.seen)];
   if (requested.do === "provision") return provisionSteps(service, task.node, requested, context.seen);
   if (requested.do === "acceptRollback") {
     return requested.nodes.map((host) => acceptanceStep(service.name, host, requested.serial));

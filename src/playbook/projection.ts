@@ -32,6 +32,7 @@ export function project(seen: Observation, effect: Effect): Observation {
       return withNode(seen, effect.node, (facts) => ({
         ...configured(facts, effect.join),
         ...(effect.program === undefined ? {} : { installed: effect.program }),
+        ...effect.newName !== undefined && { newName: effect.newName },
       }));
     case "provisions":
       return withNode(seen, effect.node, ({ provisioning: _, ...facts }) => ({

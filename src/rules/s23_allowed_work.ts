@@ -117,6 +117,7 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
 
 function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (requested?.do === "provision") return anyOf("provision");
+  if (requested?.do === "rename") return anyOf("add", "rejoin");
   // Whatever has permitted the guard also permits its removal.
   if (requested?.do === "unguard") return anyOf("settings", ...workKinds);
   if (task === EXPIRY_TASK) return anyOf("restart", "reboot");

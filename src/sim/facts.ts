@@ -72,6 +72,8 @@ export function factsOf(world: World, host: Host): NodeFacts {
     started,
     ...(host.marks.has("joining") ? { joining: true as const } : {}),
     lock: lockOf(host, world.time.now),
+    ...host.marks.has("name") &&
+      { newName: host.volume.disk?.memberId ?? host.marks.get("name")?.get("name") ?? "" },
     decider: host.marks.get("fenced")?.get("decider"),
     fenced: known(host.fence && host.marks.has("fenced") && !host.process),
     view,

@@ -15,10 +15,8 @@ const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 5);
 const subjects = { etcd: etcdOnFive, ZooKeeper: zookeeperOnFive, Ceph: monitorsOnFive };
 
 const events = [
-  // The old disk could be booted again, with the same name.
-  { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: ["Ceph"] },
-  // The old machine could return with the same name.
-  { event: "recreated", mount: "/ /", isNewMachine: true, needsOperator: ["Ceph"] },
+  { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: [] },
+  { event: "recreated", mount: "/ /", isNewMachine: true, needsOperator: [] },
   // A repair would fill the root disk.
   {
     event: "reinstalled without its data disk",

@@ -387,7 +387,25 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S3",
     "another machine takes over the id of a member",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", "isSame && replaced.length === 0", "replaced.length === 0"),
+    edit("src/classify/new_name.ts", "generationOf(name) > generationOf(id)", "generationOf(name) > 0"),
+  ),
+  beyond(
+    "S3",
+    "a broker is repaired without the disk of its topics",
+    ["test/unit/machines"],
+    edit("src/classify/reinstalled.ts", "entry.otherDisks ?? []", "entry.disks.slice(0, 0)"),
+  ),
+  beyond(
+    "S3",
+    "the roster forgets an unmounted disk of topics",
+    ["test/unit/machines"],
+    edit("src/model/roster.ts", "({ isUnused }) => isUnused", "() => false"),
+  ),
+  beyond(
+    "S15",
+    "a standalone ZooKeeper with writes counts as unused",
+    ["test/unit/machines"],
+    edit("plugins/zookeeper/check/package_default.ts", "Zxid: 0x0$", "Zxid: 0x"),
   ),
   beyond(
     "S17",

@@ -6,10 +6,12 @@
 import { type HostNode, quote, type RecordedMember } from "quorate";
 import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.ts";
 import { askMonHost } from "../settings/mon_host.ts";
+import { askNames } from "../settings/new_name.ts";
 
 /** `reads`: also where another monitor leads. */
 export const monitorCheck = (options: CephMonOptions, node: HostNode, reads = false): string =>
   '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n' + askMonHost +
+  askNames(monitorOn(node, options)) +
   `ceph_look ${quote(monitorOn(node, options))} ${quote(eachOf(addressesOf(node, options)))} ${
     reads ? "'leader|peon'" : "leader"
   }\n` +

@@ -29,6 +29,19 @@ kafka_partition_folders() (
 	done
 )
 
+# SETTINGS: prints the place of each directory for topics, if this file is a broker's. `log.dirs` overrides `log.dir`.
+kafka_topic_disks() {
+	grep -qs 'process\.roles.*broker' -- "$1" || return 0
+	for kafka_key in log.dir log.dirs; do
+		sed -nE "s/^\s*${kafka_key}[[:space:]=:]+//p" -- "$1"
+	done | tail -n 1 | tr , '\n' | while read -r kafka_topics; do
+		[ -n "$kafka_topics" ] || continue
+		quorate_place_of "$kafka_topics" || exit
+		[ -e "$kafka_topics/meta.properties" ] || echo unused=yes
+		printf '%s\n\n' "$quorate_lines"
+	done
+}
+
 # UNIT ADDRESS…: a broker answers only when it has loaded its logs, and the controller has unfenced it.
 kafka_broker_serves() (
 	unit=$1

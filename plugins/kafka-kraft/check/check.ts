@@ -11,6 +11,7 @@ export function controllerCheck(options: KafkaKraftOptions, node: HostNode): str
   const port = options.port.toString(16).toUpperCase().padStart(4, "0");
   const unlessMeant = Object.hasOwn(options.ids, node.name) ? "" : ` || [ ! -e ${quote(options.config)} ]`;
   return `kafka_check ${[endpointOf(node, options), options.config, options.home].map(quote).join(" ")}\n` +
+    "ask other-disks 0 kafka_topic_disks settings.out\n" +
     `[ -n "$pid" ]${unlessMeant} || ask port 0 kafka_listens ${port}\n`;
 }
 

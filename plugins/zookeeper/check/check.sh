@@ -339,6 +339,14 @@ zk_scan() {
 	[ -z "$zk_foreign" ] || { printf '%s holds what is not ZooKeeper'\''s: %.300s; move that out of the directory\n' "$1" "$zk_foreign" >&2; return 2; }
 }
 
+# DIR LOG_DIR: they have only the snapshot of the empty tree, which a standalone server writes at its first start.
+zk_is_unwritten() (
+	for file in "$1"/version-2/* "$2"/version-2/*; do
+		if [ -e "$file" ] && [ "$file" != "$1/version-2/snapshot.0" ]; then exit 1; fi
+	done
+	[ -f "$1/version-2/snapshot.0" ] && [ "$(wc -c <"$1/version-2/snapshot.0")" -le 1024 ]
+)
+
 # DIR: what is written beside the data there. $zk_given is a name and server ids: their data has that name until one is written.
 zk_written_id() {
 	zk_ensemble='' zk_myid=''
@@ -350,6 +358,7 @@ zk_written_id() {
 	*" ${zk_myid:-none} "*) zk_is_latched "$1" || zk_ensemble=${zk_given%% *} ;;
 	esac
 	if [ -z "$zk_ensemble$zk_myid" ] && ! zk_is_latched "$1"; then
+		if zk_is_unwritten "$1" "${quorate_log_dir:-$1}"; then echo standalone 0 pristine; return; fi
 		if [ -e "$1/version-2/currentEpoch" ]; then
 			echo "there is data in $1, and no myid"
 		else

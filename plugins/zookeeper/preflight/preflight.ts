@@ -8,6 +8,7 @@
  * @module
  */
 import {
+  discardPackageData,
   given,
   type HostNode,
   node,
@@ -23,7 +24,7 @@ import {
 import { defaultSettings } from "../settings/drift.ts";
 import { serverSpec, type ZooKeeperOptions } from "../options.ts";
 import { stageStep, writeUnit } from "../configure_steps.ts";
-import type { Context } from "../context.ts";
+import { type Context, layout } from "../context.ts";
 import { ownWords, settingWords } from "../settings/first_start.ts";
 
 /** Those of the other healthy voters. Of `ADDRESS:QUORUMPORT:ELECTIONPORT`, a follower listens only on the last. */
@@ -46,6 +47,7 @@ export function preflight(n: HostNode, context: Context) {
   const peers = electionPorts(seen, n);
   const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
   return [
+    ...discardPackageData(n, seen, layout(context)),
     ...writeUnit(n, context),
     ...given(peers.length > 0 && n, (at) => [
       step(

@@ -41,12 +41,19 @@ export function staticForbids(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Change,
-  seen: Observation,
+  observed: Observation,
 ): Objection | undefined {
+  const seen = withoutReinstalledHost(observed, change);
   const stop = forbids(options, nodes, change, seen);
   if (stop?.rule !== "S6" || options.allowPause) return stop;
   // The pause is advised only if it lifts the refusal.
   return forbids({ ...options, allowPause: true }, nodes, change, seen) === undefined ? orPause(stop) : stop;
+}
+
+/** A reinstalled host shows neither the list on the server's former disk, nor can it fence that disk. So the server counts as lost. */
+function withoutReinstalledHost(seen: Observation, change: Change): Observation {
+  const facts = change.case === "remove" && change.diskMayReturn && seen.nodes[change.member.node ?? ""];
+  return facts ? { ...seen, nodes: { ...seen.nodes, [facts.node]: { ...facts, reached: false } } } : seen;
 }
 
 function forbids(

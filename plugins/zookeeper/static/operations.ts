@@ -44,8 +44,9 @@ function firstPart(change: Membership, context: Context): Membership {
   return change.dead ? { case: "remove", member: change.member } : { case: "add", node: change.node };
 }
 
-/** The node of the member that leaves, if it can be reached. */
+/** The node of the member that leaves, if the member can be fenced there. */
 function oldHost(change: Leaving, context: Context): HostNode | undefined {
+  if (change.case === "remove" && change.diskMayReturn) return undefined;
   const n = change.case === "remove" ? change.node : change.oldNode;
   return n !== undefined && context.seen.nodes[n.name]?.reached ? n : undefined;
 }

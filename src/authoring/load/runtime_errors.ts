@@ -188,6 +188,13 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       {
         installerIds: guard(service.installerIds, { of: () => "", toJoin: () => undefined }, "installerIds."),
       }),
+    ...(service.renaming && {
+      renaming: guard(
+        service.renaming,
+        { nameOn: () => "", command: () => sh`false`, follow: () => {} },
+        "renaming.",
+      ),
+    }),
     ...(comparison && { comparison: guard(comparison, { ask: () => "", read: () => [] }, "comparison.") }),
     logSearch(recorded, current) {
       const search = safe.logSearch?.(recorded, current);

@@ -186,10 +186,21 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       asks: () => readAsks(reply.stdout, service),
     };
   };
+  /** A renamed member has another unit and directory, so the check that finds its name has read the wrong ones. */
+  const checkByName = async (service: Service, node: HostNode, fullTimeout: boolean): Promise<Reading> => {
+    if (service.renaming === undefined) return await checkOnce(service, node, fullTimeout);
+    const checkedUnit = placedOn(service, node).unit;
+    const reading = await checkOnce(service, node, fullTimeout);
+    if (!reading.facts.reached) return reading;
+    service.renaming.follow(node, reading.facts.newName);
+    return placedOn(service, node).unit === checkedUnit
+      ? reading
+      : await checkByName(service, node, fullTimeout);
+  };
   const readings = new StableReadings(clock);
   return {
     check: (service, node, fullTimeout = false) =>
-      readings.read(`${service.name} ${node.name}`, () => checkOnce(service, node, fullTimeout)),
+      readings.read(`${service.name} ${node.name}`, () => checkByName(service, node, fullTimeout)),
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
     async peers(service, members, from, maxAgeMs) {
       const key = (member: RecordedMember) => `${service.name} ${member.id}`;

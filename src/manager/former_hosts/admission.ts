@@ -71,7 +71,15 @@ function extended(run: Composition, origin: Origin, hosts: readonly KnownHost[])
     while (config.nodes.some((node) => node.name === name)) name = aliasOf(name);
     const { host, address, labels } = known;
     const ssh = { ...config.ssh, ...known.ssh, ...known.removed && { connectTimeoutMs: RETURN_TIMEOUT_MS } };
-    const node: NodeConfig = { name, formerName: known.name, host, address, labels, ssh };
+    const node: NodeConfig = {
+      name,
+      formerName: known.name,
+      formerId: known.memberId,
+      host,
+      address,
+      labels,
+      ssh,
+    };
     config = { ...config, nodes: [...config.nodes, node] };
     fleet = withFormerHost(fleet, { name, service: service.name, known, fleet: origin.connect(node) });
     if (differsByNode(service.plugin.options, service)) {

@@ -36,6 +36,7 @@ const hostSchema = v.object({
   machine: v.string(),
   clusterId: v.string(),
   memberId: v.string(),
+  isSpare: v.exactOptional(v.literal(true)),
   desired: strings,
   members: strings,
   /** Its member was removed, but not fenced: since when, and when the host was last tried. */
@@ -93,10 +94,10 @@ export function updatedHosts(
 }
 
 function listedHosts({ config, service, target }: Run, seen: Observation): readonly KnownHost[] {
-  const desired = target.desired.map(({ address }) => address);
+  const withSpares = [...target.desired, ...target.spares ?? []];
   const members = seen.members.map(({ id }) => id).sort();
   const entries = new Map(currentEntries(seen).map((entry) => [memberById(seen, entry.member)?.node, entry]));
-  return target.desired.flatMap(({ name }) => {
+  return withSpares.flatMap(({ name }) => {
     const node = config.nodes.find((other) => other.name === name);
     const { machine, member: memberId = "" } = entries.get(name) ?? {};
     if (node === undefined || machine === undefined) return [];
@@ -104,6 +105,7 @@ function listedHosts({ config, service, target }: Run, seen: Observation): reado
     const { unit, dataDir } = placedOn(service, node);
     const ssh = ownSettings(node, config.ssh);
     const clusterId = seen.clusterId ?? "";
+    const isSpare = target.desired.every((desired) => desired.name !== name);
     return {
       name,
       host,
@@ -115,7 +117,8 @@ function listedHosts({ config, service, target }: Run, seen: Observation): reado
       machine,
       clusterId,
       memberId,
-      desired,
+      ...isSpare && { isSpare },
+      desired: (isSpare ? withSpares : target.desired).map((listed) => listed.address),
       members,
     };
   });

@@ -89,6 +89,8 @@ export interface NodeReading {
    * it.
    */
   readonly joining?: boolean;
+  /** The name that `membership.renaming` has stored on the node. */
+  readonly newName?: string | undefined;
   /** As in `NodeFacts`. */
   readonly sharesProcess?: boolean;
   /** As in `NodeFacts`. */

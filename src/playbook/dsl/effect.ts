@@ -61,6 +61,7 @@ export type Effect =
     readonly node: string;
     readonly join: Join;
     readonly program?: string;
+    readonly newName?: string;
     readonly certificates?: true;
   }
   /** Starts the process. `new` also marks the node as started, in the same shell, before the start. */

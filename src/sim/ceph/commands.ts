@@ -42,6 +42,12 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
   };
   return {
     ceph_stage: soon(([, , id]) => isBare() ? stage(host) : failed(`ceph-${id} holds a store`)),
+    ceph_rename: soon(([, , , name = ""]) => {
+      if (host.volume.disk !== undefined) return failed("the monitor has a store here");
+      host.unit.enabled = false;
+      host.marks.set("name", pairs([`name=${name}`]));
+      return ok;
+    }),
     ceph_try: () => preflight(w, host),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");

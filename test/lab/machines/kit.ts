@@ -23,9 +23,8 @@ export async function changeMachineId({ lab }: Managed, host: string): Promise<v
 
 export async function isRetired(site: Managed, host: string): Promise<boolean> {
   const marks = `/var/lib/quorate/${site.service}`;
-  const script = `test -e ${marks}/fenced && test ! -e ${marks}/latch && ! systemctl is-active ${
-    site.unitOn(host)
-  }`;
+  const unit = `$(sed -n s/^unit=//p ${marks}/fenced)`;
+  const script = `test -e ${marks}/fenced && test ! -e ${marks}/latch && ! systemctl is-active ${unit}`;
   return (await site.lab.on(host, script)).code === 0;
 }
 

@@ -25,7 +25,8 @@ for (const { name, up } of services) {
     async (context) => {
       await using site: Managed = await up();
       const { lab } = site;
-      const keepsNames = site instanceof Monitors;
+      const latchedId = (host: string): Promise<string> =>
+        lab.must(host, "grep ^memberId= /var/lib/quorate/*/latch");
       const apply = (lines: string): Promise<void> => site.applied(configOf(site, lines), LIMIT_MS);
       const written: string[] = [];
       const step = async (title: string, host: string, play: () => Promise<void>): Promise<void> => {
@@ -38,13 +39,13 @@ for (const { name, up } of services) {
       const client = await site.client?.("n1");
 
       await step("a new manager repairs a reinstalled host", "n1", async () => {
-        const formerId = await site.memberId("n3");
+        const formerId = await latchedId("n3");
         await lab.freshDisk("n3");
-        if (!keepsNames) await changeMachineId(site, "n3");
+        await changeMachineId(site, "n3");
         site.forget();
         await apply("n1 n2 n3");
         await site.mustBe(...THREE);
-        assert.equal(await site.memberId("n3") === formerId, keepsNames);
+        assert.notEqual(await latchedId("n3"), formerId);
       });
 
       await step("the line of a running host is replaced", "n1", async () => {
@@ -58,16 +59,13 @@ for (const { name, up } of services) {
         await apply("n1 n5 n4");
       });
 
-      const last = keepsNames ? "n6 n5 n4" : "n1=n6 n5 n4";
+      const last = "n1=n6 n5 n4";
       await step(
-        "a new machine takes the name of a dead one, if the service permits that",
+        "a new machine takes the name of a dead one",
         "n4",
         async () => {
           await lab.kill("n1");
           await site.leader(["n4", "n5"]);
-          if (keepsNames) {
-            await mustRefuse(site, configOf(site, "n1=n6 n5 n4"), /needs another name than n1/);
-          }
           await apply(last);
         },
       );
@@ -75,7 +73,7 @@ for (const { name, up } of services) {
       await step("two old machines boot together, accept no write, and are retired", "n6", async () => {
         await Promise.all([lab.boot("n1"), lab.boot("n2")]);
         // The client of Ceph would follow an old monitor to the current ones.
-        if (!keepsNames) {
+        if (!(site instanceof Monitors)) {
           assert.ok(!await site.note("n2", "stale"));
         }
         await until("n1 and n2 are retired", async () => {
@@ -85,9 +83,9 @@ for (const { name, up } of services) {
         await site.exits(configOf(site, last), 0, "wait --timeout 1m");
       });
 
-      // The judge of etcd compares the members' names, and the others compare addresses.
+      // The judges of etcd and Ceph compare the members' names, and the others compare addresses.
       if (site instanceof Site) assert.equal((await site.members("n6")).length, 3);
-      else await site.mustBe("n4", "n5", "n6");
+      else await site.mustBe("n4", "n5", site instanceof Monitors ? "n1" : "n6");
       const kept = await site.noted("n6");
       assert.deepEqual(written.filter((key) => !kept.has(key)), []);
       await client?.judged(["n4", "n5", "n6"]);

@@ -17,6 +17,8 @@ const named = { "quorate-ensemble": "abc123\n", myid: "3\n" };
 
 Deno.test("zk_disk_id reads whose data it is", async () => {
   assert.equal(await diskId({ ...named, "version-2/snapshot.0": "" }), "0 abc123 3");
+  assert.equal(await diskId({ "version-2/snapshot.0": "" }), "0 standalone 0 pristine");
+  assert.match(await diskId({ "version-2/snapshot.0": "", "version-2/log.1": "" }), /^4 .*no server id/);
   assert.equal(await diskId({ ...named, "version-2/log.100000001": "" }), "0 abc123 3");
 });
 

@@ -1,22 +1,38 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
-import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Judge } from "../../../src/classify/input.ts";
+import type { Machine, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
+import { sh } from "../../../src/playbook/dsl/command.ts";
 import { text } from "../classify/judge.ts";
-import { empty, input, masked, place, sick, target, unreachable } from "../core_samples.ts";
+import { empty, idOf, input, masked, place, sick, target, unreachable } from "../core_samples.ts";
 import { changed, dataDisk, latched, machine, rootDisk, unrecorded } from "./samples.ts";
 
 const THREE = "n1 n2 n3";
 const REPAIR = "repairWiped n3";
 const NEW_ID = "remove n3";
+const RENAME = "task rename on n3";
 const REFUSED = "refused S3";
 const ALL_REFUSED = [REFUSED, REFUSED, REFUSED];
 const newRoot = { ...rootDisk, fsUuid: "new" };
 const newData = { ...dataDisk, fsUuid: "new" };
 
-function verdictOf(seen: Observation, newIds?: "always" | "onJoin" | "never"): string {
+const renaming: NonNullable<Judge["renaming"]> = {
+  nameOn: ({ name }, seen) => seen.nodes[name]?.newName ?? idOf(seen, name),
+  command: () => sh`true`,
+  follow: () => {},
+};
+
+function verdictOf(
+  seen: Observation,
+  newIds?: "always" | "onJoin" | "byName",
+  more: Partial<Judge> = {},
+): string {
   const base = input(target(THREE), seen);
-  return text(classify({ ...base, judge: { ...base.judge, newIds: () => newIds } }));
+  const ids: Partial<Judge> = newIds === "byName"
+    ? { newIds: () => "onJoin", renaming }
+    : { newIds: () => newIds };
+  return text(classify({ ...base, judge: { ...base.judge, ...ids, ...more } }));
 }
 
 const bare: Partial<NodeFacts> = {
@@ -29,23 +45,29 @@ const bare: Partial<NodeFacts> = {
 const reinstalled = (seen: Observation, facts: Partial<NodeFacts> = {}): Observation =>
   changed(seen, "n3", { ...bare, ...facts }, sick);
 
-// The verdicts are for services that give new ids always, on a join, and never.
+// The verdicts are for services that give new ids always, on a join, and by a new name.
 const events = [
-  { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, NEW_ID, REPAIR] },
+  { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, NEW_ID, RENAME] },
   {
     event: "the machine has a new root",
     found: machine("n3", [newRoot]),
-    verdicts: [REPAIR, NEW_ID, REFUSED],
+    verdicts: [REPAIR, NEW_ID, RENAME],
   },
   {
     event: "another machine has the same image",
     found: machine("other"),
-    verdicts: [REPAIR, NEW_ID, REFUSED],
+    verdicts: [REPAIR, NEW_ID, RENAME],
   },
   {
     event: "the data disk is new",
     disks: [dataDisk],
     found: machine("n3", [newData]),
+    // The data directory is the mount point.
+    verdicts: [REPAIR, NEW_ID, REFUSED],
+  },
+  {
+    event: "the data directory is a link",
+    found: { ...machine("n3"), hasLinkedData: true as const },
     verdicts: [REPAIR, NEW_ID, REFUSED],
   },
   {
@@ -73,7 +95,7 @@ for (const { event, disks, found, verdicts } of events) {
   Deno.test(`classify() judges a host without marks by the roster if ${event}`, () => {
     const seen = reinstalled(latched(unrecorded(THREE, disks)), { machine: found });
     assert.deepEqual(
-      [verdictOf(seen, "always"), verdictOf(seen, "onJoin"), verdictOf(seen, "never")],
+      [verdictOf(seen, "always"), verdictOf(seen, "onJoin"), verdictOf(seen, "byName")],
       verdicts,
     );
     assert.equal(verdictOf(seen), REFUSED);
@@ -101,7 +123,10 @@ Deno.test("classify() refuses if only one latch records a separate disk", () => 
 
 Deno.test("classify() does not take the shared id of cloned machines for a proof", () => {
   const clones = latched(changed(formed, "n2", { machine: machine("n3") }));
-  assert.equal(verdictOf(reinstalled(clones), "never"), REFUSED);
+  assert.equal(
+    verdictOf(reinstalled(clones, { addresses: { all: ["10.0.0.9"], named: [] } }), "always"),
+    REFUSED,
+  );
 });
 
 Deno.test("classify() refuses if SSH reaches another machine than the address does", () => {
@@ -130,4 +155,41 @@ Deno.test("classify() removes no member for a new id if policy.allow forbids its
     reinstalled(formed, { machine: machine("other") }),
   );
   assert.equal(text(classify({ ...base, judge: { ...base.judge, newIds: () => "onJoin" } })), "refused S23");
+});
+
+Deno.test("classify() removes a named member once its host has a later name", () => {
+  assert.equal(verdictOf(reinstalled(formed, { newName: `${idOf(formed, "n3")}_gen2` }), "byName"), NEW_ID);
+});
+
+const objection = {
+  rule: "S22",
+  evidence: "it cannot join",
+  unblock: "prepare it",
+  reason: { kind: "unsupported", what: "join" },
+} as const;
+
+Deno.test("classify() keeps a named member if the plugin would refuse a new one", () => {
+  const forbids: Judge["forbids"] = (change) => change.case === "add" ? objection : undefined;
+  assert.equal(verdictOf(reinstalled(formed), "byName", { forbids }), "refused S3 S22");
+});
+
+Deno.test("classify() removes a reinstalled member that blocks the preparation of its host", () => {
+  const forbids: Judge["forbids"] = (change) =>
+    change.case === "repairWiped" ? { ...objection, needsRemovalFirst: true } : undefined;
+  assert.equal(verdictOf(reinstalled(formed), "always", { forbids }), "remove n3");
+});
+
+Deno.test("classify() repairs a broker only if the recorded disk of its topics is mounted", () => {
+  const topics = { dataPath: "/srv/topics", fsId: "7", mount: "/ /srv" };
+  const unmounted = { ...topics, mount: "/ /", isUnused: true } as const;
+  const broker = (...otherDisks: NonNullable<Machine["otherDisks"]>) => ({
+    machine: { ...machine("n3"), otherDisks },
+  });
+  const recorded = latched(changed(formed, "n3", broker(topics)));
+  const afterUnmount = latched(changed(recorded, "n3", broker(unmounted)));
+  for (const seen of [recorded, afterUnmount]) {
+    assert.equal(verdictOf(reinstalled(seen, broker(topics)), "always"), REPAIR);
+    assert.equal(verdictOf(reinstalled(seen, broker(unmounted)), "always"), REFUSED);
+    assert.equal(verdictOf(reinstalled(seen, broker()), "always"), REFUSED);
+  }
 });

@@ -21,7 +21,6 @@ interface Edit {
   readonly seen?: Observation;
   /** The cluster when the config last had n1, n2 and n3. */
   readonly before?: Observation;
-  readonly newIds?: "never";
   readonly spares?: readonly HostNode[];
   readonly why?: RegExp;
 }
@@ -58,17 +57,16 @@ const edits: readonly Edit[] = [
     why: /can be reached/,
   },
   { edit: "a new address of a working member", lines: [moved], why: /may be a mistake/ },
-  { edit: "a name that is also the id", lines: [moved], seen: dead, newIds: "never", why: /another name/ },
 ];
 
-for (const { edit, lines, seen = three, before = three, newIds, spares = [], why } of edits) {
+for (const { edit, lines, seen = three, before = three, spares = [], why } of edits) {
   Deno.test(`whyNotReplaced() ${why ? "rejects" : "accepts"} ${edit}`, () => {
     const desired = [host("n1"), host("n2"), ...lines];
     const claims = ({ peerUrls }: RecordedMember, { address }: HostNode) => peerUrls.join().includes(address);
     const situation = {
       target: { ...target(""), desired, spares, nodes: desired },
       seen: changed(seen, "n3", {}, { node: undefined }),
-      service: { claims, newIds: () => newIds ?? "always" as const },
+      service: { claims },
     };
     const last = {
       name: "n3",
@@ -105,4 +103,16 @@ Deno.test("classify() keeps the data of a former host while a rollback is undeci
     assert.equal(text(classify(input(extended, seen))), change);
     assert.equal(text(classify(input(extended, { ...seen, rollback }))), "refused S32");
   }
+});
+
+Deno.test("whyNotReplaced() accepts the replaced line of a voting spare, but not a deleted one", () => {
+  const seen = changed(dead, "n3", {}, { node: undefined });
+  const desired = ["n1", "n2", "n5", "n3"].map((name) => host(name).address);
+  const last = { name: "n3", isSpare: true, desired, members: three.members.map(({ id }) => id) } as const;
+  const whyNot = (...spares: readonly HostNode[]): string | undefined => {
+    const situation = { target: { ...target("n1 n2 n5"), spares }, seen, service: { claims: () => false } };
+    return whyNotReplaced(situation, memberOn(dead, "n3") ?? assert.fail(), last);
+  };
+  assert.equal(whyNot(host("n4")), undefined);
+  assert.match(whyNot() ?? "", /incomplete/);
 });

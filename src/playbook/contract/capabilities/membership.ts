@@ -1,6 +1,7 @@
 import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from "../../../model/node.ts";
 import type { Member, Observation } from "../../../model/observation.ts";
 import type { Tri } from "../../../model/tri.ts";
+import type { Command } from "../../dsl/command.ts";
 import type { Asks } from "../plugin.ts";
 import type { Version } from "../../formats/version.ts";
 
@@ -21,10 +22,19 @@ export interface MembershipCapability {
    */
   readonly namesMembers?: true;
   /**
-   * When a node gets an id that no earlier disk has: `always`; `onJoin`, if `repairWiped` keeps the id; or `never`. With it, Quorate
-   * repairs reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out: an operator does.
+   * When a node gets an id that no earlier disk has: `always`, or `onJoin` if `repairWiped` keeps the id. With it, Quorate repairs
+   * reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out: an operator does.
    */
-  newIds?(seen: Observation): "always" | "onJoin" | "never" | undefined;
+  newIds?(seen: Observation): "always" | "onJoin" | undefined;
+  /** For `newIds` of a service with `namesMembers`: how a node gets another name before it joins. */
+  readonly renaming?: {
+    /** The name with which the node would join. */
+    nameOn(node: HostNode, seen: Observation): string;
+    /** Stores the name on the node. From then on, `read` returns it as `newName`. */
+    command(node: HostNode, name: string, seen: Observation): Command;
+    /** Gets the `newName` of each check, so that `placeOn` and the next check can use it. */
+    follow(node: HostNode, newName: string | undefined): void;
+  };
   /**
    * For a service that lists a member by only a part of the id on its disk: the complete id, from the facts of all nodes. Any other
    * id is returned as it is. Left out: listed ids are complete.

@@ -1,0 +1,19 @@
+# Stores and finds the name that a monitor has in place of the configured one (new_name.ts).
+
+# SERVICE NAME: prints the names that begin with NAME and have a store, and then the mark `name`.
+ceph_known_names() {
+	printf '%s\n' "/var/lib/ceph/mon/ceph-$2"*/store.db/CURRENT
+	[ ! -e "/var/lib/quorate/$1/name" ] || cat "/var/lib/quorate/$1/name"
+}
+
+# SERVICE OLD NEW: the node's lock is named after the unit, so both names get the file that this run holds.
+ceph_rename() (
+	old_lock=/run/quorate/ceph-mon@$2.service.lock
+	new_lock=/run/quorate/ceph-mon@$3.service.lock
+	if [ -e "/var/lib/ceph/mon/ceph-$2/store.db/CURRENT" ]; then
+		quorate_fail "the monitor $2 has a store here, so it keeps its name"
+		exit
+	fi
+	if [ -e "$old_lock" ] && [ ! "$old_lock" -ef "$new_lock" ]; then ln -f -- "$old_lock" "$new_lock" || exit; fi
+	quorate_disable "ceph-mon@$2.service" && quorate_mark "$1" name "name=$3"
+)

@@ -1,0 +1,62 @@
+/**
+ * The name that a monitor gets when its machine is reinstalled or replaced, such as `n3_gen2`. It is stored on the node, and takes
+ * precedence over `options.ids` (docs/design/machines.md).
+ *
+ * @module
+ */
+import { type Asks, type HostNode, type Observation, outputOf, quote, type Service, sh } from "quorate";
+import { type CephMonOptions, monitorOn } from "../options.ts";
+
+const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "");
+
+/** A line of the node check. */
+export const askNames = (name: string): string =>
+  `ask names 0 ceph_known_names "$service" ${quote(withoutGeneration(name))}\n`;
+
+/** Undefined if the monitor has the configured name. A store decides first, because an operator may have created it since. */
+export function newNameIn(asks: Asks, configured: string): string | undefined {
+  const namesIn = (answer: string, pattern: RegExp): readonly string[] =>
+    (outputOf(asks[answer])?.match(pattern) ?? [])
+      .filter((name) => withoutGeneration(name) === withoutGeneration(configured));
+  const marked = [...namesIn("names", /(?<=^name=).*/gm), ...namesIn("latch", /(?<=^memberId=).*/gm)];
+  const stored = namesIn("names", /(?<=\/mon\/ceph-)[^/]+/g);
+  const name = [...marked, configured].find((candidate) => stored.includes(candidate)) ?? stored.at(-1) ??
+    marked[0];
+  return name === configured ? undefined : name;
+}
+
+/** The options with the names of an observation, which may be a plan's prediction. */
+export function withNewNames(options: CephMonOptions, { nodes }: Observation): CephMonOptions {
+  const renamed = Object.values(nodes).flatMap(({ node, newName }) =>
+    newName === undefined ? [] : [[node, newName]]
+  );
+  return renamed.length === 0
+    ? options
+    : { ...options, ids: { ...options.ids, ...Object.fromEntries(renamed) } };
+}
+
+/** By the options of a config: `ids` with the names that the checks have found. A command binds a service several times. */
+const foundIds = new WeakMap<CephMonOptions, Record<string, string>>();
+
+/** The capability `renaming`, and options whose `ids` follow the checks. */
+export function renamingOf(
+  service: string,
+  configured: CephMonOptions,
+): { readonly options: CephMonOptions; readonly renaming: NonNullable<Service["renaming"]> } {
+  const ids = foundIds.getOrInsertComputed(configured, () => ({ ...configured.ids }));
+  const options = { ...configured, ids };
+  const nameOn = (node: HostNode, seen: Observation): string => monitorOn(node, withNewNames(options, seen));
+  return {
+    options,
+    renaming: {
+      nameOn,
+      command: (node, name, seen) => sh`ceph_rename ${service} ${nameOn(node, seen)} ${name}`,
+      follow(node, newName) {
+        if (node.formerId !== undefined) return;
+        const name = newName ?? configured.ids[node.name];
+        if (name === undefined) delete ids[node.name];
+        else ids[node.name] = name;
+      },
+    },
+  };
+}

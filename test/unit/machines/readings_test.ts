@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import type { Asks, NodeReading } from "quorate";
+import { newNameIn } from "../../../plugins/ceph-mon/settings/new_name.ts";
+import { withPackageDefault } from "../../../plugins/zookeeper/check/package_default.ts";
+import { view } from "../core_samples.ts";
+
+const answers = (outputs: Readonly<Record<string, string>>): Asks =>
+  Object.fromEntries(Object.entries(outputs).map(([name, out]) => [name, { code: 0, out, err: "" }]));
+const store = (name: string): string => `/var/lib/ceph/mon/ceph-${name}/store.db/CURRENT\n`;
+
+const hosts = [
+  { has: "nothing", names: store("n3*") },
+  { has: "only the mark", names: "name=n3_gen2\n", newName: "n3_gen2" },
+  { has: "only the latch", names: "", latch: "memberId=n3_gen2\n", newName: "n3_gen2" },
+  { has: "only the store", names: store("n3_gen2"), newName: "n3_gen2" },
+  {
+    has: "the mark and two stores",
+    names: `${store("n3")}${store("n3_gen2")}name=n3_gen2\n`,
+    newName: "n3_gen2",
+  },
+  { has: "the mark and an operator's store", names: `${store("n3")}name=n3_gen2\n` },
+  { has: "other stores", names: store("n30") + store("n3_gen2.quorate-next") },
+];
+
+for (const { has, names, latch = "", newName } of hosts) {
+  Deno.test(`newNameIn() returns ${newName} for a host that has ${has}`, () => {
+    assert.equal(newNameIn(answers({ names, latch }), "n3"), newName);
+  });
+}
+
+Deno.test("withPackageDefault() accepts a running ZooKeeper only if it is standalone and has no write", () => {
+  const reading: NodeReading = {
+    view: view("1"),
+    disk: "unknown",
+    dataPath: undefined,
+    settings: {},
+    installed: undefined,
+    notices: [],
+  };
+  const read = (srvr: string): NodeReading =>
+    withPackageDefault(reading, answers({ disk: "standalone 0 pristine\n", srvr }));
+  assert.equal(read("Zxid: 0x0\nMode: standalone\n").view?.pristine, "yes");
+  for (const srvr of ["Zxid: 0x1\nMode: standalone\n", "Zxid: 0x0\nMode: follower\n", ""]) {
+    assert.equal(read(srvr), reading);
+  }
+});

@@ -25,27 +25,30 @@ export function readActivity(
   const [, pid, rest = ""] = /^(\d+) \(.*\) (.*)/.exec(text) ?? [];
   const fields = rest.split(" ");
   if (pid === undefined || fields.length < 22) return {};
+  const state = fields[0] ?? "";
+  const startTicks = fields[19];
+  const residentPages = Number(fields[21]) || 0;
   // Only `rchar` has sockets and the page cache, and only `read_bytes` has mapped files.
   const bytes = [...text.matchAll(/^(?:rchar|read_bytes): (\d+)$/gm)].map(([, count]) => Number(count));
   const storedKib = /^(\d+)\ttotal$/m.exec(asks.stored?.out ?? "")?.[1];
-  const own = asks["running-log"]?.out ?? "";
-  const error = repeatedError(`${asks["running-files"]?.out ?? ""}\n${own}`);
+  const processLog = asks["running-log"]?.out ?? "";
+  const error = repeatedError(`${asks["running-files"]?.out ?? ""}\n${processLog}`);
   // A log file may still have the errors of an earlier process, so it proves nothing.
-  const fatal = own === "" ? undefined : service.fatalLine?.(own);
-  const ageMs = begunMs === undefined ? undefined : Math.max(0, begunMs - Number(fields[19]) * TICK_MS);
+  const fatal = processLog === "" ? undefined : service.fatalLine?.(processLog);
+  const ageMs = begunMs === undefined ? undefined : Math.max(0, begunMs - Number(startTicks) * TICK_MS);
   const crash = asks["crash-log"];
   const crashLoop = crash?.code === 0 && ageMs !== undefined && ageMs < YOUNG_MS
     ? fatalLineOf(service, crash.out) ?? { damaged: false }
     : undefined;
   return {
     activity: {
-      run: `${pid}@${fields[19]}`,
+      run: `${pid}@${startTicks}`,
       workBytes: bytes.reduce((sum, one) => sum + one, 0),
-      memoryBytes: (Number(fields[21]) || 0) * PAGE_BYTES,
+      memoryBytes: residentPages * PAGE_BYTES,
       ...(storedKib !== undefined && { storedBytes: Number(storedKib) * 1024 }),
       ...(ageMs !== undefined && { ageMs }),
       ...(tookMs !== undefined && { checkMs: tookMs }),
-      ...(/^[Tt]$/.test(fields[0] ?? "") && { stopped: true }),
+      ...(/^[Tt]$/.test(state) && { stopped: true }),
       ...(error !== undefined && { error }),
       ...(fatal?.damaged && { damage: shortened(fatal.line) }),
       ...(crashLoop && { crashLoop }),

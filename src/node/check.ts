@@ -1,6 +1,6 @@
 /**
- * The node check: one POSIX sh script for all services of a node, over one exec, and one JSON document back. It only
- * looks. Every command in it has a deadline of its own; services are asked side by side.
+ * The node check: one POSIX sh script for all services of a node, over one exec, and one JSON document back. It changes
+ * nothing. Every command in it has its own deadline, and the services are checked in parallel.
  *
  * A plugin's part can use `$service`, `$unit`, `$process`, `$dir` (the data directory), `$pid` (one live process, or nothing) and
  * the answers of `look` in check.sh. An answer that it calls `disk` says on standard error why it failed.
@@ -60,10 +60,10 @@ export const laterCheckScript = (services: readonly Service[], node: HostNode): 
   script(partsOf(services, node), programsOf(services, node), formWith(unitProofStubs));
 
 const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] =>
-  services.map((s) => ({
-    service: placedOn(s, node),
-    text: `look\n${askMachine(s)}${askConnections(s, node)}\n${
-      withTaskChecks(s, node, s.check(node))
+  services.map((service) => ({
+    service: placedOn(service, node),
+    text: `look\n${askMachine(service)}${askConnections(service, node)}\n${
+      withTaskChecks(service, node, service.check(node))
     }\nlook_used_directory "$pid" "$dir"\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
       quote(node.address)
     }`,
@@ -71,7 +71,9 @@ const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] 
 
 const programsOf = (services: readonly Service[], node: HostNode): readonly string[] => [
   ...tools,
-  ...services.flatMap((s) => [...(s.supervisor ?? systemd).programs, ...placedOn(s, node).programs]),
+  ...services.flatMap((
+    service,
+  ) => [...(service.supervisor ?? systemd).programs, ...placedOn(service, node).programs]),
 ];
 
 /**
@@ -88,12 +90,12 @@ export const askScript = (service: Service, text: string): string => script([{ s
 
 /** What one plugin asks of a host that no config names yet. */
 export interface ProbeOf {
-  /** The plugin's: its answers come back under it. */
+  /** The name of the plugin, which is the key of its answers. */
   readonly name: string;
   readonly probe: string;
 }
 
-/** The script of probes: besides what each asks, who it logs in as, and the host's own name. */
+/** The script for these probes. It also reports the login's user id, and the host's name and identity. */
 export const probeScript = (probes: readonly ProbeOf[]): string =>
   script(
     probes.map(({ name, probe }) => ({
@@ -171,25 +173,27 @@ const shortFunctions = (text: string, service: Part["service"]): string =>
   tersed.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
 
 function script(parts: readonly Part[], needed: readonly string[], form: Form = formWith("")): string {
-  // The folder itself is that of a service alone on its node: one process less.
+  // A single service needs no subfolder, which saves a process.
   const folder = (index: number): string => parts.length === 1 ? '"$tmp"' : `"$tmp/${index}"`;
-  const blocks = parts.map(({ service: s, text }, index) =>
+  const blocks = parts.map(({ service, text }, index) =>
     `(
 cd ${folder(index)} || exit
-service=${quote(s.name)} unit=${quote(s.unit)} process=${quote(s.process)} dir=${quote(s.dataDir)}
+service=${quote(service.name)} unit=${quote(service.unit)} process=${quote(service.process)} dir=${
+      quote(service.dataDir)
+    }
 ulimit -S -f 512 # at most 256 KiB of each answer; a plugin may lift that for files that are none
-${form.preamble({ service: s, text })}${text}
+${form.preamble({ service, text })}${text}
 ) >/dev/null 2>&1 &
 `
   );
-  const packs = parts.map(({ service: s }, index) =>
+  const packs = parts.map(({ service }, index) =>
     `cd ${folder(index)} && printf %s ${
-      quote(`{"name":${JSON.stringify(s.name)},`)
+      quote(`{"name":${JSON.stringify(service.name)},`)
     } && pack 2>/dev/null && printf '},'
 `
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
-  // The script comes in on standard input: it is read to its end first, and nothing in it may read on.
+  // The script comes in on standard input: the shell must read all of it first, and no command may consume it.
   // After a signal, a service's part may still create a file while the folder is deleted.
   return `check() {
 umask 077

@@ -26,8 +26,7 @@ export function contradictionOfEmpty(
   }
   // A member keeps serving from deleted files. A latch proves that its data was here.
   const wasDeleted = isLatched || asks["deleted-files"]?.code === 0;
-  if (view?.local !== "yes" || view.pristine === "yes" || wasDeleted || volatile || impostor) {
-    return undefined;
-  }
-  return "its member is serving";
+  const servesData = view?.local === "yes" && view.pristine !== "yes";
+  const isExplained = wasDeleted || volatile || impostor;
+  return servesData && !isExplained ? "its member is serving" : undefined;
 }

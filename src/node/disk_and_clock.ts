@@ -4,6 +4,7 @@
  * @module
  */
 import type { NodeFacts, Notice } from "../model/node.ts";
+import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 
 /** The manager's wall clock around the check, milliseconds since 1970. */
@@ -28,17 +29,19 @@ export function readDisk(
 }
 
 /** A file system without a size, such as ramfs, reports no free space either. */
-const roomOn = ({ totalBytes, freeBytes, reservedBytes = 0, noInodes }: DiskFacts): number =>
-  noInodes ? 0 : totalBytes === 0 ? Infinity : freeBytes + reservedBytes;
+function roomOn({ totalBytes, freeBytes, reservedBytes = 0, noInodes }: DiskFacts): number {
+  if (noInodes) return 0;
+  return totalBytes === 0 ? Infinity : freeBytes + reservedBytes;
+}
+
+/** The output of `stat -f`: the id, the block size, three counts of blocks, two of inodes, and the type. */
+const FILE_SYSTEM = /^[0-9a-f]+ (\d+) (\d+) (\d+) (\d+)(?: (\d+) (\d+)(?: .*)?)?$/;
 
 function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
-  const [free, mount] = [asks[`${prefix}disk-free`], asks[`${prefix}mount`]];
-  const found = free?.code === 0
-    ? /^[0-9a-f]+ (\d+) (\d+) (\d+) (\d+)(?: (\d+) (\d+)(?: .*)?)?$/.exec(free.out.trim())?.slice(1).map(
-      Number,
-    )
-    : undefined;
-  const [size, total, available, unused = 0, inodes = 0, freeInodes] = found ?? [];
+  const mount = asks[`${prefix}mount`];
+  const line = outputOf(asks[`${prefix}disk-free`])?.trim() ?? "";
+  const numbers = FILE_SYSTEM.exec(line)?.slice(1).map(Number) ?? [];
+  const [size, total, available, unused = 0, inodes = 0, freeInodes] = numbers;
   if (size === undefined || total === undefined || available === undefined) return undefined;
   if (mount?.code !== 0 || mount.out.trim() === "") return undefined;
   // File systems that allocate inodes as needed report none at all.
@@ -53,10 +56,10 @@ function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
   };
 }
 
-const gib = 1024 ** 3;
+const GIB = 1024 ** 3;
 
 const sizeText = (bytes: number): string =>
-  bytes < gib ? `${Math.floor(bytes / 1024 ** 2)} MiB` : `${(bytes / gib).toFixed(1)} GiB`;
+  bytes < GIB ? `${Math.floor(bytes / 1024 ** 2)} MiB` : `${(bytes / GIB).toFixed(1)} GiB`;
 
 /** A disk that is read-only, small, or has little room left. */
 export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
@@ -73,7 +76,7 @@ export function diskNotices(disk: NodeFacts["disk"]): readonly Notice[] {
 
 function lackOfRoom({ freeBytes, totalBytes, noInodes }: DiskFacts, subject: string): string | undefined {
   if (noInodes) return `${subject} has no free inode`;
-  if (totalBytes === 0 || (freeBytes >= gib && freeBytes >= totalBytes / 10)) return undefined;
+  if (totalBytes === 0 || (freeBytes >= GIB && freeBytes >= totalBytes / 10)) return undefined;
   // Deleting files does not help on a disk that is mostly empty.
   if (freeBytes > totalBytes / 2) return `only ${sizeText(totalBytes)} fit on ${subject}`;
   return `only ${sizeText(freeBytes)} of ${sizeText(totalBytes)} are free on ${subject}`;
@@ -94,7 +97,7 @@ export const memoryNotices = (
     return dir === undefined || type === undefined ? [] : [{ code: "disk", certainty: "proven", text }];
   });
 
-/** As NTP does it: the node's clock at the begin and at the end of its work, against ours when we sent and received. */
+/** The offset of the node's clock, computed as in NTP: the mean of the differences at the start and at the end of the check. */
 export function offsetOf(
   document: { readonly timeMs: number | undefined; readonly tookMs: number | undefined },
   clock: Sent,
@@ -105,10 +108,10 @@ export function offsetOf(
   return Math.round((begun + ended) / 2);
 }
 
-/** Only what the time under way cannot explain is told. */
+/** Reports only an offset that the network delay cannot explain. */
 export function clockNotices(offset: number | undefined, clock: Sent, tookMs = 0): readonly Notice[] {
-  const underway = Math.max(0, clock.receivedMs - clock.sentMs - tookMs);
-  if (offset === undefined || Math.abs(offset) - underway / 2 <= 2000) return [];
+  const networkMs = Math.max(0, clock.receivedMs - clock.sentMs - tookMs);
+  if (offset === undefined || Math.abs(offset) - networkMs / 2 <= 2000) return [];
   const off = `${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? "ahead" : "behind"}`;
   return [{ code: "clock", certainty: "proven", text: `its clock is ${off}` }];
 }

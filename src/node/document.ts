@@ -108,7 +108,7 @@ function readAnswers(part: Record<string, unknown>): Asks | undefined {
   return Object.fromEntries(
     [...texts].flatMap(([name, code]): readonly [string, Asked][] => {
       const ask = name.replace(/\.code$/, "");
-      // `tell` writes no errors, and always a 0. Another answer without them was never asked.
+      // Only `tell` writes no error file, and its code is always 0. Any other answer without that file is incomplete.
       const out = texts.get(`${ask}.out`);
       const err = texts.get(`${ask}.err`) ?? (code === "0\n" ? "" : undefined);
       if (ask === name || out === undefined || err === undefined || !/^\d+\n$/.test(code)) return [];
@@ -117,7 +117,7 @@ function readAnswers(part: Record<string, unknown>): Asks | undefined {
   );
 }
 
-/** What uutils before 0.7 adds to the kernel's own words, which everybody else ends with. */
+/** uutils before 0.7 appends this to an error message. Callers match the end of such messages. */
 const OS_ERROR = / \(os error \d+\)$/gm;
 /** `timeout` answers 124, or 137 when it had to kill. */
 const codeOf = (code: number): number | "timedOut" => (code === 124 || code === 137 ? "timedOut" : code);

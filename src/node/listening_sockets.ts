@@ -19,8 +19,10 @@ export function readSockets(asked: Asked | undefined, own: readonly number[]): r
     const [hex = "", digits = ""] = line.split(":");
     const ip = readKernelAddress(hex);
     const port = parseInt(digits, 16);
-    if (ip === undefined || (port >= lowest && port <= highest && !own.includes(port))) return [];
-    return `${isAnyAddress(ip) ? "*" : ip.includes(":") ? `[${ip}]` : ip}:${port}`;
+    const isEphemeral = port >= lowest && port <= highest && !own.includes(port);
+    if (ip === undefined || isEphemeral) return [];
+    if (isAnyAddress(ip)) return `*:${port}`;
+    return ip.includes(":") ? `[${ip}]:${port}` : `${ip}:${port}`;
   });
   return [...new Set(sockets)].sort();
 }

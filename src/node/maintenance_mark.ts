@@ -12,19 +12,17 @@ type Entries = Readonly<Record<string, MaintenanceEntry>>;
 const LINE = /^node\.([^=\n]+)=(\d{1,15})(?: (\d{1,15}) (\S+) (\S*) (\S+) (\S*))?$/gm;
 
 export const maintenanceLines = (entries: Entries): readonly string[] =>
-  Object.entries(entries).map(([node, { seq, hold }]) =>
-    `node.${node}=${seq}${
-      hold === undefined
-        ? ""
-        : ` ${hold.untilMs} ${hold.token} ${[hold.cluster, hold.by, hold.why].map(encoded).join(" ")}`
-    }`
-  );
+  Object.entries(entries).map(([node, { seq, hold }]) => {
+    if (hold === undefined) return `node.${node}=${seq}`;
+    const texts = [hold.cluster, hold.by, hold.why].map(encoded).join(" ");
+    return `node.${node}=${seq} ${hold.untilMs} ${hold.token} ${texts}`;
+  });
 
 /** `nowMs`: the node's clock. A copy that cannot be read counts as missing; a majority of the members has one. */
 export function readMaintenance(asked: Asked, nowMs: number | undefined): Entries {
-  const whole = asked.code === 0 ? asked.out.slice(0, asked.out.lastIndexOf("\n") + 1) : "";
+  const completeLines = asked.code === 0 ? asked.out.slice(0, asked.out.lastIndexOf("\n") + 1) : "";
   return Object.fromEntries(
-    [...whole.matchAll(LINE)].map(([, node, seq, until, token, cluster = "", by = "", why = ""]) => {
+    [...completeLines.matchAll(LINE)].map(([, node, seq, until, token, cluster = "", by = "", why = ""]) => {
       const untilMs = Number(until);
       return [node, {
         seq: Number(seq),

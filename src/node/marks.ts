@@ -1,14 +1,14 @@
 /**
- * What Quorate leaves on a node, under `/var/lib/quorate/SERVICE/`: one file a mark, `key=value` lines, the first one
- * `quorate=1`. Written by `quorate_mark` and `quorate_mark_place`. A mark that is there and cannot be read whole is
+ * Parses the marks in `/var/lib/quorate/SERVICE/` on a node. Each is a file of `key=value` lines, and begins with
+ * `quorate=1`. `quorate_mark` and `quorate_mark_place` write them. A mark that exists but is incomplete is
  * `unknown`, never `none`: taking a torn latch for a missing one would let a wiped disk pass for a fresh one.
  *
  * | mark | lines |
  * |---|---|
- * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) where others were given up for it; `roster` (JSON); plugins may add lines |
+ * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) that this cluster has replaced; `roster` (JSON); plugins may add lines |
  * | `intent` | `token` `members` (node names with commas between) |
  * | `started` | `mount` `fsUuid` `dataPath` `fsId` |
- * | `fenced` | `unit`; `pristine` (a member id) where a package's default was fenced; `decider` (a node) where a service was to begin again there; `provisioning` until the `provision` command has succeeded |
+ * | `fenced` | `unit`; `pristine` (a member id) where a package's default was fenced; `decider` (a node) on which a recovery creates the new cluster; `provisioning` until the `provision` command has succeeded |
  *
  * If the log has its own directory, its place follows: `log.mount` `log.fsUuid` `log.dataPath` `log.fsId`.
  *
@@ -20,12 +20,12 @@ import type { DataPlace, Intent, Latch } from "../model/node.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
 import { readRoster } from "./roster_line.ts";
 
-/** What `fenced` says. */
+/** The content of the mark `fenced`. */
 export interface Fence {
   readonly unit: string;
   /** The member id of a package's default that was never written to when it was fenced. */
   readonly pristine: string | undefined;
-  /** The node that was to begin again. */
+  /** The node on which a recovery creates the new cluster. */
   readonly decider: string | undefined;
   /** The config's `provision` command has begun, and has not succeeded yet. */
   readonly provisioning?: true;
@@ -33,7 +33,7 @@ export interface Fence {
 
 type Lines = ReadonlyMap<string, string>;
 
-/** The lines of one mark, from `cat` of its file: only the kernel's own word proves that there is none. */
+/** The lines of one mark. Only the error "No such file" proves that the mark does not exist. */
 function linesOf(asked: Asked | undefined): Lines | "none" | "unknown" {
   if (asked?.code === 1 && asked.err.trimEnd().endsWith(": No such file or directory")) return "none";
   if (asked?.code !== 0 || !asked.out.startsWith("quorate=1\n") || !asked.out.endsWith("\n")) {

@@ -5,7 +5,7 @@
  */
 import type { NodeFacts, Notice } from "../model/node.ts";
 import type { Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
-import { trimmed } from "./data_state.ts";
+import { withoutFinalSlashes } from "./data_place.ts";
 
 type Layout = Pick<Service, "dataDir" | "logDir">;
 type Paths = Pick<NodeReading, "dataPath" | "logPath">;
@@ -38,7 +38,9 @@ function mismatch(paths: Paths, layout: Layout, { latch, data }: Facts): NodeFac
   ];
   for (const { used, latched, configured } of parts) {
     if (used === undefined || latched === undefined) continue;
-    const isExpected = [latched, ...configured].some((path) => trimmed(path ?? "") === trimmed(used));
+    const isExpected = [latched, ...configured].some((path) =>
+      withoutFinalSlashes(path ?? "") === withoutFinalSlashes(used)
+    );
     if (!isExpected) return { used, latched };
   }
   return undefined;

@@ -6,15 +6,17 @@
 import type { Aside } from "../model/node.ts";
 import type { Asked, Service } from "../playbook/contract/plugin.ts";
 
-/** The names that `quorate_set_aside` gives; a name of another form is somebody else's, and is left alone. */
+/** `.quorate-TIME-CLUSTER-MEMBER`, as `quorate_set_aside` writes it. The cluster id may be a UUID. */
+const SUFFIX =
+  /\.quorate-(\d{8}T\d{6}Z)-([0-9A-Za-z]+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})-([0-9A-Za-z]+)$/;
+
+/** The oldest first. A directory with another name is not Quorate's, and is left alone. */
 export function readAsides(asked: Asked | undefined, { namesMembers }: Service): readonly Aside[] {
-  return (asked?.code === 0 ? asked.out.split("\n") : []).flatMap((path): readonly Aside[] => {
-    const found =
-      /\.quorate-(\d{8}T\d{6}Z)-([0-9A-Za-z]+|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})-([0-9A-Za-z]+)$/
-        .exec(path);
-    const [, at, clusterId, memberId] = found ?? [];
-    return at === undefined || clusterId === undefined || memberId === undefined
-      ? []
-      : [{ path, at, clusterId, memberId, ...(namesMembers ? { named: true as const } : {}) }];
-  }).sort((a, b) => a.at < b.at ? -1 : 1);
+  if (asked?.code !== 0) return [];
+  const asides = asked.out.split("\n").flatMap((path): readonly Aside[] => {
+    const [, at, clusterId, memberId] = SUFFIX.exec(path) ?? [];
+    if (at === undefined || clusterId === undefined || memberId === undefined) return [];
+    return [{ path, at, clusterId, memberId, ...namesMembers && { named: true } }];
+  });
+  return asides.sort((first, second) => first.at < second.at ? -1 : 1);
 }

@@ -209,15 +209,16 @@ export const functionNames = (pluginShell: string, supervisor: Supervisor = syst
 
 /**
  * The functions that a command calls, and those that they call, from the node's and the plugin's shell text. A name
- * counts wherever it stands as a word, so one that is handed over as an argument comes along too.
+ * counts wherever it occurs as a word, so a function that is passed as an argument is included too.
  */
 export function shellFor(commandText: string, pluginShell: string, supervisor: Supervisor = systemd): string {
   const functions = functionsOf(pluginShell, supervisor);
   const { texts, own, sent } = functions;
   const end = commandText.lastIndexOf("\n}\n") + 1;
-  const brought = commandText.slice(0, end);
-  const byOwn = own.get(brought) ?? namesIn(brought, texts);
-  own.set(brought, byOwn);
+  // The functions that a command defines itself are long and often the same, so their names are cached.
+  const definitions = commandText.slice(0, end);
+  const byOwn = own.get(definitions) ?? namesIn(definitions, texts);
+  own.set(definitions, byOwn);
   const named = [...byOwn, ...namesIn(commandText.slice(end), texts)];
   const key = named.join(" ");
   const text = sent.get(key) ?? textOf(named, functions);

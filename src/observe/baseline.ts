@@ -50,23 +50,22 @@ export class Baseline {
     const stopped = watched.filter((node) => seen.nodes[node]?.reached && seen.nodes[node].process === "no");
     if (stopped.length > 0) return deterioration(stopped, "has stopped", "have stopped");
     // If the excused members are needed for the quorum, no member serves without them.
-    const isLossExpected = watched.filter((node) => this.#healthy.get(node)?.role === "voter").length <
-      this.seen.quorum.needed;
+    const watchedVoters = watched.filter((node) => this.#healthy.get(node)?.role === "voter");
+    const isLossExpected = watchedVoters.length < this.seen.quorum.needed;
+    const isSilent = (node: string): boolean => seen.nodes[node]?.reached === false;
     const isFailing = (node: string): boolean =>
-      isHeld
-        ? memberOn(seen, node)?.health !== "healthy"
-        : !isLossExpected || seen.nodes[node]?.reached === false;
+      isHeld ? memberOn(seen, node)?.health !== "healthy" : !isLossExpected || isSilent(node);
     for (const node of this.#healthy.keys()) {
       if (!watched.includes(node) || !isFailing(node)) this.#failingSince.delete(node);
       else if (!this.#failingSince.has(node)) {
-        this.#failingSince.set(node, seen.nodes[node]?.reached === false ? nowMs - checkMs : nowMs);
+        this.#failingSince.set(node, isSilent(node) ? nowMs - checkMs : nowMs);
       }
     }
     const failing = watched.filter((node) =>
       nowMs - (this.#failingSince.get(node) ?? nowMs) >= ELECTION_GRACE_MS
     );
     if (failing.length === 0) return undefined;
-    const silent = failing.filter((node) => seen.nodes[node]?.reached === false);
+    const silent = failing.filter(isSilent);
     return silent.length > 0
       ? deterioration(silent, "does not answer", "do not answer")
       : { ...deterioration(failing, "is no longer healthy", "are no longer healthy"), mayBeOwnFault: true };

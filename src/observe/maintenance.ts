@@ -11,13 +11,13 @@ import { quorumOver } from "../model/network.ts";
 
 /** A member in maintenance counts as unhealthy even while it runs: the operator may stop it at any moment. */
 export function withMaintenance(seen: Observation): Observation {
-  if (Object.values(seen.nodes).every((f) => f.maintenanceMark === undefined)) return seen;
-  const maintenance = merged(holdersIn(seen), formerClusters(seen.nodes));
+  if (Object.values(seen.nodes).every((facts) => facts.maintenanceMark === undefined)) return seen;
+  const maintenance = newestEntries(holdersIn(seen), formerClusters(seen.nodes));
   const holdOf = (node = "") => maintenance[node]?.expired ? undefined : maintenance[node]?.hold;
-  const members = seen.members.map((m) =>
-    holdOf(m.node) === undefined
-      ? m
-      : { ...m, health: "unhealthy", caughtUp: "no", maintenance: true } as const
+  const members = seen.members.map((member) =>
+    holdOf(member.node) === undefined
+      ? member
+      : { ...member, health: "unhealthy", caughtUp: "no", maintenance: true } as const
   );
   const nodes = Object.fromEntries(
     Object.entries(seen.nodes).map(([name, facts]) => {
@@ -32,11 +32,11 @@ export function withMaintenance(seen: Observation): Observation {
 /** The nodes whose copies count. A former member may have an outdated one. */
 export const holdersIn = ({ state, members, nodes }: Observation): readonly NodeFacts[] =>
   state === "held"
-    ? members.flatMap((m) => m.role === "voter" ? nodes[m.node ?? ""] ?? [] : [])
+    ? members.flatMap((member) => member.role === "voter" ? nodes[member.node ?? ""] ?? [] : [])
     : Object.values(nodes);
 
-function merged(holders: readonly NodeFacts[], former: ReadonlySet<string>): Maintenance {
-  const all = holders.flatMap((f) => Object.entries(f.maintenanceMark ?? {}));
+function newestEntries(holders: readonly NodeFacts[], former: ReadonlySet<string>): Maintenance {
+  const all = holders.flatMap((facts) => Object.entries(facts.maintenanceMark ?? {}));
   return Object.fromEntries([...Map.groupBy(all, ([node]) => node)].map(([node, found]) => {
     const entries = found.map(([, entry]): MaintenanceEntry =>
       entry.hold && former.has(entry.hold.cluster) ? { seq: entry.seq } : entry
@@ -51,7 +51,10 @@ function merged(holders: readonly NodeFacts[], former: ReadonlySet<string>): Mai
 }
 
 /** Two interrupted writes may have the same number. Then a hold wins. */
-function compare(a: MaintenanceEntry, b: MaintenanceEntry): number {
-  const [x, y] = [a.hold?.token ?? "", b.hold?.token ?? ""];
-  return a.seq - b.seq || Number(x > y) - Number(x < y);
+function compare(first: MaintenanceEntry, second: MaintenanceEntry): number {
+  if (first.seq !== second.seq) return first.seq - second.seq;
+  const firstToken = first.hold?.token ?? "";
+  const secondToken = second.hold?.token ?? "";
+  if (firstToken === secondToken) return 0;
+  return firstToken > secondToken ? 1 : -1;
 }

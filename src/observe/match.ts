@@ -14,65 +14,80 @@ interface Matched {
   readonly conflicts: readonly Refusal[];
 }
 
+type Belongs = (member: RecordedMember, node: HostNode) => boolean;
+
 /**
- * Matches members with nodes: exactly one node a member, or none, or a conflict. Stronger proof goes first; a peer
- * URL is asked only for a member and a node that nothing else has matched, so a member that was registered anew for
- * a wiped node finds that node although a stale latch still lies there.
+ * Finds at most one node for each member; two candidates are a conflict. The strongest evidence comes first. `claims` compares peer
+ * URLs, and comes last: a member that was registered again for a wiped node then finds that node despite its outdated latch.
  */
 export function matchMembers(
   members: readonly RecordedMember[],
   clusterId: string | undefined,
   nodes: readonly HostNode[],
   facts: Readonly<Record<string, NodeFacts>>,
-  claims: (member: RecordedMember, node: HostNode) => boolean,
+  claims: Belongs,
 ): Matched {
   const nodeOf = new Map<string, string>();
-  const taken = new Set<string>();
+  const matchedNodes = new Set<string>();
   const conflicts: Refusal[] = [];
-  const level = (says: (member: RecordedMember, node: HostNode) => boolean) => {
-    for (const m of members) {
-      if (nodeOf.has(m.id)) continue;
-      const found = nodes.filter((n) => !taken.has(n.name) && says(m, n));
-      if (found.length > 1) conflicts.push(twoNodesOneMember(m, found.map((n) => n.name)));
-      const only = found[0];
-      if (found.length !== 1 || only === undefined) continue;
-      nodeOf.set(m.id, only.name);
-      taken.add(only.name);
-    }
-  };
-  const idIs = (member: RecordedMember, i: Identity | "none" | "unknown" | undefined): boolean =>
-    i !== undefined && typeof i !== "string" && i.memberId === member.id &&
-    (clusterId === undefined || i.clusterId === clusterId);
-  // A package's default has the same ids on every host, so they prove nothing (S1).
-  const own = (node: HostNode): NodeFacts | undefined => {
-    const f = facts[node.name];
-    return f?.data.state === "pristine" || f?.view?.pristine === "yes" ? undefined : f;
-  };
-  level((m, n) => idIs(m, own(n)?.view?.identity));
-  // A copied disk on which a process runs: it may not answer, and it votes all the same. A package's default has the ids of any
-  // cluster that grew out of one: only a latch shows that it is a copy.
-  for (const m of members) {
-    const at = nodeOf.get(m.id);
-    const copies = nodes.filter((node) => {
-      const f = own(node);
-      return node.name !== at && f?.process === "yes" && f.view?.identity === undefined &&
-        idIs(m, f.data.identity) && (f.data.common !== true || idIs(m, f.latch));
-    });
-    if (at !== undefined && copies.length > 0) {
-      conflicts.push(twoNodesOneMember(m, [at, ...copies.map((n) => n.name)]));
-    }
-  }
-  level((m, n) => idIs(m, own(n)?.data.identity));
-  level((m, n) => idIs(m, facts[n.name]?.latch));
-  for (const m of members) {
-    const proven = nodeOf.get(m.id);
-    const running = facts[proven ?? ""]?.view?.identity;
-    const claimed = nodes.find((n) => n.name !== proven && claims(m, n));
-    // A copied disk or a cloned machine speaks for its member only where the record does not name another node.
-    if (proven !== undefined && claimed !== undefined && !idIs(m, running)) {
-      conflicts.push(twoNodesOneMember(m, [proven, claimed.name]));
-    }
-  }
-  level((m, n) => claims(m, n));
+
+  matchRemaining((member, node) => hasIdentity(member, unlessPristine(node)?.view?.identity));
+  members.forEach(reportRunningCopies);
+  matchRemaining((member, node) => hasIdentity(member, unlessPristine(node)?.data.identity));
+  matchRemaining((member, node) => hasIdentity(member, facts[node.name]?.latch));
+  members.forEach(reportDiskOnOtherNode);
+  matchRemaining(claims);
   return { nodeOf, conflicts };
+
+  function matchRemaining(belongs: Belongs): void {
+    for (const member of members) {
+      if (nodeOf.has(member.id)) continue;
+      const [name, ...others] = namesOf((node) => !matchedNodes.has(node.name) && belongs(member, node));
+      if (name === undefined) continue;
+      if (others.length > 0) {
+        conflicts.push(twoNodesOneMember(member, [name, ...others]));
+        continue;
+      }
+      nodeOf.set(member.id, name);
+      matchedNodes.add(name);
+    }
+  }
+
+  /** A process on a copied disk votes, even if it does not answer. */
+  function reportRunningCopies(member: RecordedMember): void {
+    const original = nodeOf.get(member.id);
+    if (original === undefined) return;
+    const copies = namesOf((node) => node.name !== original && runsSilentlyAs(member, unlessPristine(node)));
+    if (copies.length > 0) conflicts.push(twoNodesOneMember(member, [original, ...copies]));
+  }
+
+  function runsSilentlyAs(member: RecordedMember, node: NodeFacts | undefined): boolean {
+    if (node?.process !== "yes" || node.view?.identity !== undefined) return false;
+    if (!hasIdentity(member, node.data.identity)) return false;
+    // A package's default has the ids of every cluster that grew out of one. Only a latch shows that it is a copy.
+    return node.data.common !== true || hasIdentity(member, node.latch);
+  }
+
+  /** A disk or a latch may be a clone, so it does not overrule a member list that names another node. */
+  function reportDiskOnOtherNode(member: RecordedMember): void {
+    const matched = nodeOf.get(member.id);
+    if (matched === undefined || hasIdentity(member, facts[matched]?.view?.identity)) return;
+    const listed = nodes.find((node) => node.name !== matched && claims(member, node));
+    if (listed !== undefined) conflicts.push(twoNodesOneMember(member, [matched, listed.name]));
+  }
+
+  function hasIdentity(member: RecordedMember, identity: Identity | "none" | "unknown" | undefined): boolean {
+    if (typeof identity !== "object" || identity.memberId !== member.id) return false;
+    return clusterId === undefined || identity.clusterId === clusterId;
+  }
+
+  /** A package's default has the same ids on every host, so they prove nothing (S1). */
+  function unlessPristine({ name }: HostNode): NodeFacts | undefined {
+    const isPristine = facts[name]?.data.state === "pristine" || facts[name]?.view?.pristine === "yes";
+    return isPristine ? undefined : facts[name];
+  }
+
+  function namesOf(isWanted: (node: HostNode) => boolean): readonly string[] {
+    return nodes.filter(isWanted).map(({ name }) => name);
+  }
 }

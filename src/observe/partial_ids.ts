@@ -13,13 +13,16 @@ export function withCompleteIds(facts: Facts, completeId: Service["completeId"])
   if (completeId === undefined) return facts;
   const nodes = Object.values(facts);
   return Object.fromEntries(
-    Object.entries(facts).map(([name, f]) => {
-      const { view } = f;
-      if (view?.members === undefined || view.identity === undefined) return [name, f];
+    Object.entries(facts).map(([name, node]) => {
+      const { view } = node;
+      if (view?.members === undefined || view.identity === undefined) return [name, node];
       const { clusterId } = view.identity;
       const complete = (memberId: string): string => completeId({ clusterId, memberId }, nodes);
-      const members = view.members.map((m) => ({ ...m, id: complete(m.id) }));
-      return [name, { ...f, view: { ...view, members, leaderId: view.leaderId && complete(view.leaderId) } }];
+      const members = view.members.map((member) => ({ ...member, id: complete(member.id) }));
+      return [name, {
+        ...node,
+        view: { ...view, members, leaderId: view.leaderId && complete(view.leaderId) },
+      }];
     }),
   );
 }

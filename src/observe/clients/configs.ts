@@ -67,7 +67,7 @@ function afterReading(
     connectedTo: [],
     firstSeenMs: former?.firstSeenMs ?? wallMs,
     sinceMs: wallMs,
-    // An edit that leaves no member is no choice of a shorter list.
+    // A list without any member is a mistake, so the earlier length still counts.
     mostListed: listedAmong(list, record.voters).length || (former?.mostListed ?? 0),
     ...unedited,
     list: { ...list, ...isLocal && { isLocal } },

@@ -1,6 +1,6 @@
 /**
- * Finds the clients among the connections of all hosts. A managed host names its own clients, so its address is none: that leaves
- * out the peers and Quorate's queries.
+ * Finds the clients among the connections of all hosts. A managed host reports its client programs, so its address does not count
+ * as a client. That leaves out the peers and Quorate's queries.
  *
  * @module
  */

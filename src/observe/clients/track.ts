@@ -67,6 +67,7 @@ interface Interval extends ClientCheck {
   /** Those of them that were dead, or that a recovery has left behind. */
   readonly lost: readonly VoterAddress[];
   readonly hadOutage: boolean;
+  /** An outage has ended recently, or the clients have not been surveyed since. */
   readonly isAftermath: boolean;
 }
 
@@ -207,12 +208,13 @@ function newClient(
   };
 }
 
+/** A client that stays connected becomes regular. One that disconnects during a fault counts as missing. */
 function withConnections(client: Client, connectedTo: readonly string[], interval: Interval): Client {
   const { wallMs, hadOutage, removed, isAftermath, voters } = interval;
   const wasConnected = client.connectedTo.length > 0;
   if (connectedTo.length > 0) {
     const sinceMs = wasConnected ? client.sinceMs : wallMs;
-    // A client that had left for its own reasons comes and goes.
+    // A client that had disconnected without a fault is only an occasional one.
     const hasStayed = wasConnected || client.isMissing === true || wallMs - client.sinceMs < RECONNECT_MS;
     // One run can replace all members in less than a minute.
     const hasOutlastedMember = removed.some(({ name }) => client.connectedTo.includes(name));
@@ -239,6 +241,7 @@ export const stayingMembersOf = (
     connectedTo.includes(name) && target.desired.some((node) => node.name === name)
   );
 
+/** Updates the list that the client's running process uses. */
 function withProcess(client: Client, interval: Interval): Client {
   const { survey, voters, declaredUnitsFollow } = interval;
   const unit = unitOf(client, interval);
@@ -261,6 +264,7 @@ function withProcess(client: Client, interval: Interval): Client {
   return { ...client, running, ...replacesList && { mostListed: 0, lostDeadMember: false } };
 }
 
+/** Updates the list of the client's next start, and whether its unit has failed. */
 function withUnit(client: Client, interval: Interval): Client {
   if (interval.survey === undefined || client.unit === undefined) return client;
   const unit = unitOf(client, interval);
@@ -281,11 +285,13 @@ function withUnit(client: Client, interval: Interval): Client {
   };
 }
 
+/** Updates how many voters the client's list names, and whether it has lost one. */
 function withList(client: Client, interval: Interval): Client {
   const { voters, lost, publishes } = interval;
   const { list, running } = client;
   const shortest = listedMembers({ ...client, followsPublished: false }, voters);
-  const usedList = shortest.isRunning && running?.origin !== "assumed" ? running ?? list : list;
+  const usesRunningList = shortest.isRunning && running !== undefined && running.origin !== "assumed";
+  const usedList = usesRunningList ? running : list;
   const listed = listedAmong(usedList, voters).length;
   const isAssumed = list.origin === "assumed";
   return {

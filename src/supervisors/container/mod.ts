@@ -6,6 +6,7 @@
  */
 import { oneAtATime } from "../../model/manual_work.ts";
 import type { Change } from "../../model/change.ts";
+import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { OptionSpec } from "../../playbook/contract/options.ts";
@@ -79,15 +80,16 @@ export function inContainer<B>(plain: Described<B>, contained: Contained): Descr
     check: (node, reads) => `${plain.check(node, reads)}\n${contained.afterCheck}\n`,
     read(asks, node) {
       const reading: NodeReading = { ...plain.read(asks, node), ...asks.unpacking && { toolsPending: true } };
-      const [what, now, third] = asks.container?.out.split("\n") ?? [];
+      const [what, now, dataVisibility] = asks.container?.out.split("\n") ?? [];
       if (!what || !now) return reading;
       const details = { ...reading.details, container: `${what}\n${now}` };
       // With a path of the host, the service uses a volume, and the config names the wrong directory.
-      if (third === "volatile" && !/^\/(?!\(container\))/.test(reading.dataPath ?? "")) {
+      const usesHostPath = /^\/(?!\(container\))/.test(reading.dataPath ?? "");
+      if (dataVisibility === "volatile" && !usesHostPath) {
         return { ...reading, details, volatile: { what, now } };
       }
       // A part of the data proves neither a wipe nor damage.
-      return third === "unseen"
+      return dataVisibility === "unseen"
         ? { ...reading, details, disk: "unknown", damage: undefined, blank: false }
         : { ...reading, details };
     },
@@ -128,11 +130,15 @@ function unsupported(change: Change, [option]: readonly string[]): Refusal | und
     : undefined;
 }
 
+function nodesOf(change: Change): readonly (HostNode | undefined)[] {
+  if ("node" in change) return [change.node];
+  return "nodes" in change ? change.nodes : [];
+}
+
 /** A node that the change starts or configures has a unit that Quorate cannot work with. */
 function obstacle(change: Change, { nodes }: Observation): Refusal | undefined {
   if (change.case === "remove" || change.case === "retire") return undefined;
-  const touched = "node" in change ? [change.node] : "nodes" in change ? change.nodes : [];
-  return touched.flatMap((node): readonly Refusal[] => {
+  return nodesOf(change).flatMap((node): readonly Refusal[] => {
     const details = nodes[node?.name ?? ""]?.details ?? {};
     const [what, now] = "container" in details ? String(details.container).split("\n") : [];
     return node === undefined || what === undefined || now === undefined ? [] : [{

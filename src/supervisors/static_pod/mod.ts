@@ -107,12 +107,7 @@ function read(asks: Asks, { manifest }: StaticPod): UnitReading {
   const enabled = get("UnitFileState") ?? "";
   const facts: UnitFacts = {
     load: state === undefined ? "unknown" : "loaded",
-    // A pod that should run and has no process waits for the end of the kubelet's back-off, which takes up to 5 minutes.
-    active: state === "active" || state === "inactive"
-      ? state
-      : state === "activating"
-      ? "failed"
-      : "unknown",
+    active: activeStateOf(state),
     enabled,
     restarts: undefined,
     result: "",
@@ -121,6 +116,12 @@ function read(asks: Asks, { manifest }: StaticPod): UnitReading {
     ...enabled === "disabled" && { disabled: howDisabled(manifest, readPod(asks).manifest !== undefined) },
   };
   return { facts, id: undefined, ignoresFence: false };
+}
+
+function activeStateOf(state: string | undefined): UnitFacts["active"] {
+  if (state === "active" || state === "inactive") return state;
+  // A pod that should run and has no process waits for the end of the kubelet's back-off, which takes up to 5 minutes.
+  return state === "activating" ? "failed" : "unknown";
 }
 
 function howDisabled(manifest: string, isParked: boolean): NonNullable<UnitFacts["disabled"]> {

@@ -5,15 +5,15 @@ zk_unit() {
 	systemd_write_unit "$1" "$2" "$3" /var/lib/zookeeper
 }
 
-# UNIT: starts at boot as soon as its file is there. Enabled only after that, it would pass for stopped by a person if the host failed
-# in between.
+# UNIT: enables the unit before its file is written. In the other order, a crash in between would leave a unit that an operator
+# seems to have disabled.
 zk_wanted() {
 	zk_wants=/etc/systemd/system/multi-user.target.wants
 	mkdir -p -- "$zk_wants" && ln -sfn -- "$(systemd_unit_folder)/$1" "$zk_wants/$1" && quorate_sync "$zk_wants/"
 }
 
-# SERVICE UNIT DIR CONFIG JAVA CLASSPATH MEMBERSHIP [AUTH]: all that can fail on a node fails here, before the ensemble
-# hears of it.
+# SERVICE UNIT DIR CONFIG JAVA CLASSPATH MEMBERSHIP [AUTH]: prepares the node, so that a failure comes before any change of the
+# ensemble.
 zk_stage() {
 	zk_native "$2" && zk_can_run "$5" "$6" || return
 	[ ! -d "$3/version-2" ] || { quorate_clear_remains "$3" zk_disk_id "$2" java 'version-2/*' && zk_version_2 "$3"; } || return
@@ -28,8 +28,8 @@ zk_can_run() {
 	zk_has_server "$2" || quorate_fail "ZooKeeper is not in the class path $2: install it"
 }
 
-# UNIT: it is not what systemd makes of an init script, as Debian's zookeeperd has one. Such a unit stays active when Java has
-# died, so no start would start it again; and it has a zoo.cfg and variables of its own.
+# UNIT: fails if systemd has generated it from an init script, as for Debian's zookeeperd. Such a unit stays active after Java has
+# exited, so a start would do nothing. It also has its own zoo.cfg and variables.
 zk_native() {
 	zk_script=$(sv_value "$1" SourcePath) || { quorate_fail "systemd does not say where $1 comes from"; return; }
 	case $zk_script in
@@ -37,19 +37,18 @@ zk_native() {
 	esac
 }
 
-# CLASSPATH: some jar of ZooKeeper's is there.
+# CLASSPATH: it has a jar of ZooKeeper.
 zk_has_server() {
 	zk_find_jar "$1" 'zookeeper*.jar' >/dev/null
 }
 
-# The credentials as ZooKeeper's shell has to be told them: JLine 3, which Apache's releases have from 3.8.6 and 3.9.5 on, takes
-# a backslash away.
+# Prints the credentials for ZooKeeper's shell. JLine 3, which Apache's releases have since 3.8.6 and 3.9.5, removes one level of
+# backslashes.
 zk_credentials() {
 	if zk_find_jar "$zk_classes" 'jline-3*.jar' >/dev/null; then quorate_read "$zk_auth" | sed 's/\\/&&/g'; else quorate_read "$zk_auth"; fi
 }
 
-# UNIT DIR: a folder of the unit's user, in which the server writes its lists. One that is there and is somebody else's is
-# not taken: it may be /etc.
+# UNIT DIR: creates the folder in which the server writes its lists. An existing folder keeps its owner, because it may be /etc.
 zk_owned() {
 	zk_user=$(sv_value "$1" User)
 	zk_user=${zk_user:-root}
@@ -84,23 +83,22 @@ zk_java_user() {
 	quorate_user_for "$quorate_tool" "${zk_runtime%/*/*}/lib" "$@"
 }
 
-# SERVICE [AUTH]: a super user of this node's own server: the one that AUTH names, or else one of its own. Its password
-# stays in a file that only root reads; the unit that Quorate writes takes its hash from another one, because a command
-# line is for everybody to see.
+# SERVICE [AUTH]: configures the super user of this node's server: the one in AUTH, or else a new one. Only root can read its
+# password. The unit gets the hash from a file, because every user can read a command line.
 zk_super() (
 	dir=/var/lib/quorate/$1
 	if [ -n "$2" ]; then
-		quorate_open "$2" 2>/dev/null && { read -r scheme who || [ -n "$who" ]; } <&8 || { quorate_fail "cannot read $2, the credentials for changing members: copy that file from a member"; exit; }
-		# Another scheme is for the unit's own settings to know.
+		quorate_open "$2" 2>/dev/null && { read -r scheme credentials || [ -n "$credentials" ]; } <&8 || { quorate_fail "cannot read $2, the credentials for changing members: copy that file from a member"; exit; }
+		# The operator configures any other scheme in the unit.
 		[ "$scheme" = digest ] || exit 0
 	else
 		[ ! -e "$dir/super" ] || [ ! -e "$dir/java.env" ] || exit 0
-		who=$(zk_new_super)
+		credentials=$(zk_new_super)
 	fi
 	umask 022
-	mkdir -p -- "$dir" && zk_super_env "$dir" "$who" || exit
+	mkdir -p -- "$dir" && zk_super_env "$dir" "$credentials" || exit
 	umask 077
-	[ -n "$2" ] || printf 'digest %s\n' "$who" | quorate_replace "$dir/super" 600
+	[ -n "$2" ] || printf 'digest %s\n' "$credentials" | quorate_replace "$dir/super" 600
 )
 
 # Prints `super:PASSWORD` with a random password.
@@ -117,7 +115,7 @@ zk_digest() {
 	esac | cut -d ' ' -f 1 | grep . || quorate_fail "cannot make a digest by $zk_algorithm: install openssl"
 }
 
-# DIR USER:PASSWORD: tells a server, by DIR/java.env, whom to take for the super user.
+# DIR USER:PASSWORD: writes the super user's digest to DIR/java.env.
 zk_super_env() (
 	umask 077
 	# The hash is base64 of the bytes that sha1sum prints in hexadecimal.
@@ -129,6 +127,7 @@ zk_super_env() (
 # SERVICE UNIT DIR CONFIG MYID ENSEMBLE SERVERS KEY=VALUE…: what a server needs for its first start. SERVERS are the lines
 # of the list, with blanks between. Where servers have a wildcard in their own lines, zk_wildcard is that address, and
 # zk_versioned the version of the list: with an older version the server would take over another server's list and wildcard.
+# shellcheck disable=SC2086 # Each server is a word.
 zk_configure() (
 	unit=$2 dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
 	shift 7
@@ -145,14 +144,14 @@ zk_configure() (
 		zk_is "$dir" "$myid" "$ensemble"
 )
 
-# CONFIG: takes out what stands in the list of servers, which has a file of its own: ZooKeeper does not start where both name
-# servers, or another port for clients. A server that runs has done so itself, but a zoo.cfg may lie ready on a new host.
+# CONFIG: deletes the servers and the client port from zoo.cfg. ZooKeeper does not start if they conflict with its dynamic file. A
+# running server deletes them itself, but a new host may have a prepared zoo.cfg.
 zk_without_list() {
 	zk_listed='^[[:blank:]]*((server|group|weight)\.|clientPort(Address)?[[:blank:]=:])'
 	! grep -qsE "$zk_listed" -- "$1" || quorate_edit "$1" sed -E "/$zk_listed/d"
 }
 
-# CONFIG KEY=VALUE…: a file that is there keeps its owner and its mode; a new one is its folder's owner's.
+# CONFIG KEY=VALUE…: sets keys. An existing file keeps its owner and mode, and a new one gets the owner of its folder.
 zk_set_keys() {
 	[ ! -e "$1" ] || { zk_respell "$@" && quorate_set_keys "$@"; return; }
 	quorate_set_keys "$@" && zk_give "${1%/*}" "${1##*/}"
@@ -169,7 +168,7 @@ zk_respell() {
 	quorate_edit "$zk_file" sed -E "$zk_script"
 }
 
-# CONFIG KEY=VALUE…: of these the ones about which zoo.cfg says nothing.
+# CONFIG KEY=VALUE…: sets only the keys that zoo.cfg lacks.
 zk_defaults() {
 	zk_file=$1
 	shift
@@ -180,8 +179,8 @@ zk_defaults() {
 	[ $# -eq 0 ] || { mkdir -p -- "${zk_file%/*}" && zk_set_keys "$zk_file" "$@"; }
 }
 
-# CONFIG: lists that an earlier membership left are not taken for newer ones. ZooKeeper names them by a hexadecimal number;
-# whatever else lies there is somebody's.
+# CONFIG: deletes the dynamic files of an earlier membership, which could seem newer. Their names end with a hexadecimal version;
+# other files are the operator's.
 zk_drop_lists() {
 	rm -f -- "$1.dynamic.next"
 	for zk_list in "$1.dynamic".*; do
@@ -189,7 +188,7 @@ zk_drop_lists() {
 	done
 }
 
-# DIR MYID ENSEMBLE: whose data it is that comes to lie there, if any does.
+# DIR MYID ENSEMBLE: records in the data directory which server and ensemble it belongs to.
 zk_is() {
 	quorate_check_links "$1" && quorate_check_links "${quorate_log_dir:-$1}" || return
 	rm -f -- "$1/initialize" "$1/quorate-begin" ${quorate_log_dir:+"$quorate_log_dir/initialize" "$quorate_log_dir/quorate-first"}
@@ -201,18 +200,19 @@ zk_is() {
 	[ -z "${quorate_log_dir-}" ] || { zk_version_2 "$1" && zk_log_is "$quorate_log_dir" "$3" "$2"; }
 }
 
-# DIR ENSEMBLE MYID: whose log comes to lie there.
+# DIR ENSEMBLE MYID: the same for a separate log directory.
 zk_log_is() {
 	zk_version_2 "$1" && printf '%s %s\n' "$2" "$3" | quorate_replace "$1/quorate-log" 644 &&
 		zk_give "$1" quorate-log
 }
 
-# DIR: a server that may not make this folder itself (datadir.autocreate) does not start on a disk that was wiped.
+# DIR: creates version-2. With datadir.autocreate=false, a server does not start without it.
 zk_version_2() {
 	[ -d "$1/version-2" ] || (quorate_enter "$1" && mkdir -m 755 version-2 && chown -h --reference=. version-2)
 }
 
-# SERVICE UNIT DIR: the server takes `initialize` away; without it an empty one has no vote (db.autocreate).
+# SERVICE UNIT DIR: the first start in a new ensemble. With db.autocreate=false, an empty server votes only if the file
+# `initialize` exists. The server deletes it.
 zk_start_new() {
 	# FileTxnSnapLog looks for it where the log is.
 	zk_first=${quorate_log_dir:-$3}
@@ -223,8 +223,8 @@ zk_start_new() {
 	return 1
 }
 
-# UNIT FILE…: what it runs can use TLS between servers, which takes Netty (`X509Util`), and can read its keys. Otherwise a server
-# says nothing, and takes part in no election any more.
+# UNIT FILE…: fails unless the running server has Netty, which TLS needs (`X509Util`), and can read these key files. Otherwise it
+# would silently drop out of all elections.
 zk_can_tls() {
 	zk_pid=$(sv_value "$1" MainPID) zk_unit=$1
 	shift
@@ -238,7 +238,8 @@ zk_can_tls() {
 	[ -z "$zk_path" ] || quorate_is_shell "$zk_pid" || zk_has_netty "$zk_path" "$zk_unit"
 }
 
-# PID FILE: the process can read it, by the rights that it has now or would get anew. Where that cannot be told, it can.
+# PID FILE: the process can read the file, now or after a restart. Also succeeds if that cannot be tested.
+# shellcheck disable=SC2016,SC2086 # The flags are words, and the inner shell expands $0.
 zk_reads() (
 	case $2 in /*) ;; *) exit 0 ;; esac
 	[ -e "/proc/$1/root$2" ] || exit 1
@@ -256,7 +257,7 @@ zk_has_netty() {
 		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it while all other servers serve), and apply again"
 }
 
-# SERVICE CONFIG KEY=VALUE…: a restart is due until it has been made, also after a crash in between.
+# SERVICE CONFIG KEY=VALUE…: sets keys. The mark comes first, so that the restart stays due after a crash.
 zk_set() {
 	quorate_mark "$1" restart && zk_kept=$2 || return
 	shift 2
@@ -278,7 +279,7 @@ zk_take_back() (
 	[ $# -eq 0 ] || zk_set_keys "$config" "$@"
 )
 
-# DIR ENSEMBLE MYID: writes beside the data of which ensemble it is, where others built that.
+# DIR ENSEMBLE MYID: records the name of an adopted ensemble in the data directory.
 zk_named() {
 	[ -z "${quorate_log_dir-}" ] || zk_log_named "$2" "$3" || return
 	[ ! -e "$1/quorate-ensemble" ] || return 0
@@ -289,9 +290,9 @@ zk_named() {
 # ENSEMBLE MYID: the same for a log directory. A server that has just been brought up to date has no log before the next write.
 zk_log_named() {
 	[ -e "$quorate_log_dir/quorate-log" ] || zk_log_is "$quorate_log_dir" "$1" "$2" || return
-	for zk_try in 1 2 3 4 5 6 7 8 9 10; do
-		for zk_one in "$quorate_log_dir"/version-2/log.*; do
-			[ ! -e "$zk_one" ] || { rm -f -- "$quorate_log_dir/quorate-first"; return; }
+	for zk_attempt in 1 2 3 4 5 6 7 8 9 10; do
+		for zk_log_file in "$quorate_log_dir"/version-2/log.*; do
+			[ ! -e "$zk_log_file" ] || { rm -f -- "$quorate_log_dir/quorate-first"; return; }
 		done
 		sleep 0.5
 	done
@@ -299,21 +300,22 @@ zk_log_named() {
 
 # ---- the ensemble, through this node's own server ----------------------------------------------------------------
 
-# SERVICE PORT JAVA CLASSPATH [AUTH]: what the functions below go by. Where nothing is reconfigured, who may write
-# /quorate may be anybody.
+# SERVICE PORT JAVA CLASSPATH [AUTH]: sets the variables with which the functions below reach this node's server. The credentials
+# are optional, because a static ensemble may let anyone write /quorate.
 zk_near() {
 	zk_here=localhost
 	! zk_is_bound || zk_here=$(zk_listener "$2")
 	zk_service=$1 zk_host=$zk_here zk_port=$2 zk_java=$3 zk_classes=$4 zk_auth=${5:-/var/lib/quorate/$1/super}
 }
 
-# The same, for who has to be the super user. Who logs in may be that one.
+# The same for a step that needs the super user. A SASL login may be that user.
 zk_with() {
 	zk_near "$@"
 	[ -r "$zk_auth" ] || zk_by_login || quorate_fail "cannot read $zk_auth, the credentials for changing members: put SCHEME CREDENTIALS of the servers' super user into a file on each host, and set options.auth to its path"
 }
 
 # ZooKeeper's shell takes commands, and the credentials, on its standard input; its exit code says nothing.
+# shellcheck disable=SC2046,SC2086 # The flags and quorate_become are lists of words.
 zk_cli() (
 	exec 2>&1
 	set --
@@ -333,7 +335,7 @@ zk_cli() (
 		-cp "$zk_classes" org.apache.zookeeper.ZooKeeperMain -timeout 10000 -server "$zk_address:$zk_port"
 )
 
-# Java's flags for a client that needs TLS. The server is this node's own, by whatever name its certificate has.
+# Prints Java's flags for a TLS client. The server is on this node, so the name in its certificate is not verified.
 zk_tls_flags() {
 	zk_by_tls && { [ -n "${zk_ca-}" ] || zk_credentials_for_tls; } || return 0
 	printf -- '-Dzookeeper.%s ' client.secure=true clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty ssl.hostnameVerification=false \
@@ -345,7 +347,7 @@ zk_lines() {
 	tr -c '[:print:]\n' '\n' | grep -oE '(server|group|weight)\.[0-9]+=[^ ]+|version=[0-9a-f]+'
 }
 
-# Reads the record, in a session of its own, into zk_text: a majority takes part in that.
+# Reads the member list and /quorate into zk_text. Opening the session is a write, so it needs a quorum.
 zk_record() {
 	zk_text=$(zk_session "$zk_host" "$zk_port" 2>/dev/null | tr -c '[:print:]\n' '\n')
 	case $zk_text in *version=*) ;; *[0-9]' server.'*) zk_config_is_empty ;; *) return 1 ;; esac
@@ -362,8 +364,8 @@ zk_config_text() {
 	printf '%s\n' "$zk_text" | grep -vE '[0-9A-Za-z] [0-9]+ server\.'
 }
 
-# ID: how the newest record names this server: participant, observer, or nothing. A lost reply says nothing about what
-# became of a change (S13), and an election follows where the leader is removed: so the record is read again and again.
+# ID: prints the server's role in the current list: participant, observer, or nothing. A change may succeed although its reply is
+# lost (S13). The read is retried, because the removal of the leader causes an election.
 zk_role() {
 	zk_tries=0
 	until zk_record; do
@@ -374,13 +376,13 @@ zk_role() {
 	zk_config_text | sed -n "s/.*server\\.$1=[^;]*:\\([a-z]*\\).*/\\1/p"
 }
 
-# [NAME]: the highest id that /quorate knows of, in the record that was read; behind it a static ensemble has its servers.
-# Bytes around it may look like anything: only the name tells for sure what it is.
+# [NAME]: prints the highest id that was ever assigned, from /quorate in zk_text. The protocol's bytes around it may look like
+# text, so only the ensemble's NAME identifies it reliably.
 zk_given_id() {
 	printf '%s\n' "$zk_text" | sed -nE "s/^.*${1:-[0-9A-Za-z]} ([0-9]{1,3})( server\\..*)? *\$/\\1/p" | head -n 1
 }
 
-# What the shell said, without its greeting; and what it means that somebody may not.
+# Fails with the output of ZooKeeper's shell in zk_said, and explains a denied permission.
 zk_complain() {
 	zk_why=$(printf '%s\n' "$zk_said" | grep -vE '^($|Connecting to|Welcome|JLine|SLF4J|WATCHER|WatchedEvent)' | tail -n 4)
 	printf '%s\n' "${zk_why:-"ZooKeeper's own client gives no reason: perhaps it did not reach the server within 10 seconds"}" >&2
@@ -403,15 +405,15 @@ zk_name() {
 	case $zk_text in *"$1 "*) ;; *) zk_complain ;; esac
 }
 
-# ENSEMBLE HIGHEST ACL: the same for one that others built, which somebody may have named meanwhile.
+# ENSEMBLE HIGHEST ACL: the same for an adopted ensemble, which another manager may have named meanwhile.
 zk_adopt() {
 	zk_record || { quorate_fail "the server here serves no read"; return; }
 	case $zk_text in *"$1 "*) return 0 ;; esac
 	zk_name "$1" "$2" "$3" || quorate_fail "/quorate could not be created, or somebody else has just created it: the next run uses what it says"
 }
 
-# VERSION ID SPEC: what the shell is told to have this server in the list. ZooKeeper adds none without a port for clients without
-# TLS ("3 ports"), but takes such a server in a whole list. VERSION is older than what is read here, or the same.
+# VERSION ID SPEC: prints the command that adds this server. `reconfig -add` rejects a server without a plain client port ("3
+# ports"), so with TLS the whole list is replaced. That list is at least as new as VERSION.
 zk_add() {
 	if zk_by_tls; then
 		zk_record || return
@@ -422,8 +424,8 @@ zk_add() {
 	fi
 }
 
-# ENSEMBLE ID SPEC VERSION: registers an observer. That its id was given is written down first, for good: on condition, so
-# that one who comes late does not take back what was given since.
+# ENSEMBLE ID SPEC VERSION: registers an observer. Its id is first recorded in /quorate with a conditional write, so that a
+# delayed manager cannot lower the highest id.
 zk_register() {
 	# There may be an election.
 	zk_role 0 >/dev/null || return
@@ -436,23 +438,24 @@ zk_register() {
 	case $zk_text in *"$1 $2"*) ;; *) zk_complain ;; esac
 }
 
-# ID SPEC VERSION: makes an observer a voter. A leader asks that a majority of the new voters follow it, and an observer
-# does not count for that, as where one server becomes two. Who is in no list follows without a vote, and counts.
+# ID SPEC VERSION: makes an observer a voter. The leader requires a majority of the new voters among its followers, and observers
+# do not count. That fails when one voter becomes two. The observer is then removed first: a server that is in no list connects as
+# a follower without a vote, which counts.
 zk_promote() {
 	zk_said=$(zk_add "$3" "$1" "$2" | zk_cli)
 	case $zk_said in
 	*"No quorum of new config"*)
 		zk_said=$(printf 'reconfig -v %s -remove %s\n' "$3" "$1" | zk_cli)
-		# The answer has the list that this made. Somebody else may remove the observer at the same time, and mean it: then the version is
-		# another one. Without an answer the record tells.
+		# The version must be that of this removal, because another manager may remove the observer on purpose. If the reply is lost, the
+		# list is read again.
 		case $zk_said in
 		*"Committed new configuration"*version=*) ;;
 		*"is not valid"*) zk_complain; return ;;
 		*) [ -z "$(zk_role "$1")" ] && zk_record && zk_said=$zk_text || { zk_complain; return; } ;;
 		esac
-		zk_made=${zk_said##*version=} zk_made=${zk_made%%[!0-9a-f]*}
-		for zk_try in 1 2 3 4 5 6 7 8; do
-			zk_said=$(zk_add "$zk_made" "$1" "$2" | zk_cli)
+		zk_new_version=${zk_said##*version=} zk_new_version=${zk_new_version%%[!0-9a-f]*}
+		for zk_attempt in 1 2 3 4 5 6 7 8; do
+			zk_said=$(zk_add "$zk_new_version" "$1" "$2" | zk_cli)
 			[ "$(zk_role "$1")" != participant ] || return 0
 			case $zk_said in *"is not valid"*) break ;; esac
 			sleep 0.5
@@ -462,8 +465,8 @@ zk_promote() {
 	[ "$(zk_role "$1")" = participant ] || zk_complain
 }
 
-# ENSEMBLE ID: writes down that an id was given, as `zk_register` does, for a server that somebody added by hand. Once the
-# record names it no more, only /quorate keeps the id from being given to another server, while data of the first one is left.
+# ENSEMBLE ID: records the id of a server that an operator has added. After its removal, only /quorate prevents the reuse of the
+# id while its data still exists.
 zk_keep_id() {
 	zk_role 0 >/dev/null || return
 	zk_highest=$(zk_given_id "$1")
@@ -477,8 +480,8 @@ zk_keep_id() {
 	[ "${zk_highest:-0}" -ge "$2" ] || zk_complain
 }
 
-# ENSEMBLE ID VERSION: the record is read back in a new session, which is a write among the members that are left: only
-# after one may the server that was removed be stopped.
+# ENSEMBLE ID VERSION: removes a server, and reads the list back in a new session. That is a write among the remaining members,
+# which must succeed before the removed server is stopped.
 zk_remove() {
 	zk_keep_id "$1" "$2" || return
 	zk_said=$(printf 'reconfig -v %s -remove %s\n' "$3" "$2" | zk_cli)
@@ -487,6 +490,7 @@ zk_remove() {
 
 # DIR FILE: packs the two newest snapshots, the logs since, and a description of the ensemble. A running server never reads its newest
 # snapshot, which may therefore be damaged; ZooKeeper then loads the one before it.
+# shellcheck disable=SC2046 # ZooKeeper's file names have no spaces.
 zk_backup() (
 	zk_record || { quorate_fail "the server here serves no read"; exit; }
 	umask 077

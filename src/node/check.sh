@@ -3,8 +3,8 @@
 #
 # A process costs a host about a millisecond, and every run checks every node, so shell builtins are used where possible.
 
-# NAME SECONDS COMMAND…: keeps its exit code, also in $asked, and its output. 0 seconds for what sees to its own deadline
-# or cannot hang, e.g. a shell function.
+# NAME SECONDS COMMAND…: stores the command's output and exit code as the answer NAME. The code is also in $asked. SECONDS is 0
+# for a shell function, and for a command that has its own deadline or cannot hang.
 ask() {
 	asking=$1 seconds=$2
 	shift 2
@@ -17,16 +17,16 @@ ask() {
 	echo "$asked" >"$asking.code"
 }
 
-# NAME TEXT: what is known already, so that there are no errors.
+# NAME TEXT: stores TEXT as a successful answer.
 tell() {
 	printf %s "$2" >"$1.out"
 	echo 0 >"$1.code"
 }
 
-# What is asked for any service; leaves $pid (one live process, or nothing) to the plugin's part.
+# Checks what all services have. Sets $pid for the plugin's part: one live process, or nothing.
 look() {
 	free=''
-	# Process 1 is root's. Who is not root sees most of a host all the same, and takes every disk for a read-only one.
+	# Process 1 is root's. To another user, every disk would look read-only.
 	[ -O /proc/1 ] || tell rights none
 	[ ! -e /run/quorate/rebooting ] || tell rebooting yes
 	[ ! -e /run/systemd/shutdown/scheduled ] || tell shutdown yes
@@ -37,7 +37,7 @@ look() {
 		looked_mount=$quorate_mounted
 		own_dir=/var/lib/quorate
 		[ -d "$own_dir" ] || own_dir=/var/lib
-		# Nobody waits for a disk that hangs; one that does not has answered long before systemd has.
+		# This runs in the background, because the disk may hang. A healthy disk answers before systemd does.
 		stat -f -c '%i %S %b %a %f %c %d %T' -- "$quorate_near" "$own_dir" /etc >.free 2>/dev/null &
 		free=$!
 		if look_writable "$quorate_near" "$looked_mount"; then tell mount rw; else tell mount ro; fi
@@ -59,14 +59,14 @@ look() {
 		read -r pid <pids.out
 		pid=${pid:-$main}
 	fi
-	[ -z "$pid" ] || ask activity 0 look_activity
+	[ -z "$pid" ] || ask activity 0 look_activity "$pid"
 	[ -z "$pid" ] || [ -z "${quorate_data_files-}" ] || ask unwritable 0 quorate_unwritable
 	for mark in latch intent started fenced; do
 		file=/var/lib/quorate/$service/$mark
 		ask "$mark" 0 look_mark "$file"
 		[ "$asked" = 0 ] || ! read -r line <"$mark.err" || case $line in
 		*": No such file"*)
-			# Plugins read it as cat says it.
+			# Plugins expect the error message of cat.
 			echo "cat: $file: No such file or directory" >"$mark.err"
 			echo 1 >"$mark.code"
 			;;
@@ -77,8 +77,8 @@ look() {
 	line=none lock=/run/quorate/$unit.lock
 	[ ! -e "$lock" ] || { line=''; read -r line <"$lock"; }
 	tell lock "$line"
-	# On a busy host it may not even have begun.
-	[ -z "$free" ] || if { read -r line && look_own_room; } <.free; then
+	# On a busy host, the `stat` in the background may not have started yet.
+	[ -z "$free" ] || if { read -r line && look_own_room "$own_dir" /etc; } <.free; then
 		tell disk-free "$line"
 	else
 		kill "$free"
@@ -87,18 +87,18 @@ look() {
 	[ -z "${quorate_log_dir-}" ] || look_log
 }
 
-# Reads the free space of the disks with Quorate's own files. Root may use their reserved blocks. A read-only image is always full.
+# DIR…: reads the free space of the disks with Quorate's own files. Root may use their reserved blocks. A read-only image is always full.
 look_own_room() {
-	for own in "$own_dir" /etc; do
+	for own; do
 		read -r _ _ blocks _ unused inodes spare _ || break
 		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || [ ! -w "$own" ] || tell no-room "$own"
 	done
 }
 
-# The state of the process, what it has read and written, and whether it is root's (activity.ts).
+# PID: prints the state of the process, what it has read and written, and whether it is root's (activity.ts).
 look_activity() {
-	look_mark "/proc/$pid/stat" && look_mark "/proc/$pid/io"
-	[ ! -O "/proc/$pid" ] || [ ! -O /proc/1 ] || echo root
+	look_mark "/proc/$1/stat" && look_mark "/proc/$1/io"
+	[ ! -O "/proc/$1" ] || [ ! -O /proc/1 ] || echo root
 }
 
 # For a plugin to call if its process runs and does not serve: the end of the supervisor's log, and of the process's own log files.
@@ -142,7 +142,7 @@ look_filter_logs() {
 	done
 }
 
-# What `look` asks about the disk, for a log that has its own directory.
+# Checks the disk of a separate log directory.
 look_log() {
 	quorate_near "$quorate_log_dir" || return
 	tell log-path "$quorate_path"
@@ -170,10 +170,9 @@ look_empty_place() {
 		done
 		return
 	}
-	ask disk-place 0 look_mount "$mark"
+	ask disk-place 0 look_mount "$mark" "$looked_at" "$looked_mount"
 	[ -n "${quorate_log_dir-}" ] || return
-	looked_at=$log_at looked_mount=$log_mount
-	ask log-disk-place 0 look_mount "$mark"
+	ask log-disk-place 0 look_mount "$mark" "$log_at" "$log_mount"
 }
 
 # PATH MOUNT: it is writable. After an error, the ext4 of recent kernels refuses writes, but stays mounted as writable.
@@ -187,12 +186,12 @@ look_writable() {
 	return 0
 }
 
-# MARK: nothing where a disk was mounted or unmounted since the look began.
+# MARK PATH MOUNT: describes the mount of PATH. Fails if that is no longer MOUNT, as it was at the start of the check.
 look_mount() {
-	quorate_mounted "$looked_at" && [ "$quorate_mounted" = "$looked_mount" ] && quorate_mount || return
+	quorate_mounted "$2" && [ "$quorate_mounted" = "$3" ] && quorate_mount || return
 	quorate_uuid "$quorate_source"
 	printf '%s\n' "mount=$quorate_mount" "fsUuid=$quorate_uuid"
-	quorate_mounted "$1" && [ "$quorate_mounted" = "$looked_mount" ] && echo holdsMark=yes
+	quorate_mounted "$1" && [ "$quorate_mounted" = "$3" ] && echo holdsMark=yes
 	# shellcheck disable=SC2046
 	echo times=$(stat -c '%W %Y' -- "$(printf %b "${quorate_mount#* }")" "$1")
 	look_uuids
@@ -204,7 +203,7 @@ look_uuids() (
 	echo "attached=$*"
 )
 
-# FILE: a mark, which is text. Without a process, so that it is the shell that says in its own words why it cannot read it.
+# FILE: prints a text file without starting a process.
 look_mark() {
 	while IFS= read -r line; do printf '%s\n' "$line"; done <"$1" && printf %s "$line"
 }
@@ -219,7 +218,7 @@ look_hide_commands() {
 	printf '%s\n' "$@" >unit.out
 }
 
-# All answers of one service (what begins with a dot is none): names, sizes and times, and then the bytes of all in that order.
+# Prints the answers of one service: their names, sizes and times, and then their bytes. Hidden files are no answers.
 pack() {
 	[ ! -s unit.out ] || look_hide_commands
 	set -- *

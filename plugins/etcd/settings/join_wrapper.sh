@@ -1,9 +1,8 @@
 # Overrides the settings of etcd for the one start with which it joins, whatever the form of its unit; see join_wrapper.ts.
 
-# DIR NAME KEY=VALUE…: makes DIR/etcd, which takes the place of etcd's program for one start: sets etcd_mounts, the line of a
-# unit that puts it there. A unit, a shell, a script, variables, flags and a config file all come together at that program. This one
-# says the given settings once more and goes on as etcd, in a process called NAME: of two equal flags, or keys of a config file, etcd takes the last, and
-# a variable beside its flag would end it.
+# DIR NAME KEY=VALUE…: writes the wrapper DIR/etcd, and sets etcd_mounts to the unit line that mounts it over etcd's binary. Every
+# form of unit or script ends at that binary. The wrapper appends these settings, and runs etcd as a process called NAME. etcd
+# uses the last of two equal flags or config keys, but exits if a flag also has a variable, so those variables are unset.
 etcd_stand_in() {
 	etcd_program
 	[ -n "$etcd_program" ] || { quorate_cannot="nothing tells which program the unit starts as etcd" && quorate_fail "$quorate_cannot"; return; }
@@ -53,7 +52,7 @@ $etcd_flag: $etcd_wanted" etcd_json="$etcd_json, \"$etcd_flag\": $etcd_wanted"
 	etcd_mounts="BindReadOnlyPaths=$(quorate_unit_word "$etcd_dir/etcd"):$etcd_mounts $etcd_mounts:$(quorate_unit_word "$etcd_as")"
 }
 
-# Sets etcd_program: the program itself that the unit in etcd_shown comes to, behind a shell or scripts.
+# Sets etcd_program to the real binary that the unit in etcd_shown runs, also behind a shell or a script.
 etcd_program() {
 	[ -n "${etcd_list-}" ] || { etcd_read_unit && etcd_list=$(etcd_words | tr '\000' '\n'); }
 	etcd_program=''
@@ -66,8 +65,8 @@ etcd_program() {
 	done
 }
 
-# UNIT FILE KEY=VALUE…: settings of a first start in a cluster that exists. Those that last go into FILE, unless a flag says
-# them. Where etcd would not hear from its unit which cluster to join, it is told for that one start.
+# UNIT FILE KEY=VALUE…: configures a join. Settings without a flag go into FILE. If the unit would override the initial cluster,
+# the wrapper sets it for one start.
 etcd_join() (
 	unit=$1 file=$2
 	shift 2
@@ -145,8 +144,8 @@ etcd_first_start() (
 	) && etcd_unit_flags "$unit" && etcd_tell_cluster "$@"
 )
 
-# UNIT KEY=VALUE…: the next start of UNIT, and only that, hears these. When it ends, all of this is gone: a start that has
-# failed is not tried again by systemd, which would do so without them.
+# UNIT KEY=VALUE…: only the next start of UNIT gets these settings. systemd must not retry a failed start, because the retry would
+# lack them.
 etcd_once() {
 	etcd_unit=$1 etcd_drop=/run/systemd/system/$1.d/zz-quorate-join.conf
 	shift
@@ -169,7 +168,7 @@ etcd_once() {
 	systemd_reload
 }
 
-# UNIT: takes away what is left of such a start: by a run that was killed before it, or by a host that lost its power.
+# UNIT: removes a wrapper that a killed run or a power failure has left.
 etcd_once_over() {
 	if [ -e /var/lib/quorate/.start ]; then
 		rm -rf -- "/var/lib/quorate/.start/$1" && rmdir -- /var/lib/quorate/.start 2>/dev/null
@@ -177,7 +176,7 @@ etcd_once_over() {
 	systemd_remove_drop_in "/run/systemd/system/$1.d/zz-quorate-join.conf"
 }
 
-# UNIT: a member that has joined by such a start goes on as its unit starts it.
+# UNIT: restarts a member that has joined through the wrapper, so that it runs with its own settings.
 etcd_start_itself() {
 	[ ! -e "/run/systemd/system/$1.d/zz-quorate-join.conf" ] || sv_stop "$1" 90 || return
 	etcd_once_over "$1" && quorate_start "$1"

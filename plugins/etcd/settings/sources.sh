@@ -1,8 +1,8 @@
 # Reads etcd's settings from flags, variables and config files, and writes its environment file; see sources.ts.
 
-# [FILE…]: words that end with NUL. Prints variables of etcd as they are, and each flag twice: as a flag, `--data-dir=/x`, and
-# as the variable of the same setting. One program, because every look at every node runs it: the words are the lines of the
-# pattern space, and D goes on to the next. What $etcd_first says, if set, goes first.
+# [FILE…]: reads words that end with NUL. Prints etcd's variables unchanged, and each flag twice: as `--data-dir=/x` and as
+# `ETCD_DATA_DIR=/x`. Every node check runs this, so it is one process: the words become lines of sed's pattern space, and D moves
+# to the next one. $etcd_first may have sed commands that run first.
 etcd_told() {
 	sed -nE -e "$etcd_first" -e 's/\x00/\n/g
 /^ETCD_/{P;D;}
@@ -18,7 +18,7 @@ s/^[^=]*/\U&/
 P;D' -- "$@"
 }
 
-# UNIT: sets etcd_shown, what systemd knows of it.
+# UNIT: sets etcd_shown to the properties of the unit.
 etcd_show() {
 	etcd_shown=$(start_properties 10 "$1" LoadState) || quorate_fail "systemctl show $1 failed"
 }
@@ -43,7 +43,8 @@ etcd_read_unit() {
 	command=${assigned%%"$nl"*} assigned=$nl${assigned#*"$nl"}
 }
 
-# The words of that command and of a script that it starts, each ending with NUL; also a config file that a variable names.
+# After etcd_read_unit: prints the words of the command and of its script, each with a final NUL. All branches of the script
+# count, because any of their flags may conflict with a variable. ETCD_CONFIG_FILE is printed as a flag.
 etcd_words() {
 	script=${command%% *}
 	etcd_value ETCD_CONFIG_FILE
@@ -58,21 +59,20 @@ etcd_is_script() {
 	[ "$(head -c 2 -- "$1" 2>/dev/null)" = '#!' ]
 }
 
-# UNIT: sets etcd_flags to what its next start gives to etcd by flags, as etcd_told prints it, for etcd_pick. Flags are in its
-# command, in variables that the command names, and in a script that it starts. Also a config file that a variable names.
+# UNIT: sets etcd_flags to the flags of the next start, in the format of etcd_told, for etcd_pick.
 etcd_unit_flags() {
 	etcd_show "$1" && etcd_read_unit || return
-	etcd_flags=$nl$(etcd_words | etcd_told)$nl
+	etcd_flags=$nl$(etcd_words | etcd_told -)$nl
 }
 
-# PID: what the running process was told, the strongest last.
+# PID: prints the settings of the running process. A later line overrides an earlier one.
 etcd_told_process() {
 	echo process
 	quorate_filter_process "$1" etcd_told
 }
 
-# UNIT: what the unit would tell a process, as above. Its own variables give way to the environment file, which Quorate
-# writes before a first start; so a package's data directory only matters where it holds something.
+# UNIT: the same for the next start. Quorate overrides the unit's data directory before a first start, so that directory counts
+# only if it has data.
 etcd_told_unit() {
 	etcd_show "$1" || return
 	for word in $etcd_shown; do
@@ -85,7 +85,7 @@ etcd_told_unit() {
 	(
 		etcd_read_unit || exit
 		etcd_unit_variables
-		etcd_words | etcd_told
+		etcd_words | etcd_told -
 	)
 }
 
@@ -147,8 +147,8 @@ etcd_forced() (
 	case $value in 1 | [tT] | true | True | TRUE) printf '%s\n' "$by" ;; esac
 )
 
-# UNIT FILE KEY=VALUE…: variables in FILE reach etcd and do not end it. Sets etcd_flagged: the keys that are left to a flag. It
-# says the same, word for word, or it is about something without which a member can join, such as the quota.
+# UNIT FILE KEY=VALUE…: fails if etcd would ignore these variables in FILE, or exit because of them. Sets etcd_flagged to the keys
+# that are left to a flag: it has the same value, or a join does not depend on it, as with the quota.
 etcd_takes() {
 	etcd_flagged=' '
 	etcd_unit_flags "$1" || return
@@ -177,10 +177,10 @@ etcd_takes() {
 	done
 }
 
-# UNIT FILE KEY=VALUE…: as quorate_set_keys, but nothing that a flag shadows is written: etcd 3.4 and later end at once where
-# a flag and a variable say the same setting, be they equal. Such a line that is there is put out of force.
+# UNIT FILE KEY=VALUE…: as quorate_set_keys, but writes no variable that also has a flag, and comments out an existing one. etcd
+# 3.4 and later exit if a setting has both, even with equal values.
 #
-# With a name they are those of a first start. Which cluster that one joins etcd hears in any case (join_wrapper.sh).
+# Settings with ETCD_NAME are those of a first start. join_wrapper.sh ensures that this start gets the initial cluster.
 etcd_set_keys() (
 	case " $* " in *" ETCD_NAME="*) etcd_drop_old_seal "$1" && systemd_end_first_start "$1" || exit ;; esac
 	case " $* " in
@@ -201,7 +201,7 @@ etcd_drop_old_seal() {
 	systemd_remove_drop_in "/etc/systemd/system/$1.d/quorate-seal.conf"
 }
 
-# UNIT FILE KEY=VALUE…: writes them, but for those in etcd_flagged.
+# UNIT FILE KEY=VALUE…: writes the variables, except those in etcd_flagged.
 etcd_write() (
 	unit=$1 file=$2
 	shift 2
@@ -210,10 +210,10 @@ etcd_write() (
 		case $etcd_flagged in *" ${pair%%=*} "*) ;; *) set -- "$@" "$pair" ;; esac
 	done
 	for key in $etcd_flagged; do
-		grep -qsE "^[[:space:]]*$key[[:space:]]*=" -- "$file" || continue
-		quorate_edit "$file" sed -E "s/^([[:space:]]*$key[[:space:]]*=)/# $unit passes a flag for this: \\1/" || exit
+		grep -qsE "^[[:space:]]*${key}[[:space:]]*=" -- "$file" || continue
+		quorate_edit "$file" sed -E "s/^([[:space:]]*${key}[[:space:]]*=)/# $unit passes a flag for this: \\1/" || exit
 	done
-	# Left behind, it would end the cluster at the member's next start.
+	# With this variable, the member's next start would remove all other members.
 	! grep -qsE '^[[:space:]]*ETCD_FORCE_NEW_CLUSTER=.?[1tT]' -- "$file" || set -- "$@" ETCD_FORCE_NEW_CLUSTER=false
 	[ $# = 0 ] || { mkdir -p -- "${file%/*}/" && quorate_set_keys "$file" "$@"; }
 )

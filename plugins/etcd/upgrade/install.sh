@@ -32,6 +32,7 @@ etcd_leads_to() {
 
 # UNIT DIR BINARY: fails if the programs must not be replaced under the running etcd. Sets `pids`; `started`, the path by which the
 # unit starts etcd; and `keep`: the command that keeps the former programs.
+# shellcheck disable=SC2086 # The process ids are words.
 etcd_exchangeable() {
 	pids=$(quorate_pids etcd "$1" "$2") keep=etcd_keep started=$3
 	etcd_alone "$3" $pids || return
@@ -42,7 +43,7 @@ etcd_exchangeable() {
 		runs=''
 		case $exe in
 		"$3") ;;
-		# In place of a link by which the unit does not start etcd, a new program would never run.
+		# If the unit does not start etcd through this link, a binary that replaces the link would never run.
 		"$(readlink -f -- "$3")") etcd_leads_to "$started" "$3" || runs=$started ;;
 		*) runs=$exe ;;
 		esac
@@ -69,14 +70,14 @@ etcd_starts() {
 			}
 			;;
 		esac
-		# A run that was broken off may have left the kept programs where the running one is.
+		# An interrupted run may have left the former binaries beside the running one.
 		exe=$(readlink -- "/proc/$pid/exe")
 		etcd_keep_along "${exe%/*}" || return
 	done
 }
 
-# UNIT DIR BINARY VERSION [ARCHIVE]: installs without a restart. A running etcd keeps its program. Without ARCHIVE, other hands have
-# installed VERSION.
+# UNIT DIR BINARY VERSION [ARCHIVE]: installs without a restart; a running etcd keeps its binary. Without ARCHIVE, an operator or
+# another tool has already installed VERSION.
 etcd_install() (
 	binary=$3 version=$4 archive=${5-} new=${3%/*}/.quorate-etcd
 	if etcd_is "$binary" "$version"; then
@@ -120,7 +121,7 @@ etcd_install_by() (
 	if etcd_is "$binary" "$version"; then etcd_starts "$unit" "$2" "$binary" "$version"; exit; fi
 	etcd_exchangeable "$unit" "$2" "$binary" || exit
 	etcd_programs "$binary"
-	# A command may write into the files in place, or lead their folder to another one.
+	# A command may overwrite the files, or point a link to their folder elsewhere.
 	for path in $etcd_paths; do "$keep" "$path" copy || exit; done
 	folder=$(readlink -f -- "${binary%/*}/")
 	why=$(quorate_install "$unit" "$file" "$6" 2>&1)
@@ -164,7 +165,7 @@ etcd_rename_to() (
 	quorate_enter "${2%/*}/" && mv -T -- "$1" "./${2##*/}"
 )
 
-# PATH [copy]: keeps a program beside it, before it is replaced. Without `copy` it may be the same file, or the same link.
+# PATH [copy]: saves a binary as PATH.quorate-former before it is replaced. Without `copy`, a hard link is enough.
 etcd_keep() (
 	name=./${1##*/}
 	[ -d "${1%/*}/" ] || exit 0
@@ -186,7 +187,7 @@ etcd_take_back() {
 	quorate_sync "${1%/*}"
 }
 
-# FOLDER: the kept programs follow where links lead from FOLDER to another one.
+# FOLDER: moves the saved binaries from FOLDER to the folder that the links point to now.
 etcd_keep_along() {
 	for etcd_path in $etcd_paths; do
 		etcd_kept=$1/${etcd_path##*/}.quorate-former
@@ -199,13 +200,14 @@ etcd_keep_along() {
 
 # UNIT BINARY FILE HOW: if a program is reached over a link, only HOW knows what else has to change, and installs the former
 # version again. Fails if there is no link, or if BINARY is still another version.
+# shellcheck disable=SC2086 # etcd_paths is a list of words.
 etcd_relink() {
 	etcd_programs "$2"
 	[ -e "$2.quorate-former" ] && [ "$(readlink -f -- $etcd_paths | xargs)" != "$(printf '%s\n' $etcd_paths | xargs)" ] || return
 	etcd_folder=$(readlink -f -- "${2%/*}/")
-	etcd_was=$(etcd_version 10 "$2.quorate-former" | grep -m 1 Version)
+	etcd_former_version=$(etcd_version 10 "$2.quorate-former" | grep -m 1 Version)
 	quorate_install "$1" "$3" "$4"
-	etcd_keep_along "$etcd_folder" && [ "$(etcd_version 10 "$2" 2>/dev/null | grep -m 1 Version)" = "$etcd_was" ] || return
+	etcd_keep_along "$etcd_folder" && [ "$(etcd_version 10 "$2" 2>/dev/null | grep -m 1 Version)" = "$etcd_former_version" ] || return
 	for etcd_path in $etcd_paths; do rm -f -- "$etcd_path.quorate-former"; done
 }
 
@@ -216,15 +218,15 @@ etcd_give_back() {
 	[ $# -eq 2 ] || quorate_install "$1" "$3" "$4"
 }
 
-# UNIT BINARY [FILE HOW]: the same under the member that still runs them.
+# UNIT BINARY [FILE HOW]: the same for a member that still runs the former binaries.
 etcd_give_up() (
-	# After a crash since the last look, the member runs the new one, and may need it.
+	# If the member has restarted since the last check, it runs the new binary, and may need it.
 	[ ! -e "$2.quorate-former" ] || etcd_alone "$2" || exit
 	etcd_give_back "$@"
 )
 
-# UNIT BINARY PROGRAM [FILE HOW]: puts the former programs back and restarts the member with them. If it starts, PROGRAM is
-# remembered as one that did not. FILE and HOW then install the former version again, so that the package manager knows it.
+# UNIT BINARY PROGRAM [FILE HOW]: restores the former binaries and restarts the member. If it starts, PROGRAM is recorded as
+# failed. FILE and HOW then install the former version again, so that the package manager knows it.
 etcd_put_back() (
 	unit=$1 binary=$2 program=$3
 	[ -e "$binary.quorate-former" ] || { quorate_fail "there is no former program beside $binary"; exit; }
@@ -237,8 +239,8 @@ etcd_put_back() (
 	[ $# = 0 ] || quorate_install "$unit" "$@"
 )
 
-# UNIT …: the same while the quorum is lost, unless the member is up by now. The start that was waited for may not be the one that
-# goes on: a host that was switched on again needs some seconds until its member elects a leader with the others.
+# UNIT …: the same while the quorum is lost, unless the member has started by now. A young process gets 15 s: after a reboot, the
+# member needs some seconds to elect a leader with the others.
 etcd_put_back_unless_up() {
 	while quorate_goes_on "$1"; do
 		etcd_pid=$(sv_value "$1" MainPID)
@@ -260,6 +262,7 @@ etcd_clean() {
 }
 
 # NODE DIR MEMBER…: refuses if etcd 3.6 cannot use the data. It checks a copy, because the check may rename a file in use.
+# shellcheck disable=SC2086 # quorate_become is a command, or empty.
 etcd_check_data() (
 	node=$1 dir=$2 copy=${2%/*}/.quorate-v2
 	shift 2
@@ -296,7 +299,7 @@ etcd_check_data() (
 	done
 	quorate_user_for "$tool"
 	quorate_give "$work" || exit
-	said=$(cd -P -- "$work" && timeout 300 $quorate_become "$tool" check v2store --data-dir /proc/self/cwd 2>&1) && exit 0
-	quorate_refuse "etcd 3.6 would not start on $node: $(printf '%s\n' "$said" | tail -n 1)" \
+	output=$(cd -P -- "$work" && timeout 300 $quorate_become "$tool" check v2store --data-dir /proc/self/cwd 2>&1) && exit 0
+	quorate_refuse "etcd 3.6 would not start on $node: $(printf '%s\n' "$output" | tail -n 1)" \
 		"see https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ on how to take the keys of the v2 API out"
 )

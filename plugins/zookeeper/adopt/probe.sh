@@ -1,7 +1,7 @@
 # Discovers the ZooKeeper servers on a host for `quorate init --from`, and changes nothing; see adopt.ts. Passwords and digests
 # are masked.
 
-# Live servers: PID, where it runs, its unit or "-".
+# Prints the lines of quorate_processes that are ZooKeeper servers.
 zk_processes() {
 	quorate_processes java | while read -r id where unit; do
 		! quorate_process_has_word "$id" "$zk_main" || printf '%s %s %s\n' "$id" "$where" "$unit"
@@ -12,6 +12,11 @@ zk_main=org.apache.zookeeper.server.quorum.QuorumPeerMain
 # [OPTION…]: those of quorate_mask_secrets.
 zk_masked() {
 	quorate_mask_secrets 'mask=***' "$@"
+}
+
+# FILE: prints it without its secrets.
+zk_masked_file() {
+	zk_masked <"$1"
 }
 
 # PID: prints Java's variables and the command, without their secrets.
@@ -43,7 +48,7 @@ zk_config_path() {
 	if [ "${quorate_proc:-/proc}/$1/root" -ef / ]; then quorate_unversioned "$file"; else realpath -ms -- "$file"; fi
 }
 
-# PID: the servers that its files name, and those of former lists beside them: a line "--" between.
+# PID: prints the servers in its config, a line "--", and the ids in the files of earlier lists.
 zk_lists() {
 	read -r file <"file.$1.out" && dynamic=$(zk_key dynamicConfigFile "config.$1.out") || return
 	cat -- "config.$1.out" ${dynamic:+"$dynamic"} | grep -E '^[[:space:]]*(server|group|weight)\.'
@@ -62,7 +67,7 @@ zk_ids_here() (
 		done
 )
 
-# PID MYID: a session at the server itself, at the port that its files name.
+# PID MYID: opens a session at the client port in the server's config.
 zk_session_of() {
 	port=$(sed -nE "s/^[[:space:]]*server\.$2[[:space:]]*[=:].*;(.*:)?([0-9]+)[[:space:]]*$/\2/p" "lists.$1.out" | sed -n 1p)
 	port=${port:-$(zk_key clientPort "config.$1.out")} zk_tls=''
@@ -76,7 +81,7 @@ zk_session_of() {
 	! grep -qiE '^[[:space:]]*localSessionsEnabled[[:space:]=:]+true' "config.$1.out" || zk_local=yes
 	zk_read_member "$(zk_listener "$port")" "$port"
 }
-# In place of the functions of the check: what a server's own files say decides here.
+# These replace the functions of the check, which depend on a config that does not exist yet.
 zk_by_tls() {
 	[ -n "$zk_tls" ]
 }
@@ -87,7 +92,7 @@ zk_by_write() {
 	[ -n "$zk_local" ]
 }
 
-# PID: the JAAS file that the server was started with; how its clients log in there, and how somebody could with the same file.
+# PID: prints the path of the server's JAAS file, and the login modules of its sections Server and Client.
 zk_logins() (
 	file=$(grep -oE 'java\.security\.auth\.login\.config==?[^[:space:]]+' "started.$1.out" | sed -n 's/.*=//;$p')
 	[ -n "$file" ] && printf '%s\n' "$file" || exit
@@ -108,7 +113,7 @@ zk_probe_one() {
 	ask "file.$id" 0 zk_config_path "$id"
 	"$3" "used.$id.out" && "$3" "file.$id.out"
 	read -r file <"file.$id.out" || return 0
-	ask "config.$id" 0 eval 'zk_masked <"$file"'
+	ask "config.$id" 0 zk_masked_file "$file"
 	"$3" "config.$id.out"
 	ask "jaas.$id" 0 zk_logins "$id"
 	ask "myid.$id" 0 cat -- "$(zk_key dataDir "config.$id.out")/myid"

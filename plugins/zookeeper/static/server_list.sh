@@ -1,8 +1,9 @@
 # Changes the server list of a static ensemble, which is in each server's zoo.cfg. A list is given as
 # words `server.N=ADDRESS:QUORUMPORT:ELECTIONPORT:ROLE;CLIENTADDRESS`, SERVERS being all of them with blanks between.
 
-# CONFIG SERVERS [MYID]: these are the servers in zoo.cfg from the next start on. A line of the operator's that says the same stays
-# as it is; all other lines stay. Without MYID, the server's id is read from the data directory that zoo.cfg names.
+# CONFIG SERVERS [MYID]: writes these servers to zoo.cfg. An equivalent line keeps its spelling, and other settings stay. Without
+# MYID, the server's id is read from the data directory that zoo.cfg names.
+# shellcheck disable=SC2046,SC2086 # Each server is a word.
 zk_servers() (
 	set -f
 	file=$1 myid=${3-}
@@ -73,14 +74,14 @@ zk_line_like() (
 	printf '%s\n' "${before%%"$key"*}${2%%=*}${before#*"$key"}$new$client$ending"
 )
 
-# VALUE: a server as zoo.cfg has had it since 3.4: where clients come in is said by clientPort.
+# VALUE: prints a server in the short form of 3.4, without the client address and the default role.
 zk_plain() {
 	zk_value=${1%%;*}
 	printf '%s\n' "${zk_value%:participant}"
 }
 
-# CONFIG [KEY=VALUE…]: a zoo.cfg that is there has these groups and weights, and no others. In one write: the host may fail, and
-# start the server, at any moment.
+# CONFIG [KEY=VALUE…]: replaces the groups and weights of an existing zoo.cfg. It is one write, because the host may reboot and
+# start the server at any moment.
 zk_weigh() (
 	config=$1
 	shift
@@ -101,8 +102,8 @@ zk_configure_static() (
 		zk_is "$dir" "$myid" "$ensemble"
 )
 
-# HOST PORT: the id of the server there, if it serves: opening a session is a write. Behind the length of the answer come
-# the protocol, how long the session lasts, which is 0 where it was refused, and the session's id.
+# HOST PORT: prints the id of the server if it serves; opening a session is a write. The reply has its length, the protocol
+# version, the timeout (0 for a refusal), and the session id, whose first byte is the server's id.
 zk_serving() {
 	zk_hex=$(zk_session "$1" "$2" 2>/dev/null | od -An -v -tx1 -N 24 | tr -d ' \n')
 	case $zk_hex in '' | ????????????????00000000*) return 1 ;; esac
@@ -110,8 +111,8 @@ zk_serving() {
 	printf '%d\n' "0x${zk_hex%"${zk_hex#??}"}"
 }
 
-# HOST PORT: how often /quorate was written. Its answer is the second packet; behind the header of 16 bytes and the data
-# stand two transactions and two times. 1: it is not there, or the answer was cut off.
+# HOST PORT: prints the version of /quorate. In the second packet, it follows a header of 16 bytes, the data, two zxids and two
+# times. Fails if the znode is missing or the reply is incomplete.
 zk_version() {
 	zk_hex=$(zk_session "$1" "$2" 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
 	[ ${#zk_hex} -gt 8 ] || return
@@ -122,17 +123,18 @@ zk_version() {
 	printf '%d\n' "0x$(printf %s "$zk_hex" | cut -c "$((zk_at - 7))-$zk_at")"
 }
 
-# NAME HOST PORT: what /quorate holds, a word a line: NAME, the highest id, and the servers; those that the server itself
-# tells where they are not written there yet.
+# NAME HOST PORT: prints the content of /quorate, one word a line: NAME, the highest id, and the servers. If it has no servers
+# yet, those of the server's own list are printed.
 zk_listed() {
-	zk_told=$(zk_session "$2" "$3" 2>/dev/null | tr -c '[:print:]' '\n')
-	zk_entry=$(printf '%s\n' "$zk_told" | grep -oE -m 1 "$1 [0-9]+( server[.][^ ]+)*") || return
+	zk_reply=$(zk_session "$2" "$3" 2>/dev/null | tr -c '[:print:]' '\n')
+	zk_entry=$(printf '%s\n' "$zk_reply" | grep -oE -m 1 "$1 [0-9]+( server[.][^ ]+)*") || return
 	printf '%s\n' "$zk_entry" | tr ' ' '\n'
 	case $zk_entry in *server.*) return ;; esac
-	printf '%s\n' "$zk_told" | grep -oE 'server\.[0-9]+=[^ ]+' | zk_addressed "$2"
+	printf '%s\n' "$zk_reply" | grep -oE 'server\.[0-9]+=[^ ]+' | zk_addressed "$2"
 }
 
-# SPEC [ID]: the same on standard input, with one more server: of the next id, or of this one.
+# SPEC [ID]: adds a server to the output of zk_listed on standard input. It gets ID, or else the next free id.
+# shellcheck disable=SC2046 # Each server is a word.
 zk_registering() {
 	set -- "$1" "${2:-}" $(cat)
 	zk_spec=$1 zk_id=$2 zk_name=$3 zk_highest=$4
@@ -170,7 +172,7 @@ zk_leaders_list() {
 		}'
 }
 
-# VERSION TEXT: writes what /quorate holds, unless somebody came first; what became of it is read back.
+# VERSION TEXT: writes /quorate if it still has this version, and reads it back.
 zk_note() {
 	zk_said=$(printf 'set -v %s /quorate "%s"\n' "$1" "$2" | zk_cli)
 	zk_role 0 >/dev/null || return
@@ -178,8 +180,8 @@ zk_note() {
 "*) ;; *) zk_complain ;; esac
 }
 
-# SERVICE UNIT: who may write /quorate where no file of the ensemble's says who may: the super user, whom a unit lets in that
-# reads what `zk_super` wrote; and where there is none, anybody, for nobody could.
+# SERVICE UNIT: prints the default ACL of /quorate. If the unit reads the file of `zk_super`, only that super user may write.
+# Otherwise no super user is known, so anyone may.
 zk_writers() {
 	zk_files=$(start_files_of "$2") || { quorate_fail "cannot read the variables of $2"; return 1; }
 	case $zk_files in
@@ -212,24 +214,24 @@ zk_server() {
 	case $zk_host in \[*) zk_host=${zk_host#\[} zk_host=${zk_host%%\]*} ;; *) zk_host=${zk_host%%:*} ;; esac
 }
 
-# HOST PORT: the list that the server there works with. Where conf is not let through, /zookeeper/config says the same, most
-# of the time (`readLists`): it has a server a line, and /quorate all in one, with blanks between. The byte before the first server,
-# of the length, may look like a blank, too.
+# HOST PORT: prints the list that the server uses. If `conf` is not permitted, /zookeeper/config usually has the same list
+# (`readLists`). It has one server on each line, unlike /quorate. The length byte before the first server may look like a space.
 zk_running() {
-	zk_told=$(zk_word "$1" "$2" conf)
-	case $zk_told in
+	zk_reply=$(zk_word "$1" "$2" conf)
+	case $zk_reply in
 	*'not in the whitelist'*)
-		zk_told=$(zk_session "$1" "$2" 2>/dev/null | tr -c '[:print:]' '\n' |
+		zk_reply=$(zk_session "$1" "$2" 2>/dev/null | tr -c '[:print:]' '\n' |
 			sed -n 's/^[^ ]* \{0,1\}\(server\.[0-9]*=[^ ]*\)$/\1/p')
 		;;
-	*) zk_told=$(printf '%s\n' "$zk_told" | sed -n 's/^\(server\.[0-9]*=[^ ]*\).*/\1/p') ;;
+	*) zk_reply=$(printf '%s\n' "$zk_reply" | sed -n 's/^\(server\.[0-9]*=[^ ]*\).*/\1/p') ;;
 	esac
-	[ -z "$zk_told" ] || printf '%s\n' "$zk_told" | zk_addressed "$1"
+	[ -z "$zk_reply" ] || printf '%s\n' "$zk_reply" | zk_addressed "$1"
 }
 
-# ID LINE…: this node's server, ID, may be restarted to work with these lines: without it the others hold a majority of
-# the new list, and each of them that is in it of the list that it works with itself, as they prove right now; and the
-# leader is in the new list, because nobody who has that would follow it otherwise. A list that is not told is no proof.
+# ID LINE…: fails unless this node's server can be restarted with this new list. The other serving voters must be a majority of
+# the new list, and of the list that each remaining one uses now. The leader must be in the new list, or a restarted server would
+# not follow it. A server that does not report its list makes this fail.
+# shellcheck disable=SC2086 # Each server is a word.
 zk_spared() (
 	own=$1
 	shift
@@ -256,8 +258,9 @@ zk_spared() (
 	zk_majority "$up" "$@" || quorate_fail "server $own is not yet spared: without it serve$up"
 )
 
-# ID LINE…: this node's server, ID, leads, and the others elect another when it restarts: each must count the same servers as
-# the others then, or they may vote for one whom not all of them know, and nobody leads.
+# ID LINE…: before the leader ID restarts, fails unless all other serving voters use this list. With different lists they may vote
+# for a server that some do not know, and elect no leader.
+# shellcheck disable=SC2046 # Each server is a word.
 zk_alike() (
 	own=$1
 	shift
@@ -287,22 +290,24 @@ zk_majority() (
 	[ "$((2 * have))" -gt "$all" ]
 )
 
-# ID SERVERS: the server may be stopped for a while. One that serves nobody is not missed.
+# ID SERVERS: fails if the quorum needs this server. A server that does not serve may always be stopped.
+# shellcheck disable=SC2086 # Each server is a word.
 zk_may_stop() {
 	zk_keeps_log || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in *'Mode: '*) zk_spared "$1" $2 ;; esac
 }
 
-# SERVICE UNIT ID SERVERS: lets the server work with what its zoo.cfg says now. One that says that it serves nobody, or that
-# does not listen, is not missed; one that answers late, or may not tell, may serve.
+# SERVICE UNIT ID SERVERS: restarts the server with its current zoo.cfg, if the quorum does not need it. A server that gives no
+# clear answer may be the leader, and is treated as one.
+# shellcheck disable=SC2086 # Each server is a word.
 zk_reload() {
-	# It was spared when its restart began, which goes on.
+	# The restart is already in progress, and was checked when it began.
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
 	zk_not_stopped "$2" || return
 	case $(zk_word "${zk_here:-localhost}" "$zk_port" srvr 2>&1) in
 	*'not currently serving'*) ;;
 	*'Connection refused'*)
-		# Behind another address than localhost it may serve.
+		# The server may listen on another address than localhost.
 		! quorate_listening "$zk_port" || { zk_spared "$3" $4 && zk_alike "$3" $4; } || return
 		;;
 	*'Mode: follower'* | *'Mode: observer'*) zk_spared "$3" $4 || return ;;
@@ -312,6 +317,7 @@ zk_reload() {
 }
 
 # SERVICE UNIT CONFIG: restarts the server with its zoo.cfg, unless it already uses the servers of that file.
+# shellcheck disable=SC2046,SC2086 # Each server is a word.
 zk_renew() {
 	if [ "${quorate_waited:-0}" -eq 0 ]; then
 		zk_not_stopped "$2" || return

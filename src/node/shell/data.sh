@@ -47,7 +47,7 @@ quorate_set_aside() (
 	*) quorate_fail "$dir holds the data of member $id, not of $2"; exit ;;
 	esac
 	quorate_stopped "$4" "$5" "$dir" || exit
-	# Member ids that are names may have what parts the name of a directory.
+	# A member id that is a name may contain the separators of the directory's name.
 	whose=$(printf %s "${ids%% *}" | tr -d /)-$(printf %s "$id" | tr -dc '[:alnum:]')
 	aside=quorate-$(date -u +%Y%m%dT%H%M%SZ)-$whose
 	if [ -n "$log" ]; then
@@ -199,7 +199,7 @@ quorate_clock() (
 	echo "$latest"
 )
 
-# DIR IDFN: whose data lies ready to take the place of DIR's. 1: there is none. Others: it cannot be told.
+# DIR IDFN: prints the ids of the data that is prepared to replace that of DIR. 1: there is none. Another code: unknown.
 quorate_ready() (
 	quorate_next "$1" || exit 2
 	[ -d "$quorate_next" ] || exit 1

@@ -1,8 +1,8 @@
 # Writes files durably and atomically, and edits environment files.
 
-# Files and folders onto the disk, and nothing else. With uutils `sync FILE` writes all disks, and `sync -d FILE` that file; for a
-# folder -d would be too little (ext4 leaves its entries in the journal), so its file system is written. uutils' is a link to the
-# one program that is all of them. A `sync` without arguments is for coreutils older than 8.24.
+# Flushes only these files and folders. With uutils, `sync FILE` flushes all disks, and `sync -d FILE` one file. For a folder, -d
+# is not enough (ext4 leaves its entries in the journal), so its file system is flushed. uutils is recognized by its `sync` being
+# a link. coreutils before 8.24 takes no arguments.
 quorate_sync() {
 	[ -n "${quorate_syncs-}" ] || if command -v gnusync >/dev/null; then
 		quorate_syncs=gnusync
@@ -59,7 +59,7 @@ quorate_fill_like() {
 	cp -p -- "$1" /proc/self/fd/9 && cat >/proc/self/fd/9 && chown --reference="$1" /proc/self/fd/9 && chmod --reference="$1" /proc/self/fd/9
 }
 
-# PATH MODE [TEXT]: TEXT, or standard input, becomes PATH, whole or not at all.
+# PATH MODE [TEXT]: replaces PATH atomically with TEXT, or with standard input.
 quorate_replace() (
 	path=$1 name=./${1##*/} new=./${1##*/}.quorate-new
 	shift
@@ -113,7 +113,7 @@ quorate_set_keys() (
 		while :; do
 			IFS= read -r line || { [ -n "$line" ] || break; unended=yes; }
 			key='' bare=${line#"${line%%[! 	]*}"}
-			# A line that the one before continues belongs to that one's value.
+			# A continuation line is a part of the previous value.
 			[ -n "$goes_on" ] || for pair; do
 				case $bare in "${pair%%=*}="*) key=${pair%%=*} want=${pair#*=} ;; esac
 			done

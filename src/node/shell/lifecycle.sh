@@ -12,7 +12,7 @@ quorate_disable() {
 
 # SERVICE UNIT DIR: prepares a start: checks that the unit exists, removes its fence, and creates its directories.
 quorate_stage() {
-	# No answer is no proof that there is none.
+	# A missing answer does not prove that the unit is missing.
 	case $(sv_value "$2" LoadState 2>/dev/null) in
 	not-found) quorate_fail "there is no unit $2 here"; return 1 ;;
 	'') quorate_fail "systemd does not answer whether there is a unit $2"; return 1 ;;
@@ -32,15 +32,15 @@ quorate_start() {
 	return "$2"
 }
 
-# UNIT: a member with its own data. One that has failed is left to its unit, which may start it again: it may have been slow, or
-# cut off from the others, and then it comes back without us.
+# UNIT: starts a member that has its data. After a failure the unit is not stopped: the member may have been slow or cut off, and
+# a later restart by its supervisor may succeed.
 quorate_start_own() {
 	[ "${quorate_waited:-0}" -gt 0 ] || quorate_move_guard || return
 	[ "${quorate_waited:-0}" -gt 0 ] || [ "${2-}" = later ] || sv_boot check "$1" || quorate_enable "$1" || return
 	sv_start "$1"
 }
 
-# UNIT: starts one that is not up before those on other nodes are.
+# UNIT: begins a start without waiting, for a member that becomes ready only together with others.
 quorate_start_together() {
 	quorate_move_guard && sv_launch "$1" || return
 	sv_extend "$1" "${quorate_patience:-1800}" || :
@@ -65,7 +65,7 @@ quorate_kill() {
 	sv_stop "$2" 60 && { sv_reset "$2" || :; }
 }
 
-# UNIT: a person may have stopped and disabled it since the last look.
+# UNIT: it is stopped and disabled. An operator may have done that since the last check.
 quorate_held() {
 	quorate_state=$(sv_show 10 "$1" ActiveState UnitFileState)
 	case $quorate_state in *ActiveState=inactive*) ;; *) return 1 ;; esac
@@ -110,7 +110,7 @@ quorate_unfence() {
 	sv_unfence "$1" && quorate_unmark "$2" fenced
 }
 
-# SERVICE: takes away a fence that was broken off before it stopped the unit. One that holds stays.
+# SERVICE: removes a fence that was interrupted before it stopped the unit. A complete fence stays.
 quorate_spare() {
 	[ -e "/var/lib/quorate/$1/fenced" ] || return 0
 	quorate_unit=$(sed -n 's/^unit=//p' "/var/lib/quorate/$1/fenced")

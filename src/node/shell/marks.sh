@@ -5,7 +5,7 @@ quorate_mark() (
 	umask 022
 	dir=/var/lib/quorate/$1 key=$2 text=quorate=1
 	shift 2
-	# Where a mark is the folder has been synced.
+	# If a mark exists, its folder has already been synced.
 	[ -e "$dir/$key" ] || { mkdir -p -- "$dir" && quorate_sync "${dir%/*/*}" "${dir%/*}"; } || { quorate_fail "cannot make $dir"; exit; }
 	for line; do
 		text="$text
@@ -41,8 +41,8 @@ quorate_latch() {
 	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as" && quorate_start_dependents "$quorate_as"
 }
 
-# DIR MEMBER IDFN: a latch may say that this member's data lies here. A disk that is not mounted would be latched as the
-# empty folder below it, and from then on that would prove the data lost.
+# DIR MEMBER IDFN: fails unless this member's data is in DIR. Otherwise the empty mount point of an unmounted disk could be
+# latched, which would later count as proof that the data is lost.
 quorate_holds() {
 	ids=$("$3" "$1")
 	case $?/$ids/ in

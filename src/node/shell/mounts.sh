@@ -2,7 +2,7 @@
 
 # DIR: sets quorate_path (links resolved) and quorate_near (the nearest that exists).
 quorate_near() {
-	# Mostly it is there, and then this takes no process.
+	# The directory usually exists, and then no process is needed.
 	quorate_here=$PWD
 	if cd -P -- "$1" 2>/dev/null; then
 		quorate_path=$PWD quorate_near=$PWD
@@ -39,7 +39,7 @@ ${quorate_uuid:+fsUuid=$quorate_uuid
 fsId=$quorate_lines"
 }
 
-# PATH, which exists: sets quorate_mounted, the number of the mount that it lies on. Without a process, as all looks need it.
+# PATH, which exists: sets quorate_mounted to the id of its mount. Every check needs this, so it starts no process.
 quorate_mounted() {
 	quorate_mounted=''
 	{

@@ -29,7 +29,7 @@ quorate_unit_fits() {
 		case $trial_line in
 		User=?*) [ -n "$trial_own" ] || id -u -- "$trial_named" >/dev/null 2>&1 || { quorate_refuse "$node has no user $trial_named, as which $unit runs $called" "$trial_now"; return; } ;;
 		WorkingDirectory=/*)
-			# One around the data is made with it.
+			# A parent of the data directory is created with it.
 			case $dir/ in "${trial_named%/}"/*) continue ;; esac
 			# systemd makes these before each start, and may take them away after it.
 			for trial_made in $trial_makes; do
@@ -129,7 +129,7 @@ quorate_trial_unit() {
 		quorate_trial_text >"/run/systemd/system/$trial_unit"
 }
 
-# What gives a network this node's addresses; never the node's own network.
+# Writes the script that gives this node's addresses to a private network. It never changes the node's own network.
 quorate_trial_network() {
 	cat >"$trial_dir/network" <<-end && { ip -o addr show 2>/dev/null || echo; } | while read -r _ _ family address _; do
 		[ ! /proc/self/ns/net -ef /proc/1/ns/net ] || exit 1
@@ -145,7 +145,7 @@ quorate_trial_network() {
 	done >"$trial_dir/addresses"
 }
 
-# HOST…: no name server answers there.
+# HOST…: prints a hosts file with these names, because the private network has no name server.
 quorate_trial_hosts() {
 	cat /etc/hosts
 	for trial_host; do
@@ -237,7 +237,7 @@ $trial_said"
 	trial_raw="$trial_raw
 $trial_said"
 	case $trial_raw in
-	# What systemd ended, or kept from writing, has not failed on its own.
+	# A process that systemd has killed, or whose write the sandbox has denied, shows no fault of the service.
 	*"quorate-ended timeout"* | *"quorate-ended oom-kill"* | *"ead-only file system"*) return 1 ;;
 	# A test start has its own /tmp.
 	*"open /tmp/"* | *"open /var/tmp/"*) return 1 ;;
@@ -246,7 +246,7 @@ $trial_said"
 	# EXIT_NAMESPACE
 	*"quorate-ended exit-code 226"*) quorate_cannot="systemd cannot mount anything for a unit there" && return 1 ;;
 	esac
-	# What these make for the service is not there in a test start, unless it is left from the start of a running member.
+	# A test start lacks the files that these create for the service, unless a running member has left them.
 	case $1/$trial_text in
 	0/*) ;;
 	*ExecStartPre=* | *RuntimeDirectory=* | *StateDirectory=* | *CacheDirectory=* | *ConfigurationDirectory=*)

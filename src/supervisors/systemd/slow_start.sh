@@ -1,7 +1,7 @@
 # Waits for a start, and extends the time that systemd allows for it.
 
-# VERB UNIT: starts or restarts it, and waits until systemd hears that it is up. Whoever waits ends no start: systemd does,
-# after $quorate_patience seconds. A run is told 75 after a while, and asks again with $quorate_waited; a person's shell waits.
+# VERB UNIT: starts or restarts it, and waits until it is ready. Only systemd aborts the start, after $quorate_patience seconds.
+# In a run, this returns 75 after a while, and is called again with $quorate_waited. In an operator's shell it keeps waiting.
 quorate_up() {
 	quorate_tries=0 quorate_id=''
 	[ "${quorate_waited:-0}" -gt 0 ] || {
@@ -35,8 +35,8 @@ quorate_await_up() {
 	for _ in 1 2 3 4; do sleep 0.125 && [ -e "$quorate_drop" ] || break; done
 }
 
-# UNIT: whether its start goes on; what cannot be asked has not failed. Sets quorate_state, quorate_result, and quorate_id: the
-# start that is waited for, as the journal knows it. A unit that systemd has started again since has failed.
+# UNIT: succeeds while its start is in progress, or systemd does not answer. Sets quorate_state, quorate_result, and quorate_id,
+# the invocation id of that start. If systemd has restarted the unit since, the start has failed.
 quorate_goes_on() {
 	quorate_state='' quorate_result='' quorate_job='' quorate_again='' quorate_new=''
 	while IFS='=' read -r quorate_key quorate_value; do
@@ -50,7 +50,7 @@ quorate_goes_on() {
 	done <<-END
 		$(timeout 10 systemctl show -p ActiveState -p SubState -p Result -p Job -p NRestarts -p InvocationID -- "$1")
 	END
-	# What a restart stops first is a former start.
+	# While a restart stops the unit, the invocation is still the former one.
 	case $quorate_state in activating | failed) quorate_id=${quorate_id:-$quorate_new} ;; esac
 	[ -z "$quorate_again" ] || return 1
 	case $quorate_state$quorate_job in active | inactive | failed) return 1 ;; esac

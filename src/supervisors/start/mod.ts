@@ -8,7 +8,7 @@
  * @module
  */
 import command from "./command.sh" with { type: "text" };
-import process from "./process.sh" with { type: "text" };
+import processes from "./processes.sh" with { type: "text" };
 import sources from "./sources.sh" with { type: "text" };
 import unit from "./unit.sh" with { type: "text" };
 
@@ -16,4 +16,4 @@ import unit from "./unit.sh" with { type: "text" };
 export const standaloneReader: string = `${unit}\n${command}`;
 
 /** Spaces survive `terse`, so no brace of an awk program gets to the start of a line, where it would end its function. */
-export const startReader: string = [standaloneReader.replace(/^\t+/gm, " "), process, sources].join("\n");
+export const startReader: string = [standaloneReader.replace(/^\t+/gm, " "), processes, sources].join("\n");

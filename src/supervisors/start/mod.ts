@@ -15,5 +15,7 @@ import unit from "./unit.sh" with { type: "text" };
 /** The part that calls no other function, so that the start guard can store it on the node. */
 export const standaloneReader: string = `${unit}\n${command}`;
 
-/** Spaces survive `terse`, so no brace of an awk program gets to the start of a line, where it would end its function. */
-export const startReader: string = [standaloneReader.replace(/^\t+/gm, " "), processes, sources].join("\n");
+/** `terse` would change the text of the awk programs. So they have no comments, and are indented by a space, in checks and in steps. */
+const compactReader = standaloneReader.replace(/^\t+#.*\n/gm, "").replace(/^\t+/gm, " ");
+
+export const startReader: string = [compactReader, processes, sources].join("\n");

@@ -6,9 +6,9 @@
  */
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { connect } from "node:net";
 import process from "node:process";
 import { createInterface } from "node:readline";
+import { createRequest, EXISTS, GET_DATA, inSession, int, talk, text } from "./zookeeper_wire.ts";
 
 const VALUE = 250_000;
 const [READ_MS, WRITE_MS] = [1_000, 30_000];
@@ -21,31 +21,6 @@ async function etcdCall(host: string, call: string, request: object, timeoutMs: 
     signal: AbortSignal.timeout(timeoutMs),
   });
   return (await answer.json()).header !== undefined;
-}
-
-/** Sends bytes to ZooKeeper's client port, and returns all that comes back until the server hangs up. */
-async function talk(host: string, bytes: Uint8Array, timeoutMs: number): Promise<string> {
-  const socket = connect({ host, port: 2181 });
-  const late = setTimeout(() => socket.destroy(new Error("no answer")), timeoutMs);
-  try {
-    socket.write(bytes);
-    return Buffer.concat(await Array.fromAsync<Uint8Array>(socket)).toString("latin1");
-  } finally {
-    clearTimeout(late);
-  }
-}
-
-const int = (n: number): Uint8Array => Uint8Array.of(n >> 24, n >> 16, n >> 8, n);
-const sized = (...parts: readonly Uint8Array[]): Uint8Array =>
-  Buffer.concat([int(parts.reduce((sum, part) => sum + part.length, 0)), ...parts]);
-const text = (s: string): Uint8Array => sized(Buffer.from(s));
-const [CREATE, EXISTS, GET_DATA, CLOSE] = [1, 3, 4, -11];
-
-/** Opens a session, which is a write, sends these requests, and closes the session. */
-function inSession(host: string, timeoutMs: number, ...requests: readonly Uint8Array[][]): Promise<string> {
-  const hello = sized(int(0), new Uint8Array(8), int(10_000), new Uint8Array(8), sized(new Uint8Array(16)));
-  const packets = [...requests, [int(CLOSE)]].map((request, i) => sized(int(i + 1), ...request));
-  return talk(host, Buffer.concat([hello, ...packets]), timeoutMs);
 }
 
 interface Client {
@@ -67,9 +42,8 @@ const clients: Readonly<Record<string, Client>> = {
       (await inSession(host, READ_MS, [int(GET_DATA), text("/zookeeper/config"), Uint8Array.of(0)]))
         .includes(`=${host}:2888:3888:participant`),
     async put(host, key, value) {
-      const everybody = [int(1), int(31), text("world"), text("anyone")];
       const path = text(`/${key}`);
-      const create = [int(CREATE), path, sized(value), ...everybody, int(0)];
+      const create = createRequest(`/${key}`, value);
       // The answer to `exists` has the length of the znode's data.
       const said = await inSession(host, WRITE_MS, create, [int(EXISTS), path, Uint8Array.of(0)]);
       return said.includes(Buffer.from(int(value.length)).toString("latin1"));
@@ -83,8 +57,7 @@ async function until(succeeds: () => Promise<boolean>): Promise<void> {
 }
 
 async function answer(line: string): Promise<void> {
-  const [id, verb, service = "", host = "", from, to] = line.split(" ");
-  const client = clients[service];
+  const [id, verb, service = "", host = "", from, to] = line.split(" "), client = clients[service];
   if (client === undefined) throw new TypeError(`There is no client for "${service}"`);
   if (verb === "serves") await until(() => client.serves(host));
   for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {

@@ -49,6 +49,8 @@ export interface HostOptions {
   readonly blockDisk?: boolean;
   /** Mount points of further disks, of the same kind and size. Unlike a test's own tmpfs, they survive a reboot. */
   readonly disks?: readonly string[];
+  /** A directory of this machine that holds the further `disks`, so that they are not in memory. The lab empties them when it ends. */
+  readonly realDisksIn?: string;
   /** Go programs use one thread, as on a host with one CPU. Where many hosts share few cores, that costs less. @default false */
   readonly oneCpu?: boolean;
 }
@@ -117,6 +119,9 @@ const EMPTY_TMPFS = `mkdir -p $1
   if mountpoint -q $1; then find $1 -mindepth 1 -delete; mount -o remount,size=$2m $1
   else mount -t tmpfs -o size=$2m,mode=755 quorate-lab-disk $1; fi`;
 
+const EMPTY_REAL_DISK = `source=$2/$(basename $1); mkdir -p $1 "$source"
+  if mountpoint -q $1; then find $1 -mindepth 1 -delete; else mount --bind "$source" $1; fi`;
+
 const PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export class Host {
@@ -163,11 +168,12 @@ export class Host {
 
   /** An empty disk: what the host wrote is gone, its name, machine id and host key stay. The host must be down. */
   async makeDisk(): Promise<void> {
-    const { diskMiB = 2048, blockDisk = false } = this.options;
+    const { diskMiB = 2048, blockDisk = false, realDisksIn } = this.options;
     await Promise.all(
-      this.#disks.map((disk) =>
-        blockDisk ? formatBlockDisk(disk, diskMiB) : sh(EMPTY_TMPFS, [disk, `${diskMiB}`])
-      ),
+      this.#disks.map((disk) => {
+        if (realDisksIn !== undefined && disk !== this.#disk) return sh(EMPTY_REAL_DISK, [disk, realDisksIn]);
+        return blockDisk ? formatBlockDisk(disk, diskMiB) : sh(EMPTY_TMPFS, [disk, `${diskMiB}`]);
+      }),
     );
     await sh(
       `disk=$1 name=$2 key=$3 bare=$4

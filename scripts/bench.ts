@@ -8,12 +8,14 @@
  * - `--service`, `--size` and `--kind` select the rows of `repair`; each takes a list with commas. `--timelines` prints where the time
  *   of each repair goes.
  * - `--size` also sets the megabytes of `backup` and `recover`. `--hosts` and `--kind` set the size and the faults of `scale`.
+ * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the temporary directory.
  *
  * @module
  */
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Kind } from "../bench/faults.ts";
+import { type LargeSelection, largeSelectionOf } from "../bench/large/sizes.ts";
 import { type Selection, selectionOf } from "../bench/repair/selection.ts";
 import type { Row } from "../bench/rows.ts";
 import { table } from "../bench/rows.ts";
@@ -26,6 +28,7 @@ interface Options {
   readonly megabytes?: number | undefined;
   readonly kinds?: readonly Kind[] | undefined;
   readonly selection: Selection;
+  readonly largeSelection: LargeSelection;
   readonly hasTimelines?: boolean | undefined;
 }
 type Bench = (options: Options) => Promise<readonly Row[]>;
@@ -57,6 +60,7 @@ const benches: Readonly<Record<string, Bench>> = {
     await (await import("../bench/backup.ts")).backup(rounds, megabytes),
   "recover": async ({ rounds, megabytes, against }) =>
     await (await import("../bench/recover.ts")).recover(rounds, megabytes, against),
+  "large": async ({ largeSelection }) => await (await import("../bench/large/mod.ts")).large(largeSelection),
   "history": async ({ rounds }) => await (await import("../bench/history.ts")).history(rounds),
   "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),
@@ -102,6 +106,8 @@ const megabytes = isSelected("backup") || isSelected("recover")
   : undefined;
 const selection = selectionOf(isSelected("repair") ? values : {});
 if (typeof selection === "string") refuse(selection);
+const largeSelection = isSelected("large") ? largeSelectionOf(values.service, values.size) : [];
+if (typeof largeSelection === "string") refuse(largeSelection);
 const kinds = (isSelected("scale") ? values.kind : undefined)?.split(",").map((kind): Kind =>
   kind === "killed" || kind === "wiped" ? kind : refuse("for scale, --kind takes any of killed,wiped")
 );
@@ -120,6 +126,7 @@ for (const [name, bench] of Object.entries(benches)) {
     megabytes,
     kinds,
     selection,
+    largeSelection,
     hasTimelines: values.timelines,
   }).catch((error: Error) => {
     // A benchmark that lacks something says so in a plain `Error`. Any other kind is a fault, and keeps its stack.

@@ -12,7 +12,7 @@
  *
  * @module
  */
-import { type ChangeOf, type HostNode, type JoinCase, run, sh, startExisting } from "quorate";
+import { type ChangeOf, type HostNode, type JoinCase, run, sh, startExisting, starts } from "quorate";
 import { type Context, layout } from "./context.ts";
 import { endpoints } from "./etcdctl.ts";
 import { clientText } from "./tasks/client.ts";
@@ -26,5 +26,9 @@ export function startLearner(node: HostNode, context: Context, change: ChangeOf<
   const [voter] = endpoints(context);
   if (votes || manifest !== undefined || voter === undefined) return plain;
   const client = clientText(context.options, voter);
-  return { ...plain, action: run(sh`etcd_start_learner ${unit} ${dataDir} ${client}`) };
+  return {
+    ...plain,
+    effect: starts(node, "existing", { listens: true }),
+    action: run(sh`etcd_start_learner ${unit} ${dataDir} ${client}`),
+  };
 }

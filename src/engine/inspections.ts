@@ -55,21 +55,29 @@ export type InspectionResult =
 
 type Inspect = (candidate: Candidate, inspector: Inspector) => InspectionResult | Promise<InspectionResult>;
 
-const INSPECTIONS: readonly Inspect[] = [
+const PASSED: InspectionResult = { kind: "passed" };
+const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
+
+/** Makes all inspections, and returns the result of the first that the change does not pass. */
+export async function inspectChange(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+  const result = await inspectPrerequisites(candidate, inspector);
+  return result.kind === "passed" ? await inspectDataAndNetwork(candidate, inspector) : result;
+}
+
+const PREREQUISITES: readonly Inspect[] = [
   inspectStepOrder,
   inspectBackups,
   inspectAddresses,
   inspectNeeds,
   inspectSettings,
-  inspectDataAndNetwork,
 ];
 
-const PASSED: InspectionResult = { kind: "passed" };
-const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
-
-/** Makes the inspections in their order, and stops at the first that the change does not pass. */
-export async function inspectChange(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
-  for (const inspect of INSPECTIONS) {
+/** These come first, so that a node which is not ready does not make the voters hash their data in every run. */
+export async function inspectPrerequisites(
+  candidate: Candidate,
+  inspector: Inspector,
+): Promise<InspectionResult> {
+  for (const inspect of PREREQUISITES) {
     const result = await inspect(candidate, inspector);
     if (result.kind !== "passed") return result;
   }
@@ -123,7 +131,10 @@ async function inspectSettings(
 }
 
 /** S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. */
-async function inspectDataAndNetwork(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+export async function inspectDataAndNetwork(
+  candidate: Candidate,
+  inspector: Inspector,
+): Promise<InspectionResult> {
   const { change, steps } = candidate;
   const joiners = checksNetworkLate(change, steps) ? [] : joinersOf(change);
   const { refusal, hasNewFindings } = await inspector.testDataAndNetwork(candidate, joiners);

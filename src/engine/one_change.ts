@@ -21,7 +21,16 @@ import { dataStays } from "../rules/s15_unproven_damage.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
 import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
-import { type Candidate, checksNetworkLate, inspectChange, type InspectionResult } from "./inspections.ts";
+import {
+  type Candidate,
+  checksNetworkLate,
+  inspectChange,
+  inspectDataAndNetwork,
+  type InspectionResult,
+  type Inspector,
+  inspectPrerequisites,
+} from "./inspections.ts";
+import { JoinChecks, overlapsChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
 import type { Ending, Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
@@ -73,15 +82,23 @@ function lookUpSteps(state: RunState, change: Change, seen: Observation): Candid
 async function inspect(state: RunState, candidate: Candidate): Promise<InspectionResult> {
   // The inspections can take minutes on a slow host, and a member may fail meanwhile.
   await using _monitor = monitorOf(state.execution, candidate.steps);
-  return await inspectChange(candidate, {
+  const inspectFirst = overlapsChecks(candidate) ? inspectPrerequisites : inspectChange;
+  return await inspectFirst(candidate, inspectorOf(state));
+}
+
+function inspectorOf(state: RunState): Inspector {
+  return {
     unable: state.unable,
     warn: (text) => state.emit({ event: "warned", text }),
     testNeeds: ({ run, change, seen }) => lackingFor(run, change, seen),
-    testDataAndNetwork: (candidate, joiners) => state.findings.inspect(candidate, joiners),
-  });
+    // A preflight that runs meanwhile would find the test ports in use.
+    testDataAndNetwork: (candidate, joiners) =>
+      state.findings.inspect(candidate, joiners, !overlapsChecks(candidate)),
+  };
 }
 
-async function carryOut(state: RunState, { change, seen, steps }: Candidate): Promise<ChangeResult> {
+async function carryOut(state: RunState, candidate: Candidate): Promise<ChangeResult> {
+  const { change, seen, steps } = candidate;
   await awaitSettings(state, change, steps, seen);
   if (change.case === "rebuild" && !change.requested) {
     const { name } = change.node;
@@ -91,7 +108,7 @@ async function carryOut(state: RunState, { change, seen, steps }: Candidate): Pr
   warnOfStranding(state, change, seen);
   const cures = change.case === "task" && change.cures;
   const reportDone = reportStart(state, { ...namedChange(change), ...cures && { cures } }, steps);
-  const end = await execute(state, change, seen, steps);
+  const end = await execute(state, candidate);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;
   // An accepted risk covers one stop of its node.
@@ -145,18 +162,18 @@ async function afterRefusedStep(
 }
 
 /** Runs the steps, and gives them access to the run's memory and to the tests that were postponed. */
-async function execute(
-  state: RunState,
-  change: Change,
-  seen: Observation,
-  steps: readonly Step[],
-): Promise<ChangeEnd> {
+async function execute(state: RunState, candidate: Candidate): Promise<ChangeEnd> {
+  const { change, seen, steps } = candidate;
   const { run, view, stored } = state;
   const { clock } = run.outside;
   let lateNetworkResult: Promise<Refusal | undefined> | undefined;
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
-  return await runSteps({
+  const inspector = inspectorOf(state);
+  const inspection = overlapsChecks(candidate) ? inspectDataAndNetwork(candidate, inspector) : undefined;
+  await using parallelChecks = new JoinChecks(candidate, inspection, inspector.warn);
+  const end = await runSteps({
     ...state.execution,
+    parallelChecks,
     skipped: await reusedSnapshot(state, change, steps),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     keptMember: (change.case === "remove" || change.case === "replace") &&
@@ -181,6 +198,9 @@ async function execute(
         lateNetworkResult ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
       : undefined,
   }, steps);
+  // A finding may explain why the preflight has refused, and `plan` reports the finding too.
+  const isSuperseded = end.kind === "refused" && !await parallelChecks.hasPassedInspection();
+  return isSuperseded ? { kind: "outdated", acted: end.acted, removed: end.removed } : end;
 }
 
 /** Lets the runner compare each command with its declared effect (S13). */

@@ -595,6 +595,36 @@ export const ruleMutants: readonly RuleMutant[] = [
     edit("src/engine/facts/data_and_network_checks.ts", "...(refusal && { refusal }),", ""),
   ),
   beyond(
+    "S27",
+    "a repair does not wait for the comparison that runs beside its preflight",
+    ["test/sim/join_checks_test.ts"],
+    edit("src/engine/join_checks.ts", "!await this.hasPassedInspection()", "false"),
+  ),
+  beyond(
+    "S28",
+    "a promotion does not wait for the test of the learner's ports",
+    ["test/sim/join_checks_test.ts"],
+    edit("src/engine/join_checks.ts", "await this.#ports?.finish()", "void 0"),
+  ),
+  beyond(
+    "S28",
+    "a resumed join does not test the learner's ports",
+    ["test/sim/join_checks_test.ts"],
+    edit("src/engine/join_checks.ts", " || isResumed", ""),
+  ),
+  beyond(
+    "S28",
+    "a learner's closed port counts as open",
+    ["test/sim/join_checks_test.ts"],
+    edit("src/engine/facts/learner_ports.ts", "closed.length === 0 && ", ""),
+  ),
+  beyond(
+    "S28",
+    "an untested learner holds up another join",
+    ["test/sim/join_checks_test.ts"],
+    edit("src/engine/join_checks.ts", " && isLastToJoin", ""),
+  ),
+  beyond(
     "S29",
     "a removal stops dependent units for good",
     ["test/unit/classify/damaged_data_test.ts"],

@@ -55,15 +55,16 @@ export class Findings {
     return this.#include(found);
   }
 
-  /** Compares the data and tests the network, if the change depends on that and no earlier result applies. */
+  /** Compares the data and tests the network, if the change depends on that and no earlier result applies. `listen`: see `PathQuery`. */
   async inspect(
     { run, change, seen, steps }: Candidate,
     joiners: readonly HostNode[],
+    listen: boolean,
   ): Promise<DataAndNetworkResult> {
     const beforeStop = steps.some(({ effect }) => stopsVoter(seen, effect));
     const joining = joiners.map((node) => node.name).join();
     const voting = coverageOf(run, seen);
-    const key = `${joining} ${voting} ${beforeStop}`;
+    const key = `${joining} ${voting} ${beforeStop} ${listen}`;
     const isCompared = this.#comparedVoters === voting ||
       (isFirstLatch(change, seen) && this.#equalVoters === voting);
     const mustCompare = needsComparison(change, seen) && !isCompared;
@@ -72,7 +73,7 @@ export class Findings {
     const mustTestNetwork = this.#testedNetwork !== key && disturbs(change) && !onlyStarts;
     const [compared, network] = await Promise.all([
       mustCompare ? this.compare(run, seen) : undefined,
-      mustTestNetwork ? checkNetwork(run, seen, joiners, true, beforeStop) : undefined,
+      mustTestNetwork ? checkNetwork(run, seen, joiners, listen, beforeStop) : undefined,
     ]);
     if (network !== undefined) {
       this.#testedNetwork = key;

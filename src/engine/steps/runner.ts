@@ -15,7 +15,7 @@ import { runCommandStep } from "./command_step.ts";
 import { recordHooks } from "./hook_results.ts";
 import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type Named, stagesOf } from "./parallel_lanes.ts";
-import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
+import { type EarlyEnd, type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { PreflightRenewal } from "./preflight_renewal.ts";
@@ -28,9 +28,6 @@ import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
  * diagnosis that follows the run, so the wait is short.
  */
 const WRITES_RETURN_MS = 2 * ELECTION_GRACE_MS;
-
-/** The end of a step after which no further step begins. */
-type EarlyEnd = Exclude<StepEnd, { readonly kind: "done" | "skipped" }>;
 
 export type ChangeEnd =
   & {
@@ -90,6 +87,8 @@ class Runner {
   async #runLane(lane: readonly Named[], stage: Stage): Promise<void> {
     const begun: Step[] = [];
     for (const named of lane) {
+      const objection = stage.earlyEnd ?? await this.execution.parallelChecks?.before(named.step);
+      stage.earlyEnd ??= objection;
       if (stage.earlyEnd !== undefined) return;
       const why = whyInterrupted(this.execution);
       if (why !== undefined) {

@@ -30,6 +30,14 @@ export interface Monitoring {
   settled(seen: Observation): void;
 }
 
+/** Checks that run beside the steps; see join_checks.ts. */
+export interface ParallelChecks {
+  /** What a check has found so far. It ends a wait. */
+  readonly refusal: Refusal | undefined;
+  /** Waits for the checks that protect this step. Returns its end if it must not run. */
+  before(step: Step): Promise<EarlyEnd | undefined>;
+}
+
 export interface Execution {
   readonly run: ServiceRun;
   readonly view: View;
@@ -64,6 +72,7 @@ export interface Execution {
   readonly values?: ReadonlyMap<string, string>;
   /** Signs the request for a certificate file, and adds the result to `values`. Returns a note for the operator, or why it failed. */
   sign?(file: string, request: string): Promise<string | Omit<Failure, "on">>;
+  readonly parallelChecks?: ParallelChecks;
   /** Asked before each step, which does not run after a refusal. */
   readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
   /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
@@ -104,6 +113,9 @@ export type StepEnd =
   /** Interrupted by SIGTERM or the deadline. The next run continues the change. */
   | { readonly kind: "interrupted"; readonly why: string }
   | { readonly kind: "failed"; readonly failure: Failure };
+
+/** The end of a step after which no further step begins. */
+export type EarlyEnd = Exclude<StepEnd, { readonly kind: "done" | "skipped" }>;
 
 /** A command with its late values filled in, as the plan prints it; undefined when a value does not exist. */
 export function filledIn(

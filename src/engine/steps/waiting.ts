@@ -68,6 +68,9 @@ export class Waiting {
     ].join("; ");
     this.report();
     for (const node of working) this.#trackProgress(seen, node, now);
+    // A blocked port is the likely reason why the learner makes no progress.
+    const refusal = execution.parallelChecks?.refusal;
+    if (refusal !== undefined) return { kind: "refused", refusal };
     const early = outdated(execution) ?? this.#interrupted();
     const stalled = working.find((node) => now - (this.#stalls.get(node)?.sinceMs ?? now) >= limitMs);
     // An outdated change or a request to stop is reported before a stall, and a stall before any other interruption.

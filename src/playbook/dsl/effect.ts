@@ -23,9 +23,11 @@ interface Election {
 /**
  * `votes`: nothing registers the member before. It copies the data and then is a voter by itself, so its vote is counted from
  * the start on. `learns`: nothing registers it either, but it is a learner from the start on, until a step promotes it.
- * `inherits`: it starts as this member, which is down and stays in the member list.
+ * `inherits`: it starts as this member, which is down and stays in the member list. `listens`: it opens all its ports as a
+ * learner, so they can be tested while it copies the data (S28).
  */
 interface Vote {
+  readonly listens?: true;
   readonly votes?: true;
   readonly learns?: true;
   readonly inherits?: string;

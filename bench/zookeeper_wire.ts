@@ -30,7 +30,11 @@ const MULTI = 14;
 const CLOSE = -11;
 
 /** Opens a session, which is a write, sends these requests, and closes the session. */
-export function inSession(host: string, timeoutMs: number, ...requests: readonly Uint8Array[][]): Promise<string> {
+export function inSession(
+  host: string,
+  timeoutMs: number,
+  ...requests: readonly Uint8Array[][]
+): Promise<string> {
   const hello = sized(int(0), new Uint8Array(8), int(10_000), new Uint8Array(8), sized(new Uint8Array(16)));
   const packets = [...requests, [int(CLOSE)]].map((request, i) => sized(int(i + 1), ...request));
   return talk(host, Buffer.concat([hello, ...packets]), timeoutMs);

@@ -1,5 +1,5 @@
 /**
- * Creates many small objects: `leases ADDRESS FROM TO` in etcd, or `znodes ADDRESS FROM TO` in ZooKeeper.
+ * Fills a cluster: `KIND ADDRESS FROM TO`. The kinds are `values` and `leases` for etcd, and `znodes` for ZooKeeper.
  *
  * @module
  */
@@ -7,10 +7,11 @@ import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { Etcd3 } from "etcd3";
 import { createRequest, inSession, multiRequest } from "../zookeeper_wire.ts";
-import { LEASE_SECONDS, ZNODE_BYTES } from "./sizes.ts";
+import { LEASE_SECONDS, VALUES_PER_MEGABYTE, ZNODE_BYTES } from "./sizes.ts";
 
 /** etcd permits 128 operations in a transaction. */
 const LEASES_PER_BATCH = 125;
+const VALUES_PER_BATCH = 16;
 const ZNODES_PER_PARENT = 1_000;
 const WRITE_MS = 60_000;
 
@@ -18,6 +19,17 @@ function* batches(from: number, to: number, size: number): Generator<readonly nu
   for (let first = from; first < to; first += size) {
     yield Array.from({ length: Math.min(size, to - first) }, (_, offset) => first + offset);
   }
+}
+
+/** Uses gRPC, because etcd's JSON gateway takes minutes to decode gigabytes. */
+async function putValues(address: string, from: number, to: number): Promise<void> {
+  const client = new Etcd3({ hosts: `http://${address}:2379` });
+  for (const batch of batches(from, to, VALUES_PER_BATCH)) {
+    await Promise.all(
+      batch.map((index) => client.put(`large-${index}`).value(randomBytes(1e6 / VALUES_PER_MEGABYTE)).exec()),
+    );
+  }
+  client.close();
 }
 
 /** Each lease has one key. */
@@ -40,5 +52,8 @@ async function createZnodes(address: string, from: number, to: number): Promise<
   }
 }
 
-const [kind, address = "", from, to] = Deno.args;
-await (kind === "leases" ? grantLeases : createZnodes)(address, Number(from), Number(to));
+const fillers = new Map([["values", putValues], ["leases", grantLeases], ["znodes", createZnodes]]);
+const [kind = "", address = "", from, to] = Deno.args;
+const fill = fillers.get(kind);
+if (fill === undefined) throw new TypeError(`Cannot create "${kind}"`);
+await fill(address, Number(from), Number(to));

@@ -51,7 +51,14 @@ export class Outages {
     const takeNewest = `mv "$(find "$0/snapshots" -name '*.snapshot' | sort | tail -n 1)" "$1"
       touch -d '${LEASE_SECONDS} seconds ago' "$1"`;
     await lab.mustExec(["sh", "-ec", takeNewest, this.dir, file]);
-    const measured = await this.#afterWiping(THREE, "restore", service, "--snapshot", file, "--yes-lose-writes");
+    const measured = await this.#afterWiping(
+      THREE,
+      "restore",
+      service,
+      "--snapshot",
+      file,
+      "--yes-lose-writes",
+    );
     await Deno.remove(file);
     return measured;
   }
@@ -60,7 +67,8 @@ export class Outages {
     const { site } = this.subject;
     const patience = { timeoutMs: 600_000 };
     for (const host of hosts) {
-      const wipe = `systemctl stop ${site.unit}; find ${site.data}/ -mindepth 1 -delete; rm -rf ${site.data}.quorate-*`;
+      const wipe =
+        `systemctl stop ${site.unit}; find ${site.data}/ -mindepth 1 -delete; rm -rf ${site.data}.quorate-*`;
       await site.lab.must(host, wipe, patience);
     }
     await site.lab.mustExec(["sync", "-f", this.dir], patience);
@@ -68,7 +76,9 @@ export class Outages {
     const [output, servedAt] = await Promise.all([this.#quorate(...command), this.#allServe()]);
     for (const host of THREE) await this.subject.mustHave(host, this.#size);
     const ms = servedAt - beganAt;
-    console.log(`${command[0]} with ${this.#size} ${this.subject.unit}: all members serve after ${seconds(ms)}\n`);
+    console.log(
+      `${command[0]} with ${this.#size} ${this.subject.unit}: all members serve after ${seconds(ms)}\n`,
+    );
     return { ms, output };
   }
 

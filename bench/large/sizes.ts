@@ -7,6 +7,7 @@
 export const LEASES = 50_000;
 /** No lease expires during a benchmark. */
 export const LEASE_SECONDS = 6 * 3_600;
+export const VALUES_PER_MEGABYTE = 4;
 export const ZNODE_BYTES = 200;
 
 /** Megabytes for etcd, and znodes for ZooKeeper. */

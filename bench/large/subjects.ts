@@ -11,7 +11,7 @@ import { Ensemble } from "../../test/lab/zookeeper_kit.ts";
 import { withoutRestarts } from "../faults.ts";
 import { deno } from "../manager.ts";
 import { Witness } from "../witness.ts";
-import { type LargeService, LEASES } from "./sizes.ts";
+import { type LargeService, LEASES, VALUES_PER_MEGABYTE } from "./sizes.ts";
 
 export interface LargeSubject {
   readonly site: Managed;
@@ -27,7 +27,6 @@ export interface LargeSubject {
 /** The short log keeps etcd from holding a second copy of all values in memory. */
 const ETCD_SETTINGS =
   "ETCD_QUOTA_BACKEND_BYTES=8000000000 ETCD_SNAPSHOT_COUNT=200 ETCD_SNAPSHOT_CATCHUP_ENTRIES=500 ETCD_MAX_WALS=2";
-const VALUES_PER_MEGABYTE = 4;
 
 const hostsWith = (dataDisk: string, realDisksIn: string) => ({
   hosts: 3,
@@ -35,14 +34,24 @@ const hostsWith = (dataDisk: string, realDisksIn: string) => ({
   realDisksIn,
 });
 
-async function createMany(site: Managed, kind: "leases" | "znodes", from: number, to: number): Promise<void> {
+async function createMany(
+  site: Managed,
+  kind: "values" | "leases" | "znodes",
+  from: number,
+  to: number,
+): Promise<void> {
   const leader = site.address(await site.leader(THREE));
-  await site.lab.mustExec(deno("large/fill_main.ts", kind, leader, `${from}`, `${to}`), { timeoutMs: 1_800_000 });
+  await site.lab.mustExec(deno("large/fill_main.ts", kind, leader, `${from}`, `${to}`), {
+    timeoutMs: 1_800_000,
+  });
 }
 
 async function etcd(dir: string): Promise<LargeSubject> {
   const site = await Site.up("large-etcd", { etcd: "3.7", ...hostsWith("/var/lib/etcd", dir) });
-  await site.lab.each(THREE, `chown etcd: /var/lib/etcd; ${withoutRestarts("etcd", `Environment=${ETCD_SETTINGS}`)}`);
+  await site.lab.each(
+    THREE,
+    `chown etcd: /var/lib/etcd; ${withoutRestarts("etcd", `Environment=${ETCD_SETTINGS}`)}`,
+  );
   const witness = new Witness(site.lab);
   return {
     site,
@@ -50,7 +59,7 @@ async function etcd(dir: string): Promise<LargeSubject> {
     unit: "MB",
     async fill(from, to) {
       await createMany(site, "leases", 0, LEASES);
-      await witness.fill("etcd", site.address(await site.leader(THREE)), from, to);
+      await createMany(site, "values", from * VALUES_PER_MEGABYTE, to * VALUES_PER_MEGABYTE);
     },
     async mustHave(host, megabytes) {
       const { out, err } = await site.etcdctl(host, "get --prefix large- --count-only -w fields");
@@ -76,4 +85,7 @@ async function zookeeper(dir: string): Promise<LargeSubject> {
 }
 
 /** Each takes the directory for its disks. */
-export const largeSubjects: Readonly<Record<LargeService, (dir: string) => Promise<LargeSubject>>> = { etcd, zookeeper };
+export const largeSubjects: Readonly<Record<LargeService, (dir: string) => Promise<LargeSubject>>> = {
+  etcd,
+  zookeeper,
+};

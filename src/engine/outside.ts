@@ -53,6 +53,8 @@ export interface Outside {
   publish?(members: readonly Member[]): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
   readonly dataBytes?: (node: string) => Promise<number | undefined>;
+  /** The same for the snapshots and temporary copies that Quorate has on a node. */
+  readonly copiedBytes?: (node: string) => Promise<number | undefined>;
   /** Searches the management node and the copy targets. Left out: there can be no backups. */
   existingBackups?(): Promise<ExistingBackups>;
   /** Runs lines of `ask` on a node, for questions about settings. Left out: the hosts are simulated, and have no answers. */

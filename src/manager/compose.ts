@@ -23,7 +23,7 @@ import { withBackupTask } from "../features/backup/shown_in_plan.ts";
 import { failedHooksIn } from "../features/hooks/record.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
 import { servicePaths, snapshotsDir } from "../state/paths.ts";
-import { dataSize } from "./data_size.ts";
+import { copiesSize, dataSize } from "./data_size.ts";
 import { fleetWithSecrets, hereWithSecrets } from "./secrets/delivery.ts";
 import { returnNotes } from "./return_notes.ts";
 import { leasesOf } from "./leases.ts";
@@ -147,6 +147,7 @@ export function compose(
         const outside = {
           fleet,
           dataBytes,
+          copiedBytes: (node: string) => copiesSize(fleet, node, placedAt(service, target.nodes, node)),
           checks,
           ask: askOn.bind(undefined, fleet),
           here: hereWithSecrets(secretsFolder ?? dirname(config.path)),

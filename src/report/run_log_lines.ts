@@ -12,6 +12,7 @@ import { type Course, lastLine } from "./last_line.ts";
 import { failureBlock, refusalBlock } from "./refusal_text.ts";
 import { hang, type Line } from "./lines.ts";
 import { count, placeText, quorumLine } from "./format.ts";
+import { progressText } from "./progress.ts";
 import { duration } from "../model/duration.ts";
 
 interface Loudness {
@@ -23,11 +24,16 @@ interface Loudness {
   readonly ids?: boolean;
 }
 
+/** A log gets the progress of a step only at this interval. */
+const PROGRESS_MS = 15_000;
+
 /** The progress of one run. */
 interface At {
   change: string;
   /** Step id → the node that it runs on: several may run at once. */
   readonly on: Map<string, string>;
+  /** Step id → the time of its start, or of its last line of progress. */
+  readonly reportedAt: Map<string, number>;
   waiting: string;
   seen: string;
   /** Steps run side by side, so their progress is counted, not numbered. */
@@ -58,6 +64,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
     const now: At = (e.event === "runStarted" ? undefined : at.get(key)) ?? {
       change: "",
       on: new Map(),
+      reportedAt: new Map(),
       waiting: "",
       seen: "",
       finished: new Set(),
@@ -109,6 +116,7 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         return normal([`${e.service}: ${now.change} — ${count(e.steps.length, "step")}`]);
       case "stepStarted":
         now.on.set(e.step.id, e.on);
+        now.reportedAt.set(e.step.id, Date.parse(e.time));
         now.waiting = "";
         return loud(
           [`${step(e.step)} … started${ids ? `: ${e.step.title}` : ""}`],
@@ -117,7 +125,9 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       case "stepSkipped":
         return normal([`${step(e.step)} … ${ids ? `skipped: ${e.why}` : "not needed"}${progress(e.step)}`]);
       case "stepProgress":
-        return [];
+        if (Date.parse(e.time) - (now.reportedAt.get(e.step.id) ?? 0) < PROGRESS_MS) return [];
+        now.reportedAt.set(e.step.id, Date.parse(e.time));
+        return normal([`${step(e.step)} … ${progressText(e)}`]);
       case "stepWaiting":
         if (now.waiting === e.why) return [];
         now.waiting = e.why;

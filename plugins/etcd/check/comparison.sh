@@ -1,6 +1,6 @@
 # Asks a member for the hash of its keys at one revision; see comparison.ts.
 
-# ENDPOINT MEMBER REVISION: the linearizable read also makes the member apply everything up to REVISION.
+# ENDPOINT MEMBER REVISION [SECONDS]: the linearizable read also makes the member apply everything up to REVISION.
 etcd_compare() {
 	tell wanted "$2 $3"
 	ask gateway 0 etcd_gateway "$1" '' '' "${1##*:}"
@@ -15,11 +15,11 @@ etcd_compare() {
 	# For the revision of its last compaction, etcd answers with an error or from a cache that a restart empties. It always
 	# computes the hash of its current revision.
 	if etcd_is_at "$3" "$etcd_read"; then
-		ask hash 0 etcd_ctl "$1" 60 endpoint hashkv -w json
+		ask hash 0 etcd_ctl "$1" "${4:-60}" endpoint hashkv -w json
 		read -r line <hash.out
 		! etcd_is_at "$3" "$line" && [ -s hash.out ] || return 0
 	fi
-	ask hash 0 etcd_ctl "$1" 60 endpoint hashkv --rev="$3" -w json
+	ask hash 0 etcd_ctl "$1" "${4:-60}" endpoint hashkv --rev="$3" -w json
 }
 
 # REVISION ANSWER: the answer has this revision in its header. The gateway writes numbers as strings.

@@ -1,9 +1,10 @@
 /**
- * Reports the progress of a step that copies data: a transfer, or a member that copies the leader's data.
+ * Reports the progress of a step that copies data: a transfer, a copy on one node, or a member that copies the leader's data.
  *
  * @module
  */
 import type { StepName } from "../../model/event.ts";
+import type { Step } from "../../playbook/dsl/step.ts";
 import type { Execution } from "./step_context.ts";
 
 /** Gets the bytes so far, and the total if it is known. */
@@ -11,6 +12,10 @@ export type Progress = (bytes: number, totalBytes: number | undefined) => void;
 
 const REPORT_MS = 1_000;
 const MEASURE_MS = 2_000;
+/** A command that copies all data has at least this time limit. */
+const COPY_TIMEOUT_MS = 600_000;
+/** Less than this may be a mark or a log. */
+const LEAST_COPY_BYTES = 1_000_000;
 
 /** Reports at most once a second, with the average rate since its first call. */
 export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step: StepName): Progress {
@@ -35,17 +40,47 @@ export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step:
 }
 
 /** Until it is disposed, reports the size of the data on a node that joins. The total is the size of the leader's database. */
-export function followCatchUp(execution: Execution, step: StepName, node: string): Disposable {
+export function followCatchUp(execution: Execution, step: StepName, node: string): Disposable | undefined {
   const { clock, dataBytes } = execution.run.outside;
-  const end = new AbortController();
   const report = progressOf(execution, step);
   const { members, nodes } = execution.view.newest;
   const total = nodes[members.find((member) => member.leader)?.node ?? ""]?.view?.database?.bytes;
+  return dataBytes && poll(clock, () => dataBytes(node), (bytes) => report(bytes, total));
+}
+
+/**
+ * Until it is disposed, reports how much a snapshot, a test or a replay has written on its node. Such a step may make several
+ * copies and delete them again, so the growth is added up, and the total is unknown.
+ */
+export function followCopies(
+  execution: Pick<Execution, "run" | "emit">,
+  name: StepName,
+  { action, effect, on, timeoutMs }: Step,
+): Disposable | undefined {
+  const { clock, copiedBytes } = execution.run.outside;
+  const mayCopyData = action.do === "run" && effect.does === "nothing" && timeoutMs >= COPY_TIMEOUT_MS;
+  if (!mayCopyData || on.on !== "node" || copiedBytes === undefined) return undefined;
+  const report = progressOf(execution, name);
+  let previous = Infinity;
+  let written = 0;
+  return poll(clock, () => copiedBytes(on.node), (bytes) => {
+    written += Math.max(0, bytes - previous);
+    previous = bytes;
+    if (written >= LEAST_COPY_BYTES) report(written, undefined);
+  });
+}
+
+function poll(
+  clock: Execution["run"]["outside"]["clock"],
+  measure: () => Promise<number | undefined>,
+  report: (bytes: number) => void,
+): Disposable {
+  const end = new AbortController();
   void (async () => {
-    while (dataBytes !== undefined && !end.signal.aborted) {
+    while (!end.signal.aborted) {
       await clock.sleep(MEASURE_MS, end.signal);
-      const bytes = end.signal.aborted ? undefined : await dataBytes(node);
-      if (bytes !== undefined && !end.signal.aborted) report(bytes, total);
+      const bytes = end.signal.aborted ? undefined : await measure();
+      if (bytes !== undefined && !end.signal.aborted) report(bytes);
     }
   })();
   return { [Symbol.dispose]: () => end.abort() };

@@ -19,7 +19,7 @@ import { type EarlyEnd, type Execution, outdated, type StepEnd, whyInterrupted }
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { PreflightRenewal } from "./preflight_renewal.ts";
-import { followCatchUp } from "./progress.ts";
+import { followCatchUp, followCopies } from "./progress.ts";
 import { undo } from "./undo.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 
@@ -118,7 +118,7 @@ class Runner {
     if (joins) this.#joiner = effect.node;
     using _progress = this.#joiner !== undefined && (joins || action.do === "wait")
       ? followCatchUp(execution, named.name, this.#joiner)
-      : undefined;
+      : followCopies(execution, named.name, named.step);
     // A command without a declared effect may still change what the wait after it asks for.
     if (action.do === "wait" && isPlainCommand(steps[position - 1])) execution.view.invalidate();
 

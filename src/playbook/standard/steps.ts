@@ -29,6 +29,10 @@ export const planContext = <O>(
   options,
 });
 
+/** The time limit grows with the database. With a fixed one, a large cluster behind a slow link could never remove a member. */
+const LEAST_SNAPSHOT_MS = 600_000;
+const SLOWEST_BYTES_PER_SECOND = 2_000_000;
+
 /**
  * S18: `take` writes a snapshot to `file` on a healthy voter, and a second step downloads it. `name` is the name of that
  * file.
@@ -44,7 +48,9 @@ export function snapshotSteps(
   return given(s.backup && from !== undefined && host !== undefined && { from, host }, ({ from, host }) => {
     const file = `/var/lib/quorate/${s.service}/${name}`;
     const { title, command } = take(file, host, from);
-    const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs: 600_000 } as const;
+    const bytes = s.seen.nodes[host.name]?.view?.database?.bytes ?? 0;
+    const timeoutMs = Math.max(LEAST_SNAPSHOT_MS, 1000 * Math.ceil(bytes / SLOWEST_BYTES_PER_SECOND));
+    const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs } as const;
     return [
       step("snapshot", run(command), { title, ...options }),
       step("fetch-snapshot", fetch(file, "snapshot"), {

@@ -1,0 +1,31 @@
+/** A firewall that rejects connections shows only at an open port, so a repair finds it while the learner runs. */
+import assert from "node:assert/strict";
+import { sh } from "../../lab/process.ts";
+import { provide } from "../../lab/setup.ts";
+import { DATA, Site } from "./kit.ts";
+import { THREE } from "./managed.ts";
+import { furtherTest } from "./scope.ts";
+
+furtherTest("a wiped member gets no vote while it rejects the connections of a voter", async () => {
+  await provide({ iptables: "a firewall that rejects connections" });
+  await using site = await Site.up("learner-ports", { hosts: 3, etcd: "3.7" });
+  const { lab } = site;
+  const config = await site.formed(THREE, { policy: { replaceLimit: 10 } });
+  const wiped = await site.follower();
+  const others = THREE.filter((host) => host !== wiped);
+  const firewall = (rule: string) => sh(`ip netns exec ql.${lab.name}.${wiped} iptables ${rule}`, []);
+
+  // Without the follower's connections the learner gets in sync. Without the leader's, its start does not end.
+  for (const role of ["follower", "leader"] as const) {
+    const voter = await site[role](others);
+    await lab.must(wiped, `systemctl stop etcd; rm -r ${DATA}/member`);
+    await firewall(`-A INPUT -s ${site.address(voter)} -p tcp --dport 2380 -j REJECT`);
+    const refusal = new RegExp(`S28 .*${voter} cannot reach ${wiped} at .*, peer port 2380 \\(refused\\)`);
+    assert.match((await site.apply(config, 5)).err, refusal);
+    site.forget();
+    assert.match((await site.apply(config, 3)).err, refusal);
+    assert.equal((await site.members(voter)).filter(({ learner }) => learner).length, 1);
+    await firewall("-F INPUT");
+    await site.reaches(config, ...THREE);
+  }
+});

@@ -55,7 +55,7 @@ interface Stage {
   readonly begun: Step[];
   /** The begun steps of each lane that has failed. Other lanes are not undone, so the next run continues from their result. */
   readonly inFailedLanes: Step[];
-  earlyEnd?: EarlyEnd;
+  earlyEnd?: EarlyEnd | undefined;
 }
 
 class Runner {

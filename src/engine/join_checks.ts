@@ -4,12 +4,13 @@
  *
  * @module
  */
-import type { Observation } from "../model/observation.ts";
+import { type Observation, voters } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { joinersOf } from "../rules/s28_network.ts";
 import { LearnerPortTest } from "./facts/learner_ports.ts";
+import { hasLargeDatabase } from "./facts/member_hashes.ts";
 import { type Candidate, checksNetworkLate, type InspectionResult } from "./inspections.ts";
 import type { EarlyEnd, ParallelChecks } from "./steps/step_context.ts";
 
@@ -32,6 +33,13 @@ const hasHealthyVoter = ({ members }: Observation, node: string): boolean =>
  * node may be waiting to join. A planned change has time, and is refused before it touches anything.
  */
 export function overlapsChecks({ run, change, seen, steps }: Candidate): boolean {
+  // The preflight asks a member, and a member that hashes a large database does not answer.
+  if (hasLargeDatabase(seen)) return false;
+  // Only the full test of the network can excuse the blocked paths of a voter that is about to leave.
+  const allVotersStay = voters(seen).every(({ node }) =>
+    run.target.desired.some(({ name }) => name === node)
+  );
+  if (!allVotersStay) return false;
   const learner = promotedLearnerOf(steps);
   const isUrgent = change.case === "repairWiped" || (change.case === "add" && run.afterRecovery === true);
   const isLastToJoin = run.target.desired.every(({ name }) =>

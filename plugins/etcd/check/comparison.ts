@@ -75,13 +75,8 @@ function commonRevision(seen: Observation): bigint | undefined {
   return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
 }
 
-/** etcd reads its whole database for a hash, from the disk if it is not cached. The engine waits five minutes for a comparison. */
-const HASH_LIMIT = { bytesPerSecond: 25_000_000, leastSeconds: 60, mostSeconds: 280 };
-
-function hashSeconds(databaseBytes = 0): number {
-  const seconds = Math.ceil(databaseBytes / HASH_LIMIT.bytesPerSecond);
-  return Math.min(Math.max(seconds, HASH_LIMIT.leastSeconds), HASH_LIMIT.mostSeconds);
-}
+/** From this size on, a hash that has to wait for the disk would pause the member for seconds. */
+const CACHE_FROM_BYTES = 100_000_000;
 
 export const etcdComparison = (options: EtcdOptions): Comparison => ({
   ask: (node, seen) => {
@@ -91,8 +86,9 @@ export const etcdComparison = (options: EtcdOptions): Comparison => ({
       ownEndpoint(member, node, options) ?? clientUrl(node, options),
       member.id,
       `${commonRevision(seen) ?? 0}`,
-      `${hashSeconds(seen.nodes[node.name]?.view?.database?.bytes)}`,
     ];
+    const bytes = seen.nodes[node.name]?.view?.database?.bytes ?? 0;
+    if (bytes >= CACHE_FROM_BYTES) words.push(`${options.dataDir}/member/snap/db`);
     return `${askingShell(options)}\n${text}etcd_compare ${words.map(quote).join(" ")}\n`;
   },
   read: readComparison,

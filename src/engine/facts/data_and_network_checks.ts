@@ -6,20 +6,14 @@
  */
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { Fingerprint, HostNode, Notice } from "../../model/node.ts";
-import {
-  type Member,
-  memberOn,
-  memberText,
-  type Memory,
-  type Observation,
-  voters,
-} from "../../model/observation.ts";
+import { memberOn, memberText, type Memory, type Observation, voters } from "../../model/observation.ts";
 import type { TestedPath } from "../../model/path_matrix.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { divergenceOf, type Fingerprints, provenEqual } from "../../model/divergence.ts";
 import { fingerprintsOf, type Inspection } from "../../observe/observe.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
+import { fetchHashes, hasLargeDatabase, type ServingVoter } from "./member_hashes.ts";
 import {
   declaredOrRecordedPaths,
   pathsBetween,
@@ -33,11 +27,9 @@ import type { WritePathQuery } from "./write_paths.ts";
 
 /** A compaction or an election between two answers makes them incomparable; another round usually works. */
 const ROUNDS = 3;
-
-interface ServingVoter {
-  readonly member: Member;
-  readonly node: HostNode;
-}
+const LARGE_ROUNDS = 2;
+/** No further hash is requested after this time, which leaves the change a part of the default `policy.deadline`. */
+const COMPARISON_MS = 240_000;
 
 /** The voters that serve and whose nodes can be asked. */
 function serving({ target }: ServiceRun, seen: Observation): readonly ServingVoter[] {
@@ -64,11 +56,12 @@ interface DataFindings extends Inspection {
 /** Compares the data of all voters that serve. A healthy voter that cannot be compared with any other gets a warning. */
 export async function compareData(run: ServiceRun, view: View, first: Observation): Promise<DataFindings> {
   const allRounds: Record<string, readonly Fingerprint[]> = {};
+  const until = run.outside.clock.now() + COMPARISON_MS;
   let seen = first;
   for (let round = 1;; round++) {
     const asked = serving(run, seen);
     const hashed = run.service.comparison !== undefined && asked.length > 1 ? asked : [];
-    const hashes = await fetchHashes(run, seen, hashed);
+    const hashes = await fetchHashes(run, seen, hashed, until);
     for (const [id, prints] of [...Object.entries(hashes), ...Object.entries(reportedIn(seen))]) {
       allRounds[id] = [...allRounds[id] ?? [], ...prints];
     }
@@ -78,27 +71,21 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
     // Complete hashes that differ in their point of the history may share one in the next round.
     const nextRoundMayProve = hashed.length > 0 && doubtful.length > 0 && divergence === undefined &&
       Object.values(hashes).every((prints) => prints.some(({ partial }) => partial === undefined));
-    if ((incomparable.length === 0 && !nextRoundMayProve) || round === ROUNDS) {
-      return {
-        ...divergence && { divergence },
-        ...completenessOf(run, seen, asked.filter((voter) => !incomparable.includes(voter))),
-        ...doubtful.length > 0 && { unproven: unproven(run, doubtful, hashes) },
-      };
-    }
+    const findings: DataFindings = {
+      ...divergence && { divergence },
+      ...completenessOf(run, seen, asked.filter((voter) => !incomparable.includes(voter))),
+      ...doubtful.length > 0 && { unproven: unproven(run, doubtful, hashes) },
+    };
+    const isConclusive = incomparable.length === 0 && !nextRoundMayProve;
+    // Each round pauses every member of a large database again.
+    const isLastRound = round >= (hasLargeDatabase(first) ? LARGE_ROUNDS : ROUNDS) ||
+      run.outside.clock.now() > until;
+    if (isConclusive || isLastRound) return findings;
     view.invalidate();
     seen = await view.see("all");
+    // Without a member list, a further round would miss no voter, and count as complete.
+    if (voters(seen).length === 0) return findings;
   }
-}
-
-async function fetchHashes(
-  { service, outside }: ServiceRun,
-  seen: Observation,
-  asked: readonly ServingVoter[],
-): Promise<Fingerprints> {
-  const entries = asked.map(async ({ member, node }) =>
-    [member.id, await outside.checks.fingerprints(service, node, seen)] as const
-  );
-  return Object.fromEntries(await Promise.all(entries));
 }
 
 /** The nodes without a latch whose data is neither proven equal to the majority's, nor already reported as different. */

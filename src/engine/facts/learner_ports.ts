@@ -4,13 +4,14 @@
  *
  * @module
  */
-import type { Path } from "../../model/network.ts";
+import type { BlockedPath, Path } from "../../model/network.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { joinBlocked } from "../../rules/s28_network.ts";
 import type { ServiceRun } from "../outside.ts";
 import { pathsBetween } from "./network_paths.ts";
+import type { PathResult } from "./port_probe.ts";
 
 /** etcd opens its ports within about this time. Each further pause is twice as long. */
 const FIRST_PAUSE_MS = 400;
@@ -47,8 +48,14 @@ export class LearnerPortTest {
   async finish(): Promise<void> {
     await this.cancel();
     if (this.#isConclusive) return;
-    for (const node of await this.#test()) {
-      this.warn(`the ports of ${this.learner.name} could not be checked from ${node}`);
+    const { blocked, closed = [], untested } = await this.#test();
+    this.#conclude(blocked);
+    const { name } = this.learner;
+    for (const node of untested) this.warn(`the ports of ${name} could not be checked from ${node}`);
+    for (const port of new Set(closed.map(({ port }) => port))) {
+      this.warn(
+        `port ${port} of ${name} could not be checked, because nothing listens on it at ${this.learner.address}`,
+      );
     }
   }
 
@@ -60,21 +67,30 @@ export class LearnerPortTest {
 
   async #repeat(): Promise<void> {
     const { signal } = this.#repetitions;
+    let wasRejected = false;
     for (let pauseMs = FIRST_PAUSE_MS; !this.#isConclusive && !signal.aborted; pauseMs *= 2) {
       await this.run.outside.clock.sleep(pauseMs, signal);
-      if (!signal.aborted) await this.#test();
+      if (signal.aborted) return;
+      const { blocked, closed = [], untested } = await this.#test();
+      // The copy may saturate the link, and a port may open during a test. So only a repeated rejection counts before the end.
+      const rejected = blocked.filter(({ why }) => why === "refused");
+      const areAllOpen = closed.length === 0 && untested.length === 0 && blocked.length === 0;
+      if (areAllOpen || (wasRejected && rejected.length > 0)) this.#conclude(rejected);
+      wasRejected = rejected.length > 0;
     }
   }
 
-  /** Returns the nodes that could not test their paths. */
-  async #test(): Promise<readonly string[]> {
-    const { outside, service, target } = this.run;
-    const query = { paths: this.#paths, joiners: [], listen: false };
-    const { blocked, closed = [], untested } = await outside.checks.paths(service, query);
-    this.refusal = joinBlocked(blocked, [this.learner.name], target.desired.map(({ name }) => name));
-    const areAllOpen = closed.length === 0 && untested.length === 0;
-    this.#isConclusive = this.refusal !== undefined || areAllOpen;
-    return untested;
+  #test(): Promise<PathResult> {
+    return this.run.outside.checks.paths(this.run.service, {
+      paths: this.#paths,
+      joiners: [],
+      listen: false,
+    });
+  }
+
+  #conclude(blocked: readonly BlockedPath[]): void {
+    this.refusal = joinBlocked(blocked, [this.learner.name], this.run.target.desired.map(({ name }) => name));
+    this.#isConclusive = true;
   }
 }
 

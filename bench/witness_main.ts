@@ -57,7 +57,8 @@ async function until(succeeds: () => Promise<boolean>): Promise<void> {
 }
 
 async function answer(line: string): Promise<void> {
-  const [id, verb, service = "", host = "", from, to] = line.split(" "), client = clients[service];
+  const [id, verb, service = "", host = "", from, to] = line.split(" ");
+  const client = clients[service];
   if (client === undefined) throw new TypeError(`There is no client for "${service}"`);
   if (verb === "serves") await until(() => client.serves(host));
   for (let bytes = 1e6 * Number(from); bytes < 1e6 * Number(to); bytes += VALUE) {

@@ -58,10 +58,10 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
   const at = new Map<string, At>();
   const nameOf = (change: NamedChange): string =>
     ids ? `${change.case} ${change.subject}` : changeTitle(change);
-  return (e) => {
+  return (event) => {
     // Under `watch`, a backup goes on beside later runs of its service.
-    const key = `${e.service} ${e.run}`;
-    const now: At = (e.event === "runStarted" ? undefined : at.get(key)) ?? {
+    const key = `${event.service} ${event.run}`;
+    const now: At = (event.event === "runStarted" ? undefined : at.get(key)) ?? {
       change: "",
       on: new Map(),
       reportedAt: new Map(),
@@ -73,16 +73,16 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       hasOnlyTasks: true,
       course: { refusals: [], recovered: false },
     };
-    if (e.event === "runEnded") at.delete(key);
+    if (event.event === "runEnded") at.delete(key);
     else at.set(key, now);
     const loud = (...lines: readonly Line[]): readonly Line[] => verbose && !quiet ? lines : [];
     const normal = (...lines: readonly Line[]): readonly Line[] => quiet ? [] : lines;
     const stepInChange = ({ id, title, index, total }: StepName): string =>
-      `${e.service}: ${now.change} — ${
+      `${event.service}: ${now.change} — ${
         ids ? `step ${index}/${total} ${id}${placeText(now.on.get(id), id)}` : title
       }`;
     /** The change has a line of its own above its steps. */
-    const step = (name: StepName): string => ids ? stepInChange(name) : `${e.service}:   ${name.title}`;
+    const step = (name: StepName): string => ids ? stepInChange(name) : `${event.service}:   ${name.title}`;
     /** The end of the line of a finished step. */
     const progress = ({ id }: StepName): string => {
       // A member may be started beside the steps of a change.
@@ -92,110 +92,114 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       return ids ? "" : ` (${now.finished.size}/${now.titles.size})`;
     };
 
-    switch (e.event) {
+    switch (event.event) {
       case "runStarted":
-        return loud([`${e.service}: checking the hosts of ${e.config}`]);
+        return loud([`${event.service}: checking the hosts of ${event.config}`]);
       case "observed": {
-        now.course = { ...now.course, seen: e };
+        now.course = { ...now.course, seen: event };
         // Members that run and cannot be read are no proof of a lost quorum (S24): the end of the run says what it is.
-        const state = e.state === "lost" ? "no quorum seen" : e.state;
-        const seen = `${e.service}: observed ${e.case} (${quorumLine(state, e.quorum)})`;
+        const state = event.state === "lost" ? "no quorum seen" : event.state;
+        const seen = `${event.service}: observed ${event.case} (${quorumLine(state, event.quorum)})`;
         if (now.seen === seen) return [];
         now.seen = seen;
-        return loud([`${seen} in ${duration(e.ms)}`]);
+        return loud([`${seen} in ${duration(event.ms)}`]);
       }
       case "changeStarted":
-        now.change = nameOf(e);
-        now.hasOnlyTasks &&= e.case === "task";
+        now.change = nameOf(event);
+        now.hasOnlyTasks &&= event.case === "task";
         // The margin that was observed before a change does not hold during it.
         now.course = { refusals: [], recovered: now.course.recovered };
         now.on.clear();
         now.finished.clear();
         now.titles.clear();
-        e.steps.forEach(({ id, title }) => now.titles.set(id, title));
-        return normal([`${e.service}: ${now.change} — ${count(e.steps.length, "step")}`]);
+        event.steps.forEach(({ id, title }) => now.titles.set(id, title));
+        return normal([`${event.service}: ${now.change} — ${count(event.steps.length, "step")}`]);
       case "stepStarted":
-        now.on.set(e.step.id, e.on);
-        now.reportedAt.set(e.step.id, Date.parse(e.time));
+        now.on.set(event.step.id, event.on);
+        now.reportedAt.set(event.step.id, Date.parse(event.time));
         now.waiting = "";
         return loud(
-          [`${step(e.step)} … started${ids ? `: ${e.step.title}` : ""}`],
-          ...(e.command === undefined ? [] : hang("  $ ", e.command, "dim")),
+          [`${step(event.step)} … started${ids ? `: ${event.step.title}` : ""}`],
+          ...(event.command === undefined ? [] : hang("  $ ", event.command, "dim")),
         );
       case "stepSkipped":
-        return normal([`${step(e.step)} … ${ids ? `skipped: ${e.why}` : "not needed"}${progress(e.step)}`]);
+        return normal([
+          `${step(event.step)} … ${ids ? `skipped: ${event.why}` : "not needed"}${progress(event.step)}`,
+        ]);
       case "stepProgress":
-        if (Date.parse(e.time) - (now.reportedAt.get(e.step.id) ?? 0) < PROGRESS_MS) return [];
-        now.reportedAt.set(e.step.id, Date.parse(e.time));
-        return normal([`${step(e.step)} … ${progressText(e)}`]);
+        if (Date.parse(event.time) - (now.reportedAt.get(event.step.id) ?? 0) < PROGRESS_MS) return [];
+        now.reportedAt.set(event.step.id, Date.parse(event.time));
+        return normal([`${step(event.step)} … ${progressText(event)}`]);
       case "stepWaiting":
-        if (now.waiting === e.why) return [];
-        now.waiting = e.why;
-        return normal([`${step(e.step)} … ${waitingText(e.why, ids)}`]);
+        if (now.waiting === event.why) return [];
+        now.waiting = event.why;
+        return normal([`${step(event.step)} … ${waitingText(event.why, ids)}`]);
       case "stepDone":
         return [
-          ...normal([`${step(e.step)} … done in ${duration(e.ms)}${progress(e.step)}`]),
-          ...(e.output?.trim() ? loud(...hang("  | ", e.output, "dim")) : []),
+          ...normal([`${step(event.step)} … done in ${duration(event.ms)}${progress(event.step)}`]),
+          ...(event.output?.trim() ? loud(...hang("  | ", event.output, "dim")) : []),
         ];
       case "stepFailed":
-        now.on.set(e.step.id, e.failure.on);
+        now.on.set(event.step.id, event.failure.on);
         now.told = true;
         return [
-          [["red", `${stepInChange(e.step)} … failed after ${duration(e.ms)}`]],
-          ...failureBlock(e.failure),
+          [["red", `${stepInChange(event.step)} … failed after ${duration(event.ms)}`]],
+          ...failureBlock(event.failure),
         ];
       case "undone": {
-        const what = ids ? e.step : `"${now.titles.get(e.step) ?? e.step}"`;
-        return e.ok
-          ? normal([`${e.service}: ${now.change} — undid ${what}: ${e.detail}`])
-          : [[["red", `${e.service}: ${now.change} — could not undo ${what}: ${e.detail}`]]];
+        const what = ids ? event.step : `"${now.titles.get(event.step) ?? event.step}"`;
+        return event.ok
+          ? normal([`${event.service}: ${now.change} — undid ${what}: ${event.detail}`])
+          : [[["red", `${event.service}: ${now.change} — could not undo ${what}: ${event.detail}`]]];
       }
       case "changeDone":
-        if (isRecovery(e)) now.course = { ...now.course, recovered: true };
-        return normal([`${e.service}: ${nameOf(e)} … done in ${duration(e.ms)}`]);
+        if (isRecovery(event)) now.course = { ...now.course, recovered: true };
+        return normal([`${event.service}: ${nameOf(event)} … done in ${duration(event.ms)}`]);
       case "warned":
-        return [[["yellow", `${e.service}: warning: `], e.text]];
+        return [[["yellow", `${event.service}: warning: `], event.text]];
       case "stabilizing":
-        return loud([`${e.service}: waiting until all members have been healthy for ${duration(e.ms)}`]);
+        return loud([
+          `${event.service}: waiting until all members have been healthy for ${duration(event.ms)}`,
+        ]);
       case "refused": {
         now.told = true;
-        now.course = { ...now.course, refusals: e.refusals };
+        now.course = { ...now.course, refusals: event.refusals };
         const problem = now.course.recovered
-          ? headlineOf(e.refusals) ?? "the next change has to wait"
-          : problemText(e.refusals);
-        return [[["yellow", `${e.service}: ${problem}`]], ...refusalBlock(e.refusals)];
+          ? headlineOf(event.refusals) ?? "the next change has to wait"
+          : problemText(event.refusals);
+        return [[["yellow", `${event.service}: ${problem}`]], ...refusalBlock(event.refusals)];
       }
       case "quorumLost":
         now.told = true;
-        now.course = { ...now.course, refusals: [e.refusal] };
-        return [[["red", `${e.service}: the quorum is lost`]], ...refusalBlock([e.refusal])];
+        now.course = { ...now.course, refusals: [event.refusal] };
+        return [[["red", `${event.service}: the quorum is lost`]], ...refusalBlock([event.refusal])];
       case "leased":
-        return loud([`${e.service}: has its lease, token ${e.token}`]);
+        return loud([`${event.service}: has its lease, token ${event.token}`]);
       case "leaseless":
         return loud([
-          `${e.service}: this service stores the leases and is down, so only the node locks are used: ${e.why}`,
+          `${event.service}: this service stores the leases and is down, so only the node locks are used: ${event.why}`,
         ]);
       case "yielded":
         now.told = true;
         return loud([
-          `${e.service}: another run is changing this service (${e.holder}); to watch that run: quorate journal --follow`,
+          `${event.service}: another run is changing this service (${event.holder}); to watch that run: quorate journal --follow`,
         ]);
       case "runEnded": {
         // A backup is a run of its own. Its changes have their lines, and the run before has said "converged".
-        const followsConverged = converged.delete(e.service);
-        if (e.outcome === "converged") {
-          converged.add(e.service);
-          if (followsConverged && now.hasOnlyTasks && e.why === undefined) return [];
+        const followsConverged = converged.delete(event.service);
+        if (event.outcome === "converged") {
+          converged.add(event.service);
+          if (followsConverged && now.hasOnlyTasks && event.why === undefined) return [];
         }
-        const line = lastLine(e, now.course, now.told);
-        if (e.outcome === "steady" && e.why !== undefined) {
-          return [[["yellow", `${e.service}: nothing to do, but ${e.why}`]]];
+        const line = lastLine(event, now.course, now.told);
+        if (event.outcome === "steady" && event.why !== undefined) {
+          return [[["yellow", `${event.service}: nothing to do, but ${event.why}`]]];
         }
-        if (e.outcome === "steady") return loud(line);
-        if (e.outcome === "yielded") return now.told ? [] : loud(line);
-        return e.outcome === "converged" && !now.course.recovered
+        if (event.outcome === "steady") return loud(line);
+        if (event.outcome === "yielded") return now.told ? [] : loud(line);
+        return event.outcome === "converged" && !now.course.recovered
           ? normal(line)
-          : [...(e.diagnoses ?? []).flatMap(diagnosisSummary), line];
+          : [...(event.diagnoses ?? []).flatMap(diagnosisSummary), line];
       }
       default: // of a newer version, in a journal
         return [];

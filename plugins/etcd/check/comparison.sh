@@ -1,10 +1,11 @@
 # Asks a member for the hash of its keys at one revision; see comparison.ts.
 
-# ENDPOINT MEMBER REVISION [DATABASE]: the linearizable read also makes the member apply everything up to REVISION.
+# ENDPOINT MEMBER REVISION [DATABASE ROLE]: the linearizable read also makes the member apply everything up to REVISION.
 etcd_compare() {
 	tell wanted "$2 $3"
 	etcd_may_hash=yes
-	if [ $# = 4 ] && ! etcd_cache_database "$4"; then etcd_may_hash=''; fi
+	# The clients of a paused follower can use another member. A paused leader renews no lease.
+	if [ $# = 5 ] && ! etcd_cache_database "$4" && [ "$5" = leader ]; then etcd_may_hash=''; fi
 	ask gateway 0 etcd_gateway "$1" '' '' "${1##*:}"
 	if [ "$asked" != 0 ] || ! { read -r _ && read -r etcd_read; } <gateway.out; then
 		ask status 0 etcd_ctl "$1" 2 endpoint status -w json

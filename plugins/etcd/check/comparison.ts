@@ -67,9 +67,9 @@ export function revisionAtIndex(
  * one may be compacted by now, and the highest one may be that of a member that has applied entries twice.
  */
 function commonRevision(seen: Observation): bigint | undefined {
-  const revisions = voters(seen).flatMap((m) => {
-    const facts = seen.nodes[m.node ?? ""];
-    const isIt = facts?.view?.identity?.memberId === m.id && facts.view.linearizable === "yes";
+  const revisions = voters(seen).flatMap((voter) => {
+    const facts = seen.nodes[voter.node ?? ""];
+    const isIt = facts?.view?.identity?.memberId === voter.id && facts.view.linearizable === "yes";
     return isIt ? detailsOf(facts).revision ?? [] : [];
   });
   return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
@@ -88,7 +88,9 @@ export const etcdComparison = (options: EtcdOptions): Comparison => ({
       `${commonRevision(seen) ?? 0}`,
     ];
     const bytes = seen.nodes[node.name]?.view?.database?.bytes ?? 0;
-    if (bytes >= CACHE_FROM_BYTES) words.push(`${options.dataDir}/member/snap/db`);
+    if (bytes >= CACHE_FROM_BYTES) {
+      words.push(`${options.dataDir}/member/snap/db`, member.leader ? "leader" : "follower");
+    }
     return `${askingShell(options)}\n${text}etcd_compare ${words.map(quote).join(" ")}\n`;
   },
   read: readComparison,

@@ -1,7 +1,6 @@
 # Creates the key and the first map of a new storage cluster, and starts its monitors.
 
-# DIR: prints the first thing on this host that belongs to a storage cluster. The data of this monitor does not count, and what
-# was set aside of it.
+# DIR: prints the first path on this host that belongs to a storage cluster. DIR and its set-aside copies do not count.
 ceph_trace() (
 	conf=$(grep -Els '^[[:space:]]*(fsid|mon[_ ]host|mon[_ ]initial[_ ]members)[[:space:]]*=' /etc/ceph/*.conf | head -n 1)
 	[ -z "$conf" ] || { echo "$conf"; exit; }
@@ -16,8 +15,8 @@ ceph_new_key() (
 		ceph_put "$1" <"$ceph_work/new"
 )
 
-# SERVICE NAME ADDRESSES…: makes the key and the first map of a new storage cluster, as `ceph_hand` prints them. Nobody has begun
-# with former ones.
+# SERVICE NAME ADDRESSES…: creates the key and the first monmap of a new storage cluster, in the format of `ceph_hand`. No
+# monitor has started yet, so it may replace earlier ones.
 ceph_found() (
 	umask 077
 	service=$1
@@ -38,7 +37,7 @@ ceph_start_new() (
 	seed=$(cat) unit=ceph-mon@$2.service
 	printf '%s\n' "$seed" | quorate_replace "/var/lib/quorate/$1/seed" 600 &&
 		quorate_first "$1" "$unit" "/var/lib/ceph/mon/ceph-$2" ceph_disk_id ceph-mon || exit
-	# Nothing was started yet that could have forgotten anything.
+	# The monitor has not started, so it has acknowledged nothing.
 	printf '%s\n' "$seed" | ceph_make "$2" '' || { quorate_unmark "$1" started; exit 1; }
 	sv_launch "$unit"
 )

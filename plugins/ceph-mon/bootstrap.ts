@@ -24,7 +24,7 @@ import { type Context, monitors } from "./context.ts";
 import { detailsOf } from "./details.ts";
 import { addressesOf, type CephMonOptions, monitorOn } from "./options.ts";
 
-/** S1: why no storage cluster may be made now. */
+/** S1: why no storage cluster may be created now. */
 export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observation): Objection | undefined {
   if (!createCluster) {
     return {
@@ -68,53 +68,54 @@ const byName = (nodes: readonly HostNode[]): readonly HostNode[] =>
  * node keeps it until the cluster is formed, so a resumed bootstrap uses the seed of a monitor that has started. There is no
  * founder if the others have finished the bootstrap: then the monitors in the quorum supply their monmap.
  */
-const founderOf = (change: ChangeOf<"bootstrap">, context: Context): HostNode | undefined =>
-  change.nodes.find((n) => context.seen.nodes[n.name]?.started !== "none") ??
-    (context.seen.state === "held"
-      ? undefined
-      : byName(context.desired).find((n) => change.nodes.some(({ name }) => name === n.name)));
+function founderOf(change: ChangeOf<"bootstrap">, { seen, desired }: Context): HostNode | undefined {
+  const started = change.nodes.find(({ name }) => seen.nodes[name]?.started !== "none");
+  if (started !== undefined) return started;
+  if (seen.state === "held") return undefined;
+  return byName(desired).find((host) => change.nodes.some(({ name }) => name === host.name));
+}
 
 /** Only for nodes that have never started: a founder that has started has its seed. */
-export function createSeed(n: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
+export function createSeed(host: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
   const map = byName(context.desired).flatMap((
-    m,
-  ) => [monitorOn(m, context.options), addressesOf(m, context.options)]);
-  return given(founderOf(change, context)?.name === n.name, () => [
-    step(`found:${n.name}`, run(sh`ceph_found ${context.service} ${map}`), {
-      title: `create the monitor key and the initial monmap of a new storage cluster on ${n.name}`,
-      on: node(n),
+    member,
+  ) => [monitorOn(member, context.options), addressesOf(member, context.options)]);
+  return given(founderOf(change, context)?.name === host.name, () => [
+    step(`found:${host.name}`, run(sh`ceph_found ${context.service} ${map}`), {
+      title: `create the monitor key and the initial monmap of a new storage cluster on ${host.name}`,
+      on: node(host),
       effect: nothing,
       idempotent: true,
     }),
   ]);
 }
 
-export function startNew(n: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
+export function startNew(host: HostNode, context: Context, change: ChangeOf<"bootstrap">) {
   const founder = founderOf(change, context);
   const seed = founder === undefined
     ? { of: sh`ceph_hand ${monitors}`, on: anyVoter() }
     : { of: sh`cat ${`/var/lib/quorate/${context.service}/seed`}`, on: node(founder) };
   return [
     step(
-      `start-new:${n.name}`,
-      run(sh`ceph_start_new ${context.service} ${monitorOn(n, context.options)}`, seed),
+      `start-new:${host.name}`,
+      run(sh`ceph_start_new ${context.service} ${monitorOn(host, context.options)}`, seed),
       {
         title:
-          `mark ${n.name} as started, then create an empty store and start the monitor in the new cluster`,
-        on: node(n),
-        effect: starts(n, "new"),
-        unless: markedStarted(n),
+          `mark ${host.name} as started, then create an empty store and start the monitor in the new cluster`,
+        on: node(host),
+        effect: starts(host, "new"),
+        unless: markedStarted(host),
       },
     ),
   ];
 }
 
-export const clearSeed = (n: HostNode, context: Context) => [
-  step(`formed:${n.name}`, run(sh`quorate_unmark ${context.service} seed intent`), {
+export const clearSeed = (host: HostNode, context: Context) => [
+  step(`formed:${host.name}`, run(sh`quorate_unmark ${context.service} seed intent`), {
     title:
-      `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${n.name}`,
-    on: node(n),
-    effect: effect("formed", n),
+      `delete the bootstrap intent and the temporary copy of the monitor key and the initial monmap on ${host.name}`,
+    on: node(host),
+    effect: effect("formed", host),
     idempotent: true,
   }),
 ];

@@ -1,5 +1,5 @@
 /**
- * What the steps of the monitors are made from.
+ * The context from which the monitors' steps are planned.
  *
  * @module
  */
@@ -23,11 +23,11 @@ export interface Bound {
 export type Context = PlanContext<CephMonOptions>;
 
 /** A monitor that joins does not open the port of v1 if the cluster has turned that protocol off. */
-export function contextOf(f: CaseContext<Bound>): Context {
-  const urls = f.seen.members.flatMap((m) => [...m.peerUrls, ...m.clientUrls]);
+export function contextOf(facts: CaseContext<Bound>): Context {
+  const urls = facts.seen.members.flatMap((m) => [...m.peerUrls, ...m.clientUrls]);
   const isV2Only = urls.length > 0 && urls.every((url) => url.startsWith("v2:"));
-  const options = withNewNames(f.options.ceph, f.seen);
-  return planContext(f, isV2Only ? { ...options, legacyPort: 0 } : options);
+  const options = withNewNames(facts.options.ceph, facts.seen);
+  return planContext(facts, isV2Only ? { ...options, legacyPort: 0 } : options);
 }
 
 /** The unit and the data directory are named after the monitor. */
@@ -38,7 +38,7 @@ export const layout = ({ service, options }: Context, node: HostNode): ServiceLa
 
 /** The addresses of all monitors. Any of them answers for the cluster. */
 export const monitors = derived("monitors");
-/** The number of the election that has formed the quorum by which the rules judge. */
+/** The election epoch of the quorum that the rules have judged. A step fails if another election has followed. */
 export const election = derived("election");
 
 /** After a monitor has died, the others elect a leader, which takes 15 s. */

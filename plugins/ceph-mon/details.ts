@@ -1,20 +1,20 @@
 import type { DetailsOf, PluginDetails } from "quorate";
 
 /** What a check reads of a monitor besides its settings. */
-interface Own {
+interface MonitorFacts {
   /** The state that the monitor reports, e.g. `probing`. */
   readonly state: string;
   /** The lowest major version that may join. */
   readonly minRelease: number;
   /** The cluster is in stretch mode. */
   readonly stretched: true;
-  /** What on the node belongs to a storage cluster; empty where nothing does. */
+  /** The path of a file of some storage cluster on the node; empty if there is none. */
   readonly trace: string;
   /** The host has the directory of an OSD. */
   readonly hasOsds: true;
   /** The monitors have rejected the key of this node. */
   readonly keyRejected: true;
-  /** The store is of LevelDB, which Ceph 17 and later cannot open. */
+  /** The store uses LevelDB, which Ceph 17 and later cannot open. */
   readonly leveldb: true;
   /** `public_network` from the node's own files, variables and flags. */
   readonly network: string;
@@ -36,6 +36,6 @@ interface Own {
   /** The unknown files in a data directory that has no store. */
   readonly strangers: string;
 }
-export type MonitorDetails = PluginDetails<Own>;
+export type MonitorDetails = PluginDetails<MonitorFacts>;
 
-export const detailsOf: DetailsOf<Own> = (facts) => facts?.details ?? {};
+export const detailsOf: DetailsOf<MonitorFacts> = (facts) => facts?.details ?? {};

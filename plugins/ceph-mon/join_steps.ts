@@ -31,20 +31,20 @@ import { type Context, duringElection, layout, monitors } from "./context.ts";
 import { addressesOf, monitorOn } from "./options.ts";
 
 /** Starts a monitor on the node that the cluster does not notice. */
-export const preflight = (n: HostNode, { options }: Context) =>
+export const preflight = (host: HostNode, { options }: Context) =>
   step(
-    `try:${n.name}`,
-    run(sh`ceph_try ${n.name} ${monitorOn(n, options)} ${addressesOf(n, options)} ${monitors}`),
+    `try:${host.name}`,
+    run(sh`ceph_try ${host.name} ${monitorOn(host, options)} ${addressesOf(host, options)} ${monitors}`),
     {
-      title: `check that a monitor can start on ${n.name}`,
-      on: node(n),
-      effect: preflightOn(n),
+      title: `check that a monitor can start on ${host.name}`,
+      on: node(host),
+      effect: preflightOn(host),
       timeoutMs: 120_000,
-      unless: recorded(n),
+      unless: recorded(host),
     },
   );
 
-/** S12: all that can fail on a node fails here, before the monitors notice the node. */
+/** S12: prepares the node, so that a fault of the host shows before the cluster is involved. */
 export const stage = (node: HostNode, context: Context, before = sh``) =>
   stageNode(
     node,
@@ -69,10 +69,10 @@ export const stageToJoin = (node: HostNode, context: Context) =>
   stage(node, context, sh`quorate_mark ${context.service} joining && `);
 
 /** Creates an empty store with the key and the newest monmap, which only a quorum has. `wiped`: the member whose store it is. */
-export function createStore(n: HostNode, context: Context, wiped?: Member) {
-  const { unit, dataDir } = layout(context, n);
-  const create = sh`quorate_disable ${unit} && ceph_make ${monitorOn(n, context.options)} ${
-    addressesOf(n, context.options)
+export function createStore(host: HostNode, context: Context, wiped?: Member) {
+  const { unit, dataDir } = layout(context, host);
+  const create = sh`quorate_disable ${unit} && ceph_make ${monitorOn(host, context.options)} ${
+    addressesOf(host, context.options)
   }`;
   const unmark = sh`quorate_unmark ${context.service} seed intent`;
   // The marks of a bootstrap no longer apply. But `started` may be the only proof that a wiped member had data.
@@ -82,33 +82,33 @@ export function createStore(n: HostNode, context: Context, wiped?: Member) {
       of: sh`ceph_hand ${monitors} ${wiped.id}`,
       on: anyVoter({ not: wiped.id }),
     });
-  return step(`make:${n.name}`, action, {
+  return step(`make:${host.name}`, action, {
     title:
-      `create an empty store on ${n.name}, with the key and the monmap from the monitors that are in quorum`,
-    on: node(n),
-    effect: configures(n, "existing"),
-    unless: running(n),
+      `create an empty store on ${host.name}, with the key and the monmap from the monitors that are in quorum`,
+    on: node(host),
+    effect: configures(host, "existing"),
+    unless: running(host),
     retry: duringElection,
   });
 }
 
 /** The monitor copies the data first, and is in no monmap before it has the data. */
-export const start = (n: HostNode, context: Context) =>
-  step(`start:${n.name}`, run(sh`quorate_start ${layout(context, n).unit} later`), {
+export const start = (host: HostNode, context: Context) =>
+  step(`start:${host.name}`, run(sh`quorate_start ${layout(context, host).unit} later`), {
     title:
-      `start the monitor on ${n.name}: it copies the data, then becomes a voter; writes pause for up to 5 s`,
-    on: node(n),
-    effect: starts(n, "existing", { votes: true }),
-    unless: up(n),
+      `start the monitor on ${host.name}: it copies the data, then becomes a voter; writes pause for up to 5 s`,
+    on: node(host),
+    effect: starts(host, "existing", { votes: true }),
+    unless: up(host),
   });
 
 /** Starts a wiped member on its new store. */
-export const startAgain = (n: HostNode, context: Context) =>
-  step(`start-existing:${n.name}`, run(sh`quorate_start ${layout(context, n).unit} later`), {
-    title: `start the monitor on ${n.name}`,
-    on: node(n),
-    effect: starts(n, "existing"),
-    unless: up(n),
+export const startAgain = (host: HostNode, context: Context) =>
+  step(`start-existing:${host.name}`, run(sh`quorate_start ${layout(context, host).unit} later`), {
+    title: `start the monitor on ${host.name}`,
+    on: node(host),
+    effect: starts(host, "existing"),
+    unless: up(host),
   });
 
 /** A large store takes long to copy. */
@@ -118,10 +118,10 @@ export const waitJoined = (node: HostNode, context: Context) =>
     timeoutMs: context.joinTimeoutMs,
   });
 
-export const enable = (n: HostNode, context: Context) =>
-  step(`boot:${n.name}`, run(sh`ceph_joined ${context.service} ${monitorOn(n, context.options)}`), {
-    title: `enable the monitor to start at boot on ${n.name}`,
-    on: node(n),
-    effect: configures(n, "formed"),
+export const enable = (host: HostNode, context: Context) =>
+  step(`boot:${host.name}`, run(sh`ceph_joined ${context.service} ${monitorOn(host, context.options)}`), {
+    title: `enable the monitor to start at boot on ${host.name}`,
+    on: node(host),
+    effect: configures(host, "formed"),
     idempotent: true,
   });

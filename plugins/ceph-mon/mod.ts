@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin, sh } from "quorate";
+import { definePlugin, type HostNode, type Objection, type Observation, sh } from "quorate";
 import { adoptMonitors } from "./adopt/adopt.ts";
 import { mayNotCreate } from "./bootstrap.ts";
 import { askPeers, monitorCheck, rareFunctions } from "./check/check.ts";
@@ -14,7 +14,7 @@ import { monitorForbids } from "./forbids.ts";
 import { nameTwice, noSuchNode } from "./settings/monitor_names.ts";
 import { monitorEffective } from "./settings/inspection.ts";
 import { badAddress } from "./settings/public_network.ts";
-import { addressesOf, hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
+import { addressesOf, type CephMonOptions, hostOf, monitorOn, placeOf, portsOf } from "./options.ts";
 import cephMonPlaybook from "./playbook.ts";
 import { electionOf, readMonitor, readPeers } from "./check/read.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
@@ -38,7 +38,7 @@ export type { CephMonOptions } from "./options.ts";
 
 const shell = `${cephMonShell}\n${backupShell}\n${readinessShell}\n${newClientShell}`;
 
-/** Keeps the monitors of a Ceph cluster that packages installed, 16 and later; those of cephadm and Rook keep themselves. */
+/** Manages the monitors of Ceph 16 and later, installed from packages. cephadm and Rook manage their own. */
 export const cephMon = definePlugin({
   name: "ceph-mon",
   options: cephMonOptions,
@@ -71,24 +71,16 @@ export const cephMon = definePlugin({
         newName: newNameIn(asks, monitorOn(node, configured)),
       }),
       claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
-      forbids: (change, seen) =>
-        nameTwice(options, listedNodes) ??
-          (change.case === "bootstrap"
-            ? noSuchNode(options, nodes) ?? mayNotCreate(options, seen) ??
-              change.nodes.map((n) => badAddress(n, seen, options)).find((found) => found !== undefined)
-            : upgradeForbids(change, seen, name) ??
-              monitorForbids(change, seen, withNewNames(options, seen), nodes)),
-      derived: (key, seen) =>
-        seen.state !== "held"
-          ? undefined
-          : key === "monitors"
-          ? seen.members.flatMap((m) => m.clientUrls.length === 0 ? [] : [`[${m.clientUrls.join(",")}]`])
-            .join(
-              ",",
-            )
-          : key === "election"
-          ? electionOf(seen)
-          : undefined,
+      forbids(change, seen) {
+        const duplicate = nameTwice(options, listedNodes);
+        if (duplicate !== undefined) return duplicate;
+        if (change.case === "bootstrap") {
+          return noSuchNode(options, nodes) ?? bootstrapForbids(change.nodes, seen, options);
+        }
+        return upgradeForbids(change, seen, name) ??
+          monitorForbids(change, seen, withNewNames(options, seen), nodes);
+      },
+      derived: derivedValue,
       membership: {
         joinsAs: "voter",
         namesMembers: true,
@@ -96,7 +88,7 @@ export const cephMon = definePlugin({
         renaming,
         compareClusterIds,
         diskId: "ceph_disk_id",
-        installerIds: { of: (m) => m.id, toJoin: renaming.nameOn },
+        installerIds: { of: (member) => member.id, toJoin: renaming.nameOn },
         askPeers: (members, from) => askPeers(options, members, from),
         readPeers,
       },
@@ -132,9 +124,27 @@ export const cephMon = definePlugin({
         withoutData: REBUILD_FROM_OSDS,
       },
       runbook: {
-        // Whoever types the steps of a runbook judges by what is there then.
+        // An operator who follows a runbook judges the quorum of that moment, so no election is compared.
         lateShell: (late) => late.late === "derived" && late.key === "election" ? "echo" : undefined,
       },
     };
   },
 });
+
+function bootstrapForbids(
+  members: readonly HostNode[],
+  seen: Observation,
+  options: CephMonOptions,
+): Objection | undefined {
+  return mayNotCreate(options, seen) ??
+    members.map((node) => badAddress(node, seen, options)).find((objection) => objection !== undefined);
+}
+
+/** The late values of `context.ts`. */
+function derivedValue(key: string, seen: Observation): string | undefined {
+  if (seen.state !== "held") return undefined;
+  if (key === "election") return electionOf(seen);
+  if (key !== "monitors") return undefined;
+  const addresses = seen.members.map(({ clientUrls }) => clientUrls).filter((urls) => urls.length > 0);
+  return addresses.map((urls) => `[${urls.join(",")}]`).join(",");
+}

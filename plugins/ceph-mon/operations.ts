@@ -37,34 +37,44 @@ const operations = {
   snapshot,
   latch,
 
-  preflight: (n, context) => [preflight(n, context)],
-  stage: (n, context, change) =>
-    change.case === "bootstrap" ? [stage(n, context)] : [stageToJoin(n, context), createStore(n, context)],
-  start: (n, context) => [start(n, context)],
-  catchUp: (n, context) => [waitJoined(n, context), enable(n, context)],
+  preflight: (host, context) => [preflight(host, context)],
+  stage: (host, context, change) =>
+    change.case === "bootstrap"
+      ? [stage(host, context)]
+      : [stageToJoin(host, context), createStore(host, context)],
+  start: (host, context) => [start(host, context)],
+  catchUp: (host, context) => [waitJoined(host, context), enable(host, context)],
   // The removed monitor exits automatically. To stop it while the monmap names it would stop all writes for 15 s.
-  remove: (m) => [
-    q.removeStep(m, sh`ceph_do ${monitors} mon remove ${m.id} ${election}`, {
-      title: `remove the monitor ${m.id}; writes pause for up to 5 s`,
+  remove: (member) => [
+    q.removeStep(member, sh`ceph_do ${monitors} mon remove ${member.id} ${election}`, {
+      title: `remove the monitor ${member.id}; writes pause for up to 5 s`,
       elects: true,
       retry: duringElection,
     }),
   ],
-  rejoin: (n, context, { member }) => [
-    stageToJoin(n, context),
-    createStore(n, context, member),
-    startAgain(n, context),
-    waitJoined(n, context),
-    enable(n, context),
+  rejoin: (host, context, { member }) => [
+    stageToJoin(host, context),
+    createStore(host, context, member),
+    startAgain(host, context),
+    waitJoined(host, context),
+    enable(host, context),
   ],
-  resume: (n, context, change) => {
-    const first = change.case === "restart" ? firstMonitor(n, context.seen) : undefined;
+  resume: (host, context, change) => {
+    const first = change.case === "restart" ? firstMonitor(host, context.seen) : undefined;
     return [
-      first === undefined ? q.startOwn(n, context.seen, layout(context, n)) : startSecond(n, context, first),
+      first === undefined
+        ? q.startOwn(host, context.seen, layout(context, host))
+        : startSecond(host, context, first),
     ];
   },
-  stop: (n, context) => [mustBeSpare(n, context), q.stopStep(n, layout(context, n), { elects: true })],
-  restart: (n, context) => [mustBeSpare(n, context), q.restartStep(n, layout(context, n), { elects: true })],
+  stop: (
+    host,
+    context,
+  ) => [mustBeSpare(host, context), q.stopStep(host, layout(context, host), { elects: true })],
+  restart: (
+    host,
+    context,
+  ) => [mustBeSpare(host, context), q.restartStep(host, layout(context, host), { elects: true })],
 
   configureNew: createSeed,
   startNew,
@@ -79,25 +89,25 @@ export const cephMonPhases = {
   ...q.upgradePhases(monitorUpgrade),
   ...q.recoveryPhases(layout, newStore),
   endRetries: (change: ChangeOf<"repairWiped">, context: Context) => endRetries(change.node, context),
-  /** The check is part of this phase, so that no copy can lose it. */
+  /** The quorum check is part of this phase, so that a custom playbook cannot omit it. */
   rejoin: (
     change: ChangeOf<"repairWiped">,
     context: Context,
   ) => [q.mustHaveQuorum(change.node), ...standard.rejoin(change, context)],
-  checkNoMember: ({ node: n }: ChangeOf<"retire">, context: Context) => [
-    ...given(joinsAlone(n, context.seen), (first) => [startSecond(n, context, first)]),
-    mustBeNoMember(n),
+  checkNoMember: ({ node: host }: ChangeOf<"retire">, context: Context) => [
+    ...given(joinsAlone(host, context.seen), (first) => [startSecond(host, context, first)]),
+    mustBeNoMember(host),
   ],
   setAside: (change: ChangeOf<"retire" | "rebuild">, context: Context) =>
     change.case === "rebuild" ? standard.setAside(change, context) : [
       q.setAside(change.node, change.staleId ?? "none", layout(context, change.node)),
     ],
-  checkOthers: ({ node: n }: ChangeOf<"rebuild">, context: Context) =>
-    given(context.seen.nodes[n.name]?.process === "yes", () => [mustBeSpare(n, context)]),
-  finishInterrupted: ({ node: n, member }: ChangeOf<"repairConfig">, context: Context) =>
+  checkOthers: ({ node: host }: ChangeOf<"rebuild">, context: Context) =>
+    given(context.seen.nodes[host.name]?.process === "yes", () => [mustBeSpare(host, context)]),
+  finishInterrupted: ({ node: host, member }: ChangeOf<"repairConfig">, context: Context) =>
     given(q.holdsItsData(context.seen, member), () => [
-      ...given(context.seen.nodes[n.name]?.joining, () => [enable(n, context)]),
-      ...endInterruptedUpgrade(n, context),
+      ...given(context.seen.nodes[host.name]?.joining, () => [enable(host, context)]),
+      ...endInterruptedUpgrade(host, context),
     ]),
 };
 

@@ -1,6 +1,6 @@
 /**
- * What the `options:` of a service say, and the names and addresses that follow from them. Packages of Ceph call the unit
- * and the data directory of a monitor after its name.
+ * The options of a service, and the names and addresses that follow from them. Ceph's packages name the unit and the data
+ * directory after the monitor.
  *
  * @module
  */
@@ -23,8 +23,8 @@ const bracketed = (host: string): string => host.includes(":") && !host.startsWi
 /** Where a monitor listens, as monmaptool and clients take it: `[v2:10.0.0.11:3300,v1:10.0.0.11:6789]`. */
 export function addressesOf(node: HostNode, options: CephMonOptions): string {
   const host = bracketed(node.address);
-  const older = options.legacyPort === 0 ? "" : `,v1:${host}:${options.legacyPort}`;
-  return `[v2:${host}:${options.port}${older}]`;
+  const legacy = options.legacyPort === 0 ? "" : `,v1:${host}:${options.legacyPort}`;
+  return `[v2:${host}:${options.port}${legacy}]`;
 }
 
 /** Monitors talk to each other by the protocol v2. Older clients need v1. */
@@ -33,6 +33,6 @@ export const portsOf = ({ port, legacyPort }: CephMonOptions): readonly ServiceP
   ...(legacyPort === 0 ? [] : [{ port: legacyPort, use: "client" } as const]),
 ];
 
-/** The host of an address of the record, e.g. `v2:10.0.0.11:3300`. */
+/** The host in a monmap address, such as `v2:10.0.0.11:3300`. */
 export const hostOf = (address: string): string | undefined =>
   /^(?:v[12]:)?\[?([^\]]+?)\]?:\d+(?:\/\d+)?$/.exec(address)?.[1];

@@ -5,7 +5,7 @@
  */
 import { type OptionsSpec, packageOptions } from "quorate";
 
-/** What Ceph takes for a monitor's name, and systemd for a part of a unit's. */
+/** The names that are valid both for a monitor and for an instance of a systemd unit. */
 export const MONITOR_NAME = "^[A-Za-z0-9][A-Za-z0-9._-]*$";
 
 export const cephMonOptions = {

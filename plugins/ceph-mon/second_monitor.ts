@@ -25,7 +25,7 @@ import { type Context, layout } from "./context.ts";
 import { addressesOf, monitorOn } from "./options.ts";
 import { detailsOf } from "./details.ts";
 
-/** Nobody waits for the monitor on this node. */
+/** The quorum is held without the monitor on this node. */
 const isNoMember = (node: HostNode) => all(quorumHeld, not(recorded(node)));
 
 export const mustBeNoMember = (node: HostNode) =>
@@ -39,65 +39,70 @@ export const mustBeNoMember = (node: HostNode) =>
     ),
   );
 
-/** Its unit is enabled once it has joined, as in every join. */
-export function startSecond(n: HostNode, context: Context, first: string) {
-  const { unit } = layout(context, n);
-  const rejoin = sh`ceph_rejoin ${monitorOn(n, context.options)} ${first} ${addressesOf(n, context.options)}`;
+/** Resumes the join of the second monitor. As in every join, its unit is enabled only afterwards. */
+export function startSecond(host: HostNode, context: Context, first: string) {
+  const { unit } = layout(context, host);
+  const rejoin = sh`ceph_rejoin ${monitorOn(host, context.options)} ${first} ${
+    addressesOf(host, context.options)
+  }`;
   const command = sh`${rejoin} && quorate_unfence ${unit} ${context.service} && quorate_start ${unit} later`;
-  return step(`start:${n.name}`, run(command), {
+  return step(`start:${host.name}`, run(command), {
     title:
-      `start the monitor on ${n.name} again: ${first} already counts that monitor, and needs it for a quorum`,
-    on: node(n),
-    effect: starts(n, "itself"),
-    onlyIf: not(isNoMember(n)),
+      `start the monitor on ${host.name} again: ${first} already counts that monitor, and needs it for a quorum`,
+    on: node(host),
+    effect: starts(host, "itself"),
+    onlyIf: not(isNoMember(host)),
   });
 }
 
 /** The monitor exited before it had joined. */
-const hasBegun = (facts: NodeFacts | undefined): boolean =>
+const hasInterruptedJoin = (facts: NodeFacts | undefined): boolean =>
   facts?.joining === true && facts.data.state === "blank";
 
 /** The monitor that this one was joining when it exited. */
 export const firstMonitor = (node: HostNode, seen: Observation): string | undefined =>
-  hasBegun(seen.nodes[node.name]) ? seen.members.find((m) => m.node !== node.name)?.id : undefined;
+  hasInterruptedJoin(seen.nodes[node.name]) ? seen.members.find((m) => m.node !== node.name)?.id : undefined;
 
-/** The lone monitor that this one may be joining at this very moment, although it is in no list yet. */
+/** The only member, if the monitor on this node may be joining it right now. */
 export function joinsAlone(node: HostNode, seen: Observation): string | undefined {
-  const [first, ...more] = seen.members;
-  const f = seen.nodes[node.name];
-  const looks = detailsOf(f).state !== undefined && f?.view?.identity?.clusterId === seen.clusterId;
-  return more.length === 0 && (f?.joining === true || looks) ? first?.id : undefined;
+  if (seen.members.length !== 1) return undefined;
+  const facts = seen.nodes[node.name];
+  const runsInCluster = detailsOf(facts).state !== undefined &&
+    facts?.view?.identity?.clusterId === seen.clusterId;
+  return facts?.joining === true || runsInCluster ? seen.members[0]?.id : undefined;
 }
 
 /**
- * A monitor that has never been in a quorum takes the list of any that has, also an old one. So it starts by itself only where no
- * other host could have such a monitor.
+ * A monitor that has never been in a quorum accepts any monmap, even an outdated one. So Quorate starts it without a
+ * quorum only if no other host can run an old monitor.
  */
 export function mayNotStartSecond(
   change: Extract<Change, { readonly case: "restart" }>,
   seen: Observation,
 ): Objection | undefined {
-  const n = change.nodes.find(({ name }) => hasBegun(seen.nodes[name]));
-  const first = seen.members.find((m) => m.node !== n?.name);
-  if (n === undefined || first === undefined) return undefined;
-  const others = Object.values(seen.nodes).filter((f) => f.node !== n.name && f.node !== first.node);
-  const open = others.filter((f) => !isHarmless(f)).map((f) => f.node);
-  if (open.length === 0) return undefined;
-  const on = open.join(", ");
+  const host = change.nodes.find(({ name }) => hasInterruptedJoin(seen.nodes[name]));
+  const first = seen.members.find((m) => m.node !== host?.name);
+  if (host === undefined || first === undefined) return undefined;
+  const others = Object.values(seen.nodes).filter((facts) =>
+    facts.node !== host.name && facts.node !== first.node
+  );
+  const unverified = others.filter((facts) => !cannotRunOldMonitor(facts)).map((facts) => facts.node);
+  if (unverified.length === 0) return undefined;
+  const hosts = unverified.join(", ");
   return {
     rule: "S22",
     evidence:
       `${
         first.node ?? first.id
-      } has no quorum without ${n.name}, which exited before it finished joining. Quorate does not start ${n.name} again ` +
-      `until it has verified that no old monitor is on ${on}`,
+      } has no quorum without ${host.name}, which exited before it finished joining. Quorate does not start ${host.name} again ` +
+      `until it has verified that no old monitor is on ${hosts}`,
     unblock:
-      `check that ${on} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +
-      `the next run starts ${n.name}`,
-    reason: { kind: "quorumLost", missing: [n.name], needed: 2, voters: 2 },
-    preconditions: [{ kind: "hostUp", node: on }],
+      `check that ${hosts} is reachable and has no monitor data. If that host is gone for good, remove it from \`nodes:\`: ` +
+      `the next run starts ${host.name}`,
+    reason: { kind: "quorumLost", missing: [host.name], needed: 2, voters: 2 },
+    preconditions: [{ kind: "hostUp", node: hosts }],
   };
 }
 
-const isHarmless = (facts: NodeFacts): boolean =>
+const cannotRunOldMonitor = (facts: NodeFacts): boolean =>
   facts.reached && facts.process === "no" && (facts.data.state === "empty" || facts.fenced === "yes");

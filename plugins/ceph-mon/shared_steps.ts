@@ -15,15 +15,18 @@ export const snapshot = (context: Context, leaving?: Member) =>
     command: sh`ceph_backup ${monitorOn(host, context.options)} ${file}`,
   }));
 
-/** For 10 s after a death the monitors still report the former quorum. A write needs all of that quorum, so it shows the truth. */
+/**
+ * Tests whether the others can spare this monitor. They still report the former quorum for 10 s after a failure, so the
+ * command makes a write, which needs every member of that quorum.
+ */
 export const isSpare = (node: HostNode, context: Context) =>
   sh`ceph_is_spare ${monitorOn(node, context.options)} ${monitors} ${election}`;
 export const untilSpare = { ...duringElection, when: "cannot spare" } as const;
 
-export const mustBeSpare = (n: HostNode, context: Context) =>
-  step(`spare:${n.name}`, run(isSpare(n, context)), {
-    title: `check that the other monitors answer; writes pause for about 15 s when ${n.name} stops`,
-    on: node(n),
+export const mustBeSpare = (host: HostNode, context: Context) =>
+  step(`spare:${host.name}`, run(isSpare(host, context)), {
+    title: `check that the other monitors answer; writes pause for about 15 s when ${host.name} stops`,
+    on: node(host),
     effect: nothing,
     idempotent: true,
     retry: untilSpare,
@@ -31,7 +34,10 @@ export const mustBeSpare = (n: HostNode, context: Context) =>
 
 /** A monitor's name can be used again, so the latch also has the id of the store. */
 export function latch(node: HostNode, context: Context) {
-  const own = q.latch(node, layout(context, node), [...q.formerClusters(context.seen.nodes)]);
-  const store = sh`"store=$(ceph_store ${layout(context, node).dataDir})"`;
-  return [own.action.do === "run" ? { ...own, action: run(sh`${own.action.command} ${store}`) } : own];
+  const place = layout(context, node);
+  const standard = q.latch(node, place, [...q.formerClusters(context.seen.nodes)]);
+  const { action } = standard;
+  if (action.do !== "run") return [standard];
+  const store = sh`"store=$(ceph_store ${place.dataDir})"`;
+  return [{ ...standard, action: run(sh`${action.command} ${store}`) }];
 }

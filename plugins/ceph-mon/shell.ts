@@ -3,8 +3,8 @@
  *
  * @module
  */
-import again from "./recovery/recovery.sh" with { type: "text" };
-import apart from "./preflight/isolated_monitor.sh" with { type: "text" };
+import recovery from "./recovery/recovery.sh" with { type: "text" };
+import isolatedMonitor from "./preflight/isolated_monitor.sh" with { type: "text" };
 import bootstrap from "./bootstrap.sh" with { type: "text" };
 import check from "./check/check.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
@@ -33,10 +33,10 @@ export const cephMonShell: string = [
   comparison,
   steps,
   newName,
-  apart,
+  isolatedMonitor,
   preflight,
   restartPreflight,
-  again,
+  recovery,
   load,
   osds,
   bootstrap,

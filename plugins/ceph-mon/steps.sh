@@ -1,7 +1,7 @@
 # Adds, removes, restarts and backs up monitors, for the steps of the playbook.
 
-# MONITORS WORD…: a command through the cluster, with the key of the monitor that runs here. Where no quorum is held it must not wait
-# for the next one: a monitor that has died since would make it another change. That is noticed after 10 s at the earliest.
+# MONITORS WORD…: sends a command to the cluster, with the key of the local monitor. It times out before the next quorum
+# can form, which takes at least 10 s: the rules have not judged that quorum.
 ceph_do() {
 	ceph_of=$1
 	shift
@@ -22,10 +22,9 @@ ceph_in_quorum() {
 	printf '%s\n' "$ceph_says" | grep -Eq '"state": *"(leader|peon)"'
 }
 
-# WHAT ELECTION: Quorate does WHAT, as was judged by the quorum that ELECTION has formed (left out: the present one). A removal is
-# answered before it is committed. This write needs every monitor of the quorum, so one that has just died keeps the removal from being
-# sent. One that was cut off some seconds ago still calls itself a part of the quorum, and then the write may wait for the next quorum,
-# which lacks it: what may be done has to be judged again.
+# WHAT [ELECTION]: logs WHAT in the cluster, and fails unless the quorum is still that of ELECTION (default: the present
+# one). The write needs every monitor of the quorum, so it detects one that has just failed. A removal would not, because
+# Ceph answers it before the commit.
 ceph_all_answer() {
 	ceph_before=${2:-$ceph_election}
 	ceph_ask "$ceph_own" "$ceph_of" 8 log "Quorate $1" >/dev/null
@@ -37,8 +36,8 @@ ceph_all_answer() {
 	ceph_in_quorum "$ceph_own" && [ "$ceph_election" = "$ceph_before" ] || quorate_fail "the monitors have just elected a leader"
 }
 
-# ID MONITORS [ELECTION]: the monitor here may restart, as was judged by the quorum that ELECTION has formed. Who is in no quorum is missed
-# by nobody.
+# ID MONITORS [ELECTION]: succeeds if the local monitor may stop: it is in no quorum, or the whole quorum of ELECTION
+# answers.
 ceph_is_spare() {
 	[ "${quorate_waited:-0}" -eq 0 ] && ceph_in_quorum "$1" || return 0
 	ceph_own=$1 ceph_of=$2
@@ -50,8 +49,8 @@ ceph_is_spare() {
 	esac
 }
 
-# ID OTHER ADDRESSES: makes ID ready to start again beside OTHER, which has taken it into its list. Its store must have been made to join
-# OTHER alone: with one that knows more monitors it might form another cluster.
+# ID OTHER ADDRESSES: prepares ID to resume its join, after OTHER has added it to the monmap. Its store must list no third
+# monitor, with which it could form another cluster.
 ceph_rejoin() (
 	[ "${quorate_waited:-0}" -eq 0 ] || exit 0
 	dir=/var/lib/ceph/mon/ceph-$1
@@ -59,7 +58,7 @@ ceph_rejoin() (
 		{ quorate_fail "which monitors the store in $dir knows cannot be read"; exit 1; }
 	! printf '%s\n' "$names" | grep -vxF -e "$1" -e "$2" >/dev/null ||
 		{ quorate_fail "the store in $dir knows other monitors than $1 and $2"; exit 1; }
-	# Once it has copied the data it goes by the list in that. Before it hears of its own join it is not in there, and finds no address.
+	# After the copy, the monitor uses the copied monmap. That may not list it yet, and it would then find no address.
 	last=$(ceph_number monmap last_committed) || { [ $? = 1 ]; exit; }
 	ceph_key monmap "$last" && ! monmaptool --print "$ceph_work/value" | ceph_lists "$1" || exit 0
 	why=$(monmaptool "$ceph_work/value" --addv "$1" "$3" 2>&1) && ceph_lend_conf /etc/ceph/ceph.conf && ceph_share value &&
@@ -94,7 +93,7 @@ ceph_hand() (
 	if [ -s "$ceph_keyring" ]; then quorate_open "$ceph_keyring" && base64 -w 0 <&8 && echo; else echo -; fi
 )
 
-# SERVICE ID: sees that a monitor could run here, and lifts a fence of ours.
+# SERVICE ID: checks the installation, prepares an empty directory, and removes Quorate's fence.
 ceph_stage() {
 	ceph_unit=ceph-mon@$2.service ceph_dir=/var/lib/ceph/mon/ceph-$2
 	id -u ceph >/dev/null 2>&1 || { quorate_fail "there is no user ceph here: install ceph-mon"; return; }
@@ -106,7 +105,7 @@ ceph_stage() {
 		quorate_enable ceph-mon.target
 }
 
-# The package of the daemon makes these when it is installed.
+# Creates the directories that the package ceph-mon usually creates.
 ceph_home() {
 	quorate_make_dir /var/lib/ceph/mon 750 ceph:ceph && quorate_make_dir /var/log/ceph 2770 ceph:ceph
 }
@@ -116,8 +115,8 @@ ceph_is_unused() (
 	ceph_copy "$1" && ceph_key mkfs monmap && ! ceph_key monitor joined && ceph_scan
 )
 
-# DIR: takes away what a store that was not finished has left, or one that has never been in a quorum: nothing was written to it.
-# The marks of deployment tools stay, so that those do not create the monitor again.
+# DIR: deletes an incomplete store, or one that has never been in a quorum. Neither has any write. The marks of deployment
+# tools stay, so that those do not create the monitor again.
 ceph_bare() {
 	ceph_has_store "$1"
 	case $? in
@@ -131,14 +130,14 @@ ceph_bare() {
 	)
 }
 
-# SERVICE DIR: the latch of a member names its new store at once, so that this never counts as another one.
+# SERVICE DIR: writes the id of a new store into the latch, so that the next check accepts that store.
 ceph_relatch() {
 	[ -e "/var/lib/quorate/$1/latch" ] || return 0
 	ceph_store "$2" >/dev/null && sed "/^store=/d;\$a store=$ceph_store" "/var/lib/quorate/$1/latch" |
 		quorate_replace "/var/lib/quorate/$1/latch" 644
 }
 
-# SERVICE ID: once a monitor is in the quorum it may start by itself.
+# SERVICE ID: enables the unit of a joining monitor once it is in the quorum.
 ceph_joined() {
 	[ -e "/var/lib/quorate/$1/joining" ] || return 0
 	ceph_in_quorum "$2" || return 0
@@ -159,8 +158,8 @@ ceph_make() (
 		why=$(monmaptool "$ceph_work/map" --addv "$1" "$2" 2>&1) || { quorate_fail "monmaptool: $why"; exit 1; }
 	ceph_user
 	quorate_give "$ceph_work" || exit
-	# It does nothing in a folder that holds anything, as a disk of its own does (lost+found), and ends well then. A ceph.conf that names
-	# another fsid, as an old one does, would give that to the store: the others would never answer it.
+	# mkfs silently does nothing in a directory that is not empty, such as one with lost+found, so it gets a new one. It reads
+	# no ceph.conf, because an outdated one would give the store a wrong fsid.
 	made=$dir/.quorate-made
 	rm -rf -- "$made" && quorate_make_dir "$made" 750 ceph:ceph || exit
 	why=$(ceph_as_user ceph-mon -c /dev/null --mkfs -i "$1" --mon-data "$made" --monmap "$ceph_work/map" --keyring "$ceph_work/keyring" \
@@ -172,7 +171,7 @@ ceph_make() (
 	quorate_sync "$dir"/* "$dir"
 )
 
-# What the copied store is: its last write, the release, the monitors, and the size and epoch of its OSD map.
+# Describes the copied store: its last commit, the release, the monitors, and the size and epoch of its OSD map.
 ceph_about() {
 	last=$(ceph_number paxos last_committed) && map=$(ceph_number monmap last_committed) && ceph_key monmap "$map" || return
 	printf 'version=%s\n' "$last"
@@ -188,7 +187,7 @@ ceph_entries() {
 	sed -nE 's/%2[fF]/\//g;s/^mon_config_key[[:blank:]]//p' "$ceph_work/keys" | grep -cvE '^(config-history|device|mgr/crash)/' || :
 }
 
-# FROM TO: copies a data directory into one that only root can write to. A table never changes, so a second name is a copy of it.
+# FROM TO: copies a data directory into one that only root can write to. Tables never change, so a hard link is enough.
 ceph_clone() (
 	mkdir -p -- "$2/store.db" || exit
 	for part in '' /store.db; do
@@ -215,8 +214,9 @@ ceph_has_room() {
 		ceph_free=$(($(stat -f -c '%a * %S / 1048576' -- "$2"))) && [ "$ceph_free" -ge "$ceph_need" ]
 }
 
-# ID FILE [CONTENTS]: packs a copy of the store, and what recovery/snapshot.ts tells of it. One of a running monitor is whole if it has no
-# other files at its end than at its beginning. The file CONTENTS gets the number of its entries.
+# ID FILE [CONTENTS]: archives a copy of the store, with the description that recovery/snapshot.ts reads. The copy of a
+# running store is consistent if the list of its files has not changed meanwhile. The file CONTENTS gets the number of
+# entries.
 ceph_backup() (
 	umask 077
 	store=/var/lib/ceph/mon/ceph-$1 to=${2%/*} part=$2.part
@@ -232,7 +232,7 @@ ceph_backup() (
 		rm -rf -- "$work/store" && mkdir -p "$work/store/store.db" && before=$(ls "$store/store.db") || exit
 		ceph_clone "$store" "$work/store" 2>/dev/null && [ "$(ls "$store/store.db")" = "$before" ] || { sleep 0.2; continue; }
 		(ceph_copy "$work/store" && ceph_about && { [ -z "${3-}" ] || ceph_entries >"$3"; }) >"$work/quorate-snapshot" || continue
-		# 1: the monitor has deleted its own name of a table meanwhile, which changes nothing in that.
+		# Exit code 1: the monitor has unlinked a table meanwhile. The contents of that table are unchanged.
 		tar -C "$work" -I 'gzip -1' -cf "$part" --warning=no-file-changed quorate-snapshot store || [ $? = 1 ] || exit
 		mv -f -- "$part" "$2"
 		exit

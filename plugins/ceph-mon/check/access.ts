@@ -33,7 +33,7 @@ function toQueryOf(asks: Asks, id: string): string | undefined {
     return `${fix} the monitor, ${oneAtATime()}`;
   }
   if (record?.code === 126 || record?.code === 127) return "install the `ceph` command (Debian: ceph-common)";
-  return isLoginRefused(record) || (record?.code !== 0 && record?.err.includes(`${dataDir}/keyring`))
-    ? `store the monitors' current key on the host of mon.${id} with ${keyCommand(dataDir)}`
-    : undefined;
+  const cannotReadKey = record?.code !== 0 && record?.err.includes(`${dataDir}/keyring`);
+  if (!isLoginRefused(record) && !cannotReadKey) return undefined;
+  return `store the monitors' current key on the host of mon.${id} with ${keyCommand(dataDir)}`;
 }

@@ -1,8 +1,9 @@
 # Reads the state of a Ceph monitor, for the node check and for steps. Only ceph_ask needs Python, a quorum and a key, so a check
 # runs it on the leader's node alone.
 
-# ID WORD…: the monitor (or the socket of that path): its own answers to these words, as a JSON list. The word `=NAME` asks for a setting,
-# and is answered with null by a release that lacks it. perl-base is on every Debian, and the shell cannot open such a socket.
+# ID WORD…: sends each command to the monitor's admin socket, and prints the answers as a JSON list. ID may be the
+# socket's path. `=NAME` asks for a setting, and yields null if the release lacks it. The shell cannot open a Unix socket,
+# and every Debian has perl-base.
 ceph_socket() {
 	perl -MSocket=AF_UNIX,SOCK_STREAM,pack_sockaddr_un -e '
 		alarm 4;
@@ -44,8 +45,8 @@ ceph_lend_conf() {
 	[ ! -e "$1" ] || { quorate_lend 4 "$1" && ceph_conf=$quorate_lent; }
 }
 
-# ID MONITORS SECONDS WORD…: a command through the cluster, which hangs where there is no quorum. The key that all monitors share
-# may do everything. 13: the monitors reject that key.
+# ID MONITORS SECONDS WORD…: sends a command to the cluster with the monitors' own key, which has all permissions. Without
+# a quorum it times out. Exit code 13: the monitors reject that key.
 ceph_ask() {
 	ceph_at=$2 ceph_limit=$3 ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
 	shift 3
@@ -70,8 +71,8 @@ ceph_record() {
 	printf '%s\n' "$ceph_said" | ceph_filter_and_add_version "${3-}" '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
 }
 
-# ID MONITORS STATES: the part of the check. What a monitor reads through the cluster speaks for all that are in its quorum, so
-# that only one in these states does: the leader, unless its node is silent.
+# ID MONITORS STATES: the plugin's part of the node check. One read through the cluster covers the whole quorum, so only a
+# monitor in one of the STATES makes it. That is the leader, unless its node cannot be reached.
 ceph_look() {
 	# A disk that is slow must not keep the rest of the check from ending.
 	ceph_patience=4 reading='' proving=''
@@ -157,8 +158,8 @@ ceph_look_stopped() {
 	wait
 }
 
-# DIR OTHER: as ceph_disk_id. The store of a monitor that is stopped is blank, too, where it is not the one of the latch: it was
-# made anew by another hand, or is an older one, and lacks what the monitor has acknowledged.
+# DIR OTHER: like ceph_disk_id. OTHER is the exit code of ceph_is_other. A stopped store that is not the latched one
+# counts as blank too, because it lacks what the monitor has acknowledged.
 ceph_look_disk() {
 	ids=$(ceph_map_to=map; [ ! -s status.out ] || ceph_status=$(cat status.out); ceph_disk_id "$1") || return
 	[ -n "$pid" ] || [ "$2" != 0 ] || ids="${ids% blank} blank"
@@ -180,7 +181,8 @@ ceph_is_other() {
 	return 1
 }
 
-# DIR: sets ceph_id. Only the name of the directory tells whose the data is, or that of a link to it.
+# DIR: sets ceph_id to the monitor's name. The store does not contain it, so it comes from the name of the directory, or
+# of a link to it.
 ceph_name() {
 	ceph_id=${1%/} ceph_id=${ceph_id%/.quorate-next} ceph_id=${ceph_id%.quorate-next}
 	for ceph_link in /var/lib/ceph/mon/ceph-*; do
@@ -189,7 +191,8 @@ ceph_name() {
 	ceph_id=${ceph_id##*/ceph-}
 }
 
-# DIR: 1: there is no store, or one that was never finished: it gets its file CURRENT before any table. 3: it has lost that file.
+# DIR: succeeds if it has a store. 1: it has none, or an incomplete one. 3: it has tables, but has lost the file CURRENT,
+# which RocksDB writes first.
 ceph_has_store() {
 	[ ! -e "$1/store.db/CURRENT" ] || return 0
 	for ceph_file in "$1"/store.db/*.sst; do
@@ -205,7 +208,8 @@ ceph_disk_id() (
 	ceph_has_store "$1" || exit
 	ceph_name "$1"
 	map='' blank=''
-	# A monitor that runs keeps its store for itself. It does not speak for the one that lies ready to take that store's place.
+	# A running monitor locks its store, so it is asked instead. Its answer does not apply to a store that a recovery has
+	# prepared.
 	case $1 in *.quorate-next) ;; *) map=${ceph_status:-$(ceph_socket "$ceph_id" mon_status 2>/dev/null)} ;; esac
 	[ -n "$map" ] || {
 		ceph_copy "$1" || exit 2
@@ -220,8 +224,8 @@ ceph_disk_id() (
 	printf '%s %s%s\n' "$cluster" "$ceph_id" "$blank"
 )
 
-# Takes the map out of the copy of a store, to its file `value`. Sets ceph_served, which is empty where the store has never been in a
-# quorum: it goes by the map that it was made with.
+# Extracts the monmap from the copied store into the file `value`. Sets ceph_served, which is empty if the store has never
+# been in a quorum. Such a store uses the monmap that it was created with.
 ceph_map_in_copy() {
 	ceph_served=yes
 	ceph_key monitor joined || ceph_served=''

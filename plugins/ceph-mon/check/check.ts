@@ -8,11 +8,11 @@ import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.
 import { askMonHost } from "../settings/mon_host.ts";
 import { askNames } from "../settings/new_name.ts";
 
-/** `reads`: also where another monitor leads. */
+/** Only the leader reads through the cluster. With `reads`, a peon does too. */
 export const monitorCheck = (options: CephMonOptions, node: HostNode, reads = false): string =>
   '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n' + askMonHost +
   askNames(monitorOn(node, options)) +
-  `ceph_look ${quote(monitorOn(node, options))} ${quote(eachOf(addressesOf(node, options)))} ${
+  `ceph_look ${quote(monitorOn(node, options))} ${quote(asSeparateAddresses(addressesOf(node, options)))} ${
     reads ? "'leader|peon'" : "leader"
   }\n` +
   (options.createCluster
@@ -33,10 +33,10 @@ export const rareFunctions: readonly string[] = [
 ];
 
 /**
- * Without the brackets each address is tried. In brackets they are one monitor's, and a client tries v2 alone, where the first
- * monitor of a cluster that was made by hand does not listen: `monmaptool --add` gives it v1 alone.
+ * Removes the brackets, so that a client tries each address. With them it tries only v2, and a monitor that was created
+ * with `monmaptool --add` listens only on v1.
  */
-const eachOf = (addresses: string): string => addresses.slice(1, -1);
+const asSeparateAddresses = (addresses: string): string => addresses.slice(1, -1);
 
 /** Shell text for the node of a monitor in the quorum. */
 export function askPeers(
@@ -44,12 +44,12 @@ export function askPeers(
   members: readonly RecordedMember[],
   from: HostNode,
 ): string {
-  const connects = members.flatMap((m) => {
-    const [address = ""] = m.clientUrls;
-    const [host, port] = [hostOf(address), /:(\d+)(?:\/\d+)?$/.exec(address)?.[1]];
-    return host === undefined || port === undefined
-      ? []
-      : [`ask ${quote(`peer.${m.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
+  const connects = members.flatMap((member) => {
+    const [address = ""] = member.clientUrls;
+    const host = hostOf(address);
+    const port = /:(\d+)(?:\/\d+)?$/.exec(address)?.[1];
+    if (host === undefined || port === undefined) return [];
+    return [`ask ${quote(`peer.${member.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
   });
   return [`ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status &`, ...connects, "wait\n"]
     .join(

@@ -12,14 +12,14 @@ export const fieldsOf = (value: unknown): Fields =>
 const listOf = (value: unknown): readonly unknown[] => Array.isArray(value) ? value : [];
 export const textOf = (value: unknown): string | undefined => typeof value === "string" ? value : undefined;
 
-/** A monitor's list of monitors: the record, as far as it knows. */
+/** The monmap, as one monitor has it. */
 interface MonitorMap {
   /** See {@linkcode clusterOf}. */
   readonly clusterId: string;
   readonly members: readonly RecordedMember[];
-  /** Names of those that it takes for the quorum, by rank. */
+  /** The names of the monitors in its quorum, by rank. */
   readonly quorum: readonly string[];
-  /** Who has the lowest rank in a quorum leads it: Ceph's election strategy 1, which others can replace. */
+  /** The monitor with the lowest rank leads the quorum. That is Ceph's default election strategy. */
   readonly lowestLeads: boolean;
   /** Stretch mode: monitors have locations, and none joins without one. */
   readonly stretched: boolean;
@@ -37,7 +37,7 @@ export interface MonitorStatus extends MonitorMap {
   readonly quorumAgeS: number | undefined;
 }
 
-/** undefined where it is no JSON, or not whole. */
+/** Undefined if the text is not complete JSON. */
 export function parseJson(text: string | undefined): unknown {
   try {
     return text === undefined ? undefined : JSON.parse(text);
@@ -51,13 +51,14 @@ export const answersIn = (asks: Asks, name = "status"): readonly unknown[] =>
   listOf(parseJson(outputOf(asks[name])));
 
 /**
- * The fsid without dashes, then when the monitors' first map was made: `…T20260101120000`. The fsid is that of the whole storage
- * cluster, which outlives its monitors: those that begin again from one survivor have it, too, and a first map of their own.
+ * The cluster id: the fsid without dashes, and the creation time of the monmap, such as `…T20260101120000`. A recovery
+ * keeps the fsid, so only that time distinguishes the new cluster from the old one.
  */
 function clusterOf(fsid = "", created = ""): string | undefined {
-  // Clusters of before 2017 have 0.000000.
-  const [id, at] = [fsid.replaceAll("-", ""), created.replaceAll(/\D/g, "").padEnd(14, "0").slice(0, 14)];
-  return /^[0-9a-f]{32}$/.test(id) && created !== "" ? `${id}T${at}` : undefined;
+  // Clusters that were created before 2017 have the time 0.000000.
+  const createdAt = created.replaceAll(/\D/g, "").padEnd(14, "0").slice(0, 14);
+  const id = fsid.replaceAll("-", "");
+  return /^[0-9a-f]{32}$/.test(id) && created !== "" ? `${id}T${createdAt}` : undefined;
 }
 
 export const compareClusterIds = (one: string, other: string): string | undefined =>
@@ -66,19 +67,22 @@ export const compareClusterIds = (one: string, other: string): string | undefine
       "`monmaptool --create` and `ceph-mon --inject-monmap` or `--mkfs`"
     : undefined;
 
-/** A map in JSON, with a `fsid` that is one. `quorum`: ranks, which `mon dump` has in the map, and `mon_status` beside it. */
+/**
+ * Undefined without a valid fsid. `quorum` is a list of ranks: `mon dump` prints it inside the map, and `mon_status`
+ * beside it.
+ */
 export function readMap(value: unknown, quorum = fieldsOf(value).quorum): MonitorMap | undefined {
   const map = fieldsOf(value);
   const clusterId = clusterOf(textOf(map.fsid), textOf(map.created));
   if (clusterId === undefined) return undefined;
-  const monitors = listOf(map.mons).map(fieldsOf).flatMap((m): readonly Named[] => {
-    const name = textOf(m.name);
-    return name === undefined || name === "" ? [] : [{ ...m, name }];
+  const monitors = listOf(map.mons).map(fieldsOf).flatMap((monitor): readonly NamedMonitor[] => {
+    const name = textOf(monitor.name);
+    return name === undefined || name === "" ? [] : [{ ...monitor, name }];
   });
   return {
     clusterId,
     members: monitors.map(recordedOf),
-    quorum: listOf(quorum).flatMap((rank) => monitors.find((m) => m.rank === rank)?.name ?? []),
+    quorum: listOf(quorum).flatMap((rank) => monitors.find((monitor) => monitor.rank === rank)?.name ?? []),
     lowestLeads: (map.election_strategy ?? 1) === 1,
     stretched: map.stretch_mode === true,
     minRelease: typeof map.min_mon_release === "number" ? map.min_mon_release : undefined,
@@ -86,18 +90,18 @@ export function readMap(value: unknown, quorum = fieldsOf(value).quorum): Monito
   };
 }
 
-type Named = Fields & { readonly name: string };
+type NamedMonitor = Fields & { readonly name: string };
 
-/** Its name is its id: Ceph has no other, and gives none twice at a time. */
-function recordedOf(m: Named): RecordedMember {
-  const addresses = listOf(fieldsOf(m.public_addrs).addrvec).map(fieldsOf).flatMap(({ type, addr }) => {
-    const [kind, at] = [textOf(type), textOf(addr)];
-    return kind === undefined || at === undefined ? [] : [`${kind}:${at}`];
+/** Ceph identifies a monitor only by its name. */
+function recordedOf(monitor: NamedMonitor): RecordedMember {
+  const addresses = listOf(fieldsOf(monitor.public_addrs).addrvec).map(fieldsOf).flatMap(({ type, addr }) => {
+    const isComplete = typeof type === "string" && typeof addr === "string";
+    return isComplete ? [`${type}:${addr}`] : [];
   });
-  return { id: m.name, name: m.name, role: "voter", peerUrls: addresses, clientUrls: addresses };
+  return { id: monitor.name, name: monitor.name, role: "voter", peerUrls: addresses, clientUrls: addresses };
 }
 
-/** The answer to `mon_status`; undefined where it is not whole. */
+/** Reads the answer to `mon_status`. Undefined if it is incomplete. */
 export function readStatus(value: unknown): MonitorStatus | undefined {
   const status = fieldsOf(value);
   const name = textOf(status.name);
@@ -109,7 +113,7 @@ export function readStatus(value: unknown): MonitorStatus | undefined {
   return { ...map, name, state, epoch, quorumAgeS };
 }
 
-/** `16.2.15` of the answer to `version`, or of what `ceph-mon --version` prints. */
+/** The version, such as `16.2.15`, in the answer to `version` or in the output of `ceph-mon --version`. */
 export const versionIn = (value: unknown): string | undefined =>
   /\b(\d+\.\d+\.\d+)\b/.exec(textOf(value) ?? textOf(fieldsOf(value).version) ?? "")?.[1];
 

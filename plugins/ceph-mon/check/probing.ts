@@ -24,18 +24,19 @@ export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): 
   const [configured] = ipsOf(outputOf(asks["public-addr"])?.match(/(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/) ?? []);
   const address = mapped ?? configured;
   if (address === undefined || !/^(127\.|::1$)/.test(address)) return undefined;
-  const correct = "set public_addr in Ceph's config file to the host's own address";
   return {
     evidence: `the monitor listens on the loopback address ${address}, which the other monitors cannot reach`,
-    unblock: own === undefined
-      ? `${correct}, and restart the monitor`
-      // The first map is fixed when the store is created, so a restart does not help.
-      : status.epoch === 0n
-      ? `${correct}. The monitor has never been in a quorum, so ${
-        movingDataAside("that host")
-      }. Then create its store again with \`ceph-mon --mkfs\`, and start it`
-      : "give the monitor the host's own address in the monitor map",
+    unblock: loopbackAdvice(status, own !== undefined),
   };
+}
+
+function loopbackAdvice({ epoch }: MonitorStatus, isInMonmap: boolean): string {
+  const correct = "set public_addr in Ceph's config file to the host's own address";
+  if (!isInMonmap) return `${correct}, and restart the monitor`;
+  if (epoch !== 0n) return "give the monitor the host's own address in the monitor map";
+  // The first monmap is fixed when the store is created, so a restart does not help.
+  return `${correct}. The monitor has never been in a quorum, so ${movingDataAside("that host")}. ` +
+    "Then create its store again with `ceph-mon --mkfs`, and start it";
 }
 
 function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {

@@ -6,6 +6,7 @@
 import {
   type Asked,
   type Asks,
+  known,
   lastErrorOf,
   type NodeReading,
   type Observation,
@@ -33,17 +34,17 @@ import {
 import { probingProblems } from "./probing.ts";
 import { proofOf } from "./proof.ts";
 import { storeNotices } from "../tasks/backup.ts";
-import { exchanged } from "../upgrade/interrupted.ts";
+import { versionNotices } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
 import { accessOf } from "./access.ts";
 
 /** `id`: the name of the node's monitor. */
 export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
-  const [first, second, ...configured] = answersIn(asks);
-  const status = readStatus(first);
+  const [statusAnswer, versionAnswer, ...configured] = answersIn(asks);
+  const status = readStatus(statusAnswer);
   const { settings, details } = settingsIn(asks, status, configured);
   const own = (status?.members ?? membersIn(outputOf(asks.map) ?? "")).find((m) => m.id === id);
-  const version = versionIn(second);
+  const version = versionIn(versionAnswer);
   const installed = versionIn(outputOf(asks.program)) ?? version;
   const upgrade = upgradeMarksIn(asks);
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
@@ -56,10 +57,10 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
     disk: diskOf(asks.disk),
     damage: damageIn(asks),
     staleAddress: staleAddressOf(own, details),
-    // In an unfinished bootstrap nothing was acknowledged yet, and its own store is what a monitor starts with.
+    // An unfinished bootstrap has acknowledged nothing, so a monitor may start on its unused store.
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
     joining: asks.joining?.code === 0,
-    // What a join or an upgrade that was broken off has left to do is done with the latch.
+    // The change that writes the latch also finishes an interrupted join or upgrade.
     latchOutdated: asks.other?.code === 0 || asks.joining?.code === 0 || isUpgraded,
     dataPath: undefined,
     settings,
@@ -89,13 +90,13 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
           effect: { does: "restarts" },
         }) as const
       ),
-      ...exchanged(version, installed, upgrade.former),
+      ...versionNotices(version, installed, upgrade.former),
       ...(isLoginRefused(asks.record) ? [keyNotice(id)] : []),
     ],
   };
 }
 
-/** `ceph_disk_id`. */
+/** Reads the output of `ceph_disk_id`. */
 function diskOf(asked: Asked | undefined): NodeReading["disk"] {
   if (asked?.code === 1) return "none";
   const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(outputOf(asked) ?? "") ??
@@ -104,27 +105,19 @@ function diskOf(asked: Asked | undefined): NodeReading["disk"] {
 }
 
 /**
- * A monitor that is cut off calls itself the leader for 10 s more, so its own word is the local signal and no more. What it
- * reads through the cluster is the other one: the leader alone does that, unless its node is silent, and what it then takes
- * for its quorum holds for all of them.
+ * A partitioned monitor calls itself the leader for another 10 s, so its state is only the local signal (S5). The second
+ * signal is a read through the cluster. One such read, usually the leader's, covers all members of its quorum.
  */
 function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
   const record = readMap(parseJson(/^\{.*/m.exec(outputOf(asks.record) ?? "")?.[0]));
   const paxosVersion = /^committed (\d+)$/m.exec(outputOf(asks.record) ?? "")?.[1];
-  const takesPart = status !== undefined && (status.state === "leader" || status.state === "peon");
+  const takesPart = status !== undefined && isInQuorum(status);
   const couldRead = status?.state === "peon" && asks.record === undefined;
-  // A failed read proves nothing about the quorum: the host may be busy, or its key rejected. A monitor that is cut off stops calling
-  // itself the leader within 10 s.
-  const isUnread = takesPart && record === undefined;
-  const linearizable: Tri = status === undefined || isUnread
-    ? "unknown"
-    : record !== undefined && record.clusterId === status.clusterId
-    ? "yes"
-    : "no";
+  const linearizable = readResult(status, record?.clusterId);
   return {
     identity: status && { clusterId: status.clusterId, memberId: status.name },
     linearizable,
-    local: status === undefined ? "unknown" : takesPart ? "yes" : "no",
+    local: status === undefined ? "unknown" : known(takesPart),
     members: linearizable === "yes" ? record?.members : status?.members,
     ...(linearizable === "yes" && record !== undefined ? { inQuorum: record.quorum } : {}),
     ...(couldRead ? { couldRead } : {}),
@@ -141,11 +134,23 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
   };
 }
 
-/** Where others than the lowest rank may lead, only the leader itself can tell. */
-const leaderOf = ({ state, name, quorum, lowestLeads }: MonitorStatus): string | undefined =>
-  state === "leader" ? name : lowestLeads ? quorum[0] : undefined;
+const isInQuorum = ({ state }: MonitorStatus): boolean => state === "leader" || state === "peon";
 
-/** By the node check, or by `timeout` in `ceph_ask`. */
+/** `readCluster`: the cluster that has answered the read, if any. */
+function readResult(status: MonitorStatus | undefined, readCluster: string | undefined): Tri {
+  if (status === undefined) return "unknown";
+  // A failed read proves nothing about the quorum: the host may be busy, or its key rejected.
+  if (readCluster === undefined && isInQuorum(status)) return "unknown";
+  return known(readCluster === status.clusterId);
+}
+
+function leaderOf({ state, name, quorum, lowestLeads }: MonitorStatus): string | undefined {
+  if (state === "leader") return name;
+  // With another election strategy, the status of a peon does not show the leader.
+  return lowestLeads ? quorum[0] : undefined;
+}
+
+/** The node check has ended the command, or `timeout` in `ceph_ask` has. */
 const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timedOut" || asked?.code === 124;
 
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
@@ -160,19 +165,20 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
   return lastErrorOf(asks.record) ?? `the monitor is in the state ${status.state}`;
 }
 
-/** `ceph_peers`: about monitors whose own nodes cannot be asked. */
+/** Reads the answers to `askPeers`: whether the monitors on unreachable nodes are alive. */
 export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
   const status = readStatus(answersIn(asks)[0]);
-  return Object.fromEntries(members.map((m): readonly [string, Tri] => {
-    const connects = asks[`peer.${m.id}`]?.code;
-    // It stays in the quorum for seconds after its death, and then does not take a connection.
-    if (connects === 1) return [m.id, "no"];
-    if (status === undefined || status.quorum.length === 0) return [m.id, "unknown"];
-    if (!status.quorum.includes(m.id)) return [m.id, "no"];
-    return [m.id, connects === 0 ? "yes" : "unknown"];
-  }));
+  const isAlive = (id: string): Tri => {
+    const connectCode = asks[`peer.${id}`]?.code;
+    // A failed monitor stays in the quorum for some seconds, but accepts no connection.
+    if (connectCode === 1) return "no";
+    if (status === undefined || status.quorum.length === 0) return "unknown";
+    if (!status.quorum.includes(id)) return "no";
+    return connectCode === 0 ? "yes" : "unknown";
+  };
+  return Object.fromEntries(members.map(({ id }) => [id, isAlive(id)]));
 }
 
-/** All in a quorum have the same number; who reads through the cluster is in it. Empty where it is not told. */
+/** The election epoch of the quorum; empty if no monitor has read through the cluster. */
 export const electionOf = ({ nodes }: Observation): string =>
   String(Object.values(nodes).find(({ view }) => view?.linearizable === "yes")?.view?.term ?? "");

@@ -1,7 +1,7 @@
 # Reads a monitor's store through a temporary copy, and tells damage of the store from a failure of that copy.
 
-# Sets ceph_work, a folder in memory for keys and copies of stores. It goes when the shell that calls this ends; what a shell that
-# was killed has left goes after an hour.
+# Sets ceph_work, a directory in memory for keys and copies of stores. It is deleted when the calling shell exits. That of
+# a killed shell is deleted after an hour.
 ceph_work() {
 	find /run -maxdepth 1 -name 'quorate-ceph.*' -mmin +60 -exec rm -rf -- '{}' + 2>/dev/null
 	ceph_work=$(mktemp -d /run/quorate-ceph.XXXXXX) && trap 'rm -rf -- "$ceph_work"' EXIT && trap 'exit 143' HUP INT TERM

@@ -8,9 +8,9 @@ import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
 /** The default of `mon_data_avail_crit`. */
-const LEAST_FREE_PERCENT = 5;
+const DEFAULT_CRITICAL_PERCENT = 5;
 
-/** No monitor starts with such a file. */
+/** A monitor does not start if Ceph cannot parse its config file. */
 export function hasBadConfig({ name }: HostNode, seen: Observation): Objection | undefined {
   const error = detailsOf(seen.nodes[name]).badConfig;
   return error === undefined ? undefined : {
@@ -22,7 +22,7 @@ export function hasBadConfig({ name }: HostNode, seen: Observation): Objection |
   };
 }
 
-/** Nobody knows what these files are, so no store is created beside them. */
+/** Unknown files may be somebody's data, so no store is created beside them. */
 export function holdsStrangers(
   node: HostNode,
   seen: Observation,
@@ -40,7 +40,7 @@ export function holdsStrangers(
   };
 }
 
-/** Who is in the list keeps its location there, also if it is made anew. */
+/** In stretch mode, a new monitor needs a location. A repaired one keeps the location that the monmap has. */
 export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection | undefined =>
   Object.values(seen.nodes).every((f) => detailsOf(f).stretched === undefined) ? undefined : {
     rule: "S22",
@@ -54,16 +54,16 @@ export const hasNoLocation = ({ name }: HostNode, seen: Observation): Objection 
 /** A monitor that has no more free space than `mon_data_avail_crit` exits with 28 when it starts. Ceph rounds the share down. */
 export function noRoom({ name }: HostNode, seen: Observation): Objection | undefined {
   const disk = seen.nodes[name]?.disk;
-  const least = Number(detailsOf(seen.nodes[name]).leastFreePercent ?? LEAST_FREE_PERCENT);
+  const criticalPercent = Number(detailsOf(seen.nodes[name]).leastFreePercent ?? DEFAULT_CRITICAL_PERCENT);
   const free = disk && Math.floor(100 * disk.freeBytes / disk.totalBytes);
-  if (free === undefined || !(free <= least)) return undefined;
+  if (free === undefined || !(free <= criticalPercent)) return undefined;
   return {
     rule: "S22",
     evidence:
       `the disk with ${
         disk?.path ?? "the data directory"
       } on ${name} has only ${free} % free space, so a monitor cannot start there ` +
-      `(mon_data_avail_crit is ${least})`,
+      `(mon_data_avail_crit is ${criticalPercent})`,
     unblock:
       `free some space on that disk, or lower mon_data_avail_crit in ceph.conf on ${name}; the next run continues`,
     reason: { kind: "diskFull", node: name },
@@ -71,7 +71,7 @@ export function noRoom({ name }: HostNode, seen: Observation): Objection | undef
       kind: "freeSpace",
       node: name,
       path: disk?.path,
-      bytes: Math.ceil((disk?.totalBytes ?? 0) * (Number(least) + 1) / 100),
+      bytes: Math.ceil((disk?.totalBytes ?? 0) * (Number(criticalPercent) + 1) / 100),
     }],
   };
 }

@@ -78,39 +78,39 @@ export function monitorConsequences(source: RecoverySource, options: CephMonOpti
   const found = Object.entries(source.surveyed)
     .flatMap(([host, surveyed]) => (osdMapsOf(surveyed).local ?? []).map((osd) => ({ ...osd, host })));
   const known = found.flatMap(({ newest, ...osd }) => newest === undefined ? [] : [{ ...osd, ...newest }])
-    .filter(({ fsid }) => fsid === (map.fsid ?? fsid)).sort((a, b) => b.epoch - a.epoch);
+    .filter(({ fsid }) => fsid === (map.fsid ?? fsid));
+  known.sort((one, other) => other.epoch - one.epoch);
+  const [newestOsd] = known;
   const restart = source.behind === undefined ? [] : [RESTART];
   if (epoch === undefined) {
-    const newest = known[0] === undefined ? "" : `; osd.${known[0].id} has map ${known[0].epoch}`;
+    const example = newestOsd === undefined ? "" : `; osd.${newestOsd.id} has map ${newestOsd.epoch}`;
     return {
-      clients: [`The epoch of this OSD map is unknown, so OSDs may have newer maps${newest}`, ...restart],
+      clients: [`The epoch of this OSD map is unknown, so OSDs may have newer maps${example}`, ...restart],
     };
   }
-  if (known[0] !== undefined && known[0].epoch > epoch) {
-    return { objection: behind(source, epoch, known[0], options) };
+  if (newestOsd !== undefined && newestOsd.epoch > epoch) {
+    return { objection: behindOsd(source, epoch, newestOsd, options) };
   }
-  const unread = [
-    ...map.osds ?? [],
-    ...found.filter(({ newest }) => newest === undefined).map(({ id }) => id),
-  ]
-    .filter((id) => !known.some((osd) => osd.id === id));
-  const unknown = map.osds === undefined ? "any other OSD" : named(unread);
-  return {
-    clients: [
-      ...known.length === 0 ? [] : [`OSD map ${epoch} is not behind ${named(known.map(({ id }) => id))}`],
-      ...unknown === "" ? [] : [
-        `The newest OSD map of ${unknown} is unknown. Run \`ceph daemon osd.ID status\` on each host, or add the hosts ` +
+
+  const knownIds = known.map(({ id }) => id);
+  const silentIds = found.filter(({ newest }) => newest === undefined).map(({ id }) => id);
+  const unreadIds = [...map.osds ?? [], ...silentIds].filter((id) => !knownIds.includes(id));
+  const unread = map.osds === undefined ? "any other OSD" : osdNames(unreadIds);
+  const notes: string[] = [];
+  if (knownIds.length > 0) notes.push(`OSD map ${epoch} is not behind ${osdNames(knownIds)}`);
+  if (unread !== "") {
+    notes.push(
+      `The newest OSD map of ${unread} is unknown. Run \`ceph daemon osd.ID status\` on each host, or add the hosts ` +
         `under \`nodes:\` and stop the OSDs that do not answer: Quorate reads stopped OSDs after the confirmation. ` +
         `Do not continue if a newest_map is above ${epoch}`,
-      ],
-      ...restart,
-    ],
-  };
+    );
+  }
+  return { clients: [...notes, ...restart] };
 }
 
 const MOST_NAMED = 8;
 
-function named(ids: readonly string[]): string {
+function osdNames(ids: readonly string[]): string {
   const names = [...new Set(ids)].map((id) => `osd.${id}`);
   const more = names.length - MOST_NAMED;
   return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
@@ -123,14 +123,19 @@ interface NewestOsd {
   readonly dir: string;
 }
 
-function behind(source: RecoverySource, epoch: number, osd: NewestOsd, options: CephMonOptions): Objection {
+function behindOsd(
+  source: RecoverySource,
+  epoch: number,
+  osd: NewestOsd,
+  options: CephMonOptions,
+): Objection {
   const data = source.case === "recover" ? `the store on ${source.node.name}` : "the snapshot";
   return {
     rule: "S22",
     evidence:
       `${data} ends at OSD map ${epoch}, but osd.${osd.id} on ${osd.host} has map ${osd.epoch}. OSDs would hang ` +
       "at their next start, and a new pool could show the objects of a lost one",
-    unblock: source.case === "recover" ? catchUp(source, osd, options) : PROCEDURE,
+    unblock: source.case === "recover" ? catchUpAdvice(source, osd, options) : PROCEDURE,
     reason: { kind: "unsupported", what: "besideOsds" },
     preconditions: [{ kind: "changedByHand", what: "besideOsds" }],
     remedies: [{ do: "quorate", args: ["audit"] }],
@@ -138,7 +143,7 @@ function behind(source: RecoverySource, epoch: number, osd: NewestOsd, options: 
 }
 
 /** Unlike a store that is rebuilt from the OSDs, this one keeps its keys, its settings and its file systems. */
-function catchUp({ node, surveyed }: RecoverySource, osd: NewestOsd, options: CephMonOptions): string {
+function catchUpAdvice({ node, surveyed }: RecoverySource, osd: NewestOsd, options: CephMonOptions): string {
   const current = Object.keys(surveyed).find((name) =>
     typeof surveyed[name]?.log === "object" && surveyed[name].gap === undefined &&
     (epochOf(osdMapsOf(surveyed[name]).stored) ?? 0) >= osd.epoch

@@ -1,7 +1,7 @@
 # Prepares a store from which one monitor restarts a cluster that has lost its quorum (S19).
 
-# DIR: how far a store goes: `LAST 0`, the last write that it knows to be committed, or `LAST 1 PROPOSAL` where it has accepted one
-# more, which the others may have acknowledged. 1: there is no store. 2: it cannot be read. 3: the store is damaged.
+# DIR: prints `LAST 0`, where LAST is the store's last commit, or `LAST 1 PROPOSAL` if it has accepted one more write,
+# which the others may have acknowledged. 1: there is no store. 2: it cannot be read. 3: it is damaged.
 ceph_log_end() (
 	ceph_has_store "$1" || exit
 	ceph_copy "$1" || exit 2
@@ -17,18 +17,18 @@ ceph_log_end() (
 	}
 	pending=$(ceph_number paxos pending_v) || [ $? = 1 ] || exit 2
 	[ "${pending:-0}" -gt "$last" ] || { printf '%s 0\n' "$last"; exit; }
-	# Two leaders may have proposed different writes for this place: the later one has asked who had accepted the former.
+	# Two leaders may have proposed different writes for this version. The later proposal wins.
 	proposal=$(ceph_number paxos pending_pn || ceph_number paxos accepted_pn) && printf '%s 1 %s\n' "$last" "$proposal" || exit 2
 )
 
-# ID ADDRESSES [ARCHIVE [beside-osds]]: makes a store ready, beside the monitor's own, with which it begins again as the only one. It is made of
-# the monitor's own, or of an archive of `ceph_backup`.
+# ID ADDRESSES [ARCHIVE [beside-osds]]: prepares the store of a single-monitor cluster beside the monitor's own. The
+# source is that store, or an archive of `ceph_backup`.
 ceph_ready() (
 	umask 077
 	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
 	[ -d "$dir" ] || quorate_make_dir "$dir" 750 ceph:ceph || exit
 	quorate_stopped "ceph-mon@$id.service" ceph-mon "$dir" && quorate_next "$dir" || exit
-	# A later run puts in place whatever lies ready: so only a whole store gets that name.
+	# A later run activates any directory with the final name, so only a complete store gets that name.
 	next=${quorate_next%next}half from=$dir
 	ceph_end "$next" "$next.helper" || exit
 	trap 'kill -9 $ceph_guard $own $other 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
@@ -79,9 +79,9 @@ ceph_force_full_sync() {
 		quorate_fail "the log of the copied store cannot be trimmed: $(printf '%s\n' "$said" | tail -n 1)"
 }
 
-# A monitor that is alone drops a write that it has accepted and not seen committed, although the lost ones may have acknowledged
-# it. With a second one it asks what was accepted, and commits that. So it first meets a helper, at addresses that no other host
-# can reach.
+# A single monitor drops a write that it has accepted but not seen committed, although the lost monitors may have
+# acknowledged it. Two monitors commit that write. So the store first forms a quorum with a helper, at addresses that no
+# other host can reach.
 ceph_agree() {
 	! quorate_listening 13300 13301 || { quorate_fail "ports 13300 and 13301 of localhost are in use"; return; }
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13300]' quorate-helper '[v2:127.0.0.1:13301]' &&
@@ -95,7 +95,7 @@ ceph_agree() {
 	ceph_program quorate-helper "$next.helper" -f --public-addrv '[v2:127.0.0.1:13301]' --admin-socket "" >/dev/null 2>&1 &
 	other=$! tries=0 size=''
 	ceph_guard "$own" "$other"
-	# A large store takes long to copy: they may go on as long as the copy grows.
+	# A large store takes long to copy, so the wait continues while the copy grows.
 	until [ "$(ceph_socket "$next.asok" mon_status 2>/dev/null | sed -n '/"quorum": \[/,/\]/p' | grep -c '^ *[0-9]')" = 2 ]; do
 		now=$(du -s -- "$next.helper" 2>/dev/null)
 		[ "$now" = "$size" ] || size=$now tries=0
@@ -113,9 +113,8 @@ ceph_agree() {
 		quorate_fail "the last write was not committed: $before became $after"
 }
 
-# Monitors take the newest map of any other one with the same fsid. Those that are given up may have changed their list after this
-# one was lost, or may themselves come from a recovery. So the epoch comes from the clock: newer than any of theirs,
-# and than any that a client has seen.
+# A monitor accepts any newer monmap with the same fsid. The lost monitors may have changed theirs, or may come from a
+# recovery themselves. So the new epoch comes from the clock, which makes it higher than any that they or a client have.
 ceph_alone() {
 	said=$(ceph_as_user ceph-kvstore-tool rocksdb "$next/store.db" get monmap last_committed out "$next.epoch" 2>&1) &&
 		epoch=$(quorate_read "$next.epoch" | od -An -N 8 -t u8) && seconds=$(quorate_clock) &&

@@ -52,13 +52,13 @@ function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {
   return members.length === 0 ? {} : { members };
 }
 
-/** Room for the number of a proposal, which has 64 bits; 0 stands for none. */
+/** The position of a store is its last commit times this, plus its accepted proposal, which has 64 bits. */
 const PROPOSALS = 2n ** 65n;
 
 /**
- * Paxos has one write under way at a time. A store that has seen it committed goes further than one that has only accepted it,
- * and that goes further than one without it. Of two that have accepted different ones, the later proposal counts: so do monitors
- * choose, too, since the former one may have reached no majority.
+ * Ranks a store. Paxos has one write in progress at a time: a store that has committed it is ahead of one that has only
+ * accepted it, and that is ahead of one without it. Of two accepted writes the later proposal wins, as in Ceph, because
+ * the earlier one may have reached no majority.
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
   const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(outputOf(asked) ?? "") ?? [];

@@ -32,7 +32,7 @@ export function keyNotice(id: string): Notice {
 
 /** Monitors that only reject Quorate's key have lost nothing, so no recovery may stop them. */
 export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
-  const found = Object.values(nodes).find((f) => detailsOf(f).keyRejected !== undefined);
+  const found = Object.values(nodes).find((facts) => detailsOf(facts).keyRejected !== undefined);
   const id = found?.view?.identity?.memberId;
   return found === undefined || id === undefined ? undefined : {
     rule: "S24",
@@ -44,13 +44,13 @@ export function onlyKeyRejected({ nodes }: Observation): Objection | undefined {
   };
 }
 
-/** A monitor that shares no method with the others looks for them for ever, or rejects their clients. */
+/** A monitor that shares no authentication method with the others never joins them, or rejects their clients. */
 export function otherAuth({ name }: HostNode, seen: Observation): Objection | undefined {
-  const members = healthyNodes(seen).filter((f) => f.node !== name);
+  const members = healthyNodes(seen).filter((facts) => facts.node !== name);
   for (const setting of AUTH) {
     const own = itemsOf(seen.nodes[name]?.settings?.[setting]);
-    const other = members.find((f) => {
-      const methods = itemsOf(f.settings?.[setting]);
+    const other = members.find((facts) => {
+      const methods = itemsOf(facts.settings?.[setting]);
       return own.length > 0 && methods.length > 0 && !methods.some((method) => own.includes(method));
     });
     if (other === undefined) continue;

@@ -6,7 +6,7 @@
 import type { HostNode, Objection } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
-/** `options.ids` gives two nodes one name: each would take the other's monitor for its own. */
+/** With one name for two nodes, each would be matched with the other's monitor. */
 export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
   const same = nodes.map((n) => nodes.filter((other) => monitorOn(other, options) === monitorOn(n, options)))
     .find((found) => found.length > 1);
@@ -22,7 +22,7 @@ export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): 
   };
 }
 
-/** `options.ids` names a node that is not there, which is then looked at as if its monitor had another name. */
+/** A misspelt node in `options.ids` would make Quorate check the real node under a wrong monitor name. */
 export function noSuchNode(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
   const name = Object.keys(options.ids).find((id) => nodes.every((n) => n.name !== id));
   return name === undefined ? undefined : {

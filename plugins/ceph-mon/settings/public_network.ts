@@ -52,7 +52,7 @@ const addressesIn = (details: MonitorDetails): readonly string[] =>
   itemsOf(details.addresses).flatMap((a) => ipOf(a) ?? []);
 
 /** Whether the host is known not to have any of these addresses, although its monitor has to bind one. */
-function hasNone(addresses: readonly string[], details: MonitorDetails): boolean {
+function cannotBind(addresses: readonly string[], details: MonitorDetails): boolean {
   const own = addressesIn(details);
   return own.length > 0 && details.bindAddress === undefined &&
     // All of 127.0.0.0/8 is local, whatever the interface lists.
@@ -62,7 +62,7 @@ function hasNone(addresses: readonly string[], details: MonitorDetails): boolean
 /** The address that a monitor has in its own map, if its host no longer has it. */
 export function staleAddressOf(own: RecordedMember | undefined, details: MonitorDetails): string | undefined {
   const recorded = ipsOf(own?.peerUrls ?? []);
-  return hasNone(recorded, details) ? recorded[0] : undefined;
+  return cannotBind(recorded, details) ? recorded[0] : undefined;
 }
 
 /** As in Ceph, the node's own setting comes first. A node without one takes the config database's, or that of the members' files. */
@@ -86,10 +86,10 @@ export const badAddress = (
   node: HostNode,
   seen: Observation,
   options: CephMonOptions,
-): Objection | undefined => isHostName(node, seen, options) ?? outsideNetwork(node, seen, options);
+): Objection | undefined => addressIsName(node, seen, options) ?? outsideNetwork(node, seen, options);
 
 /** The monitor map holds only IP addresses, and monmaptool resolves no name. */
-function isHostName(node: HostNode, seen: Observation, options: CephMonOptions): Objection | undefined {
+function addressIsName(node: HostNode, seen: Observation, options: CephMonOptions): Objection | undefined {
   const all = addressesIn(detailsOf(seen.nodes[node.name]));
   if (ipOf(node.address) !== undefined || all.length === 0) return undefined;
   const inside = all.filter((one) => isInside(one, networksFor(node, seen, options)));
@@ -137,8 +137,9 @@ function outsideNetwork(node: HostNode, seen: Observation, options: CephMonOptio
 
 /** S22: a join or a recovery would write an address into the map that the monitor cannot listen on. */
 export function lacksAddress(node: HostNode, seen: Observation): Objection | undefined {
-  const [address, details] = [ipOf(node.address), detailsOf(seen.nodes[node.name])];
-  if (address === undefined || !hasNone([address], details)) return undefined;
+  const address = ipOf(node.address);
+  const details = detailsOf(seen.nodes[node.name]);
+  if (address === undefined || !cannotBind([address], details)) return undefined;
   const own = addressesIn(details).filter((one) => !LOCAL.test(one));
   return {
     rule: "S22",

@@ -13,7 +13,7 @@ export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = 
     sh`ceph_backup ${monitorOn(node, options.ceph)} ${file} ${`${dir}/contents`}`,
   verify: ({ options, node, dir, file }) => sh`ceph_verify ${monitorOn(node, options.ceph)} ${dir} ${file}`,
   // The archive itself has the version that the store must have.
-  readBack: (f) => monitorBackup.verify(f),
+  readBack: (facts) => monitorBackup.verify(facts),
 };
 
 /** The default of Ceph's `mon_data_size_warn`. */

@@ -5,8 +5,8 @@
  */
 import type { Notice } from "quorate";
 
-/** Another version was installed than the monitor runs, or has served with. */
-export function exchanged(
+/** `runs`: the version of the running monitor. `former`: the version before an unfinished upgrade. */
+export function versionNotices(
   runs: string | undefined,
   installed: string | undefined,
   former: string | undefined,
@@ -21,17 +21,17 @@ export function exchanged(
         `${former} again on its node, and run \`quorate rebuild\` for that node`,
     }];
   }
-  const release = (version: string): number => Number(version.split(".")[0]);
-  const what = release(installed) > release(runs)
-    ? "the next start is an upgrade, which cannot be undone"
-    : release(installed) < release(runs)
-    ? `the installed version cannot read the monitor's store, so install Ceph ${
-      release(runs)
-    } again before the monitor's next start`
-    : "the next start uses the installed version";
-  return [{
-    code: "version",
-    certainty: "proven",
-    text: `Ceph ${runs} runs, and ${installed} is installed: ${what}`,
-  }];
+  const text = `Ceph ${runs} runs, and ${installed} is installed: ${effectOfNextStart(runs, installed)}`;
+  return [{ code: "version", certainty: "proven", text }];
+}
+
+const releaseOf = (version: string): number => Number(version.split(".")[0]);
+
+function effectOfNextStart(runs: string, installed: string): string {
+  const running = releaseOf(runs);
+  if (releaseOf(installed) > running) return "the next start is an upgrade, which cannot be undone";
+  if (releaseOf(installed) < running) {
+    return `the installed version cannot read the monitor's store, so install Ceph ${running} again before the monitor's next start`;
+  }
+  return "the next start uses the installed version";
 }

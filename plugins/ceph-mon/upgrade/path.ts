@@ -40,7 +40,7 @@ export const upgradesOf = (
       `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,
   }, nodes);
 
-/** What of a monitor keeps all of them from a later release (S22). */
+/** S22: one LevelDB store forbids the upgrade of all monitors to Ceph 17 or later. */
 export function upgradeForbids(
   change: Change,
   { nodes }: Observation,

@@ -26,36 +26,40 @@ const releaseOf = (version: string): string => version.split(".")[0] ?? "";
 
 /** The service's own steps of an upgrade. */
 export function monitorUpgrade(change: Changes["upgrade"], context: Context) {
-  const { node: n, from, to } = change;
-  const [id, program] = [monitorOn(n, context.options), programId(context.options, to)];
-  const warning = releaseOf(from) === releaseOf(to)
-    ? ""
-    : `. Ceph ${releaseOf(from)} cannot read the monitor's store after this` +
-      (change.last ? ", and no monitor can join with that release" : "");
+  const { node: host, from, to } = change;
+  const id = monitorOn(host, context.options);
+  const program = programId(context.options, to);
+  const warning = noWayBackWarning(change);
   return {
     program: { service: context.service, program: "ceph", sources: context.options },
     snapshot: snapshot(context),
     install: (how: string, howFormer: string) => ({
       title:
-        `install Ceph ${to} on ${n.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
+        `install Ceph ${to} on ${host.name} (also for its OSDs) without a restart, and test the new version on a copy of the store`,
       command: sh`ceph_install ${context.service} ${id} ${to} ${how} ${from} ${howFormer} ${program}`,
       timeoutMs: 1_800_000,
     }),
     restart: step(
-      `restart:${n.name}`,
-      run(sh`${isSpare(n, context)} && quorate_restart ${layout(context, n).unit}`),
+      `restart:${host.name}`,
+      run(sh`${isSpare(host, context)} && quorate_restart ${layout(context, host).unit}`),
       {
         title:
-          `restart the monitor on ${n.name}: ${from} becomes ${to}; writes pause for up to 5 s${warning}`,
-        on: node(n),
-        effect: restarts(n, { elects: true }),
+          `restart the monitor on ${host.name}: ${from} becomes ${to}; writes pause for up to 5 s${warning}`,
+        on: node(host),
+        effect: restarts(host, { elects: true }),
         timeoutMs: 90_000,
         idempotent: true,
         retry: untilSpare,
       },
     ),
-    end: endUpgrade(n, context),
+    end: endUpgrade(host, context),
   };
+}
+
+function noWayBackWarning({ from, to, last }: Changes["upgrade"]): string {
+  if (releaseOf(from) === releaseOf(to)) return "";
+  const warning = `. Ceph ${releaseOf(from)} cannot read the monitor's store after this`;
+  return last ? `${warning}, and no monitor can join with that release` : warning;
 }
 
 const endUpgrade = (node: HostNode, context: Context) =>

@@ -14,7 +14,7 @@ import { detailsOf } from "../details.ts";
  */
 const VERIFIED = ["16.2", "18.2", "20.2"];
 
-/** `recover` and `restore` have not been tested with the release on the node that would begin. */
+/** Refuses `recover` and `restore` on a node whose release they have not been tested with. */
 export function unverified(
   { name }: HostNode,
   seen: Observation,
@@ -48,7 +48,7 @@ export function unverified(
   };
 }
 
-/** The members would reject a monitor of this release, and it would look for them for ever. */
+/** Refuses a release that the members would reject. Such a monitor would keep probing, and never join. */
 export function tooOld({ name }: HostNode, seen: Observation): Objection | undefined {
   const { installed } = seen.nodes[name] ?? {};
   const members = healthyNodes(seen);
@@ -63,9 +63,10 @@ export function tooOld({ name }: HostNode, seen: Observation): Objection | undef
       preconditions: [{ kind: "installed", node: name, version: `${needed}` }],
     };
   }
-  const has = itemsOf(detailsOf(seen.nodes[name]).hasFeatures);
-  for (const member of has.length === 0 ? [] : members) {
-    const lacks = itemsOf(detailsOf(member).needsFeatures).filter((feature) => !has.includes(feature));
+  const features = itemsOf(detailsOf(seen.nodes[name]).hasFeatures);
+  if (features.length === 0) return undefined;
+  for (const member of members) {
+    const lacks = itemsOf(detailsOf(member).needsFeatures).filter((feature) => !features.includes(feature));
     if (lacks.length === 0) continue;
     return {
       rule: "S22",

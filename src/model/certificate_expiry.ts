@@ -8,8 +8,10 @@ import { memberOn, type Observation } from "./observation.ts";
 import type { Precondition } from "./precondition.ts";
 import type { Refusal } from "./refusal.ts";
 
+type NodeExpiry = Expiry & { readonly node: string };
+
 /** The certificates on the nodes that have a member, the first to expire first. Files on other hosts may be leftovers. */
-export const expiriesIn = (seen: Observation): readonly (Expiry & { readonly node: string })[] =>
+export const expiriesIn = (seen: Observation): readonly NodeExpiry[] =>
   Object.values(seen.nodes)
     .filter(({ node, data }) =>
       memberOn(seen, node) !== undefined || (seen.state !== "held" && data.state === "present")
@@ -42,21 +44,23 @@ export function toRenew(
   missing: readonly string[] = [],
 ): { readonly text: string; readonly preconditions: readonly Precondition[] } | undefined {
   const expired = expiriesIn(seen).filter(({ state, managed }) => state === "expired" && !managed);
-  const all = (key: "node" | "path", of = expired) => [...new Set(of.map((one) => one[key]))].sort();
-  if (surplus < 0 || all("node").filter((node) => !missing.includes(node)).length <= surplus) {
-    return undefined;
-  }
+  const nodes = sortedSet(expired.map(({ node }) => node));
+  const ableToRun = nodes.filter((node) => !missing.includes(node));
+  if (surplus < 0 || ableToRun.length <= surplus) return undefined;
+
+  const paths = sortedSet(expired.map(({ path }) => path));
   return {
-    text: `first renew the certificates that have expired on ${all("node").join(", ")} (${
-      all("path").join(", ")
-    }), because they prevent new connections; \`quorate certs ${seen.service}\` lists all of them`,
-    preconditions: all("node").map((node) => ({
+    text: `first renew the certificates that have expired on ${nodes.join(", ")} (${paths.join(", ")}), ` +
+      `because they prevent new connections; \`quorate certs ${seen.service}\` lists all of them`,
+    preconditions: nodes.map((node) => ({
       kind: "certificateValid",
       node,
-      paths: all("path", expired.filter((one) => one.node === node)),
+      paths: sortedSet(expired.filter((expiry) => expiry.node === node).map(({ path }) => path)),
     })),
   };
 }
+
+const sortedSet = (texts: readonly string[]): readonly string[] => [...new Set(texts)].sort();
 
 /** By node and use: the first expiry, in milliseconds since 1970. Undefined for a service without certificates. */
 export function expiryTimes(
@@ -75,32 +79,42 @@ export function expiryTimes(
 /** One problem for the CAs and one for the members' certificates, so that each is alerted once before and once after its expiry. */
 export function expiring(seen: Observation): readonly Refusal[] {
   const due = expiriesIn(seen).filter(({ state }) => state !== "valid");
-  return [...Map.groupBy(due, ({ use }) => use === "ca" ? "ca" as const : "member" as const)].flatMap((
-    [of, all],
-  ) =>
-    all.slice(0, 1).map(({ node, path, untilMs, state, managed }): Refusal => {
-      const others = [...new Set(all.map((one) => one.node))].filter((one) => one !== node).sort();
-      return {
-        rule: "node",
-        evidence: `${of === "ca" ? "the CA in " : ""}${path} on ${node} ${
-          state === "expired" ? "expired" : "expires"
-        } on ${new Date(untilMs).toUTCString()}${
-          others.length === 0
-            ? ""
-            : `; ${others.join(", ")} ${others.length === 1 ? "is" : "are"} affected too`
-        }`,
-        unblock: `\`quorate certs ${seen.service}\` lists all certificates. ${
-          advice(of, managed, seen.service)
-        }`,
-        reason: { kind: "certificateExpires", of, expired: state === "expired" },
-      };
-    })
-  );
+  const byOwner = Map.groupBy(due, ({ use }): Owner => use === "ca" ? "ca" : "member");
+  return [...byOwner].flatMap(([owner, expiries]) => expiryProblem(seen.service, owner, expiries) ?? []);
 }
 
-const advice = (of: "ca" | "member", managed: boolean, service: string): string =>
-  !managed
-    ? `${of === "ca" ? "Replace the CA" : "Renew them"}, or set options.tls.issue so that Quorate can do it`
-    : of === "ca"
-    ? `Set a new CA in options.tls.issue, and run \`quorate certs rotate ${service} trust\`. If the old CA has already expired, set the new CA and run \`quorate apply\``
-    : "`quorate apply` renews them";
+type Owner = "ca" | "member";
+
+/** Describes the certificate that expires first, and names the nodes of the others. */
+function expiryProblem(
+  service: string,
+  owner: Owner,
+  [first, ...later]: readonly NodeExpiry[],
+): Refusal | undefined {
+  if (first === undefined) return undefined;
+  const { node, path, untilMs, state, managed } = first;
+  const expired = state === "expired";
+  const subject = owner === "ca" ? `the CA in ${path}` : path;
+  const date = new Date(untilMs).toUTCString();
+  const others = sortedSet(later.map((expiry) => expiry.node)).filter((other) => other !== node);
+  let evidence = `${subject} on ${node} ${expired ? "expired" : "expires"} on ${date}`;
+  if (others.length > 0) {
+    evidence += `; ${others.join(", ")} ${others.length === 1 ? "is" : "are"} affected too`;
+  }
+  return {
+    rule: "node",
+    evidence,
+    unblock: `\`quorate certs ${service}\` lists all certificates. ${advice(owner, managed, service)}`,
+    reason: { kind: "certificateExpires", of: owner, expired },
+  };
+}
+
+function advice(owner: Owner, managed: boolean, service: string): string {
+  if (!managed) {
+    const byHand = owner === "ca" ? "Replace the CA" : "Renew them";
+    return `${byHand}, or set options.tls.issue so that Quorate can do it`;
+  }
+  if (owner === "member") return "`quorate apply` renews them";
+  return `Set a new CA in options.tls.issue, and run \`quorate certs rotate ${service} trust\`. ` +
+    "If the old CA has already expired, set the new CA and run `quorate apply`";
+}

@@ -10,9 +10,12 @@ import type { RequestedWork } from "./request.ts";
 
 /** What each case is about. */
 export interface Changes {
-  /** Never formed, or an unfinished bootstrap of ours; `token` is fresh, or that of the intent that was found. */
+  /** Forms a cluster, or finishes a bootstrap. `token` is new, or that of the intent on the nodes. */
   readonly bootstrap: { readonly nodes: readonly HostNode[]; readonly token: string };
-  /** Formed, no quorum, own data in place, processes down. `later`: further stopped members, which wait for the election (S27). */
+  /**
+   * Starts stopped members on their own data while there is no quorum. `later`: the members that wait for the election
+   * (S27).
+   */
   readonly restart: { readonly nodes: readonly HostNode[]; readonly later?: readonly HostNode[] };
   readonly add: { readonly node: HostNode };
   /** `why`: the config still asks for its node, which joins again afterwards. */
@@ -23,7 +26,7 @@ export interface Changes {
     /** The node was reinstalled, so a fence there does not keep the member's former disk from starting. */
     readonly diskMayReturn?: true;
   };
-  /** `dead`: the old member is out of order, so it goes first; a healthy one goes last. */
+  /** A `dead` member leaves before the node joins, and a healthy one afterwards. */
   readonly replace: {
     readonly member: Member;
     readonly oldNode?: HostNode;
@@ -64,7 +67,7 @@ export interface Changes {
   readonly upgrade: VersionChange;
   /** A member runs a later version than that, and `policy.upgrade` allows downgrades. */
   readonly downgrade: VersionChange;
-  /** More data lies aside on the node than policy.backup.keep allows (S14). */
+  /** The node has more data set aside than `policy.backup.keep` allows (S14). */
   readonly prune: { readonly node: HostNode; readonly paths: readonly string[] };
   /** Recurring work that is not a difference in membership; see `src/playbook/dsl/task.ts`. */
   readonly task: Due & {
@@ -76,10 +79,7 @@ export interface Changes {
     /** The alarm that it ends. */
     readonly cures?: string;
   };
-  /**
-   * A person gives up a cluster whose quorum is lost, and begins again from what one node's disk holds (S19). `others`
-   * are all other hosts that can be reached; `former` the clusters that are given up.
-   */
+  /** An operator replaces a cluster that has lost its quorum with a new one, from the disk of one node (S19). */
   readonly recover: Beginning & {
     /** Whose data it is. */
     readonly memberId: string;
@@ -88,10 +88,10 @@ export interface Changes {
     /** Where the log of `node` ends, once the service has loaded that disk. */
     readonly loadedEnd?: LogEnd;
   };
-  /** The same from a snapshot, also where there is nothing to give up. */
+  /** Like `recover`, but from a snapshot. There need not be a cluster to replace. */
   readonly restore: Beginning & {
     readonly snapshot: KeptSnapshot;
-    /** Whose data lies on the node now: a member id, `pristine`, or undefined where none does. */
+    /** The owner of the data on the node: a member id, or `pristine`. Left out: the node has no data. */
     readonly memberId?: string;
   };
   readonly quorumLost: { readonly lost: readonly string[]; readonly refusal: Refusal };
@@ -115,18 +115,18 @@ export interface VersionChange {
   readonly to: string;
   /** It is the last member with the former version, which cannot start after this upgrade. */
   readonly last?: true;
-  /** Whoever has run the next version cannot run the former one again. */
+  /** A member cannot return to the former version. */
   readonly noWayBack?: true;
 }
 
-/** What a cluster that begins again has to know. */
+/** The start of a new cluster on `node`. `others`: all other reachable hosts. `former`: the clusters that it replaces. */
 export interface Beginning {
   readonly node: HostNode;
   readonly others: readonly HostNode[];
   readonly former: readonly string[];
-  /** Makes the new cluster another one: 128 random bits in hex. */
+  /** 128 random bits in hex, which give the new cluster its own id. */
   readonly token: string;
-  /** The node's latch says already that it is the new one: what is ready there only has to be put in place. */
+  /** The node's latch already names the new cluster, so only the prepared data remains to be activated. */
   readonly decided: boolean;
   /**
    * The data lacks acknowledged writes, or may lack some. It was current at least `ageMs` milliseconds ago; 0 if nothing shows
@@ -214,11 +214,11 @@ export const isUnattendedRebuild = (change: Change): boolean =>
 export const provisionedBy = (change: Change): string | undefined =>
   change.case === "task" && change.requested?.do === "provision" ? change.node.name : undefined;
 
-/** What classify makes of an observation. */
+/** What `apply` does next. */
 export type Verdict =
   | { readonly kind: "steady" }
   | { readonly kind: "change"; readonly change: Change }
-  /** Nothing can be judged yet; look again. `refusals` are what it comes to when time runs out. */
+  /** Check again. `refusals` are reported if the wait times out. */
   | { readonly kind: "wait"; readonly why: string; readonly refusals: readonly Refusal[] }
   | { readonly kind: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly kind: "quorumLost"; readonly lost: readonly string[]; readonly refusal: Refusal };

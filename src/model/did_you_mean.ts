@@ -7,41 +7,44 @@
 /** Longer than any valid name. The distance of two words takes the product of their lengths. */
 const LONGEST = 70;
 
-/** The one candidate within a third of the name's length (2 edits at most, 1 for short ones), or undefined. */
+/** The single nearest candidate within two edits, or within one for a short name. */
 export function nearest(name: string, candidates: Iterable<string>): string | undefined {
   if (name.length > LONGEST) return undefined;
-  const reach = name.length < 6 ? 1 : 2;
-  let best = reach + 1;
+  const mostEdits = name.length < 6 ? 1 : 2;
+  let fewestEdits = mostEdits + 1;
   let found: string | undefined;
   for (const candidate of candidates) {
-    if (Math.abs(candidate.length - name.length) > reach) continue;
-    const away = distance(name.toLowerCase(), candidate.toLowerCase());
-    if (away > best || away > reach) continue;
+    if (Math.abs(candidate.length - name.length) > mostEdits) continue;
+    const edits = distance(name.toLowerCase(), candidate.toLowerCase());
+    if (edits > fewestEdits || edits > mostEdits) continue;
     // Two that are equally near (n1 and n2 for n9) would be a guess.
-    found = away < best ? candidate : undefined;
-    best = away;
+    found = edits < fewestEdits ? candidate : undefined;
+    fewestEdits = edits;
   }
   return found;
 }
 
 /** The edit distance of two words: insertions, deletions, replacements, and swaps of adjacent letters. */
-export function distance(a: string, b: string): number {
-  let before: number[] = [];
-  let last = Array.from({ length: b.length + 1 }, (_, j) => j);
-  for (let i = 1; i <= a.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const swapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
-      row[j] = Math.min(
-        at(last, j) + 1,
-        at(row, j - 1) + 1,
-        at(last, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1),
-        swapped ? at(before, j - 2) + 1 : Infinity,
-      );
+export function distance(source: string, target: string): number {
+  // Each cell is the distance between a prefix of `source` (its row) and a prefix of `target` (its column).
+  let twoAbove: number[] = [];
+  let above = Array.from({ length: target.length + 1 }, (_, column) => column);
+  for (let row = 1; row <= source.length; row++) {
+    const cells = [row];
+    for (let column = 1; column <= target.length; column++) {
+      const isEqual = source[row - 1] === target[column - 1];
+      const isSwapped = row > 1 && column > 1 && source[row - 1] === target[column - 2] &&
+        source[row - 2] === target[column - 1];
+      const byDeletion = cell(above, column) + 1;
+      const byInsertion = cell(cells, column - 1) + 1;
+      const byReplacement = cell(above, column - 1) + (isEqual ? 0 : 1);
+      const bySwap = isSwapped ? cell(twoAbove, column - 2) + 1 : Infinity;
+      cells[column] = Math.min(byDeletion, byInsertion, byReplacement, bySwap);
     }
-    before = last;
-    last = row;
+    twoAbove = above;
+    above = cells;
   }
-  return at(last, b.length);
+  return cell(above, target.length);
 }
-const at = (row: readonly number[], j: number): number => row[j] ?? Infinity;
+
+const cell = (cells: readonly number[], column: number): number => cells[column] ?? Infinity;

@@ -25,28 +25,34 @@ export function divergenceOf(
   const voters = new Set(members.filter((m) => m.role === "voter").map((m) => m.id));
   const { needed } = quorumOf(voters.size, 0);
   const isMajority = (ids: readonly string[]): boolean => ids.filter((id) => voters.has(id)).length >= needed;
-  const decided = splits.filter(({ groups }) => groups.some((g) => isMajority(g.members)));
+
+  // Where a majority agrees, all other members have diverged.
+  const decided = splits.filter(({ groups }) => groups.some((group) => isMajority(group.members)));
   const minority = new Set(
-    decided.flatMap(({ groups }) => groups.filter((g) => !isMajority(g.members)).flatMap((g) => g.members)),
+    decided.flatMap(({ groups }) =>
+      groups.filter((group) => !isMajority(group.members)).flatMap((group) => group.members)
+    ),
   );
-  // Only voters are asked for hashes, so another member may be comparable with a single voter. One with the majority's hash decides.
+  // Only voters are asked for hashes, so a non-voter may be comparable with just one voter. If that voter has the majority's
+  // hash, a non-voter that differs from it has diverged.
   const trusted = new Set(
-    pointsOf(members, hashes).flatMap(({ groups }) => groups.map((g) => g.members).filter(isMajority)).flat()
+    pointsOf(members, hashes).flatMap(({ groups }) => groups.map((group) => group.members).filter(isMajority))
+      .flat()
       .filter((id) => voters.has(id) && !minority.has(id)),
   );
   for (const { groups } of splits) {
-    const others = groups.filter((g) => !g.members.some((id) => trusted.has(id)));
+    const others = groups.filter((group) => !group.members.some((id) => trusted.has(id)));
     if (others.length === groups.length) continue;
-    for (const id of others.flatMap((g) => g.members)) if (!voters.has(id)) minority.add(id);
+    for (const id of others.flatMap((group) => group.members)) if (!voters.has(id)) minority.add(id);
   }
   // A difference without a majority is explained if the members that are not in the minority agree.
-  const open = splits.find(({ groups }) =>
-    groups.filter((g) => g.members.some((id) => !minority.has(id))).length > 1
+  const unexplained = splits.find(({ groups }) =>
+    groups.filter((group) => group.members.some((id) => !minority.has(id))).length > 1
   );
   const shown = decided[0] ?? splits[0];
-  if (open !== undefined) return { ...open, minority: [] };
-  const rest = [...voters].filter((id) => !minority.has(id));
-  return shown && { ...shown, minority: isMajority(rest) ? [...minority] : [] };
+  if (unexplained !== undefined) return { ...unexplained, minority: [] };
+  const agreeing = [...voters].filter((id) => !minority.has(id));
+  return shown && { ...shown, minority: isMajority(agreeing) ? [...minority] : [] };
 }
 
 /** Each point of the history, with the members grouped by the value that they report. */
@@ -55,8 +61,8 @@ function pointsOf(
   fingerprints: Fingerprints,
 ): readonly Omit<Divergence, "minority">[] {
   const all = members.flatMap(({ id }) => (fingerprints[id] ?? []).map((print) => ({ id, ...print })));
-  return [...Map.groupBy(all, ({ at }) => at)].map(([at, here]) => {
-    const groups = [...Map.groupBy(here, ({ is }) => is)]
+  return [...Map.groupBy(all, ({ at }) => at)].map(([at, reports]) => {
+    const groups = [...Map.groupBy(reports, ({ is }) => is)]
       .map(([is, same]) => ({ is, members: [...new Set(same.map(({ id }) => id))] }))
       .sort((a, b) => b.members.length - a.members.length);
     return { at, groups };
@@ -66,16 +72,19 @@ function pointsOf(
 /** The voters whose complete fingerprints link them to a majority of the voters. */
 export function provenEqual(voters: readonly string[], hashes: Fingerprints): readonly string[] {
   const complete = (id: string) => (hashes[id] ?? []).filter(({ partial }) => partial === undefined);
-  const agree = (a: string, b: string): boolean =>
-    complete(a).some((x) => complete(b).some((y) => x.at === y.at && x.is === y.is));
+  const agree = (one: string, other: string): boolean =>
+    complete(one).some(({ at, is }) => complete(other).some((hash) => hash.at === at && hash.is === is));
   return voters.filter((id) => {
     const linked = new Set([id]);
-    for (const one of linked) for (const other of voters) if (agree(one, other)) linked.add(other);
+    // The loop also visits the members that it adds.
+    for (const member of linked) {
+      for (const other of voters) if (agree(member, other)) linked.add(other);
+    }
     return linked.size >= quorumOf(voters.length, 0).needed;
   });
 }
 
-/** The usual case, which every observation asks about. */
+/** A fast path, because every observation compares the fingerprints. */
 function allAgree(fingerprints: Fingerprints): boolean {
   const values = new Map<string, string>();
   for (const { at, is } of Object.values(fingerprints).flat()) {
@@ -92,8 +101,8 @@ export function amongMembers(
 ): Divergence | undefined {
   if (divergence === undefined) return undefined;
   const stays = (id: string): boolean => members.some((m) => m.id === id);
-  const groups = divergence.groups.map((g) => ({ ...g, members: g.members.filter(stays) }))
-    .filter((g) => g.members.length > 0);
+  const groups = divergence.groups.map((group) => ({ ...group, members: group.members.filter(stays) }))
+    .filter((group) => group.members.length > 0);
   const minority = divergence.minority.filter(stays);
   const remains = divergence.minority.length > 0 ? minority.length > 0 : groups.length > 1;
   return remains ? { at: divergence.at, groups, minority } : undefined;

@@ -11,32 +11,33 @@ interface Listing {
   readonly members: readonly { readonly name: string; readonly urls: readonly string[] }[];
 }
 
-const firsts = ({ members }: Listing): readonly string[] => members.flatMap(({ urls }) => urls[0] ?? []);
+const firstUrls = ({ members }: Listing): readonly string[] => members.flatMap(({ urls }) => urls[0] ?? []);
 /** Without the scheme of etcd, and without the protocol of Ceph. */
-const bare = (url: string): string => url.replace(/^(?:[a-z]+:\/\/|v\d:)/, "").replace(/\/\d*$/, "");
+const withoutScheme = (url: string): string => url.replace(/^(?:[a-z]+:\/\/|v\d:)/, "").replace(/\/\d*$/, "");
 const json = (value: unknown): string => JSON.stringify(value, undefined, 2);
 
+function patroniSection(listing: Listing): string {
+  const urls = firstUrls(listing);
+  const protocol = /^(https?):/.exec(urls[0] ?? "")?.[1];
+  const head = protocol === undefined ? "zookeeper:" : `etcd3:\n  protocol: ${protocol}`;
+  const hosts = urls.map((url) => `    - "${withoutScheme(url)}"`).join("\n");
+  return `${head}\n  hosts:\n${hosts}`;
+}
+
 const FORMATS = {
-  text: (listing: Listing) => firsts(listing).join("\n"),
+  text: (listing: Listing) => firstUrls(listing).join("\n"),
   json: (listing: Listing) =>
-    json({ service: listing.service, endpoints: firsts(listing), members: listing.members }),
-  etcdctl: (listing: Listing) => firsts(listing).join(","),
-  "kube-apiserver": (listing: Listing) => `--etcd-servers=${firsts(listing).join(",")}`,
-  patroni: (listing: Listing) => {
-    const [section, protocol] = /^https?:/.exec(firsts(listing)[0] ?? "") === null
-      ? ["zookeeper", ""]
-      : ["etcd3", `  protocol: ${firsts(listing)[0]?.split(":")[0]}\n`];
-    return `${section}:\n${protocol}  hosts:\n${
-      firsts(listing).map((url) => `    - "${bare(url)}"`).join("\n")
-    }`;
-  },
-  zookeeper: (listing: Listing) => firsts(listing).map(bare).join(","),
+    json({ service: listing.service, endpoints: firstUrls(listing), members: listing.members }),
+  etcdctl: (listing: Listing) => firstUrls(listing).join(","),
+  "kube-apiserver": (listing: Listing) => `--etcd-servers=${firstUrls(listing).join(",")}`,
+  patroni: patroniSection,
+  zookeeper: (listing: Listing) => firstUrls(listing).map(withoutScheme).join(","),
   mon_host: ({ members }: Listing) =>
     `mon_host = ${members.map(({ urls }) => `[${urls.join(",")}]`).join(" ")}`,
   file_sd: ({ service, members }: Listing) =>
     json(
       members.map(({ name, urls }) => ({
-        targets: urls.slice(0, 1).map(bare),
+        targets: urls.slice(0, 1).map(withoutScheme),
         labels: { service, node: name },
       })),
     ),
@@ -71,19 +72,24 @@ export function endpointsText(
   format: EndpointFormat,
   addressOf: (node: string) => string | undefined,
 ): string | undefined {
-  const listed = members.filter((m) => m.role === "voter" && m.name !== "").map((m) => {
-    const remote = m.clientUrls.filter((url) => !LOCAL.test(bare(url)));
-    const address = addressOf(m.node ?? "");
-    const urls = remote.length > 0 || address === undefined
-      ? remote
-      : m.clientUrls.slice(0, 1).map((url) =>
-        url.replace(bare(url).replace(/:\d+$/, ""), address.includes(":") ? `[${address}]` : address)
-      );
-    return { name: m.node ?? m.name, urls };
-  }).sort((a, b) => a.name < b.name ? -1 : 1);
+  const listed = members.filter(({ role, name }) => role === "voter" && name !== "")
+    .map(({ node, name, clientUrls }) => ({
+      name: node ?? name,
+      urls: remoteUrls(clientUrls, addressOf(node ?? "")),
+    }))
+    .sort((one, other) => one.name < other.name ? -1 : 1);
   const isComplete = listed.length > 0 &&
     listed.every(({ urls: [url] }) => url !== undefined && (SCHEMES[format]?.test(url) ?? true));
   return isComplete ? `${FORMATS[format]({ service, members: listed })}\n` : undefined;
+}
+
+/** The URLs that other hosts can use. If there is none, the first one gets the node's address. */
+function remoteUrls(urls: readonly string[], address: string | undefined): readonly string[] {
+  const remote = urls.filter((url) => !LOCAL.test(withoutScheme(url)));
+  const [first] = urls;
+  if (remote.length > 0 || address === undefined || first === undefined) return remote;
+  const localHost = withoutScheme(first).replace(/:\d+$/, "");
+  return [first.replace(localHost, address.includes(":") ? `[${address}]` : address)];
 }
 
 /** One entry of `publish:`. */

@@ -1,12 +1,13 @@
 /**
- * What every script finds on its host, whatever the login there sets.
+ * The environment of every script, whatever the login on its host sets.
  *
  * @module
  */
 
 /**
- * Shell text in front of every script, so that a step finds what a look has found. `sudo` replaces PATH by its
- * `secure_path`, which has no /usr/local/bin on Red Hat's systems. Messages that are compared are in English.
+ * Shell text in front of every script, so that steps and checks find the same binaries. `sudo` replaces PATH with its
+ * `secure_path`, which lacks /usr/local/bin on Red Hat's systems. LC_ALL keeps the messages that Quorate parses in
+ * English.
  */
 export const VARIABLES =
   'export LC_ALL=C PATH="${PATH:+$PATH:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"';

@@ -55,7 +55,7 @@ export type Happening =
     readonly state: string;
     readonly quorum: Quorum;
     readonly ms: number;
-    /** By the name of each node: whether a change could be made there. Left out by versions that did not tell it. */
+    /** By node: whether Quorate could make a change there. Left out by earlier releases. */
     readonly manageable?: Readonly<Record<string, boolean>>;
     /** The number of voters that count as unhealthy because they are in maintenance. Left out: none. */
     readonly maintenance?: number;
@@ -110,11 +110,11 @@ export type Happening =
   | { readonly event: "stabilizing"; readonly ms: number }
   | { readonly event: "refused"; readonly refusals: readonly Refusal[] }
   | { readonly event: "quorumLost"; readonly refusal: Refusal }
-  /** The service's lease is ours; the token grows with each taking. */
+  /** This manager holds the service's lease. The token rises each time that the lease is taken. */
   | { readonly event: "leased"; readonly token: string }
-  /** The lock's etcd is this service itself and does not answer: the node locks alone decide. */
+  /** The lease is stored in this very service, which does not answer. Only the node locks protect the run. */
   | { readonly event: "leaseless"; readonly why: string }
-  /** Another manager is at work: this one leaves quietly. */
+  /** Another manager is active, so this run ends without an alert. */
   | { readonly event: "yielded"; readonly holder: string }
   | {
     readonly event: "runEnded";
@@ -148,8 +148,8 @@ export const outageAfter = (
 ): Refusal | undefined => outage ?? (state === "lost" && verdict !== "refused" ? before : undefined);
 
 /**
- * How a step failed: what became of its command; or the command ended well, and what the step is for is not so; or what was
- * waited for did not come true, or its service ended.
+ * How a step failed. The first four are results of its command. With the next two, the command succeeded without the
+ * declared effect. The last two end a wait.
  */
 type FailureCause =
   | "exited"
@@ -161,7 +161,7 @@ type FailureCause =
   | "notTrueInTime"
   | "serviceEnded";
 
-/** Why a step failed: what was run where, what it said, what to do now. */
+/** A failed step: its node, its command, its output, and what the operator can do. */
 export interface Failure {
   readonly on: string;
   /** `what` as data. */

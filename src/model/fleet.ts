@@ -1,7 +1,6 @@
 /**
- * The outside world as the engine sees it: nodes that run shell scripts. SSH implements these interfaces for real
- * hosts (`src/ssh`), and a simulator can implement them for hosts that exist only in memory; nothing above knows
- * which one it talks to.
+ * The interfaces through which the engine runs shell scripts on nodes. `src/ssh` implements them for real hosts, and
+ * `src/sim` for simulated ones.
  *
  * @module
  */
@@ -20,9 +19,9 @@ export interface Trouble {
   readonly unblock: string;
 }
 
-/** What became of one script on one node. A `Fleet` never throws for these: bad luck is a value. */
+/** The result of one script on one node. A `Fleet` returns failures, and does not throw them. */
 export type Reply = Outcome & {
-  /** The command that this is about, where it is not the step's own: the one on another node that gives its input. */
+  /** Set if this is the result of the command on another node that supplies the step's input. */
   readonly of?: { readonly on: string; readonly text: string };
 };
 type Outcome =
@@ -32,7 +31,7 @@ type Outcome =
     readonly code: number;
     readonly stdout: Uint8Array;
     readonly stderr: Uint8Array;
-    /** What a person does on the management node, where that one failed and not the node. */
+    /** Set if the management node has failed, not the node: what the operator has to do there. */
     readonly here?: string;
   }
   /** It was ended on the node when its deadline passed. */
@@ -42,10 +41,7 @@ type Outcome =
   /** The connection went away after the script was sent: whether it ran is unknown (S13: observe, then decide). */
   | { readonly kind: "lost"; readonly detail: string };
 
-/**
- * What a script is for: the step, and what that declares to do. A real node needs neither; a simulated one takes the
- * declared effect where it does not know the command.
- */
+/** The step of a script, and its declared effect. A simulated node applies that effect if it does not know the command. */
 export interface About {
   readonly step: string;
   readonly effect: { readonly does: string };
@@ -54,7 +50,7 @@ export interface About {
 /** A shell on a node that holds a lock for as long as its connection lives (S20). */
 export interface Session {
   readonly node: string;
-  /** What stood in the lock before it was taken: the last holder's word that it let go, or nothing. */
+  /** The line in the lock file before this session took it; empty if there was none. */
   readonly found: string;
   /** False as soon as the connection is known to be gone; the lock may then be somebody else's. */
   readonly held: boolean;
@@ -73,8 +69,8 @@ export interface Session {
     },
   ): Promise<Reply>;
   /**
-   * The agent that holds the lock has answered within the last `withinMs`, or answers now. It lets the lock go only long
-   * after it has heard the last of its manager.
+   * Whether the agent that holds the lock has answered within the last `withinMs`, or answers now. The agent keeps the lock
+   * much longer than that after its last contact.
    */
   alive(withinMs: number): Promise<boolean>;
   close(): Promise<void>;
@@ -103,7 +99,7 @@ export interface Dialog {
   close(): void;
 }
 
-/** All nodes of a config. One connection a node is opened at first use and kept until `close`. */
+/** All nodes of a config. Each node gets one connection at its first use, which stays open until `close`. */
 export interface Fleet {
   /** Forgets failed lookups and the known host keys. Open connections stay. */
   renew?(): void;

@@ -63,10 +63,10 @@ const NUMBER = /^(?:0|[1-9]\d{0,14})$/;
 
 /** Why these hosts cannot be written as an inventory. */
 function flawOf(format: InventoryFormat, hosts: readonly InventoryHost[]): string | undefined {
-  const odd = hosts.find(({ id }) => !HARMLESS.test(id));
-  if (odd !== undefined) {
-    return `the id of ${odd.node.name}, ${
-      JSON.stringify(odd.id)
+  const unsafe = hosts.find(({ id }) => !HARMLESS.test(id));
+  if (unsafe !== undefined) {
+    return `the id of ${unsafe.node.name}, ${
+      JSON.stringify(unsafe.id)
     }, has characters that Ansible could evaluate; rename that member`;
   }
   const needsNumber = [format.hostname, ...Object.values(format.vars)].flatMap(placeholdersIn).includes(
@@ -76,9 +76,10 @@ function flawOf(format: InventoryFormat, hosts: readonly InventoryHost[]): strin
   if (unnumbered !== undefined) {
     return `\`inventory:\` uses {number}, but the id of ${unnumbered.node.name}, ${unnumbered.id}, does not end in a number; change either`;
   }
-  const twice = (key: (host: InventoryHost) => string) =>
+  const findDuplicate = (key: (host: InventoryHost) => string) =>
     [...Map.groupBy(hosts, key)].find(([, same]) => same.length > 1);
-  const [name, same] = twice((host) => hostnameOf(format, host)) ?? twice(({ id }) => id) ?? [];
+  const [name, same] = findDuplicate((host) => hostnameOf(format, host)) ?? findDuplicate(({ id }) => id) ??
+    [];
   return same &&
     `${same.map(({ node }) => node.name).join(" and ")} would both be ${name} in the inventory; ` +
       "give each its own id and `inventory.hostname`";

@@ -49,18 +49,17 @@ export function toEqualLists(
   );
   const restart =
     `give all members the same list, that of the leader, with the same spelling of each address. Restart ${oneAtATime()}`;
+  if (strangers.length === 0) {
+    return { strangers, advice: `all members follow the same leader, so ${restart}` };
+  }
+
   const names = strangers.join(", ");
-  return {
-    strangers,
-    advice: strangers.length === 0
-      ? `all members follow the same leader, so ${restart}`
-      : `${names} may belong to another cluster than ${own}. Before you change any list, write a new value through ${
-        largestGroup[0]?.[0]
-      }, ` +
-        `and read it through ${names}. If the value arrives, ${restart}. If it does not, and ${own} should have your data, ${
-          movingDataAside(names)
-        }`,
-  };
+  const writer = largestGroup[0]?.[0];
+  const advice = `${names} may belong to another cluster than ${own}. ` +
+    `Before you change any list, write a new value through ${writer}, and read it through ${names}. ` +
+    `If the value arrives, ${restart}. ` +
+    `If it does not, and ${own} should have your data, ${movingDataAside(names)}`;
+  return { strangers, advice };
 }
 
 /** Refuses if two trusted member lists differ. */

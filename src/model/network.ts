@@ -46,31 +46,42 @@ export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem,
 
 /** What opens these paths. */
 export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): string {
-  const blocked = all.filter((p) => !p.onlyLarge);
-  const lossy = new Set(all.filter((p) => p.onlyLarge).map((p) => [p.from, p.to].sort().join(" and ")));
-  const own = blocked.filter((p) => p.configured === undefined);
-  const recorded = Map.groupBy(blocked.filter((p) => p.configured !== undefined), (p) => p.to);
-  return [
-    ...[...recorded].map(([to, paths]) => {
-      const each = (of: (path: Path) => string | undefined): string => [...new Set(paths.map(of))].join(", ");
-      const reroute = `make ${each((p) => hostAndPort(p.address, p.port))} lead to ${to} from ${
-        each((p) => p.from)
-      }`;
-      const advertise = `let ${to} advertise ${each((p) => p.configured)}, which needs a restart`;
-      const isLoopback = paths.every(({ address }) => /^(localhost$|127\.|::1$)/.test(address));
-      return [...isLoopback ? [] : [reroute], ...mayRestart ? [advertise] : []].join(", or ");
-    }),
-    ...own.length === 0 ? [] : [openPorts(own)],
-    ...lossy.size === 0
-      ? []
-      : [`correct the MTU or the packet filter between ${[...lossy].join(", and between ")}`],
-  ].filter((advice) => advice !== "").join("; ");
+  const blocked = all.filter((path) => !path.onlyLarge);
+  const toAdvertised = blocked.filter((path) => path.configured !== undefined);
+  const toConfigured = blocked.filter((path) => path.configured === undefined);
+  const lossyPairs = new Set(
+    all.filter((path) => path.onlyLarge).map(({ from, to }) => [from, to].sort().join(" and ")),
+  );
+
+  const advice = [...Map.groupBy(toAdvertised, ({ to }) => to)].map(([to, paths]) =>
+    advertisedAddressAdvice(to, paths, mayRestart)
+  );
+  if (toConfigured.length > 0) advice.push(openPorts(toConfigured));
+  if (lossyPairs.size > 0) {
+    advice.push(`correct the MTU or the packet filter between ${[...lossyPairs].join(", and between ")}`);
+  }
+  return advice.filter((text) => text !== "").join("; ");
+}
+
+/** The member list has another address for the node `to` than the config, and that address cannot be reached. */
+function advertisedAddressAdvice(to: string, paths: readonly Path[], mayRestart: boolean): string {
+  const listOf = (field: (path: Path) => string | undefined): string =>
+    [...new Set(paths.map(field))].join(", ");
+  const endpoints = listOf(({ address, port }) => hostAndPort(address, port));
+  const sources = listOf(({ from }) => from);
+  const configured = listOf((path) => path.configured);
+  const isLoopback = paths.every(({ address }) => /^(localhost$|127\.|::1$)/.test(address));
+  const choices: string[] = [];
+  if (!isLoopback) choices.push(`make ${endpoints} lead to ${to} from ${sources}`);
+  if (mayRestart) choices.push(`let ${to} advertise ${configured}, which needs a restart`);
+  return choices.join(", or ");
 }
 
 /** "open TCP port 2380 and 2379 of n4 for n1, n2". */
 function openPorts(blocked: readonly Path[]): string {
   const targets = [...Map.groupBy(blocked, (p) => p.to)].map(([to, paths]) => {
-    const [ports, sources] = [new Set(paths.map((p) => p.port)), new Set(paths.map((p) => p.from))];
+    const ports = new Set(paths.map(({ port }) => port));
+    const sources = new Set(paths.map(({ from }) => from));
     return `TCP port ${[...ports].join(" and ")} of ${to} for ${[...sources].join(", ")}`;
   });
   return `open ${targets.join(", and ")}`;
@@ -102,8 +113,8 @@ function countOf(members: readonly Member[], blocked: readonly BlockedPath[]): Q
   const broken = cuts.filter((p) => p.bridged !== true);
   const canLead = healthy.some((a) => healthy.filter((b) => !isCut(broken, a, b)).length >= quorum.needed);
   const margin = largestGroup(healthy, cuts) - quorum.needed;
-  const spare = votersWithLargeWrites(voters, healthy, cuts) - quorum.needed;
-  return { ...quorum, margin: Math.min(spare, canLead ? Math.max(0, margin) : margin) };
+  const largeWriteMargin = votersWithLargeWrites(voters, healthy, cuts) - quorum.needed;
+  return { ...quorum, margin: Math.min(largeWriteMargin, canLead ? Math.max(0, margin) : margin) };
 }
 
 /**
@@ -121,8 +132,8 @@ function votersWithLargeWrites(
   return Math.min(...candidates.map((from) => healthy.filter((to) => !isCut(lossy, from, to)).length));
 }
 
-const isCut = (cuts: readonly Path[], a: string, b: string): boolean =>
-  cuts.some(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+const isCut = (cuts: readonly Path[], one: string, other: string): boolean =>
+  cuts.some(({ from, to }) => (from === one && to === other) || (from === other && to === one));
 
 /** The size of the largest set of these nodes without a cut between any two of them. */
 function largestGroup([first, ...rest]: readonly string[], cuts: readonly Path[]): number {

@@ -1,23 +1,25 @@
 /**
- * What one look at one node says about one service. Every value comes from the node check (`src/node`), parsed;
- * what could not be read is `unknown`, never a default.
+ * The facts that one check of a node reports about one service (`src/node`). A value that could not be read is `unknown`,
+ * never a default.
  *
  * @module
  */
 import type { Trouble } from "./fleet.ts";
-import type { Problem } from "./problem.ts";
-import type { IsStrict } from "./refusal.ts";
-import type { Position } from "./position.ts";
 import type { Tri } from "./tri.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
+import type { Fingerprint, Identity, RecordedMember, ServiceView } from "./service_view.ts";
+import type { Notice } from "./notice.ts";
+
+export * from "./notice.ts";
+export type * from "./service_view.ts";
 
 /** A host of the config. */
 export interface HostNode {
   readonly name: string;
-  /** Where SSH goes. */
+  /** The name or address for SSH. */
   readonly host: string;
-  /** The service's own network: peer and client URLs are made of it. */
+  /** The address in the member's peer and client URLs. */
   readonly address: string;
   readonly labels: Readonly<Record<string, string>>;
   /** Set for a host that the config no longer has (S17): the name that it had there. */
@@ -26,13 +28,7 @@ export interface HostNode {
   readonly formerId?: string;
 }
 
-/** Which member of which cluster: both ids as the service prints them (etcd: lower-case hex). */
-export interface Identity {
-  readonly clusterId: string;
-  readonly memberId: string;
-}
-
-/** Where data was when an identity was written down (S3): `src/node/mount_proof.ts` compares it with what is there later. */
+/** The location of a member's data (S3). `src/node/mount_proof.ts` compares a recorded one with the present one. */
 export interface DataPlace {
   readonly dataPath: string;
   /** `stat -f -c %i`: the id of the file system that holds the data directory. Some file systems give the device's number. */
@@ -72,19 +68,19 @@ export interface RosterEntry {
   readonly otherDisks?: readonly MountedDisk[];
 }
 
-/** What Quorate leaves on a node at the first healthy sight of a member (S3). */
+/** The mark that Quorate writes on a node when it first finds a healthy member there (S3). */
 export interface Latch extends Identity, DataPlace {
   /** The voters' nodes when the latch was written: evidence of the size of a cluster that does not answer. */
   readonly voters: readonly string[];
   readonly roster?: readonly RosterEntry[];
   /**
-   * Clusters of this service that a person gave up for this one (S19), by `recover` or `restore`: what is left of them
-   * is fenced and set aside wherever it turns up.
+   * The clusters that `recover` or `restore` has replaced with this one (S19). Their members are retired wherever they
+   * appear.
    */
   readonly former?: readonly string[];
   /**
-   * The latch was written by version 0.1.0, which had no `mount`, or before the log was moved to another directory; or a
-   * fence beside it was broken off, and the member runs on. It is written again once the member's data is seen.
+   * The latch must be written again: it is from version 0.1.0, which recorded no `mount`, or the log has moved, or an
+   * interrupted fence has left the member running.
    */
   readonly outdated?: true;
 }
@@ -140,182 +136,12 @@ export interface DataFacts {
   readonly why?: string;
 }
 
-/** A member as a service's own record names it. */
-export interface RecordedMember {
-  readonly id: string;
-  /** Empty: it was registered and never started (S25). */
-  readonly name: string;
-  readonly role: "voter" | "learner" | "observer";
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-}
-
-/**
- * A summary of a member's data at one point of the replicated history. Members that report the same `at` must report the same
- * `is`; otherwise their data has diverged (S27). Both texts are shown to operators.
- */
-export interface Fingerprint {
-  /** The point in the history, such as `index 32`. */
-  readonly at: string;
-  /** The data at that point, such as `revision 22`. */
-  readonly is: string;
-  /** The two parts may have been read a moment apart. A difference proves nothing, and only starts a thorough comparison. */
-  readonly approximate?: true;
-  /** Why it does not cover all data. A difference counts, but equality does not prove that two members belong together. */
-  readonly partial?: string;
-}
-
-/** Why a member that runs, and may answer reads, does not count as a voter (S5). */
-export interface WriteFault {
-  /** A clause about the member, such as "its transaction log does not grow". */
-  readonly why: string;
-  /** What an operator has to do. Left out: a restart helps. */
-  readonly fix?: string;
-}
-
-/** What the service on one node says, heard on that node: a vantage of its own. */
-export interface ServiceView {
-  /** Its own claim of who it is. */
-  readonly identity: Identity | undefined;
-  /** S5, first signal: a linearizable read through this member. */
-  readonly linearizable: Tri;
-  /** S5, second signal: its local status answers and names a leader. */
-  readonly local: Tri;
-  /**
-   * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed out or
-   * cannot be parsed is `unknown`. Left out: `yes` if the member reported its `identity` and no `leaderId`, and `local` is `no`.
-   */
-  readonly leaderless?: Tri;
-  /**
-   * Quorate lacks something to query the running member, such as a login: what an operator has to do. A clause without its full stop.
-   * Such a member is neither restarted nor replaced, so leave this out after a mere timeout.
-   */
-  readonly toQuery?: string;
-  /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
-  readonly missingPathOption?: string;
-  /**
-   * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and
-   * the member's own answer has to do.
-   */
-  readonly durable?: Tri;
-  /**
-   * For a service whose proof of the quorum involves no write. `probe`: `durable` is the result of a write that a majority must
-   * commit. `index`: nothing is written, so the member counts for the margin only if it has reached the leader's index.
-   */
-  readonly storageProof?: "probe" | "index";
-  /** The member list that it gave; `linearizable` says whether it may be taken for the truth (S2). */
-  readonly members: readonly RecordedMember[] | undefined;
-  /**
-   * Ids of the members that made up the quorum when `linearizable` was answered with yes, where one such read speaks for all of
-   * them. Theirs may then be `unknown`. Left out: each member reads for itself.
-   */
-  readonly inQuorum?: readonly string[];
-  /**
-   * This member itself, if it is a learner that no command has registered, and that no member list names. It counts as a member
-   * while the quorum is held, until the list has its id.
-   */
-  readonly learner?: RecordedMember;
-  /** By member id: members that this one knows to be unable to acknowledge or serve a write, itself included. */
-  readonly writeFaults?: Readonly<Record<string, WriteFault>>;
-  /** It was not asked for a linearizable read, since another member reads for all; see `check` of a plugin's service. */
-  readonly couldRead?: true;
-  readonly leaderId: string | undefined;
-  readonly role: "voter" | "learner" | "observer" | undefined;
-  /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
-  readonly term: bigint | undefined;
-  readonly index: bigint | undefined;
-  /** S32: what the quorum has committed. It counts only if `linearizable` is `yes`. Left out: a rollback is not noticed. */
-  readonly committed?: Position;
-  readonly fingerprints?: readonly Fingerprint[];
-  readonly version: string | undefined;
-  /** For `status` only. No quota: the database has no limit. */
-  readonly database?: { readonly bytes: number; readonly quotaBytes?: number };
-  /** NOSPACE, CORRUPT … */
-  readonly alarms: readonly string[];
-  /** One member, localhost URLs only, nothing ever written (S1). */
-  readonly pristine: Tri;
-  /** Its data has never listed another member, not even a removed one. `unknown`: it lists none now, and its data could not be read. */
-  readonly alwaysAlone?: true | "unknown";
-  /** It has never been in a quorum, so its cluster id may be a provisional one. Only changes the advice of S3. */
-  readonly neverJoined?: true;
-  /** What was said instead of an answer. */
-  readonly trouble: string | undefined;
-}
-
-/** The lock of a service on a node (S20) that nobody held when the node was looked at. */
+/** A node lock (S20) that was free during the check. */
 interface FreeLock {
-  /** What the last holder left in it; empty where nobody has held it since the node was booted. */
+  /** The line that the last holder wrote into it; empty if nobody has held it since the boot. */
   readonly line: string;
   /** For how long it had been free, by the node's own clock. */
   readonly freeMs: number;
-}
-
-/** Only the notices of custom plugins and tests may leave out their certainty, which is then unknown. */
-type StatedCertainty = IsStrict extends true ? Required<Pick<Problem, "certainty">>
-  : Pick<Problem, "certainty">;
-
-/** A condition that a check has found, such as a disk that fills. The assessment turns it into a warning, and judges its advice. */
-export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
-  readonly code:
-    | "disk"
-    | "certificate"
-    | "clock"
-    | "alarm"
-    | "version"
-    | "reach"
-    | "network"
-    | "client"
-    | "unit"
-    | "tool"
-    | "spare"
-    | "maintenance"
-    | "zone"
-    | "zonesSurvived"
-    | "aside"
-    | "identity"
-    /** The cluster works, but would find no quorum after a stop of all members. `init` and `audit` report it too. */
-    | "coldStart"
-    | "backup";
-  readonly text: string;
-  /** Nothing is wrong: only `--verbose` shows it. */
-  readonly minor?: true;
-  /** The node only passes on what the service reports, so the fault may be on another host. */
-  readonly relayed?: true;
-  /** The whole service refuses writes until a person has acted. */
-  readonly alarm?: Alarm;
-  /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
-  readonly cure?: string;
-  /** The acknowledged writes that `cure` may discard, as a noun phrase. Left out: unknown. */
-  readonly loses?: string;
-  /** The certificate that the notice is about. */
-  readonly expiry?: Expiry;
-  /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */
-  readonly nearby?: readonly Pick<Expiry, "path" | "untilMs">[];
-  /** For `spare`: the node that a spare replaces, or has replaced. */
-  readonly about?: string;
-}
-
-/** An expiry is reported this long before. */
-export const EXPIRY_WARNING_MS = 30 * 86_400_000;
-
-export interface Expiry {
-  readonly path: string;
-  readonly use: "ca" | "server" | "peer" | "client";
-  /** In milliseconds since 1970. */
-  readonly untilMs: number;
-  /** By the node's clock. `expiring`: an operator has to act within 30 days. */
-  readonly state: "valid" | "expiring" | "expired";
-  /** The service has a signer. */
-  readonly managed: boolean;
-}
-
-interface Alarm {
-  /** The service's own word: NOSPACE, CORRUPT … */
-  readonly name: string;
-  /** What a person has to do, with the commands. */
-  readonly unblock: string;
-  /** These commands as a script that root can run on this node. Left out: they need an operator's judgment. */
-  readonly script?: string;
 }
 
 /** Data that was set aside on a node (S14), by the name that it was given then. */
@@ -323,7 +149,7 @@ export interface Aside extends Identity {
   readonly path: string;
   /** When, in UTC, e.g. `20260101T120000Z`: sorts by age. */
   readonly at: string;
-  /** The member id is a name, without what is no letter and no digit, and names can be given again. */
+  /** The member id is a reusable name, of which the path has only the letters and digits. */
   readonly named?: true;
 }
 
@@ -362,11 +188,11 @@ export interface LogEnd {
 export interface NodeFacts {
   readonly node: string;
   readonly reached: boolean;
-  /** Why it was not. */
+  /** Why the node was not reached. */
   readonly trouble: Trouble | undefined;
-  /** It was not reached, and yet let us in: its answer did not come, or not whole. */
+  /** The login succeeded, but the check returned no complete answer. */
   readonly heard?: true;
-  /** The login has no root rights: it can look, and change nothing. */
+  /** The login is not root's, so Quorate can check the node but not change it. */
   readonly notRoot?: true;
   readonly unit: UnitFacts;
   /** Why that unit is not the service's own, as a clause. */
@@ -398,19 +224,19 @@ export interface NodeFacts {
    * without data. `unproven`: an operator may have restored it.
    */
   readonly impostor?: "empty" | "unproven";
-  /** What was seen to lie aside, the oldest first. */
+  /** The data that was set aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";
   /** Only read for a service that has `newIds`. */
   readonly machine?: Machine;
   readonly intent: Intent | "none" | "unknown";
-  /** Marked before its first start as `new`; where the data then was. */
+  /** Where the data was when a bootstrap first started the member. */
   readonly started: DataPlace | "none" | "unknown";
-  /** Quorate itself fenced this node: the mask on the unit is ours. */
+  /** Quorate has fenced this node. */
   readonly fenced: Tri;
   /** The fence is that of a `provision` command which has not succeeded yet. */
   readonly provisioning?: true;
-  /** It has not joined yet, as far as is written there, and its unit is enabled only then. */
+  /** The node has the mark of an unfinished join. Its unit is enabled only after the join. */
   readonly joining?: true;
   /** The name that the node's member has in place of the configured one (`member_name.ts`). */
   readonly newName?: string;
@@ -418,7 +244,10 @@ export interface NodeFacts {
   readonly sharesProcess?: true;
   /** The node has the id of a lost member. */
   readonly tookOver?: Succession;
-  /** It was fenced because this node was to begin again (S19): whether it has, that node's latch tells. */
+  /**
+   * A recovery has fenced the node (S19). This names the node of the new cluster, whose latch shows whether the recovery
+   * finished.
+   */
   readonly decider?: string | undefined;
   readonly lock: FreeLock | "held" | "unknown";
   readonly view: ServiceView | undefined;
@@ -430,7 +259,7 @@ export interface NodeFacts {
   readonly newestLog?: { readonly first: bigint; readonly last: bigint };
   /** The member list on its disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
   readonly storedMembers?: readonly RecordedMember[];
-  /** Keys of the service's own configuration as they stand on the node, for `repairConfig`. */
+  /** The service's own settings on the node, for `repairConfig`. */
   readonly settings: Readonly<Record<string, string>> | undefined;
   /** What else the plugin has read there, in a type of its own (`PluginDetails`). */
   readonly details?: object | undefined;

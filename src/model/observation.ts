@@ -1,5 +1,5 @@
 /**
- * One observation of one service: every node's own view, compared, and the member record that follows from them.
+ * An observation of a service: the facts of all its nodes, and the member list that follows from them.
  *
  * @module
  */
@@ -20,18 +20,18 @@ import type { Counters, Stability } from "./stability.ts";
 import type { Tri } from "./tri.ts";
 import type { ClientRecord } from "./clients.ts";
 
-/** A member of the record, joined with what is known of it. */
+/** An entry of the member list, with its node and its health. */
 export interface Member {
   /** The service's own id, as text: etcd ids are 64-bit. */
   readonly id: string;
   readonly name: string;
-  /** The node of the config that it is, where that is proven (S3). */
+  /** Its node in the config, if that is proven (S3). */
   readonly node: string | undefined;
   readonly role: "voter" | "learner" | "observer";
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly leader: boolean;
-  /** S5: healthy needs both signals; `unknown` when nobody who could tell was heard (S4). */
+  /** S5: `healthy` needs both signals. `unknown`: neither its node nor a peer could report its state (S4). */
   readonly health: "healthy" | "unhealthy" | "unknown";
   /** A learner that is in sync in this very observation. */
   readonly caughtUp: Tri;
@@ -52,7 +52,7 @@ export interface Observation {
   readonly service: string;
   /** The manager's monotonic clock, in milliseconds. */
   readonly at: number;
-  /** The member record. The truth when `quorum.state` is "held", otherwise evidence or empty (S2). */
+  /** The member list. It is trusted only while `state` is `held` (S2). */
   readonly members: readonly Member[];
   readonly clusterId: string | undefined;
   readonly state: "held" | "lost" | "never-formed" | "unknown";
@@ -61,7 +61,7 @@ export interface Observation {
   readonly quorum: Quorum;
   /** Every node of the config, by name. */
   readonly nodes: Readonly<Record<string, NodeFacts>>;
-  /** What contradicts itself (S3) or could not be seen: any of these stops every change. */
+  /** Contradictions between the nodes (S3), and facts that are missing. Each forbids every change. */
   readonly conflicts: readonly Refusal[];
   /** S27. Left out: no difference was found in the members' data. */
   readonly divergence?: Divergence;
@@ -95,7 +95,7 @@ export interface Divergence {
   readonly minority: readonly string[];
 }
 
-/** What a run wants: fixed at its start (S21). */
+/** The state that the config asks for. It is fixed at the start of a run (S21). */
 export interface Target {
   readonly service: string;
   /** Desired members, in config order. */
@@ -111,7 +111,7 @@ export interface Target {
   readonly policy: Policy;
 }
 
-/** How careful and how patient; durations in milliseconds. */
+/** `policy:` of a service. Durations are in milliseconds. */
 export interface Policy {
   readonly stabilizeMs: number;
   readonly deadAfterMs: number;
@@ -133,11 +133,11 @@ export interface Policy {
   /** How long a member must be down before a spare replaces it, and how many are replaced in 24 hours. */
   readonly replaceAfterMs?: number;
   readonly replaceLimit?: number;
-  /** S10. */
+  /** S10: one edit of the config may replace all members. */
   readonly moveAll: boolean;
   /** S1: the key `existing` of the service. The cluster may have no latches, and is never bootstrapped. */
   readonly existing?: true;
-  /** S17. */
+  /** S17: a member may be removed although the config lacks its host. */
   readonly removeUnfenced: boolean;
   /** S17: the config itself says `removeUnfenced: false`, so Quorate contacts no former host. */
   readonly onlyListedHosts?: true;
@@ -147,9 +147,9 @@ export interface Policy {
   readonly restartAfterMs?: number;
   /** `policy.startCheck: false`: a planned stop has no restart preflight (S12). */
   readonly skipStartCheck?: true;
-  /** Failed tries of one change, over several runs, before they are reported and the next ones are rare. */
+  /** After this many failed tries of one change, Quorate sends an alert, and tries less often. */
   readonly repairTries: number;
-  /** How long a host, or all of them, must have been out of reach before people are told. */
+  /** How long a host must be unreachable before Quorate sends an alert. */
   readonly alertAfterMs: number;
   readonly upgrade?: {
     /** An upgrade stops before its last member (S23). Left out: the last member is upgraded, too. */
@@ -163,7 +163,7 @@ export interface Policy {
 export interface Memory {
   /** The cluster that this manager once saw formed (S1). */
   readonly clusterId?: string;
-  /** Clusters that were given up for another one (S19): none of them is this service any more. */
+  /** The clusters that a recovery has replaced (S19). */
   readonly former?: readonly string[];
   /** The members' data differed at the last comparison, so the next run compares it thoroughly again (S27). */
   readonly diverged?: true;
@@ -241,8 +241,6 @@ export interface Removals {
   readonly votersAtStart: number;
 }
 
-// ---- questions that many ask -------------------------------------------------------------------------------------
-
 export const voters = (seen: Observation): readonly Member[] =>
   seen.members.filter((member) => member.role === "voter");
 export const memberOn = (seen: Observation, node: string): Member | undefined =>
@@ -255,8 +253,8 @@ export const takesPart = (member: Member): boolean =>
 /** Registered and never started (S25). */
 export const neverStarted = (member: Member): boolean => member.name === "";
 /**
- * A latch says where the data lies, who this member is, and who all the voters are now. A voter that matches no node may be
- * on one that the latch still names, as where the config has a wrong host for it.
+ * Whether the latch has the present ids and voters. It may name further nodes, because a voter matches no node if the
+ * config has a wrong host for it.
  */
 export function latchHolds(latch: Latch, member: Member, seen: Observation): boolean {
   const all = voters(seen);
@@ -265,12 +263,12 @@ export function latchHolds(latch: Latch, member: Member, seen: Observation): boo
     latch.voters.length <= all.length &&
     named.every((name) => latch.voters.includes(name));
 }
-/** Clusters that were given up for another one, as the latches of that one say (S19). */
+/** The clusters that a recovery has replaced, according to the latches (S19). */
 export const formerClusters = (nodes: Observation["nodes"]): ReadonlySet<string> =>
   new Set(
     Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.former ?? []),
   );
-/** How a person calls it: its node, else its name, else its id. */
+/** The name of a member in messages: its node, or else its name and id. */
 export const memberText = (member: Member): string =>
   member.node ?? (member.name === "" ? `member ${member.id}` : `${member.name} (${member.id})`);
 /** What a playbook gets to write the steps of a change. */

@@ -24,22 +24,22 @@ export interface CheckResult {
   readonly lacking?: Readonly<Record<string, Refusal>>;
   /** The connections that the network check has tried (S28). */
   readonly testedPaths?: readonly TestedPath[];
-  /** The wall clock of the look, milliseconds since 1970. */
+  /** The wall clock of the check, in milliseconds since 1970. */
   readonly wallMs: number;
 }
 
 export interface PlannedStep {
   readonly id: string;
   readonly title: string;
-  /** The node that it runs on as far as can be told now, or "management". */
+  /** The node on which it is expected to run, or "management". */
   readonly on: string;
   /** One word for what it does ("registersLearner", "nothing", "waits", …). */
   readonly effect: string;
   /** The exact command; a value that does not exist yet stands as `<id of n4>`. */
   readonly command?: string;
-  /** The same for a shell on that node, late values as shell expressions, functions that it calls included. */
+  /** The command for an operator's shell: it includes its functions, and computes its late values. */
   readonly runbook?: string;
-  /** Where a person types that, if it is elsewhere: `apply` itself looks at all nodes. */
+  /** The node on which an operator runs `runbook`, if that differs from `on`. */
   readonly runbookOn?: string;
   /** Why doing it twice is safe: "unless n4 is recorded", "idempotent". */
   readonly guard?: string;

@@ -91,7 +91,7 @@ const IMPLIED = {
   unreachable: hostUp,
   reachedByOthers: hostUp,
   reachesNobody: ({ nodes }) => nodes.flatMap((node) => hostUp({ node })),
-  memberSilent: (r) => r.node === undefined ? works(r) : hostUp({ node: r.node }),
+  memberSilent: ({ node, member }) => node === undefined ? works({ member }) : hostUp({ node }),
   unreadable: ({ node, what }) => [{ kind: "readable", node, what }],
   lacksPrograms: ({ node, programs }) => [{ kind: "installed", node, programs }],
   diskReadOnly: ({ node }) => [{ kind: "diskWritable", node }],

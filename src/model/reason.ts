@@ -1,9 +1,6 @@
 /**
- * Why something is refused, as data: what a program judges by, and what alerts tell two troubles apart by. The text beside
- * it says the same to a person, and can be reworded at any time.
- *
- * Names, ids and places are text; counts and times are numbers. So a trouble stays the same one while only its numbers
- * change.
+ * The reason of a refusal, as data. Rules and alerts use it instead of the text, which may be reworded. Names, ids and
+ * paths are strings; counts and times are numbers. A problem keeps its identity while only its numbers change.
  *
  * @module
  */
@@ -20,7 +17,7 @@ export interface Reasons {
     readonly node: string;
     readonly what: "data" | "owner" | "latch" | "marks" | "processes";
   };
-  /** None of these nodes answers, and they are all that the service has: it may be this machine's own network. */
+  /** No node of the service answers, so the fault may be in the management node's network. */
   readonly reachesNobody: { readonly nodes: readonly string[] };
   /** The login on the node works, and has no root rights. */
   readonly notRoot: { readonly node: string };
@@ -51,9 +48,9 @@ export interface Reasons {
   readonly clientCannotConnect: Readonly<Record<never, never>>;
   /** Units that use the service have failed. */
   readonly clientFailed: Readonly<Record<never, never>>;
-  /** The config names no such host, so nobody can look at it or fence it. */
+  /** The config lacks this host, so Quorate can neither check nor fence it. */
   readonly notInConfig: { readonly node: string; readonly cluster?: string | undefined };
-  /** A person named a host that is no node of the config and was no voter. */
+  /** The operator has named a host that is neither in the config nor a voter. */
   readonly noSuchHost: { readonly node: string };
 
   // ---- whose data and processes these are ------------------------------------------------------------------------------
@@ -70,7 +67,7 @@ export interface Reasons {
   readonly runs: { readonly node: string; readonly cluster?: string | undefined };
   /** Something answers at the service's address on the node, and no process of the service runs there. */
   readonly answers: { readonly node: string };
-  /** A service answers that was never latched as this one, and is on too few of the desired nodes. */
+  /** A cluster without latches answers, but on too few of the desired nodes. */
   readonly notThisService: { readonly nodes: readonly string[]; readonly cluster?: string | undefined };
   /** This manager has seen the service formed, or the config says that it exists, and no host shows a trace of it. */
   readonly vanished: { readonly cluster?: string };
@@ -110,11 +107,11 @@ export interface Reasons {
   };
   /** The cluster lacks writes that it had committed when `counter` had the value `committed`. */
   readonly rolledBack: { readonly counter: string; readonly committed: string };
-  /** The data belongs to a member of the record. */
+  /** The data belongs to a current member. */
   readonly currentData: { readonly node: string; readonly member: string };
-  /** Nobody else may have what this data holds. */
+  /** This data may be the only copy of some writes. */
   readonly lastCopy: { readonly node: string; readonly member: string };
-  /** What lies aside on the node may still be needed. */
+  /** The data that was set aside on the node may still be needed. */
   readonly asideNeeded: { readonly node: string; readonly path?: string | undefined };
 
   // ---- a bootstrap ---------------------------------------------------------------------------------------------------
@@ -152,7 +149,7 @@ export interface Reasons {
     readonly voters: number;
     readonly healthy: number;
   };
-  /** A step would lower the margin while these members are out of order. */
+  /** A step would lower the margin while these members are unhealthy. */
   readonly marginAtRisk: { readonly step: string; readonly of: string; readonly members: readonly string[] };
   /** The node needs a restart for these settings, and a cluster of one or two voters serves nothing meanwhile. */
   readonly restartStopsAll: {
@@ -165,7 +162,7 @@ export interface Reasons {
   readonly joinUnderWay: { readonly member: string; readonly node: string };
   readonly notRecorded: { readonly node: string };
   readonly notInSync: { readonly node: string; readonly member: string };
-  /** `change` as the journal counts it: `add:n4`. */
+  /** A change has failed too often. `change` is its key, such as `add:n4`. */
   readonly triedInVain: { readonly change: string; readonly tries: number };
   /** Something changed during this step that it does not declare. */
   readonly undeclaredEffect: { readonly change: string; readonly step: string };
@@ -177,7 +174,7 @@ export interface Reasons {
   readonly unstable: { readonly elections: number; readonly exits: number; readonly waitMs: number };
   /** A planned stop would depend on this voter, which counts again in `waitMs` if it stays healthy. */
   readonly justRecovered: { readonly node: string; readonly outages: number; readonly waitMs: number };
-  /** One run removes no more voters than that; `of` waits for the next. */
+  /** The limit on removals is reached, so `of` waits for a later run. */
   readonly enoughRemoved: { readonly of: string; readonly removed: number; readonly voters: number };
   readonly keepsNobody: { readonly members: readonly string[] };
   readonly leaderStays: { readonly member: string };
@@ -187,9 +184,9 @@ export interface Reasons {
   /** The service serves reads and refuses writes. `alarm` is its own word for why: NOSPACE, CORRUPT. */
   readonly refusesWrites: { readonly alarm: string };
 
-  // ---- a cluster that begins again ---------------------------------------------------------------------------------------
+  // ---- recovery and restore ------ ---------------------------------------------------------------------------------------
 
-  /** Data of a cluster that was given up for `own` is back. */
+  /** Nodes have returned with the data of a cluster that `own` has replaced. */
   readonly givenUpIsBack: {
     readonly cluster: string;
     readonly own?: string | undefined;
@@ -198,10 +195,10 @@ export interface Reasons {
   readonly quorumHeld: { readonly cluster?: string | undefined; readonly nodes: readonly string[] };
   /** The service runs on these nodes, and has not reported that it has no leader. */
   readonly unqueried: { readonly nodes: readonly string[] };
-  /** Voters enough for a quorum have their own data. */
+  /** A majority of the voters still have their data. */
   readonly enoughData: { readonly nodes: readonly string[]; readonly voters: number };
   readonly notFenced: { readonly node: string };
-  /** The node was said to be gone, and is not. */
+  /** The node was named with `--gone`, but it answers. */
   readonly notGone: { readonly node: string };
   /** Other hosts reach the node, and this one does not. */
   readonly reachedByOthers: { readonly node: string; readonly by: readonly string[] };
@@ -209,7 +206,7 @@ export interface Reasons {
   /** The database of a member that cannot start has writes that the newest snapshot, or the newest usable disk, lacks. */
   readonly newerDatabase: { readonly node: string };
   readonly notDesired: { readonly node: string };
-  /** What can be seen is not what a person said yes to. */
+  /** The state has changed since the operator's confirmation. */
   readonly changedMeanwhile: Readonly<Record<never, never>>;
 
   // ---- this manager, its config, the files of an author -------------------------------------------------------------------
@@ -233,11 +230,11 @@ export interface Reasons {
   /** Some members would reject a certificate from the CA that replaces the old one. */
   readonly newCaNotLoaded: Readonly<Record<never, never>>;
   readonly notWritable: Readonly<Record<never, never>>;
-  /** A step stands where it must not, or has the id of another one. */
+  /** A step is in a forbidden position, or its id is not unique. */
   readonly wrongStep: { readonly step: string };
-  /** A step needs to know what is not known. */
+  /** A condition of a step cannot be evaluated. */
   readonly stepUnknown: { readonly step: string };
-  /** What a step asks for does not hold. */
+  /** A condition that a step requires is false. */
   readonly stepForbids: { readonly step: string };
   /** An operator's own playbook or plugin threw an error, or returned steps that cannot run. `place`: file, line and column. */
   readonly fileFault: { readonly place: string };

@@ -11,9 +11,9 @@ import type { Remedy } from "./remedy.ts";
 import type { Risk } from "./risk.ts";
 
 /**
- * The safety rules of the design, by name. `masked` is a person's own decision on a node, respected; `node` is what a
- * node lacks, `state` what the state directory does; `playbook` and `plugin` say that what their author wrote is wrong.
- * `alarm`: the service refuses writes until a person has acted. `reach`: no host answers this manager.
+ * The safety rules, and other sources of refusals. `masked`: an operator has stopped the unit. `node`, `state`: a node or
+ * the state directory is unusable. `config`, `playbook`, `plugin`: that file has an error. `alarm`: the service refuses
+ * writes. `reach`: no host answers this manager.
  */
 export const ruleNames = [
   "S1",
@@ -72,7 +72,10 @@ export const isRefusal = (problem: Problem): problem is Refusal => "rule" in pro
 /** At least one. */
 type Some<T> = readonly [T, ...T[]];
 
-/** What leads past a refusal: a remedy, a precondition, a reason that implies one, or time alone. */
+/**
+ * Every refusal needs one of these: a remedy, a precondition, a reason that implies one, or the statement that it ends
+ * without an operator.
+ */
 type Advice =
   | { readonly remedies: Some<Remedy> }
   | { readonly preconditions: Some<Precondition> }
@@ -86,7 +89,7 @@ export type IsStrict = "tests" extends keyof Compiled ? false
   : "executable" extends keyof Compiled ? true
   : false;
 
-/** What tells one refusal from another: its reason; of an author's own, which has none, the text. */
+/** The identity of a refusal: its reason, or its text if a custom plugin gave no reason. */
 export const keyOf = ({ rule, reason, evidence }: Refusal): string =>
   JSON.stringify([rule, reason ?? evidence]);
 
@@ -120,10 +123,7 @@ const isSome = <T>(list: readonly T[]): list is Some<T> => list.length > 0;
 /** A person has to do something about it. */
 export const needsOperator = (problem: Problem): boolean => problem.actionable !== false;
 
-/**
- * What refusals come to, as a predicate of the service: "refuses writes". Not each of them is a safety rule that said no to
- * a change.
- */
+/** A short summary of the service's state, such as "refuses writes". */
 export function gistOf(refusals: readonly Refusal[]): string {
   const kinds = refusals.map((refusal) => refusal.reason?.kind);
   const all = (kind: ReasonKind): boolean => kinds.length > 0 && kinds.every((k) => k === kind);
@@ -138,7 +138,7 @@ export const RULED_OUT = "refused by a safety rule";
 
 /** Why a change must not be made now. */
 export type Objection = Refusal & {
-  /** It passes by itself within seconds: worth a second look before it is said. @default false */
+  /** It usually ends within seconds, so Quorate checks again before it reports it. @default false */
   readonly passes?: boolean;
   /** An operator can make the new node ready only after the dead member has been removed. @default false */
   readonly needsRemovalFirst?: boolean;

@@ -26,9 +26,9 @@ export function inTimeWindow(window: string | undefined, nowMs: number): boolean
   const [, days, from = "", to = "", zone] = WINDOW.exec(window) ?? [];
   const { day, time } = localTime(nowMs, zone);
   const opensOn = (one: number): boolean => days === undefined || includesDay(days, one);
-  return from < to
-    ? from <= time && time < to && opensOn(day)
-    : (from <= time && opensOn(day)) || (time < to && opensOn((day + 6) % 7));
+  if (from < to) return from <= time && time < to && opensOn(day);
+  const yesterday = (day + 6) % 7;
+  return (from <= time && opensOn(day)) || (time < to && opensOn(yesterday));
 }
 
 /** The window with its time zone, also if that is the default. */
@@ -47,9 +47,11 @@ export function zoneOffset(
 ): { readonly zone: string; readonly offset: string } | undefined {
   const zone = WINDOW.exec(window)?.[4];
   if (zone === undefined || zone === "UTC") return undefined;
-  const [local, utc] = [localTime(nowMs, zone), localTime(nowMs)];
-  const minutes = ((local.day - utc.day + 8) % 7 - 1) * DAY_MINUTES + minutesIn(local.time) -
-    minutesIn(utc.time);
+  const local = localTime(nowMs, zone);
+  const utc = localTime(nowMs);
+  // -1, 0 or 1, also across the end of the week.
+  const daysAhead = (local.day - utc.day + 8) % 7 - 1;
+  const minutes = daysAhead * DAY_MINUTES + minutesIn(local.time) - minutesIn(utc.time);
   const digits = Math.floor(Math.abs(minutes) / 60) * 100 + Math.abs(minutes) % 60;
   return { zone, offset: `${minutes < 0 ? "-" : "+"}${`${digits}`.padStart(4, "0")}` };
 }

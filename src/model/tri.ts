@@ -8,11 +8,11 @@
 /** A fact: proven true, proven false, or not known. */
 export type Tri = "yes" | "no" | "unknown";
 
-/** Lifts a boolean that is known. */
+/** Converts a boolean that is known. */
 export const known = (value: boolean): Tri => (value ? "yes" : "no");
 
 /** The opposite; unknown stays unknown. */
-export const notTri = (value: Tri): Tri => (value === "yes" ? "no" : value === "no" ? "yes" : "unknown");
+export const notTri = (value: Tri): Tri => value === "unknown" ? "unknown" : known(value === "no");
 
 /** Kleene's "and": one proven no decides, otherwise one unknown does. */
 export function allTri(values: readonly Tri[]): Tri {

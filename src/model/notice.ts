@@ -1,0 +1,75 @@
+/**
+ * Conditions that a node check reports, such as a full disk or an expiring certificate.
+ *
+ * @module
+ */
+import type { Problem } from "./problem.ts";
+import type { IsStrict } from "./refusal.ts";
+
+/** Only the notices of custom plugins and tests may leave out their certainty, which is then unknown. */
+type StatedCertainty = IsStrict extends true ? Required<Pick<Problem, "certainty">>
+  : Pick<Problem, "certainty">;
+
+/** A condition that a check has found, such as a disk that fills. The assessment turns it into a warning, and judges its advice. */
+export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
+  readonly code:
+    | "disk"
+    | "certificate"
+    | "clock"
+    | "alarm"
+    | "version"
+    | "reach"
+    | "network"
+    | "client"
+    | "unit"
+    | "tool"
+    | "spare"
+    | "maintenance"
+    | "zone"
+    | "zonesSurvived"
+    | "aside"
+    | "identity"
+    /** The cluster works, but would find no quorum after a stop of all members. `init` and `audit` report it too. */
+    | "coldStart"
+    | "backup";
+  readonly text: string;
+  /** Nothing is wrong: only `--verbose` shows it. */
+  readonly minor?: true;
+  /** The node only passes on what the service reports, so the fault may be on another host. */
+  readonly relayed?: true;
+  /** The whole service refuses writes until a person has acted. */
+  readonly alarm?: Alarm;
+  /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
+  readonly cure?: string;
+  /** The acknowledged writes that `cure` may discard, as a noun phrase. Left out: unknown. */
+  readonly loses?: string;
+  /** The certificate that the notice is about. */
+  readonly expiry?: Expiry;
+  /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */
+  readonly nearby?: readonly Pick<Expiry, "path" | "untilMs">[];
+  /** For `spare`: the node that a spare replaces, or has replaced. */
+  readonly about?: string;
+}
+
+/** An expiry is reported this long before. */
+export const EXPIRY_WARNING_MS = 30 * 86_400_000;
+
+export interface Expiry {
+  readonly path: string;
+  readonly use: "ca" | "server" | "peer" | "client";
+  /** In milliseconds since 1970. */
+  readonly untilMs: number;
+  /** By the node's clock. `expiring`: an operator has to act within 30 days. */
+  readonly state: "valid" | "expiring" | "expired";
+  /** The service has a signer. */
+  readonly managed: boolean;
+}
+
+interface Alarm {
+  /** The service's own word: NOSPACE, CORRUPT … */
+  readonly name: string;
+  /** What a person has to do, with the commands. */
+  readonly unblock: string;
+  /** These commands as a script that root can run on this node. Left out: they need an operator's judgment. */
+  readonly script?: string;
+}

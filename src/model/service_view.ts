@@ -1,0 +1,115 @@
+/**
+ * What a running member reports about itself and its cluster.
+ *
+ * @module
+ */
+import type { Position } from "./position.ts";
+import type { Tri } from "./tri.ts";
+
+/** Which member of which cluster: both ids as the service prints them (etcd: lower-case hex). */
+export interface Identity {
+  readonly clusterId: string;
+  readonly memberId: string;
+}
+
+/** An entry in the service's own member list. */
+export interface RecordedMember {
+  readonly id: string;
+  /** Empty: it was registered and never started (S25). */
+  readonly name: string;
+  readonly role: "voter" | "learner" | "observer";
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+}
+
+/**
+ * A summary of a member's data at one point of the replicated history. Members that report the same `at` must report the same
+ * `is`; otherwise their data has diverged (S27). Both texts are shown to operators.
+ */
+export interface Fingerprint {
+  /** The point in the history, such as `index 32`. */
+  readonly at: string;
+  /** The data at that point, such as `revision 22`. */
+  readonly is: string;
+  /** The two parts may have been read a moment apart. A difference proves nothing, and only starts a thorough comparison. */
+  readonly approximate?: true;
+  /** Why it does not cover all data. A difference counts, but equality does not prove that two members belong together. */
+  readonly partial?: string;
+}
+
+/** Why a member that runs, and may answer reads, does not count as a voter (S5). */
+export interface WriteFault {
+  /** A clause about the member, such as "its transaction log does not grow". */
+  readonly why: string;
+  /** What an operator has to do. Left out: a restart helps. */
+  readonly fix?: string;
+}
+
+/** What the service reports when it is queried on its own node. */
+export interface ServiceView {
+  /** The ids that the process reports for itself. */
+  readonly identity: Identity | undefined;
+  /** S5, first signal: a linearizable read through this member. */
+  readonly linearizable: Tri;
+  /** S5, second signal: its local status answers and names a leader. */
+  readonly local: Tri;
+  /**
+   * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed out or
+   * cannot be parsed is `unknown`. Left out: `yes` if the member reported its `identity` and no `leaderId`, and `local` is `no`.
+   */
+  readonly leaderless?: Tri;
+  /**
+   * Quorate lacks something to query the running member, such as a login: what an operator has to do. A clause without its full stop.
+   * Such a member is neither restarted nor replaced, so leave this out after a mere timeout.
+   */
+  readonly toQuery?: string;
+  /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
+  readonly missingPathOption?: string;
+  /**
+   * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and
+   * the member's own answer has to do.
+   */
+  readonly durable?: Tri;
+  /**
+   * For a service whose proof of the quorum involves no write. `probe`: `durable` is the result of a write that a majority must
+   * commit. `index`: nothing is written, so the member counts for the margin only if it has reached the leader's index.
+   */
+  readonly storageProof?: "probe" | "index";
+  /** The member list that it gave; `linearizable` says whether it may be taken for the truth (S2). */
+  readonly members: readonly RecordedMember[] | undefined;
+  /**
+   * Ids of the members that made up the quorum when `linearizable` was answered with yes, where one such read speaks for all of
+   * them. Theirs may then be `unknown`. Left out: each member reads for itself.
+   */
+  readonly inQuorum?: readonly string[];
+  /**
+   * This member itself, if it is a learner that no command has registered, and that no member list names. It counts as a member
+   * while the quorum is held, until the list has its id.
+   */
+  readonly learner?: RecordedMember;
+  /** By member id: members that this one knows to be unable to acknowledge or serve a write, itself included. */
+  readonly writeFaults?: Readonly<Record<string, WriteFault>>;
+  /** It was not asked for a linearizable read, since another member reads for all; see `check` of a plugin's service. */
+  readonly couldRead?: true;
+  readonly leaderId: string | undefined;
+  readonly role: "voter" | "learner" | "observer" | undefined;
+  /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
+  readonly term: bigint | undefined;
+  readonly index: bigint | undefined;
+  /** S32: what the quorum has committed. It counts only if `linearizable` is `yes`. Left out: a rollback is not noticed. */
+  readonly committed?: Position;
+  readonly fingerprints?: readonly Fingerprint[];
+  readonly version: string | undefined;
+  /** For `status` only. No quota: the database has no limit. */
+  readonly database?: { readonly bytes: number; readonly quotaBytes?: number };
+  /** NOSPACE, CORRUPT … */
+  readonly alarms: readonly string[];
+  /** One member, localhost URLs only, nothing ever written (S1). */
+  readonly pristine: Tri;
+  /** Its data has never listed another member, not even a removed one. `unknown`: it lists none now, and its data could not be read. */
+  readonly alwaysAlone?: true | "unknown";
+  /** It has never been in a quorum, so its cluster id may be a provisional one. Only changes the advice of S3. */
+  readonly neverJoined?: true;
+  /** The error that came in place of an answer. */
+  readonly trouble: string | undefined;
+}

@@ -14,7 +14,6 @@ const EXEMPT: readonly string[] = [
   "plugins/etcd/check/comparison.sh",
   "plugins/etcd/check/disk_identity.sh",
   "plugins/etcd/check/gateway.sh",
-  "plugins/etcd/preflight/known_obstacles.sh",
   "plugins/zookeeper/check/check.sh",
   "plugins/zookeeper/check/sasl_login.sh",
   "plugins/zookeeper/preflight/preflight.sh",

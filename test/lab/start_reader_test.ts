@@ -14,6 +14,8 @@ Type=exec
 Environment=C=600 "D=two \"words\" $x" E=a;b
 EnvironmentFile=/srv/*.env
 ExecStart=/bin/sleep $C`;
+/** Whether B is set depends on the version of systemd. */
+const CONTINUED_COMMENT = { form: "a continued comment", text: "# old \\\nB=1\nA=2", value: "2" };
 const PREDICTED = "start_read app sleep && start_variables && echo -- && start_words";
 const REAL = `systemctl restart app && quorate_process_start "$(sv_value app MainPID)" '[A-E]'`;
 
@@ -23,7 +25,7 @@ furtherTest(
     await using site = await TheirEtcd.up("start-reader", "3.5", () => "", undefined, { hosts: 1 });
     const run = (call: string): Promise<string> => site.lab.must("n1", shellFor(call, "") + call);
     await run(`printf '%s\\n' ${quote(UNIT)} >/etc/systemd/system/app.service; systemctl daemon-reload`);
-    for (const { form, text, value } of ENVIRONMENT_SAMPLES) {
+    for (const { form, text, value } of [...ENVIRONMENT_SAMPLES, CONTINUED_COMMENT]) {
       await test.step(form, async () => {
         await run(`printf %s ${quote(text)} >/srv/app.env`);
         const real = startOf(await run(REAL));

@@ -12,9 +12,11 @@ etcd_started_setting() {
 
 # PID: removes the secrets from its answers. The two tokens are settings that the config needs.
 etcd_mask_probe() {
-	sed -i -E '/^--?[a-z-]*password$/{n;s/.*/(secret)/}' "started.$1.out"
+	sed -i -E '/^--?([a-z-]*password|discovery-(token|user))$/{n;s/.*/(secret)/}' "started.$1.out"
 	quorate_mask_answers 'ETCD_(AUTH|INITIAL_CLUSTER)_TOKEN|--?(auth|initial-cluster)-token' "started.$1.out"
-	sed -i -E 's/(password"?: *)("([^"\\]|\\.)*"|[^ "|>].*)/\1"(secret)"/g' "config.$1.out"
+	# A key at the start of a line takes the lines that are indented further. In JSON or flow style, the value ends at a comma.
+	sed -i -zE -e 's/(\n|^)( *)([a-z-]*password:)[^\n]*(\n\2 [^\n]*)*/\1\2\3 "(secret)"/g' \
+		-e 's/(password"?: *)("([^"\\]|\\.)*"|\x27([^\x27]|\x27\x27)*\x27|[^ "\x27,}\n][^,}\n]*)/\1"(secret)"/g' "config.$1.out"
 	sed -i -E '/^(ExecStart|Environment)=/d' "unit.$1.out"
 }
 

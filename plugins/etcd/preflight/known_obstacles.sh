@@ -4,12 +4,13 @@ etcd_ports_free() {
 	quorate_endpoint "$client" && set -- "$quorate_port" && quorate_endpoint "$peer" && quorate_ports_free etcd "$quorate_port" "$1"
 }
 
-# Sets etcd_list, the words of the unit's command, and etcd_flags, what it gives to etcd by flags. By them, or by its config file, etcd keeps its data where it is looked for.
+# Refuses a unit that runs etcd in a container, with discovery, or with another data directory. Sets etcd_list to the words of its
+# command, and etcd_flags to its flags.
 etcd_data_there() {
-	etcd_read_unit
+	etcd_read_unit || return
 	etcd_list=$(etcd_words | tr '\000' '\n')
 	etcd_flags=$nl$(printf '%s\n' "$etcd_list" | tr '\n' '\000' | etcd_told)$nl
-	# Its process would be no child of the unit, so nothing here would hold it.
+	# Such a process is no child of the unit, so the test start could not confine it.
 	for etcd_word in $etcd_list; do
 		case ${etcd_word##*/} in docker | podman | nerdctl | ctr | systemd-run | machinectl)
 			quorate_refuse "$unit on $node starts etcd by $etcd_word, in a container or another unit" "set options.container to true, or let $unit run etcd itself"
@@ -17,17 +18,17 @@ etcd_data_there() {
 			;;
 		esac
 	done
-	etcd_heard=$etcd_flags etcd_config='' etcd_where="$unit and from the files that it reads"
+	etcd_next_settings=$etcd_flags etcd_config='' etcd_where="$unit and from the files that it reads"
 	if etcd_pick "$etcd_flags" --config-file; then
 		etcd_config=$value
 		[ -r "$etcd_config" ] || return 0
-		etcd_heard=$nl$(etcd_config_told "$etcd_config")$nl etcd_where=$etcd_config
+		etcd_next_settings=$nl$(etcd_config_told "$etcd_config")$nl etcd_where=$etcd_config
 	fi
 	# etcd does not start with a list of members beside discovery, and a member that joins needs that list.
 	for etcd_word in ETCD_DISCOVERY ETCD_DISCOVERY_SRV ETCD_DISCOVERY_ENDPOINTS; do
 		value=''
 		[ -n "$etcd_config" ] || etcd_value "$etcd_word"
-		case $etcd_heard in *"$nl$etcd_word="[!"$nl"]*) ;; *) [ -n "$value" ] || continue ;; esac
+		case $etcd_next_settings in *"$nl$etcd_word="[!"$nl"]*) ;; *) [ -n "$value" ] || continue ;; esac
 		# The operator searches for the setting as it is written.
 		etcd_key=$(printf '%s\n' "${etcd_word#ETCD_}" | tr A-Z_ a-z-)
 		if [ -n "$etcd_config" ]; then etcd_word=$etcd_key; elif etcd_pick "$etcd_flags" "--$etcd_key"; then etcd_word=--$etcd_key; fi
@@ -35,45 +36,46 @@ etcd_data_there() {
 			"remove that setting from $etcd_where: only the first start of a cluster needs it" "$etcd_word"
 		return
 	done
-	etcd_pick "$etcd_heard" ETCD_DATA_DIR
-	# One that is relative, or not told, shows only when etcd runs.
+	etcd_pick "$etcd_next_settings" ETCD_DATA_DIR
+	# Only the test start can show where a relative or a default directory is.
 	case $value in /*) ;; *) return 0 ;; esac
 	[ "$(readlink -m -- "$value")" = "$(readlink -m -- "$dir")" ] ||
 		quorate_refuse "$unit lets etcd on $node keep its data in $value, not in $dir" "name the same place in options.dataDir and in $unit"
 }
 
 # A member that joins asks another one for the member list, at its peer URL. Each checks the other's certificate.
+# shellcheck disable=SC2046 # Each URL is a word.
 etcd_reaches_one() {
 	quorate_reaches_one "member at its peer URL: $peers" members $(printf '%s\n' "$peers" | tr , ' ') || return
 	case $quorate_peer in https:*) etcd_url=$quorate_peer && etcd_trusted ;; esac
 }
 
-# The member at etcd_url and this node trust each other. With TLS 1.3 a client hears only with the answer that its certificate
-# was refused.
+# The member at etcd_url and this node trust each other. With TLS 1.3, a client learns only from the reply that its certificate
+# was rejected.
 etcd_trusted() {
 	command -v openssl >/dev/null || { echo "no openssl on $node: it was not seen whether members trust its certificate"; return 0; }
 	[ -n "$peer_cert" ] || return 0
 	case $quorate_host in *:*) quorate_host="[$quorate_host]" ;; esac
 	# The peer port keeps the connection open for 5 s after its answer, so the client is ended then.
-	etcd_said=$(printf 'GET /version HTTP/1.0\r\n\r\n' | (
+	etcd_reply=$(printf 'GET /version HTTP/1.0\r\n\r\n' | (
 		read -r self _ </proc/self/stat && echo "$self"
 		quorate_exec_tls 5 "$peer_cert" "$peer_key" -connect "$quorate_host:$quorate_port" -quiet \
 			-partial_chain -verify_return_error -CAfile "$peer_ca" 2>&1
 	) | { read -r client && sed '/^HTTP\/1/q' && kill "$client" 2>/dev/null; } | tr -d '\000\r')
-	case $etcd_said in *HTTP/1*) return 0 ;; esac
-	etcd_why=$(printf '%s\n' "$etcd_said" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
+	case $etcd_reply in *HTTP/1*) return 0 ;; esac
+	etcd_why=$(printf '%s\n' "$etcd_reply" | sed -nE 's/^verify error:num=[0-9]+://p;s/.*:(tls[^:]*|sslv3)? ?alert ([^:]*):.*/\2/p;s/^(Could not (open|read) .*)/\1/p' | head -n 1)
 	# A member that is busy, or has just gone, proves nothing.
 	[ -n "$etcd_why" ] || { echo "the member at $etcd_url did not answer $node: it was not seen whether it trusts $peer_cert"; return 0; }
 	quorate_refuse "$node and the member at $etcd_url do not trust each other ($etcd_why): $peer_cert is $(etcd_signer "$peer_cert"), and $peer_ca on $node holds the CA $(quorate_x509 -noout -subject -in "$peer_ca" 2>/dev/null | sed 's/^subject= *//')" \
 		"have $peer_cert on $node signed by the CA of the members, for the address in $peer, and put that CA into $peer_ca"
 }
 
-# FILE: by whom a certificate is signed, in words.
+# FILE: prints "signed by" and the issuer of a certificate.
 etcd_signer() {
 	quorate_x509 -noout -issuer -in "$1" 2>/dev/null | sed 's/^issuer= */signed by /' | grep . || echo "no certificate"
 }
 
-# FILE URL: the certificate names the host of that URL, and has not expired. One that cannot be read etcd will tell of.
+# FILE URL: the certificate names the host of that URL, and has not expired. The test start reports an unreadable one.
 etcd_certified() {
 	[ -n "$1" ] || return 0
 	quorate_endpoint "$2"

@@ -20,7 +20,7 @@ etcd_can_return() (
 etcd_start_alone() (
 	quorate_unit_show && quorate_unit_fits || exit
 	etcd_shown=$trial_shown
-	etcd_read_unit
+	etcd_read_unit || exit
 	etcd_list=$(etcd_words | tr '\000' '\n')
 	etcd_flags=$nl$(printf '%s\n' "$etcd_list" | tr '\n' '\000' | etcd_told)$nl
 	etcd_value ETCD_DISCOVERY_SRV

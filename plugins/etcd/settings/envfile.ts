@@ -4,21 +4,26 @@
  * @module
  */
 
-/** The variables of such a file; of two assignments of one, the last counts. */
+/** A part of a value in double or single quotes. An open quote is plain text: the check sends only some lines of the file. */
+const QUOTED = /[ \t]*(?:"((?:\\.|[^"\\])*)"|'([^']*)')/gs;
+/** Quotes count only at the beginning of a value. Its plain rest ends before the final blanks of the line. */
+const ASSIGNMENT = new RegExp(
+  String
+    .raw`^[ \t]*(?<name>[A-Za-z_]\w*)[ \t]*=(?<quoted>(?:${QUOTED.source})*)[ \t]*(?<plain>(?:[ \t]*(?:\\.|[^ \t\r\n\\]))*)`,
+  "gms",
+);
+
+/** The last assignment of a variable counts. The reader on the node is tested with the same samples. */
 export function readEnvFile(text: string): Readonly<Record<string, string>> {
-  const found: Record<string, string> = {};
-  const assignment =
-    /^[ \t]*([A-Za-z_][A-Za-z0-9_]*)[ \t]*=((?:\\[\s\S]|"(?:\\[\s\S]|[^"\\])*"|'[^']*'|[^\n\\])*)/gm;
-  for (const [, key = "", value = ""] of text.matchAll(assignment)) found[key] = unquoted(value);
-  return found;
+  const variables: Record<string, string> = {};
+  for (const { groups } of text.matchAll(ASSIGNMENT)) {
+    const { name = "", quoted = "", plain = "" } = groups ?? {};
+    variables[name] = unquoted(quoted) + plain.replace(/\\(?:\n|(.))/gs, "$1");
+  }
+  return variables;
 }
 
-/** Quotes may stand around any part of a value; a backslash takes its next character as it is. */
-function unquoted(value: string): string {
-  const parts = value.trim().matchAll(/"((?:\\[\s\S]|[^"\\])*)"|'([^']*)'|\\([\s\S])|([^\\"']+|["'\\])/g);
-  return [...parts].map(([, double, single, escaped, plain]) =>
-    double !== undefined
-      ? double.replace(/\\(["\\`$\n])/g, (_, c: string) => (c === "\n" ? "" : c))
-      : single ?? (escaped === "\n" ? "" : escaped) ?? plain ?? ""
-  ).join("");
-}
+const unquoted = (parts: string): string =>
+  [...parts.matchAll(QUOTED)]
+    .map(([, double = "", single]) => single ?? double.replace(/\\(?:\n|(["\\`$]))/g, "$1"))
+    .join("");

@@ -99,7 +99,7 @@ etcd_is_place() {
 
 # KEY=VALUE…: after etcd_unit_flags, the next start of $unit gets the name and the cluster among these, through the wrapper if need be.
 etcd_tell_cluster() {
-	etcd_read_unit
+	etcd_read_unit || return
 	case $etcd_flags in *"$nl--config-file="*) hears='' ;; *) hears=yes ;; esac
 	for pair; do
 		shift

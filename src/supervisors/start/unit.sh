@@ -78,19 +78,27 @@ start_awk() (
 		}
 		return done text
 	}
+	# A quote that is never closed takes the rest of the file.
 	function takeQuoted(   isLiteral) {
 		take("[ \t]+")
-		isLiteral = take("\047[^\047]*\047")
-		if (!isLiteral && !take("\"([^\"\\\\]|\\\\.)*\"")) return 0
-		taken = substr(taken, 2, length(taken) - 2)
+		isLiteral = take("\047[^\047]*")
+		if (!isLiteral && !take("\"([^\"\\\\]|\\\\.)*")) return 0
+		taken = substr(taken, 2)
+		unread = substr(unread, 2)
 		if (!isLiteral) taken = unescaped(taken, "[\"`$\n\\\\]")
 		return 1
+	}
+	# Before systemd 254, a backslash also continues a comment.
+	function continuesComments() {
+		if (version == "") "systemctl --version" | getline version
+		return substr(version, 9) + 0 < 254
 	}
 	# As in systemd, quotes count only at the beginning of a value, and `export` makes a line invalid.
 	function readFile(path,   line, name, value) {
 		for (unread = ""; (getline line <path) > 0; unread = unread line "\n") sub(/\r$/, "", line)
 		close(path)
 		do {
+			if (unread ~ /^[ \t]*[#;][^\n]*\\\n/ && continuesComments()) take("([^\n\\\\]|\\\\.)*")
 			if (!take("[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=")) continue
 			name = taken
 			gsub(/[ \t=]/, "", name)

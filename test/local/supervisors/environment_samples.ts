@@ -12,4 +12,5 @@ export const ENVIRONMENT_SAMPLES: readonly { form: string; text: string; value: 
   { form: "a continued line", text: "A=a,\\\nb", value: "a,b" },
   { form: "a continued line in quotes", text: 'A="-a \\\n-b"', value: "-a -b" },
   { form: "a quoted value of several lines", text: 'A="-a\nA=2"', value: "-a A=2" },
+  { form: "a quote that is never closed", text: 'B="open\nA=1\n', value: undefined },
 ];

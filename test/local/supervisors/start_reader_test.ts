@@ -1,6 +1,7 @@
 /** The reader of units and processes. stopped_units_test.ts has its reading of wrappers. */
 import assert from "node:assert/strict";
 import etcdProbe from "../../../plugins/etcd/adopt/probe.sh" with { type: "text" };
+import { readEnvFile } from "../../../plugins/etcd/settings/envfile.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { startOf } from "../../../src/playbook/checks/start.ts";
 import { Host } from "../../unit/node/host.ts";
@@ -13,10 +14,13 @@ async function output(host: Host, call: string, pluginShell = ""): Promise<strin
 }
 
 for (const { form, text, value } of ENVIRONMENT_SAMPLES) {
-  Deno.test(`start_file_variables reads ${form} as systemd does`, async () => {
+  Deno.test(`the reader of environment files reads ${form} as systemd does`, async () => {
     await using host = new Host();
     const printed = await output(host, `start_file_variables '${host.write("my env", text)}'; echo --`);
     assert.equal(startOf(printed).variables.A, value);
+    // envfile_test.ts has the one intended difference.
+    if (form === "a quote that is never closed") return;
+    assert.equal(readEnvFile(text).A?.replaceAll("\n", " "), value);
   });
 }
 
@@ -58,9 +62,23 @@ Deno.test("etcd's probe masks passwords on the node, and keeps the settings that
     "started.1.out",
     "ETCD_ROOT_PASSWORD=hunter2\nETCD_AUTH_TOKEN=simple\n--\netcd\n--discovery-password\nhunter2\n--key-file=/k\n",
   );
-  host.write("config.1.out", '{"password": "hunter2", "name": "n1"}\npassword: hunter2\n');
+  host.write(
+    "config.1.out",
+    '{"password": "hunter2", "name": "n1"}\nx: {password: hunter2, y: 1}\nd:\n  password: |\n    a,hunter2\n  z: 1\n',
+  );
   host.write("unit.1.out", "User=etcd\nEnvironment=A=hunter2\nExecStart=hunter2\n");
   const sent = await output(host, "etcd_mask_probe 1; cat *.1.out", etcdProbe);
   assert.doesNotMatch(sent, /hunter2/);
-  assert.match(sent, /"name": "n1".*TOKEN=simple\n--\n.*--key-file=\/k\nUser=etcd/s);
+  assert.match(sent, /"name": "n1".*, y: 1}.*\n {2}z: 1.*TOKEN=simple\n--\n.*--key-file=\/k\nUser=etcd/s);
 });
+
+for (const [version, expected] of [[252, ""], [254, "A=1\n"]] as const) {
+  Deno.test(`start_file_variables reads the line after a continued comment as systemd ${version} does`, async () => {
+    await using host = new Host();
+    host.program("systemctl", `echo 'systemd ${version} (${version}.1)'`);
+    assert.equal(
+      await output(host, `start_file_variables ${host.write("env", "# old \\\nA=1\n")}`),
+      expected,
+    );
+  });
+}

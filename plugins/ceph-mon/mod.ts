@@ -58,6 +58,8 @@ export const cephMon = definePlugin({
       dataPattern: /^store\.db\/(CURRENT|.*\.sst)$/,
       process: "ceph-mon",
       testsWrites: true,
+      // Monitors probe, and may then need two rounds of mon_election_timeout, whose default is 5 s.
+      electionMs: () => 15_000,
       launch: { openFile: "store.db/LOCK" },
       programs: [
         ...["perl", "ceph", "ceph-mon", "ceph-kvstore-tool", "monmaptool", "tar", "gzip"],

@@ -23,6 +23,7 @@ import { damageTestsOf } from "./check/damage_tests.ts";
 import { etcdComparison } from "./check/comparison.ts";
 import { forbidsOf } from "./forbids.ts";
 import { type EtcdOptions, memberName, ON_NODE, peerUrl, withScheme } from "./options.ts";
+import { inEffect } from "./settings/effective.ts";
 import { launch } from "./launch.ts";
 import underSystemd from "./playbook.ts";
 import inStaticPods from "./kubeadm/playbook.ts";
@@ -100,6 +101,8 @@ export const etcd = definePlugin({
       : { data: "member/snap/db", log: "*.wal" },
     process: "etcd",
     testsWrites: true,
+    // A round begins after up to two timeouts, and a split vote needs a second round.
+    electionMs: (settings) => 4 * Number(inEffect(settings, "ETCD_ELECTION_TIMEOUT")?.value ?? 1000),
     launch,
     programs: ["etcdctl", options.binary],
     ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),

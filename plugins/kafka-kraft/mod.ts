@@ -84,6 +84,10 @@ export const kafkaKraft = definePlugin({
     dataFiles: { data: "__cluster_metadata-0/*.log" },
     process: "java",
     testsWrites: true,
+    // A voter first waits for its fetch to time out. Each of two rounds then takes up to two election timeouts.
+    electionMs: (settings) =>
+      Number(settings["controller.quorum.fetch.timeout.ms"] ?? 2000) +
+      4 * Number(settings["controller.quorum.election.timeout.ms"] ?? 1000),
     launch,
     programs: ["bash", "gzip", "setpriv", "tar"],
     check: (node) => settingsCheck(options) + shareableCheck(options) + controllerCheck(options, node),

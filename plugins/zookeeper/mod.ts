@@ -103,6 +103,8 @@ export const zookeeper = definePlugin({
     dataFiles: { data: "version-2/[sl]*.*", log: "version-2/log.*" },
     process: "java",
     testsWrites: true,
+    // A new leader serves once a majority has synchronized with it, which may take initLimit ticks.
+    electionMs: ({ initLimit, tickTime = "3000" }) => Number(initLimit) * Number(tickTime),
     launch,
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [

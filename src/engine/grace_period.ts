@@ -12,13 +12,19 @@ const SHORTEST_MS = 15_000;
 const POLL_MS = 300;
 
 export class GracePeriod {
-  readonly #lengthMs: number;
+  /** How long the service's election may take, once the run has found no quorum. */
+  electionMs = 0;
+  readonly #usualMs: number;
   /** Undefined until the loop first waits. */
   #startedAt: number | undefined;
 
   constructor(readonly clock: Clock, { stabilizeMs, deadlineMs }: Policy) {
     // It ends early enough for the same run to act on the result.
-    this.#lengthMs = Math.min(Math.max(2 * stabilizeMs, SHORTEST_MS), deadlineMs / 2);
+    this.#usualMs = Math.min(Math.max(2 * stabilizeMs, SHORTEST_MS), deadlineMs / 2);
+  }
+
+  get #lengthMs(): number {
+    return Math.max(this.#usualMs, this.electionMs);
   }
 
   get isOver(): boolean {
@@ -27,7 +33,7 @@ export class GracePeriod {
 
   /** The wait is still so short that a missing quorum may be an election. */
   get mayBeElection(): boolean {
-    return !this.#hasLasted(ELECTION_GRACE_MS);
+    return !this.#hasLasted(Math.max(ELECTION_GRACE_MS, this.electionMs));
   }
 
   /** Returns the pause before the next check. The first call starts the period. */

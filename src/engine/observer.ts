@@ -16,6 +16,7 @@ import type { PositionRecord } from "../model/position.ts";
 import { countOutages, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
 import { lastingProblems } from "../rules/reports/refused_writes_and_alarms.ts";
 import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
+import { afterElection, electionLimitMs } from "./election.ts";
 import { isInDoubt } from "./facts/data_and_network_checks.ts";
 import { observedEvent } from "./facts/observed_event.ts";
 import { PositionTracker } from "./facts/position_tracker.ts";
@@ -28,6 +29,7 @@ import { recordClients } from "./client_review.ts";
 
 export class Observer {
   #lastClassified: { readonly input: Input; readonly verdict: Verdict } | undefined;
+  #hasAwaitedElection = false;
   readonly #counter: StabilityCounter;
   readonly #positions: PositionTracker;
 
@@ -41,7 +43,8 @@ export class Observer {
     const { state } = this;
     const { clock } = state.end;
     const startedAt = clock.now();
-    const tracked = await this.#positions.track(await this.#checkNodes(), state.stored.now);
+    const checked = await this.#afterElection(await this.#checkNodes());
+    const tracked = await this.#positions.track(checked, state.stored.now);
     let { seen } = tracked;
     if (isInDoubt(seen, state.stored.now)) seen = await state.findings.compare(state.run, seen);
     state.window.open(seen, state.stored.now, clock.wall());
@@ -110,6 +113,17 @@ export class Observer {
       if (!isSpareDue) return await view.awaited(kind !== "wait") ?? partial;
       view.invalidate();
     }
+  }
+
+  /** The loop itself waits if nothing else is due. Any other verdict would report an election as an outage at once. */
+  async #afterElection(seen: Observation): Promise<Observation> {
+    const { view, run, grace, end } = this.state;
+    if (seen.state !== "lost" || this.#hasAwaitedElection) return seen;
+    this.#hasAwaitedElection = true;
+    grace.electionMs = electionLimitMs(run, seen);
+    // A step has already waited for the election that it caused.
+    if (end.hasActed || this.classify(seen).kind === "wait") return seen;
+    return await afterElection(view, this.inputFor(seen), end.stop);
   }
 
   async #updateMemory(

@@ -16,6 +16,7 @@ import { memberOn, type Memory, type Observation, stepContext, voters } from "..
 import type { CheckResult } from "../model/plan.ts";
 import { flappingNotices, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
+import { afterElection } from "./election.ts";
 import { backupStatusOf } from "./facts/backups_check.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
@@ -56,10 +57,22 @@ export const inputOf = (
 });
 
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
-export async function checkReadOnly(run: ServiceRun): Promise<CheckResult> {
+export const checkReadOnly = (run: ServiceRun): Promise<CheckResult> => check(run, { awaitsElection: true });
+
+/** The same for a caller that polls: an election may look like a lost quorum. */
+export const checkWithoutWaiting = (run: ServiceRun): Promise<CheckResult> =>
+  check(run, { awaitsElection: false });
+
+async function check(
+  run: ServiceRun,
+  { awaitsElection }: { readonly awaitsElection: boolean },
+): Promise<CheckResult> {
   const view = viewOf(run);
   const stored = await run.outside.store.readMemory();
-  const observed = await withRollback(view, await view.observe(), stored);
+  const first = await view.observe();
+  const mayBeElection = first.state === "lost" && awaitsElection;
+  const settled = mayBeElection ? await afterElection(view, inputOf(run, first, stored, true)) : first;
+  const observed = await withRollback(view, settled, stored);
   const { seen: checked } = await withStability(view, observed, stored);
   // Restarts the counts of downtime that `apply` would restart.
   const { memory: remembered, warnings } = run.target.spares === undefined

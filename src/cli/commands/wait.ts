@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { checkReadOnly } from "../../engine/read_only_check.ts";
+import { checkWithoutWaiting } from "../../engine/read_only_check.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { subjectOf } from "../../model/change.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
@@ -48,7 +48,7 @@ async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<num
 
 /** A task that is due is no difference from the config. */
 async function whyNotReady(run: ServiceRun): Promise<readonly string[]> {
-  const { verdict, seen } = await checkReadOnly({ ...run, service: { ...run.service, tasks: [] } });
+  const { verdict, seen } = await checkWithoutWaiting({ ...run, service: { ...run.service, tasks: [] } });
   const reasons = verdict.kind === "change"
     ? [`apply has not done this yet: ${verdict.change.case} ${subjectOf(verdict.change)}`]
     : verdict.kind === "quorumLost"

@@ -210,6 +210,8 @@ export interface ServiceCore {
   readonly testsWrites?: true;
   /** How much longer than the usual 8 seconds `check` and `askPeers` may take, in milliseconds. */
   readonly extraCheckMs?: number;
+  /** How long an election may take with a member's settings. Until then, no lost quorum is reported. Left out: 5000. */
+  electionMs?(settings: Readonly<Record<string, string>>): number;
   /** Whether the entry in the member list points at this node, usually by its peer URL. This is the last resort of S3. */
   claims(member: RecordedMember, node: HostNode): boolean;
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */

@@ -1,0 +1,62 @@
+/**
+ * Distinguishes an election from a lost quorum. One check cannot: in both, the members run and report no leader.
+ *
+ * @module
+ */
+import type { Input } from "../classify/input.ts";
+import { recentFailedStarts } from "../classify/lost_quorum.ts";
+import { countVoters } from "../classify/voter_count.ts";
+import { causesIn } from "../model/causes.ts";
+import { hasFailed } from "../model/member_process.ts";
+import type { NodeFacts } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import { isFrozen } from "../rules/s24_unknown_quorum.ts";
+import { pollPause } from "./facts/poll_pause.ts";
+import type { View } from "./facts/view.ts";
+import type { ServiceRun } from "./outside.ts";
+
+const DEFAULT_ELECTION_MS = 5_000;
+/** Clients that wait longer have an outage, whatever the service's settings allow. */
+const LONGEST_ELECTION_MS = 30_000;
+const POLL_MS = 500;
+
+/** How long an election may take, by the settings of the slowest running member. */
+export function electionLimitMs({ service, target }: ServiceRun, seen: Observation): number {
+  const running = Object.values(seen.nodes).filter(({ process }) => process === "yes");
+  // A setting that is no number gives NaN.
+  const limits = running.map(({ settings = {} }) => service.electionMs?.(settings) || DEFAULT_ELECTION_MS);
+  // The run needs the rest of its time for a repair.
+  return Math.min(Math.max(0, ...limits), LONGEST_ELECTION_MS, target.policy.deadlineMs / 4);
+}
+
+/** If the quorum seems lost although a majority runs, checks again until that changes or the time for an election is over. */
+export async function afterElection(view: View, input: Input, stop?: AbortSignal): Promise<Observation> {
+  let { seen } = input;
+  if (seen.state !== "lost") return seen;
+  const { clock } = view.run.outside;
+  const limitMs = electionLimitMs(view.run, seen);
+  const startedAt = clock.now();
+  let waitedMs = 0;
+  while (waitedMs < limitMs && !stop?.aborted && mayBeElecting({ ...input, seen })) {
+    await clock.sleep(pollPause(waitedMs, POLL_MS), stop);
+    // Only a check that begins after the limit shows that the election has outlasted it.
+    waitedMs = clock.now() - startedAt;
+    view.invalidate();
+    seen = await view.observe();
+  }
+  return seen;
+}
+
+function mayBeElecting(input: Input): boolean {
+  const { seen, startedWithoutQuorum = recentFailedStarts(input) } = input;
+  if (seen.state === "held" || seen.state === "never-formed") return false;
+  const isKnownToLast = causesIn(seen) !== undefined || startedWithoutQuorum.length > 0;
+  if (isKnownToLast) return false;
+  const { running, needed } = countVoters({ ...input, mayWait: true });
+  return running.filter(({ name }) => canVote(seen.nodes[name])).length >= needed;
+}
+
+function canVote(facts: NodeFacts | undefined): boolean {
+  if (facts?.process !== "yes" || isFrozen(facts)) return false;
+  return !hasFailed(facts) && facts.activity?.crashLoop === undefined;
+}

@@ -64,8 +64,8 @@ zk_log_gap() (
 	last=$(zk_zxid "$(printf '%s\n' "$needed" | grep /snapshot)") || last=-1
 	for file in $(printf '%s\n' "$needed" | sed -n '\|/log|p' | sed -n '1!G;h;$p'); do
 		first=$(zk_zxid "$file")
-		# Within one epoch, zxids have no gaps.
-		if [ "$((first >> 32))" = "$((last >> 32))" ] && [ "$first" -gt "$((last + 1))" ]; then
+		# Within one epoch, zxids have no gaps, and each epoch counts from 1.
+		if [ "$last" -ge 0 ] && [ "$first" -gt "$((last + 1))" ] && [ "$((first & 0xffffffff))" -gt 1 ]; then
 			echo "${file#*/} 0 $last $first"
 			exit
 		fi

@@ -120,6 +120,15 @@ Deno.test("a log counts up to a hole, a bad length or a missing file, and the su
   }
 });
 
+Deno.test("the survey finds a gap where the first log of an epoch is missing", async () => {
+  const { last, gap } = await surveyed({
+    "log.100000001": log(record(1)),
+    "log.200000005": log(record(5, 2)),
+  });
+  assert.equal(last, "100000001");
+  assert.match(gap ?? "", /0x200000005/);
+});
+
 Deno.test("a hole is also found in the high epoch of a recovered ensemble", async () => {
   const epoch = 0x0d234567;
   const { last, gap } = await surveyed({

@@ -19,7 +19,7 @@ import { isStatic, PLAIN, type ZooKeeperOptions } from "./options.ts";
 import { ownAddressForbids, wildcardIn } from "./settings/wildcard_address.ts";
 import { isTrue } from "./check/member_list.ts";
 import { LOCAL, provesNoQuorum } from "./check/read.ts";
-import { votersIn, withRestarts } from "./restart_advice.ts";
+import { restartsByHand } from "./restart_advice.ts";
 import { weighedForbids } from "./settings/weights.ts";
 import { listedTlsPortForbids } from "./settings/listed_tls_port.ts";
 import { numbersForbid } from "./settings/numbers.ts";
@@ -166,18 +166,18 @@ function reconfigDisabled(seen: Observation): Refusal | undefined {
     return member.health === "healthy" && /^\d+$/.test(member.id) && settings !== undefined &&
       !isTrue(settings.reconfigEnabled);
   });
+  const useStatic = "set membership: static, and Quorate changes the list in each zoo.cfg";
   if (withoutReconfig === undefined) return undefined;
   return {
     rule: "S22",
     evidence:
       `${withoutReconfig.node} runs without reconfigEnabled=true, so the members of this ensemble cannot be changed while it runs`,
-    unblock: `set membership: static, and Quorate changes the list in each zoo.cfg${
-      wildcardIn(seen) !== undefined
-        ? ""
-        : `. Or ${
-          withRestarts("set reconfigEnabled=true and standaloneEnabled=false in zoo.cfg", votersIn(seen))
-        }`
-    }`,
+    unblock: useStatic,
+    ...wildcardIn(seen) === undefined && {
+      unblock:
+        `${useStatic}. Or set reconfigEnabled=true and standaloneEnabled=false in each zoo.cfg, which needs a restart`,
+      effect: restartsByHand(useStatic),
+    },
     remedies: [{ do: "set", key: "options.membership", value: "static" }],
     reason: { kind: "unsupported", what: "reconfigDisabled", node: withoutReconfig.node },
   };

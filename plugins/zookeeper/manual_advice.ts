@@ -21,9 +21,12 @@ export const inShell = (command: string): string =>
   "open ZooKeeper's shell on a member, and enter `addauth` with the credentials from " +
   `options.auth or /var/lib/quorate/SERVICE/super. Then ${command}`;
 
-/** The user who logs in with SASL may not change the members. */
-export const giveRights = (voters: Voters): string =>
-  `${
-    withRestarts("set superUser to the name of that user in zoo.cfg", voters)
-  }. Or put \`digest super:PASSWORD\`, for a ` +
-  "super user (superDigest), into a file on each host. Then set options.auth to the path of that file";
+const SET_SUPER_USER = "set superUser to the name of that user in zoo.cfg";
+const USE_SUPER_DIGEST =
+  "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host. Then set options.auth to the path of that file";
+
+/** Advice for a SASL user that may not change the members. Only adoption passes `voters`; elsewhere the rules judge the restart. */
+export function giveRights(voters?: Voters): string {
+  const edit = voters ? withRestarts(SET_SUPER_USER, voters) : `${SET_SUPER_USER}, which needs a restart`;
+  return `${edit}. Or ${USE_SUPER_DIGEST}`;
+}

@@ -1,9 +1,9 @@
 /**
- * Advice that restarts working servers. It names the hosts, and starts with what must hold before the first restart.
+ * Advice that restarts working servers.
  *
  * @module
  */
-import { type Member, type Observation, quorumOf, voters } from "quorate";
+import { type Member, type Observation, quorumOf, type Refusal } from "quorate";
 
 /** What is known of an ensemble's voters. */
 export interface Voters {
@@ -11,28 +11,24 @@ export interface Voters {
   readonly all: readonly string[];
   /** The hosts whose server was not seen to serve. */
   readonly unconfirmed: readonly string[];
-  /** The hosts that may never serve again, so that waiting for them is no way out. */
-  readonly lost?: readonly string[];
 }
 
 /** The member is down, and its host cannot be reached. */
 export const isLost = (seen: Observation, member: Member): boolean =>
   member.health === "unhealthy" && seen.nodes[member.node ?? ""]?.reached !== true;
 
-export const votersIn = (seen: Observation): Voters => {
-  const names = (members: Observation["members"]) => members.map((m) => m.node ?? m.name);
-  return {
-    all: names(voters(seen)),
-    unconfirmed: names(voters(seen).filter((m) => m.health !== "healthy")),
-    lost: names(voters(seen).filter((m) => isLost(seen, m))),
-  };
-};
+/** The effect of a change of zoo.cfg by hand. `otherwise`: advice that helps without a restart. */
+export const restartsByHand = (otherwise?: string): Refusal["effect"] => ({
+  does: "restarts",
+  byHand: true,
+  ...otherwise !== undefined && { otherwise },
+});
 
-/** Advice to make `change` on the hosts `on`, and to restart their servers. */
+/** Advice to make `change` on the hosts `on`. Only for adoption, which has no observation that the rules could judge. */
 export function withRestarts(
   change: string,
-  { all, unconfirmed, lost = [] }: Voters,
-  on: readonly string[] = all.filter((host) => !lost.includes(host)),
+  { all, unconfirmed }: Voters,
+  on: readonly string[] = all,
 ): string {
   const hosts = on.length === 0 ? "each server" : on.join(", ");
   const how =
@@ -43,12 +39,6 @@ export function withRestarts(
   }
   const stoppable = all.length - unconfirmed.length > quorumOf(all.length, 0).needed;
   if (stoppable) return how;
-  if (lost.length > 0 && lost.length === unconfirmed.length) {
-    return `bring ${
-      lost.join(", ")
-    } back first. If that is impossible, choose a time when clients can wait, because each ` +
-      `restart stops the service (no data is at risk). Then ${how}`;
-  }
   return `do not restart a working server until all servers are serving${
     unconfirmed.length === 0 ? "" : `; Quorate could not confirm that for ${unconfirmed.join(", ")}`
   }. Then ${how}`;

@@ -6,7 +6,7 @@
 import { type Change, type Observation, type Refusal, voters } from "quorate";
 import { giveRights } from "./manual_advice.ts";
 import type { ZooKeeperOptions } from "./options.ts";
-import { votersIn } from "./restart_advice.ts";
+import { restartsByHand } from "./restart_advice.ts";
 import { detailsOf } from "./details.ts";
 
 /** Refuses a change while the login fails on a node, because it would stop halfway. A leaving server is not needed. */
@@ -40,8 +40,8 @@ export function nobodyMay(options: ZooKeeperOptions, change: Change, seen: Obser
       evidence: `the user that Quorate logs in as on ${
         withoutSuperUser.join(", ")
       } (${options.clientSasl}) is not allowed to change the members`,
-      unblock: giveRights(votersIn(seen)),
-      effect: { does: "restarts" },
+      unblock: giveRights(),
+      effect: restartsByHand(),
       reason,
       preconditions: [{ kind: "hostSetting", setting: "superUser" }],
     };

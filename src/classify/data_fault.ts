@@ -5,6 +5,7 @@
  * @module
  */
 import { causesIn } from "../model/causes.ts";
+import { ownErrorOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -55,6 +56,11 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     const evidence = `the data of member ${id} on ${node} has no record of a vote: ` +
       "the data was restored by hand, or the member was started on an empty disk";
     return { ...refusal, evidence };
+  }
+  // Without a mark, the member may have failed at its very first start, before it created any data.
+  if (data.state === "empty" && facts.latch === "none" && byRoster === undefined && ownErrorOf(facts)) {
+    const fix = `fix what made ${node} fail (see \`quorate explain ${node}\`)`;
+    return { ...refusal, unblock: `${fix}. If the member has ever run, first ${refusal.unblock}` };
   }
   if (data.state !== "present") return refusal;
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { ONLY_ON_OWN_DATA } from "../model/manual_work.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import { needsOperator, type Refusal } from "../model/refusal.ts";
 import type { Way } from "../model/way.ts";
@@ -10,6 +11,7 @@ import type { Input } from "./input.ts";
 import type { Copies } from "./way_out/copies.ts";
 import { UNKNOWN_LOSS } from "./way_out/loss.ts";
 import { noSafeAction } from "./way_out/manual_advice.ts";
+import { failedAmong, toWork } from "./way_out/own_errors.ts";
 import { wayOut } from "./way_out/way_out.ts";
 
 /** What a command knows beyond the node checks. */
@@ -34,13 +36,39 @@ const WIDER_SEARCH: Way = {
   widensSearch: true,
 };
 
+/** If no member shows that it was ever in a quorum, there is nothing to recover. What is missing is a start that succeeds. */
+function failedFirstStart({ seen, memory }: Input): readonly Way[] {
+  if (seen.state !== "lost" || memory.clusterId !== undefined) return [];
+  const hasNoHistory = Object.values(seen.nodes).every(({ latch, data, view }) =>
+    latch === "none" && (data.state === "blank" || view?.neverJoined)
+  );
+  const failed = failedAmong(seen, Object.keys(seen.nodes));
+  if (!hasNoHistory || failed.length === 0) return [];
+  const fix = `fix what made ${failed.join(", ")} fail (see \`quorate explain ${
+    failed[0]
+  }\`), and start the service there`;
+  const text = `${fix}. ${ONLY_ON_OWN_DATA}`;
+  return [{
+    rung: "start",
+    text,
+    instruction: text,
+    preconditions: toWork(failed),
+    remedies: [],
+    loses: UNKNOWN_LOSS,
+  }];
+}
+
 export function withFirstWay(
   input: Input,
   problems: readonly Problem[],
   found: readonly Way[],
   { areMembersGuessed, causes = [] }: Background,
 ): readonly Way[] {
-  const ways = [...wayOut(input, { kind: "refused", refusals: causes }).ways, ...found];
+  const ways = [
+    ...wayOut(input, { kind: "refused", refusals: causes }).ways,
+    ...failedFirstStart(input),
+    ...found,
+  ];
   // The rules know only the hosts of the config, so they may permit a new cluster while other hosts serve.
   if (ways[0] !== undefined) {
     return areMembersGuessed && ways[0].loses !== null ? [WIDER_SEARCH, ...ways] : ways;

@@ -165,7 +165,7 @@ function judgementOf({ kind, partitions }: Finding, question: Question): Judgeme
         `stopping ${node} would take ${names} offline: there is no other replica`,
         `add replicas with ${
           tool("reassign-partitions")
-        }, or accept the outage and stop Kafka on ${node} yourself`,
+        }, or accept the outage and stop Kafka on ${node} yourself, but only while all other controllers are healthy`,
       );
     case "everyReplicaRequired":
       return refused(

@@ -25,7 +25,7 @@ import { hasTlsPort } from "./listed_tls_port.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { isTrue, readServers, serverLines } from "../check/member_list.ts";
 import { readSession } from "../check/session.ts";
-import { votersIn, withRestarts } from "../restart_advice.ts";
+import { restartsByHand } from "../restart_advice.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 type Members = readonly RecordedMember[];
@@ -168,14 +168,17 @@ export function ownAddressForbids(
     };
   }
   const foreign = unusableFor("foreign").filter((n) => !listensOnAll(n.name));
+  // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
+  const isByHand = seen.state === "held" && (seen.quorum.margin < 1 || !options.configureMembers);
+  const how = isByHand
+    ? `. Also write quorumListenOnAllIPs=true into ${options.config}, which needs a restart of each server`
+    : ", and apply with the current members: Quorate restarts the servers one at a time";
   return foreign[0] === undefined ? undefined : {
     rule: "S22",
     evidence: `${why}, but no network interface has these addresses: ${addressList(foreign)}`,
-    unblock: `set quorumListenOnAllIPs: "true" under options.settings${
-      // Quorate restarts no server that the quorum needs, and none at all without configureMembers.
-      seen.state === "held" && (seen.quorum.margin < 1 || !options.configureMembers)
-        ? `. Also ${withRestarts(`write quorumListenOnAllIPs=true into ${options.config}`, votersIn(seen))}`
-        : ", and apply with the current members: Quorate restarts the servers one at a time"}. After those restarts, change the members`,
+    unblock:
+      `set quorumListenOnAllIPs: "true" under options.settings${how}. After those restarts, change the members`,
+    ...isByHand && { effect: restartsByHand() },
     reason: { kind: "unsupported", what: "otherAddress", node: foreign[0].name },
     remedies: [{ do: "set", key: "options.settings.quorumListenOnAllIPs", value: "true" }],
   };

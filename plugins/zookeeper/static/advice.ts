@@ -16,7 +16,7 @@ import {
 import { inShell, withConf, WORDS } from "../manual_advice.ts";
 import { detailsOf } from "../details.ts";
 import { serverLine, type ZooKeeperOptions } from "../options.ts";
-import { isLost, votersIn, withRestarts } from "../restart_advice.ts";
+import { isLost, restartsByHand } from "../restart_advice.ts";
 import { wordsByFlag } from "../settings/drift.ts";
 import { hasNoneToSpare } from "./pause.ts";
 import {
@@ -29,8 +29,9 @@ import {
   withholdsList,
 } from "./server_list.ts";
 
+type Instruction = Pick<Refusal, "unblock" | "effect">;
 type Advice =
-  & Pick<Refusal, "unblock">
+  & Instruction
   & ({ readonly remedies: readonly [Remedy] } | { readonly preconditions: readonly [Precondition] });
 
 const CONF_WHILE_DIVERGED = "A server reports its list only if it allows `conf`, but a restart " +
@@ -125,14 +126,16 @@ export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: 
 }
 
 /** For a server that cannot be fenced because the list of `silent` is unknown. */
-export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Member): string {
-  if (seen.nodes[silent.node ?? ""]?.reached !== true) return toLearnItsList(options, silent, seen);
+export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Member): Instruction {
+  if (seen.nodes[silent.node ?? ""]?.reached !== true) {
+    return { unblock: toLearnItsList(options, silent, seen) };
+  }
   if (!withholdsList(seen, silent)) {
-    return `try again once \`quorate status\` shows no problem on ${nameOf(silent)}`;
+    return { unblock: `try again once \`quorate status\` shows no problem on ${nameOf(silent)}` };
   }
   if (!voters(seen).some((m) => m.diverged)) return confByHand(options, seen);
   // No change of the list by hand is safe either, because an unknown list may share no quorum with the new one.
-  return `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}`;
+  return { unblock: `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}` };
 }
 
 const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
@@ -141,8 +144,12 @@ const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
   );
 
 /** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */
-export const confByHand = (options: ZooKeeperOptions, seen: Observation): string =>
-  withRestarts(`write ${WORDS}=${wordsWithConf(options, seen)} into ${options.config}`, votersIn(seen));
+export const confByHand = (options: ZooKeeperOptions, seen: Observation): Instruction => ({
+  unblock: `write ${WORDS}=${
+    wordsWithConf(options, seen)
+  } into ${options.config} on each server, which needs a restart`,
+  effect: restartsByHand(),
+});
 
 /** The line in zoo.cfg changes only if Quorate manages the settings of members, and may restart their servers. */
 export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice {
@@ -151,7 +158,8 @@ export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice 
   const needsPause = !growsAgain(seen) && seen.quorum.healthy === seen.quorum.needed;
   if (voters(seen).length === 1 && needsPause) {
     return {
-      unblock: `${set}. Also ${confByHand(options, seen)}`,
+      unblock: `${set}. Also ${confByHand(options, seen).unblock}`,
+      effect: restartsByHand(),
       preconditions: [{ kind: "hostSetting", setting: WORDS, value: words }],
     };
   }

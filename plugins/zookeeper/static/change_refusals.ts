@@ -208,6 +208,12 @@ function cannotYield(
     unblock: `make ${
       nameOf(m)
     } reachable, or restart ZooKeeper there so that another server becomes the leader`,
+    effect: {
+      does: "restarts",
+      nodes: [nameOf(change.member)],
+      byHand: true,
+      otherwise: `make ${nameOf(change.member)} reachable`,
+    },
     reason: { kind: "memberSilent", member: m.id, node: m.node },
   };
 }

@@ -19,7 +19,7 @@ import {
 import { isTrue } from "../check/member_list.ts";
 import { detailsOf } from "../details.ts";
 import type { ZooKeeperOptions } from "../options.ts";
-import { votersIn, withRestarts } from "../restart_advice.ts";
+import { restartsByHand } from "../restart_advice.ts";
 import { allowConf, confByHand, shrinkByHand, toLearnItsList } from "./advice.ts";
 import { hasRecordedList, hasTheList, isLate, vacated, withholdsList } from "./server_list.ts";
 
@@ -44,9 +44,8 @@ export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal |
         late.node ?? `server ${late.id}`
       } uses the list of servers recorded in /quorate, ` +
       "so Quorate cannot write a latch yet",
-    unblock: withholdsList(seen, late)
-      ? confByHand(options, seen)
-      : "the next run continues once that server uses the recorded list",
+    unblock: "the next run continues once that server uses the recorded list",
+    ...withholdsList(seen, late) && confByHand(options, seen),
     reason: { kind: "listNotSeen", member: late.id },
   };
 }
@@ -60,9 +59,9 @@ export function fixed(seen: Observation): Refusal | undefined {
       return {
         rule: "S22",
         evidence: `${m.node} runs with reconfigEnabled=true, but the options say that the ensemble is static`,
-        unblock: `set membership: dynamic. Or ${
-          withRestarts("remove reconfigEnabled from zoo.cfg", votersIn(seen))
-        }`,
+        unblock:
+          "set membership: dynamic. Or remove reconfigEnabled from each zoo.cfg, which needs a restart",
+        effect: restartsByHand("set membership: dynamic"),
         remedies: [{ do: "set", key: "options.membership", value: "dynamic" }],
         reason: { kind: "unsupported", what: "reconfigEnabled", node: m.node },
       };
@@ -230,9 +229,8 @@ function unfinished(
       `the list of servers in zoo.cfg on ${edited.node} differs from the list that the running server uses`,
     unblock:
       `all servers need the same list: restore the list in zoo.cfg on ${edited.node}; no restart is needed. To change ` +
-      `the list by hand, ${
-        withRestarts("write the same list into every zoo.cfg", votersIn(seen))
-      }. ${CHANGING_MEMBERS}`,
+      `the list by hand, write the same list into every zoo.cfg, which needs a restart. ${CHANGING_MEMBERS}`,
+    effect: restartsByHand(`restore the list in zoo.cfg on ${edited.node}; no restart is needed`),
     reason: { kind: "listEdited", member: edited.id, node: edited.node },
     preconditions: [{ kind: "hostSetting", node: edited.node, setting: "server.N" }],
   };

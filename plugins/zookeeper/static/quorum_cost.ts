@@ -232,7 +232,7 @@ export function mayBeMissed(
     evidence: `it is unknown which list of servers ${
       nameOf(silent)
     } uses, so the quorum may need the vote of server ${member.id}`,
-    unblock: toSpare(options, seen, silent),
+    ...toSpare(options, seen, silent),
     reason: { kind: "listNotSeen", member: silent.id },
   };
 }

@@ -6,7 +6,15 @@
 import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
 import { memberOn, takesPart, voters } from "../../model/observation.ts";
 import type { Problem } from "../../model/problem.ts";
-import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
+import {
+  allObjections,
+  distinct,
+  eachOf,
+  isRefusal,
+  keyOf,
+  preconditionsOf,
+  type Refusal,
+} from "../../model/refusal.ts";
 import { during } from "../../playbook/projection.ts";
 import { hostNode, type Input } from "../input.ts";
 import { objectionsTo, policyObjections } from "../objections.ts";
@@ -30,9 +38,10 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const nodes = votersAtStake(input, declared);
   if (nodes.length === 0) return problem;
 
+  const judge = declared.byHand ? { ...input.judge, forbids: quorumObjectionsOf(input.judge) } : input.judge;
   let { seen } = input;
   const raised = nodes.flatMap((node) => {
-    const objections = objectionsToStop({ ...input, seen }, node);
+    const objections = objectionsToStop({ ...input, judge, seen }, node);
     // A restarted member returns before the next one stops, but stops add up.
     if (declared.does === "stops") seen = during(seen, { does: "pauses", node });
     return objections.map((objection) => ({ node, objection }));
@@ -42,7 +51,7 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const effect = { ...declared, isPermitted: first === undefined };
   const verb = effect.does === "stops" ? "stop" : "restart";
   if (first === undefined) {
-    const isByHand = raised.length > 0 || input.target.policy.readOnly !== undefined;
+    const isByHand = effect.byHand || raised.length > 0 || input.target.policy.readOnly !== undefined;
     const how = isByHand
       ? `by hand, ${oneAtATime("quorate status")}`
       : `with ${commandsFor(input, effect, nodes)}`;
@@ -54,7 +63,8 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const isTooSmall = objection.reason?.kind === "restartStopsAll";
   const why = isTooSmall ? "a cluster of fewer than 3 voters does not serve meanwhile" : objection.evidence;
   const ban = `do not ${verb} ${names} now, although the fix needs that: ${why} (${objection.rule})`;
-  const before = effect.otherwise ?? whatComesFirst(input, problem, objection);
+  const before = effect.otherwise ?? withoutLostHosts(input, effect, objection) ??
+    whatComesFirst(input, problem, objection);
   const remedies = problem.remedies?.filter((remedy) => remedy.do !== "unit" && remedy.do !== "run");
   const forbidden = { ...problem, effect, ...remedies && { remedies } };
   if (before === undefined) {
@@ -69,6 +79,10 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     unblock: hasLaterWork ? `${firstStep}. Only afterwards, ${problem.unblock}` : firstStep,
   };
 }
+
+/** A plugin may count votes in its own way, for example by weights. That objection also holds for a restart by hand. */
+const quorumObjectionsOf = (judge: Input["judge"]): Input["judge"]["forbids"] => (change, seen) =>
+  allObjections(eachOf(judge.forbids(change, seen)).filter(({ rule }) => rule === "S6" || rule === "S27"));
 
 function withSentence<Advised extends Problem>(problem: Advised, sentence: string): Advised {
   const { unblock, firstStep } = problem;
@@ -134,6 +148,16 @@ function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly st
   }
   const work = effect.does === "restarts" ? " -- true" : "";
   return nodes.map((node) => `\`quorate maintain ${node}${work}\``).join(", then ");
+}
+
+/** A host may be gone for good, and Quorate may be unable to replace it before this work is done. */
+function withoutLostHosts({ seen }: Input, { byHand }: ManualEffect, { rule }: Refusal): string | undefined {
+  const down = voters(seen).filter(({ health }) => health !== "healthy");
+  const areLost = down.length > 0 &&
+    down.every(({ health, node = "" }) => health === "unhealthy" && !seen.nodes[node]?.reached);
+  if (!byHand || rule !== "S6" || !areLost) return undefined;
+  const names = down.map(({ node, name }) => node ?? name).join(", ");
+  return `first bring ${names} back or, if that is impossible, choose a time when clients can wait`;
 }
 
 /** The advice that lifts the objection. Undefined if that needs a forbidden stop too, or the very fix that it holds back. */

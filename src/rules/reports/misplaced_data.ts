@@ -33,6 +33,7 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
     ).join("; "),
     unblock:
       `if you have moved the data, set its new directory in Quorate's config, and run \`quorate apply\`. Otherwise ${wayBack}`,
+    ...nodes.length < seen.quorum.needed && { effect: { does: "stops", nodes, byHand: true } },
     reason: { kind: "unsupported", what: "misplacedData", nodes },
     preconditions: [{ kind: "changedByHand", what: "misplacedData" }],
   };

@@ -72,6 +72,23 @@ Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
   assert.match(judgeAdvice(state, restartOf("n2")).unblock, /^edit its unit\. .*not restart n2/);
 });
 
+const byHand: Refusal = { ...problem, effect: { does: "restarts", byHand: true } };
+
+Deno.test("judgeAdvice() lets work by hand pass a plugin's limit, but not its count of votes", () => {
+  const isPermitted = (rule: Refusal["rule"]) => {
+    const forbids = (): Refusal => ({ rule, evidence: "no", unblock: "wait" });
+    return judgeAdvice({ ...healthy, judge: { ...healthy.judge, forbids } }, byHand).effect?.isPermitted;
+  };
+  assert.deepEqual([isPermitted("S22"), isPermitted("S6")], [true, false]);
+});
+
+Deno.test("judgeAdvice() does not let work by hand wait for a host that may be gone", () => {
+  const seen = cluster(three, THREE, { members, nodes: { n3: { ...down, reached: false } } });
+  const { unblock, effect } = judgeAdvice(input(three, seen), byHand);
+  assert.equal(effect?.isPermitted, false);
+  assert.match(unblock, /^first bring n3 back or, .* clients can wait\. .*remove the flag$/);
+});
+
 Deno.test("judgeAdvice() removes a forbidden stop from the remedies", () => {
   const judged = judgeAdvice(degraded, {
     ...problem,
@@ -130,3 +147,21 @@ for (const { what, remedy } of uselessRemedies) {
     assert.match(next(useless), /no action that is safe.*`quorate explain n1`/);
   });
 }
+
+Deno.test("assess() advises to fix the error of a first start, unless another member has a history", () => {
+  const { data, unit } = healthy.seen.nodes.n1 ?? assert.fail();
+  const failed = {
+    ...down,
+    latch: "none",
+    lastError: "cannot bind",
+    unit: { ...unit, active: "failed" },
+    data: { ...data, state: "blank" },
+  } as const;
+  const next = (dataOfFirst: typeof data): string => {
+    const nodes = { n1: { ...failed, data: dataOfFirst }, n2: failed, n3: failed };
+    const state = input(three, cluster(three, THREE, { state: "lost", nodes }));
+    return assess({ ...state, memory: { attempts: {} } }).ways[0]?.text ?? "";
+  };
+  assert.match(next(failed.data), /^fix what made n1, n2, n3 fail .*start the service there/);
+  assert.doesNotMatch(next(data), /start the service there/);
+});

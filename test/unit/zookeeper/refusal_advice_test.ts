@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
-import { votersIn, withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
 import { firstSettings, zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { Observation } from "../../../src/model/observation.ts";
@@ -109,13 +108,6 @@ Deno.test("a single server that does not answer conf is advised the file and the
   const seen = withoutConf(seenOf([1]));
   const advice = refusal(add("n2"), seen)?.unblock ?? "";
   assert.ok(advice.includes(`write ${WORDS}=srvr,conf into ${options.config}`), advice);
-});
-
-Deno.test("advice to restart servers does not wait for a host that may be gone", () => {
-  assert.match(
-    withRestarts("edit", votersIn(losing([1, 2, 3], 2))),
-    /^bring n2 back first. If that is impossible, .* restart ZooKeeper on n1, n3:/,
-  );
 });
 
 for (

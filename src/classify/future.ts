@@ -66,8 +66,10 @@ export function replacementObjection(present: Input, future: Input): Refusal | u
 /** The state after the pending restart, if a recent run has started the same members and they have failed again. */
 export function afterFailedRestart(input: Input, verdict: Verdict): Input | undefined {
   if (verdict.kind !== "change" || verdict.change.case !== "restart") return undefined;
-  // A member that is merely stopped may have been fixed since.
+  // A member that is merely stopped, or whose settings have changed, may have been fixed since.
   const startedWithoutQuorum = recentFailedStarts(input).flatMap((node) => input.seen.nodes[node] ?? [])
-    .filter((facts) => facts.process === "yes" || hasFailed(facts)).map(({ node }) => node);
+    .filter((facts) => facts.process === "yes" || (hasFailed(facts) && !facts.changedSinceExit)).map((
+      { node },
+    ) => node);
   return startedWithoutQuorum.length === 0 ? undefined : { ...input, startedWithoutQuorum, mayWait: false };
 }

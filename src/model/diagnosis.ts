@@ -29,6 +29,8 @@ export interface Lead {
   readonly error?: string;
   /** The process has failed after `error`. */
   readonly isFatal?: true;
+  /** A settings file or a binary that has changed since the failure, so that `error` has expired. */
+  readonly changedSinceExit?: string;
 }
 
 export type Resource = "disk" | "CPU" | "memory" | "network" | "JVM" | "process";

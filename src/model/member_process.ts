@@ -27,6 +27,7 @@ const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|
 /** The error with which a member has failed, or keeps crashing. A start that has timed out may only have waited for a quorum. */
 export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
   if (facts === undefined || facts.unit.result === "timeout") return undefined;
+  if (facts.changedSinceExit !== undefined) return undefined;
   const error = facts.activity?.crashLoop?.line ?? (hasFailed(facts) ? facts.lastError : undefined);
   return BY_SIGNAL.test(error ?? "") ? undefined : error;
 }

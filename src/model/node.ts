@@ -206,6 +206,8 @@ export interface NodeFacts {
   readonly data: DataFacts;
   /** The last fatal log line of a service that has failed, shortened. */
   readonly lastError?: string;
+  /** A settings file or a binary that has changed since the service failed. The errors of that start have expired. */
+  readonly changedSinceExit?: string;
   /** Left out: the host could not list them. */
   readonly connections?: Connections;
   /** What the running process does. */

@@ -4,7 +4,13 @@
  * @module
  */
 import { scrubbed } from "../model/scrub.ts";
-import type { FatalLine, Service } from "../playbook/contract/plugin.ts";
+import type { Asks, FatalLine, Service } from "../playbook/contract/plugin.ts";
+
+/** The answers without the logs of a failed start. They say nothing about a start with other settings or another binary. */
+export function withoutExitLogs(asks: Asks): Asks {
+  const { "last-log": _journal, "log-file": _file, logged: _line, ...others } = asks;
+  return others;
+}
 
 const LONGEST = 240;
 

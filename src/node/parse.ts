@@ -24,7 +24,7 @@ import { nextStartNotices, pathsToJudge, readMisplaced } from "./misplaced_data.
 import { guardNotices, lacksGuard } from "./guard.ts";
 import { hiddenUnitNotices } from "./hidden_unit.ts";
 import { readHostAddresses } from "./host_addresses.ts";
-import { fatalLineOf, shortened, withExit } from "./last_error.ts";
+import { fatalLineOf, shortened, withExit, withoutExitLogs } from "./last_error.ts";
 import { type Fence, readFence, readIntent, readLatch, readStarted } from "./marks.ts";
 import { readTaskChecks } from "./task_checks.ts";
 import { readMaintenance } from "./maintenance_mark.ts";
@@ -41,7 +41,8 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     const unblock = "check what the login shell on the node prints, and try again";
     return { ...blank(node, "the check came back incomplete", unblock), heard: true };
   }
-  const asks = withTime(answers, document.timeMs);
+  const changedSinceExit = answers["changed-since-exit"]?.out.trim();
+  const asks = withTime(changedSinceExit ? withoutExitLogs(answers) : answers, document.timeMs);
   const sight = service.read(asks, node);
   const started = readStarted(asks.started);
   const fence = readFence(asks.fenced);
@@ -57,9 +58,10 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const clockOffsetMs = offsetOf(document, clock);
   const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
   const damage = process !== "no" ? undefined : sight.damage ?? (fatal?.damaged ? fatal.line : undefined);
-  const lastError = process === "no"
-    ? withExit(damage ?? sight.lastError ?? fatal?.line, reading.exit)
-    : undefined;
+  const exit = changedSinceExit
+    ? `${reading.exit ?? "it exited"}, before ${changedSinceExit} was changed`
+    : reading.exit;
+  const lastError = process === "no" ? withExit(damage ?? sight.lastError ?? fatal?.line, exit) : undefined;
   const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === sight.lastError);
   const data = dataOf(
     asks,
@@ -83,6 +85,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     aside: readAsides(asks.aside, service),
     data: data.state === "damaged" && isSuspected ? { ...data, suspected: true } : data,
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
+    ...changedSinceExit && { changedSinceExit },
     ...(process === "yes" && readActivity(asks, service, document)),
     ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
     ...sight.startsAtNewAddress && { startsAtNewAddress: true },

@@ -18,6 +18,7 @@ const rareCoreFunctions: readonly string[] = [
   "look_filter_logs",
   "quorate_listens_elsewhere",
   "systemd_last_log",
+  "systemd_changed_since_exit",
   // The member is not the main process of its unit, which has no start guard yet.
   "systemd_why_foreign",
   "systemd_check_stray_guard",

@@ -66,14 +66,17 @@ function causeInLeads(leads: readonly SharedLead[]): Problem | undefined {
   return {
     nodes: shown.flatMap((lead) => lead.nodes),
     certainty: certaintyOf(first),
-    evidence: shown.map((lead) => sentencesOf(lead, shown.length === 1)).join(" "),
+    evidence: shown.map(sentencesOf).join(" "),
   };
 }
 
 /** Those with a suspect come first. */
 function sharedLeads(diagnoses: readonly Diagnosis[]): readonly SharedLead[] {
   const leads = diagnoses.flatMap(({ node, lead }) => lead === undefined ? [] : [{ node, ...lead }]);
-  const groups = Map.groupBy(leads, (lead) => lead.suspect ?? lead.state ?? lead.error);
+  const groups = Map.groupBy(
+    leads,
+    (lead) => lead.suspect ?? lead.state ?? `${lead.changedSinceExit} ${lead.error}`,
+  );
   return [...groups.values()].map((same): SharedLead => {
     const best = same.find(({ isFatal }) => isFatal) ?? same[0];
     return { ...best, nodes: same.map(({ node }) => node) };
@@ -85,14 +88,19 @@ function certaintyOf({ suspect, state, isFatal }: Lead): Certainty {
   return state !== undefined || isFatal ? "proven" : "unknown";
 }
 
-function sentencesOf(lead: SharedLead, hasRoomForError: boolean): string {
+function sentencesOf(lead: SharedLead): string {
   const { suspect, state, error, isFatal } = lead;
   const nodes = lead.nodes.join(", ");
+  const fatalError = isFatal ? ` Error: ${quoted(error)}.` : "";
   if (suspect !== undefined) {
     const guess = lead.namesNodes ? `Probably: ${suspect}.` : `Probably on ${nodes}: ${suspect}.`;
-    return hasRoomForError && isFatal ? `${guess} Error: ${quoted(error)}.` : guess;
+    return guess + fatalError;
   }
-  if (state !== undefined) return `On ${nodes}, ${state}.`;
+  if (lead.changedSinceExit !== undefined) {
+    const former = error === undefined ? "" : ` with ${quoted(error)}`;
+    return `Unknown. On ${nodes}, ${lead.changedSinceExit} has changed since the service failed${former}.`;
+  }
+  if (state !== undefined) return `On ${nodes}, ${state}.${fatalError}`;
   if (isFatal) return `Error on ${nodes}: ${quoted(error)}.`;
   return `Unknown. Logged on ${nodes}: ${quoted(error)}.`;
 }

@@ -10,8 +10,9 @@ import { furtherTest } from "./scope.ts";
 import { OPTIONS } from "./zookeeper_field_kit.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
+/** An edit of a drop-in with such a name does not expire the last error, so it can stand for a fault of the host. */
 const dropIn = (site: Managed, host: string): string =>
-  `/etc/systemd/system/${site.unitOn(host).replace(/\.service$/, "")}.service.d/site.conf`;
+  `/etc/systemd/system/${site.unitOn(host).replace(/\.service$/, "")}.service.d/site-quorate.conf`;
 
 /** Stops a member, runs `script`, gives the unit this line, and waits until its start has failed. */
 async function fail(site: Managed, host: string, line: string, script = ":"): Promise<void> {

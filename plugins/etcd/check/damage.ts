@@ -64,8 +64,18 @@ export function etcdFatalLine(log: string): FatalLine | undefined {
       );
     return found === undefined || logged ? [] : judged(found);
   });
-  // A removed member logs the reason, and then that its listeners failed.
-  return all.findLast(({ line }) => !line.endsWith("server is stopping")) ?? bareDamage(lines);
+  const reason = all.findLast(({ line }) => !line.endsWith("server is stopping"));
+  if (reason !== undefined) return reason;
+  return all.length > 0 ? reasonForShutdown(lines) : bareDamage(lines);
+}
+
+/** A server that stops itself logs the reason as an error or a warning. Its only fatal line says that its listeners have failed. */
+function reasonForShutdown(lines: readonly string[]): FatalLine | undefined {
+  const entries = lines.map(entryOf).filter(({ message }) => !message.endsWith("server is stopping"));
+  const entry = entries.findLast(({ level, message }) =>
+    /^(error|E)$/.test(level) || message.startsWith("server error: ")
+  );
+  return entry && { line: entry.message, damaged: false };
 }
 
 const judged = (line: string): FatalLine => ({

@@ -9,13 +9,13 @@ import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { differencesOf } from "./differences.ts";
 import { changesOf, laterEditsOf, processStateOf, stateOf } from "./events.ts";
-import { type HostState, isoTime, MISSING, withoutSecret } from "./fact.ts";
+import { type HostState, isoTime, MISSING } from "./fact.ts";
 import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
 import { hostStateOf, ownNamesOf } from "./host_state.ts";
 import { quotesOf } from "./logs.ts";
 import { withNamedFiles } from "./named_files.ts";
-import { errorsIn, inOrder, leadOf, type Ranked } from "./ranking.ts";
-import { healthyRecord, type HealthyState } from "./record.ts";
+import { errorsIn, expiredLead, inOrder, leadOf, type Ranked } from "./ranking.ts";
+import { healthyRecord, type HealthyState, storedFact, varyingFacts } from "./record.ts";
 import { Secrets } from "./secrets.ts";
 import { inTime } from "./time_limit.ts";
 import { withVersions } from "./versions.ts";
@@ -148,7 +148,10 @@ function diagnosisOf(
   ].filter((one) => !isExpected(one));
   const members = run.target.desired.map(({ name }) => name);
   const differs = withNamedFiles(withVersions(ofHost, node, members, seen), host, errors);
-  const lead = leadOf(differs, says, processStateOf(host));
+  const { changedSinceExit } = host.facts;
+  const lead = changedSinceExit === undefined
+    ? leadOf(differs, says, processStateOf(host))
+    : expiredLead(says, changedSinceExit);
   const unread = ["settings", ...ALL_PARTS].filter((part) => host.asks[part] === undefined);
   return {
     node,
@@ -177,12 +180,12 @@ export async function recordHealthy(
   const host = facts && await gather(run, node, facts, STATE_PARTS);
   if (host === undefined) return;
   const state = hostStateOf(host, secretsFor(run, [host]));
-  await healthyRecord(dir, run.service.name, node.name).write({
+  const record = healthyRecord(dir, run.service.name, node.name);
+  const current = {
     ...state,
-    facts: state.facts.map(withoutSecret).map((
-      { changedMs: _a, isAbnormal: _b, abnormalIf: _c, isIndividual: _d, path: _e, ...fact },
-    ) => fact),
+    facts: state.facts.map(storedFact),
     atMs: host.nowMs,
     startedMs: host.nowMs - (host.facts.activity?.ageMs ?? 0),
-  });
+  };
+  await record.write({ ...current, varying: varyingFacts(record.read().value, current, host.dataDir) });
 }

@@ -3,16 +3,26 @@
  *
  * @module
  */
-import { type Fact, type HostState, isoTime, MISSING, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import {
+  type Fact,
+  factKey,
+  type HostState,
+  isoTime,
+  MISSING,
+  type Topic,
+  WEIGHTS,
+  withoutSecret,
+} from "./fact.ts";
 import { HIDDEN } from "../../model/scrub.ts";
 import type { Ranked } from "./ranking.ts";
+import type { HealthyState } from "./record.ts";
 
 interface Comparison {
   readonly own: HostState;
   readonly peers: readonly HostState[];
   /** The peers are not healthy either, so what they have in common with this host proves nothing. */
   readonly isOutage?: boolean;
-  readonly healthy?: (HostState & { readonly atMs: number; readonly startedMs: number }) | undefined;
+  readonly healthy?: HealthyState | undefined;
   /** The member's own errors. A difference that they name ranks higher. */
   readonly errors: string;
   readonly nowMs: number;
@@ -69,6 +79,7 @@ interface Difference {
   /** The one comparison that a first screen has room for. */
   readonly contrast: string | undefined;
   readonly score: number;
+  readonly isInconclusive: boolean;
 }
 
 export function differencesOf(comparison: Comparison): readonly Ranked[] {
@@ -138,6 +149,7 @@ function judge(comparison: Comparison, sides: Sides): Difference | undefined {
     others: [...comparisonsOf(sides, signs, isOutage), user].filter((text) => text !== undefined),
     contrast: user ?? contrastOf(sides, signs),
     score: scoreOf(sides, signs, isOutage),
+    isInconclusive: isInconclusive(comparison, sides, signs),
   };
 }
 
@@ -190,6 +202,27 @@ function isWorthReporting({ about, own, peers, before }: Sides, signs: Signs, is
   const hasNoReference = (peers.length === 0 || isOutage) && before === undefined;
   return signs.isAbnormal || (hasNoReference && signs.isNamed && own.fact?.value === MISSING);
 }
+
+/** Whether healthy members have such a difference too, or members are unhealthy without it. */
+function isInconclusive(
+  { healthy, isOutage }: Comparison,
+  { about, own, peers }: Sides,
+  signs: Signs,
+): boolean {
+  if (signs.isAbnormal) return false;
+  if (!isOutage && peers.some((peer) => isSame(peer, own) && hasStartedWith(peer))) return true;
+  if (signs.isNamed) return false;
+  if (healthy?.varying?.includes(factKey(about))) return true;
+  // Each member writes its own data files, so two peers agree on their content only by chance.
+  if (about.topic === "content" && about.isIndividual) return true;
+  // The peers fail in the same way without this difference, which may even be the correction.
+  const runs = ({ host }: Side): boolean => host.startedMs !== undefined;
+  return isOutage === true && signs.isOnlyOdd && peers.every((peer) => runs(peer) === runs(own));
+}
+
+/** An edit that a process has not read yet proves nothing. */
+const hasStartedWith = ({ host, fact }: Side): boolean =>
+  (fact?.changedMs ?? Infinity) <= (host.startedMs ?? 0);
 
 function scoreOf({ about, own, peers }: Sides, signs: Signs, isOutage: boolean): number {
   const hasWeakPeers = isOutage && (peers.length === 1 || peers.every((one) => isFilled(one, own)));
@@ -336,7 +369,7 @@ function grouped(all: readonly Difference[]): readonly Ranked[] {
 const MOST_NAMED = 8;
 
 function findingOf(
-  { about, fact, isOdd, others, contrast, score }: Difference,
+  { about, fact, isOdd, others, contrast, score, isInconclusive }: Difference,
   more: readonly string[],
 ): Ranked {
   const { topic, name } = about;
@@ -362,5 +395,6 @@ function findingOf(
     text: `${statement}${checksum}${source}${others.length === 0 ? "" : ` (${others.join("; ")})`}`,
     ...fact?.changedMs !== undefined && { time: isoTime(fact.changedMs) },
     score,
+    isInconclusive,
   };
 }

@@ -63,6 +63,8 @@ export interface Fact {
   readonly isIndividual?: true;
 }
 
+export const factKey = ({ topic, name }: Pick<Fact, "topic" | "name">): string => `${topic} ${name}`;
+
 /** The facts of one host at one time. */
 export interface HostState {
   readonly node: string;
@@ -71,6 +73,8 @@ export interface HostState {
   /** The topics that were read completely. */
   readonly topics: readonly string[];
   readonly facts: readonly Fact[];
+  /** When its process started, by the host's clock. Left out: none runs. */
+  readonly startedMs?: number | undefined;
 }
 
 /** A secret's `shown` differs from its value. */

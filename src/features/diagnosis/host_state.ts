@@ -7,7 +7,7 @@ import { duration } from "../../model/duration.ts";
 import { bytes } from "../../report/format.ts";
 import { type Fact, type HostState, INSTALLED_VERSION, type Topic } from "./fact.ts";
 import { certificateFacts, diskFacts, fileFacts, statsOf } from "./file_facts.ts";
-import { type Gathered, propertiesOf, sectionsOf } from "./gather.ts";
+import { type Gathered, propertiesOf, sectionsOf, startedMsOf } from "./gather.ts";
 import { networkFacts } from "./network_facts.ts";
 import { holderFacts } from "./processes.ts";
 import type { Secrets } from "./secrets.ts";
@@ -64,6 +64,7 @@ export function hostStateOf(host: Gathered, secrets: Secrets): HostState {
     !(isUnloaded && (part === "definition" || part === "settings"));
   return {
     node: node.name,
+    startedMs: startedMsOf(host),
     ownNames: ownNamesOf(host),
     topics: Object.entries(NEEDS).filter(([, parts]) => parts.every(isRead)).map(([topic]) => topic),
     // Of two assignments, the last one counts.

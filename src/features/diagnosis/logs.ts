@@ -68,8 +68,6 @@ function entriesOf({ asks }: Gathered, isWhole = false): readonly Entry[] {
 }
 
 const FATAL = /\b(fatal|panic)\b/i;
-/** Such an error follows from the exit, whatever its level is. So it ranks below a warning, which may name the cause. */
-const SHUTDOWN = /\bserver is (stopping|shutting down)\b/;
 
 function scoreOf({ from, text, thrown, isUrgent }: Entry, process: string): number {
   if (from === "kernel") return text.includes(process) ? 80 : TROUBLE.test(text) ? 45 : 0;
@@ -79,7 +77,6 @@ function scoreOf({ from, text, thrown, isUrgent }: Entry, process: string): numb
     return TROUBLE.test(text) ? 75 : text.includes("status=") ? 55 : 0;
   }
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
-  if (SHUTDOWN.test(text)) return 30;
   const [error, warning] = LEVELS;
   return isUrgent
     ? 80
@@ -198,10 +195,14 @@ export function quotesOf(
   const quotes = groups.flatMap(quoteOf);
   // The journal's priority does not put a complaint above the line with which the process has exited.
   const belowExitLine = (same: readonly Entry[]): readonly Ranked[] =>
-    same.some(({ from, isUrgent, text }) => from === "log" && isUrgent && !FATAL.test(text))
+    same.every(followsExit) ||
+      same.some(({ from, isUrgent, text }) => from === "log" && isUrgent && !FATAL.test(text))
       ? quoteOf(same).map((one) => ({ ...one, score: Math.min(one.score, EXIT_LINE - 1) }))
       : quoteOf(same);
   const fatalText = condensed(withoutWriter(fatal ?? ""));
+  const exitAt = entries.findIndex((entry) => lineOf(entry).includes(fatalText.slice(-60)));
+  const followsExit = (entry: Entry): boolean =>
+    entry.from === "log" && exitAt >= 0 && entries.indexOf(entry) > exitAt;
   // A plugin falls back on the last line, which may be routine.
   const isFatal = fatal !== undefined && !usual.has(shapeOf(fatal)) &&
     quotes.some(({ topic }) => topic === "log") &&

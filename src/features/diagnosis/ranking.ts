@@ -15,6 +15,8 @@ export interface Ranked extends Finding {
   readonly about?: Fact;
   /** The plugin knows this log line as a sign of damaged data. */
   readonly showsDamage?: boolean;
+  /** The difference does not separate healthy members from unhealthy ones, so it is never named as the cause. */
+  readonly isInconclusive?: boolean;
 }
 
 /** A difference with a lower score does not displace what the member says. */
@@ -63,10 +65,15 @@ export function leadOf(
 ): Lead | undefined {
   const leastScore = process === "stopped" ? ABOVE_STOP : LIKELY;
   const [statement] = byScore(says).filter(({ score }) => score >= leastScore);
-  const said = statement && statementOf(statement, process);
+  // That a process was killed, as by its own abort, must not hide the error that it has logged.
+  const error = byScore(says).find(({ topic, score }) => topic === "log" && score >= ABOVE_WARNINGS);
+  const fatal = process === "failed" && error ? statementOf(error, process) : undefined;
+  const strongest = statement && statementOf(statement, process);
+  const said = strongest && { ...fatal, ...strongest };
   // Only its unit can explain why a process was stopped, or was never started.
-  const difference = byScore(differs).find(({ score, topic }) =>
-    score >= SUSPECT && (process !== "stopped" || topic === "unit" || topic === "dependency")
+  const difference = byScore(differs).find(({ score, topic, isInconclusive }) =>
+    score >= SUSPECT && !isInconclusive &&
+    (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
   if (difference === undefined) return said;
   // The assessment reports a masked unit itself.
@@ -74,13 +81,17 @@ export function leadOf(
   const isAbnormal = difference.about?.isAbnormal === true;
   // Damaged data differs in many ways, and the error says more than any of them.
   if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return said;
-  // The error would only repeat the path.
-  if (isAbnormal && difference.topic === "file") return { suspect: difference.brief ?? difference.text };
   return {
     ...said,
     suspect: difference.brief ?? difference.text,
     ...difference.topic === "version" && { namesNodes: true },
   };
+}
+
+/** The host is no longer as it was at the failure, so neither its differences nor the error show what a start would do now. */
+export function expiredLead(says: readonly Ranked[], changedFile: string): Lead {
+  const [error] = errorsIn(byScore(says));
+  return { changedSinceExit: changedFile, ...error !== undefined && { error } };
 }
 
 function statementOf({ topic, score, text, brief = text }: Ranked, process: ProcessState): Lead | undefined {

@@ -9,19 +9,53 @@ import * as v from "valibot";
 import { isSuspectName } from "../../model/secret.ts";
 import { fileNameOf, servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
-import { type Fact, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
+import { type Fact, factKey, type HostState, maskedAs, type Topic, WEIGHTS, withoutSecret } from "./fact.ts";
 import { Secrets } from "./secrets.ts";
 
 export interface HealthyState extends HostState {
   /** By the host's clock: when it was recorded, and when the healthy process had started. */
   readonly atMs: number;
   readonly startedMs: number;
+  /** The keys of the facts that have had other values in earlier healthy states. */
+  readonly varying?: readonly string[];
+}
+
+/** A fact without its secret, and without the fields that only a diagnosis of the present state needs. */
+export function storedFact(fact: Fact): Fact {
+  const {
+    changedMs: _time,
+    isAbnormal: _abnormal,
+    abnormalIf: _pattern,
+    isIndividual: _individual,
+    path: _path,
+    ...stored
+  } = withoutSecret(fact);
+  return stored;
+}
+
+/**
+ * The facts of the process and of its data that differ between healthy states. An operator's edits do not count: a setting that was
+ * once changed without harm can still get a wrong value.
+ */
+export function varyingFacts(
+  before: HealthyState | undefined,
+  current: HostState,
+  dataDir: string,
+): readonly string[] {
+  const formerValues = new Map(before?.facts.map((fact) => [factKey(fact), fact.value]));
+  const isSetByService = ({ topic, name, source = name }: Fact): boolean =>
+    topic === "process" || source.startsWith(`${dataDir}/`);
+  const hasVaried = (fact: Fact): boolean =>
+    before?.varying?.includes(factKey(fact)) ||
+    (formerValues.get(factKey(fact)) ?? fact.value) !== fact.value;
+  return current.facts.filter(isSetByService).filter(hasVaried).map(factKey);
 }
 
 const stateSchema = v.object({
   node: v.string(),
   atMs: v.number(),
   startedMs: v.number(),
+  varying: v.exactOptional(v.array(v.string())),
   ownNames: v.array(v.string()),
   topics: v.array(v.string()),
   facts: v.array(v.object({

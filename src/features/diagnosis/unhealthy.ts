@@ -90,5 +90,9 @@ export const withPaths = (
     // A blocked path does not explain why a process is not running, but a lost address does.
     const isCutOff = facts?.process === "yes" && !(isExplained && one.lead?.suspect !== undefined);
     const suspect = moved[0]?.text ?? (isCutOff ? measuredFaults[0]?.measured : undefined);
-    return { ...one, findings, ...suspect !== undefined && { lead: { suspect, namesNodes: true } } };
+    return {
+      ...one,
+      findings,
+      ...suspect !== undefined && { lead: { ...one.lead?.isFatal && one.lead, suspect, namesNodes: true } },
+    };
   });

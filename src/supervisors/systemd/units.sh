@@ -137,6 +137,29 @@ systemd_last_log() {
 		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 60 | cut -c 1-2000
 }
 
+# UNIT DATA_DIR: prints a file of the unit's start that has changed since the unit failed. It compares the time of the inode, because
+# packages keep the time of the content. A time in the future comes from a wrong clock.
+systemd_changed_since_exit() (
+	state=$(TZ=UTC timeout 2 systemctl show -p SubState -p StateChangeTimestamp -- "$1")
+	case $state in *SubState=failed* | *SubState=auto-restart*) ;; *) exit 1 ;; esac
+	exited=$(printf '%s\n' "$state" | sed -n 's/^StateChangeTimestamp=//p' | grep .) && exited=$(date -d "$exited" +%s) || exit
+	etc=/etc/${1%%[-@.]*}
+	files=$({ timeout 2 systemctl cat -- "$1"; cat unit.out; echo "$etc"/*.conf "$etc"/conf/*.cfg; } | systemd_start_files "$2")
+	# A wrapper or an environment file may name the binary and the settings.
+	# shellcheck disable=SC2086 # The paths have no blanks.
+	files="$files $(timeout 1 grep -hI '^[^#]*/' $files </dev/null | systemd_start_files "$2")"
+	# shellcheck disable=SC2086
+	timeout 1 stat -L -c '%Z %n' -- $files | awk -v exited="$exited" -v now="$(date +%s)" '$1 > exited && $1 <= now { print $2; exit }'
+)
+
+# DATA_DIR: prints the settings, units and binaries among the paths on standard input. Quorate's drop-ins and marks change around
+# each start, and correct nothing.
+systemd_start_files() {
+	grep -oE '/[[:alnum:]_.@+/-]+' | grep -vF "$1/" | grep -vE 'quorate[^/]*[.]conf$|^/var/lib/quorate/' | sort -u |
+		timeout 1 xargs sh -c 'find -L "$@" -maxdepth 0 -type f -regextype posix-extended \( -perm /111 -o -regex "$0" \)' \
+			'/etc/.*|.*[.](service|conf|cfg|properties|ya?ml|toml|ini|env|jar)'
+}
+
 # Prints the end of the log of the previous start. 1: systemd has not restarted the unit twice in the last ten minutes.
 # The message id is SD_MESSAGE_UNIT_RESTART_SCHEDULED, which systemd logs under the invocation that has exited.
 systemd_crash_log() {

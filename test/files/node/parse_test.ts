@@ -247,6 +247,9 @@ Deno.test("data is damaged only by the service's own error, and only while no pr
   assert.ok((facts(crc).lastError ?? "").length <= 240);
   assert.equal(facts({ ...crc, pids: answered("7\n") }).data.state, "present");
   assert.equal(facts(crc, { disk: "none" }).data.state, "empty");
+  const edited = facts({ ...crc, "changed-since-exit": answered("/etc/kv.conf\n") });
+  assert.deepEqual([edited.data.state, edited.changedSinceExit], ["present", "/etc/kv.conf"]);
+  assert.doesNotMatch(edited.lastError ?? "", /crc/);
   const other = facts({ "last-log": answered("starting\npermission denied\n") });
   assert.deepEqual([other.data.state, other.lastError], ["present", "permission denied"]);
   // Data that no longer names its owner belongs to the latched member, but only on the latched disk.

@@ -21,11 +21,18 @@ import {
 const quotes = (answers: Answers, secrets = new Secrets([])): readonly string[] =>
   quotesOf(host(3, answers), [], { process: "kv" }, secrets).map(({ text }) => text);
 
-Deno.test("quotesOf() ranks the errors of a shutdown below the warning that explains it", () => {
-  const [first] = quotes(
-    journal("kv[7]: WARN the member has been removed", "kv[7]: FATAL listener failed: server is stopping"),
+Deno.test("quotesOf() ranks the errors of a shutdown below the line that has caused it", () => {
+  const log = journal(
+    "kv[7]: WARN the member has been removed",
+    ...Array(4).fill("kv[7]: FATAL listener failed"),
+    "kv[7]: java.io.IOException: closed",
   );
-  assert.match(first ?? "", /has been removed/);
+  const service = {
+    process: "kv",
+    fatalLine: () => ({ line: "the member has been removed", damaged: false }),
+  };
+  const [first] = quotesOf(host(3, log), [], service, new Secrets([]));
+  assert.match(first?.text ?? "", /has been removed/);
 });
 
 /** The differences of a host from peers that are unhealthy too. */

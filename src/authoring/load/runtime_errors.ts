@@ -141,6 +141,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     read: () => NOTHING_KNOWN,
     prelude: () => "exit 1\n",
     claims: () => false,
+    electionMs: () => NaN,
     newIds: () => undefined,
     judge: () => ({ is: "failed", why: "the plugin threw" }),
     forbids: () => undefined,

@@ -155,6 +155,7 @@ systemd_changed_since_exit() (
 # DATA_DIR: prints the settings, units and binaries among the paths on standard input. Quorate's drop-ins and marks change around
 # each start, and correct nothing.
 systemd_start_files() {
+	# shellcheck disable=SC2016
 	grep -oE '/[[:alnum:]_.@+/-]+' | grep -vF "$1/" | grep -vE 'quorate[^/]*[.]conf$|^/var/lib/quorate/' | sort -u |
 		timeout 1 xargs sh -c 'find -L "$@" -maxdepth 0 -type f -regextype posix-extended \( -perm /111 -o -regex "$0" \)' \
 			'/etc/.*|.*[.](service|conf|cfg|properties|ya?ml|toml|ini|env|jar)'

@@ -53,32 +53,26 @@ export async function diagnose(
   ).slice(0, MOST_PEERS);
   const answersOf = async (some: readonly Promise<Gathered | undefined>[]) =>
     (await Promise.all(some)).flatMap((one) => one ?? []);
-  const asking = answersOf(healthy.map(async (node) => await ask(node)));
+  const healthyAnswers = answersOf(healthy.map(async (node) => await ask(node)));
   const records = new Map(nodes.map(({ name }) => [
     name,
     dir === undefined ? undefined : healthyRecord(dir, run.service.name, name).read().value,
   ]));
   // A member that is down no longer shows which files it uses. Its record does, or else its healthy peers do.
-  const read = async (node: HostNode) => {
-    const before = records.get(node.name);
-    const paths = before !== undefined || seen.nodes[node.name]?.process === "yes"
-      ? pathsIn(before)
-      : sharedPaths(
-        (await inTime(asking, limitMs / 2) ?? []).map((peer) => hostStateOf(peer, secretsFor(run, [peer]))),
-      );
-    return await ask(node, paths);
+  const knownPaths = async ({ name }: HostNode): Promise<readonly string[]> => {
+    const record = records.get(name);
+    if (record !== undefined || seen.nodes[name]?.process === "yes") return pathsIn(record);
+    const peers = await inTime(healthyAnswers, limitMs / 2) ?? [];
+    return sharedPaths(peers.map((peer) => hostStateOf(peer, secretsFor(run, [peer]))));
   };
   // In an outage, a host may be both diagnosed and compared with.
   const answers = new Map<string, Promise<Gathered | undefined>>();
-  const readOnce = (node: HostNode) => {
-    const answer = answers.get(node.name) ?? read(node);
-    answers.set(node.name, answer);
-    return answer;
-  };
+  const readOnce = (node: HostNode): Promise<Gathered | undefined> =>
+    answers.getOrInsertComputed(node.name, async () => await ask(node, await knownPaths(node)));
   return await Promise.all(nodes.map(async (node) => {
     const [host, peers, unhealthyPeers] = await Promise.all([
       readOnce(node),
-      asking,
+      healthyAnswers,
       answersOf(healthy.length > 0 ? [] : outagePeers(run, seen, node).map(readOnce)),
     ]);
     const late = `no answer within ${limitMs / 1000} s`;
@@ -152,21 +146,25 @@ function diagnosisOf(
   const lead = changedSinceExit === undefined
     ? leadOf(differs, says, processStateOf(host))
     : expiredLead(says, changedSinceExit);
-  const unread = ["settings", ...ALL_PARTS].filter((part) => host.asks[part] === undefined);
   return {
     node,
     findings: inOrder(differs, says),
     ...lead && { lead },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },
-    gaps: [
-      ...unread.length === 0
-        ? []
-        : [`no answer in time about: ${unread.join(", ")}; the host may be overloaded, or a disk may hang`],
-      ...host.asks.filters?.out.includes("# unread") ? ["the packet filter's rules could not be read"] : [],
-      ...host.facts.notRoot ? ["the login has no root rights, so some files and logs are hidden"] : [],
-    ],
+    gaps: gapsOf(host),
   };
+}
+
+function gapsOf({ asks, facts }: Gathered): readonly string[] {
+  const gaps: string[] = [];
+  const unread = ["settings", ...ALL_PARTS].filter((part) => asks[part] === undefined).join(", ");
+  if (unread !== "") {
+    gaps.push(`no answer in time about: ${unread}; the host may be overloaded, or a disk may hang`);
+  }
+  if (asks.filters?.out.includes("# unread")) gaps.push("the packet filter's rules could not be read");
+  if (facts.notRoot) gaps.push("the login has no root rights, so some files and logs are hidden");
+  return gaps;
 }
 
 /** Records the state of a healthy member's host, unless that gives no answer. Throws the file system's error. */

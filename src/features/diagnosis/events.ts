@@ -106,41 +106,48 @@ export function changesOf(
   healthyMs: number | undefined,
 ): readonly Ranked[] {
   const sinceMs = healthyMs ?? host.nowMs - DAY_MS;
-  const bootOf = ({ asks }: Gathered) => Number(/^btime (\d+)/m.exec(asks.system?.out ?? "")?.[1]) * 1000;
-  const packagesOf = ({ asks }: Gathered) =>
-    linesOf(asks.packages?.out).map((line) => line.split(" ")).map((
-      [seconds, action, name, ...versions],
-    ) => ({
-      ms: Number(seconds) * 1000,
-      text: `${action} ${name} ${versions.filter((one) => one !== "<none>").join(" → ")}`,
-    }));
-  const shared = new Set(peers.flatMap(packagesOf).map(({ text }) => text));
-  const packages = packagesOf(host).filter(({ ms, text }) =>
-    ms > sinceMs && (healthyMs !== undefined || !shared.has(text))
+  const hasRecord = healthyMs !== undefined;
+  const findings: Ranked[] = [];
+
+  const bootMs = bootTimeOf(host);
+  if (bootMs > sinceMs && (hasRecord || hasBootedAlone(host, peers))) {
+    findings.push(changeFinding("boot", `the host was booted ${duration(host.nowMs - bootMs)} ago`, bootMs));
+  }
+
+  const onPeers = new Set(peers.flatMap(packageChangesOf).map(({ text }) => text));
+  const packages = packageChangesOf(host).filter(({ ms, text }) =>
+    ms > sinceMs && (hasRecord || !onPeers.has(text))
   );
-  const more = packages.length > MOST_PACKAGES ? `, and ${packages.length - MOST_PACKAGES} more` : "";
-  const differs = (topic: string, text: string, ms: number): Ranked => ({
-    kind: "differs",
-    topic,
-    text,
-    time: isoTime(ms),
-    score: 38,
-  });
-  const bootMs = bootOf(host);
-  const isOwnBoot = healthyMs !== undefined ||
-    (peers.length === 0
-      ? host.nowMs - bootMs < 3_600_000
-      : peers.every((peer) => bootOf(peer) < bootMs - 600_000));
-  return [
-    ...bootMs > sinceMs && isOwnBoot
-      ? [differs("boot", `the host was booted ${duration(host.nowMs - bootMs)} ago`, bootMs)]
-      : [],
-    ...packages.slice(-1).map(({ ms }) =>
-      differs(
-        "package",
-        `packages have changed: ${packages.slice(-MOST_PACKAGES).map(({ text }) => text).join(", ")}${more}`,
-        ms,
-      )
-    ),
-  ];
+  const newest = packages.at(-1);
+  if (newest !== undefined) {
+    const listed = packages.slice(-MOST_PACKAGES).map(({ text }) => text).join(", ");
+    const more = packages.length > MOST_PACKAGES ? `, and ${packages.length - MOST_PACKAGES} more` : "";
+    findings.push(changeFinding("package", `packages have changed: ${listed}${more}`, newest.ms));
+  }
+  return findings;
 }
+
+const changeFinding = (topic: string, text: string, ms: number): Ranked => ({
+  kind: "differs",
+  topic,
+  text,
+  time: isoTime(ms),
+  score: 38,
+});
+
+const bootTimeOf = ({ asks }: Gathered): number =>
+  Number(/^btime (\d+)/m.exec(asks.system?.out ?? "")?.[1]) * 1000;
+
+/** The host has booted over ten minutes after its peers or, without peers, within the last hour. */
+function hasBootedAlone(host: Gathered, peers: readonly Gathered[]): boolean {
+  const bootMs = bootTimeOf(host);
+  if (peers.length === 0) return host.nowMs - bootMs < 3_600_000;
+  return peers.every((peer) => bootTimeOf(peer) < bootMs - 600_000);
+}
+
+const packageChangesOf = ({ asks }: Gathered): readonly { readonly ms: number; readonly text: string }[] =>
+  linesOf(asks.packages?.out).map((line) => {
+    const [seconds, action, name, ...versions] = line.split(" ");
+    const change = versions.filter((version) => version !== "<none>").join(" → ");
+    return { ms: Number(seconds) * 1000, text: `${action} ${name} ${change}` };
+  });

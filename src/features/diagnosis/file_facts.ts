@@ -1,11 +1,9 @@
 /**
- * The facts of the files that a service names or keeps: owners, modes, checksums, disks and certificates.
+ * The facts of the files that a service names or keeps: owners, modes, attributes and checksums.
  *
  * @module
  */
-import { type Fields, fieldsIn } from "../../playbook/formats/certificate_fields.ts";
-import { bytes } from "../../report/format.ts";
-import { type Fact, isoTime, MISSING } from "./fact.ts";
+import { type Fact, MISSING } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf, startedMsOf } from "./gather.ts";
 import { isPath } from "./secrets.ts";
 import { HIDDEN } from "../../model/scrub.ts";
@@ -60,40 +58,66 @@ const unnumbered = (path: string): string =>
 /** A process deletes such files when it exits, so their absence is a result of the fault. It may free its lock long before it ends. */
 const WHILE_RUNNING = /[./_-](lock|pid|a?sock|socket|tmp)$(?<!^(\/var)?\/tmp)/;
 
+const DROP_IN = /\/systemd\/.*\.d(\/|$)/;
+
 export function fileFacts(host: Gathered): readonly Fact[] {
-  const fact = (name: string, stats: readonly Stat[]): Fact => {
-    const changedMs = Math.max(0, ...stats.map((one) => one.changedMs ?? 0));
-    // A numbered file comes and goes: it may be new and empty, and its mode depends on the tool that made it.
-    const accessOf = ({ access = MISSING, owner, group, mode = 0 }: Stat): string =>
-      name.includes("*") && mode >= 0o600 && mode <= 0o777 ? `owned by ${owner}:${group}` : access;
-    const value = [...new Set(stats.map(accessOf))].sort().join(" and ");
-    const { target, whenFilled } = stats[0] ?? {};
-    const owner = [...new Set(stats.flatMap((stat) => stat.owner ?? []))].sort().join(" and ");
-    return {
-      topic: "file",
-      name,
-      value,
-      isOptional: true,
-      ...changedMs > 0 && { changedMs },
-      ...owner && { owner },
-      ...whenFilled && !name.includes("*") && { whenFilled },
-      ...target && { shown: `a link to ${target}, which is missing` },
-    };
-  };
-  // What only resembles a path may be a secret.
-  const named = statsOf(host, "named").filter(({ path, access }) =>
-    access !== undefined ||
-    (isPath(path) && !(WHILE_RUNNING.test(path) && (host.pid === undefined || path.endsWith("lock"))))
-  );
+  const named = statsOf(host, "named").filter((stat) => stat.access !== undefined || isMissed(stat, host));
   const data = statsOf(host, "data");
-  const attributes = (sectionsOf(host.asks, "files").get("attributes") ?? []).map((line): Fact => {
-    const [flags = "", path] = line.split(" ");
-    const value = flags.includes("i") ? "immutable (chattr +i)" : "append-only (chattr +a)";
-    return { topic: "file", name: `attribute of ${path}`, value, isAbnormal: true };
-  });
-  const contents = linesOf(host.asks.checksums?.out).flatMap((line): readonly Fact[] => {
+  const dataGroups = Map.groupBy(data, ({ path }) => unnumbered(path));
+  const attributes = sectionsOf(host.asks, "files").get("attributes") ?? [];
+  return [
+    ...[...dataGroups].map(([name, stats]) => accessFact(name, stats)),
+    // The drop-ins are compared by their directives.
+    ...named.filter(({ path }) => !DROP_IN.test(path)).map((stat) => accessFact(stat.path, [stat])),
+    ...attributes.map(attributeFact),
+    ...contentFacts(host, [...named, ...data]),
+  ];
+}
+
+/** Whether the absence of this file is worth comparing. */
+function isMissed({ path }: Stat, { pid }: Gathered): boolean {
+  // What only resembles a path may be a secret.
+  if (!isPath(path)) return false;
+  if (!WHILE_RUNNING.test(path)) return true;
+  return pid !== undefined && !path.endsWith("lock");
+}
+
+const listed = (values: readonly string[]): string => [...new Set(values)].sort().join(" and ");
+
+/** The owner and the mode of one file, or of all numbered files that `name` matches. */
+function accessFact(name: string, stats: readonly Stat[]): Fact {
+  // A numbered file comes and goes: it may be new and empty, and its mode depends on the tool that made it.
+  const isNumbered = name.includes("*");
+  const accessOf = ({ access = MISSING, owner, group, mode = 0 }: Stat): string => {
+    const isUsableByOwner = mode >= 0o600 && mode <= 0o777;
+    return isNumbered && isUsableByOwner ? `owned by ${owner}:${group}` : access;
+  };
+  const changedMs = Math.max(0, ...stats.map((stat) => stat.changedMs ?? 0));
+  const owner = listed(stats.flatMap((stat) => stat.owner ?? []));
+  const { target, whenFilled } = stats[0] ?? {};
+  return {
+    topic: "file",
+    name,
+    value: listed(stats.map(accessOf)),
+    isOptional: true,
+    ...changedMs > 0 && { changedMs },
+    ...owner && { owner },
+    ...whenFilled && !isNumbered && { whenFilled },
+    ...target && { shown: `a link to ${target}, which is missing` },
+  };
+}
+
+/** Reads a line of `lsattr`. */
+function attributeFact(line: string): Fact {
+  const [flags = "", path] = line.split(" ");
+  const value = flags.includes("i") ? "immutable (chattr +i)" : "append-only (chattr +a)";
+  return { topic: "file", name: `attribute of ${path}`, value, isAbnormal: true };
+}
+
+function contentFacts(host: Gathered, stats: readonly Stat[]): readonly Fact[] {
+  return linesOf(host.asks.checksums?.out).flatMap((line): readonly Fact[] => {
     const [sum, size, name = ""] = line.split(" ");
-    const stat = [...named, ...data].find(({ path }) => path === name);
+    const stat = stats.find(({ path }) => path === name);
     const isData = name.startsWith(`${host.dataDir}/`);
     // What the running process has written there is its state, such as its last vote.
     if (isData && (stat?.writtenMs ?? 0) > (startedMsOf(host) ?? Infinity)) return [];
@@ -107,115 +131,5 @@ export function fileFacts(host: Gathered): readonly Fact[] {
       ...stat?.writtenMs !== undefined && { changedMs: stat.changedMs ?? stat.writtenMs },
       ...isData && { isIndividual: true },
     }];
-  });
-  return [
-    ...[...Map.groupBy(data, ({ path }) => unnumbered(path))].map(([name, stats]) => fact(name, stats)),
-    // The drop-ins are compared by their directives.
-    ...named.filter(({ path }) => !/\/systemd\/.*\.d(\/|$)/.test(path)).map((one) => fact(one.path, [one])),
-    ...attributes,
-    ...contents,
-  ];
-}
-
-const FULL_BYTES = 16 * 1024 ** 2;
-const LOW_SHARE = 0.05;
-
-export function diskFacts({ asks }: Gathered): readonly Fact[] {
-  const measured = new Set<string>();
-  return linesOf(asks.disks?.out).flatMap((line): readonly Fact[] => {
-    const [place = "", numbers = "", mount = ""] = line.split("|");
-    const [size = 0, blocks = 0, free = 0, inodes = 0, spare = 0] = numbers.split(" ").map(Number);
-    const [point = "", type, options = ""] = mount.split(" ");
-    if (blocks === 0) return [];
-    const flags = options.split(",").filter((one) => /^(ro|noexec|emergency_ro|shutdown|sync)$/.test(one));
-    const about = { topic: "disk", path: place, isOptional: true } as const;
-    const mounted = {
-      ...about,
-      name: `mount of ${place}`,
-      value: [`${type} on ${point}`, ...flags.map((one) => one === "ro" ? "read-only" : one)].join(", "),
-    };
-    if (measured.has(point)) return point === "" ? [] : [mounted];
-    if (point !== "") measured.add(point);
-    const room = inodes > 0 && spare < 8
-      ? "out of inodes"
-      : free / blocks >= LOW_SHARE
-      ? "sufficient"
-      : free * size < FULL_BYTES
-      ? "used up"
-      : "low";
-    const shown = `${room}, ${bytes(free * size)} of ${bytes(blocks * size)} free`;
-    const isAbnormal = room !== "sufficient" && room !== "low";
-    return [
-      ...point === "" ? [] : [mounted],
-      { ...about, name: `space for ${place}`, value: room, shown, ...isAbnormal && { isAbnormal } },
-    ];
-  });
-}
-
-const asPem = (hex: string): string =>
-  `-----BEGIN CERTIFICATE-----${Uint8Array.fromHex(hex).toBase64()}-----END CERTIFICATE-----`;
-
-/** The certificates in each PEM file and Java store. None: no password in the settings opens the store. */
-export const certificatesOf = ({ asks }: Gathered): ReadonlyMap<string, readonly Fields[]> =>
-  new Map([...sectionsOf(asks, "certificates")].map(([path, lines]) => [
-    path,
-    fieldsIn(lines.map((line) => /^hex ([\da-f]{2})+$/.test(line) ? asPem(line.slice(4)) : line).join("\n")),
-  ]));
-
-/** A bundle of CAs is valid as long as one of them is. A chain needs all its certificates. */
-export function validUntil(all: readonly Fields[]): number {
-  const isBundle = all.every(({ subject, issuer }) => subject === issuer);
-  return (isBundle ? Math.max : Math.min)(...all.map(({ until }) => until));
-}
-
-/** The common name in a DER name, which is the attribute 2.5.4.3. */
-function commonName(hex: string): string {
-  const [, size = "0", rest = ""] = /0603550403..(..)(.*)/.exec(hex) ?? [];
-  return new TextDecoder().decode(
-    Uint8Array.fromHex(rest.slice(0, 2 * parseInt(size, 16)).replace(/^(.(..)*)$/, "")),
-  );
-}
-
-export function certificateFacts(host: Gathered): readonly Fact[] {
-  const { nowMs, node } = host;
-  const stats = statsOf(host, "named");
-  return [...certificatesOf(host)].flatMap(([path, all]): readonly Fact[] => {
-    const [first] = all;
-    const changedMs = stats.find((one) => one.path === path)?.writtenMs;
-    const about = { topic: "certificate", isOptional: true, ...changedMs && { changedMs } } as const;
-    if (first === undefined) {
-      return [{ ...about, name: path, value: "unreadable with the configured passwords" }];
-    }
-    const until = validUntil(all);
-    const value = until < nowMs
-      ? `expired since ${isoTime(until)}`
-      : first.from > nowMs
-      ? `not valid before ${isoTime(first.from)}`
-      : "valid";
-    const issuer = `"${commonName(first.issuer)}" (key ${
-      (first.issuerKeyId ?? first.keyId ?? "unknown").slice(0, 8)
-    })`;
-    const names = (address: string): boolean => first.hosts.includes(address.toLowerCase());
-    const isOwn = names(node.address);
-    const isAnothers = !isOwn && host.others?.addresses.some(names);
-    return [
-      { ...about, name: path, value, ...value !== "valid" && { isAbnormal: true } },
-      { ...about, name: `issuer of ${path}`, value: issuer },
-      {
-        ...about,
-        name: `usage of ${path}`,
-        value: first.lacks.length === 0
-          ? "unlimited in TLS"
-          : `limited: its extended key usage lacks ${first.lacks.join(" and ")}`,
-        ...first.lacks.length > 0 && { abnormalIf: /key ?usage|unsupported.certificate/i },
-      },
-      {
-        ...about,
-        name: `subject of ${path}`,
-        value: isOwn ? "this host" : "not this host",
-        ...isAnothers && { isAbnormal: true },
-        ...!isOwn && { shown: `${first.hosts.join(", ") || "without host names"}, not ${node.address}` },
-      },
-    ];
   });
 }

@@ -17,39 +17,41 @@ import { unhealthyNodes } from "./unhealthy.ts";
 /** The nodes may have to be checked again first. */
 const CHECK_MS = 2_000;
 
+/** Delays the event `runEnded`, so that it can carry the diagnoses. */
 const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => async (run, emit) => {
   let seen: Observation | undefined;
   let isStale = false;
   let failure: Failure | undefined;
   let end: Extract<Happening, { event: "runEnded" }> | undefined;
-  const onObserved = (one: Observation): void => {
-    seen = one;
+  const onObserved = (observation: Observation): void => {
+    seen = observation;
     isStale = false;
-    run.outside.onObserved?.(one);
+    run.outside.onObserved?.(observation);
   };
-  const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
-    if (h.event === "stepStarted") isStale = true;
-    if (h.event === "stepFailed") failure = h.failure;
+  const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (happening) => {
+    if (happening.event === "stepStarted") isStale = true;
+    if (happening.event === "stepFailed") failure = happening.failure;
     // An operator's command may consist of several runs. Only the end of one that went wrong has to wait.
-    const isHeld = h.event === "runEnded" && h.outcome !== "yielded" &&
-      (configs.length > 0 || h.outcome === "failed");
+    const awaitsDiagnosis = happening.event === "runEnded" && happening.outcome !== "yielded" &&
+      (configs.length > 0 || happening.outcome === "failed");
     if (end !== undefined) emit(end);
-    end = isHeld ? h : undefined;
-    if (!isHeld) emit(h);
+    end = awaitsDiagnosis ? happening : undefined;
+    if (!awaitsDiagnosis) emit(happening);
   });
   if (end === undefined) return code;
   const isInSync = end.outcome === "steady" || end.outcome === "converged";
-  const follow = async (last: Observation): Promise<readonly Diagnosis[]> => {
+  const recordOrDiagnose = async (last: Observation): Promise<readonly Diagnosis[]> => {
     if (isInSync && unhealthyNodes(run, last).length === 0 && !isUnstable(last)) {
-      return await recordIfDue(run, last, dir).then(() => []);
+      await recordIfDue(run, last, dir);
+      return [];
     }
     const { stability } = last;
     const current = isStale ? await viewOf(run).observe() : last;
-    return await diagnoseLeft(run, { ...current, ...stability && { stability } }, dir, failure);
+    return await diagnoseUnhealthy(run, { ...current, ...stability && { stability } }, dir, failure);
   };
   const diagnoses = seen === undefined || stop.aborted || run.outside.ask === undefined
     ? []
-    : await inTime(follow(seen).catch(() => []), LIMIT_MS + CHECK_MS, stop) ?? [];
+    : await inTime(recordOrDiagnose(seen).catch(() => []), LIMIT_MS + CHECK_MS, stop) ?? [];
   emit(diagnoses.length === 0 ? end : { ...end, diagnoses });
   return code;
 };
@@ -63,7 +65,7 @@ const recent = new Map<
   { readonly stamp: string; readonly atMs: number; readonly diagnoses: readonly Diagnosis[] }
 >();
 
-async function diagnoseLeft(
+async function diagnoseUnhealthy(
   run: ConfiguredRun,
   seen: Observation,
   dir: string,
@@ -106,9 +108,9 @@ async function recordIfDue(run: ConfiguredRun, seen: Observation, dir: string): 
     const activity = seen.nodes[node.name]?.activity;
     const last = known[node.name];
     if (activity === undefined || memberOn(seen, node.name)?.health !== "healthy") return [];
-    const isDue = last === undefined ||
-      ((activity.ageMs ?? 0) >= PROVEN_MS &&
-        (last.run !== activity.run || Math.abs(atMs - last.atMs) >= DAY_MS));
+    const isProven = (activity.ageMs ?? 0) >= PROVEN_MS;
+    const isOutdated = last?.run !== activity.run || Math.abs(atMs - last.atMs) >= DAY_MS;
+    const isDue = last === undefined || (isProven && isOutdated);
     return isDue ? [{ node, run: activity.run }] : [];
   });
   if (due.length === 0) return;

@@ -4,46 +4,65 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import { EXPIRY_WARNING_MS, type Notice } from "../../model/node.ts";
+import {
+  type Expiry,
+  EXPIRY_WARNING_MS,
+  type HostNode,
+  type NodeFacts,
+  type Notice,
+} from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
 export async function withKeyStoreExpiry(run: ServiceRun, seen: Observation): Promise<Observation> {
-  const found = await Promise.all(run.target.nodes.map(async (node) => {
+  const nodes = { ...seen.nodes };
+  await Promise.all(run.target.nodes.map(async (node) => {
     const facts = seen.nodes[node.name];
-    const { certificates } = placedOn(run.service, node);
-    if (!facts?.reached || memberOn(seen, node.name) === undefined || certificates?.issue !== undefined) {
-      return [];
-    }
-    const unread = (certificates?.leaves ?? []).flatMap(({ use, cert, ca }) =>
-      [[cert, use], [ca, "ca"]] as const
-    )
-      .filter(([path]) => !facts.notices.some(({ expiry }) => expiry?.path === path));
-    if (unread.length === 0) return [];
-    const [{ gather }, { certificatesOf, validUntil }] = await Promise.all([
-      import("./gather.ts"),
-      import("./file_facts.ts"),
-    ]);
-    const host = await gather(run, node, facts, ["certificates"]);
-    if (host === undefined) return [];
-    const stores = certificatesOf(host);
-    const notices = [...new Map(unread.toReversed())].flatMap(([path, use]): readonly Notice[] => {
-      const all = stores.get(path) ?? [];
-      if (all.length === 0) return [];
-      const untilMs = use === "ca" ? Math.max(...all.map(({ until }) => until)) : validUntil(all);
-      const leftMs = untilMs - host.nowMs;
-      const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS ? "expiring" : "valid";
-      return [{
-        code: "certificate",
-        certainty: "proven",
-        text: `the certificate in ${path} ${leftMs < 0 ? "expired on" : "is valid until"} ${
-          new Date(untilMs).toUTCString()
-        }`,
-        ...state === "valid" && { minor: true },
-        expiry: { path, use, untilMs, state, managed: false },
-      }];
-    });
-    return [[node.name, { ...facts, notices: [...facts.notices, ...notices] }] as const];
+    if (!facts?.reached || memberOn(seen, node.name) === undefined) return;
+    nodes[node.name] = { ...facts, notices: [...facts.notices, ...await keyStoreNotices(run, node, facts)] };
   }));
-  return { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(found.flat()) } };
+  return { ...seen, nodes };
+}
+
+async function keyStoreNotices(
+  run: ServiceRun,
+  node: HostNode,
+  facts: NodeFacts,
+): Promise<readonly Notice[]> {
+  const { certificates } = placedOn(run.service, node);
+  // Quorate issues only PEM files.
+  if (certificates === undefined || certificates.issue !== undefined) return [];
+  const files = certificates.leaves.flatMap(({ use, cert, ca }) => [[cert, use], [ca, "ca"]] as const);
+  const unread = files.filter(([path]) => !facts.notices.some(({ expiry }) => expiry?.path === path));
+  if (unread.length === 0) return [];
+
+  const { gather } = await import("./gather.ts");
+  const { certificatesOf, validUntil } = await import("./certificate_facts.ts");
+  const host = await gather(run, node, facts, ["certificates"]);
+  if (host === undefined) return [];
+  const stores = certificatesOf(host);
+  const firstUseByPath = new Map(unread.toReversed());
+  return [...firstUseByPath].flatMap(([path, use]) => {
+    const stored = stores.get(path) ?? [];
+    if (stored.length === 0) return [];
+    const untilMs = use === "ca" ? Math.max(...stored.map(({ until }) => until)) : validUntil(stored);
+    return noticeOf({ path, use, untilMs, state: stateOf(untilMs - host.nowMs), managed: false });
+  });
+}
+
+function stateOf(remainingMs: number): Expiry["state"] {
+  if (remainingMs < 0) return "expired";
+  return remainingMs <= EXPIRY_WARNING_MS ? "expiring" : "valid";
+}
+
+function noticeOf(expiry: Expiry): Notice {
+  const { path, state, untilMs } = expiry;
+  const date = new Date(untilMs).toUTCString();
+  return {
+    code: "certificate",
+    certainty: "proven",
+    text: `the certificate in ${path} ${state === "expired" ? "expired on" : "is valid until"} ${date}`,
+    ...state === "valid" && { minor: true },
+    expiry,
+  };
 }

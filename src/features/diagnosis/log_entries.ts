@@ -4,6 +4,7 @@
  * @module
  */
 import { scrubbed } from "../../model/scrub.ts";
+import { withoutPrefix } from "../../node/activity.ts";
 
 export interface Entry {
   readonly from: "log" | "supervisor" | "kernel";
@@ -24,18 +25,20 @@ export function withExceptions(lines: readonly Entry[]): readonly Entry[] {
   const entries: Entry[] = [];
   for (const line of lines) {
     const last = entries.at(-1);
-    const match = EXCEPTION.exec(line.text);
-    const isBelow = match !== null && last?.from === "log" && line.from === "log" &&
-      (match[1] === undefined
-        ? last.thrown === undefined && HEADING.test(last.text)
-        : last.thrown !== undefined);
-    if (!isBelow) entries.push(line);
-    else {
-      const thrown = [...last.thrown?.slice(0, 1) ?? [], line.text.replace(/^Caused by: /, "")];
-      entries[entries.length - 1] = { ...last, thrown };
+    if (last === undefined || !continues(last, line)) {
+      entries.push(line);
+      continue;
     }
+    const outermost = last.thrown?.slice(0, 1) ?? [];
+    entries[entries.length - 1] = { ...last, thrown: [...outermost, line.text.replace(/^Caused by: /, "")] };
   }
   return entries;
+}
+
+function continues(entry: Entry, line: Entry): boolean {
+  if (entry.from !== "log" || line.from !== "log" || !EXCEPTION.test(line.text)) return false;
+  if (line.text.startsWith("Caused by: ")) return entry.thrown !== undefined;
+  return entry.thrown === undefined && HEADING.test(entry.text);
 }
 
 /** A line of this length is quoted as it is. */
@@ -73,3 +76,20 @@ export function condensed(text: string): string {
 export const thrownText = (thrown: readonly string[]): string =>
   thrown.map((one) => one.replaceAll(/\b(?:[a-z]\w*\.)+(?=[\w$]+(?:Exception|Error)\b)/g, ""))
     .reduce((outer, inner) => outer.includes(inner) ? outer : `${outer}: ${inner}`);
+
+/** The thread and the class that have logged a line would take the room of its message. */
+export const withoutWriter = (line: string): string =>
+  line.replace(/^\[\S+\] ([A-Z]{4,5}) +[\w.$]+ - /, "$1 ").replace(/^[\da-f]{12} +-?\d+ /, "");
+
+export function lineOf({ text, thrown }: Entry): string {
+  const heading = condensed(withoutWriter(withoutPrefix(text).replaceAll('\\"', '"')));
+  return thrown === undefined ? heading : `${condensed(thrownText(thrown))} (${heading})`;
+}
+
+/** What the variants of one error have in common: its innermost exception, or else its words before the first printed object. */
+export function gistOf({ text, thrown }: Entry): string {
+  if (thrown !== undefined) return thrownText(thrown.slice(-1));
+  const line = withoutWriter(withoutPrefix(text));
+  const at = line.search(/ [A-Z]\w+\(\w+=/);
+  return at < 0 ? line : line.slice(0, at).replaceAll(/(?<= )[A-Z]{4,}\b/g, "");
+}

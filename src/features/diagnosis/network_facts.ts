@@ -28,82 +28,86 @@ function listenerFacts({ others }: Gathered, sockets: readonly string[]): readon
   });
 }
 
+/** How the host resolves and routes the address of a member. */
+interface Lookup {
+  readonly host: string;
+  /** Separated by commas. Empty: the name was not resolved. */
+  readonly addresses: string;
+  readonly route: string;
+  readonly hasTimedOut: boolean;
+}
+
+const DEFAULT_QUEUE = /^qdisc (noqueue|mq|fq_codel|pfifo_fast) /;
+/** These parts of a line differ between healthy hosts. */
+const QUEUE_DETAILS = / ([\da-f]+:|(refcnt|seed|direct_packets_stat) \d+)(?= |$)/g;
+const ROUTE_DETAILS = / (src|metric|expires|pref|proto) \S+/g;
+const RULE_DETAILS = /(-m comment --)?comment ("[^"]*"|\S+)|counter( packets \d+ bytes \d+)?|\[\d+:\d+\]/g;
+/** Headings of nft and iptables-save, and policies that accept. */
+const NOT_A_RULE = /^#|^\*|COMMIT|^\S*: *(table |chain |\}?$)|policy accept|ACCEPT \[/;
+
 export function networkFacts(gathered: Gathered): readonly Fact[] {
   const { asks, node } = gathered;
   const sections = sectionsOf(asks, "network");
-  const of = (name: string) =>
+  const section = (name: string): readonly string[] =>
     (sections.get(name) ?? []).map(tidy).filter((line) => !PER_CONTAINER.test(line));
-  const names = linesOf(asks.names?.out).map((line) => {
-    const [host = "", found = "", route = "", code] = line.split("|");
-    return {
-      host,
-      found: found.trim().split(" ").sort().join(", "),
-      route: tidy(route),
-      isLate: code === "124",
-    };
-  });
-  const own = names.find(({ host, found }) => host === node.address && found !== "")?.found.split(", ") ?? [];
-  const peers = names.filter(({ host }) => host !== node.address && host !== "localhost");
-  const addresses = of("addr").flatMap((line) => {
-    const [, device, address = "", prefix] = /^\d+: (\S+) inet6? ([^/ ]+)\/(\d+)/.exec(line) ?? [];
-    return own.includes(address) ? [`on ${device} with prefix /${prefix}`] : [];
-  });
+  const lookups = linesOf(asks.names?.out).map(lookupOf);
+  const own = lookups.find(({ host, addresses }) => host === node.address && addresses !== "");
+  const peers = lookups.filter(({ host }) => host !== node.address && host !== "localhost");
+  const queues = section("qdisc").filter((line) => !DEFAULT_QUEUE.test(line));
+  const staticNeighbours = section("neigh").filter((line) => line.includes("PERMANENT"));
+  const filterRules = linesOf(asks.filters?.out).filter((line) => !NOT_A_RULE.test(line));
   return [
-    ...of("addr").length === 0 || own.length === 0 ? [] : [
-      {
-        topic: "link",
-        name: "the member's address",
-        value: addresses.join(", ") || "on no interface",
-        isOptional: true,
-      } as const,
-    ],
-    ...of("link").flatMap((line): readonly Fact[] => {
-      const [, device, flags = "", mtu = ""] = /^\d+: ([^:@]+)\S* <(\S*)> mtu (\d+)/.exec(line) ?? [];
-      return device === undefined ? [] : [
-        { topic: "link", name: `MTU of ${device}`, value: mtu, isOptional: true },
-        { topic: "link", name: device, value: flags.includes("LOWER_UP") ? "up" : "down", isOptional: true },
-      ];
-    }),
-    ...listenerFacts(gathered, of("listeners")),
-    ...of("qdisc").filter((line) => !/^qdisc (noqueue|mq|fq_codel|pfifo_fast) /.test(line))
-      .map((line) =>
-        present("link", line.replaceAll(/ ([\da-f]+:|(refcnt|seed|direct_packets_stat) \d+)(?= |$)/g, ""))
-      ),
-    ...of("route").map((line) =>
-      present("route", line.replaceAll(/ (src|metric|expires|pref|proto) \S+/g, ""))
-    ),
-    ...of("rule").map((line) => present("route", `rule ${line}`)),
-    ...of("neigh").filter((line) => line.includes("PERMANENT")).map((line) =>
-      present("route", `neighbour ${line}`)
-    ),
-    ...peers.filter(({ route }) => route !== "").map(({ host, route }): Fact => {
-      const way = /(^local|via \S+)? ?(\S+ )?(dev \S+)/.exec(route);
-      const value = way === null
-        ? `unusable: ${route.replace("RTNETLINK answers: ", "")}`
-        : tidy(`${way[1] ?? ""} ${way[3]}`);
-      return { topic: "route", name: `to ${host}`, value, isOptional: true };
-    }),
-    ...names.filter(({ host, found }) => host !== found).map(({ host, found, isLate }): Fact => ({
-      topic: "name",
-      name: host,
-      value: found
-        ? `resolved to ${found}`
-        : isLate
-        ? "not resolved within 2 s: the resolver or the host is slow"
-        : "not resolved",
-      isOptional: true,
-      ...found === "" && { isAbnormal: true },
-    })),
-    ...of("resolver").map((line) => present("host", `resolver ${line}`)),
-    ...linesOf(asks.filters?.out).filter((line) =>
-      !/^#|^\*|COMMIT|^\S*: *(table |chain |\}?$)|policy accept|ACCEPT \[/.test(line)
-    )
-      .map((line) =>
-        line.replaceAll(
-          /(-m comment --)?comment ("[^"]*"|\S+)|counter( packets \d+ bytes \d+)?|\[\d+:\d+\]/g,
-          "",
-        )
-      )
-      .map((line) => present("filter", tidy(line))),
+    ...ownAddressFacts(own, section("addr")),
+    ...section("link").flatMap(linkFacts),
+    ...listenerFacts(gathered, section("listeners")),
+    ...queues.map((line) => present("link", line.replaceAll(QUEUE_DETAILS, ""))),
+    ...section("route").map((line) => present("route", line.replaceAll(ROUTE_DETAILS, ""))),
+    ...section("rule").map((line) => present("route", `rule ${line}`)),
+    ...staticNeighbours.map((line) => present("route", `neighbour ${line}`)),
+    ...peers.filter(({ route }) => route !== "").map(routeFact),
+    ...lookups.filter(({ host, addresses }) => host !== addresses).map(nameFact),
+    ...section("resolver").map((line) => present("host", `resolver ${line}`)),
+    ...filterRules.map((line) => present("filter", tidy(line.replaceAll(RULE_DETAILS, "")))),
   ];
+}
+
+function lookupOf(line: string): Lookup {
+  const [host = "", found = "", route = "", exitCode] = line.split("|");
+  const addresses = found.trim().split(" ").sort().join(", ");
+  return { host, addresses, route: tidy(route), hasTimedOut: exitCode === "124" };
+}
+
+/** `lines` are those of `ip -o addr`. */
+function ownAddressFacts(own: Lookup | undefined, lines: readonly string[]): readonly Fact[] {
+  if (own === undefined || lines.length === 0) return [];
+  const places = lines.flatMap((line) => {
+    const [, device, address = "", prefix] = /^\d+: (\S+) inet6? ([^/ ]+)\/(\d+)/.exec(line) ?? [];
+    return own.addresses.split(", ").includes(address) ? `on ${device} with prefix /${prefix}` : [];
+  });
+  const value = places.join(", ") || "on no interface";
+  return [{ topic: "link", name: "the member's address", value, isOptional: true }];
+}
+
+function linkFacts(line: string): readonly Fact[] {
+  const [, device, flags = "", mtu = ""] = /^\d+: ([^:@]+)\S* <(\S*)> mtu (\d+)/.exec(line) ?? [];
+  if (device === undefined) return [];
+  return [
+    { topic: "link", name: `MTU of ${device}`, value: mtu, isOptional: true },
+    { topic: "link", name: device, value: flags.includes("LOWER_UP") ? "up" : "down", isOptional: true },
+  ];
+}
+
+function routeFact({ host, route }: Lookup): Fact {
+  const [, gateway = "", device] = /(^local|via \S+)? ?(?:\S+ )?(dev \S+)/.exec(route) ?? [];
+  const value = device === undefined
+    ? `unusable: ${route.replace("RTNETLINK answers: ", "")}`
+    : tidy(`${gateway} ${device}`);
+  return { topic: "route", name: `to ${host}`, value, isOptional: true };
+}
+
+function nameFact({ host, addresses, hasTimedOut }: Lookup): Fact {
+  const fact = { topic: "name", name: host, isOptional: true } as const;
+  if (addresses !== "") return { ...fact, value: `resolved to ${addresses}` };
+  const value = hasTimedOut ? "not resolved within 2 s: the resolver or the host is slow" : "not resolved";
+  return { ...fact, value, isAbnormal: true };
 }

@@ -69,20 +69,20 @@ export function leadOf(
   const error = byScore(says).find(({ topic, score }) => topic === "log" && score >= ABOVE_WARNINGS);
   const fatal = process === "failed" && error ? statementOf(error, process) : undefined;
   const strongest = statement && statementOf(statement, process);
-  const said = strongest && { ...fatal, ...strongest };
+  const ownReport = strongest && { ...fatal, ...strongest };
   // Only its unit can explain why a process was stopped, or was never started.
   const difference = byScore(differs).find(({ score, topic, isInconclusive }) =>
     score >= SUSPECT && !isInconclusive &&
     (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
-  if (difference === undefined) return said;
+  if (difference === undefined) return ownReport;
   // The assessment reports a masked unit itself.
   if (difference.about?.name === "LoadState" && difference.about.value === "masked") return undefined;
   const isAbnormal = difference.about?.isAbnormal === true;
   // Damaged data differs in many ways, and the error says more than any of them.
-  if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return said;
+  if (statement?.showsDamage && !isAbnormal && difference.topic !== "version") return ownReport;
   return {
-    ...said,
+    ...ownReport,
     suspect: difference.brief ?? difference.text,
     ...difference.topic === "version" && { namesNodes: true },
   };

@@ -9,7 +9,13 @@ import { isSecret, isSuspectName, isUsualPath } from "../../model/secret.ts";
 
 const JAVA_CLASS = /^([a-z]+\.){2,}[A-Z]\w+$/;
 const MAIN_CLASS = /^[a-z]+\.[A-Z][A-Za-z]+$/;
-const WORD =
+/** With the prefixes of systemd's `Exec` directives. */
+const PROGRAM = /^[-+!@:]*[\w./@-]+$/;
+const FLAG_WITH_VALUE = /^(--?[a-zA-Z][\w.-]*|-XX:\w+)=(.*)$/s;
+const FLAG_OR_VARIABLE =
+  /^(--[a-z][a-z-]*|-[a-zA-Z]|-cp|-jar|-XX:[+-]\w+|-X[a-z]+\d+[kmgKMG]?|\$\{?[A-Z_]+\}?)$/;
+/** Numbers with their units, switches, and the usual keywords of settings. */
+const HARMLESS_WORD =
   /^(-?\d{1,12}(\.\d+){0,3}([kmgt]i?b?|[num]?s|h|d|%)?|true|false|on|off|yes|no|none|auto|run|start|new|existing|debug|info|warn|error|https?|localhost|v[12]|participant|observer|controller|broker|plaintext|ssl|sasl_(ssl|plaintext)|tlsv[\d.]+|\*)$/i;
 /** Words and ids that are public if both their name and their form fit. Either alone could be that of a secret. */
 const PUBLIC: readonly (readonly [name: RegExp, form: RegExp])[] = [
@@ -44,32 +50,35 @@ export class Secrets {
 
   /** The value of a setting, or {@linkcode HIDDEN}. */
   value(name: string, value: string): string {
-    const isNamed = isSuspectName(name) || isSecret(name, value);
-    if (value === "" || (isNamed ? /^(true|false)$/.test(value) : this.#isHarmless(value))) return value;
-    if (!isSecret(name, value) && PUBLIC.some(([key, form]) => key.test(name) && form.test(value))) {
-      return value;
-    }
+    if (value === "") return value;
+    const isSuspect = isSuspectName(name) || isSecret(name, value);
+    const isHarmless = isSuspect ? /^(true|false)$/.test(value) : this.#isHarmless(value);
+    const isPublic = !isSecret(name, value) &&
+      PUBLIC.some(([key, form]) => key.test(name) && form.test(value));
+    if (isHarmless || isPublic) return value;
     // A log may repeat only the secret part, such as the password of a login.
-    const parts = isNamed
+    const parts = isSuspect
       ? value.replaceAll(USER_NAME, "").split(/[\s:=@"',;]+/).filter((part) => !this.#isHarmless(part))
       : [];
     for (const one of [value, ...parts]) {
-      if (one.length >= SHORTEST[isNamed ? "named" : "other"] && !one.startsWith("//")) this.#hidden.add(one);
+      if (one.length >= SHORTEST[isSuspect ? "named" : "other"] && !one.startsWith("//")) {
+        this.#hidden.add(one);
+      }
     }
     return HIDDEN;
   }
 
   /** A command line with its program, the names of its flags, and its harmless values. */
   command(words: readonly string[]): string {
-    return words.map((word, at) => {
-      if (at === 0 && /^[-+!@:]*[\w./@-]+$/.test(word)) return word;
-      if (/(^|\/)java$/.test(words[0] ?? "") && MAIN_CLASS.test(word)) return word;
-      const [, flag, value] = /^(--?[a-zA-Z][\w.-]*=|-XX:\w+=)(.*)$/s.exec(word) ?? [];
-      if (flag !== undefined) return `${flag}${this.value(flag.slice(0, -1), value ?? "")}`;
-      if (
-        /^(--[a-z][a-z-]*|-[a-zA-Z]|-cp|-jar|-XX:[+-]\w+|-X[a-z]+\d+[kmgKMG]?|\$\{?[A-Z_]+\}?)$/.test(word)
-      ) return word;
-      return this.value(/^-[\w-]+$/.exec(words[at - 1] ?? "")?.[0] ?? "", word);
+    const isJava = /(^|\/)java$/.test(words[0] ?? "");
+    return words.map((word, index) => {
+      if (index === 0 && PROGRAM.test(word)) return word;
+      if (isJava && MAIN_CLASS.test(word)) return word;
+      const [, flag, value = ""] = FLAG_WITH_VALUE.exec(word) ?? [];
+      if (flag !== undefined) return `${flag}=${this.value(flag, value)}`;
+      if (FLAG_OR_VARIABLE.test(word)) return word;
+      const precedingFlag = /^-[\w-]+$/.exec(words[index - 1] ?? "")?.[0] ?? "";
+      return this.value(precedingFlag, word);
     }).join(" ");
   }
 
@@ -84,6 +93,6 @@ export class Secrets {
       return true;
     }
     return value.replaceAll(/\[[\da-f]*:[\da-f:]*\]/gi, "").split(/[\s,;=:@/[\]]+/)
-      .every((word) => word === "" || WORD.test(word) || this.#names.has(word));
+      .every((word) => word === "" || HARMLESS_WORD.test(word) || this.#names.has(word));
   }
 }

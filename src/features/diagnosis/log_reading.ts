@@ -1,0 +1,88 @@
+/**
+ * Reads the lines of the journal, the kernel log and the log files that a host has sent.
+ *
+ * @module
+ */
+import { type Gathered, sectionsOf } from "./gather.ts";
+import type { Entry } from "./log_entries.ts";
+
+/** Lines that are older than this, counted from the end of their log, are about another incident. */
+const WINDOW_MS = 600_000;
+/** The checks of Quorate connect over loopback, from an ephemeral port. An unhealthy member complains about each of them. */
+const OWN_REQUEST = /(127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1\]?):[3-6]\d{4}\b/;
+
+export const allLines = (host: Gathered): readonly Entry[] => readLogs(host, Infinity, (journal) => journal);
+
+/** The lines of the last start and of the present incident, without those that Quorate's own checks have caused. */
+export function recentLines(host: Gathered): readonly Entry[] {
+  // In a crash loop, the last start may not have failed yet, so the one before it counts too.
+  const starts = /^NRestarts=[1-9]/m.test(host.asks.state?.out ?? "") ? 2 : 1;
+  const lines = readLogs(host, WINDOW_MS, (journal) => lastStarts(journal, starts));
+  return lines.filter((line, index) => !isAboutOwnRequest(line, lines[index - 1]));
+}
+
+function readLogs(
+  { asks }: Gathered,
+  windowMs: number,
+  selectFromJournal: (journal: readonly Entry[]) => readonly Entry[],
+): readonly Entry[] {
+  const sections = sectionsOf(asks, "logs");
+  const urgentTimes = new Set(sections.get("urgent"));
+  return [...sections].flatMap(([source, lines]): readonly Entry[] => {
+    switch (source) {
+      case "urgent":
+      case "paths":
+        return [];
+      case "journal":
+        return selectFromJournal(readJournal(lines, urgentTimes, windowMs));
+      case "kernel":
+        return readJournal(lines, urgentTimes, windowMs).map((entry) => ({ ...entry, from: "kernel" }));
+      default:
+        return readLogFile(lines, windowMs);
+    }
+  });
+}
+
+/** The format `short-unix` of journalctl: time, host, writer and text. */
+const JOURNAL_LINE = /^(\d+\.\d+) \S+ (\S+): (.*)/;
+/** A process that systemd has forked has its name in parentheses until it executes the service. */
+const SYSTEMD_WRITER = /^(systemd\[|\()/;
+
+function readJournal(
+  lines: readonly string[],
+  urgentTimes: ReadonlySet<string>,
+  windowMs: number,
+): readonly Entry[] {
+  const entries = lines.flatMap((line) => {
+    const [, seconds, writer = "", text = ""] = JOURNAL_LINE.exec(line) ?? [];
+    if (seconds === undefined) return [];
+    const from = SYSTEMD_WRITER.test(writer) ? "supervisor" : "log";
+    return { from, text, timeMs: Number(seconds) * 1000, isUrgent: urgentTimes.has(seconds) } as const;
+  });
+  const endMs = entries.at(-1)?.timeMs ?? 0;
+  return entries.filter(({ timeMs }) => timeMs > endMs - windowMs);
+}
+
+const LEADING_TIME = /^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/;
+
+function readLogFile(lines: readonly string[], windowMs: number): readonly Entry[] {
+  const times = lines.map((line) => Date.parse(LEADING_TIME.exec(line)?.[1] ?? ""));
+  const endMs = times.findLast((ms) => ms > 0) ?? 0;
+  const firstRecent = times.findIndex((ms) => ms > endMs - windowMs);
+  return lines.slice(Math.max(0, firstRecent)).map((text) => ({ from: "log", text }));
+}
+
+/** For a unit of the type `simple`, systemd may log only "Started". */
+function lastStarts(journal: readonly Entry[], count: number): readonly Entry[] {
+  const positionsOf = (word: string): readonly number[] =>
+    journal.flatMap(({ from, text }, index) => from === "supervisor" && text.startsWith(word) ? index : []);
+  const starting = positionsOf("Starting ");
+  const starts = starting.length > 0 ? starting : positionsOf("Started ");
+  return journal.slice(starts.at(-count) ?? 0);
+}
+
+function isAboutOwnRequest({ text }: Entry, previous: Entry | undefined): boolean {
+  if (OWN_REQUEST.test(text)) return true;
+  // Java prints the exception of an entry on the next line.
+  return /^[\w.$]+Exception\b/.test(text) && OWN_REQUEST.test(previous?.text ?? "");
+}

@@ -22,65 +22,64 @@ export const configSummary = (config: Config): readonly Line[] => [
   [`  alerts: ${alertsText(config)}`],
 ];
 
-function serviceSummary(s: ServiceConfig): readonly Line[] {
-  const { paused, readOnly } = s.policy;
-  const features = featuresOf(s);
+function serviceSummary(service: ServiceConfig): readonly Line[] {
+  const { paused, readOnly } = service.policy;
+  const features = featuresOf(service);
   const off = features.filter(([, text]) => text === undefined).map(([name]) => name);
   const rows: readonly Feature[] = [
     ["paused", paused ? "nothing is changed or repaired" : undefined],
     ["read-only", readOnly],
-    ["allowed", s.policy.allow && (s.policy.allow.join(", ") || "nothing")],
-    ["version", s.version],
+    ["allowed", service.policy.allow && (service.policy.allow.join(", ") || "nothing")],
+    ["version", service.version],
     ...features,
     ["off", off.join(", ") || undefined],
   ];
   return [
     [
-      `  ${s.name}: ${s.plugin.name} on ${s.members.map((n) => n.name).join(", ")}` +
-      (s.playbook === undefined ? "" : `, by ${s.playbook.path}`),
+      `  ${service.name}: ${service.plugin.name} on ${service.members.map((node) => node.name).join(", ")}` +
+      (service.playbook === undefined ? "" : `, by ${service.playbook.path}`),
     ],
     ...columns(rows.flatMap(([name, text]) => text === undefined ? [] : [[["dim", name], text]]), "    "),
   ];
 }
 
+/** The features that this service can have. */
 function featuresOf({ spares, policy, plugin, options }: ServiceConfig): readonly Feature[] {
-  const { replaceAfterMs = 0, replaceLimit, defrag, reboot } = policy;
+  const { defrag, reboot } = policy;
   const { everyMs, copyTo = [], encryptTo } = policy.backup || {};
-  const { tls } = options;
-  const issue = isOptions(tls) && isOptions(tls.issue) ? tls.issue : undefined;
-  const offered = (isOffered: boolean, feature: Feature): readonly Feature[] => isOffered ? [feature] : [];
-  return [
-    [
-      "spares",
-      spares &&
-      `${spares.map((n) => n.name).join(", ")}: a member is replaced after ${
-        durationText(replaceAfterMs)
-      } of downtime, at most ${replaceLimit} a day`,
-    ],
-    ...offered(plugin.backup !== undefined, [
-      "backups",
-      everyMs === undefined ? undefined : `every ${durationText(everyMs)}`,
-    ]),
-    ...offered(copyTo.length > 0 || everyMs !== undefined, [
-      "copies",
-      copyTo.length === 0
-        ? undefined
-        : `${encryptTo ? "encrypted" : "unencrypted"}, to ${copyTo.map(({ url }) => url).join(", ")}`,
-    ]),
-    ...offered(tls !== undefined, [
-      "certificate renewal",
-      issue &&
-      `by ${issue.ca === undefined ? "a command" : `the CA in ${issue.ca}`}, valid for ${
-        durationText(Number(issue.lifetime))
-      }`,
-    ]),
-    ...offered(plugin.defragments === true, [
-      "defrag",
-      defrag &&
-      `at ${defrag.unusedPercent}% unused space${defrag.window ? `, ${windowText(defrag.window)}` : ""}`,
-    ]),
-    ["reboots", reboot && `after updates, ${windowText(reboot.window)}`],
-  ];
+  const features: Feature[] = [["spares", spares && sparesText(spares, policy)]];
+  if (plugin.backup !== undefined) {
+    features.push(["backups", everyMs === undefined ? undefined : `every ${durationText(everyMs)}`]);
+  }
+  if (copyTo.length > 0) {
+    const urls = copyTo.map(({ url }) => url).join(", ");
+    features.push(["copies", `${encryptTo ? "encrypted" : "unencrypted"}, to ${urls}`]);
+  } else if (everyMs !== undefined) {
+    features.push(["copies", undefined]);
+  }
+  if (options.tls !== undefined) features.push(["certificate renewal", renewalText(options.tls)]);
+  if (plugin.defragments) {
+    const window = defrag?.window ? `, ${windowText(defrag.window)}` : "";
+    features.push(["defrag", defrag && `at ${defrag.unusedPercent}% unused space${window}`]);
+  }
+  features.push(["reboots", reboot && `after updates, ${windowText(reboot.window)}`]);
+  return features;
+}
+
+function sparesText(
+  spares: ServiceConfig["members"],
+  { replaceAfterMs = 0, replaceLimit }: ServiceConfig["policy"],
+): string {
+  const names = spares.map(({ name }) => name).join(", ");
+  const downtime = durationText(replaceAfterMs);
+  return `${names}: a member is replaced after ${downtime} of downtime, at most ${replaceLimit} a day`;
+}
+
+function renewalText(tls: ServiceConfig["options"][string]): string | undefined {
+  if (!isOptions(tls) || !isOptions(tls.issue)) return undefined;
+  const { ca, lifetime } = tls.issue;
+  const signer = ca === undefined ? "a command" : `the CA in ${ca}`;
+  return `by ${signer}, valid for ${durationText(Number(lifetime))}`;
 }
 
 /** The URL of a webhook is a secret. */

@@ -1,12 +1,12 @@
 /**
- * What is to become of a file, line by line.
+ * Shows the planned change of a file as a unified diff.
  *
  * @module
  */
 import { structuredPatch } from "diff";
 import type { Line } from "./lines.ts";
 
-/** A unified diff; a side that is undefined is no file at all. Nothing where both are the same. */
+/** An undefined side means that the file does not exist. Empty if both sides are equal. */
 export function diffLines(
   path: string,
   before: string | undefined,
@@ -19,9 +19,13 @@ export function diffLines(
     [["bold", `+++ ${after === undefined ? "/dev/null" : path}`]],
     ...hunks.flatMap(({ oldStart, oldLines, newStart, newLines, lines }): readonly Line[] => [
       [["cyan", `@@ -${oldStart},${oldLines} +${newStart},${newLines} @@`]],
-      ...lines.map((line): Line =>
-        line.startsWith("+") ? [["green", line]] : line.startsWith("-") ? [["red", line]] : [line]
-      ),
+      ...lines.map(coloured),
     ]),
   ];
+}
+
+function coloured(line: string): Line {
+  if (line.startsWith("+")) return [["green", line]];
+  if (line.startsWith("-")) return [["red", line]];
+  return [line];
 }

@@ -30,13 +30,13 @@ export const quorumLine = (state: string, quorum: Quorum): string =>
     : `${stateText(state)}, ${votersText(quorum)}`;
 
 /** "1 change", "3 changes". */
-export const count = (n: number, word: string): string => `${n} ${word}${n === 1 ? "" : "s"}`;
+export const count = (amount: number, word: string): string => `${amount} ${word}${amount === 1 ? "" : "s"}`;
 
 /** Bytes as "512 MiB". */
-export function bytes(n: number): string {
+export function bytes(amount: number): string {
   const units = ["B", "KiB", "MiB", "GiB", "TiB"];
-  const power = Math.min(Math.floor(Math.log2(Math.max(n, 1)) / 10), units.length - 1);
-  const value = n / 1024 ** power;
+  const power = Math.min(Math.floor(Math.log2(Math.max(amount, 1)) / 10), units.length - 1);
+  const value = amount / 1024 ** power;
   return `${power === 0 || value >= 10 ? Math.round(value) : value.toFixed(1)} ${units[power]}`;
 }
 
@@ -45,8 +45,8 @@ export const placeText = (on = "", id = ""): string =>
   on === "" || on === "everywhere" || id.endsWith(`:${on}`) ? "" : ` on ${on}`;
 
 /**
- * The words of an author's own refusal, which are all that it has, without counts and times. What is part of a name, an
- * address or an id stays: n1, 10.0.0.11, 2379 behind a colon, 8e9e05c52164694d.
+ * The part of a message that stays the same while its problem lasts: counts and times become "#". Digits in names, addresses and
+ * ids stay, as in n1, 10.0.0.11:2379 and 8e9e05c52164694d.
  */
 export const lasting = (text: string): string =>
   text

@@ -4,13 +4,21 @@
  * @module
  */
 import type { Diagnosis } from "../model/diagnosis.ts";
-import { memberById, memberOn, type Target } from "../model/observation.ts";
+import {
+  type Member,
+  memberById,
+  memberOn,
+  type Observation,
+  stepContext,
+  type Target,
+} from "../model/observation.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { stepsFor } from "../plan/requests.ts";
 import { stops } from "../plan/restart_preflight.ts";
 import { outcome } from "../plan/step_expectations.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
 import { during as duringEffect } from "../playbook/projection.ts";
 
 export interface Impact {
@@ -41,35 +49,43 @@ export interface ShownPlan extends ServicePlan {
 
 /** Adds the impact of each change to a plan of this service. */
 export function withImpacts(plan: ServicePlan, service: Service, target: Target): ShownPlan {
-  const { desired, policy } = target;
-  const impacts = plan.changes.map(({ change, steps: planned, before: first = plan.seen }): Impact => {
-    let seen = first;
-    const before = seen.quorum;
-    const context = { seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs };
-    const skipped = new Set(planned.filter((step) => step.skip).map((step) => step.id));
-    const interrupted = new Set<string>();
-    let during = before.margin;
-    let leaderChanges = false;
-    for (const step of stepsFor(service, target, change, context).filter(({ id }) => !skipped.has(id))) {
-      const { effect } = step;
-      const stopped = effect.does === "removes"
-        ? memberById(seen, effect.member)
-        : (stops(effect) || effect.does === "fences") && "node" in effect
-        ? memberOn(seen, effect.node)
-        : undefined;
-      if (stopped?.health === "healthy") {
-        interrupted.add(stopped.node ?? stopped.name);
-        // The member is healthy again when the step ends, so the projection does not show this moment.
-        if (stops(effect) && stopped.role === "voter" && stopped.node !== undefined) {
-          const moment = duringEffect(seen, { does: "restarts", node: stopped.node });
-          during = Math.min(during, moment.quorum.margin);
-        }
+  const impacts = plan.changes.map((planned) =>
+    impactOf(planned, planned.before ?? plan.seen, service, target)
+  );
+  return { ...plan, impacts, paused: target.policy.paused };
+}
+
+function impactOf(
+  planned: ServicePlan["changes"][number],
+  start: Observation,
+  service: Service,
+  target: Target,
+): Impact {
+  const skipped = new Set(planned.steps.filter(({ skip }) => skip).map(({ id }) => id));
+  const steps = stepsFor(service, target, planned.change, stepContext(target, start));
+  const interrupted = new Set<string>();
+  const margins = [start.quorum.margin];
+  let seen = start;
+  let leaderChanges = false;
+  for (const step of steps.filter(({ id }) => !skipped.has(id))) {
+    const { effect } = step;
+    const stopped = memberStoppedBy(effect, seen);
+    if (stopped?.health === "healthy") {
+      interrupted.add(stopped.node ?? stopped.name);
+      // The member is healthy again when the step ends, so the projection does not show this moment.
+      if (stops(effect) && stopped.role === "voter" && stopped.node !== undefined) {
+        margins.push(duringEffect(seen, { does: "restarts", node: stopped.node }).quorum.margin);
       }
-      leaderChanges ||= effect.does === "movesLeaderFrom" || stopped?.leader === true;
-      seen = outcome(step, seen, service, desired);
-      during = Math.min(during, seen.quorum.margin);
     }
-    return { before, during, interrupted: [...interrupted], leaderChanges };
-  });
-  return { ...plan, impacts, paused: policy.paused };
+    leaderChanges ||= effect.does === "movesLeaderFrom" || stopped?.leader === true;
+    seen = outcome(step, seen, service, target.desired);
+    margins.push(seen.quorum.margin);
+  }
+  return { before: start.quorum, during: Math.min(...margins), interrupted: [...interrupted], leaderChanges };
+}
+
+function memberStoppedBy(effect: Effect, seen: Observation): Member | undefined {
+  if (effect.does === "removes") return memberById(seen, effect.member);
+  const stopsProcess = stops(effect) || effect.does === "fences";
+  return stopsProcess && "node" in effect ? memberOn(seen, effect.node) : undefined;
 }

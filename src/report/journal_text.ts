@@ -1,5 +1,5 @@
 /**
- * The journal for a person.
+ * The journal as text: one run in full, or a list of runs.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { wrap } from "./wrap.ts";
 const clock = (time: string): string => time.replace("T", " ").replace(/\.\d+Z$/, "Z");
 const timeOf = (event: Event): string => clock(event.time);
 
-/** The line above what a run of a service did. */
+/** The time and the id of a run. */
 export const runHeading = (first: Event): Line => [["bold", timeOf(first)], ["dim", `  run ${first.run}`]];
 
 /** The user and the command of the run, and what had changed in the config. */
@@ -31,13 +31,12 @@ function originLines(first: Event): readonly Line[] {
   ];
 }
 
-/** As long as a run that has no end yet may be taken for one at work. */
 const UNENDED = "the run is still active, or it was killed";
 
 const isTimed = ({ event }: Event): boolean => event.startsWith("step") || event.startsWith("change");
 const timeSpan = ({ time }: Event): Span => ["dim", `  [${time.slice(11, 19)}]`];
 
-/** One run: when it was, then what it said. */
+/** The heading and the events of one run. */
 export function journalText(events: readonly Event[], verbose: boolean): readonly Line[] {
   const [first] = events;
   if (first === undefined) return [];
@@ -54,34 +53,39 @@ export function journalText(events: readonly Event[], verbose: boolean): readonl
 }
 
 /**
- * What a routine backup came to, or a run that changed nothing and only said so. Such runs would bury the others, for example
- * the run that led to a refusal which the timer repeats each minute.
+ * The key by which repeated runs are merged in the list: routine backups, and runs that changed nothing. Otherwise a refusal that
+ * the timer repeats each minute would bury the run that caused it. Undefined: the run is never merged.
  */
 export function gistOfRun(events: readonly Event[]): string | undefined {
   const end = events.at(-1);
   if (end?.event !== "runEnded") return undefined;
   if (isRoutineBackup(events)) return BACKUP;
-  return events.some((e) => e.event === "changeStarted" || (e.event === "runStarted" && e.configChanges))
+  return events.some((event) =>
+      event.event === "changeStarted" || (event.event === "runStarted" && event.configChanges)
+    )
     ? undefined
-    : lasting(`${end.outcome} ${about(events)}`);
+    : lasting(`${end.outcome} ${summaryOf(events)}`);
 }
 
 /** The run took a backup and copied it, without a warning, and did nothing else. */
 function isRoutineBackup(events: readonly Event[]): boolean {
-  const tasks = events.flatMap((e) => e.event === "changeStarted" ? `${e.case} ${e.subject}` : []);
+  const tasks = events.flatMap((event) =>
+    event.event === "changeStarted" ? `${event.case} ${event.subject}` : []
+  );
   const isBackup = (task: string): boolean => task.startsWith(`task ${BACKUP} on `);
   return tasks.some(isBackup) && tasks.every((task) => isBackup(task) || task.startsWith("task copy to ")) &&
-    events.every((e) => e.event !== "warned" && (e.event !== "runEnded" || e.outcome === "converged"));
+    events.every((event) =>
+      event.event !== "warned" && (event.event !== "runEnded" || event.outcome === "converged")
+    );
 }
 
 type Listed = Pick<JournalRun, "events" | "since" | "count">;
 
-const repeats = ({ events, since, count }: Listed): string =>
-  since === undefined
-    ? ""
-    : isRoutineBackup(events)
-    ? `${count} backups since ${clock(since)}, the last: `
-    : `since ${clock(since)} or longer: `;
+function repeats({ events, since, count }: Listed): string {
+  if (since === undefined) return "";
+  if (isRoutineBackup(events)) return `${count} backups since ${clock(since)}, the last: `;
+  return `since ${clock(since)} or longer: `;
+}
 
 /**
  * A line for each run: its time, the start of its id, the service, the result, the duration, and what it was about. With a `width`,
@@ -120,7 +124,7 @@ export const journalRows = (
         ? ["yellow", "no end"]
         : [colours[ended.outcome] ?? "yellow", isWaiting(events) ? "waiting" : ended.outcome],
       ended === undefined ? "" : duration(ended.ms),
-      repeats(run) + about(events),
+      repeats(run) + summaryOf(events),
     ]];
   });
 const colours: Readonly<Record<string, "green" | "red">> = {
@@ -133,7 +137,7 @@ const colours: Readonly<Record<string, "green" | "red">> = {
 /** The run was refused, but a later one continues without an operator. */
 function isWaiting(events: readonly Event[]): boolean {
   const end = events.at(-1);
-  const refusals = events.flatMap((e) => e.event === "refused" ? e.refusals : []);
+  const refusals = events.flatMap((event) => event.event === "refused" ? event.refusals : []);
   return end?.event === "runEnded" && end.outcome === "refused" && refusals.length > 0 &&
     !refusals.some(needsOperator);
 }
@@ -144,22 +148,26 @@ function whyOf({ why, outcome, diagnoses = [] }: Extract<Event, { event: "runEnd
   return [why ?? [], outcome === "failed" ? causes : []].flat().join("; ");
 }
 
-function about(events: readonly Event[]): string {
-  const edited = events.flatMap((e) => e.event === "runStarted" ? e.configChanges ?? [] : []);
-  const changes = events.flatMap((e) => e.event === "changeStarted" ? [changeTitle(e)] : []);
+function summaryOf(events: readonly Event[]): string {
+  const edited = events.flatMap((event) => event.event === "runStarted" ? event.configChanges ?? [] : []);
+  const changes = events.flatMap((event) => event.event === "changeStarted" ? [changeTitle(event)] : []);
   const end = events.at(-1);
   const why = end?.event === "runEnded" ? whyOf(end) : undefined;
-  const rules = events.flatMap((e) =>
-    e.event === "refused" ? e.refusals.map(labelOf) : e.event === "quorumLost" ? [e.refusal.rule] : []
-  );
+  const rules = events.flatMap(rulesIn);
   const problem = [[...new Set(rules)].join(", "), why ?? ""].filter((part) => part !== "").join(": ");
   if (changes.length === 0 && problem === "" && edited.length > 0) {
     return `the config was edited: ${edited.map(({ key }) => key).join(", ")}`;
   }
   // A problem that follows completed changes must not read as theirs.
   const isCompleted =
-    events.findLast((e) => e.event === "changeStarted" || e.event === "changeDone")?.event === "changeDone";
+    events.findLast((event) => event.event === "changeStarted" || event.event === "changeDone")?.event ===
+      "changeDone";
   return isCompleted && problem !== ""
     ? `${changes.join(", ")}: done; then ${problem}`
     : [changes.join(", "), problem].filter((part) => part !== "").join(": ");
+}
+
+function rulesIn(event: Event): readonly string[] {
+  if (event.event === "refused") return event.refusals.map(labelOf);
+  return event.event === "quorumLost" ? [event.refusal.rule] : [];
 }

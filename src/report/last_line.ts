@@ -41,17 +41,11 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
   const problem = headlineOf(refusals);
   const remedy = refusals.map((r) => remedyOf(r, recovered)).find((one) => one !== undefined);
   const rules = refusals.length === 0 ? undefined : `(${rulesOf(refusals)})`;
-  const butClients: Line = end[ASSESSED]?.assessment.standing.some(isAboutClients)
+  const clientWarning: Line = end[ASSESSED]?.assessment.standing.some(isAboutClients)
     ? [["yellow", `, but clients need attention: see \`quorate status ${service}\``]]
     : [];
   if (recovered && outcome !== "quorumLost") {
-    const next = outcome === "converged"
-      ? undefined
-      : outcome === "failed"
-      ? `A later change failed${why}; \`quorate apply\` tries again.`
-      : refusals.length === 0
-      ? `Run \`quorate apply\` to add the other members.`
-      : `Next: ${problem ?? "see the fix above"}.`;
+    const next = nextAfterRecovery(end, refusals, why);
     return [
       ["green", `${service}: the cluster serves again.`],
       sentences(marginOf(seen), next, remedy, rules),
@@ -59,10 +53,12 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
   }
   switch (outcome) {
     case "steady":
-      if (butClients.length > 0) return [`${service}: nothing to change (${after})${why}`, ...butClients];
+      if (clientWarning.length > 0) {
+        return [`${service}: nothing to change (${after})${why}`, ...clientWarning];
+      }
       return [["green", `${service}: in sync, nothing to do`], ` (${after})${why}`];
     case "converged":
-      return [["green", `${service}: converged ${after}`], why, ...butClients];
+      return [["green", `${service}: converged ${after}`], why, ...clientWarning];
     case "yielded":
       return [`${service}: skipped, another run has the lock${why}`];
     case "failed":
@@ -90,4 +86,11 @@ export function lastLine(end: End, { seen, refusals, recovered }: Course, explai
           sentences(marginOf(seen), remedy, `Stopped ${after}.`, rules),
         ];
   }
+}
+
+function nextAfterRecovery({ outcome }: End, refusals: readonly Refusal[], why: string): string | undefined {
+  if (outcome === "converged") return undefined;
+  if (outcome === "failed") return `A later change failed${why}; \`quorate apply\` tries again.`;
+  if (refusals.length === 0) return "Run `quorate apply` to add the other members.";
+  return `Next: ${headlineOf(refusals) ?? "see the fix above"}.`;
 }

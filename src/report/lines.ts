@@ -1,6 +1,5 @@
 /**
- * Text as data: lines of styled spans. Renderers return these, and only the edge turns them into bytes, with colours or
- * without, cut to a width or not.
+ * Text as data: lines of styled spans. Renderers return these, and only the output code adds colours or cuts them to a width.
  *
  * @module
  */
@@ -20,18 +19,17 @@ const codes: Readonly<Record<Style, readonly [number, number]>> = {
 };
 
 /**
- * What a host says goes to a terminal: control characters must not reach it, or a log line could move its cursor, nor
- * those that turn the direction of text around, or it could be read as something else.
+ * The output of hosts reaches terminals. A control character could move the cursor, and a bidirectional mark could disguise text.
  */
 // deno-lint-ignore no-control-regex
 const controls = /[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 const clean = (text: string): string =>
-  text.replaceAll("\t", "    ").replaceAll(/\r?\n/g, " ").replace(
-    controls,
-    (c) => c <= "\xff" ? `\\x${hex(c).padStart(2, "0")}` : `\\u${hex(c).padStart(4, "0")}`,
-  );
+  text.replaceAll("\t", "    ").replaceAll(/\r?\n/g, " ").replace(controls, escapeOf);
 
-const hex = (c: string): string => c.charCodeAt(0).toString(16);
+function escapeOf(character: string): string {
+  const hex = character.charCodeAt(0).toString(16);
+  return hex.length <= 2 ? `\\x${hex.padStart(2, "0")}` : `\\u${hex.padStart(4, "0")}`;
+}
 
 const textOf = (span: Span): string => clean(typeof span === "string" ? span : span[1]);
 
@@ -44,16 +42,16 @@ export const widthOf = (line: Line): number => [...plainText(line)].length;
 /** A line that is at most `columns` code points wide, with an ellipsis where something was cut off. */
 export function cut(line: Line, columns: number): Line {
   if (widthOf(line) <= columns) return line;
-  let left = columns - 1;
+  let remaining = columns - 1;
   const kept = line.map((span): Span => {
-    const text = [...textOf(span)].slice(0, Math.max(left, 0)).join("");
-    left -= widthOf([span]);
+    const text = [...textOf(span)].slice(0, Math.max(remaining, 0)).join("");
+    remaining -= widthOf([span]);
     return typeof span === "string" ? text : [span[0], text];
   });
   return [...kept, "…"];
 }
 
-/** Lines as text, each ended; "" for none. */
+/** Renders lines as text, with a newline after each. */
 export const ink = (lines: readonly Line[], colour: boolean): string =>
   lines.map((line) =>
     line.map((span) => {
@@ -64,7 +62,7 @@ export const ink = (lines: readonly Line[], colour: boolean): string =>
     }).join("") + "\n"
   ).join("");
 
-/** Text of several lines, each put behind `first` or, from the second on, behind blanks of the same width. */
+/** A hanging indent: the first line of the text follows the label `first`, and the others are aligned with it. */
 export const hang = (first: string, text: string, style?: Style): readonly Line[] =>
   text.trimEnd().split("\n").map((one, index) => [
     index === 0 ? first : " ".repeat([...first].length),
@@ -74,15 +72,15 @@ export const hang = (first: string, text: string, style?: Style): readonly Line[
 /** Rows of cells, aligned; nothing is padded at the end of a row. */
 export function columns(rows: readonly (readonly Span[])[], indent = ""): readonly Line[] {
   const widths = rows.reduce<readonly number[]>(
-    (max, row) => row.map((cell, i) => Math.max(max[i] ?? 0, widthOf([cell]))),
+    (max, row) => row.map((cell, index) => Math.max(max[index] ?? 0, widthOf([cell]))),
     [],
   );
   return rows.map((row) => {
     const last = row.findLastIndex((cell) => widthOf([cell]) > 0);
     return [
       indent,
-      ...row.slice(0, last + 1).flatMap((cell, i): readonly Span[] =>
-        i === last ? [cell] : [cell, " ".repeat((widths[i] ?? 0) - widthOf([cell]) + 2)]
+      ...row.slice(0, last + 1).flatMap((cell, index): readonly Span[] =>
+        index === last ? [cell] : [cell, " ".repeat((widths[index] ?? 0) - widthOf([cell]) + 2)]
       ),
     ];
   });

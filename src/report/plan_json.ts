@@ -25,9 +25,9 @@ export interface PlanDocument {
       readonly case: string;
       /** The node that it is about, where it is about one; the new one of a replacement. */
       readonly node?: string;
-      /** The member that goes or is repaired, by id. */
+      /** The member that is removed or repaired, by id. */
       readonly member?: string;
-      /** Only of the first change: it is what runs now. Later ones follow from what is expected. */
+      /** True for the first change, which runs as shown. Later changes are forecasts. */
       readonly exact: boolean;
       readonly steps: readonly {
         readonly id: string;
@@ -65,26 +65,26 @@ export interface PlanDocument {
 /** Several services' plans as one document. */
 export const planDocument = (plans: readonly ShownPlan[]): PlanDocument => ({
   schemaVersion: 1,
-  services: plans.map((p) => ({
-    name: p.name,
-    case: p.case,
-    quorum: quorum(p.seen.quorum),
-    ...(p.assessment && { assessment: assessmentJson(p.assessment) }),
-    ...(p.reboots && { reboots: p.reboots }),
-    ...(p.isPartial && { partial: true }),
-    ...(p.certificates && { certificates: p.certificates }),
-    ...(p.certificateSteps && { certificateSteps: steps(p.certificateSteps) }),
-    changes: p.changes.map((c) => ({
-      case: c.change.case,
-      ...about(c.change),
-      exact: c.exact,
-      steps: steps(c.steps),
-      ...(c.settings && { settings: c.settings }),
-      ...(c.otherOwner && { otherOwner: c.otherOwner }),
-      ...(c.clients && { clients: c.clients }),
-      quorumAfter: quorum(c.quorumAfter),
+  services: plans.map((plan) => ({
+    name: plan.name,
+    case: plan.case,
+    quorum: quorum(plan.seen.quorum),
+    ...(plan.assessment && { assessment: assessmentJson(plan.assessment) }),
+    ...(plan.reboots && { reboots: plan.reboots }),
+    ...(plan.isPartial && { partial: true }),
+    ...(plan.certificates && { certificates: plan.certificates }),
+    ...(plan.certificateSteps && { certificateSteps: steps(plan.certificateSteps) }),
+    changes: plan.changes.map((planned) => ({
+      case: planned.change.case,
+      ...about(planned.change),
+      exact: planned.exact,
+      steps: steps(planned.steps),
+      ...(planned.settings && { settings: planned.settings }),
+      ...(planned.otherOwner && { otherOwner: planned.otherOwner }),
+      ...(planned.clients && { clients: planned.clients }),
+      quorumAfter: quorum(planned.quorumAfter),
     })),
-    refusals: p.refusals.map(plain).map(withPreconditions),
+    refusals: plan.refusals.map(plain).map(withPreconditions),
   })),
 });
 

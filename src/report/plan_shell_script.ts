@@ -1,5 +1,5 @@
 /**
- * `plan -o sh`: the same plan as sections of shell text, for a person who types it.
+ * `plan -o sh`: the same plan as sections of shell text, which an operator runs by hand.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { HostNode } from "../model/node.ts";
 import type { PlannedStep, ServicePlan } from "../model/plan.ts";
 import { quorumLine, votersText } from "./format.ts";
 
-/** Each step belongs on a host of its own, so the file ends at once when it is run as a whole. */
+/** The steps belong on different hosts, so the script exits at once if it is run as a whole. */
 const HEAD = `#!/bin/sh
 # A runbook: what \`quorate apply\` would do, one section a step. Run the sections in their order, each as root in a
 # POSIX shell on the host that it names. Check the output before the next one. No lock is held meanwhile, so stop the
@@ -26,12 +26,9 @@ export function runbook(
   hosts: (service: string) => readonly HostNode[],
 ): string {
   const placeOf = (plan: ServicePlan) => (on: string): string => {
-    const host = hosts(plan.name).find((n) => n.name === on)?.host;
-    return on === "management"
-      ? "the management node"
-      : host === undefined || host === on
-      ? on
-      : `${on} (${host})`;
+    if (on === "management") return "the management node";
+    const host = hosts(plan.name).find(({ name }) => name === on)?.host ?? on;
+    return host === on ? on : `${on} (${host})`;
   };
   const shared = sharedFunctions(plans);
   const functions = shared.size === 0
@@ -73,9 +70,9 @@ const withoutFunctions = (plan: ServicePlan, shared: ReadonlySet<string>): Servi
 
 function serviceText(plan: ServicePlan, place: (on: string) => string): string {
   const rule = "=".repeat(100);
-  const refusals = plan.refusals.flatMap((r) => [
-    `# refused by ${labelOf(r)}: ${r.evidence}`,
-    `#   to go on: ${r.unblock}`,
+  const refusals = plan.refusals.flatMap((refusal) => [
+    `# refused by ${labelOf(refusal)}: ${refusal.evidence}`,
+    `#   to go on: ${refusal.unblock}`,
   ]);
   const head = [
     "",
@@ -90,7 +87,9 @@ function serviceText(plan: ServicePlan, place: (on: string) => string): string {
       `# --- change ${index + 1} of ${plan.changes.length}: ${change.case} ${subjectOf(change)}` +
         (exact ? "" : "; only a forecast: run `quorate plan` again before this change"),
     ),
-    ...steps.map((step, j) => stepText(step, `${j + 1}/${steps.length}`, place(step.runbookOn ?? step.on))),
+    ...steps.map((step, position) =>
+      stepText(step, `${position + 1}/${steps.length}`, place(step.runbookOn ?? step.on))
+    ),
     "",
     `# quorum after this change: ${votersText(quorumAfter)}`,
   ]);
@@ -109,9 +108,9 @@ function stepText(step: PlannedStep, number: string, place: string): string {
   return [
     ...head,
     "#   already done, so there is nothing to do; it would be:",
-    ...body.trimEnd().split("\n").map((l) => `#   ${l}`),
+    ...body.trimEnd().split("\n").map((line) => `#   ${line}`),
   ].map(comment).join("\n");
 }
 
-/** A line break in what a host said must not end a comment: the rest would be run. */
+/** A line break in a host's output must not end a comment: the rest would be run. */
 const comment = (text: string): string => text.replaceAll(/[\r\n]+/g, " ");

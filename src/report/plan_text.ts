@@ -20,7 +20,7 @@ const PARTIAL = "More changes and restarts may follow. They can be planned only 
 /** One service's plan, after the problems that no change ends. `verbose` adds every step with its command. */
 export function planText(plan: ShownPlan, verbose = false, options: ScreenOptions = {}): readonly Line[] {
   const { assessment } = plan;
-  const rest = otherRefusals(plan);
+  const refusals = otherRefusals(plan);
   return [
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
     [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],
@@ -34,11 +34,11 @@ export function planText(plan: ShownPlan, verbose = false, options: ScreenOption
     ...(verbose ? stepsText(plan.certificateSteps ?? []) : []),
     ...plan.changes.flatMap((
       change,
-      i,
-    ) => [blank, ...changeText(change, plan.seen, plan.impacts?.[i], verbose)]),
+      index,
+    ) => [blank, ...changeText(change, plan.seen, plan.impacts?.[index], verbose)]),
     ...rebootText(plan),
     ...(plan.isPartial ? [blank, [["yellow", `  ${PARTIAL}`]] as const] : []),
-    ...(rest.length === 0 ? [] : [blank, ...refusalBlock(rest)]),
+    ...(refusals.length === 0 ? [] : [blank, ...refusalBlock(refusals)]),
     ...warningText(plan),
   ];
 }
@@ -65,21 +65,21 @@ function otherRefusals(plan: ShownPlan): readonly Refusal[] {
 /** The last line of all plans: "Plan: 1 to add, 0 to change, 1 to remove." */
 export function planSummary(plans: readonly ShownPlan[], verbose: boolean): Line {
   const tallies = plans.flatMap(({ changes }) => changes.map(({ change }) => tallyOf(change)));
-  const sum = (at: 0 | 1 | 2): number => tallies.reduce((total, one) => total + one[at], 0);
+  const [added, changed, removed] = ([0, 1, 2] as const).map((column) =>
+    tallies.reduce((total, tally) => total + tally[column], 0)
+  );
   const files = plans.flatMap(({ certificates = [] }) => certificates).length;
+  const hasWork = tallies.length + files > 0;
+  const filesText = files === 0 ? "" : `, ${count(files, "TLS file")} to write`;
+  const work = `${added} to add, ${changed} to change, ${removed} to remove${filesText}.`;
+  const noWork = plans.some(({ reboots }) => reboots) ? "no changes except reboots." : "no changes.";
   const troubled = plans.filter(hasProblems).length;
+  const attention = ` ${count(troubled, "service")} ${troubled === 1 ? "needs" : "need"} attention.`;
   return [
     ["bold", "Plan: "],
-    tallies.length + files === 0
-      ? plans.some(({ reboots }) => reboots) ? "no changes except reboots." : "no changes."
-      : `${sum(0)} to add, ${sum(1)} to change, ${sum(2)} to remove${
-        files === 0 ? "" : `, ${count(files, "TLS file")} to write`
-      }.`,
-    [
-      "yellow",
-      troubled === 0 ? "" : ` ${count(troubled, "service")} need${troubled === 1 ? "s" : ""} attention.`,
-    ],
-    ["dim", tallies.length + files === 0 || verbose || troubled > 0 ? "" : " Add -v to see every step."],
+    hasWork ? work : noWork,
+    ["yellow", troubled === 0 ? "" : attention],
+    ["dim", hasWork && !verbose && troubled === 0 ? " Add -v to see every step." : ""],
   ];
 }
 
@@ -100,16 +100,16 @@ function warningText({ assessment }: ServicePlan): readonly Line[] {
   return warnings.length === 0 ? [] : [blank, ...warningLines(warnings)];
 }
 
-function headline(plan: ShownPlan, first: readonly Refusal[]): Span {
+function headline(plan: ShownPlan, standing: readonly Refusal[]): Span {
   if (plan.case === "steady" && plan.certificates) return ["cyan", "certificates are due"];
-  if (plan.case === "steady" && plan.reboots && first.length === 0) {
+  if (plan.case === "steady" && plan.reboots && standing.length === 0) {
     return ["cyan", "in sync, but reboots are due"];
   }
   switch (plan.case) {
     case "steady":
-      return first.length === 0
+      return standing.length === 0
         ? ["green", "in sync, nothing to do"]
-        : ["yellow", `nothing to change, but ${problemText(first)}`];
+        : ["yellow", `nothing to change, but ${problemText(standing)}`];
     case "refused":
       return ["yellow", problemText(plan.refusals)];
     case "quorumLost":

@@ -1,5 +1,5 @@
 /**
- * What a person has to read: why a step failed, why a change is refused, and what to do now.
+ * Failed steps and refusals as blocks of text.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Failure } from "../model/event.ts";
 import { needsOperator, type Refusal } from "../model/refusal.ts";
 import { hang, type Line } from "./lines.ts";
 
-/** What was run where, what it said, what to do now. */
+/** The node, the command, its error and output, and the fix. */
 export const failureBlock = (failure: Failure): readonly Line[] => [
   ...hang("  where  ", failure.on),
   ...(failure.command === undefined ? [] : hang("  ran    ", failure.command)),
@@ -17,13 +17,19 @@ export const failureBlock = (failure: Failure): readonly Line[] => [
   ...hang("  fix    ", failure.next, "bold"),
 ];
 
-/** The rule, what was seen, what unblocks it. A repeated refusal is printed once, and so is a shared fix. */
-export const refusalBlock = (refusals: readonly Refusal[]): readonly Line[] =>
-  [...new Map(refusals.map((r) => [`${r.rule} ${r.evidence}`, r])).values()].flatMap((r, at, all) => [
-    ...hang(`  ${labelOf(r).padEnd(6)} `, r.evidence, "yellow"),
-    ...r.risk === undefined && all[at + 1]?.unblock === r.unblock ? [] : hang("  fix    ", r.unblock, "bold"),
-    ...r.risk === undefined || !needsOperator(r) ? [] : hang(
-      "  or     ",
-      `accept the risk: add \`--accept ${r.rule}\` to the command that makes this change`,
-    ),
-  ]);
+/** The rule, the evidence and the fix. A repeated refusal is printed once, and so is a shared fix. */
+export function refusalBlock(refusals: readonly Refusal[]): readonly Line[] {
+  const byEvidence = new Map(refusals.map((refusal) => [`${refusal.rule} ${refusal.evidence}`, refusal]));
+  const distinct = [...byEvidence.values()];
+  return distinct.flatMap((refusal, index) => {
+    const { rule, evidence, unblock, risk } = refusal;
+    const sharesFixWithNext = risk === undefined && distinct[index + 1]?.unblock === unblock;
+    const canBeAccepted = risk !== undefined && needsOperator(refusal);
+    const acceptance = `accept the risk: add \`--accept ${rule}\` to the command that makes this change`;
+    return [
+      ...hang(`  ${labelOf(refusal).padEnd(6)} `, evidence, "yellow"),
+      ...sharesFixWithNext ? [] : hang("  fix    ", unblock, "bold"),
+      ...canBeAccepted ? hang("  or     ", acceptance) : [],
+    ];
+  });
+}

@@ -6,12 +6,21 @@
  */
 import { changeTitle } from "../model/change.ts";
 import type { Event } from "../model/event.ts";
+import {
+  asciiSigns,
+  type Frame,
+  type Panel,
+  panelLines,
+  type Row,
+  rowLine,
+  unicodeSigns,
+} from "./checklist_panels.ts";
 import { isRecovery } from "./headline.ts";
 import { type Course, resultOf } from "./last_line.ts";
 import { progressText } from "./progress.ts";
 import { plain } from "./run_log_lines.ts";
-import type { Line, Span } from "./lines.ts";
-import { count, placeText } from "./format.ts";
+import type { Line } from "./lines.ts";
+import { count } from "./format.ts";
 import { duration } from "../model/duration.ts";
 
 export interface Size {
@@ -24,170 +33,91 @@ export interface Live {
   render(nowMs: number, size: Size): readonly Line[];
 }
 
-interface Row {
-  readonly id: string;
-  readonly title: string;
-  readonly mark: "open" | "active" | "done" | "skipped" | "failed";
-  readonly on: string;
-  readonly sinceMs: number;
-  /** How long it took, once it is over. */
-  readonly ms: number;
-  /** Why it is waiting, or was skipped. */
-  readonly why: string;
-}
-
-interface Panel {
-  readonly service: string;
-  readonly title: string;
-  readonly sinceMs: number;
-  readonly rows: readonly Row[];
-}
-
-interface Signs {
-  readonly spin: readonly string[];
-  readonly marks: Readonly<Record<Exclude<Row["mark"], "active">, Span>>;
-}
-const unicodeSigns: Signs = {
-  spin: [..."⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏"],
-  marks: { open: ["dim", "·"], done: ["green", "✓"], skipped: ["dim", "–"], failed: ["red", "✗"] },
-};
-const asciiSigns: Signs = {
-  spin: [..."|/-\\"],
-  marks: { open: ["dim", "."], done: ["green", "+"], skipped: ["dim", "-"], failed: ["red", "x"] },
-};
-const FRAME_MS = 100;
-
 /** Makes a live list. `unicode` false keeps to ASCII signs. */
 export function liveList(options: { readonly verbose: boolean; readonly unicode: boolean }): Live {
   const signs = options.unicode ? unicodeSigns : asciiSigns;
-  const words = plain({ quiet: false, verbose: true, ids: options.verbose });
+  const log = plain({ quiet: false, verbose: true, ids: options.verbose });
   const courses = new Map<string, Course>();
   const panels = new Map<string, Panel>();
-
-  const rowLine = (row: Row, now: number): Line => {
-    const mark: Span = row.mark === "active" ? ["cyan", spinAt(signs, now)] : signs.marks[row.mark];
-    const text = options.verbose ? `${row.id}${placeText(row.on, row.id)}` : row.title;
-    const time = row.mark === "active"
-      ? `  ${duration(now - row.sinceMs)}`
-      : row.mark === "done" || row.mark === "failed"
-      ? `  ${duration(row.ms)}`
-      : "";
-    const quiet = row.mark === "open" || row.mark === "skipped";
-    return [
-      "  ",
-      mark,
-      " ",
-      quiet ? ["dim", text] : text,
-      ["dim", time],
-      row.why === "" ? "" : ["dim", ` — ${row.why}`],
-    ];
-  };
-  const full = (panel: Panel, now: number): readonly Line[] => [
-    [["cyan", spinAt(signs, now)], ` ${panel.service}: ${panel.title}`, [
-      "dim",
-      `  ${duration(now - panel.sinceMs)}`,
-    ]],
-    ...panel.rows.map((row) => rowLine(row, now)),
-  ];
-  const short = (panel: Panel, now: number): Line => {
-    const i = panel.rows.findIndex((row) => row.mark === "active");
-    const row = panel.rows[i];
-    return [
-      ["cyan", spinAt(signs, now)],
-      ` ${panel.service}: ${panel.title}`,
-      ...(row === undefined
-        ? []
-        : [` ${i + 1}/${panel.rows.length}`, ...rowLine({ ...row, mark: "active" }, now).slice(2)]),
-    ];
-  };
+  const frameAt = (nowMs: number): Frame => ({ signs, verbose: options.verbose, nowMs });
 
   return {
-    onEvent(e, now) {
-      const said = words(e); // always told, so that it knows what each service is at
-      const aloud = options.verbose ? said : [];
-      const panel = panels.get(e.service) ??
-        { service: e.service, title: "checking", sinceMs: now, rows: [] };
-      const course = courses.get(e.service) ?? { refusals: [], recovered: false };
-      const put = (change: Partial<Panel>): Panel => {
+    onEvent(event, nowMs) {
+      // The log tracks the state of each service, so it needs every event.
+      const logLines = log(event);
+      const verboseLines = options.verbose ? logLines : [];
+      const panel = panels.get(event.service) ??
+        { service: event.service, title: "checking", sinceMs: nowMs, rows: [] };
+      const course = courses.get(event.service) ?? { refusals: [], recovered: false };
+      const updatePanel = (change: Partial<Panel>): Panel => {
         const next = { ...panel, ...change };
-        panels.set(e.service, next);
+        panels.set(event.service, next);
         return next;
       };
       // By id: a recovery runs its steps in two parts, and numbers each part from 1.
-      const mark = (id: string, change: Partial<Row>): Panel =>
-        put({ rows: panel.rows.map((row) => row.id === id ? { ...row, ...change } : row) });
-      switch (e.event) {
+      const updateRow = (id: string, change: Partial<Row>): Panel =>
+        updatePanel({ rows: panel.rows.map((row) => row.id === id ? { ...row, ...change } : row) });
+      switch (event.event) {
         case "runStarted":
-          put({ title: "checking", sinceMs: now, rows: [] });
-          return aloud;
+          updatePanel({ title: "checking", sinceMs: nowMs, rows: [] });
+          return verboseLines;
         case "observed":
-          put({});
-          return aloud;
+          updatePanel({});
+          return verboseLines;
         case "changeStarted": {
-          const open = { mark: "open", on: "", sinceMs: now, ms: 0, why: "" } as const;
-          const rows = e.steps.map(({ id, title }) => ({ id, title, ...open }));
-          put({ title: changeTitle(e), sinceMs: now, rows });
+          const open = { mark: "open", on: "", sinceMs: nowMs, ms: 0, why: "" } as const;
+          const rows = event.steps.map(({ id, title }) => ({ id, title, ...open }));
+          updatePanel({ title: changeTitle(event), sinceMs: nowMs, rows });
           return [];
         }
         case "stepStarted":
-          mark(e.step.id, { mark: "active", on: e.on, sinceMs: now });
-          return aloud;
+          updateRow(event.step.id, { mark: "active", on: event.on, sinceMs: nowMs });
+          return verboseLines;
         case "stepWaiting":
-          mark(e.step.id, { why: e.why });
+          updateRow(event.step.id, { why: event.why });
           return [];
         case "stepProgress":
-          mark(e.step.id, { why: progressText(e) });
+          updateRow(event.step.id, { why: progressText(event) });
           return [];
         case "stepSkipped":
-          mark(e.step.id, { mark: "skipped", why: options.verbose ? e.why : "not needed" });
+          updateRow(event.step.id, { mark: "skipped", why: options.verbose ? event.why : "not needed" });
           return [];
         case "stepDone":
-          mark(e.step.id, { mark: "done", ms: e.ms, why: "" });
-          return aloud;
+          updateRow(event.step.id, { mark: "done", ms: event.ms, why: "" });
+          return verboseLines;
         case "stepFailed": {
-          const { rows } = mark(e.step.id, { mark: "failed", ms: e.ms, why: "" });
-          put({ title: "stopping", rows: [] });
-          return [...rows.map((row) => rowLine(row, now)), ...said];
+          const { rows } = updateRow(event.step.id, { mark: "failed", ms: event.ms, why: "" });
+          updatePanel({ title: "stopping", rows: [] });
+          return [...rows.map((row) => rowLine(row, frameAt(nowMs))), ...logLines];
         }
         case "changeDone":
-          if (isRecovery(e)) courses.set(e.service, { refusals: [], recovered: true });
-          put({ title: "checking again", sinceMs: now, rows: [] });
+          if (isRecovery(event)) courses.set(event.service, { refusals: [], recovered: true });
+          updatePanel({ title: "checking again", sinceMs: nowMs, rows: [] });
           return [[
             signs.marks.done,
-            ` ${e.service}: ${changeTitle(e)}`,
-            ["dim", `  ${count(panel.rows.length, "step")}, ${duration(e.ms)}`],
+            ` ${event.service}: ${changeTitle(event)}`,
+            ["dim", `  ${count(panel.rows.length, "step")}, ${duration(event.ms)}`],
           ]];
         case "stabilizing":
-          put({
-            title: `waiting until all members have been healthy for ${duration(e.ms)}`,
-            sinceMs: now,
+          updatePanel({
+            title: `waiting until all members have been healthy for ${duration(event.ms)}`,
+            sinceMs: nowMs,
             rows: [],
           });
           return [];
         case "runEnded": {
-          panels.delete(e.service);
-          courses.delete(e.service);
-          const sign = signs.marks[resultOf(e, course)];
-          return said.map((line, at) => at === said.length - 1 ? [sign, " ", ...line] : line);
+          panels.delete(event.service);
+          courses.delete(event.service);
+          const sign = signs.marks[resultOf(event, course)];
+          return logLines.map((line, at) => at === logLines.length - 1 ? [sign, " ", ...line] : line);
         }
         case "refused":
-          courses.set(e.service, { ...course, refusals: e.refusals });
-          return said;
+          courses.set(event.service, { ...course, refusals: event.refusals });
+          return logLines;
         default:
-          return said;
+          return logLines;
       }
     },
-    render(now, { rows }) {
-      const room = Math.max(rows - 1, 1);
-      const open = [...panels.values()];
-      const whole = open.flatMap((panel) => full(panel, now));
-      if (whole.length <= room) return whole;
-      if (open.length <= room) return open.map((panel) => short(panel, now));
-      const shown = open.slice(0, room - 1).map((panel) => short(panel, now));
-      return [...shown, [["dim", `… and ${count(open.length - shown.length, "more service")}`]]];
-    },
+    render: (nowMs, { rows }) => panelLines([...panels.values()], Math.max(rows - 1, 1), frameAt(nowMs)),
   };
 }
-
-const spinAt = (signs: Signs, now: number): string =>
-  signs.spin[Math.floor(now / FRAME_MS) % signs.spin.length] ?? "";

@@ -17,11 +17,11 @@ export interface Screen {
 
 interface Drawing {
   onEvent(event: Event): void;
-  /** Lines that have nothing to do with an event, put above the list. */
+  /** Prints lines above the list. */
   say(lines: readonly Line[]): void;
   /** Erases the list until the next frame, so that a prompt does not stand below it. */
   hide(): void;
-  /** Takes the list away and the timer with it. */
+  /** Erases the list, and stops its timer. */
   close(): void;
 }
 

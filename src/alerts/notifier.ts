@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { dirname } from "node:path";
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
 import { writeAside } from "../state/atomic_write.ts";
@@ -11,14 +10,12 @@ import { reasonOf } from "../state/state_error.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
-import { deliver } from "./delivery.ts";
-import { isPager } from "./slack_pagerduty_alertmanager.ts";
 import { type AlertedRun, dueAlerts } from "./due_alerts.ts";
+import { sendInBatches, waitsForOthers } from "./batches.ts";
+import { withLocks } from "./file_locks.ts";
 import type { Alert } from "./incident.ts";
-import { joined } from "./message.ts";
 import { metricsText, samplesIn, updated } from "./metrics.ts";
 import { openSentRecord } from "./sent_record.ts";
-import { isOfManager } from "./problems.ts";
 import { recordMetricsWrite } from "./metrics_failure.ts";
 import type { Protection } from "../model/protection.ts";
 import { servicePaths, statePaths } from "../state/paths.ts";
@@ -53,7 +50,6 @@ interface SignalOptions {
 
 /** After this time the alerts are sent without the lock, so that a frozen process cannot suppress them. */
 const PATIENCE_MS = 5_000;
-const RETRY_MS = 100;
 
 /** The parts of a config that concern alerts and metrics. */
 export interface Signalled extends Pick<Config, "metrics"> {
@@ -64,30 +60,9 @@ export interface Signalled extends Pick<Config, "metrics"> {
   }[];
 }
 
-interface Delivery {
-  readonly alert: Alert;
-  readonly receivers: Receivers;
-}
-
-const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
-
-/** Whether it is about the management node, and so about all its services. */
-const isCommon = (alert: Alert): boolean =>
-  isManagerProblem(alert) || alert.message.protection === "metrics" ||
-  alert.message.protection === "scheduler";
-
-/** A broken protection of the management node must not delay an alert about the service. */
-const waitsForOthers = (alerts: readonly Alert[]): boolean =>
-  alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
-
 /** The alerts and metrics of these configs. Configs that name the same metrics file share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
   const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
-  /** One process at a time. If a lock is not available in time, a duplicate alert is better than none. */
-  async function locked(paths: readonly string[], work: () => Promise<void>): Promise<void> {
-    const files = await Promise.all(paths.map((path) => lock(path, patienceMs)));
-    await work().finally(() => files.forEach((file) => file?.close()));
-  }
   const summaries = new Map<string, RunSummary>();
   const hasEnded = new Set<string>();
   const configured = new Map(
@@ -96,8 +71,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     ),
   );
   /** Runs whose alerts are about the management node. They are sent as one message when all runs have ended. */
-  const common: AlertedRun[] = [];
-  const unwritten = (what: string, error: unknown): void =>
+  const postponed: AlertedRun[] = [];
+  const warnUnwritten = (what: string, error: unknown): void =>
     warn(`${what} could not be written: ${reasonOf(error)}`);
 
   /** Sends the alerts of these runs and returns true, unless `waits` postpones them. */
@@ -105,79 +80,49 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     runs: readonly AlertedRun[],
     waits: (alerts: readonly Alert[]) => boolean,
   ): Promise<boolean> {
-    let isSent = false;
-    await locked(runs.map(({ summary }) => servicePaths(dir, summary.service).alertsLock), async () => {
+    const locks = runs.map(({ summary }) => servicePaths(dir, summary.service).alertsLock);
+    return await withLocks(locks, patienceMs, async () => {
       const decided = await Promise.all(runs.map(async (run) => {
         const file = await openSentRecord(dir, run.summary.service);
         return { ...run, ...dueAlerts(file.record, run, host), file };
       }));
-      if (waits(decided.flatMap(({ alerts }) => alerts))) return;
-      isSent = true;
-      const errors = await send(
-        decided.flatMap(({ alerts, receivers }) => alerts.map((alert) => ({ alert, receivers }))),
+      if (waits(decided.flatMap(({ alerts }) => alerts))) return false;
+      const deliveries = decided.flatMap(({ alerts, receivers }) =>
+        alerts.map((alert) => ({ alert, receivers }))
       );
+      const errors = await sendInBatches(deliveries, dir, warn);
       for (const { summary, file, recordAfter } of decided) {
         await file.write(recordAfter(errors)).catch((error) =>
-          unwritten(
+          warnUnwritten(
             `which alerts of ${summary.service} were sent (each run sends these alerts again until ${dir} can be written)`,
             error,
           )
         );
       }
+      return true;
     });
-    return isSent;
-  }
-
-  /** Sends these, and returns the error of each that did not arrive. */
-  async function send(deliveries: readonly Delivery[]): Promise<ReadonlyMap<Alert, string>> {
-    const groups = Map.groupBy(
-      deliveries,
-      ({ alert, receivers }) =>
-        // A change is reported for its own service.
-        isCommon(alert) && alert.message.changes.length === 0 &&
-          !(alert.channel === "webhook" && isPager(receivers.format))
-          ? JSON.stringify([
-            alert.channel,
-            receivers[alert.channel],
-            alert.message.kind,
-            alert.message.protection,
-          ])
-          : alert,
-    );
-    const failed = await Promise.all([...groups.values()].map(async (group) => {
-      const [first, ...others] = group;
-      if (first === undefined) return [];
-      const { alert: { channel, message }, receivers } = first;
-      const messages = joined([message, ...others.map((one) => one.alert.message)]);
-      const error = await deliver(channel, receivers, messages, dir);
-      if (error === undefined) return [];
-      const names = group.map((one) => one.alert.message.service).join(", ");
-      warn(`the ${message.kind} alert of ${names} was not sent: ${error}`);
-      return group.map((one) => [one.alert, error] as const);
-    }));
-    return new Map(failed.flat());
   }
 
   /** Updates one file with those of these runs that belong to it. */
   async function writeMetrics(textfile: string, runs: readonly RunSummary[]): Promise<void> {
-    const names = configs.filter((c) => c.metrics?.textfile === textfile).flatMap((c) =>
-      c.services.map((one) => one.name)
+    const names = configs.filter((config) => config.metrics?.textfile === textfile).flatMap((config) =>
+      config.services.map((one) => one.name)
     );
-    await locked([statePaths(dir).metricsLock], async () => {
+    await withLocks([statePaths(dir).metricsLock], patienceMs, async () => {
       try {
         const text = await Deno.readTextFile(textfile).catch((error) => {
           if (error instanceof Deno.errors.NotFound) return "";
           throw error;
         });
         const named = new Set(names);
-        const mine = runs.filter((summary) => named.has(summary.service));
-        // Read by another user.
+        const ownRuns = runs.filter((summary) => named.has(summary.service));
         const before = samplesIn(text);
-        const samples = updated(before, mine, torn ? undefined : names);
+        const samples = updated(before, ownRuns, torn ? undefined : names);
+        // The exporter reads the file as another user.
         await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
         await recordMetricsWrite(dir, textfile, undefined);
       } catch (error) {
-        unwritten(`the metrics ${textfile}`, error);
+        warnUnwritten(`the metrics ${textfile}`, error);
         const isMissing = error instanceof Deno.errors.NotFound;
         await recordMetricsWrite(dir, textfile, isMissing ? "its folder did not exist" : reasonOf(error));
       }
@@ -186,7 +131,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
 
   async function finish(services: readonly string[]): Promise<void> {
     const finished = services.flatMap((name) => summaries.get(name) ?? []);
-    const byName = Map.groupBy(common.splice(0), (one) => one.summary.service);
+    const byName = Map.groupBy(postponed.splice(0), (one) => one.summary.service);
     for (const name of services) summaries.delete(name);
     const textfiles = new Set(configs.flatMap(({ metrics }) => metrics?.textfile ?? []));
     for (const textfile of textfiles) await writeMetrics(textfile, finished);
@@ -202,7 +147,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       if (summary !== undefined) summaries.set(service, { ...summary, protections });
     },
     async interimMetrics(service) {
-      const textfile = configs.find((c) => c.services.some(({ name }) => name === service))?.metrics
+      const textfile = configs.find((config) => config.services.some(({ name }) => name === service))?.metrics
         ?.textfile;
       const summary = summaries.get(service);
       if (textfile === undefined || summary === undefined) return;
@@ -227,26 +172,11 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
       const { alerts, policy } = configured.get(service) ?? {};
       if (alerts !== undefined && policy !== undefined && summary?.end !== undefined) {
         const one = { summary, receivers: alerts, alertAfterMs: policy.alertAfterMs };
-        if (!await notify([one], waitsForOthers)) common.push(one);
+        if (!await notify([one], waitsForOthers)) postponed.push(one);
       }
       hasEnded.add(service);
     },
     flush: () => finish([...hasEnded]),
     close: () => finish([...summaries.keys()]),
   };
-}
-
-async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
-  try {
-    await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
-    const file = await Deno.open(path, { write: true, create: true, mode: 0o600 });
-    const began = performance.now();
-    while (!await file.tryLock(true) && performance.now() - began < patienceMs) {
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-    }
-    return file;
-  } catch {
-    // The run itself reports a state directory that cannot be written.
-    return undefined;
-  }
 }

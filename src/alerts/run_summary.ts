@@ -77,11 +77,11 @@ export interface RunSummary {
 /** The summary with one more event. */
 export function add(before: RunSummary | undefined, event: Event): RunSummary {
   const { service, run, time } = event;
-  const now: RunSummary = { changes: [], done: [], refusals: [], ...before, service, run, time };
+  const summary: RunSummary = { changes: [], done: [], refusals: [], ...before, service, run, time };
   switch (event.event) {
     case "observed": {
       const { state, quorum, manageable = {}, troubles = [], maintenance, expiries } = event;
-      const outage = outageAfter(now.seen?.outage, event);
+      const outage = outageAfter(summary.seen?.outage, event);
       const optional = {
         ...(event.case === "steady" && { isInSync: true as const }),
         ...(maintenance && { maintenance }),
@@ -89,33 +89,33 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
         ...(outage && { outage }),
       };
       const seen = { state, quorum, manageable, troubles, ...optional };
-      if (state !== "held") return { ...outage ? withLoss(now) : now, seen, heldSince: undefined };
-      const ended = now.outage && { outage: { until: time, ...now.outage } };
-      return { ...now, seen, heldSince: now.heldSince ?? time, ...ended };
+      if (state !== "held") return { ...outage ? withLoss(summary) : summary, seen, heldSince: undefined };
+      const ended = summary.outage && { outage: { until: time, ...summary.outage } };
+      return { ...summary, seen, heldSince: summary.heldSince ?? time, ...ended };
     }
     case "changeStarted":
-      return { ...now, changes: [...now.changes, nameIn(event)] };
+      return { ...summary, changes: [...summary.changes, nameIn(event)] };
     case "changeDone":
-      return { ...now, done: [...now.done, nameIn(event)] };
+      return { ...summary, done: [...summary.done, nameIn(event)] };
     case "warned":
-      return event.unplanned ? { ...now, unplanned: [...now.unplanned ?? [], event.text] } : now;
+      return event.unplanned ? { ...summary, unplanned: [...summary.unplanned ?? [], event.text] } : summary;
     case "stepFailed":
-      return { ...now, failure: { ...event.failure, step: event.step.id } };
+      return { ...summary, failure: { ...event.failure, step: event.step.id } };
     case "refused":
-      return { ...now, refusals: event.refusals };
+      return { ...summary, refusals: event.refusals };
     case "quorumLost":
-      return { ...withLoss(now), refusals: [event.refusal] };
+      return { ...withLoss(summary), refusals: [event.refusal] };
     case "runEnded": {
       const { outcome, changed, ms, why, diagnoses, [ASSESSED]: assessed } = event;
       return {
-        ...now,
+        ...summary,
         ...diagnoses && { diagnoses },
         ...assessed && { assessed },
         end: { outcome, changed, ms, ...(why === undefined ? {} : { why }) },
       };
     }
     default:
-      return now;
+      return summary;
   }
 }
 
@@ -129,11 +129,12 @@ const REPAIRING =
 
 /** A run that continues, as if it had ended with its newest check. `cures`: it is about to end an alarm. */
 export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
-  const { seen, failure: _, protections: __, ...rest } = summary;
-  const troubles = seen?.troubles.map((r) =>
-    cures && r.reason?.kind === "refusesWrites" ? { ...r, unblock: REPAIRING } : r
+  const { seen, failure: _failure, protections: _protections, ...rest } = summary;
+  const troubles = seen?.troubles.map((problem) =>
+    cures && problem.reason?.kind === "refusesWrites" ? { ...problem, unblock: REPAIRING } : problem
   );
-  const outcome = seen?.outage !== undefined ? "quorumLost" : cures ? "refused" : "unfinished";
+  const outcomeWithQuorum = cures ? "refused" : "unfinished";
+  const outcome = seen?.outage === undefined ? outcomeWithQuorum : "quorumLost";
   const unblock =
     "see `quorate status`. Quorate is still working on this, and will send another alert with the result";
   return {

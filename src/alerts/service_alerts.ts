@@ -47,14 +47,14 @@ export function serviceAlerts(
   options: AlertOptions,
 ): Transition {
   if (servesAgain(summary)) return afterRecovery(recorded, summary, options);
-  const behind = options.channels.filter((channel) =>
+  const missedRecovery = options.channels.filter((channel) =>
     options.on.includes("recovery") && summary.end?.outcome !== "quorumLost" &&
     options.missed?.[channel]?.changes.some(isRecovery)
   );
   // These channels get the recovery first. An incident that has started since then stays open, and they get it next.
   const ended = recorded?.ended === undefined ? undefined : recorded;
-  const retried = afterRecovery(ended, summary, { ...options, channels: behind }).alerts;
-  const channels = options.channels.filter((channel) => !behind.includes(channel));
+  const retried = afterRecovery(ended, summary, { ...options, channels: missedRecovery }).alerts;
+  const channels = options.channels.filter((channel) => !missedRecovery.includes(channel));
   const { alerts, incident } = afterCheck(recorded, summary, { ...options, channels });
   return { alerts: [...retried, ...alerts], incident };
 }
@@ -87,7 +87,10 @@ export function serviceReminders(
 function afterRecovery(before: Incident | undefined, summary: RunSummary, options: AlertOptions): Transition {
   const { channels, on, host, missed } = options;
   if (!on.includes("recovery")) {
-    return { alerts: channels.flatMap((c) => changeAlerts(c, summary, options, true)), incident: undefined };
+    return {
+      alerts: channels.flatMap((channel) => changeAlerts(channel, summary, options, true)),
+      incident: undefined,
+    };
   }
   const fingerprint = fingerprintOf(before) ?? quorumFingerprint(summary.service);
   const about = { host, fingerprint, ...before && { since: before.since } };
@@ -136,28 +139,30 @@ function afterCheck(recorded: Incident | undefined, summary: RunSummary, options
   const { time, seen } = summary;
   const findings = findingsOf(recorded, summary, options.alertAfterMs);
   const { due, firstSeen } = findings;
-  const age = ageOf(recorded?.checked ?? time, time);
-  const before = due.length > 0 && age > OUTDATED_MS ? undefined : recorded;
+  const sinceCheckMs = ageOf(recorded?.checked ?? time, time);
+  const before = due.length > 0 && sinceCheckMs > OUTDATED_MS ? undefined : recorded;
   const isOver = due.length === 0 && isSettled(summary);
-  const { alerts, incident } = isOver
-    ? resolve(
-      before,
-      options,
-      firstSeen,
-      (channel, about) => messageOf("recovery", withMissed(summary, missed?.[channel]), { host, ...about }),
-    )
-    : withQuorumReturn(
-      // Nothing is due while another manager is at work, a change continues, or a problem is still young.
-      due.length === 0 ? hold(before, firstSeen) : raiseProblems(before, summary, findings, options),
-      recorded,
-      summary,
-      due,
-      options,
-    );
+  const transition = (): Transition => {
+    if (isOver) {
+      return resolve(
+        before,
+        options,
+        firstSeen,
+        (channel, about) => messageOf("recovery", withMissed(summary, missed?.[channel]), { host, ...about }),
+      );
+    }
+    // Nothing is due while another manager is at work, a change continues, or a problem is still young.
+    const ongoing = due.length === 0
+      ? hold(before, firstSeen)
+      : raiseProblems(before, summary, findings, options);
+    return withQuorumReturn(ongoing, recorded, summary, due, options);
+  };
+  const { alerts, incident } = transition();
   const tasks = options.tasks === true || (isOver && fingerprintOf(before) !== undefined);
   const changes = options.channels.filter((channel) => alerts.every((alert) => alert.channel !== channel))
     .flatMap((channel) => changeAlerts(channel, summary, { ...options, tasks }, due.length > 0));
-  const keepsChecked = seen === undefined || (age >= 0 && age < CHECKED_EVERY_MS) || age > OUTDATED_MS;
+  const keepsChecked = seen === undefined || (sinceCheckMs >= 0 && sinceCheckMs < CHECKED_EVERY_MS) ||
+    sinceCheckMs > OUTDATED_MS;
   const checked = keepsChecked ? before?.checked ?? time : time;
   return { alerts: [...alerts, ...changes], incident: incident && { ...incident, checked } };
 }
@@ -179,9 +184,9 @@ function raiseProblems(
   const open = known === undefined
     ? newIncident(due.map(({ key }) => firstSeen[key] ?? time).sort()[0] ?? time)
     : withoutGone(withoutFutureTimes(withDataKeys(known, due), time), keysOf(problems), time, isComplete);
-  const room = MAX_PROBLEMS - Object.keys(open.sent).length;
+  const freeSlots = MAX_PROBLEMS - Object.keys(open.sent).length;
   const added = due.filter(({ key }) => open.sent[key] === undefined)
-    .filter(({ kind }, i) => kind === "quorumLost" || i < room);
+    .filter(({ kind }, index) => kind === "quorumLost" || index < freeSlots);
   const sent = { ...open.sent, ...Object.fromEntries(added.map(({ key }) => [key, []])) };
   const listed = problems.filter((problem) => isSubscribed(on, problem));
   return raise(

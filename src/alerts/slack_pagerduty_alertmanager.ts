@@ -77,8 +77,10 @@ function resolvedBy({ kind, remaining, protection }: Message): readonly string[]
 const firedBy = ({ kind, remaining = [] }: Message): readonly string[] =>
   kind !== "recovery" || remaining.length > 0 ? [NAMES[kind] ?? "QuorateProblem"] : [];
 
-const severityOf = (name: string): string =>
-  name === "QuorateQuorumLost" ? "critical" : name === "QuorateProblem" ? "warning" : "info";
+function severityOf(name: string): string {
+  if (name === "QuorateQuorumLost") return "critical";
+  return name === "QuorateProblem" ? "warning" : "info";
+}
 
 /** The Events API v2 allows no longer summary. */
 const LONGEST_SUMMARY = 1024;
@@ -122,7 +124,7 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
   const { kind, host, service, text, time, since, run, protection } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
-  // It rejects an alert that ends before it starts, as after a clock was set back.
+  // Alertmanager rejects an alert that ends before it starts, as after a clock was set back.
   const startsAt = !isNotice && since !== undefined && since < time ? since : time;
   const endsAt = new Date(Date.parse(time) + (isNotice ? NOTICE_MS : FIRING_MS)).toISOString();
   return [...resolved, ...firedBy(message)].map((alertname) => ({
@@ -136,7 +138,7 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
     },
     annotations: { summary: text },
     startsAt,
-    // An end that is in the future by its own clock would lose against the later end that it has (`Merge` in its alert.go).
+    // If the end is in the future by Alertmanager's clock, the alert keeps its later end (`Merge` in alert.go).
     endsAt: resolved.includes(alertname) ? startsAt : endsAt,
   }));
 }

@@ -1,0 +1,56 @@
+/**
+ * Sends alerts. Those about the management node are the same for all its services, so they are sent as one message.
+ *
+ * @module
+ */
+import type { Receivers } from "../config/alerts.ts";
+import { deliver } from "./delivery.ts";
+import type { Alert } from "./incident.ts";
+import { joined } from "./message.ts";
+import { isOfManager } from "./problems.ts";
+import { isPager } from "./slack_pagerduty_alertmanager.ts";
+
+interface Delivery {
+  readonly alert: Alert;
+  readonly receivers: Receivers;
+}
+
+const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
+
+/** Whether it is about the management node, and so about all its services. */
+const isCommon = (alert: Alert): boolean =>
+  isManagerProblem(alert) || alert.message.protection === "metrics" ||
+  alert.message.protection === "scheduler";
+
+/** A broken protection of the management node must not delay an alert about the service. */
+export const waitsForOthers = (alerts: readonly Alert[]): boolean =>
+  alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
+
+function batchKey({ alert, receivers }: Delivery): string | Alert {
+  const { channel, message: { kind, protection, changes } } = alert;
+  const goesToPager = channel === "webhook" && isPager(receivers.format);
+  // A change is reported for its own service, and a pager keeps a state for each service.
+  if (!isCommon(alert) || changes.length > 0 || goesToPager) return alert;
+  return JSON.stringify([channel, receivers[channel], kind, protection]);
+}
+
+/** Returns the error of each alert that did not arrive. `dir` is the state directory. */
+export async function sendInBatches(
+  deliveries: readonly Delivery[],
+  dir: string,
+  warn: (text: string) => void,
+): Promise<ReadonlyMap<Alert, string>> {
+  const groups = Map.groupBy(deliveries, batchKey);
+  const failed = await Promise.all([...groups.values()].map(async (group) => {
+    const [first, ...others] = group;
+    if (first === undefined) return [];
+    const { alert: { channel, message }, receivers } = first;
+    const messages = joined([message, ...others.map((delivery) => delivery.alert.message)]);
+    const error = await deliver(channel, receivers, messages, dir);
+    if (error === undefined) return [];
+    const names = group.map((delivery) => delivery.alert.message.service).join(", ");
+    warn(`the ${message.kind} alert of ${names} was not sent: ${error}`);
+    return group.map((delivery) => [delivery.alert, error] as const);
+  }));
+  return new Map(failed.flat());
+}

@@ -1,0 +1,33 @@
+/**
+ * Lets one process at a time send the alerts of a service, or write the metrics.
+ *
+ * @module
+ */
+import { dirname } from "node:path";
+
+const RETRY_MS = 100;
+
+/** If a lock is not available within `patienceMs`, the work runs without it: a duplicate alert is better than none. */
+export async function withLocks<Result>(
+  paths: readonly string[],
+  patienceMs: number,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const files = await Promise.all(paths.map((path) => lock(path, patienceMs)));
+  return await work().finally(() => files.forEach((file) => file?.close()));
+}
+
+async function lock(path: string, patienceMs: number): Promise<Deno.FsFile | undefined> {
+  try {
+    await Deno.mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    const file = await Deno.open(path, { write: true, create: true, mode: 0o600 });
+    const began = performance.now();
+    while (!await file.tryLock(true) && performance.now() - began < patienceMs) {
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+    return file;
+  } catch {
+    // The run itself reports a state directory that cannot be written.
+    return undefined;
+  }
+}

@@ -12,6 +12,7 @@ import {
   type AuditRow,
 } from "../../model/audit.ts";
 import type { Verdict } from "../../model/change.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import { ownerProblems } from "../../observe/other_owner.ts";
 import { voters } from "../../model/observation.ts";
 import { stateText } from "../../report/format.ts";
@@ -40,15 +41,15 @@ const ROWS: Readonly<Record<AuditEvent, (situation: Situation) => readonly Audit
 export function auditOf(situation: Situation, verdict: Verdict): Audit {
   const { seen } = situation.checked;
   const { name, plugin } = situation.run.service;
-  const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
   const { state } = seen;
-  const [problem] = [...seen.conflicts, ...refusals];
+  const problem = seen.conflicts[0] ?? firstRefusal(verdict);
   const isClear = state === "held" && seen.conflicts.length === 0 && votersOf(situation).length > 0;
   const unclear: AuditFinding = {
     outcome: "unknown",
     evidence: state === "held" ? "the state of the cluster is unclear" : stateText(state),
   };
   const cause = problem === undefined ? [] : [{ evidence: problem.evidence, unblock: problem.unblock }];
+  const commandToClarify = state === "never-formed" ? "quorate plan" : "quorate status";
   const otherOwner = ownerProblems(seen);
   return {
     name,
@@ -64,8 +65,13 @@ export function auditOf(situation: Situation, verdict: Verdict): Audit {
       rowOf(event, isClear || event === "managerLoss" ? ROWS[event](situation) : [unclear, ...cause])
     ),
     next: situation.management &&
-      (isClear ? nextCommand(situation) : state === "never-formed" ? "quorate plan" : "quorate status"),
+      (isClear ? nextCommand(situation) : commandToClarify),
   };
+}
+
+function firstRefusal(verdict: Verdict): Refusal | undefined {
+  if ("refusals" in verdict) return verdict.refusals[0];
+  return "refusal" in verdict ? verdict.refusal : undefined;
 }
 
 /** Adds what is wrong now. Its way out comes before the steps towards unattended operation. */
@@ -95,21 +101,23 @@ function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
 
 function managementText({ management, run: { target: { policy } }, checked: { seen } }: Situation): string {
   if (management === undefined) {
-    return Object.values(seen.nodes).some(({ latch }) => typeof latch !== "string")
-      ? "Quorate has adopted this cluster. Without its config, this audit assumes that no management node runs."
-      : policy.readOnly === undefined
-      ? "No config: this assumes that no tool repairs, monitors or backs up the cluster."
-      : `No config. Quorate could only observe and back up this cluster: ${policy.readOnly}.`;
+    const isAdopted = Object.values(seen.nodes).some(({ latch }) => typeof latch !== "string");
+    if (isAdopted) {
+      return "Quorate has adopted this cluster. Without its config, this audit assumes that no management node runs.";
+    }
+    if (policy.readOnly !== undefined) {
+      return `No config. Quorate could only observe and back up this cluster: ${policy.readOnly}.`;
+    }
+    return "No config: this assumes that no tool repairs, monitors or backs up the cluster.";
   }
   const { scheduler, alertsOn, broken } = management;
   if (scheduler !== undefined) {
-    return `Quorate ${
-      scheduler.certainty === "unknown" ? "may" : "does"
-    } not run unattended: ${scheduler.evidence}.`;
+    const verb = scheduler.certainty === "unknown" ? "may" : "does";
+    return `Quorate ${verb} not run unattended: ${scheduler.evidence}.`;
   }
-  return `Quorate runs unattended, ${
-    alertsOn === undefined ? "but has no alerts" : broken.alerts ? "but its alerts fail" : "and sends alerts"
-  }.`;
+  if (alertsOn === undefined) return "Quorate runs unattended, but has no alerts.";
+  if (broken.alerts) return "Quorate runs unattended, but its alerts fail.";
+  return "Quorate runs unattended, and sends alerts.";
 }
 
 function nextCommand(

@@ -6,7 +6,7 @@
 import type { AuditFinding } from "../../model/audit.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { emptyStartOf, guardFix } from "./member_failures.ts";
-import { adviceOf, needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
+import { adviceOf, type Management, needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
 
 const BACKUP = "policy.backup: { every: 6h, copyTo: [URL] }";
 const minute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")}Z`;
@@ -76,6 +76,8 @@ function restore(situation: Situation): readonly AuditFinding[] {
   }
   const [stale] = problems;
   const isProven = tests.length > 0 && tests.every(({ result }) => result === "passed");
+  const identityFlag = backups.policy.encryptTo === undefined ? "" : " --identity KEY";
+  const drillAdvice = isProven ? undefined : `${drill}${identityFlag} proves that a copy opens`;
   const day = management?.drill?.endedAt.slice(0, 10);
   return [
     ...stale === undefined ? [] : unprotected(stale.evidence, stale.unblock),
@@ -85,13 +87,7 @@ function restore(situation: Situation): readonly AuditFinding[] {
     ...needsOperator(
       situation,
       `you restore ${newest}${policy.readOnly === undefined ? "" : " by hand"}`,
-      copies.length === 0
-        ? "policy.backup.copyTo: [URL] keeps a copy off this machine"
-        : isProven
-        ? undefined
-        : `${drill}${
-          backups.policy.encryptTo === undefined ? "" : " --identity KEY"
-        } proves that a copy opens`,
+      copies.length === 0 ? "policy.backup.copyTo: [URL] keeps a copy off this machine" : drillAdvice,
       "quorumLost",
     ),
     ...isProven ? [{ evidence: `the drill of ${day} restored a backup and read it back` }] : [],
@@ -106,33 +102,38 @@ export function managerLoss(
   { management, run: { service }, checked: { seen } }: Situation,
 ): readonly AuditFinding[] {
   if (management === undefined) return [{ outcome: "notApplicable", evidence: "there is none" }];
-  const { hasLeases, hasMetrics, broken } = management;
   const ca = service.certificates?.issue?.ca;
-  const watched: AuditFinding = {
-    outcome: "unknown",
-    evidence: "only your monitoring can notice",
-    unblock: "check that Prometheus has the rule QuorateNotRunning",
-  };
   return [
-    hasLeases
-      ? {
-        outcome: "unknown",
-        evidence: "another one takes over, if one runs",
-        unblock: "run `quorate audit` there too",
-      }
-      : !hasMetrics
-      ? {
-        outcome: "unprotected",
-        evidence: "repairs and alerts stop unnoticed",
-        unblock: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
-      }
-      : broken.metrics === undefined
-      ? watched
-      : { outcome: "unprotected", evidence: broken.metrics.evidence, ...adviceOf(broken.metrics) },
+    reactionToManagerLoss(management),
     { evidence: "the cluster keeps serving without it" },
     ...seen.backups?.copies.length === 0 ? [{ evidence: "the only backups are on it", unblock: BACKUP }] : [],
     ...ca === undefined
       ? []
       : [{ evidence: `the key of the CA is on it, in ${ca}`, unblock: "keep a copy elsewhere" }],
   ];
+}
+
+function reactionToManagerLoss({ hasLeases, hasMetrics, broken }: Management): AuditFinding {
+  if (hasLeases) {
+    return {
+      outcome: "unknown",
+      evidence: "another one takes over, if one runs",
+      unblock: "run `quorate audit` there too",
+    };
+  }
+  if (!hasMetrics) {
+    return {
+      outcome: "unprotected",
+      evidence: "repairs and alerts stop unnoticed",
+      unblock: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
+    };
+  }
+  if (broken.metrics !== undefined) {
+    return { outcome: "unprotected", evidence: broken.metrics.evidence, ...adviceOf(broken.metrics) };
+  }
+  return {
+    outcome: "unknown",
+    evidence: "only your monitoring can notice",
+    unblock: "check that Prometheus has the rule QuorateNotRunning",
+  };
 }

@@ -13,48 +13,50 @@ import type { HostTests } from "./host_tests.ts";
 import { type Audited, cannotAct, forVoters, type Situation, unanswered, unlessGap } from "./situation.ts";
 
 /** Why the member would not come back after a boot. */
-function bootFaults(
+const bootFaults = (
   voter: Audited,
-  { unit, isOutsideUnit, startsAtBoot, mounts }: HostTests,
-): readonly AuditFinding[] {
-  const notAtBoot = {
+  tests: HostTests,
+): readonly AuditFinding[] => [
+  ...enablementFaults(voter, tests),
+  ...startFaults(voter),
+  ...mountFaults(tests),
+];
+
+function enablementFaults(voter: Audited, tests: HostTests): readonly AuditFinding[] {
+  if (tests.startsAtBoot === "yes") return [];
+  if (tests.startsAtBoot === "unknown") {
+    return [{ outcome: "unknown", evidence: "the member may not start at boot" }];
+  }
+  return [{
     outcome: "dangerous",
     trap: "notAtBoot",
     evidence: "the member does not start at boot",
-    unblock: isOutsideUnit
-      ? "run it in an enabled systemd unit"
-      : voter.facts.unit.enabled === "enabled"
-      ? voter.facts.unit.disabled?.now ?? `enable ${unit}, and the target that wants it`
-      : `systemctl enable ${unit}`,
-  } as const;
-  return [
-    ...startsAtBoot === "no" ? [notAtBoot] : [],
-    ...startsAtBoot === "unknown"
-      ? [{ outcome: "unknown", evidence: "the member may not start at boot" } as const]
-      : [],
-    ...startFaults(voter),
-    ...mounts?.map(({ kind, point }): AuditFinding =>
-      kind === "memory"
-        ? {
-          outcome: "dangerous",
-          trap: "volatileData",
-          evidence: `the data is lost, because ${point} is in memory`,
-          unblock: "move the data to a disk",
-        }
-        : {
-          outcome: "unknown",
-          evidence: `${point} may not be mounted at boot`,
-          unblock: `add ${point} to /etc/fstab`,
-        }
-    ) ??
-      [
-        {
-          outcome: "unknown",
-          evidence: "the mount of the data could not be read",
-          unblock: "install findmnt",
-        } as const,
-      ],
-  ];
+    unblock: howToEnable(voter, tests),
+  }];
+}
+
+function howToEnable({ facts }: Audited, { unit, isOutsideUnit }: HostTests): string {
+  if (isOutsideUnit) return "run it in an enabled systemd unit";
+  if (facts.unit.enabled !== "enabled") return `systemctl enable ${unit}`;
+  return facts.unit.disabled?.now ?? `enable ${unit}, and the target that wants it`;
+}
+
+function mountFaults({ mounts }: HostTests): readonly AuditFinding[] {
+  if (mounts === undefined) {
+    return [{
+      outcome: "unknown",
+      evidence: "the mount of the data could not be read",
+      unblock: "install findmnt",
+    }];
+  }
+  return mounts.map(({ kind, point }): AuditFinding => {
+    if (kind === "memory") {
+      const evidence = `the data is lost, because ${point} is in memory`;
+      return { outcome: "dangerous", trap: "volatileData", evidence, unblock: "move the data to a disk" };
+    }
+    const evidence = `${point} may not be mounted at boot`;
+    return { outcome: "unknown", evidence, unblock: `add ${point} to /etc/fstab` };
+  });
 }
 
 function withRestart({ run, checked: { seen, memory } }: Situation, change: string): string {
@@ -95,26 +97,20 @@ export const patchDay = (situation: Situation): readonly AuditFinding[] =>
     if (tests === undefined) return [unanswered(voter)];
     const faults = [
       ...seen.quorum.margin < 1 ? [withoutMargin(seen)] : [],
-      ...tests.stops.map(({ code, detail: evidence, unblock }): AuditFinding =>
-        code === "rebootPending"
-          ? { evidence, unblock }
-          : code === "rebootUnknown"
-          ? { outcome: "unknown", evidence: "Quorate cannot tell when a reboot is needed", unblock }
-          : { outcome: "dangerous", trap: "uncoordinatedStops", evidence, unblock }
-      ),
+      ...tests.stops.map(automaticStopFinding),
       ...bootFaults(voter, tests),
     ];
     const otherwise = "nothing reboots the hosts in turn";
-    const other = situation.management?.withoutReboots;
+    const serviceWithoutReboots = situation.management?.withoutReboots;
     const storage = tests.unprotected && {
       evidence: `the host has ${tests.unprotected.name}`,
       unblock: `${tests.unprotected.check}, then run \`quorate reboot NODE\`, for one host at a time`,
     };
     // A pending reboot sends an alert only where the policy applies.
-    if (situation.run.target.policy.reboot === undefined || other !== undefined) {
+    if (situation.run.target.policy.reboot === undefined || serviceWithoutReboots !== undefined) {
       const unblock = situation.run.target.policy.reboot === undefined
         ? REBOOT
-        : `${REBOOT} for ${other} too`;
+        : `${REBOOT} for ${serviceWithoutReboots} too`;
       const evidence = storage === undefined ? otherwise : `${otherwise}; ${storage.evidence}`;
       return [...faults, { outcome: "unprotected", evidence, unblock: storage?.unblock ?? unblock }];
     }
@@ -132,4 +128,12 @@ function cannotStop(
   const stop = { case: "task", task: "reboot", member, node, why: "", disturbs: true } as const;
   const input = { ...inputOf(run, seen, { attempts: {} }, false), wallMs };
   return nodeObjection(node, facts) ?? assessChange(input, stop)[0];
+}
+
+function automaticStopFinding({ code, detail: evidence, unblock }: HostTests["stops"][number]): AuditFinding {
+  if (code === "rebootPending") return { evidence, unblock };
+  if (code === "rebootUnknown") {
+    return { outcome: "unknown", evidence: "Quorate cannot tell when a reboot is needed", unblock };
+  }
+  return { outcome: "dangerous", trap: "uncoordinatedStops", evidence, unblock };
 }

@@ -33,7 +33,7 @@ export interface HostTests {
   readonly hasGuard: boolean;
   /** The restart preflight (S12), without its test start. Undefined with `policy.startCheck: false`. */
   readonly start: ReadinessResult | undefined;
-  /** Of the data: those in memory, and those that systemd would not make at boot. Undefined if they are not known. */
+  /** The mounts of the data that are in memory, or that systemd would not mount at boot. Undefined if they are not known. */
   readonly mounts: readonly { readonly kind: string; readonly point: string }[] | undefined;
   readonly stops: NonNullable<Awaited<ReturnType<typeof askAutomaticStops>>>;
   readonly unprotected: Unprotected | undefined;
@@ -83,13 +83,14 @@ async function testHost(
   ]);
   if (asks === undefined || stops === undefined) return undefined;
   const isOutsideUnit = facts.process === "yes" && ["inactive", "failed"].includes(facts.unit.active);
+  const restartPolicy = supervisor.ownUnit === undefined ? unitProperty(asks, "Restart")[0] : "always";
   return {
     unit,
     isOutsideUnit,
-    restart: isOutsideUnit ? "no" : supervisor.ownUnit === undefined ? shown(asks, "Restart")[0] : "always",
-    startsAtBoot: startsAtBoot(asks, isSystemd ? facts.unit.enabled : shown(asks, "UnitFileState")[0]),
+    restart: isOutsideUnit ? "no" : restartPolicy,
+    startsAtBoot: startsAtBoot(asks, isSystemd ? facts.unit.enabled : unitProperty(asks, "UnitFileState")[0]),
     hasGuard: !isOutsideUnit &&
-      shown(asks, "ExecStartPre").some((one) => one.includes("zz-quorate-guard.conf")),
+      unitProperty(asks, "ExecStartPre").some((one) => one.includes("zz-quorate-guard.conf")),
     start,
     mounts: asks.mounts?.code !== 0
       ? undefined
@@ -103,20 +104,22 @@ async function testHost(
 }
 
 /** The values of a property of the unit. */
-const shown = ({ unit }: Asks, key: string): readonly string[] =>
+const unitProperty = ({ unit }: Asks, key: string): readonly string[] =>
   (unit?.code === 0 ? unit.out.split("\n") : []).flatMap((line) =>
     line.startsWith(`${key}=`) ? line.slice(key.length + 1) : []
   );
 
 /** An enabled unit may be wanted only by a disabled target, and a disabled unit may be required by an enabled one. */
 function startsAtBoot(asks: Asks, state: string | undefined): Tri {
-  const isReached = asks.boot?.code === 0;
-  if (!isReached && asks.boot?.code !== 1 || asks.unit?.code !== 0 || state === undefined) return "unknown";
-  const parents = [...shown(asks, "WantedBy"), ...shown(asks, "RequiredBy")].flatMap((names) =>
+  const isReachedAtBoot = asks.boot?.code === 0;
+  const hasAnswered = isReachedAtBoot || asks.boot?.code === 1;
+  if (!hasAnswered || asks.unit?.code !== 0 || state === undefined) return "unknown";
+  const parents = [...unitProperty(asks, "WantedBy"), ...unitProperty(asks, "RequiredBy")].flatMap((names) =>
     names.match(/\S+/g) ?? []
   );
   // systemd learns of a new or a deleted link in a target only at its next reload.
-  if (state === "enabled") return isReached || parents.length === 0 && asks.boot?.out === "" ? "yes" : "no";
+  const isNewlyLinked = parents.length === 0 && asks.boot?.out === "";
+  if (state === "enabled") return isReachedAtBoot || isNewlyLinked ? "yes" : "no";
   const isLinked = ["static", "indirect", "generated", "alias"].includes(state);
-  return isReached && parents.some((name) => isLinked || !name.endsWith(".target")) ? "yes" : "no";
+  return isReachedAtBoot && parents.some((name) => isLinked || !name.endsWith(".target")) ? "yes" : "no";
 }

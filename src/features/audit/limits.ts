@@ -25,32 +25,36 @@ export function databaseFull(situation: Situation): readonly AuditFinding[] {
     const left = free.length === 0 ? "" : ` (${bytes(Math.min(...free))} free)`;
     return [...needsOperator(situation, `a member fails on a full disk${left}`), ...warnings];
   }
-  const used = Math.max(...voters.map(({ facts }) => facts.view?.database?.bytes ?? 0));
-  const tight = voters.find(({ facts }) => (diskAtQuota(facts)?.freeBytes ?? 0) < 0)?.facts;
-  const otherwise = tight?.disk === undefined
-    ? `writes stop at ${bytes(Math.min(...quotas))} (now ${bytes(used)})`
-    : `the disk of ${tight.node} (${bytes(tight.disk.freeBytes)} free) is full before the quota of ${
-      bytes(Math.min(...quotas))
-    }`;
+  const usedBytes = Math.max(...voters.map(({ facts }) => facts.view?.database?.bytes ?? 0));
+  const shortOfSpace = voters.find(({ facts }) => (diskAtQuota(facts)?.freeBytes ?? 0) < 0)?.facts;
+  const otherwise = shortOfSpace?.disk === undefined
+    ? `writes stop at ${bytes(Math.min(...quotas))} (now ${bytes(usedBytes)})`
+    : `the disk of ${shortOfSpace.node} (${
+      bytes(shortOfSpace.disk.freeBytes)
+    } free) is full before the quota of ${bytes(Math.min(...quotas))}`;
   const tasks = situation.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
   if (tasks.length === 0) {
     return [...needsOperator(situation, otherwise, "policy.defrag: { compact: true }"), ...warnings];
   }
-  const full = voters.map(({ facts, outlook }) =>
+  const factsAtQuota = voters.map(({ facts, outlook }) =>
     [facts.node, { ...facts, disk: diskAtQuota(facts), ...outlook.whenFull }] as const
   );
-  const [small] = full.find(([, { disk }]) => disk !== undefined && disk.freeBytes < 0) ?? [];
-  const diskGap = small === undefined ? undefined : {
-    evidence: `Quorate cannot defragment on the full disk of ${small}`,
-    unblock: `free disk space on ${small}, or lower the quota`,
+  const [nodeWithFullDisk] = factsAtQuota.find(([, { disk }]) => disk !== undefined && disk.freeBytes < 0) ??
+    [];
+  const diskGap = nodeWithFullDisk === undefined ? undefined : {
+    evidence: `Quorate cannot defragment on the full disk of ${nodeWithFullDisk}`,
+    unblock: `free disk space on ${nodeWithFullDisk}, or lower the quota`,
   };
-  const plan = planAfter(situation, { ...seen, nodes: { ...seen.nodes, ...Object.fromEntries(full) } }, {
+  const plan = planAfter(situation, {
+    ...seen,
+    nodes: { ...seen.nodes, ...Object.fromEntries(factsAtQuota) },
+  }, {
     tasks,
   });
   // The first refusal is the alarm itself.
   const refusals = plan.refusals.filter(({ reason }) => reason?.kind !== "refusesWrites");
   const gap = cannotAct(situation, "defrag") ?? diskGap ??
-    lacks({ ...plan, refusals }, (c) => c.case === "task");
+    lacks({ ...plan, refusals }, (change) => change.case === "task");
   return [
     ...unlessGap(situation, gap, "Quorate compacts and defragments it", otherwise),
     { evidence: "if live data fills the quota, an operator has to delete keys or raise it" },
@@ -71,8 +75,8 @@ const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 export function certificateExpiry(situation: Situation): readonly AuditFinding[] {
   const { seen } = situation.checked;
-  const all = expiriesIn(seen);
-  const [first] = all;
+  const expiries = expiriesIn(seen);
+  const [first] = expiries;
   const { certificates } = situation.run.service;
   if (first === undefined) {
     return certificates === undefined && votersOf(situation).every(({ outlook }) => !outlook.usesTls)
@@ -83,9 +87,10 @@ export function certificateExpiry(situation: Situation): readonly AuditFinding[]
         unblock: "watch their expiry with your own monitoring",
       }];
   }
-  const details = [...Map.groupBy(all, ({ path, use }) => `${use === "ca" ? "the CA in " : ""}${path}`)].map((
-    [what, [one = first]],
-  ) => ({ evidence: `${what} is valid until ${day(one.untilMs)}` }));
+  const details = [...Map.groupBy(expiries, ({ path, use }) => `${use === "ca" ? "the CA in " : ""}${path}`)]
+    .map((
+      [what, [earliest = first]],
+    ) => ({ evidence: `${what} is valid until ${day(earliest.untilMs)}` }));
   const due = expiring(seen).flatMap(({ evidence, unblock, reason }): readonly AuditFinding[] =>
     reason?.kind === "certificateExpires" && reason.expired
       ? [{ outcome: "dangerous", trap: "expired", evidence, unblock }]
@@ -94,20 +99,10 @@ export function certificateExpiry(situation: Situation): readonly AuditFinding[]
   if (first.untilMs - situation.checked.wallMs > FAR_OFF_MS) {
     return [{ outcome: "notApplicable", evidence: `none expires before ${day(first.untilMs)}` }, ...details];
   }
-  const leaves = all.filter(({ use }) => use !== "ca");
+  const leaves = expiries.filter(({ use }) => use !== "ca");
   const foreign = leaves.find(({ managed }) => !managed);
   const otherwise = `nothing renews it before ${day((foreign ?? leaves[0] ?? first).untilMs)}`;
-  const gap = certificates?.issue === undefined
-    ? {
-      evidence: "Quorate does not issue the certificates",
-      isImplied: true as const,
-      unblock: sharedCertificates(seen).length > 0
-        ? "renew it with the tool that copies it to all members"
-        : "options.tls.issue: { ca: FOLDER }",
-    }
-    : foreign !== undefined
-    ? { evidence: `Quorate does not issue ${foreign.path}`, unblock: "renew that file yourself" }
-    : cannotAct(situation, "certificates") ?? situation.management?.broken.certificates;
+  const gap = renewalGap(situation, foreign?.path);
   const clients = situation.management?.broken.clients;
   return [
     ...due,
@@ -115,4 +110,22 @@ export function certificateExpiry(situation: Situation): readonly AuditFinding[]
     ...unlessGap(situation, gap, "Quorate renews it in time", otherwise),
     ...details,
   ];
+}
+
+/** Why Quorate would not renew the certificates. `foreignPath` is one that it does not issue. */
+function renewalGap(situation: Situation, foreignPath: string | undefined): Parameters<typeof unlessGap>[1] {
+  if (situation.run.service.certificates?.issue === undefined) {
+    const isShared = sharedCertificates(situation.checked.seen).length > 0;
+    return {
+      evidence: "Quorate does not issue the certificates",
+      isImplied: true,
+      unblock: isShared
+        ? "renew it with the tool that copies it to all members"
+        : "options.tls.issue: { ca: FOLDER }",
+    };
+  }
+  if (foreignPath !== undefined) {
+    return { evidence: `Quorate does not issue ${foreignPath}`, unblock: "renew that file yourself" };
+  }
+  return cannotAct(situation, "certificates") ?? situation.management?.broken.certificates;
 }

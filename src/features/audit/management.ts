@@ -20,8 +20,7 @@ export function managementOf(
   const stateOf = (wanted: ProtectionName) => protections.find((one) => one.name === wanted);
   const problem = (wanted: ProtectionName): Problem | undefined => stateOf(wanted)?.problems?.[0];
   const { last: drill } = readDrillRecord(dir, name);
-  const scheduler = stateOf("scheduler");
-  const failed = (part: string): Problem | undefined =>
+  const drillFailure = (part: string): Problem | undefined =>
     drill?.checks.filter((check) => check.part === part && check.result === "failed").map((
       { evidence, unblock },
     ) => ({
@@ -30,31 +29,35 @@ export function managementOf(
     }))[0];
   const hostsOf = ({ members, spares = [] }: Config["services"][number]) =>
     [...members, ...spares].map((n) => n.name);
-  const own = config?.services.filter((one) => one.name === name).flatMap(hostsOf) ?? [];
+  const ownHosts = config?.services.filter((one) => one.name === name).flatMap(hostsOf) ?? [];
   return {
-    scheduler: scheduler?.state === "working"
-      ? undefined
-      : scheduler?.state === "notConfigured"
-      ? { evidence: "no scheduler runs", unblock: "quorate schedule install" }
-      : problem("scheduler") ??
-        {
-          evidence: `its scheduler cannot be checked: ${scheduler?.evidence}`,
-          unblock: "quorate schedule show",
-          certainty: "unknown",
-        },
+    scheduler: schedulerProblem(stateOf("scheduler")),
     alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,
     hasMetrics: servesMetrics || config?.metrics !== undefined,
     hasLeases: config?.lock !== undefined,
     withoutReboots: config?.services.find((one) =>
-      one.name !== name && one.policy.reboot === undefined && hostsOf(one).some((node) => own.includes(node))
+      one.name !== name && one.policy.reboot === undefined &&
+      hostsOf(one).some((node) => ownHosts.includes(node))
     )?.name,
     broken: {
-      alerts: problem("alerts") ?? failed("alert"),
+      alerts: problem("alerts") ?? drillFailure("alert"),
       metrics: problem("metrics"),
-      certificates: problem("ca") ?? failed("certificate"),
+      certificates: problem("ca") ?? drillFailure("certificate"),
       clients: problem("clientCertificates"),
       reboots: problem("reboots"),
     },
     drill,
+  };
+}
+
+function schedulerProblem(scheduler: Protection | undefined): Problem | undefined {
+  if (scheduler?.state === "working") return undefined;
+  if (scheduler?.state === "notConfigured") {
+    return { evidence: "no scheduler runs", unblock: "quorate schedule install" };
+  }
+  return scheduler?.problems?.[0] ?? {
+    evidence: `its scheduler cannot be checked: ${scheduler?.evidence}`,
+    unblock: "quorate schedule show",
+    certainty: "unknown",
   };
 }

@@ -47,7 +47,7 @@ export function withoutMargin(seen: Observation): AuditFinding {
   return { ...trap, evidence: "the quorum would be lost, because members cannot reach each other" };
 }
 
-/** What keeps a running member from coming back. A process hides it, because it keeps its binary and its settings. */
+/** Why a running member could not start again. It works for now, because its process keeps the old binary and settings. */
 export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[] {
   const trap = { outcome: "dangerous", trap: "cannotStart" } as const;
   const start = tests?.start;
@@ -79,12 +79,13 @@ export const processCrash = (situation: Situation): readonly AuditFinding[] =>
     }
     const gap = cannotAct(situation, "restart") ?? lacks(
       planAfter(situation, after),
-      (c) => c.case === "restart" || (c.case === "repairCrashed" && c.node.name === node.name),
+      (change) =>
+        change.case === "restart" || (change.case === "repairCrashed" && change.node.name === node.name),
     );
     if (gap !== undefined && restart === undefined) {
       return [...faults, { outcome: "unknown", evidence: "its supervisor may restart it", ...adviceOf(gap) }];
     }
-    const own = isOutsideUnit
+    const adviceWithoutQuorate = isOutsideUnit
       ? "run it in a systemd unit"
       : "set Restart=on-failure in the unit, or run Quorate";
     const otherwise = isOutsideUnit
@@ -94,7 +95,7 @@ export const processCrash = (situation: Situation): readonly AuditFinding[] =>
       ...faults,
       ...unlessGap(
         situation,
-        situation.management ? gap : { ...UNMANAGED, unblock: own },
+        situation.management ? gap : { ...UNMANAGED, unblock: adviceWithoutQuorate },
         "Quorate restarts it",
         otherwise,
       ),
@@ -116,6 +117,29 @@ export const guardFix = ({ management, run }: Situation): string =>
     ? "change those settings by hand: Quorate cannot change this set-up"
     : `${management ? "" : "adopt the cluster; "}\`quorate apply\` adds a start guard`;
 
+function emptyStartFindings(does: EmptyStart["does"], unblock: string): readonly AuditFinding[] {
+  switch (does) {
+    case "foundsCluster":
+      return [{
+        outcome: "dangerous",
+        trap: "secondCluster",
+        evidence: "the member starts a second cluster",
+        unblock,
+      }];
+    case "votes":
+      return [{
+        outcome: "dangerous",
+        trap: "emptyVote",
+        evidence: "the member votes without its data",
+        unblock,
+      }];
+    case "unknown":
+      return [{ outcome: "unknown", evidence: "the member may start without its data", unblock }];
+    default:
+      return [];
+  }
+}
+
 export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
     const { node, facts, tests } = voter;
@@ -123,24 +147,15 @@ export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
     const after = afterFailure(situation.checked.seen, [wiped(facts)]);
     if (after.state !== "held") return [withoutMargin(situation.checked.seen)];
     const { does, why } = emptyStartOf(situation, voter);
-    const unblock = guardFix(situation);
-    const traps: readonly AuditFinding[] = does === "foundsCluster"
-      ? [{
-        outcome: "dangerous",
-        trap: "secondCluster",
-        evidence: "the member starts a second cluster",
-        unblock,
-      }]
-      : does === "votes"
-      ? [{ outcome: "dangerous", trap: "emptyVote", evidence: "the member votes without its data", unblock }]
-      : does === "unknown"
-      ? [{ outcome: "unknown", evidence: "the member may start without its data", unblock }]
-      : [];
+    const traps = emptyStartFindings(does, guardFix(situation));
     const inactive = cannotAct(situation, "rejoin");
     const unready = notReady(situation, "repair", (name) => name === node.name);
     const gap = inactive ??
       (facts.latch === "none" ? { evidence: "it has no latch yet", unblock: "quorate apply" } : undefined) ??
-      lacks(planAfter(situation, after), (c) => c.case === "repairWiped" && c.node.name === node.name) ??
+      lacks(
+        planAfter(situation, after),
+        (change) => change.case === "repairWiped" && change.node.name === node.name,
+      ) ??
       unready;
     return [
       ...traps,
@@ -167,7 +182,7 @@ function failedPreflight({ management, run: { service } }: Situation, spare: str
 
 export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
   forVoters(situation, ({ node }) => {
-    const { checked: { seen, memory, wallMs }, run: { target: { spares = [], policy } } } = situation;
+    const { checked: { seen }, run: { target: { spares = [], policy } } } = situation;
     const after = afterFailure(seen, [lostHost(node)]);
     if (after.state !== "held") return [withoutMargin(seen)];
     const otherwise = "the quorum holds, but no spare takes over";
@@ -178,34 +193,40 @@ export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
     }
     if (spares.length === 0) return needsOperator(situation, otherwise, SPARES);
     // `apply` goes on to the next spare if one fails its preflight.
-    const failed = problemsIn(situation.readiness).filter((one) =>
-      one.neededFor.includes("replace") && (one.replaces ?? node.name) === node.name
+    const failed = problemsIn(situation.readiness).filter((problem) =>
+      problem.neededFor.includes("replace") && (problem.replaces ?? node.name) === node.name
     );
     const usable = spares.filter(({ name }) =>
-      memberOn(seen, name) || (failed.every((one) => one.node !== name) && !failedPreflight(situation, name))
+      memberOn(seen, name) ||
+      (failed.every((problem) => problem.node !== name) && !failedPreflight(situation, name))
     );
     const plan = planAfter(situation, after, { spares: usable });
     const [spare] = plan.changes.flatMap(({ change }) => change.case === "replace" ? change.node.name : []);
-    const withoutSpare = (): Problem | undefined =>
-      recentReplacements(memory, wallMs).length >= (policy.replaceLimit ?? Infinity)
-        ? { evidence: "policy.replaceLimit is reached", unblock: "wait a day, or raise that limit" }
-        : spares.every(({ name }) => memberOn(seen, name))
-        ? {
-          evidence: "all spares are in use",
-          unblock: `\`quorate failback ${seen.service}\`, or add a node to spares`,
-        }
-        : notReady(situation, "replace", (name) => !memberOn(seen, name)) ??
-          spares.flatMap(({ name }) =>
-            memberOn(seen, name) ? [] : failedPreflight(situation, name) ?? []
-          )[0] ??
-          lacks(plan, () => false);
     const gap = cannotAct(situation, "spare") ??
       (spare === undefined
-        ? withoutSpare()
+        ? whyNoSpare(situation) ?? lacks(plan, () => false)
         : notReady(situation, "replace", (name) => name !== node.name && memberOn(seen, name) !== undefined));
     const handled = `${spare ?? "a spare"} replaces it after ${durationText(policy.replaceAfterMs ?? 0)}`;
     return unlessGap(situation, gap, handled, otherwise);
   });
+
+function whyNoSpare(situation: Situation): Problem | undefined {
+  const { seen, memory, wallMs } = situation.checked;
+  const { spares = [], policy: { replaceLimit = Infinity } } = situation.run.target;
+  if (recentReplacements(memory, wallMs).length >= replaceLimit) {
+    return { evidence: "policy.replaceLimit is reached", unblock: "wait a day, or raise that limit" };
+  }
+  const isFree = (node: string): boolean => memberOn(seen, node) === undefined;
+  const freeSpares = spares.map(({ name }) => name).filter(isFree);
+  if (freeSpares.length === 0) {
+    return {
+      evidence: "all spares are in use",
+      unblock: `\`quorate failback ${seen.service}\`, or add a node to spares`,
+    };
+  }
+  const [drillFailure] = freeSpares.flatMap((spare) => failedPreflight(situation, spare) ?? []);
+  return notReady(situation, "replace", isFree) ?? drillFailure;
+}
 
 export function zoneLoss(situation: Situation): readonly AuditFinding[] {
   const { seen } = situation.checked;
@@ -227,8 +248,8 @@ export function zoneLoss(situation: Situation): readonly AuditFinding[] {
       { evidence: `an alert needs a management node outside zone ${names}` },
     ];
   }
-  const unlabelled = all.filter((m) =>
-    nodes.find(({ name }) => name === m.node)?.labels["zone"] === undefined
+  const unlabelled = all.filter((voter) =>
+    nodes.find(({ name }) => name === voter.node)?.labels["zone"] === undefined
   );
   if (unlabelled.length === 0) {
     return [{ outcome: "handled", evidence: "the quorum survives the loss of any one zone" }];

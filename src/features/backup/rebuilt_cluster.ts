@@ -23,8 +23,8 @@ export const contentsOf = (
 export const revisionOf = ({ revision }: Contents): bigint | undefined =>
   /^\d+$/.test(revision ?? "") ? BigInt(revision ?? 0) : undefined;
 
-const isOtherCluster = (a: Contents, b: Contents): boolean =>
-  a.clusterId !== undefined && b.clusterId !== undefined && a.clusterId !== b.clusterId;
+const isOtherCluster = (later: Contents, earlier: Contents): boolean =>
+  later.clusterId !== undefined && earlier.clusterId !== undefined && later.clusterId !== earlier.clusterId;
 
 function contradicts(later: Contents, earlier: Contents): boolean {
   const [now, before] = [revisionOf(later), revisionOf(earlier)];
@@ -50,8 +50,10 @@ interface History<T> {
 
 /** `older`: the newest first. The history ends at the first contradiction, so it does not matter how far a new cluster has grown. */
 export function historyOf<T extends Contents>(newest: Contents, older: readonly T[]): History<T> {
-  const own = older.filter((one) => !isOtherCluster(newest, one));
-  const end = own.findIndex((one, i) => contradicts(newest, one) || contradicts(own[i - 1] ?? newest, one));
+  const own = older.filter((snapshot) => !isOtherCluster(newest, snapshot));
+  const end = own.findIndex((snapshot, index) =>
+    contradicts(newest, snapshot) || contradicts(own[index - 1] ?? newest, snapshot)
+  );
   return { continued: end < 0 ? own : own.slice(0, end), isRebuilt: end >= 0 };
 }
 
@@ -59,10 +61,10 @@ export function historyOf<T extends Contents>(newest: Contents, older: readonly 
 export function lostBy<T extends Contents>(newest: Contents, older: readonly T[]): readonly T[] {
   const { continued } = historyOf(newest, older);
   // The snapshot of a change has no count, so the count of the last backup before it is used.
-  const counted = [newest, ...continued].find((one) =>
-    one.entries !== undefined && one.recovered === newest.recovered
+  const counted = [newest, ...continued].find((snapshot) =>
+    snapshot.entries !== undefined && snapshot.recovered === newest.recovered
   );
-  return older.filter((one) =>
-    isEmptied(counted ?? {}, one) || (!continued.includes(one) && !newest.recovered)
+  return older.filter((snapshot) =>
+    isEmptied(counted ?? {}, snapshot) || (!continued.includes(snapshot) && !newest.recovered)
   );
 }

@@ -52,8 +52,11 @@ export async function runBackups(job: Job): Promise<number> {
     const lock = lockFile(backups.lockFile);
     await using held = lock.take();
     isBusy = held === undefined;
-    if (held !== undefined) { for await (const result of work(job)) results.push(result); }
-    else if (job.request?.do === "backup") results.push(busy(lock.note()?.holder ?? "on this machine"));
+    if (!isBusy) {
+      for await (const result of work(job)) results.push(result);
+    } else if (job.request?.do === "backup") {
+      results.push(busy(lock.note()?.holder ?? "on this machine"));
+    }
   } catch (error) {
     results.push({
       outcome: "failed",
@@ -62,7 +65,8 @@ export async function runBackups(job: Job): Promise<number> {
   }
   const failure = results.find((one) => one !== undefined);
   const changed = results.filter((one) => one === undefined).length;
-  const outcome = failure?.outcome ?? (isBusy ? "yielded" : changed > 0 ? "converged" : "steady");
+  const success = changed > 0 ? "converged" : "steady";
+  const outcome = failure?.outcome ?? (isBusy ? "yielded" : success);
   emit({ event: "runEnded", outcome, changed, ms: clock.now() - began, ...failure && { why: failure.why } });
   return exitCodeOf[outcome];
 }
@@ -73,68 +77,57 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   const isRequested = job.request?.do === "backup";
   let record = readRecord(backups);
   let written = Promise.resolve();
-  const update = (target: CopyTarget | undefined, next: (now: Progress) => Progress) => {
+  const recordProgress = (target: CopyTarget | undefined, next: (progress: Progress) => Progress) => {
     record = target === undefined
       ? { ...record, backup: next(record.backup) }
       : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
     // Copies end in any order, and an older record must not replace a newer one.
     return written = written.catch(() => {}).then(() => writeRecord(backups, record));
   };
-  const started = (now: Progress): Progress => ({
-    ...now,
-    sinceMs: Math.min(now.sinceMs ?? Infinity, clock.wall()),
+  const started = (progress: Progress): Progress => ({
+    ...progress,
+    sinceMs: Math.min(progress.sinceMs ?? Infinity, clock.wall()),
   });
-  const failed = ({ outcome, why }: Unsuccessful) => (now: Progress): Progress =>
+  const failed = ({ outcome, why }: Unsuccessful) => (progress: Progress): Progress =>
     outcome === "unfinished"
-      ? now
-      : { ...now, failure: { count: (now.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
+      ? progress
+      : { ...progress, failure: { count: (progress.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
   await using copies = new RunningCopies(backups, clock, stop);
   const { copyTo = [] } = backups.policy;
   let taken: Manifest | undefined;
-  let early: readonly CopyTarget[] = [];
+  // These targets receive the backup while it is still being downloaded.
+  let streamedTargets: readonly CopyTarget[] = [];
   if (isRequested || scheduleOf(backups, clock.wall()).isDue) {
     await removeUnfinished(backups);
-    await update(undefined, started);
-    early = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
-    const end = await job.take((source) => copies.follow(source, early)).catch((error): Unsuccessful => ({
+    await recordProgress(undefined, started);
+    streamedTargets = isRequested ? copyTo : scheduleOf(backups, clock.wall()).openTargets;
+    const end = await job.take((source) => copies.follow(source, streamedTargets)).catch((
+      error,
+    ): Unsuccessful => ({
       outcome: "failed",
       why: reasonOf(error),
     }));
     if ("name" in end) taken = end;
     else await removeUnfinished(backups);
     yield "name" in end ? undefined : end;
-    await update(undefined, "name" in end ? () => ({}) : failed(end));
+    await recordProgress(undefined, "name" in end ? () => ({}) : failed(end));
   }
-  if (taken !== undefined) {
-    const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
-    if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
-      job.emit({
-        event: "warned",
-        text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept; ` +
-          "if you no longer need them, delete them by hand",
-      });
-    }
-    const candidates = backups.keepsAll?.() ? [] : localBackups(backups);
-    for (const { name } of expired(candidates, taken, clock.wall(), backups.policy.retain)) {
-      await Deno.remove(snapshotPath(backups, name));
-      await Deno.remove(manifestPath(backups, name));
-    }
-  }
+  if (taken !== undefined) await deleteExpired(job, taken);
 
   const { newest, dueCopies } = scheduleOf(backups, clock.wall());
   const backup = taken ?? newest;
   const targets = copyTo.filter((one) =>
-    dueCopies.includes(one) || (taken !== undefined && early.includes(one))
+    dueCopies.includes(one) || (taken !== undefined && streamedTargets.includes(one))
   );
   if (backup === undefined || targets.length === 0) return;
   if (stop.aborted) return yield { outcome: "unfinished", why: whyStopped(stop) };
-  for (const target of targets) await update(target, started);
+  for (const target of targets) await recordProgress(target, started);
   // Each result is recorded at once, so that a target that hangs does not make the others overdue.
   const running = targets.map((target) => {
     const ended = copies.finish(backup, target).then(async (end) => {
       const result = await resultOf(job, backup, end);
-      await update(target, "outcome" in result ? failed(result) : () => result);
+      await recordProgress(target, "outcome" in result ? failed(result) : () => result);
       return { result, warnings: end.warnings };
     });
     ended.catch(() => {});
@@ -144,6 +137,22 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
     for (const { target, ended } of running) yield await report(job, target, backup, ended);
   } finally {
     await Promise.allSettled(running.map(({ ended }) => ended));
+  }
+}
+
+async function deleteExpired({ backups, clock, emit }: Job, taken: Manifest): Promise<void> {
+  const previous = newestFirst(localBackups(backups), clock.wall()).find(({ name }) => name !== taken.name);
+  if (previous !== undefined && lostBy(taken, [previous]).length > 0) {
+    emit({
+      event: "warned",
+      text: `the cluster was rebuilt or emptied since ${previous.name}. Its earlier backups are kept; ` +
+        "if you no longer need them, delete them by hand",
+    });
+  }
+  const candidates = backups.keepsAll?.() ? [] : localBackups(backups);
+  for (const { name } of expired(candidates, taken, clock.wall(), backups.policy.retain)) {
+    await Deno.remove(snapshotPath(backups, name));
+    await Deno.remove(manifestPath(backups, name));
   }
 }
 

@@ -40,7 +40,8 @@ function parse(pem: string): Certificate | undefined {
       subject: (x509.subject ?? "").replaceAll("\n", ", "),
       names: (x509.subjectAltName?.split(", ") ?? []).flatMap((name) => {
         const [, type, value = ""] = /^(DNS|IP Address|URI|email):(.*)$/.exec(name) ?? [];
-        return type === undefined ? [] : type === "IP Address" ? nameFor(value) : `${type}:${value}`;
+        if (type === undefined) return [];
+        return type === "IP Address" ? nameFor(value) : `${type}:${value}`;
       }),
       from: Date.parse(x509.validFrom),
       until: Date.parse(x509.validTo),
@@ -58,15 +59,16 @@ export const nameFor = (host: string): string =>
     : `${/^[\d.]+$/.test(host) ? "IP" : "DNS"}:${host}`;
 
 /** Whether these names include this one, also by a wildcard. */
-export const covers = (names: readonly string[], name: string): boolean =>
-  names.some((one) =>
-    [name, name.replace(/^DNS:[^.]+\./, "DNS:*.")].some((it) => it.toLowerCase() === one.toLowerCase())
-  );
+export function covers(names: readonly string[], name: string): boolean {
+  const wildcard = name.replace(/^DNS:[^.]+\./, "DNS:*.");
+  const matches = [name.toLowerCase(), wildcard.toLowerCase()];
+  return names.some((candidate) => matches.includes(candidate.toLowerCase()));
+}
 
-export function isIssuedBy(one: Certificate, ca: Certificate): boolean {
-  const known = verified.get(one) ?? new Map<string, boolean>();
-  const result = known.get(ca.id) ?? verifies(ca, one);
-  verified.set(one, known.set(ca.id, result));
+export function isIssuedBy(certificate: Certificate, ca: Certificate): boolean {
+  const known = verified.get(certificate) ?? new Map<string, boolean>();
+  const result = known.get(ca.id) ?? verifies(ca, certificate);
+  verified.set(certificate, known.set(ca.id, result));
   return result;
 }
 
@@ -90,18 +92,19 @@ export const rootsOf = (
   path: readonly Certificate[],
   bundle: readonly Certificate[],
 ): readonly Certificate[] =>
-  bundle.filter((ca) => path.some((one) => one.id === ca.id || isIssuedBy(one, ca)));
+  bundle.filter((ca) => path.some((certificate) => certificate.id === ca.id || isIssuedBy(certificate, ca)));
 
-export const has = (all: readonly Certificate[], { id }: Certificate): boolean =>
-  all.some((one) => one.id === id);
+export const has = (certificates: readonly Certificate[], { id }: Certificate): boolean =>
+  certificates.some((certificate) => certificate.id === id);
 
-export const distinct = (all: readonly Certificate[]): readonly Certificate[] => [
-  ...new Map(all.map((one) => [one.id, one])).values(),
+export const distinct = (certificates: readonly Certificate[]): readonly Certificate[] => [
+  ...new Map(certificates.map((certificate) => [certificate.id, certificate])).values(),
 ];
 
 export const endOf = (path: readonly Certificate[]): number => Math.min(...path.map(({ until }) => until));
 
-export const pemOf = (all: readonly Certificate[]): string => all.map(({ pem }) => pem).join("\n");
+export const pemOf = (certificates: readonly Certificate[]): string =>
+  certificates.map(({ pem }) => pem).join("\n");
 
 /** `2027-01-25T01:47:47Z` */
 export const timeText = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, "");

@@ -43,10 +43,10 @@ export async function issue(
     : await signByCommand(signer.name, signer.by, request.toString("pem"), order);
   const chain = pathOf(certificatesIn(text));
   const [leaf] = chain;
-  const wrong = leaf === undefined ? "no PEM certificate" : flawOf(leaf, request.publicKey, order);
-  if (wrong === undefined) return chain;
+  const flaw = leaf === undefined ? "no PEM certificate" : flawOf(leaf, request.publicKey, order);
+  if (flaw === undefined) return chain;
   throw new CertificateError(
-    `${signer.name} returned ${wrong}`,
+    `${signer.name} returned ${flaw}`,
     "correct the signer's command or profile; see docs/certificates.md",
   );
 }
@@ -78,14 +78,13 @@ const HARMLESS = ["2.5.29.14", "2.5.29.15", "2.5.29.37"];
 async function checkedRequest(pem: string, identity: Identity): Promise<x509.Pkcs10CertificateRequest> {
   try {
     const request = new x509.Pkcs10CertificateRequest(pem);
-    const isPlain = request.extensions.every((one) =>
+    const hasHarmlessExtensions = request.extensions.every((one) =>
       one instanceof x509.SubjectAlternativeNameExtension || HARMLESS.includes(one.type) ||
       (one instanceof x509.BasicConstraintsExtension && !one.ca)
     );
-    if (
-      isPlain && subjectText(request.subjectName) === subjectText(subjectOf(identity)) &&
-      listed(namesIn(request.extensions)) === listed(identity.names) && await request.verify()
-    ) return request;
+    const hasSubject = subjectText(request.subjectName) === subjectText(subjectOf(identity));
+    const hasNames = listed(namesIn(request.extensions)) === listed(identity.names);
+    if (hasHarmlessExtensions && hasSubject && hasNames && await request.verify()) return request;
   } catch {
     // Reported below.
   }
@@ -109,15 +108,16 @@ async function signByCommand(
     { timeoutMs },
   );
   const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes).trim();
-  if (reply.kind === "exited" && reply.code === 0) return text(reply.stdout);
-  throw new CertificateError(
-    reply.kind === "exited"
-      ? `${name} exited with code ${reply.code}: ${text(reply.stderr).split("\n").at(-1)?.slice(0, 300)}`
-      : reply.kind === "timedOut"
-      ? `${name} did not finish within ${timeoutMs / 1000} s`
-      : `${name} could not be started`,
-    "run options.tls.issue.command by hand, with a certificate signing request on its standard input",
-  );
+  const failure = (what: string): CertificateError =>
+    new CertificateError(
+      `${name} ${what}`,
+      "run options.tls.issue.command by hand, with a certificate signing request on its standard input",
+    );
+  if (reply.kind === "timedOut") throw failure(`did not finish within ${timeoutMs / 1000} s`);
+  if (reply.kind !== "exited") throw failure("could not be started");
+  if (reply.code === 0) return text(reply.stdout);
+  const lastError = text(reply.stderr).split("\n").at(-1)?.slice(0, 300);
+  throw failure(`exited with code ${reply.code}: ${lastError}`);
 }
 
 function flawOf(leaf: Certificate, key: x509.PublicKey, { identity, nowMs }: Order): string | undefined {
@@ -134,7 +134,10 @@ function flawOf(leaf: Certificate, key: x509.PublicKey, { identity, nowMs }: Ord
   }
   // Some signers add the common name.
   const allowed = [...identity.names, ...wanted.getField("CN").map((name) => `DNS:${name}`)];
-  if (identity.names.some((n) => !leaf.names.includes(n)) || leaf.names.some((n) => !allowed.includes(n))) {
+  if (
+    identity.names.some((name) => !leaf.names.includes(name)) ||
+    leaf.names.some((name) => !allowed.includes(name))
+  ) {
     return `the names ${listed(leaf.names)} instead of ${listed(identity.names)}`;
   }
   const usages = cert.getExtension(x509.ExtendedKeyUsageExtension)?.usages;

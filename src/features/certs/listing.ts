@@ -3,14 +3,16 @@
  *
  * @module
  */
+import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
+import type { Certificates } from "../../playbook/contract/capabilities/certificates.ts";
 import { columns, type Line, type Span } from "../../report/lines.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import { dueOn, dueText } from "./due.ts";
 import { hasSigner } from "./job.ts";
-import { inventoriesIn, pathOn } from "./inventory.ts";
+import { inventoriesIn, type Inventory, pathOn } from "./inventory.ts";
 import { type Progress, progressOf } from "./rotation.ts";
 import type { CertificateRun } from "./situation.ts";
 import { renewalTime, warningsOf } from "./due_files.ts";
@@ -49,62 +51,16 @@ export interface Listing {
 }
 
 export function listingOf(run: CertificateRun, seen: Observation): Listing {
-  const { service: { name, certificates: c }, target } = run;
+  const { service: { name, certificates }, target } = run;
   const inventories = inventoriesIn(run, seen);
   const nowMs = run.outside.clock.wall();
-  const managed = c?.issue;
   const due = hasSigner(run) ? dueOn(run, seen) : undefined;
-  const about = (one: Certificate | undefined, isLeaf: boolean, exists: boolean) =>
-    one === undefined ? { state: exists ? "unreadable" as const : "missing" as const } : {
-      state: one.until > nowMs ? "valid" as const : "expired" as const,
-      subject: one.subject,
-      names: one.names,
-      sha256: one.id,
-      notBefore: timeText(one.from),
-      notAfter: timeText(one.until),
-      ...managed && isLeaf && { renewAt: timeText(renewalTime(one, managed)) },
-    };
   return {
     name,
-    managed: managed !== undefined,
-    certificates: c === undefined ? [] : inventories.flatMap((on) => {
-      const { node: { name: node }, files } = on;
-      const own = [
-        ...bundlesOf(c).flatMap((path) =>
-          (files.get(path) ?? [undefined]).map((ca): Listed => ({
-            node,
-            path,
-            use: "ca",
-            ...about(ca, false, on.present.has(path)),
-          }))
-        ),
-        ...leavesOf(c).map(({ cert, use }) => ({
-          node,
-          path: cert,
-          use,
-          ...about(files.get(cert)?.[0], true, on.present.has(cert)),
-        })),
-      ].map((one) => ({ ...one, path: pathOn(on, one.path) }));
-      // Of a certificate that the options do not name, the check reads only the expiry.
-      const others = (seen.nodes[node]?.notices ?? []).flatMap(({ expiry }): readonly Listed[] =>
-        expiry?.use !== "client" || own.some(({ path }) => path === expiry.path) ? [] : [{
-          node,
-          path: expiry.path,
-          use: "client",
-          state: expiry.state === "expired" ? "expired" : "valid",
-          notAfter: timeText(expiry.untilMs),
-        }]
-      );
-      const nearby = (seen.nodes[node]?.notices ?? []).flatMap((one) => one.nearby ?? []).map((
-        { path, untilMs },
-      ): Listed => ({
-        node,
-        path,
-        use: "client",
-        state: untilMs > nowMs ? "valid" : "expired",
-        notAfter: timeText(untilMs),
-      }));
-      return [...own, ...others, ...nearby];
+    managed: certificates?.issue !== undefined,
+    certificates: certificates === undefined ? [] : inventories.flatMap((inventory) => {
+      const configured = configuredFiles(certificates, inventory, nowMs);
+      return [...configured, ...otherFiles(seen.nodes[inventory.node.name], configured, nowMs)];
     }),
     unread: [...target.desired, ...target.spares ?? []].map((n) => n.name).filter((one) =>
       !inventories.some(({ node }) => node.name === one)
@@ -116,18 +72,67 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
   };
 }
 
+function configuredFiles(certificates: Certificates, inventory: Inventory, nowMs: number): readonly Listed[] {
+  const { issue } = certificates;
+  const { node, files, present } = inventory;
+  const listed = (path: string, use: Listed["use"], certificate: Certificate | undefined): Listed => {
+    const file = { node: node.name, path: pathOn(inventory, path), use };
+    if (certificate === undefined) return { ...file, state: present.has(path) ? "unreadable" : "missing" };
+    return {
+      ...file,
+      state: certificate.until > nowMs ? "valid" : "expired",
+      subject: certificate.subject,
+      names: certificate.names,
+      sha256: certificate.id,
+      notBefore: timeText(certificate.from),
+      notAfter: timeText(certificate.until),
+      ...issue && use !== "ca" && { renewAt: timeText(renewalTime(certificate, issue)) },
+    };
+  };
+  return [
+    ...bundlesOf(certificates).flatMap((path) =>
+      (files.get(path) ?? [undefined]).map((ca) => listed(path, "ca", ca))
+    ),
+    ...leavesOf(certificates).map(({ cert, use }) => listed(cert, use, files.get(cert)?.[0])),
+  ];
+}
+
+/** Of a certificate that the options do not name, the check reads only the expiry. */
+function otherFiles(
+  facts: NodeFacts | undefined,
+  configured: readonly Listed[],
+  nowMs: number,
+): readonly Listed[] {
+  if (facts === undefined) return [];
+  const listed = (path: string, untilMs: number, isExpired: boolean): Listed => ({
+    node: facts.node,
+    path,
+    use: "client",
+    state: isExpired ? "expired" : "valid",
+    notAfter: timeText(untilMs),
+  });
+  const clients = facts.notices.flatMap(({ expiry }) => expiry ?? [])
+    .filter(({ use, path }) => use === "client" && !configured.some((file) => file.path === path));
+  const nearby = facts.notices.flatMap((notice) => notice.nearby ?? []);
+  return [
+    ...clients.map(({ path, untilMs, state }) => listed(path, untilMs, state === "expired")),
+    ...nearby.map(({ path, untilMs }) => listed(path, untilMs, untilMs <= nowMs)),
+  ];
+}
+
 export function listingText(listing: Listing, nowMs: number): readonly Line[] {
   const { name, managed, certificates, unread, rotation, clients = [] } = listing;
-  const left = ({ state, notAfter = "" }: Pick<Listed, "state" | "notAfter">): Span => {
+  const daysLeft = ({ state, notAfter = "" }: Pick<Listed, "state" | "notAfter">): Span => {
     const days = Math.floor((Date.parse(notAfter) - nowMs) / DAY_MS);
-    return state !== "valid" ? ["red", state] : days < 30 ? ["yellow", `${days}d`] : `${days}d`;
+    if (state !== "valid") return ["red", state];
+    return days < 30 ? ["yellow", `${days}d`] : `${days}d`;
   };
   const rows = certificates.map((
     one,
-  ) => [one.node, one.use, one.notAfter ?? "", left(one), one.path, one.subject ?? ""]);
+  ) => [one.node, one.use, one.notAfter ?? "", daysLeft(one), one.path, one.subject ?? ""]);
   const issued = clients.map(({ name, notAfter, folder }) => {
     const state = Date.parse(notAfter) > nowMs ? "valid" : "expired";
-    return ["-", "client", notAfter, left({ state, notAfter }), `${folder}/client.crt`, name];
+    return ["-", "client", notAfter, daysLeft({ state, notAfter }), `${folder}/client.crt`, name];
   });
   return [
     [["bold", name], managed ? "" : ": not renewed by Quorate (no options.tls.issue)"],

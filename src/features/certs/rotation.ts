@@ -14,46 +14,51 @@ import { rotationOf, type Situation } from "./due_files.ts";
 
 /** The nodes that have not completed the allowed phase. */
 function behind(situation: Situation, { phase, from }: Rotation): readonly string[] {
-  const { certificates: c, signer: { anchors } } = situation;
-  const isDone = ({ files, restart, running }: Inventory): boolean =>
-    !(running && restart !== undefined) &&
-    bundlesOf(c).map((path) => files.get(path) ?? []).every((cas) =>
-      anchors.every((ca) => has(cas, ca)) && (phase !== "drop" || cas.every(({ id }) => !from.includes(id)))
-    ) &&
-    (phase === "trust" ||
-      leavesOf(c).every(({ cert }) => rootsOf(pathOf(files.get(cert) ?? []), anchors).length > 0));
+  const { certificates, signer: { anchors } } = situation;
+  const isDone = ({ files, restart, running }: Inventory): boolean => {
+    if (running && restart !== undefined) return false;
+    const bundles = bundlesOf(certificates).map((path) => files.get(path) ?? []);
+    const trustsNewCa = bundles.every((bundle) => anchors.every((ca) => has(bundle, ca)));
+    if (!trustsNewCa) return false;
+    if (phase === "trust") return true;
+    const trustsOldCa = bundles.flat().some(({ id }) => from.includes(id));
+    if (phase === "drop" && trustsOldCa) return false;
+    return leavesOf(certificates).every(({ cert }) =>
+      rootsOf(pathOf(files.get(cert) ?? []), anchors).length > 0
+    );
+  };
   return situation.inventories.filter((one) => !isDone(one)).map(({ node }) => node.name);
 }
 
 /** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */
 export function allow(situation: Situation, phase: Phase, seen: Observation): Rotation {
-  const { service, signer, certificates: c } = situation;
+  const { service, signer } = situation;
   const current = rotationOf(situation);
   const [anchor] = signer.anchors;
-  const refuse = (evidence: string, unblock: string) => new CertificateError(evidence, unblock);
   if (anchor === undefined) {
-    throw refuse(
+    throw new CertificateError(
       `the CA of ${signer.name} is unknown`,
       "set options.tls.issue.caFile to the path of that CA's certificate",
     );
   }
-  const [reached, wanted] = [current ? PHASES.indexOf(current.phase) : -1, PHASES.indexOf(phase)];
+  const reached = current ? PHASES.indexOf(current.phase) : -1;
+  const wanted = PHASES.indexOf(phase);
   if (current !== undefined && reached >= wanted) return current;
   const late = current === undefined ? [] : behind(situation, current);
   if (wanted > reached + 1 || late.length > 0) {
     const first = PHASES[late.length > 0 ? reached : reached + 1];
-    throw refuse(
+    throw new CertificateError(
       `the ${first} phase of the CA rotation is not complete${
         late.length > 0 ? ` on ${late.join(", ")}` : ""
       }`,
       `run ${commandOf(service, first)}`,
     );
   }
-  const absent = seen.members.filter((m) =>
-    m.health !== "healthy" || !situation.inventories.some(({ node }) => node.name === m.node)
+  const absent = seen.members.filter((member) =>
+    member.health !== "healthy" || !situation.inventories.some(({ node }) => node.name === member.node)
   );
   if (seen.state !== "held" || absent.length > 0) {
-    throw refuse(
+    throw new CertificateError(
       `a CA rotation restarts each member, but ${
         absent.map(memberText).join(", ") || "the service"
       } is not healthy`,
@@ -61,8 +66,14 @@ export function allow(situation: Situation, phase: Phase, seen: Observation): Ro
     );
   }
   if (current !== undefined) return { ...current, phase };
+  return { phase, to: anchor.id, from: casToReplace(situation) };
+}
+
+/** The ids of the CAs that a new rotation replaces. Throws CertificateError if that would be useless or unsafe. */
+function casToReplace(situation: Situation): readonly string[] {
+  const { service, signer, certificates } = situation;
   // Other CAs in the same files, such as one for clients, stay.
-  const issuers = c.leaves.map((leaf) => [
+  const issuers = certificates.leaves.map((leaf) => [
     ...new Set(
       situation.inventories.flatMap((one) => issuersOf(one, leaf))
         .filter((one) => !has(signer.cas, one)).map(({ id }) => id),
@@ -70,20 +81,20 @@ export function allow(situation: Situation, phase: Phase, seen: Observation): Ro
   ]);
   const from = [...new Set(issuers.flat())];
   if (from.length === 0) {
-    throw refuse(
+    throw new CertificateError(
       `${signer.name} has already signed all certificates`,
       "create a new CA with `quorate ca init DIR`, and set that CA in options.tls.issue",
     );
   }
-  if (bundlesOf(c).length > 1 && issuers.some((ids) => ids.length < from.length)) {
-    throw refuse(
+  if (bundlesOf(certificates).length > 1 && issuers.some((ids) => ids.length < from.length)) {
+    throw new CertificateError(
       "peers and clients have different CAs, but a rotation would replace both with one CA. Any client could then act as a peer",
       "remove options.tls.issue, and renew these certificates with another tool",
     );
   }
-  const twin = c.oneCaPerSubject && twinOf(situation);
+  const twin = certificates.oneCaPerSubject && twinOf(situation);
   if (twin) {
-    throw refuse(
+    throw new CertificateError(
       `the new CA has the same subject as a CA that the members trust (${twin.subject}), and ${service} loads only one CA for each subject`,
       "create a CA with another name, such as with `quorate ca init DIR --name NAME`, and set that CA in options.tls.issue",
     );
@@ -94,10 +105,10 @@ export function allow(situation: Situation, phase: Phase, seen: Observation): Ro
   ).filter((id) =>
     !signer.cas.some((ca) => ca.id === id) &&
     situation.inventories.some(({ files }) =>
-      bundlesOf(c).some((path) => files.get(path)?.some((ca) => ca.id === id))
+      bundlesOf(certificates).some((path) => files.get(path)?.some((ca) => ca.id === id))
     )
   );
-  return { phase, to: anchor.id, from: [...new Set([...from, ...abandoned])] };
+  return [...new Set([...from, ...abandoned])];
 }
 
 /** A trusted CA that has the subject of a new one, but another key. Java ignores the case in the aliases of a key store. */
@@ -132,15 +143,16 @@ export function progressOf(situation: Situation): Progress | undefined {
   if (rotation === undefined) return undefined;
   const { phase } = rotation;
   const late = behind(situation, rotation);
+  return { phase, behind: late, text: progressText(situation.service, phase, late) };
+}
+
+function progressText(service: string, phase: Phase, late: readonly string[]): string {
+  const subject = `the ${phase} phase of the CA rotation`;
+  if (late.length > 0) {
+    return `${subject} is not complete on ${late.join(", ")}; \`quorate apply\` continues it`;
+  }
+  if (phase === "drop") return "the CA rotation is complete";
   const next = phase === "trust" ? "reissue" : "drop";
-  const text = late.length > 0
-    ? `the ${phase} phase of the CA rotation is not complete on ${
-      late.join(", ")
-    }; \`quorate apply\` continues it`
-    : phase === "drop"
-    ? "the CA rotation is complete"
-    : `the ${phase} phase of the CA rotation is complete. Before the next phase, ${
-      CLIENTS_NEED[next]
-    }; then run ${commandOf(situation.service, next)}`;
-  return { phase, behind: late, text };
+  const command = commandOf(service, next);
+  return `${subject} is complete. Before the next phase, ${CLIENTS_NEED[next]}; then run ${command}`;
 }

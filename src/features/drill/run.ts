@@ -68,10 +68,10 @@ export async function concludeDrill(
       : `report: ${stored}`,
   ].join("; ");
   const hasFailed = verdict === "failed" || stored instanceof Error;
-  const outcome = hasFailed ? "failed" : verdict === "refused" ? "refused" : "converged";
+  const outcome = verdict === "refused" ? "refused" : "converged";
   emit({
     event: "runEnded",
-    outcome,
+    outcome: hasFailed ? "failed" : outcome,
     changed: 0,
     ms: Date.parse(drill.endedAt) - Date.parse(drill.startedAt),
     why,

@@ -37,7 +37,7 @@ export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]
   const checks: DrillCheck[] = [];
   for (const spare of spares) {
     if (drill.stop.aborted) break;
-    const finding = judged(drill, seen, readiness, spare);
+    const finding = judgeSpare(drill, seen, readiness, spare);
     checks.push({ part: "spare", subject: spare.name, ...finding });
     if (finding.result !== "passed") continue;
     checks.push(
@@ -47,7 +47,7 @@ export async function testSpares(drill: DrillRun): Promise<readonly DrillCheck[]
   return checks;
 }
 
-function judged(
+function judgeSpare(
   { run }: DrillRun,
   seen: Observation,
   readiness: Readiness | undefined,
@@ -62,8 +62,8 @@ function judged(
       `add another spare, or run \`quorate failback ${service}\``,
     );
   }
-  const held = eachOf(nodeObjection(spare, facts, "start")).find(({ rule }) => rule === "masked");
-  if (held !== undefined) return (facts?.hold ? unproven : failed)(held.evidence, held.unblock);
+  const masked = eachOf(nodeObjection(spare, facts, "start")).find(({ rule }) => rule === "masked");
+  if (masked !== undefined) return (facts?.hold ? unproven : failed)(masked.evidence, masked.unblock);
   const unreached = facts?.reached && !facts.notRoot ? undefined : nodeObjection(spare, facts);
   if (unreached !== undefined) return failed(unreached.evidence, unreached.unblock);
   if (policy.readOnly !== undefined) {
@@ -75,10 +75,10 @@ function judged(
       `see \`quorate status ${service}\``,
     );
   }
-  const bare = provisionReason(inputOf(run, seen, { attempts: {} }, false), spare);
-  if (bare !== undefined) {
+  const whyProvision = provisionReason(inputOf(run, seen, { attempts: {} }, false), spare);
+  if (whyProvision !== undefined) {
     return unproven(
-      `${bare}, and a drill does not run the provision command`,
+      `${whyProvision}, and a drill does not run the provision command`,
       `to test that command, put ${name} in the place of a member once`,
     );
   }
@@ -112,13 +112,13 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
   const { name } = spare;
   const member = voters(seen).find((m) => !m.leader) ?? voters(seen)[0];
   const oldNode = target.nodes.find((n) => n.name === member?.node);
-  const all = member === undefined ? [] : service.steps(
+  const steps = member === undefined ? [] : service.steps(
     { case: "replace", member, ...oldNode && { oldNode }, node: spare, dead: true },
     stepContext(target, seen),
   );
-  const [first] = all;
+  const [first] = steps;
   if (first?.action.do === "refuse") return failed(first.action.why, first.action.unblock);
-  const tests = all.filter(({ effect, action }) => preflightNodeOf(effect) === name && isActing(action));
+  const tests = steps.filter(({ effect, action }) => preflightNodeOf(effect) === name && isActing(action));
   const last = tests.at(-1);
   if (last === undefined) {
     return {
@@ -132,16 +132,17 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
   const subject = `drill: preflight on ${name}`;
   const end = await runHarmless(drill, nodeLocks(drill.run), name, subject, tests, isFree);
   if (end.kind === "done") {
-    const doubts = end.events.flatMap((h) =>
-      h.event === "warned" ? h.text : h.event === "stepSkipped" ? h.why : []
-    );
+    const doubts = end.events.flatMap((happening) => {
+      if (happening.event === "warned") return happening.text;
+      return happening.event === "stepSkipped" ? happening.why : [];
+    });
     return doubts.length === 0
       ? passed(tests.map(titleOf).join("; "))
       : unproven(doubts.join("; "), `start the service once by hand on ${name}`);
   }
   const finding = findingOf(end);
-  const omitted = all.slice(0, all.indexOf(last))
-    .filter((one) => one.on.on === "node" && one.on.node === name && !tests.includes(one));
+  const omitted = steps.slice(0, steps.indexOf(last))
+    .filter((step) => step.on.on === "node" && step.on.node === name && !tests.includes(step));
   return finding.result !== "failed" || omitted.length === 0 ? finding : unproven(
     `${finding.evidence}. A drill leaves out the steps that a replacement runs first: ${
       omitted.map(titleOf).join("; ")

@@ -17,12 +17,10 @@ export function clusterState(
   desired: number,
   before: ClusterState | undefined,
 ): ClusterState {
-  // Without proof, this may be an election, or members that Quorate cannot read (S24).
-  const isUnproven = seen.state === "lost" && outage === undefined && before?.state !== "lost";
-  const state = outage !== undefined ? "lost" : isUnproven ? "unknown" : seen.state;
-  const former = new Map(before?.members.map((m) => [m.name, m]));
+  const state = provenState(seen, outage, before);
+  const former = new Map(before?.members.map((member) => [member.name, member]));
   const members = state === "held"
-    ? seen.members.map((m) => withQuorum(m, seen))
+    ? seen.members.map((member) => withQuorum(member, seen))
     : namesOf(seen, before).map((name) => withoutQuorum(name, seen.nodes[name], state, former.get(name)));
   const evidence = outage?.evidence ?? (state === "unknown" ? whyUnknown(seen) : undefined);
   const isCounted = state === "held" && seen.stability !== undefined;
@@ -33,10 +31,19 @@ export function clusterState(
     desired,
     ...evidence !== undefined && { evidence: shortened(evidence) },
     ...instability !== undefined && { unstable: instability },
-    members: members.map((m) => withHost(m, seen.nodes[m.name], former.get(m.name))).toSorted((a, b) =>
-      sortKey(a.name) < sortKey(b.name) ? -1 : 1
-    ),
+    members: members.map((member) => withHost(member, seen.nodes[member.name], former.get(member.name)))
+      .toSorted((a, b) => sortKey(a.name) < sortKey(b.name) ? -1 : 1),
   };
+}
+
+function provenState(
+  seen: Observation,
+  outage: Refusal | undefined,
+  before: ClusterState | undefined,
+): ClusterState["state"] {
+  if (outage !== undefined) return "lost";
+  // Without proof, this may be an election, or members that Quorate cannot read (S24).
+  return seen.state === "lost" && before?.state !== "lost" ? "unknown" : seen.state;
 }
 
 /** Puts n9 before n10. `localeCompare` would load ICU, which costs each run 30 ms. */
@@ -47,7 +54,17 @@ const sortKey = (name: string): string =>
 export const gistOfState = ({ state, quorum, desired, members, unstable }: ClusterState): string =>
   JSON.stringify([
     [state, quorum?.voters, quorum?.healthy, quorum?.margin, desired, unstable !== undefined],
-    members.map((m) => [m.name, m.health, m.role, m.version, m.boot, m.process, m.masked]),
+    members.map((
+      member,
+    ) => [
+      member.name,
+      member.health,
+      member.role,
+      member.version,
+      member.boot,
+      member.process,
+      member.masked,
+    ]),
   ]);
 
 function withHost(

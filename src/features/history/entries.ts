@@ -99,33 +99,29 @@ export function differences(
   isUntouched: (member: string) => boolean,
 ): readonly Untimed[] {
   const isFirst = before === undefined || before.members.length === 0;
-  const former = new Map(before?.members.map((m) => [m.name, m]));
+  const former = new Map(before?.members.map((member) => [member.name, member]));
   const about = (member: string, text: string): Untimed => ({ kind: "member", member, text });
-  const members = now.members.flatMap((m): readonly Untimed[] => {
-    const was = former.get(m.name);
-    const { name } = m;
+  const members = now.members.flatMap((member): readonly Untimed[] => {
+    const previous = former.get(member.name);
+    const { name } = member;
     const entries: Untimed[] = [];
-    if (m.boot !== undefined && was?.boot !== undefined && m.boot !== was.boot) {
+    if (member.boot !== undefined && previous?.boot !== undefined && member.boot !== previous.boot) {
       entries.push({ kind: "boot", member: name, text: `the host ${name} has rebooted` });
     }
-    const texts = was !== undefined
-      ? changesOf(was, m, isUntouched(name))
-      : !isFirst
-      ? [`${name} has joined as ${roleOf(m) ?? "member"}`]
-      : isFaulty(m)
-      ? [healthText(m)]
-      : [];
-    if (!isFirst && m.role === "leader" && m.health === "healthy" && name !== leader) {
+    const texts = previous === undefined
+      ? arrivalOf(member, isFirst)
+      : changesOf(previous, member, isUntouched(name));
+    if (!isFirst && member.role === "leader" && member.health === "healthy" && name !== leader) {
       texts.push(`${name} is the leader`);
     }
     return [...entries, ...texts.map((text) => about(name, text))];
   });
-  const left = [...former.keys()].filter((name) => now.members.every((m) => m.name !== name));
+  const removed = [...former.keys()].filter((name) => now.members.every((member) => member.name !== name));
   const quorum = isFirst && now.state === "held"
     ? `first check of the cluster (${now.members.map(({ name }) => name).join(", ")}): ${quorumText(now)}`
     : quorumChange(before, now);
   return [
-    ...left.map((name) => about(name, `${name} is no longer a member`)),
+    ...removed.map((name) => about(name, `${name} is no longer a member`)),
     ...members,
     ...quorum === undefined
       ? []
@@ -141,25 +137,34 @@ function stabilityChange(before: CheckRecord | undefined, { unstable }: CheckRec
 
 const roleOf = ({ role }: MemberState): string | undefined => role === "leader" ? "voter" : role;
 
-function changesOf(was: MemberState, now: MemberState, isUntouched: boolean): string[] {
+/** At the first check, a member has not joined: it was there already. */
+function arrivalOf(member: MemberState, isFirstCheck: boolean): string[] {
+  if (!isFirstCheck) return [`${member.name} has joined as ${roleOf(member) ?? "member"}`];
+  return isFaulty(member) ? [healthText(member)] : [];
+}
+
+function changesOf(previous: MemberState, now: MemberState, isUntouched: boolean): string[] {
   const { name, health, version } = now;
   const texts: string[] = [];
-  if (now.masked !== was.masked) texts.push(`the unit on ${name} was ${now.masked ? "masked" : "unmasked"}`);
-  const isRestarted = was.process !== undefined && now.process !== was.process && now.boot === was.boot;
-  if (isRestarted && !isFaulty(was)) {
+  if (now.masked !== previous.masked) {
+    texts.push(`the unit on ${name} was ${now.masked ? "masked" : "unmasked"}`);
+  }
+  const isRestarted = previous.process !== undefined && now.process !== previous.process &&
+    now.boot === previous.boot;
+  if (isRestarted && !isFaulty(previous)) {
     texts.push(`the process of ${name} has restarted since the check before`);
   }
-  if (health !== was.health && isFaulty(now)) {
-    texts.push(healthText(was.role === "leader" ? { ...now, name: `${name}, the leader,` } : now));
-  } else if (health !== was.health && isFaulty(was) && was.role !== "learner") {
-    const byOthers = isUntouched && was.health !== "maintenance" && health !== "unknown";
+  if (health !== previous.health && isFaulty(now)) {
+    texts.push(healthText(previous.role === "leader" ? { ...now, name: `${name}, the leader,` } : now));
+  } else if (health !== previous.health && isFaulty(previous) && previous.role !== "learner") {
+    const byOthers = isUntouched && previous.health !== "maintenance" && health !== "unknown";
     texts.push(`${healthText(now)}${byOthers ? "; Quorate did not start or repair it" : ""}`);
   }
-  if (roleOf(was) && roleOf(now) && roleOf(was) !== roleOf(now)) {
+  if (roleOf(previous) && roleOf(now) && roleOf(previous) !== roleOf(now)) {
     texts.push(`${name} is now a ${roleOf(now)}`);
   }
-  if (was.version && version !== was.version) {
-    texts.push(`${name} runs version ${version}, before ${was.version}`);
+  if (previous.version && version !== previous.version) {
+    texts.push(`${name} runs version ${version}, before ${previous.version}`);
   }
   return texts;
 }

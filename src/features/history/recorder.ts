@@ -141,7 +141,7 @@ export class HistoryRecorder {
       this.#end(title, { problem, ...(failure || outcome === "failed") && { failed: true } });
     }
     for (const { node, findings: [first] } of diagnoses) {
-      if (first) this.#once({ kind: "diagnosis", time, member: node, text: shortened(first.text) });
+      if (first) this.#appendOnce({ kind: "diagnosis", time, member: node, text: shortened(first.text) });
     }
   }
 
@@ -149,11 +149,10 @@ export class HistoryRecorder {
   #noteErrors({ nodes }: Observation, { members }: ClusterState): void {
     for (const { name, health, evidence } of members) {
       const text = nodes[name]?.lastError;
-      if (
-        health !== "unhealthy" || text === undefined ||
-        lasting(evidence ?? "").endsWith(lasting(text).slice(-60))
-      ) continue;
-      this.#once({ kind: "error", time: iso(this.run.wall()), member: name, text: shortened(text) });
+      if (health !== "unhealthy" || text === undefined) continue;
+      const isRecorded = lasting(evidence ?? "").endsWith(lasting(text).slice(-60));
+      if (isRecorded) continue;
+      this.#appendOnce({ kind: "error", time: iso(this.run.wall()), member: name, text: shortened(text) });
     }
   }
 
@@ -182,12 +181,9 @@ export class HistoryRecorder {
     const waits = !needsOperator(refusal);
     const isRepeated =
       readLastCheck(this.run.dir, this.run.target.service).cluster?.evidence === shortened(evidence);
-    const why = waits
-      ? `${evidence}; ${unblock}`
-      : isRepeated
-      ? "an operator has to restore the quorum"
-      : evidence;
-    this.#once({
+    const whyRefused = isRepeated ? "an operator has to restore the quorum" : evidence;
+    const why = waits ? `${evidence}; ${unblock}` : whyRefused;
+    this.#appendOnce({
       kind: "refusal",
       ...this.#ofRun(),
       text: `${scrubbed(why)} (${labelOf(refusal)})`,
@@ -196,7 +192,7 @@ export class HistoryRecorder {
   }
 
   /** A timer repeats these with other counts and times. Errors that differ each time are limited. */
-  #once(record: Extract<HistoryRecord, { text: string }>): void {
+  #appendOnce(record: Extract<HistoryRecord, { text: string }>): void {
     const gist = shortened(lasting(`${"member" in record ? record.member : ""} ${record.text}`));
     this.#update(({ reported = [] }) =>
       reported.includes(gist) || (record.kind === "error" && reported.length >= REMEMBERED / 2)

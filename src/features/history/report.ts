@@ -13,8 +13,10 @@ import type { Entry, History, Incident, Period } from "./types.ts";
 const MOST_ENTRIES = 30;
 
 /** `to`, without its date if that is the date of `from`. */
-const after = (fromMs: number, toMs: number): string =>
-  timeText(toMs).slice(timeText(fromMs).slice(0, 10) === timeText(toMs).slice(0, 10) ? 11 : 0);
+function laterTime(fromMs: number, toMs: number): string {
+  const [date] = timeText(fromMs).split(" ");
+  return timeText(toMs).replace(`${date} `, "");
+}
 
 function kindOf({ planned, unstable, lostMs, reducedMs, entries }: Incident): string {
   if (planned) return "planned change";
@@ -25,13 +27,12 @@ function kindOf({ planned, unstable, lostMs, reducedMs, entries }: Incident): st
 
 function factsOf(incident: Incident): readonly (readonly [string, string])[] {
   const { fromMs, toMs, ongoing, lastHealthyMs, cause, reducedMs, lostMs, unknownMs } = incident;
-  const before = lastHealthyMs === undefined ? "" : `; last seen healthy at ${after(fromMs, lastHealthyMs)}`;
+  const before = lastHealthyMs === undefined
+    ? ""
+    : `; last seen healthy at ${laterTime(fromMs, lastHealthyMs)}`;
+  const noLoss = unknownMs > 0 || incident.unstable ? "no loss of quorum seen" : "quorum held";
   const impact = [
-    lostMs > 0
-      ? `quorum lost for ${lengthText(lostMs)}`
-      : unknownMs > 0 || incident.unstable
-      ? "no loss of quorum seen"
-      : "quorum held",
+    lostMs > 0 ? `quorum lost for ${lengthText(lostMs)}` : noLoss,
     ...reducedMs > 0 ? [`margin reduced for ${lengthText(reducedMs)}`] : [],
     ...unknownMs > 0 ? [`unknown for ${lengthText(unknownMs)}`] : [],
   ];
@@ -39,7 +40,7 @@ function factsOf(incident: Incident): readonly (readonly [string, string])[] {
     ["Began", `${timeText(fromMs)} UTC (first seen${before})`],
     [
       "Ended",
-      ongoing ? "not by the last check" : `${after(fromMs, toMs)}, after ${lengthText(toMs - fromMs)}`,
+      ongoing ? "not by the last check" : `${laterTime(fromMs, toMs)}, after ${lengthText(toMs - fromMs)}`,
     ],
     ["Cause", cause],
     ["Impact", impact.join(", ")],
@@ -66,7 +67,9 @@ export function incidentText(incident: Incident, width: number, isWhole = true):
   const { id, service, fromMs, entries } = incident;
   const omitted = isWhole ? 0 : entries.length - MOST_ENTRIES;
   const lines = (some: readonly Entry[]): readonly Line[] =>
-    some.flatMap((one) => hanging(`  ${after(fromMs, one.atMs)}  `, withRun(one), width, styleOf(one)));
+    some.flatMap((item) =>
+      hanging(`  ${laterTime(fromMs, item.atMs)}  `, withRun(item), width, styleOf(item))
+    );
   return [
     ...hanging("", `Incident ${id} of service ${service}: ${kindOf(incident)}`, width, "bold"),
     ...factsOf(incident).flatMap(([label, text]) => hanging(`  ${label.padEnd(10)}`, text, width)),
@@ -84,17 +87,16 @@ export function incidentText(incident: Incident, width: number, isWhole = true):
  */
 export function historyText(histories: readonly History[], most: number, width: number): readonly Line[] {
   const seen = histories.filter(({ lanes, incidents }) => lanes.length + incidents.length > 0);
-  const byTime = (a: Entry, b: Entry): number => a.atMs - b.atMs;
-  const incidents = seen.flatMap((one) => one.incidents).filter(({ planned }) => !planned)
+  const incidents = seen.flatMap((item) => item.incidents).filter(({ planned }) => !planned)
     .toSorted((a, b) => a.fromMs - b.fromMs);
   const inIncidents = new Set(incidents.flatMap(({ entries }) => entries));
   const events = seen.flatMap(({ service, entries }) =>
-    entries.filter((one) => !inIncidents.has(one) && (one.kind !== "backup" || one.failed))
-      .map((one) => seen.length > 1 ? { ...one, text: `${service}: ${withRun(one)}` } : one)
-  ).toSorted(byTime);
+    entries.filter((item) => !inIncidents.has(item) && (item.kind !== "backup" || item.failed))
+      .map((item) => seen.length > 1 ? { ...item, text: `${service}: ${withRun(item)}` } : item)
+  ).toSorted((a, b) => a.atMs - b.atMs);
   if (incidents.length + events.length === 0) return [];
   const shown = [...incidents.slice(-most), ...events.slice(-5 * most)];
-  const timeOf = (one: Incident | Entry): number => "id" in one ? one.fromMs : one.atMs;
+  const timeOf = (item: Incident | Entry): number => "id" in item ? item.fromMs : item.atMs;
   // An event at the start of an incident, such as the end of an unchecked time, comes before it.
   const items = shown.toSorted((a, b) => timeOf(a) - timeOf(b) || Number("id" in a) - Number("id" in b));
   const omission = shown.length < incidents.length + events.length
@@ -102,12 +104,12 @@ export function historyText(histories: readonly History[], most: number, width: 
     : "";
   return [
     ...hanging("", summaryOf(seen, incidents) + omission, width),
-    ...items.flatMap((one, at) => {
-      if ("id" in one) return [blank, ...incidentText(one, width, false)];
+    ...items.flatMap((item, at) => {
+      if ("id" in item) return [blank, ...incidentText(item, width, false)];
       const isAfterEvent = at > 0 && !("id" in (items[at - 1] ?? {}));
       return [
         ...isAfterEvent ? [] : [blank],
-        ...hanging(`${timeText(one.atMs)}  `, withRun(one), width, styleOf(one)),
+        ...hanging(`${timeText(item.atMs)}  `, withRun(item), width, styleOf(item)),
       ];
     }),
     blank,
@@ -163,7 +165,7 @@ export function incidentMarkdown(incident: Incident): string {
     "",
     "| Time (UTC) | Event |",
     "| --- | --- |",
-    ...entries.map((one) => `| ${after(fromMs, one.atMs)} | ${markdown(withRun(one))} |`),
+    ...entries.map((item) => `| ${laterTime(fromMs, item.atMs)} | ${markdown(withRun(item))} |`),
     "",
     "Each time is that of the check that first saw the event. `quorate journal RUN` shows the steps of a run.",
     "",

@@ -59,7 +59,7 @@ export async function askAutomaticStops(
   if (reply.kind !== "exited") return undefined;
   const lines = new TextDecoder().decode(reply.stdout).split("\n");
   return lines.flatMap((line): readonly AutomaticStop[] => {
-    const [job = "", unit = ""] = line.split(" ");
+    const [job = "", value = ""] = line.split(" ");
     switch (job) {
       case "unattended-upgrades":
         return [reboots(job, '`Unattended-Upgrade::Automatic-Reboot "false";` in /etc/apt/apt.conf.d')];
@@ -72,14 +72,15 @@ export async function askAutomaticStops(
           unblock: `keep kured's pods off the hosts of members, ${INSTEAD}`,
         }];
       case "needs-reboot":
-        return unit === "yes" ? [PENDING] : unit === "unknown" && hasPolicy ? [UNKNOWN] : [];
+        if (value === "yes") return [PENDING];
+        return value === "unknown" && hasPolicy ? [UNKNOWN] : [];
       case "needrestart":
         return [{
           code: "automaticRestart",
           detail:
-            `needrestart restarts ${unit} after updates, and may restart other members at the same time`,
+            `needrestart restarts ${value} after updates, and may restart other members at the same time`,
           unblock:
-            `add \`$nrconf{override_rc}{qr(^${unit})} = 0;\` to /etc/needrestart/conf.d/quorate.conf, ` +
+            `add \`$nrconf{override_rc}{qr(^${value})} = 0;\` to /etc/needrestart/conf.d/quorate.conf, ` +
             "and use `quorate restart` instead",
         }];
       default:

@@ -27,27 +27,32 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
   const facts = new Map<string, NodeFacts>();
   const { checks } = run.outside;
   // The facts of the checks that began after the last step.
-  let current = new Map<string, NodeFacts>();
+  let freshFacts = new Map<string, NodeFacts>();
   const check: Checks["check"] = async (service, node, toTheEnd) => {
-    const since = current;
+    const factsAtStart = freshFacts;
     const found = await checks.check(service, node, toTheEnd);
     facts.set(node.name, found);
-    since.set(node.name, found);
+    factsAtStart.set(node.name, found);
     return found;
   };
   let end: Happening | undefined;
   let isHealthy = false;
   let isInSync = false;
-  const code = await work({ ...run, outside: { ...run.outside, checks: { ...checks, check } } }, (h) => {
-    if (h.event === "observed") isHealthy = h.state === "held" && h.quorum.healthy === h.quorum.voters;
-    if (h.event === "observed") isInSync = h.case === "steady";
-    if (["stepStarted", "stepDone", "stepFailed"].includes(h.event)) current = new Map();
-    if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
-    // A service that is in sync is refused if, for example, its CA is missing.
-    const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
-    if (h.event === "runEnded" && outcomes.includes(h.outcome)) end = h;
-    else emit(h);
-  });
+  const code = await work(
+    { ...run, outside: { ...run.outside, checks: { ...checks, check } } },
+    (happening) => {
+      if (happening.event === "observed") {
+        isHealthy = happening.state === "held" && happening.quorum.healthy === happening.quorum.voters;
+        isInSync = happening.case === "steady";
+      }
+      if (["stepStarted", "stepDone", "stepFailed"].includes(happening.event)) freshFacts = new Map();
+      if (happening.event === "refused") isInSync ||= awaitsApproval(happening.refusals);
+      // A service that is in sync is refused if, for example, its CA is missing.
+      const outcomes = isInSync ? ["steady", "converged", "refused"] : ["steady", "converged"];
+      if (happening.event === "runEnded" && outcomes.includes(happening.outcome)) end = happening;
+      else emit(happening);
+    },
+  );
   if (end === undefined) return code;
   const stamps = stampsOf(run, facts, version);
   const last = readReadiness(dir, run.service.name);
@@ -56,7 +61,7 @@ const withReadiness = (work: Work, { dir, version, stop }: JobPass): Work => asy
   const isRetried = failuresIn(last).length > 0 &&
     nowMs - (last?.repeatedMs ?? last?.checkedMs ?? 0) >= run.target.policy.alertAfterMs;
   if (isHealthy && !stop.aborted && (isRetried || isDue(last, stamps.stamp, nowMs))) {
-    const checking = withKnownFacts(run, current);
+    const checking = withKnownFacts(run, freshFacts);
     for (const text of await refresh(checking, dir, stamps, last)) emit({ event: "warned", text });
   }
   emit(end);
@@ -84,9 +89,16 @@ function stampsOf(run: ConfiguredRun, facts: ReadonlyMap<string, NodeFacts>, ver
   const { desired, spares = [] } = run.target;
   const config = [version, writtenMs(run.configPath)];
   const stateOf = ({ name }: HostNode): unknown => {
-    const f = facts.get(name);
-    return f?.reached
-      ? [f.unit.load, f.unit.mainPid, f.installed, f.missing, f.settings, f.data.state]
+    const found = facts.get(name);
+    return found?.reached
+      ? [
+        found.unit.load,
+        found.unit.mainPid,
+        found.installed,
+        found.missing,
+        found.settings,
+        found.data.state,
+      ]
       : name;
   };
   const stamp = hashOf([...config, [...desired, ...spares].map(stateOf)]);

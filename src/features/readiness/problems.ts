@@ -33,10 +33,10 @@ export const emergencyNames = (results: readonly Pick<ReadinessProblem, "neededF
     .map((one) => NAMES[one]).join(", ").replace(/, ([^,]*)$/, " and $1");
 
 /** The rules name a node or a member in each refusal, so the first refusal stands for the others of its kind. */
-const groupOf = ({ check, node, result, replaces, evidence, unblock }: ReadinessProblem): string =>
-  JSON.stringify(
-    result === "unsupported" ? [check] : replaces === undefined ? [evidence, unblock] : [check, node],
-  );
+function groupOf({ check, node, result, replaces, evidence, unblock }: ReadinessProblem): string {
+  if (result === "unsupported") return JSON.stringify([check]);
+  return JSON.stringify(replaces === undefined ? [evidence, unblock] : [check, node]);
+}
 
 /** A limit of the plugin may have no fix. */
 export const problemLine = ({ result, evidence, unblock }: GroupedProblem): string =>
@@ -45,14 +45,7 @@ export const problemLine = ({ result, evidence, unblock }: GroupedProblem): stri
 export const readinessProblems = (readiness: Readiness | undefined): readonly GroupedProblem[] =>
   [...Map.groupBy(problemsIn(readiness), groupOf).values()].flatMap((same) =>
     same.slice(0, 1).map(({ check, result, evidence, unblock }) => {
-      const nodes = [...new Set(same.map(({ node }) => node))].join(", ");
-      const replaced = same.flatMap(({ replaces }) => replaces ?? []);
-      const names = emergencyNames(same);
-      const situation = replaced.length > 0
-        ? `the spare ${nodes} could not replace ${replaced.join(", ").replace(/, ([^,]*)$/, " or $1")}`
-        : result === "unknown"
-        ? `${names} could not be checked on ${nodes}`
-        : `${names} would ${result === "fails" ? "fail" : "be refused"} on ${nodes}`;
+      const situation = situationOf(result, same);
       return {
         key: `${check} ${situation}`,
         result,
@@ -62,3 +55,14 @@ export const readinessProblems = (readiness: Readiness | undefined): readonly Gr
       };
     })
   );
+
+function situationOf(result: ReadinessProblem["result"], group: readonly ReadinessProblem[]): string {
+  const nodes = [...new Set(group.map(({ node }) => node))].join(", ");
+  const replaced = group.flatMap(({ replaces }) => replaces ?? []).join(", ");
+  if (replaced !== "") {
+    return `the spare ${nodes} could not replace ${replaced.replace(/, ([^,]*)$/, " or $1")}`;
+  }
+  const names = emergencyNames(group);
+  if (result === "unknown") return `${names} could not be checked on ${nodes}`;
+  return `${names} would ${result === "fails" ? "fail" : "be refused"} on ${nodes}`;
+}

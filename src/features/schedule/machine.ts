@@ -20,13 +20,16 @@ export interface Found {
   readonly wanted?: Wanted;
 }
 
+const TIMER_FILE = `/etc/systemd/system/${TIMER}`;
+const WATCH_FILE = `/etc/systemd/system/${WATCH}`;
+
 /** All files that a schedule of any kind has. */
 const FILES = [
   `/etc/systemd/system/${SERVICE}`,
-  `/etc/systemd/system/${TIMER}`,
+  TIMER_FILE,
   CRON_FILE,
   LOGROTATE_FILE,
-  `/etc/systemd/system/${WATCH}`,
+  WATCH_FILE,
 ] as const;
 
 /** The test of sd_booted(3). */
@@ -70,7 +73,9 @@ export const differs = ({ text, ours, wanted }: Found): boolean =>
 
 export const kindOf = (found: readonly Found[]): Kind | undefined => {
   const has = (path: string): boolean => found.some((one) => one.path === path && one.ours);
-  return has(FILES[4]) ? "watch" : has(FILES[1]) ? "systemd" : has(CRON_FILE) ? "cron" : undefined;
+  if (has(WATCH_FILE)) return "watch";
+  if (has(TIMER_FILE)) return "systemd";
+  return has(CRON_FILE) ? "cron" : undefined;
 };
 
 /** A run that fails after its unit file is removed would stay listed as failed. A run that takes longer is left running. */
@@ -86,7 +91,7 @@ export async function put(machine: Machine, found: readonly Found[]): Promise<vo
   for (const { path, wanted } of changes) {
     if (wanted !== undefined) await writeAside(`${machine.root}${path}`, wanted.text, wanted.mode);
   }
-  const starters = [[FILES[1], TIMER], [FILES[4], WATCH]].map(([path, unit]) => ({
+  const starters = [[TIMER_FILE, TIMER], [WATCH_FILE, WATCH]].map(([path, unit]) => ({
     unit,
     ...found.find((one) => one.path === path),
   }));

@@ -18,12 +18,10 @@ interface Runs {
 }
 
 /** Reads the runs from systemd, or from the file that the cron job writes. */
-export const runsOf = (machine: Machine, kind: Kind, asked: Asked, now: Date): Promise<Runs> =>
-  kind === "watch"
-    ? byWatch(machine)
-    : kind === "systemd"
-    ? bySystemd(machine, now)
-    : byCron(machine, asked, now);
+export function runsOf(machine: Machine, kind: Kind, asked: Asked, now: Date): Promise<Runs> {
+  if (kind === "watch") return byWatch(machine);
+  return kind === "systemd" ? bySystemd(machine, now) : byCron(machine, asked, now);
+}
 
 /** A clause with the last line that these arguments of journalctl select. Empty if there is none. */
 export async function lastLogged(machine: Machine, selection: string): Promise<string> {
@@ -42,53 +40,60 @@ async function byWatch(machine: Machine): Promise<Runs> {
 }
 
 async function bySystemd(machine: Machine, now: Date): Promise<Runs> {
-  const shown = async (unit: string, ...names: readonly string[]): Promise<ReadonlyMap<string, string>> => {
-    const said = await machine.sh(`systemctl show ${names.map((n) => `-p ${n}`).join(" ")} ${unit}`);
+  const propertiesOf = async (
+    unit: string,
+    ...names: readonly string[]
+  ): Promise<ReadonlyMap<string, string>> => {
+    const output = await machine.sh(`systemctl show ${names.map((n) => `-p ${n}`).join(" ")} ${unit}`);
     return new Map(
-      said.trim().split("\n").map((line) => [line.split("=", 1)[0] ?? "", line.replace(/^[^=]*=/, "")]),
+      output.trim().split("\n").map((line) => [line.split("=", 1)[0] ?? "", line.replace(/^[^=]*=/, "")]),
     );
   };
-  const service = await shown(SERVICE, "ActiveState", "ExecMainStatus", "ExecMainExitTimestamp", "Result");
-  const timer = await shown(TIMER, "ActiveState", "NextElapseUSecMonotonic");
+  const service = await propertiesOf(
+    SERVICE,
+    "ActiveState",
+    "ExecMainStatus",
+    "ExecMainExitTimestamp",
+    "Result",
+  );
+  const timer = await propertiesOf(TIMER, "ActiveState", "NextElapseUSecMonotonic");
   const uptime = await machine.sh("cat /proc/uptime");
-  const elapse = spanMs(timer.get("NextElapseUSecMonotonic") ?? "");
+  const dueAtUptimeMs = spanMs(timer.get("NextElapseUSecMonotonic") ?? "");
   const running = service.get("ActiveState") === "activating";
   const stopped = timer.get("ActiveState") !== "active";
-  const next = stopped
-    ? `never: ${TIMER} is ${timer.get("ActiveState")}; \`systemctl start ${TIMER}\``
-    : running
-    ? "running now"
-    : elapse === undefined
-    ? "unknown"
-    : inTime(now, elapse - Number.parseFloat(uptime) * 1000);
-  const ended = service.get("ExecMainExitTimestamp") ?? "";
-  // systemd forgets the previous run when the next one begins.
-  const last = ended === ""
-    ? running ? "unknown while a run is active" : "none since this machine started"
-    : `${ended}, exit code ${service.get("ExecMainStatus")} (${service.get("Result")})`;
-  return { next, last, stopped };
+  const nextRun = (): string => {
+    if (stopped) return `never: ${TIMER} is ${timer.get("ActiveState")}; \`systemctl start ${TIMER}\``;
+    if (running) return "running now";
+    return dueAtUptimeMs === undefined
+      ? "unknown"
+      : inTime(now, dueAtUptimeMs - Number.parseFloat(uptime) * 1000);
+  };
+  const previousRun = (): string => {
+    const endedAt = service.get("ExecMainExitTimestamp");
+    if (endedAt) return `${endedAt}, exit code ${service.get("ExecMainStatus")} (${service.get("Result")})`;
+    // systemd forgets the previous run when the next one begins.
+    return running ? "unknown while a run is active" : "none since this machine started";
+  };
+  return { next: nextRun(), last: previousRun(), stopped };
 }
 
-/** cron counts from the full hour in the machine's time zone, which may differ from that of the operator's shell. */
 async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): Promise<Runs> {
   const { root } = machine;
   const stopped = !await runsCron(machine);
   const next = stopped
     ? "never: no cron daemon is running; `systemctl start cron`"
-    : everyMs > 3_600_000
-    ? `every ${everyMs / 3_600_000} h from midnight on`
-    : inTime(now, everyMs - (now.getTime() + await offsetMs(machine, now)) % everyMs);
+    : await nextCronRun(machine, everyMs, now);
   try {
     const path = `${root}${lastRun(state)}`;
     const code = Deno.readTextFileSync(path).trim();
     const at = Deno.statSync(path).mtime ?? now;
-    const old = now.getTime() - at.getTime() > 3 * everyMs
+    const delayWarning = now.getTime() - at.getTime() > 3 * everyMs
       ? ", more than three intervals ago: cron does not start it, or a run takes long"
       : "";
     const last = code === ""
       ? `the first run started ${timeOf(at)} and has not ended`
       : `${timeOf(at)}, exit code ${code}`;
-    return { next, last: last + old, stopped };
+    return { next, last: last + delayWarning, stopped };
   } catch (error) {
     if (error instanceof Deno.errors.NotFound) return { next, last: "none yet", stopped };
     if (error instanceof Deno.errors.PermissionDenied) {
@@ -98,10 +103,17 @@ async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): P
   }
 }
 
+/** cron counts from the full hour in the machine's time zone, which may differ from that of the operator's shell. */
+async function nextCronRun(machine: Machine, everyMs: number, now: Date): Promise<string> {
+  if (everyMs > 3_600_000) return `every ${everyMs / 3_600_000} h from midnight on`;
+  const localMs = now.getTime() + await offsetMs(machine, now);
+  return inTime(now, everyMs - localMs % everyMs);
+}
+
 /** The offset of local time from UTC. */
 async function offsetMs(machine: Machine, at: Date): Promise<number> {
-  const said = await machine.sh(`env -u TZ date -d @${Math.floor(at.getTime() / 1000)} +%z`);
-  const [, sign, hours, minutes] = /^([+-])(\d\d)(\d\d)$/.exec(said.trim()) ?? [];
+  const output = await machine.sh(`env -u TZ date -d @${Math.floor(at.getTime() / 1000)} +%z`);
+  const [, sign, hours, minutes] = /^([+-])(\d\d)(\d\d)$/.exec(output.trim()) ?? [];
   return (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * (sign === "-" ? -60_000 : 60_000);
 }
 

@@ -142,21 +142,13 @@ export interface MemberStatus {
 /** Several services as one document. */
 export const statusDocument = (services: readonly CheckedService[]): StatusDocument => ({
   schemaVersion: 1,
-  services: services.map((
-    {
-      plugin,
-      target,
-      seen,
-      assessment,
-      memory,
-      uptimes,
-      readiness,
-      paths,
-      unsent = [],
-      protections = [],
-      diagnoses = [],
-    },
-  ) => ({
+  services: services.map(serviceStatus),
+});
+
+function serviceStatus(checked: CheckedService): StatusDocument["services"][number] {
+  const { plugin, target, seen, assessment, memory, uptimes, readiness, paths } = checked;
+  const { unsent = [], protections = [], diagnoses = [] } = checked;
+  return {
     name: seen.service,
     plugin,
     quorum: seen.state,
@@ -195,8 +187,8 @@ export const statusDocument = (services: readonly CheckedService[]): StatusDocum
     ...(target.policy.allow && { allow: target.policy.allow }),
     ...(target.policy.readOnly === undefined ? {} : { readOnly: target.policy.readOnly }),
     ...(unsent.length === 0 ? {} : { unsentAlerts: unsent }),
-  })),
-});
+  };
+}
 
 function survivingLogs(
   target: Target,
@@ -235,8 +227,10 @@ const timeOf = (ms: number | undefined): string | null =>
   ms === undefined ? null : new Date(ms).toISOString();
 
 /** The case in one word, as `plan` has it. */
-const caseOf = (verdict: Verdict): string =>
-  verdict.kind === "change" ? verdict.change.case : verdict.kind === "wait" ? "waiting" : verdict.kind;
+function caseOf(verdict: Verdict): string {
+  if (verdict.kind === "change") return verdict.change.case;
+  return verdict.kind === "wait" ? "waiting" : verdict.kind;
+}
 
 /** The recorded members, and after them the desired ones that are not recorded. */
 export const membersOf = (
@@ -244,25 +238,25 @@ export const membersOf = (
   seen: Observation,
   uptimes: CheckedService["uptimes"] = {},
 ): readonly MemberStatus[] => [
-  ...seen.members.map((m) => ({
-    ...(m.node === undefined ? {} : { node: m.node }),
-    name: m.name,
-    id: m.id,
-    role: m.role,
-    leader: m.leader,
-    health: m.health,
-    ...(m.maintenance && { maintenance: m.maintenance }),
-    version: m.version ?? null,
-    desired: target.desired.some((n) => n.name === m.node),
+  ...seen.members.map((member) => ({
+    ...(member.node === undefined ? {} : { node: member.node }),
+    name: member.name,
+    id: member.id,
+    role: member.role,
+    leader: member.leader,
+    health: member.health,
+    ...(member.maintenance && { maintenance: member.maintenance }),
+    version: member.version ?? null,
+    desired: target.desired.some((host) => host.name === member.node),
     recorded: true,
-    ...(m.diverged ? { diverged: true as const } : {}),
-    ...(m.writeFault && { cannotWrite: m.writeFault.why }),
-    ...(m.health === "healthy" && m.unproven && { unproven: m.unproven.why }),
-    ...measuresOf(m, target, seen, uptimes),
+    ...(member.diverged ? { diverged: true as const } : {}),
+    ...(member.writeFault && { cannotWrite: member.writeFault.why }),
+    ...(member.health === "healthy" && member.unproven && { unproven: member.unproven.why }),
+    ...measuresOf(member, target, seen, uptimes),
   })),
-  ...target.desired.filter((n) => memberOn(seen, n.name) === undefined).map((n) => ({
-    node: n.name,
-    name: n.name,
+  ...target.desired.filter((host) => memberOn(seen, host.name) === undefined).map((host) => ({
+    node: host.name,
+    name: host.name,
     id: null,
     role: null,
     leader: false,
@@ -270,7 +264,7 @@ export const membersOf = (
     version: null,
     desired: true,
     recorded: false,
-    address: n.address,
+    address: host.address,
   })),
 ];
 
@@ -280,9 +274,9 @@ function measuresOf(
   seen: Observation,
   uptimes: NonNullable<CheckedService["uptimes"]>,
 ): Pick<MemberStatus, "address" | "databaseBytes" | "quotaBytes" | "lag" | "uptimeSeconds"> {
-  const address = target.nodes.find((n) => n.name === node)?.address;
+  const address = target.nodes.find((host) => host.name === node)?.address;
   const own = seen.nodes[node]?.view;
-  const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.view;
+  const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.view;
   const { bytes, quotaBytes } = own?.database ?? {};
   // An index may contain the term, so it says nothing across terms.
   const lag = own?.index === undefined || leader?.index === undefined || own.term !== leader.term
@@ -309,12 +303,11 @@ export function checkCode({ assessment: { severity }, protections = [], readines
 }
 
 /** The state of the unit on a node; a mask says more than what the unit is doing. */
-export const unitText = (facts: NodeFacts | undefined): string =>
-  facts === undefined || !facts.reached
-    ? "unknown"
-    : facts.unit.load === "masked" || facts.unit.load === "not-found"
-    ? facts.unit.load
-    : facts.unit.active;
+export function unitText(facts: NodeFacts | undefined): string {
+  if (!facts?.reached) return "unknown";
+  const { load, active } = facts.unit;
+  return load === "masked" || load === "not-found" ? load : active;
+}
 
 /** Why nothing is changed, or not yet. */
 export function refusalsOf(verdict: Verdict): readonly Refusal[] {

@@ -14,7 +14,7 @@ import { serviceHtml } from "./html/service.ts";
 import { STYLE } from "./html/style.ts";
 import { tableHtml } from "./html/table.ts";
 import { byUrgency, nameOf, type StatusResult, summary } from "./many_services.ts";
-import { head } from "./text.ts";
+import { head } from "./tables.ts";
 
 /** What the page shows. */
 export interface StatusPage {

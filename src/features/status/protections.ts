@@ -24,16 +24,20 @@ const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
   metrics: "metrics",
 };
 
-const spanOf = ({ state, evidence }: Protection): Span =>
-  state === "broken" ? ["red", evidence] : state === "unknown" ? ["yellow", evidence] : evidence;
+function spanOf({ state, evidence }: Protection): Span {
+  if (state === "broken") return ["red", evidence];
+  return state === "unknown" ? ["yellow", evidence] : evidence;
+}
 
 const lineOf = ({ evidence, unblock }: ProtectionProblem): string => `${evidence}. To fix it: ${unblock}`;
 
 export const protectionFacts = ({ protections = [] }: CheckedService): readonly Fact[] =>
-  protections.flatMap((one) => {
-    if (one.name === "hooks" && one.state === "working") return [];
-    const label = LABELS[one.name];
-    return label === undefined || one.state === "notConfigured" ? [] : [[label, spanOf(one)] as const];
+  protections.flatMap((protection) => {
+    if (protection.name === "hooks" && protection.state === "working") return [];
+    const label = LABELS[protection.name];
+    return label === undefined || protection.state === "notConfigured"
+      ? []
+      : [[label, spanOf(protection)] as const];
   });
 
 /** The scheduler is left out: it is the same for all services, and is reported once. */
@@ -45,10 +49,13 @@ export function schedulerFacts(services: readonly CheckedService[]): readonly Fa
   const all = services.flatMap(({ protections = [] }) =>
     protections.filter(({ name }) => name === "scheduler")
   );
-  const one = all.find(({ state }) => state === "broken") ?? all[0];
-  if (one === undefined) return [];
-  if (one.state === "unknown") return [["timer", `unknown: ${one.evidence}`]];
-  return [["timer", one.state === "broken" ? ["red", one.problems.map(lineOf).join("; ")] : one.evidence]];
+  const protection = all.find(({ state }) => state === "broken") ?? all[0];
+  if (protection === undefined) return [];
+  if (protection.state === "unknown") return [["timer", `unknown: ${protection.evidence}`]];
+  return [[
+    "timer",
+    protection.state === "broken" ? ["red", protection.problems.map(lineOf).join("; ")] : protection.evidence,
+  ]];
 }
 
 /** The problems of the protections, the other results of the readiness checks, and those of `notices` that they do not repeat. */
@@ -56,31 +63,37 @@ export function withProtectionNotices(
   checked: CheckedService,
   notices: readonly Warning[],
 ): readonly Warning[] {
-  const { protections, readiness, seen } = checked;
   const problems = brokenIn(checked).flatMap(({ name, problems = [] }) => name === "alerts" ? [] : problems);
-  const isReported = (node: string | undefined): boolean =>
-    problems.some(({ nodes }) => nodes?.includes(node ?? ""));
-  // While a member has a problem, the protections leave the results out.
-  const isJudged =
-    protections?.some(({ name, state }) => name === "readiness" && state !== "unknown") === true;
-  const isListed = (node: string): boolean =>
-    isJudged || problems.some(({ subject }) => subject === node) ||
-    (protections !== undefined && !seen.nodes[node]?.reached);
-  const others = readiness &&
-    {
-      ...readiness,
-      results: problemsIn(readiness).filter(({ byDesign }) => !byDesign).filter(({ node, result }) =>
-        result === "fails" ? !isListed(node) : result !== "unknown" || seen.nodes[node]?.reached !== false
-      ),
-    };
+  const isReported = (node = ""): boolean => problems.some(({ nodes }) => nodes?.includes(node));
+  const isRepeated = ({ code, nodes: [node], about }: Warning): boolean => {
+    if (code === "backup") return checked.protections !== undefined;
+    if (code === "reach") return isReported(node);
+    return code === "spare" && isReported(about);
+  };
+  const lines = [...problems.map(lineOf), ...otherReadinessLines(checked, problems)];
   return [
-    ...[...problems.map(lineOf), ...readinessProblems(others).map(problemLine)].map((
-      evidence,
-    ) => ({ code: "tool", nodes: [], evidence } as const)),
-    ...notices.filter(({ code, nodes: [node], about }) =>
-      code === "backup"
-        ? protections === undefined
-        : !(code === "reach" && isReported(node)) && !(code === "spare" && isReported(about))
-    ),
+    ...lines.map((evidence): Warning => ({ code: "tool", nodes: [], evidence })),
+    ...notices.filter((notice) => !isRepeated(notice)),
   ];
+}
+
+/** The results of the readiness checks that no protection reports. */
+function otherReadinessLines(
+  { protections, readiness, seen }: CheckedService,
+  reported: readonly ProtectionProblem[],
+): readonly string[] {
+  if (readiness === undefined) return [];
+  // While a member has a problem, the protections leave the results out.
+  const areAllReported = protections?.some(({ name, state }) => name === "readiness" && state !== "unknown");
+  const isFailureReported = (node: string): boolean => {
+    if (areAllReported || reported.some(({ subject }) => subject === node)) return true;
+    return protections !== undefined && !seen.nodes[node]?.reached;
+  };
+  const results = problemsIn(readiness).filter(({ node, result, byDesign }) => {
+    if (byDesign) return false;
+    if (result === "fails") return !isFailureReported(node);
+    const isOnlyUnreachable = result === "unknown" && seen.nodes[node]?.reached === false;
+    return !isOnlyUnreachable;
+  });
+  return readinessProblems({ ...readiness, results }).map(problemLine);
 }

@@ -14,16 +14,14 @@ import type { Warning } from "../../model/assessment.ts";
 import { votersOf } from "../../model/voters.ts";
 import { checkedSurvivors } from "../../playbook/survey/survivors.ts";
 import { logText, unreceivedWrites } from "../../report/recovery_prompt.ts";
-import { bytes, stateText } from "../../report/format.ts";
-import { blank, columns, type Line, type Span, type Style } from "../../report/lines.ts";
+import { stateText } from "../../report/format.ts";
+import { blank, columns, type Line, type Span } from "../../report/lines.ts";
 import { pathFindings, pathMatrixText } from "../../report/path_matrix.ts";
 import { PAUSED, warningLines } from "../../report/warning_text.ts";
-import { type CheckedService, membersOf, type MemberStatus, unitText } from "./json_and_exit_code.ts";
+import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
 import { clientLines } from "./clients.ts";
-
-/** The first row is the heading. */
-export type Table = readonly (readonly Span[])[];
+import { compareNames, memberTable, nodeTable, shortAge, type Table } from "./tables.ts";
 
 /** The parts of one service's status. */
 interface StatusParts {
@@ -38,9 +36,7 @@ interface StatusParts {
 
 /** `verbose` adds member ids, minor notices, and the readiness checks that have passed. */
 export function statusParts(checked: CheckedService, verbose: boolean): StatusParts {
-  const { target, seen, assessment, uptimes, unsent = [] } = checked;
-  const known = seen.members.length > 0 || seen.state === "never-formed";
-  const members = membersOf(target, seen, uptimes).toSorted((a, b) => inOrder(nameOf(a), nameOf(b)));
+  const { target, seen, assessment, unsent = [] } = checked;
   return {
     facts: [
       ["state", stateFact(checked)],
@@ -52,23 +48,8 @@ export function statusParts(checked: CheckedService, verbose: boolean): StatusPa
       ...readinessFacts(checked, verbose),
       ...protectionFacts(checked),
     ],
-    members: [
-      head("MEMBER", ...(verbose ? ["ID"] : []), "ADDRESS", "ROLE", "HEALTH", "VERSION", ...MEASURES, ""),
-      ...members.map((m) => memberRow(m, known, verbose)),
-    ],
-    nodes: [
-      head("NODE", "SSH", "UNIT", "DATA", "DISK FREE"),
-      ...target.nodes.map(({ name }): readonly Span[] => {
-        const facts = seen.nodes[name];
-        return [
-          name,
-          facts?.reached ? "ok" : ["red", facts?.trouble?.code ?? "unreachable"],
-          unitText(facts),
-          facts?.data.suspected ? "damaged?" : facts?.data.state ?? "unknown",
-          facts?.disk === undefined ? dash : bytes(facts.disk.freeBytes),
-        ];
-      }),
-    ],
+    members: memberTable(checked, verbose),
+    nodes: nodeTable(checked),
     warnings: withProtectionNotices(checked, assessment.warnings.filter(({ minor }) => verbose || !minor)),
     operation: [
       ...(target.policy.paused ? [["paused", ["yellow", PAUSED]] as const] : []),
@@ -103,15 +84,6 @@ export function statusText(checked: CheckedService, options: ScreenOptions = {})
     ...warningLines(warnings),
   ];
 }
-
-const MEASURES = ["DB/QUOTA", "LAG", "UP"];
-const dash: Span = ["dim", "-"];
-export const head = (...names: readonly string[]): readonly Span[] => names.map((name) => ["dim", name]);
-const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
-  healthy: "green",
-  unhealthy: "red",
-  unknown: "yellow",
-};
 
 /** The state of the quorum, and what `apply` would do. */
 function stateFact(checked: CheckedService): Span {
@@ -155,13 +127,12 @@ function survivorFacts({ target, seen, memory }: CheckedService): StatusParts["f
   const survivors = checkedSurvivors(target, seen, memory);
   const [newest] = survivors;
   if (newest === undefined) return [];
-  const voters = votersOf(seen).toSorted(inOrder);
-  const ends = survivors.map((s) => `${s.node.name} ends at ${logText(s)}`);
+  const voters = votersOf(seen).toSorted(compareNames);
+  const ends = survivors.map((survivor) => `${survivor.node.name} ends at ${logText(survivor)}`);
   const ranking = ["logs", `newest first: ${ends.join("; ")}`] as const;
-  return voters.length > 0 && voters.every((v) => survivors.some((s) => s.node.name === v)) ? [ranking] : [
-    ranking,
-    ["at risk", ["yellow", unreceivedWrites({ node: newest.node, survivors, voters })]],
-  ];
+  const hasSurvived = (voter: string): boolean => survivors.some(({ node }) => node.name === voter);
+  if (voters.length > 0 && voters.every(hasSurvived)) return [ranking];
+  return [ranking, ["at risk", ["yellow", unreceivedWrites({ node: newest.node, survivors, voters })]]];
 }
 
 function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusParts["facts"] {
@@ -169,13 +140,12 @@ function backupFacts(backups: BackupStatus | undefined, nowMs: number): StatusPa
   const age = (ms: number | undefined): string =>
     ms === undefined ? "none yet" : `${shortAge(Math.max(0, nowMs - ms) / 1000)} old`;
   const { newestMs, verifiedMs, copies } = backups;
-  const verified = verifiedMs === undefined
-    ? "not verified"
-    : verifiedMs === newestMs
-    ? "verified"
-    : `the newest verified backup is ${age(verifiedMs)}`;
+  const verification = (): string => {
+    if (verifiedMs === undefined) return "not verified";
+    return verifiedMs === newestMs ? "verified" : `the newest verified backup is ${age(verifiedMs)}`;
+  };
   return [
-    ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verified}`],
+    ["backup", newestMs === undefined ? age(newestMs) : `${age(newestMs)}, ${verification()}`],
     ...copies.map(({ url, takenMs }) => ["copy", `${age(takenMs)}, ${url}`] as const),
   ];
 }
@@ -194,66 +164,8 @@ function certificateFacts(seen: CheckedService["seen"], nowMs: number): StatusPa
 function readinessFacts({ readiness }: CheckedService, verbose: boolean): StatusParts["facts"] {
   if (readiness === undefined) return [];
   const failures = failuresIn(readiness);
-  const doubtful = new Set(problemsIn(readiness).flatMap((p) => p.neededFor));
+  const doubtful = new Set(problemsIn(readiness).flatMap((problem) => problem.neededFor));
   if (failures.length > 0) return [["ready", ["red", `no: ${emergencyNames(failures)} would fail`]]];
-  const proven = readiness.results.flatMap((r) => r.neededFor).filter((one) => !doubtful.has(one));
+  const proven = readiness.results.flatMap((result) => result.neededFor).filter((one) => !doubtful.has(one));
   return !verbose || proven.length === 0 ? [] : [["ready", `for ${emergencyNames([{ neededFor: proven }])}`]];
-}
-
-const nameOf = ({ node, name, id }: MemberStatus): string => node ?? (name || (id ?? ""));
-
-/** n2 comes before n10. */
-function inOrder(a: string, b: string): number {
-  const [x = "", y = ""] = [a, b].map((name) =>
-    name.replaceAll(/\d+/g, (digits) => digits.padStart(20, "0"))
-  );
-  return x < y ? -1 : x > y ? 1 : 0;
-}
-
-/** "1.2Gi", as Kubernetes writes it. */
-const shortBytes = (n: number): string => bytes(n).replace(" ", "").replace("iB", "i");
-
-/** "45s", "17m", "5h", "120d". */
-function shortAge(seconds: number): string {
-  const units = [["d", 86_400], ["h", 3600], ["m", 60]] as const;
-  const [unit, size] = units.find(([, one]) => seconds >= 2 * one) ?? ["s", 1];
-  return `${Math.floor(seconds / size)}${unit}`;
-}
-
-/** `known`: the member list was read, or there is no cluster yet. */
-function memberRow(member: MemberStatus, known: boolean, verbose: boolean): readonly Span[] {
-  const remarks = [
-    ...(member.recorded && member.name === "" ? ["never started"] : []),
-    ...(member.recorded ? [] : [known ? "not a member yet" : "unknown: no member list"]),
-    ...(member.node === undefined ? ["not in the config"] : []),
-    ...(member.diverged ? ["data has diverged"] : []),
-    ...(member.cannotWrite === undefined ? [] : ["cannot write"]),
-    ...(member.unproven === undefined ? [] : [`unproven: ${member.unproven}`]),
-    ...(member.desired || member.role === "observer" ? [] : ["to be removed"]),
-  ];
-  const sizes = [member.databaseBytes, member.quotaBytes].filter((n) => n !== undefined).map(shortBytes);
-  return [
-    nameOf(member),
-    ...(verbose
-      ? [
-        member.id === null
-          ? dash
-          : [member.id, member.name === "" || member.name === nameOf(member) ? "" : ` (${member.name})`].join(
-            "",
-          ),
-      ]
-      : []),
-    member.address ?? dash,
-    member.leader ? ["bold", "leader"] : member.role ?? dash,
-    member.maintenance
-      ? ["yellow", "maintenance"]
-      : member.recorded
-      ? [healthStyle[member.health], member.health]
-      : dash,
-    member.version ?? dash,
-    sizes.length === 0 ? dash : sizes.join("/"),
-    member.lag === undefined ? dash : String(member.lag),
-    member.uptimeSeconds === undefined ? dash : shortAge(member.uptimeSeconds),
-    ["yellow", remarks.join(", ")],
-  ];
 }

@@ -62,14 +62,15 @@ interface Bar extends Period {
   readonly detail: string | undefined;
 }
 
+function healthyState(role: MemberSpan["role"]): State {
+  if (role === undefined || role === "voter") return "healthy";
+  return role === "leader" ? "leader" : "learner";
+}
+
 const memberBar = ({ fromMs, toMs, health, role, version, evidence }: MemberSpan): Bar => ({
   fromMs,
   toMs,
-  state: health !== "healthy" || role === undefined || role === "voter"
-    ? health
-    : role === "leader"
-    ? "leader"
-    : "learner",
+  state: health === "healthy" ? healthyState(role) : health,
   detail: evidence ?? version,
 });
 const quorumBar = ({ fromMs, toMs, state, evidence }: QuorumSpan): Bar => ({
@@ -79,37 +80,41 @@ const quorumBar = ({ fromMs, toMs, state, evidence }: QuorumSpan): Bar => ({
   detail: evidence,
 });
 
-export const overlaps = (a: Period, b: Period): boolean => a.fromMs <= b.toMs && a.toMs >= b.fromMs;
+export const overlaps = (left: Period, right: Period): boolean =>
+  left.fromMs <= right.toMs && left.toMs >= right.fromMs;
 const within = <T extends Period>(spans: readonly T[], { fromMs, toMs }: Period): readonly T[] =>
   spans.filter((span) => span.fromMs <= toMs && span.toMs > fromMs);
 
 /** From a time to a position in percent. */
 type Scale = (ms: number) => number;
 const scaleOf = ({ fromMs, toMs }: Period) => scaleUtc([fromMs, toMs], [0, 100]).clamp(true);
-const percent = (n: number): string => `${Number(n.toFixed(2))}%`;
+const percent = (value: number): string => `${Number(value.toFixed(2))}%`;
 
 /** In percent; about two pixels. Things of one kind that are closer are drawn once, which limits the size of the page. */
 const GRAIN = 0.25;
 
 /** Joins the bars of a state that are too close to tell apart. */
-function joined(bars: readonly Bar[], x: Scale): readonly (Bar & { readonly parts: number })[] {
+function joined(bars: readonly Bar[], scale: Scale): readonly (Bar & { readonly parts: number })[] {
   const newest = new Map<State, number>();
   const all: (Bar & { readonly parts: number })[] = [];
   for (const bar of bars) {
     const at = newest.get(bar.state) ?? -1;
     const last = all[at];
-    if (last !== undefined && x(bar.fromMs) - x(last.toMs) < GRAIN) {
+    if (last !== undefined && scale(bar.fromMs) - scale(last.toMs) < GRAIN) {
       all[at] = { ...last, toMs: bar.toMs, parts: last.parts + 1 };
-    } else newest.set(bar.state, all.push({ ...bar, parts: 1 }) - 1);
+    } else {
+      newest.set(bar.state, all.length);
+      all.push({ ...bar, parts: 1 });
+    }
   }
-  return all.toSorted((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
+  return all.toSorted((left, right) => ORDER.indexOf(left.state) - ORDER.indexOf(right.state));
 }
 
-const place = ({ fromMs, toMs }: Period, x: Scale): string =>
-  `style="left:${percent(x(fromMs))};width:${percent(x(toMs) - x(fromMs))}"`;
+const place = ({ fromMs, toMs }: Period, scale: Scale): string =>
+  `style="left:${percent(scale(fromMs))};width:${percent(scale(toMs) - scale(fromMs))}"`;
 
-const barsHtml = (bars: readonly Bar[], x: Scale): string =>
-  joined(bars, x).map((bar) => {
+const barsHtml = (bars: readonly Bar[], scale: Scale): string =>
+  joined(bars, scale).map((bar) => {
     const word = STATES[bar.state];
     const detail = bar.parts > 1 ? ", with changes in between" : ` (${duration(bar.toMs - bar.fromMs)})`;
     const title = `${word}: ${periodText(bar)}${detail}${
@@ -119,15 +124,15 @@ const barsHtml = (bars: readonly Bar[], x: Scale): string =>
     const label = ["healthy", "full"].includes(bar.state)
       ? ""
       : `<b class="${word.length > 9 ? "long" : "short"}">${word}</b>`;
-    return `<i class="bar ${bar.state}" ${place(bar, x)} title="${escaped(title)}">${label}</i>`;
+    return `<i class="bar ${bar.state}" ${place(bar, scale)} title="${escaped(title)}">${label}</i>`;
   }).join("");
 
-function marksHtml(marks: readonly Mark[], x: Scale): string {
-  const places = Map.groupBy(marks, (mark) => `${signOf(mark)} ${Math.round(x(mark.atMs) / GRAIN / 4)}`);
+function marksHtml(marks: readonly Mark[], scale: Scale): string {
+  const places = Map.groupBy(marks, (mark) => `${signOf(mark)} ${Math.round(scale(mark.atMs) / GRAIN / 4)}`);
   return [...places.values()].flatMap(([mark, ...more]) => {
     if (mark === undefined) return [];
     const title = `${timeOf(mark.atMs)}: ${mark.text}${more.length === 0 ? "" : `, and ${more.length} more`}`;
-    return `<i class="mark" style="left:${percent(x(mark.atMs))}" title="${escaped(title)}">${
+    return `<i class="mark" style="left:${percent(scale(mark.atMs))}" title="${escaped(title)}">${
       signHtml(mark)
     }</i>`;
   }).join("");
@@ -144,16 +149,16 @@ interface Flag {
 const SAME_FLAG = 2.5;
 const FLAG_WIDTH = 15;
 
-function flagsHtml(flags: readonly Flag[], x: Scale): string {
+function flagsHtml(flags: readonly Flag[], scale: Scale): string {
   const groups: { readonly first: Flag; last: Flag }[] = [];
   for (const flag of flags) {
     const group = groups.at(-1);
-    if (group !== undefined && x(flag.atMs) - x(group.first.atMs) < SAME_FLAG) group.last = flag;
+    if (group !== undefined && scale(flag.atMs) - scale(group.first.atMs) < SAME_FLAG) group.last = flag;
     else groups.push({ first: flag, last: flag });
   }
   const ends: number[] = [];
   const links = groups.map(({ first, last }) => {
-    const left = x(first.atMs);
+    const left = scale(first.atMs);
     const free = ends.findIndex((end) => end <= left);
     const row = free < 0 ? ends.length : free;
     ends[row] = left + FLAG_WIDTH;
@@ -167,20 +172,22 @@ function flagsHtml(flags: readonly Flag[], x: Scale): string {
 }
 
 function axisOf(period: Period): { readonly grid: string; readonly labels: string } {
-  const x = scaleOf(period);
+  const scale = scaleOf(period);
   // A label at the very edge would leave the chart.
-  const ticks = x.ticks(6).map(Number).filter((ms) => ms % 1000 === 0 && x(ms) > 3 && x(ms) < 97);
+  const ticks = scale.ticks(6).map(Number).filter((ms) => ms % 1000 === 0 && scale(ms) > 3 && scale(ms) < 97);
   const hasSeconds = ticks.some((ms) => ms % 60_000 !== 0);
   const text = (ms: number): string =>
     ms % 86_400_000 === 0 && !hasSeconds
-      ? x.tickFormat(0, "%b %-d")(new Date(ms))
+      ? scale.tickFormat(0, "%b %-d")(new Date(ms))
       : clockOf(ms).slice(0, hasSeconds ? 8 : 5);
   // A phone has room for about three labels.
   const every = Math.ceil(ticks.length / 3);
   return {
-    grid: ticks.map((ms) => `<i class="rule" style="left:${percent(x(ms))}"></i>`).join(""),
-    labels: ticks.map((ms, i) =>
-      `<i class="tick${i % every === 0 ? "" : " minor"}" style="left:${percent(x(ms))}">${text(ms)}</i>`
+    grid: ticks.map((ms) => `<i class="rule" style="left:${percent(scale(ms))}"></i>`).join(""),
+    labels: ticks.map((ms, index) =>
+      `<i class="tick${index % every === 0 ? "" : " minor"}" style="left:${percent(scale(ms))}">${
+        text(ms)
+      }</i>`
     ).join(""),
   };
 }
@@ -194,28 +201,32 @@ function contentOf(history: History, period: Period) {
     quorum: within(history.quorum, period).map(quorumBar),
     lanes: history.lanes.map(({ member, spans }) => ({ member, bars: within(spans, period).map(memberBar) }))
       .filter(({ bars }) => bars.length > 0),
-    marks: history.marks.filter((m) => m.atMs >= period.fromMs && m.atMs <= period.toMs && signOf(m)),
+    marks: history.marks.filter((mark) =>
+      mark.atMs >= period.fromMs && mark.atMs <= period.toMs && signOf(mark)
+    ),
   };
 }
 
+function rowOf({ kind }: Mark): string {
+  if (kind === "backup") return "Backups";
+  return kind === "change" ? "Changes" : "Events";
+}
+
 export function chartHtml(history: History, period: Period, flags: readonly Flag[] = []): string {
-  const x = scaleOf(period);
+  const scale = scaleOf(period);
   const { grid, labels } = axisOf(period);
   const { quorum, lanes, marks } = contentOf(history, period);
-  const bands = joined(quorum.filter(({ state }) => state === "lost"), x)
-    .map((bar) => `<i class="band" ${place(bar, x)}></i>`);
-  const rows = Map.groupBy(
-    marks,
-    ({ kind }) => kind === "backup" ? "Backups" : kind === "change" ? "Changes" : "Events",
-  );
+  const bands = joined(quorum.filter(({ state }) => state === "lost"), scale)
+    .map((bar) => `<i class="band" ${place(bar, scale)}></i>`);
+  const rows = Map.groupBy(marks, rowOf);
   return [
     `<div class="chart">\n`,
-    flags.length === 0 ? "" : flagsHtml(flags, x),
+    flags.length === 0 ? "" : flagsHtml(flags, scale),
     `<div class="plot"><div class="behind">${grid}${bands.join("")}</div>\n`,
-    laneHtml("Quorum", barsHtml(quorum, x), "whole"),
-    ...lanes.map(({ member, bars }) => laneHtml(member, barsHtml(bars, x), "member")),
+    laneHtml("Quorum", barsHtml(quorum, scale), "whole"),
+    ...lanes.map(({ member, bars }) => laneHtml(member, barsHtml(bars, scale), "member")),
     ...(["Changes", "Backups", "Events"] as const).map((name) =>
-      rows.has(name) ? laneHtml(name, marksHtml(rows.get(name) ?? [], x), "marks") : ""
+      rows.has(name) ? laneHtml(name, marksHtml(rows.get(name) ?? [], scale), "marks") : ""
     ),
     `</div>${laneHtml("UTC", labels, "axis")}</div>\n`,
   ].join("");

@@ -63,10 +63,9 @@ export function pathsHtml(matrix: PathMatrix): string {
     const cell = cellOf(matrix, from, to);
     if (cell === undefined || from === to) return `<td class="dim">–</td>`;
     const { resolved, ...rest } = cell;
-    const isFaulty = faultOf(cell) !== undefined;
-    return `<td${isFaulty ? ' class="fault"' : ""}>${isFaulty ? "✕" : isAnswered(cell) ? "✓" : "?"} ${
-      spanHtml(pathCellText(resolved === common.get(to) ? rest : cell))
-    }</td>`;
+    const text = spanHtml(pathCellText(resolved === common.get(to) ? rest : cell));
+    if (faultOf(cell) !== undefined) return `<td class="fault">✕ ${text}</td>`;
+    return `<td>${isAnswered(cell) ? "✓" : "?"} ${text}</td>`;
   };
   const heading = matrix.nodes.map((to) =>
     `<th>to ${escaped(to)}<small>${escaped(common.get(to) ?? "")}</small></th>`

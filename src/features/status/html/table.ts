@@ -5,7 +5,7 @@
  */
 import { escaped, spanHtml } from "../../../report/html.ts";
 import { plainText } from "../../../report/lines.ts";
-import type { Table } from "../text.ts";
+import type { Table } from "../tables.ts";
 
 /** The cells of `rows` are HTML. */
 export function gridHtml(

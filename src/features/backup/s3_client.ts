@@ -1,0 +1,199 @@
+/**
+ * Sends requests to an S3 bucket. Each is signed with the SHA-256 and the MD5 of its body, so the server rejects a damaged part.
+ *
+ * @module
+ */
+import { AwsV4Signer } from "aws4fetch";
+import { createHash } from "node:crypto";
+import type { CopyTarget } from "../../model/backup_policy.ts";
+import { reasonOf } from "../../state/state_error.ts";
+import type { Sink } from "./chunks.ts";
+import { release, uncopied } from "./transfer_memory.ts";
+
+/** S3 takes 10,000 parts, so a copy may have 48 GiB. */
+export const PART_BYTES = 5 * 1024 ** 2;
+const TRIES = 3;
+/** A request fails if a part, or the next chunk of a download, takes longer. */
+export const STALL_MS = 120_000;
+
+export type S3Body = Uint8Array<ArrayBuffer>;
+export type S3Query = Readonly<Record<string, string>>;
+
+export interface S3Call {
+  readonly method: "GET" | "PUT" | "POST" | "DELETE";
+  readonly key: string;
+  readonly query?: S3Query;
+  readonly body?: S3Body;
+  /** The offset of the only part to read. */
+  readonly from?: number;
+  /** Replaces the signal to stop. */
+  readonly signal?: AbortSignal;
+}
+
+/** An error that a retry does not fix. */
+export class Rejected extends Error {
+  constructor(message: string, readonly status: number) {
+    super(message);
+  }
+}
+
+export interface S3Client {
+  readonly host: string;
+  /** One attempt. `sink` gets the body of a successful answer. */
+  send(call: S3Call, sink: Sink): Promise<Headers>;
+  /** Retries a failed attempt, and returns the body as text. */
+  request(call: S3Call): Promise<{ readonly headers: Headers; readonly text: string }>;
+  /** Reads `length` bytes at `call.from` into the buffer, with retries. */
+  readPart(call: S3Call, buffer: S3Body, length: number): Promise<S3Body>;
+  close(): void;
+}
+
+export async function s3Client(target: CopyTarget, stop?: AbortSignal): Promise<S3Client> {
+  const { hostname: name } = new URL(target.url);
+  // AWS's certificate covers only one label in front of its host name.
+  const { pathStyle = target.endpoint !== undefined || name.includes(".") } = target;
+  const { region = Deno.env.get("AWS_REGION") || "us-east-1" } = target;
+  const { protocol, host } = new URL(target.endpoint ?? `https://s3.${region}.amazonaws.com`);
+  const base = pathStyle ? `${protocol}//${host}/${name}/` : `${protocol}//${name}.${host}/`;
+  const credentials = await credentialsOf(target);
+  const client = Deno.createHttpClient(
+    target.ca === undefined ? {} : { caCerts: [await readSetting(target.ca)] },
+  );
+
+  async function send(
+    { method, key, query, body, from, signal = stop }: S3Call,
+    sink: Sink,
+  ): Promise<Headers> {
+    const { url, headers } = await new AwsV4Signer({
+      ...credentials,
+      method,
+      region,
+      service: "s3",
+      url: `${base}${key.split("/").map(encodeURIComponent).join("/")}?${new URLSearchParams(query)}`,
+      headers: {
+        "x-amz-content-sha256": createHash("sha256").update(body ?? "").digest("hex"),
+        // With Object Lock retention, AWS and B2 reject an object or a part without it. SeaweedFS 4.18 checks no other hash.
+        ...body && { "content-md5": createHash("md5").update(body).digest("base64") },
+        ...from !== undefined && { range: `bytes=${from}-${from + PART_BYTES - 1}` },
+      },
+    }).sign();
+    const stalled = new AbortController();
+    const startStallTimer = () =>
+      setTimeout(() => stalled.abort(new Error(`no answer in ${STALL_MS / 1000} s`)), STALL_MS);
+    let timer = startStallTimer();
+    try {
+      const response = await fetch(url, {
+        method,
+        headers,
+        body: body === undefined ? null : uncopied(body),
+        client,
+        signal: AbortSignal.any([stalled.signal, ...signal ? [signal] : []]),
+        redirect: "manual",
+      })
+        .catch((error: Error) => {
+          const why = error.cause instanceof Error ? error.cause.message : error.message;
+          throw new Error(`cannot reach ${host}: ${why.replace(/^error sending request.*?\): /, "")}`);
+        });
+      if (!response.ok) throw await errorOf(response, host, region);
+      for await (const chunk of response.body ?? []) {
+        clearTimeout(timer);
+        await sink(chunk);
+        release(chunk);
+        timer = startStallTimer();
+      }
+      return response.headers;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  async function retried<T>({ signal = stop }: S3Call, attempt: () => Promise<T>): Promise<T> {
+    for (let tries = 1;; tries++) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (error instanceof Rejected || tries === TRIES || signal?.aborted) throw error;
+        await new Promise((resolve) => setTimeout(resolve, 500 * tries));
+      }
+    }
+  }
+
+  const request = (call: S3Call) =>
+    retried(call, async () => {
+      const decoder = new TextDecoder();
+      let text = "";
+      const headers = await send(call, (chunk) => void (text += decoder.decode(chunk, { stream: true })));
+      // The completion of an upload may fail after the status 200 was sent.
+      if (text.includes("<Error>")) throw new Error(`${host} answered ${valuesOf("Code", text)[0]}`);
+      return { headers, text };
+    });
+
+  const readPart = (call: S3Call, buffer: S3Body, length: number): Promise<S3Body> =>
+    retried(call, async () => {
+      let filled = 0;
+      const wrongSize = () => new Error(`${host} did not send the ${length} bytes at offset ${call.from}`);
+      await send(call, (chunk) => {
+        if (filled + chunk.length > length) throw wrongSize();
+        buffer.set(chunk, filled);
+        filled += chunk.length;
+      });
+      if (filled < length) throw wrongSize();
+      return buffer.subarray(0, length);
+    });
+
+  return { host, send, request, readPart, close: () => client.close() };
+}
+
+/** Quotes only the error code and the region: the rest of the answer may repeat the access key and the session token. */
+async function errorOf(response: Response, host: string, region: string): Promise<Error> {
+  const { status, headers } = response;
+  const text = await response.text();
+  const [code = ""] = valuesOf("Code", text);
+  const why = `${host} answered ${status} ${code}`.trim();
+  // RequestTimeout comes with the status 400.
+  if (status >= 500 || [408, 429].includes(status) || code === "RequestTimeout") return new Error(why);
+  const bucketRegion = /^[\w-]+$/.exec(
+    headers.get("x-amz-bucket-region") ?? valuesOf("Region", text)[0] ?? "",
+  )?.[0];
+  const isWrongRegion = bucketRegion === undefined
+    ? ["PermanentRedirect", "AuthorizationHeaderMalformed"].includes(code)
+    : bucketRegion !== region;
+  if (isWrongRegion) {
+    const fix = `Set \`region\` of this target to ${bucketRegion ?? "the bucket's region"}`;
+    return new Rejected(`${why}: the request was for the region ${region}. ${fix}`, status);
+  }
+  const hint = status === 403 ? ": check the credentials, their permissions, and this machine's clock" : "";
+  return new Rejected(why + hint, status);
+}
+
+/** The names and tokens that are read here contain no markup. */
+export const valuesOf = (tag: string, xml: string): readonly string[] =>
+  [...xml.matchAll(new RegExp(`<${tag}>([^<]*)</${tag}>`, "g"))].map(([, value = ""]) =>
+    value.replaceAll("&amp;", "&")
+  );
+
+const readSetting = (path: string): Promise<string> =>
+  Deno.readTextFile(path.replace(/^~(?=\/)/, Deno.env.get("HOME") ?? "~")).catch((error) => {
+    throw new Error(`cannot read ${path}: ${reasonOf(error, "read")}`);
+  });
+
+/** The file has lines of `NAME=VALUE` with the names of the variables, in either case. Of AWS's own file, the default profile counts. */
+async function credentialsOf({ credentialsFile }: CopyTarget) {
+  const sections = credentialsFile === undefined
+    ? undefined
+    : (await readSetting(credentialsFile)).split(/^(?=\[)/m);
+  const text = sections?.find((one) => one.startsWith("[default]")) ?? sections?.[0];
+  const value = (name: string): string | undefined =>
+    text === undefined
+      ? Deno.env.get(name)?.trim()
+      : new RegExp(`^[ \\t]*(?:export +)?${name}[ \\t]*=[ \\t]*["']?([^\\s"']+)`, "im").exec(text)?.[1];
+  const accessKeyId = value("AWS_ACCESS_KEY_ID");
+  const secretAccessKey = value("AWS_SECRET_ACCESS_KEY");
+  const sessionToken = value("AWS_SESSION_TOKEN");
+  // The error of an invalid header would quote its value.
+  if (!accessKeyId || !secretAccessKey || /[^!-~]/.test(`${accessKeyId}${sessionToken ?? ""}`)) {
+    const place = credentialsFile ?? "the environment, or in a credentialsFile";
+    throw new Error(`no valid credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ${place}`);
+  }
+  return { accessKeyId, secretAccessKey, ...sessionToken && { sessionToken } };
+}

@@ -97,6 +97,7 @@ start_awk() (
 	function readFile(path,   line, name, value) {
 		for (unread = ""; (getline line <path) > 0; unread = unread line "\n") sub(/\r$/, "", line)
 		close(path)
+		gsub(/\r/, "\n", unread)
 		do {
 			if (unread ~ /^[ \t]*[#;][^\n]*\\\n/ && continuesComments()) take("([^\n\\\\]|\\\\.)*")
 			if (!take("[ \t]*[A-Za-z_][A-Za-z0-9_]*[ \t]*=")) continue

@@ -3,6 +3,7 @@ export const ENVIRONMENT_SAMPLES: readonly { form: string; text: string; value: 
   { form: "blanks around the name and the value", text: "  A = b c \t", value: "b c" },
   { form: "an empty value", text: "A=\nB=1", value: "" },
   { form: "two assignments and CRLF", text: "A=1\r\n\r\nA=2\r", value: "2" },
+  { form: "lines that end with CR", text: "B=1\rA=2\r", value: "2" },
   { form: "comments", text: "# it's A=1\nA=2\n;A=3", value: "2" },
   { form: "a hash after the value", text: "A=1 # one", value: "1 # one" },
   { form: "export", text: "export A=1", value: undefined },

@@ -42,12 +42,9 @@ type Variables = ReadonlyMap<string, string>;
 export function readTold(asks: Asks, options: EtcdOptions): NodeReading["settings"] {
   const { env, told, unit, forced, nested } = asks;
   const { envFile } = options;
-  const file = env?.code === 0
-    ? readEnvFile(env.out)
-    : env !== undefined && /: No such file or directory\s*$/.test(env.err)
-    ? {}
-    : undefined;
-  if (file === undefined) return undefined;
+  const isMissing = /: No such file or directory\s*$/.test(env?.err ?? "");
+  if (env?.code !== 0 && !isMissing) return undefined;
+  const file = readEnvFile(outputOf(env) ?? "");
   const isRunning = outputOf(told)?.split("\n")[0] === "process";
   const said = new Map(assignmentsIn(told));
   const now = ([key, value]: Pair): readonly Pair[] => {

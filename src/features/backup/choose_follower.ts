@@ -35,7 +35,8 @@ export function backupChange(
         ? [{ member, node }]
         : [];
     });
-  const source = candidates[(readRecord(backups).backup.failure?.count ?? 0) % candidates.length];
+  const failures = readRecord(backups).backup.failure?.count ?? 0;
+  const source = candidates[failures % candidates.length];
   return source && { case: "task", task: BACKUP, ...source, why: "a backup is due", disturbs: false };
 }
 

@@ -37,9 +37,12 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
   const verified = all.find((one) => one.verified);
   const timeOf = (name: string | undefined) => name === undefined ? undefined : takenMs(name);
   const newestMs = timeOf(newest?.name);
-  const mayTry = ({ failure }: Progress = {}): boolean =>
-    everyMs < Infinity && (failure === undefined || nowMs < failure.lastMs ||
-      nowMs - failure.lastMs >= Math.min(backoffMs(failure.count), everyMs));
+  const mayTry = ({ failure }: Progress = {}): boolean => {
+    if (everyMs === Infinity) return false;
+    if (failure === undefined) return true;
+    const wasClockSetBack = nowMs < failure.lastMs;
+    return wasClockSetBack || nowMs - failure.lastMs >= Math.min(backoffMs(failure.count), everyMs);
+  };
   const problem = (
     { sinceMs, failure }: Progress,
     goodMs: number | undefined,

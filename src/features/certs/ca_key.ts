@@ -6,7 +6,7 @@
 import { createPrivateKey, type KeyObject } from "node:crypto";
 import type { Certificate } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { readText } from "./signer.ts";
+import { readText } from "./ca_file.ts";
 
 const CURVES: Readonly<Record<string, readonly [curve: string, hash: string]>> = {
   prime256v1: ["P-256", "SHA-256"],

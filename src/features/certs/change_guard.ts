@@ -69,11 +69,11 @@ function outdatedIn(run: ManagedRun, inventories: readonly Inventory[]): readonl
 
 /** Open connections outlast an expiry, but an expired certificate at either end prevents new ones. */
 function besideExpiredLeader(run: ManagedRun, joiner: HostNode, seen: Observation): Refusal | undefined {
-  const c = run.service.certificates;
+  const certificates = run.service.certificates;
   const leader = seen.members.find((m) => m.leader)?.node;
   const expired = inventoriesIn(run, seen).find((one) =>
     one.running && leader === one.node.name &&
-    Math.min(filesEnd(c, one), loadedUntil(c, one)) <= run.outside.clock.wall()
+    Math.min(filesEnd(certificates, one), loadedUntil(certificates, one)) <= run.outside.clock.wall()
   )?.node.name;
   return expired === undefined ? undefined : {
     rule: "S7",

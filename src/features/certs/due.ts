@@ -17,7 +17,7 @@ import { type ManagedRun, situationOf } from "./situation.ts";
 
 export interface Due {
   /** As it is after `marks`. Undefined if the signer cannot be read, or the requested phase is not allowed yet. */
-  readonly s?: Situation;
+  readonly situation?: Situation;
   /** They record the requested phase of a rotation before any file changes. One such mark is enough to resume. */
   readonly marks: readonly CertificateStep[];
   readonly nodes: readonly NodeWork[];
@@ -29,22 +29,24 @@ export interface Due {
 export function dueOn(run: ManagedRun, seen: Observation, inventories = inventoriesIn(run, seen)): Due {
   try {
     const found = situationOf(run, inventories, seen);
-    const { request, certificates: c } = found;
+    const { request, certificates } = found;
     const rotation = request === undefined || request === "renew" ? undefined : allow(found, request, seen);
-    const s = rotation ? { ...found, inventories: inventories.map((one) => ({ ...one, rotation })) } : found;
+    const situation = rotation
+      ? { ...found, inventories: inventories.map((one) => ({ ...one, rotation })) }
+      : found;
     const marks = inventories.flatMap(({ node, rotation: own }) =>
       rotation === undefined || (own && rotationLine(own) === rotationLine(rotation)) ? [] : certificateStep(
         `mark-rotation:${node.name}`,
         node,
         `record the ${rotation.phase} phase of the CA rotation on ${node.name}`,
-        { do: "run", command: rotationMark(s.service, rotation) },
+        { do: "run", command: rotationMark(situation.service, rotation) },
       )
     );
-    const work = workOf(s);
-    const expired = s.inventories.filter((one) =>
-      needsRestart(c, work.nodes, one) && loadedUntil(c, one) <= s.nowMs
+    const work = workOf(situation);
+    const expired = situation.inventories.filter((one) =>
+      needsRestart(certificates, work.nodes, one) && loadedUntil(certificates, one) <= situation.nowMs
     );
-    return { s, marks, ...work, expired: expired.map(({ node }) => node) };
+    return { situation, marks, ...work, expired: expired.map(({ node }) => node) };
   } catch (error) {
     return { marks: [], nodes: [], expired: [], refusals: [refusalOf(error)] };
   }

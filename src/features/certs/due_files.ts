@@ -28,7 +28,7 @@ import {
   type Rotation,
 } from "./inventory.ts";
 import { sharesAlike } from "./node_paths.ts";
-import type { Authority } from "./signer.ts";
+import type { Authority } from "./authority.ts";
 
 /** New files that were taken back are not tried again for this long, unless the old ones have expired. */
 const HOLD_MS = 3_600_000;
@@ -119,7 +119,7 @@ export function workOf(situation: Situation): Work {
   };
 }
 
-const no = (evidence: string, unblock: string): Refusal => ({
+const configRefusal = (evidence: string, unblock: string): Refusal => ({
   rule: "config",
   evidence,
   unblock,
@@ -134,19 +134,19 @@ export function wrongOptions(certificates: Certificates, issue: Issue): Refusal 
     bundlesOf(certificates).some((path) => path === cert || path === key)
   );
   if (certificates.leaves.length === 0) {
-    return no(
+    return configRefusal(
       "options.tls.issue is set, but the options name no certificate files",
       "add the absolute paths of the key and of the CA to the options; see docs/certificates.md",
     );
   }
   if (shared !== undefined) {
-    return no(
+    return configRefusal(
       `${shared.cert} holds both a certificate and the trusted CAs`,
       "put the trusted CAs into a separate file",
     );
   }
   if ((issue.renewBefore ?? 0) >= issue.lifetime) {
-    return no(
+    return configRefusal(
       "options.tls.issue.renewBefore must be shorter than options.tls.issue.lifetime",
       "shorten renewBefore",
     );
@@ -158,110 +158,152 @@ const wrongConfig = ({ certificates, issue, signer, nowMs }: Situation): Refusal
   wrongOptions(certificates, issue) ??
     (endOf(signer.cas) > nowMs
       ? undefined
-      : no(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
+      : configRefusal(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
 
 /** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
 function lagging(situation: Situation, rotation: Rotation): readonly string[] {
-  const { certificates: c, signer, inventories, nowMs } = situation;
+  const { certificates, signer, inventories, nowMs } = situation;
   const late = inventories.filter((one) =>
-    one.running && loadedUntil(c, one) > nowMs && !signer.anchors.every((ca) => hasLoaded(c, one, ca))
+    one.running && loadedUntil(certificates, one) > nowMs &&
+    !signer.anchors.every((ca) => hasLoaded(certificates, one, ca))
   );
   // A later phase is allowed only after all members have completed this one.
   return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? situation.unreadMembers : []];
 }
 
 function workOn(situation: Situation, on: Inventory): NodeWork {
-  const { service, certificates, signer, nowMs } = situation;
-  const refused = (evidence: string, unblock: string): NodeWork => (
-    { on, bundles: [], renewals: [], refusal: no(evidence, unblock) }
-  );
-  if (on.own !== undefined && !sharesAlike(certificates, on.own.certificates)) {
-    return refused(
-      "two TLS options share one file on some nodes, but name separate files on other nodes",
-      "make those options share a file either on all nodes or on none; the file names may differ between nodes",
-    );
-  }
-  const unknown = bundlesOf(certificates).find((path) =>
-    !situation.inventories.some(({ files }) => files.has(path))
-  );
-  if (unknown !== undefined && situation.unreadNodes.length > 0) {
-    return refused(
-      `it is unknown which CAs the cluster trusts: ${unknown} cannot be read on ${
-        situation.unreadNodes.join(", ")
-      }`,
-      "see `quorate hosts`; the next run continues",
-    );
-  }
+  const { certificates } = situation;
   const rotation = rotationOf(situation);
   const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(situation, on, path, rotation) ?? []);
-  const next = (path: string) => bundles.find((one) => one.path === path)?.cas ?? on.files.get(path) ?? [];
-  const signerRoots = (path: string) => rootsOf(signer.cas, next(path)).filter(({ until }) => until > nowMs);
-  const isKnown = signer.cas.length > 0;
-  const untrusting = bundlesOf(certificates).find((path) => isKnown && signerRoots(path).length === 0);
-  if (untrusting !== undefined) {
-    return refused(
-      `the CA file ${untrusting} does not trust ${signer.name}`,
-      `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
-    );
-  }
+  const obstacle = differentSharing(situation, on) ?? unknownTrust(situation) ??
+    untrustedSigner(situation, { on, bundles });
+  if (obstacle !== undefined) return refusedWork(on, obstacle);
+
   const renewals = leavesOf(certificates).flatMap((leaf) =>
-    renewalOf(situation, on, leaf, next(leaf.ca)) ?? []
+    renewalOf(situation, on, leaf, nextCas({ on, bundles }, leaf.ca)) ?? []
   );
   const work = { on, bundles, renewals };
-  const late =
-    rotation !== undefined && (isUrgent(work) || (renewals.length > 0 && rotation.phase !== "trust"))
-      ? lagging(situation, rotation)
-      : [];
-  if (late.length > 0) {
-    const refusal = no(
-      `${late.join(", ")} may not have loaded the new CA yet`,
-      "run `quorate apply` again after the members have restarted. Quorate restarts them only while all members are healthy. If a member is unhealthy, set options.tls.issue back to the old CA until that member is repaired",
-    );
-    return {
-      ...work,
-      renewals: [],
-      refusal: { ...refusal, reason: { kind: "newCaNotLoaded" }, preconditions: [{ kind: "serviceWorks" }] },
-    };
-  }
+  const notLoaded = newCaNotLoaded(situation, work);
+  if (notLoaded !== undefined) return { ...work, renewals: [], refusal: notLoaded };
   if (isUrgent(work)) return work;
-  const reverted = renewals.find(({ leaf }) =>
-    on.former.filter((id) => id === on.files.get(leaf.cert)?.[0]?.id).length >= 2
+
+  const isUnattended = situation.request === undefined;
+  const setback = isUnattended
+    ? revertedByOtherTool(situation, work) ?? recentFailure(situation, work)
+    : undefined;
+  return setback === undefined ? limitedBySigner(situation, work) : refusedWork(on, setback);
+}
+
+const refusedWork = (on: Inventory, refusal: Refusal): NodeWork => ({
+  on,
+  bundles: [],
+  renewals: [],
+  refusal,
+});
+
+type BundleWork = Pick<NodeWork, "on" | "bundles">;
+
+/** The CAs that a file will have after this work. */
+const nextCas = ({ on, bundles }: BundleWork, path: string): readonly Certificate[] =>
+  bundles.find((bundle) => bundle.path === path)?.cas ?? on.files.get(path) ?? [];
+
+/** The valid CAs through which that file will trust the signer. */
+const signerRoots = ({ signer, nowMs }: Situation, work: BundleWork, path: string): readonly Certificate[] =>
+  rootsOf(signer.cas, nextCas(work, path)).filter(({ until }) => until > nowMs);
+
+/** An operator has confirmed that the clients trust the new CA. */
+const isPastTrustPhase = (situation: Situation): boolean =>
+  (rotationOf(situation)?.phase ?? "trust") !== "trust";
+
+function differentSharing({ certificates }: Situation, { own }: Inventory): Refusal | undefined {
+  if (own === undefined || sharesAlike(certificates, own.certificates)) return undefined;
+  return configRefusal(
+    "two TLS options share one file on some nodes, but name separate files on other nodes",
+    "make those options share a file either on all nodes or on none; the file names may differ between nodes",
   );
-  if (reverted !== undefined && situation.request === undefined) {
-    return refused(
-      `Quorate has replaced ${
-        pathOn(on, reverted.leaf.cert)
-      } twice, and another tool has put the former certificate back each time: ${reverted.why}`,
-      `let that tool issue the certificates, and remove options.tls.issue; or stop it from copying that file, and run \`quorate certs renew ${service}\``,
-    );
-  }
-  const failed = situation.inventories.find(({ failedMs = -Infinity }) =>
-    Math.abs(nowMs - failedMs) < HOLD_MS
+}
+
+function unknownTrust({ certificates, inventories, unreadNodes }: Situation): Refusal | undefined {
+  const unseen = bundlesOf(certificates).find((path) => !inventories.some(({ files }) => files.has(path)));
+  if (unseen === undefined || unreadNodes.length === 0) return undefined;
+  return configRefusal(
+    `it is unknown which CAs the cluster trusts: ${unseen} cannot be read on ${unreadNodes.join(", ")}`,
+    "see `quorate hosts`; the next run continues",
   );
-  if (failed !== undefined && situation.request === undefined && bundles.length + renewals.length > 0) {
-    return refused(
-      `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
-      `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
-    );
-  }
-  for (const { leaf } of isKnown ? renewals : []) {
-    const path = pathOf(on.files.get(leaf.cert) ?? []);
-    if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path, signerRoots(leaf.ca)).length === 0) {
-      // Trust is extended first, also where a certificate is due.
-      if (bundles.length > 0 || (situation.request ?? "renew") !== "renew") return { ...work, renewals: [] };
-      return refused(
-        `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`,
-        rotation === undefined
-          ? `begin to replace the CA: ${rotate(service)}`
-          : `once all clients trust that CA, run \`quorate certs rotate ${service} reissue --clients-ready\``,
-      );
+}
+
+function untrustedSigner(situation: Situation, work: BundleWork): Refusal | undefined {
+  const { service, certificates, signer } = situation;
+  if (signer.cas.length === 0) return undefined;
+  const file = bundlesOf(certificates).find((path) => signerRoots(situation, work, path).length === 0);
+  if (file === undefined) return undefined;
+  return configRefusal(
+    `the CA file ${file} does not trust ${signer.name}`,
+    `set the cluster's current CA in options.tls.issue, or start a CA rotation: ${rotate(service)}`,
+  );
+}
+
+function newCaNotLoaded(situation: Situation, work: NodeWork): Refusal | undefined {
+  const rotation = rotationOf(situation);
+  const issuesNow = isUrgent(work) || (work.renewals.length > 0 && isPastTrustPhase(situation));
+  if (rotation === undefined || !issuesNow) return undefined;
+  const late = lagging(situation, rotation);
+  if (late.length === 0) return undefined;
+  const refusal = configRefusal(
+    `${late.join(", ")} may not have loaded the new CA yet`,
+    "run `quorate apply` again after the members have restarted. Quorate restarts them only while all members are healthy. If a member is unhealthy, set options.tls.issue back to the old CA until that member is repaired",
+  );
+  return { ...refusal, reason: { kind: "newCaNotLoaded" }, preconditions: [{ kind: "serviceWorks" }] };
+}
+
+function revertedByOtherTool({ service }: Situation, { on, renewals }: NodeWork): Refusal | undefined {
+  const timesReplaced = ({ cert }: Leaf): number =>
+    on.former.filter((id) => id === on.files.get(cert)?.[0]?.id).length;
+  const reverted = renewals.find(({ leaf }) => timesReplaced(leaf) >= 2);
+  if (reverted === undefined) return undefined;
+  const path = pathOn(on, reverted.leaf.cert);
+  return configRefusal(
+    `Quorate has replaced ${path} twice, and another tool has put the former certificate back each time: ${reverted.why}`,
+    `let that tool issue the certificates, and remove options.tls.issue; or stop it from copying that file, and run \`quorate certs renew ${service}\``,
+  );
+}
+
+function recentFailure(
+  { service, inventories, nowMs }: Situation,
+  { bundles, renewals }: NodeWork,
+): Refusal | undefined {
+  const failed = inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
+  if (failed === undefined || bundles.length + renewals.length === 0) return undefined;
+  return configRefusal(
+    `the new TLS files failed their test on ${failed.node.name}, and the old ones were put back`,
+    `see \`quorate journal\` for the cause; \`quorate certs renew ${service}\` tries again now. Otherwise, \`quorate apply\` tries again after an hour`,
+  );
+}
+
+/** Holds back renewals that clients might not trust yet, and those that the signer cannot extend. */
+function limitedBySigner(situation: Situation, work: NodeWork): NodeWork {
+  const { service, signer, request } = situation;
+  const { on, bundles, renewals } = work;
+  if (signer.cas.length === 0) return work;
+  for (const { leaf } of renewals) {
+    const chain = pathOf(on.files.get(leaf.cert) ?? []);
+    const changesCa = rootsOf(chain, signerRoots(situation, work, leaf.ca)).length === 0;
+    if (changesCa && !isPastTrustPhase(situation)) {
+      const isPhaseRequested = request !== undefined && request !== "renew";
+      // Trust is extended first, even if a certificate is due.
+      if (bundles.length > 0 || isPhaseRequested) return { ...work, renewals: [] };
+      const evidence =
+        `${leaf.cert} was not signed by ${signer.name}, and clients might not trust that CA yet`;
+      const unblock = rotationOf(situation) === undefined
+        ? `begin to replace the CA: ${rotate(service)}`
+        : `once all clients trust that CA, run \`quorate certs rotate ${service} reissue --clients-ready\``;
+      return refusedWork(on, configRefusal(evidence, unblock));
     }
-    const isOwn = rootsOf(path, signer.anchors).length > 0;
-    if (isOwn && situation.request === undefined && endOf(path) === endOf(signer.cas)) {
-      return refused(
-        `${signer.name} expires on ${timeText(endOf(signer.cas))}, so ${leaf.cert} cannot be extended`,
-        `${NEW_CA}; then run ${rotate(service)}`,
-      );
+    const signerEnd = endOf(signer.cas);
+    const expiresWithSigner = rootsOf(chain, signer.anchors).length > 0 && endOf(chain) === signerEnd;
+    if (expiresWithSigner && request === undefined) {
+      const evidence = `${signer.name} expires on ${timeText(signerEnd)}, so ${leaf.cert} cannot be extended`;
+      return refusedWork(on, configRefusal(evidence, `${NEW_CA}; then run ${rotate(service)}`));
     }
   }
   return work;
@@ -286,9 +328,8 @@ function bundleOn(
     : distinct([...valid, ...agreedCas(situation.inventories, path).filter(isValid)]);
   const isInUse = (ca: Certificate): boolean =>
     situation.inventories.some((one) => leaves.some((leaf) => has(issuersOf(one, leaf), ca)));
-  const added = rotation !== undefined || usable.length === 0 || (hasLapsed && !usable.some(isInUse))
-    ? situation.signer.anchors.filter((ca) => !has(usable, ca))
-    : [];
+  const needsSigner = rotation !== undefined || usable.length === 0 || (hasLapsed && !usable.some(isInUse));
+  const added = needsSigner ? situation.signer.anchors.filter((ca) => !has(usable, ca)) : [];
   const cas = [
     ...usable.filter(({ id }) => rotation?.phase !== "drop" || !rotation.from.includes(id)),
     ...added,
@@ -319,10 +360,7 @@ function renewalOf(
       return due(`no valid CA in ${leaf.ca} has signed it`, true);
     }
   }
-  if (
-    (rotationOf(situation)?.phase ?? "trust") !== "trust" &&
-    rootsOf(path, situation.signer.anchors).length === 0
-  ) {
+  if (isPastTrustPhase(situation) && rootsOf(path, situation.signer.anchors).length === 0) {
     return due("it was signed by the old CA");
   }
   const lacking = requiredNames(leaf, on.node, situation.issue).find((name) => !covers(own.names, name));
@@ -336,7 +374,7 @@ function renewalOf(
 export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refusal[] =>
   endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < EXPIRY_WARNING_MS
     ? [
-      no(
+      configRefusal(
         `${signer.name} expires on ${timeText(endOf(signer.cas))}`,
         `${NEW_CA}; then run ${rotate(service)}`,
       ),

@@ -142,7 +142,6 @@ export async function issueFor(
   return chain;
 }
 
-/** The command that replaces the files. */
 /** Enough for the three certificates of a node, each replaced twice. */
 const FORMER_KEPT = 6;
 
@@ -155,9 +154,10 @@ function noteFormer({ service }: Situation, { on, renewals }: NodeWork): Command
     : sh` && quorate_mark ${service} certificates-former ${`former=${all.join(" ")}`}`;
 }
 
+/** The command that replaces the files. */
 function installCommand(situation: Situation, { on, bundles, renewals }: NodeWork): Command {
-  const { certificates: c, service } = situation;
-  const own = on.own?.certificates ?? c;
+  const { certificates, service } = situation;
+  const own = on.own?.certificates ?? certificates;
   const rotation = rotationOf(situation);
   const stage = (path: string, mode: number): Command =>
     sh`certs_stage ${pathOn(on, path)} ${mode} ${derived(contentOf(path))}`;
@@ -170,11 +170,12 @@ function installCommand(situation: Situation, { on, bundles, renewals }: NodeWor
       ...cert === key || on.keys.has(key) ? [] : [sh`certs_stage ${pathOn(on, key)} 600`],
     ]),
   ]);
-  const loaded = situation.signer.anchors.filter((ca) => hasLoaded(c, on, ca)).map(({ id }) => id).join(" ");
-  const pending = [String(loadedUntil(c, on)), loaded];
+  const loaded = situation.signer.anchors.filter((ca) => hasLoaded(certificates, on, ca)).map(({ id }) => id)
+    .join(" ");
+  const pending = [String(loadedUntil(certificates, on)), loaded];
   // A stopped member may have been started since the check.
   if (!on.running) return sh`${begin} && certs_commit ${on.files.size === 0 ? [] : pending} && certs_tidy`;
-  if (!c.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
+  if (!certificates.reloads || bundles.length > 0) return sh`${begin} && certs_commit ${pending}`;
   const noted = inTurn(own.ports.map(({ port }) => sh`certs_note_port ${endpointOf(on.node, port)}`));
   return sh`${begin} && ${noted} && { certs_commit && ${
     proofOf(own, on.node)

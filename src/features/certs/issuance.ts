@@ -6,10 +6,9 @@
 import { quote } from "../../playbook/dsl/render.ts";
 import { type Certificate, certificatesIn, pathOf, timeText } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import type { Identity } from "./subject_and_names.ts";
 import { attributesOf, namesIn, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 import { signLocally } from "./local_ca.ts";
-import type { Authority, Signer, SigningCommand } from "./signer.ts";
+import type { Authority, Identity, Order, Signer, SigningCommand } from "./authority.ts";
 
 const COMMAND_MS = 30_000;
 /** Attributes that OpenSSL names differently. */
@@ -21,14 +20,6 @@ export const subjectArgument = (identity: Identity): string =>
   attributesOf(subjectOf(identity)).map(([type, value]) =>
     `${OPENSSL[type] ?? type}=${value.replace(/[\\/+]/g, "\\$&")}`
   ).join("/");
-
-export interface Order {
-  readonly identity: Identity;
-  readonly lifetimeMs: number;
-  readonly nowMs: number;
-  /** For a command. @default 30 s */
-  readonly timeoutMs?: number;
-}
 
 /** Returns the certificate and its chain, after a check of key, subject, names, usages and expiry. Throws CertificateError. */
 export async function issue(

@@ -7,7 +7,7 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import { nameFor } from "./certificate.ts";
-import type { Identity } from "./subject_and_names.ts";
+import type { Identity } from "./authority.ts";
 
 export { x509 };
 

@@ -67,8 +67,8 @@ export function listingOf(run: CertificateRun, seen: Observation): Listing {
     ),
     due: due ? dueText(due) : [],
     refusals: due?.refusals ?? [],
-    warnings: due?.s ? warningsOf(due.s) : [],
-    rotation: due?.s && progressOf({ ...due.s, inventories }),
+    warnings: due?.situation ? warningsOf(due.situation) : [],
+    rotation: due?.situation && progressOf({ ...due.situation, inventories }),
   };
 }
 

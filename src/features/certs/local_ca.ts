@@ -5,7 +5,7 @@
  */
 import { readCaKey } from "./ca_key.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf } from "./certificate.ts";
-import type { Identity } from "./subject_and_names.ts";
+import type { Identity } from "./authority.ts";
 import { namesExtension, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 
 /** A certificate is valid from a little earlier, for clocks that are behind. */

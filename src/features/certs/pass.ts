@@ -76,9 +76,10 @@ export class CertificatePass implements Preparation {
   /** Every check of the loop also lists the PEM files, so a run with nothing due costs no more than any other. */
   isDue(seen: Observation): boolean {
     if (this.#hasBegun) return false;
-    const { s, nodes, refusals } = dueOn(this.run, seen);
+    const { situation, nodes, refusals } = dueOn(this.run, seen);
     this.refusals = [...refusals];
-    return nodes.length > 0 || s?.inventories.some((one) => runsExpired(one, s.nowMs)) === true;
+    return nodes.length > 0 ||
+      situation?.inventories.some((one) => runsExpired(one, situation.nowMs)) === true;
   }
 
   async carryOut(seen: Observation): Promise<Ending | undefined> {
@@ -130,24 +131,25 @@ export class CertificatePass implements Preparation {
   async #install(checked: Checked): Promise<void> {
     const { run } = this;
     const { seen, inventories } = checked;
-    const { s, marks, nodes, refusals } = dueOn(run, seen, inventories);
+    const { situation, marks, nodes, refusals } = dueOn(run, seen, inventories);
     if (marks.length > 0 && !await this.#change(inventories.map(({ node }) => node), marks)) return;
     this.refusals.push(...refusals);
-    if (s === undefined) return;
+    if (situation === undefined) return;
     let hasFailed = false;
     // Nothing is written to a node that could not join. The loop reports what it lacks.
     const lacking = nodes.length === 0 ? {} : await lackingNodes(run, seen);
     for (const work of nodes.filter(({ on }) => !(on.node.name in lacking))) {
       // After a failure, members whose files still work keep them.
       if (hasFailed && !isUrgent(work)) continue;
-      const { steps, ...issuer } = await installation(run, s, work, seen);
+      const { steps, ...issuer } = await installation(run, situation, work, seen);
       if (!await this.#change([work.on.node], steps, issuer)) hasFailed = true;
       if (this.#end !== undefined) return;
     }
-    const mayNeedRestart = !s.certificates.reloads || nodes.some(({ bundles }) => bundles.length > 0) ||
+    const mayNeedRestart = !situation.certificates.reloads ||
+      nodes.some(({ bundles }) => bundles.length > 0) ||
       inventories.some(({ restart }) => restart !== undefined);
     const notRestarted = mayNeedRestart ? await this.#restartExpired() : [];
-    this.refusals.push(...notRestarted, ...s.request === "renew" ? notRenewed(run, checked) : []);
+    this.refusals.push(...notRestarted, ...situation.request === "renew" ? notRenewed(run, checked) : []);
   }
 
   /** Restarts the members that run with expired files, and returns why some are not. The others get the rolling restart. */

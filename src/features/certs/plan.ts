@@ -27,7 +27,9 @@ export async function planWithCertificates(
   const due = dueOn(run, checked.seen);
   const lines = dueText(due);
   const input = inputOf(run, checked.seen, checked.memory, false);
-  const objection = lines.length === 0 ? undefined : objectionToInstallation(input, due.s?.inventories ?? []);
+  const objection = lines.length === 0
+    ? undefined
+    : objectionToInstallation(input, due.situation?.inventories ?? []);
   const refusals = [...eachOf(objection), ...due.refusals];
   const plan = planOf(afterInstallation(run, due, checked));
   return {
@@ -52,10 +54,14 @@ export async function plannedSteps(
   due: Due,
   seen: Observation,
 ): Promise<readonly PlannedStep[]> {
-  const { s, marks, nodes, expired } = due;
-  const steps = [...amended(run, seen, s?.inventories.map(({ node }) => node) ?? [], marks)];
+  const { situation, marks, nodes, expired } = due;
+  const steps = [...amended(run, seen, situation?.inventories.map(({ node }) => node) ?? [], marks)];
   for (const work of nodes) {
-    if (s) steps.push(...amended(run, seen, [work.on.node], (await installation(run, s, work, seen)).steps));
+    if (situation) {
+      steps.push(
+        ...amended(run, seen, [work.on.node], (await installation(run, situation, work, seen)).steps),
+      );
+    }
   }
   steps.push(...expired.flatMap((n) => amended(run, seen, [n], [restartStep(run, [n])])));
   return steps.map((step) => ({ ...planStep(step, seen, run.service, run.target), skip: false }));
@@ -64,18 +70,18 @@ export async function plannedSteps(
 /** The result of a check, as it will be after the installation and the restarts of expired members. */
 function afterInstallation(
   run: ManagedRun,
-  { s, nodes: work, expired }: Due,
+  { situation, nodes: work, expired }: Due,
   checked: CheckResult,
 ): CheckResult {
-  const c = run.service.certificates;
+  const certificates = run.service.certificates;
   const nodes = { ...checked.seen.nodes };
-  for (const on of s?.inventories ?? []) {
+  for (const on of situation?.inventories ?? []) {
     const facts = nodes[on.node.name];
     const output = facts?.tasks?.[CERTIFICATES] ?? "";
-    if (facts === undefined || !needsRestart(c, work, on)) continue;
+    if (facts === undefined || !needsRestart(certificates, work, on)) continue;
     const unmarked = output.replaceAll(/^restart(ed)?=.*$/gm, "");
     const isRestarted = expired.includes(on.node);
-    const next = isRestarted ? unmarked : `${unmarked}\nrestart=${loadedUntil(c, on)}`;
+    const next = isRestarted ? unmarked : `${unmarked}\nrestart=${loadedUntil(certificates, on)}`;
     // The restart resets the count of failed starts, which would be a reason for a second one.
     const unit = isRestarted ? { ...facts.unit, restarts: 0 } : facts.unit;
     nodes[on.node.name] = { ...facts, unit, tasks: { ...facts.tasks, [CERTIFICATES]: next } };

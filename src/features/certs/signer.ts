@@ -8,33 +8,9 @@ import { dirname, join, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
 import type { Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { type Certificate, certificatesIn, isIssuedBy, pathOf } from "./certificate.ts";
-import { CertificateError, messageOf } from "./error.ts";
-import type { Order } from "./issuance.ts";
-import type { Identity } from "./subject_and_names.ts";
-
-export interface SigningCommand {
-  readonly command: readonly string[];
-  readonly cwd: string;
-  readonly here: Outside["here"];
-}
-
-/** A CA, or what stands for one. */
-export interface Authority {
-  /** For messages. */
-  readonly name: string;
-  /** Its CAs; with `keyFile`, the one that signs is the first. Empty for a command without `caFile`. */
-  readonly cas: readonly Certificate[];
-  /** Those of them that nodes have to trust. */
-  readonly anchors: readonly Certificate[];
-  /** The argument of `openssl req -subj`. */
-  subject(identity: Identity): Promise<string>;
-  /** Signs a request in PEM format, and returns a checked chain. Throws CertificateError. */
-  certify(order: Order, request: string): Promise<readonly Certificate[]>;
-}
-
-export interface Signer extends Omit<Authority, "subject" | "certify"> {
-  readonly by: { readonly keyFile: string } | SigningCommand;
-}
+import { CertificateError } from "./error.ts";
+import type { Authority, Signer } from "./authority.ts";
+import { readText } from "./ca_file.ts";
 
 export const authorityOf = (signer: Signer): Authority => ({
   ...signer,
@@ -65,15 +41,4 @@ function readCas(path: string, unblock: string): readonly Certificate[] {
   const cas = certificatesIn(readText(path, unblock));
   if (cas.length > 0 && cas.every(({ x509 }) => x509.ca)) return cas;
   throw new CertificateError(`${path} is not the PEM certificate of a CA`, unblock);
-}
-
-export function readText(path: string, unblock: string): string {
-  try {
-    return Deno.readTextFileSync(path);
-  } catch (error) {
-    const why = error instanceof Deno.errors.NotFound
-      ? "does not exist"
-      : `cannot be read: ${messageOf(error)}`;
-    throw new CertificateError(`${path} ${why}`, unblock);
-  }
 }

@@ -5,21 +5,10 @@
  * @module
  */
 import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
+import type { Identity } from "./authority.ts";
 import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
 import { agreedCas, requiredNames, type Situation } from "./due_files.ts";
-
-export interface Identity {
-  /** A common name, or the certificate whose subject is kept. */
-  readonly subject: string | Certificate;
-  /** The name is an organisational unit instead, because etcd's HTTP gateway may reject a common name. */
-  readonly withoutCn?: boolean;
-  readonly names: readonly string[];
-  /** It is for servers and clients. Otherwise only for clients. */
-  readonly serves: boolean;
-  /** For a new key. Cipher suites may be limited to the type that the other members have. */
-  readonly keyType: "ec" | "rsa";
-}
 
 export function identityOf(situation: Situation, on: Inventory, leaf: Leaf): Identity {
   const trusted = [...situation.signer.cas, ...agreedCas(situation.inventories, leaf.ca)];

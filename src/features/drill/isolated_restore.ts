@@ -72,16 +72,16 @@ export async function restoreInIsolation(
 
   const { dir, file } = backupFacts({ ...facts, options: undefined });
   const timeoutMs = target.policy.deadlineMs;
-  const there = (id: string, action: Acting, title: string): Step =>
+  const onFollower = (id: string, action: Acting, title: string): Step =>
     step(id, action, { title, on: node(source.node), effect: nothing, idempotent: true, timeoutMs });
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
   const end = await runHarmless(drill, backupLocks(drill.run), name, `drill: restore a copy on ${name}`, [
-    there(
+    onFollower(
       "room",
       run(sh`quorate_scratch_create ${dir} ${expirySeconds} ${data} 2 ${Math.ceil(bytes / 1024)}`),
       `check the free space on ${name}`,
     ),
-    there("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
+    onFollower("upload", put(path, file, sha256), "upload the snapshot and verify its hash"),
     step(
       "follower",
       must(not(leader(member(source.member.id))), `${name} has become the leader`, "run the drill again"),
@@ -89,12 +89,12 @@ export async function restoreInIsolation(
         title: `check that ${name} is still a follower`,
       },
     ),
-    there("read-back", run(readBack), "restore the snapshot in a private network, and read it back"),
-    there("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
+    onFollower("read-back", run(readBack), "restore the snapshot in a private network, and read it back"),
+    onFollower("clean-up", run(sh`quorate_scratch_remove ${dir}`), `remove the temporary files on ${name}`),
   ]);
   if (end.kind !== "done") return findingOf(end);
-  const [output = ""] = end.events.flatMap((h) =>
-    h.event === "stepDone" && h.step.id === "read-back" ? h.output ?? [] : []
+  const [output = ""] = end.events.flatMap((happening) =>
+    happening.event === "stepDone" && happening.step.id === "read-back" ? happening.output ?? [] : []
   );
   return passed(`restored in isolation on ${name}, and ${output.split("\n").at(-1) || "read back"}`);
 }

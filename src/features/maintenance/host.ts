@@ -92,13 +92,13 @@ export class Host<R extends ServiceRun = ServiceRun> {
       this.maintenanceRuns(request).map(async (run) => {
         const { verdict, seen } = await checkReadOnly(run);
         const { node } = run.request;
-        const isFine = verdict.kind === "change" || verdict.kind === "steady";
-        return { run, node, isFine, wasMarked: seen.nodes[node]?.hold !== undefined };
+        const isPermitted = verdict.kind === "change" || verdict.kind === "steady";
+        return { run, node, isPermitted, wasMarked: seen.nodes[node]?.hold !== undefined };
       }),
     );
     const stopped: typeof judged = [];
     // A service that will refuse comes first, so that no member is stopped needlessly.
-    for (const one of judged.toSorted((a, b) => Number(a.isFine) - Number(b.isFine))) {
+    for (const one of judged.toSorted((a, b) => Number(a.isPermitted) - Number(b.isPermitted))) {
       const code = await this.requester.perform(one.run.service.name, one.run.request);
       if (code === 0) {
         if (!one.wasMarked) stopped.push(one);
@@ -135,8 +135,10 @@ export class Host<R extends ServiceRun = ServiceRun> {
       const code = worstExit(codes);
       if (down === undefined && code === 0) return 0;
       // A member may have come up right after its start has failed.
-      const mayPass = down !== undefined || code !== exitCodeOf.refused;
-      if (!mayPass || clock.now() >= until || stop.aborted || (isFirst && !await this.#isBooting())) {
+      const mayBeTemporary = down !== undefined || code !== exitCodeOf.refused;
+      const hasTime = clock.now() < until && !stop.aborted;
+      const triesAgain = mayBeTemporary && hasTime && (!isFirst || await this.#isBooting());
+      if (!triesAgain) {
         if (down) {
           this.requester.warn(
             `${down.service} is not healthy on ${down.node}; see \`quorate status ${down.service}\``,

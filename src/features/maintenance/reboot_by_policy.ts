@@ -28,7 +28,7 @@ interface Policy {
   warn(text: string): void;
 }
 
-/** Less than a day, so that the next window finds it over. */
+/** Less than a day, so that the next day's window starts a new round. */
 const WINDOW_GAP_MS = 72_000_000;
 
 const needsOperator = (kind: Unprotected): Failure => ({
@@ -52,8 +52,8 @@ export async function rebootUnattended(
 ): Promise<number> {
   const { hosts, nowMs, by } = policy;
   const earlier = await file.read();
-  const isNew = isOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
-  const start: Progress | undefined = isNew
+  const startsRound = isRoundOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
+  const start: Progress | undefined = startsRound
     ? {
       // A host that an earlier window has left in maintenance can then be finished.
       token: earlier?.token ?? policy.token,
@@ -64,7 +64,7 @@ export async function rebootUnattended(
     }
     : earlier;
   if (start === undefined) return 0;
-  const asked = hosts.filter((host) => isNew || isDueAgain(start, host, policy));
+  const asked = hosts.filter((host) => startsRound || isDueAgain(start, host, policy));
   let progress = withMissedWindows(
     await withAnswers(withoutFormerHosts(start, hosts), asked, policy),
     policy,
@@ -72,26 +72,33 @@ export async function rebootUnattended(
   if (JSON.stringify(progress) !== JSON.stringify(earlier)) await file.write(progress);
 
   const untried = new Set(asked);
-  const isReady = (host: Host, { name } = host.node): boolean =>
-    name === progress.current ||
-    (name in progress.pending && policy.isAllowed(host) &&
-      (untried.has(host) || !progress.delayed?.[name] || progress.delayed[name].problem?.isMissed === true));
-  for (let exit = 0;;) {
-    const [host] = await inOrder(requester, hosts.filter((one) => isReady(one)), progress.current);
-    if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) return exit;
+  function isReady(host: Host): boolean {
+    const { name } = host.node;
+    if (name === progress.current) return true;
+    if (!(name in progress.pending) || !policy.isAllowed(host)) return false;
+    const delayed = progress.delayed?.[name];
+    return untried.has(host) || !delayed || delayed.problem?.isMissed === true;
+  }
+  let exitCode = 0;
+  while (true) {
+    const [host] = await inOrder(requester, hosts.filter(isReady), progress.current);
+    if (host === undefined || (host.node.name !== progress.current && !await policy.isCalm())) {
+      return exitCode;
+    }
     const { name } = host.node;
     const wasBegun = name === progress.current;
     untried.delete(host);
-    await file.write(progress = { ...progress, current: name });
+    progress = { ...progress, current: name };
+    await file.write(progress);
     policy.takeFailure();
     const boot = await host.boot();
     const before = progress.pending[name] ?? "";
     if (typeof boot === "string") {
-      if (wasBegun && !await host.isUnused()) return exit;
-      progress = delay(without(progress, name), host, nowMs);
+      if (wasBegun && !await host.isUnused()) return exitCode;
+      progress = delay(withoutHost(progress, name), host, nowMs);
     } else if (boot.id === before && !policy.isAllowed(host)) {
       // The window has ended between the stop of its members and the reboot.
-      if (await host.resume(progress.token, 0) === exitCodeOf.unfinished) return exit;
+      if (await host.resume(progress.token, 0) === exitCodeOf.unfinished) return exitCode;
     } else {
       const code = await rebootOne(host, before, {
         token: progress.token,
@@ -100,8 +107,9 @@ export async function rebootUnattended(
         waits: false,
         forUpdate: true,
       });
-      if (code !== 0 && code !== exitCodeOf.failed && code !== exitCodeOf.refused) return exit;
-      if (code === 0) progress = without(progress, name);
+      const isInProgress = code !== 0 && code !== exitCodeOf.failed && code !== exitCodeOf.refused;
+      if (isInProgress) return exitCode;
+      if (code === 0) progress = withoutHost(progress, name);
       else {
         const { evidence, unblock } = policy.takeFailure() ??
           { evidence: "a step has failed", unblock: "see `quorate journal`" };
@@ -110,10 +118,11 @@ export async function rebootUnattended(
           evidence,
           unblock: `${unblock}. Quorate tries again within the reboot window`,
         });
-        if (code === exitCodeOf.failed) exit = code;
+        if (code === exitCodeOf.failed) exitCode = code;
       }
     }
-    await file.write(progress = { ...progress, current: undefined });
+    progress = { ...progress, current: undefined };
+    await file.write(progress);
   }
 }
 
@@ -130,7 +139,7 @@ function withMissedWindows(start: Progress, { hosts, isAllowed, nowMs }: Policy)
 }
 
 /** Whether all hosts are to be asked again. The finished list is kept until then, so that no host is rebooted twice a day. */
-function isOver(earlier: Progress | undefined, { hosts, nowMs }: Policy): boolean {
+function isRoundOver(earlier: Progress | undefined, { hosts, nowMs }: Policy): boolean {
   if (earlier === undefined) return true;
   const ageMs = Math.abs(nowMs - earlier.startedMs);
   return hosts.some(({ node }) => node.name === earlier.current)
@@ -160,11 +169,11 @@ async function withAnswers(
     const { [name]: _, ...others } = progress.pending;
     // A host that does not answer has its own alert, if the service needs it.
     if (typeof answer === "string") return delay({ ...progress, pending: others }, host, nowMs);
-    if (answer.needs !== "yes") return without(progress, name);
+    if (answer.needs !== "yes") return withoutHost(progress, name);
     if (answer.unprotected !== undefined) {
       return delay({ ...progress, pending: others }, host, nowMs, needsOperator(answer.unprotected));
     }
-    const rest = problem === undefined ? without(progress, name) : delay(progress, host, nowMs, problem);
+    const rest = problem === undefined ? withoutHost(progress, name) : delay(progress, host, nowMs, problem);
     return { ...rest, pending: { ...others, [name]: answer.boot } };
   }, start);
 }
@@ -178,7 +187,7 @@ function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure
   return { ...progress, delayed: { ...progress.delayed, [name]: entry } };
 }
 
-function without(progress: Progress, name: string): Progress {
+function withoutHost(progress: Progress, name: string): Progress {
   const { [name]: _boot, ...pending } = progress.pending;
   const { [name]: _entry, ...delayed } = progress.delayed ?? {};
   return { ...progress, pending, delayed };
@@ -186,6 +195,6 @@ function without(progress: Progress, name: string): Progress {
 
 const withoutFormerHosts = (progress: Progress, hosts: readonly Host[]): Progress =>
   Object.keys(progress.delayed ?? {}).filter((name) => hosts.every(({ node }) => node.name !== name)).reduce(
-    without,
+    withoutHost,
     progress,
   );

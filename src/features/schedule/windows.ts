@@ -72,8 +72,8 @@ async function otherOffset(
   if (own === undefined) return [];
   // `date` takes a zone that it does not know for UTC.
   const file = quote(`/usr/share/zoneinfo/${own.zone}`);
-  const said = await machine.sh(`[ ! -f ${file} ] || TZ=:${file} date -d @${Math.floor(nowMs / 1000)} +%z`);
-  const system = /^[+-]\d{4}$/m.exec(said)?.[0];
+  const output = await machine.sh(`[ ! -f ${file} ] || TZ=:${file} date -d @${Math.floor(nowMs / 1000)} +%z`);
+  const system = /^[+-]\d{4}$/m.exec(output)?.[0];
   return system === undefined || system === own.offset ? [] : [{
     subject: "zone",
     preconditions: [{ kind: "managerAccess", to: "timer" }],

@@ -1,6 +1,6 @@
 /** CAs and certificates for tests. */
 import { type Certificate, certificatesIn, pemOf } from "../../../../src/features/certs/certificate.ts";
-import type { Identity } from "../../../../src/features/certs/subject_and_names.ts";
+import type { Identity } from "../../../../src/features/certs/authority.ts";
 import { createCa, signLocally } from "../../../../src/features/certs/local_ca.ts";
 import { newKey, x509 } from "../../../../src/features/certs/library.ts";
 import { writeNew } from "../../../../src/features/certs/new_files.ts";

@@ -4,7 +4,8 @@ import { identityOf } from "../../../../src/features/certs/subject_and_names.ts"
 import { issueFor } from "../../../../src/features/certs/installation.ts";
 import { readInventory } from "../../../../src/features/certs/inventory.ts";
 import { allow, progressOf } from "../../../../src/features/certs/rotation.ts";
-import { authorityOf, type Signer } from "../../../../src/features/certs/signer.ts";
+import type { Signer } from "../../../../src/features/certs/authority.ts";
+import { authorityOf } from "../../../../src/features/certs/signer.ts";
 import { type Situation, workOf, workText } from "../../../../src/features/certs/due_files.ts";
 import type { Leaf } from "../../../../src/playbook/contract/capabilities/certificates.ts";
 import { sh } from "../../../../src/playbook/dsl/command.ts";

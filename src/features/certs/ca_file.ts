@@ -1,0 +1,18 @@
+/**
+ * Reads a file of the CA on the management node.
+ *
+ * @module
+ */
+import { CertificateError, messageOf } from "./error.ts";
+
+/** Throws CertificateError, with `unblock` as its advice. */
+export function readText(path: string, unblock: string): string {
+  try {
+    return Deno.readTextFileSync(path);
+  } catch (error) {
+    const why = error instanceof Deno.errors.NotFound
+      ? "does not exist"
+      : `cannot be read: ${messageOf(error)}`;
+    throw new CertificateError(`${path} ${why}`, unblock);
+  }
+}

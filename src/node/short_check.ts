@@ -16,6 +16,7 @@ const rareCoreFunctions: readonly string[] = [
   // The member is stopped, or does not serve.
   "look_errors",
   "look_filter_logs",
+  "quorate_is_exiting",
   "quorate_listens_elsewhere",
   "systemd_last_log",
   "systemd_changed_since_exit",

@@ -28,10 +28,10 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, and of each later one. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_000, later: 92_500 },
-  { plugin: "zookeeper", example: "both", first: 41_500, later: 80_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 66_000 },
-  { plugin: "kafka-kraft", example: "kafka", first: 86_500, later: 86_500 },
+  { plugin: "etcd", example: "both", first: 45_000, later: 93_000 },
+  { plugin: "zookeeper", example: "both", first: 41_500, later: 81_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_000 },
+  { plugin: "kafka-kraft", example: "kafka", first: 88_000, later: 88_000 },
 ] as const;
 
 for (const { plugin, example, first, later } of BUDGETS) {

@@ -5,7 +5,7 @@
  */
 import type { Receivers } from "../config/alerts.ts";
 import { afterDelivery, type Alert, CHANNELS, only, SERVICE } from "./incident.ts";
-import { matchesConfig } from "./message.ts";
+import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { outageAfter, withOutage, withoutProvisional, withProvisional } from "./outage.ts";
 import {
   decidedProtections,
@@ -13,7 +13,6 @@ import {
   protectionReminders,
   withoutProtectionProblems,
 } from "./protection_alerts.ts";
-import type { RunSummary } from "./run_summary.ts";
 import type { SentRecord } from "./sent_record.ts";
 import { serviceAlerts, serviceReminders } from "./service_alerts.ts";
 import { missedAfter } from "./undelivered.ts";

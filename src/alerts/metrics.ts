@@ -6,8 +6,7 @@
  */
 import type { Outcome } from "../model/event.ts";
 import type { BackupStatus } from "../model/backup_policy.ts";
-import type { RunSummary } from "./run_summary.ts";
-import { matchesConfig } from "./message.ts";
+import { matchesConfig, type RunSummary } from "./run_summary.ts";
 import { preconditionsOf } from "../model/refusal.ts";
 
 /** Each with its type and its help, in the order of the file. */
@@ -89,17 +88,16 @@ export function updated(
   services: readonly string[] | undefined,
 ): Samples {
   const known = services && new Set(services);
-  const now = new Map<string, number>();
+  const samples = new Map<string, number>();
   const keysOf = new Map<string, string[]>();
   for (const [key, value] of before) {
     const service = /\{service="([^"]*)"/.exec(key)?.[1];
     if (service === undefined || known?.has(service) === false) continue;
-    now.set(key, value);
-    keysOf.set(service, keysOf.get(service) ?? []);
-    keysOf.get(service)?.push(key);
+    samples.set(key, value);
+    keysOf.getOrInsert(service, []).push(key);
   }
-  for (const summary of summaries) addRun(now, keysOf.get(summary.service) ?? [], summary);
-  return now;
+  for (const summary of summaries) addRun(samples, keysOf.get(summary.service) ?? [], summary);
+  return samples;
 }
 
 /** The samples with the current state of these services' backups. */
@@ -107,37 +105,37 @@ export function withBackups(
   before: Samples,
   services: ReadonlyMap<string, BackupStatus | undefined>,
 ): Samples {
-  const now = new Map(
+  const samples = new Map(
     [...before].filter(([key]) =>
       !services.has(/^quorate_backup_\w+\{service="([^"]*)"/.exec(key)?.[1] ?? "")
     ),
   );
   for (const [service, status] of services) {
     if (status === undefined) continue;
-    const set = (family: Family, ms = 0, more: Labels = {}) =>
-      now.set(keyOf(family, { service, ...more }), ms / 1000);
+    const set = (family: Family, ms = 0, labels: Labels = {}) =>
+      samples.set(keyOf(family, { service, ...labels }), ms / 1000);
     set("quorate_backup_timestamp_seconds", status.newestMs);
     set("quorate_backup_verified_timestamp_seconds", status.verifiedMs);
     for (const { url, takenMs } of status.copies) {
       set("quorate_backup_copy_timestamp_seconds", takenMs, { target: url });
     }
-    now.set(keyOf("quorate_backup_problems", { service }), status.problems.length);
+    samples.set(keyOf("quorate_backup_problems", { service }), status.problems.length);
   }
-  return now;
+  return samples;
 }
 
 /** `own`: the keys that the service had before. */
-function addRun(now: Map<string, number>, own: readonly string[], summary: RunSummary): void {
+function addRun(samples: Map<string, number>, own: readonly string[], summary: RunSummary): void {
   const { service, end, seen, refusals, time } = summary;
-  addCheck(now, own, summary);
+  addCheck(samples, own, summary);
   if (end === undefined) return;
   // A run that yields before its check knows nothing of a refusal that stands.
-  if (end.outcome !== "yielded" || seen !== undefined) clear(now, own, ["quorate_refused"]);
-  const set = (family: Family, value: number, more: Labels = {}): void => {
-    now.set(keyOf(family, { service, ...more }), value);
+  if (end.outcome !== "yielded" || seen !== undefined) clear(samples, own, ["quorate_refused"]);
+  const set = (family: Family, value: number, labels: Labels = {}): void => {
+    samples.set(keyOf(family, { service, ...labels }), value);
   };
-  const count = (family: Family, by: number, more: Labels = {}): void =>
-    set(family, (now.get(keyOf(family, { service, ...more })) ?? 0) + by, more);
+  const count = (family: Family, by: number, labels: Labels = {}): void =>
+    set(family, (samples.get(keyOf(family, { service, ...labels })) ?? 0) + by, labels);
   const ended = Date.parse(time) / 1000;
   set("quorate_run_timestamp_seconds", ended);
   if (matchesConfig(summary)) set("quorate_run_success_timestamp_seconds", ended);
@@ -151,8 +149,8 @@ function addRun(now: Map<string, number>, own: readonly string[], summary: RunSu
   for (const { name: protection, state, spares } of summary.protections ?? []) {
     if (spares !== undefined) set("quorate_spares_ready", spares.ready.length);
     if (state === "notConfigured") {
-      now.delete(keyOf("quorate_protection_broken", { service, protection }));
-      if (protection === "spares") now.delete(keyOf("quorate_spares_ready", { service }));
+      samples.delete(keyOf("quorate_protection_broken", { service, protection }));
+      if (protection === "spares") samples.delete(keyOf("quorate_spares_ready", { service }));
     } else if (state !== "unknown") {
       set("quorate_protection_broken", state === "broken" ? 1 : 0, { protection });
     }
@@ -166,19 +164,19 @@ function addRun(now: Map<string, number>, own: readonly string[], summary: RunSu
 }
 
 /** The newest check of a run, also of one that continues. */
-function addCheck(now: Map<string, number>, own: readonly string[], summary: RunSummary): void {
+function addCheck(samples: Map<string, number>, own: readonly string[], summary: RunSummary): void {
   const { service, seen } = summary;
   if (seen === undefined) return;
-  clear(now, own, [
+  clear(samples, own, [
     "quorate_node_manageable",
     "quorate_voters_in_maintenance",
     "quorate_voters_unproven",
     "quorate_certificate_expiry_timestamp_seconds",
   ]);
-  const set = (family: Family, value: number, more: Labels = {}): void => {
-    now.set(keyOf(family, { service, ...more }), value);
+  const set = (family: Family, value: number, labels: Labels = {}): void => {
+    samples.set(keyOf(family, { service, ...labels }), value);
   };
-  const refusesWrites = seen.troubles.some((r) => r.reason?.kind === "refusesWrites");
+  const refusesWrites = seen.troubles.some((refusal) => refusal.reason?.kind === "refusesWrites");
   const held = quorumHeld(seen, summary);
   if (held !== undefined) set("quorate_quorum_held", held ? 1 : 0);
   set("quorate_voters_healthy", seen.quorum.healthy);
@@ -193,8 +191,8 @@ function addCheck(now: Map<string, number>, own: readonly string[], summary: Run
   if (seen.state === "held") {
     set("quorate_unstable", seen.troubles.some(({ reason }) => reason?.kind === "unstable") ? 1 : 0);
   }
-  for (const [node, can] of Object.entries(seen.manageable)) {
-    set("quorate_node_manageable", can ? 1 : 0, { node });
+  for (const [node, isManageable] of Object.entries(seen.manageable)) {
+    set("quorate_node_manageable", isManageable ? 1 : 0, { node });
   }
   for (const [node, uses] of Object.entries(seen.expiries ?? {})) {
     for (const [use, ms] of Object.entries(uses)) {
@@ -204,13 +202,13 @@ function addCheck(now: Map<string, number>, own: readonly string[], summary: Run
 }
 
 /** Deletes the samples of families whose labels change from run to run. */
-function clear(now: Map<string, number>, own: readonly string[], names: readonly Family[]): void {
-  for (const key of own) if (names.some((family) => key.startsWith(`${family}{`))) now.delete(key);
+function clear(samples: Map<string, number>, own: readonly string[], names: readonly Family[]): void {
+  for (const key of own) if (names.some((family) => key.startsWith(`${family}{`))) samples.delete(key);
 }
 
 /**
- * Undefined where members run and could not be read: the last value stays. That no member's host answers is no such case,
- * because nothing else would raise the alarm when all of them have lost their power.
+ * Undefined if members run but could not be read, so the metric keeps its value. False if no host answers at all, because
+ * nothing else would raise an alert after a power failure.
  */
 function quorumHeld(
   { state, outage }: NonNullable<RunSummary["seen"]>,
@@ -218,7 +216,7 @@ function quorumHeld(
 ): boolean | undefined {
   // In the middle of a run, a check may fall into a planned election.
   if (end === undefined && state !== "held") return outage === undefined ? undefined : false;
-  const kinds = refusals.map((r) => r.reason?.kind);
+  const kinds = refusals.map((refusal) => refusal.reason?.kind);
   if (state === "held" || kinds.includes("membersUnread")) return true;
   const isUnread = refusals.some((refusal) =>
     refusal.reason?.kind === "quorumUnknown" &&
@@ -226,7 +224,7 @@ function quorumHeld(
   );
   // A cluster that Quorate cannot identify may be this service.
   const isUnidentified = state === "unknown" &&
-    refusals.some((r) => r.rule === "S1" && r.reason?.kind === "runs");
+    refusals.some((refusal) => refusal.rule === "S1" && refusal.reason?.kind === "runs");
   return isUnread || isUnidentified ? undefined : false;
 }
 
@@ -235,7 +233,7 @@ type Labels = Readonly<Record<string, string>>;
 const keyOf = (family: Family, labels: Labels): string =>
   `${family}{${Object.entries(labels).map(([name, value]) => `${name}="${value}"`).join(",")}}`;
 
-/** In the value of a label. */
+/** Escapes the value of a label. */
 const escaped = (text: string): string =>
   text.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("\n", "\\n");
 

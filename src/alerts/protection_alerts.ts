@@ -22,9 +22,9 @@ import {
   wasSent,
   withoutGone,
 } from "./incident.ts";
-import { joinsOfSpares, protectionMessage } from "./message.ts";
+import { protectionMessage } from "./message.ts";
+import { joinsOfSpares, type RunSummary } from "./run_summary.ts";
 import { hashOf, type TrackedProblem } from "./problems.ts";
-import type { RunSummary } from "./run_summary.ts";
 
 /** The protections whose incident this run decides. An alert about undelivered alerts would arrive only when it is no longer true. */
 export const decidedProtections = ({ protections = [] }: RunSummary): readonly Protection[] =>
@@ -36,11 +36,11 @@ export const decidedProtections = ({ protections = [] }: RunSummary): readonly P
  */
 export function withoutProtectionProblems(summary: RunSummary): RunSummary {
   const { protections = [], refusals, seen, end } = summary;
-  const own = new Set(protections.flatMap(({ problems = [] }) => problems.map(keyOf)));
+  const protectionKeys = new Set(protections.flatMap(({ problems = [] }) => problems.map(keyOf)));
   const isRefused = end?.outcome === "refused" || end?.outcome === "unfinished";
-  if (!isRefused || !seen?.isInSync || refusals.length === 0 || refusals.some((r) => !own.has(keyOf(r)))) {
-    return summary;
-  }
+  const areAllOfProtections = refusals.length > 0 &&
+    refusals.every((refusal) => protectionKeys.has(keyOf(refusal)));
+  if (!isRefused || !seen?.isInSync || !areAllOfProtections) return summary;
   return { ...summary, refusals: [], end: { ...end, outcome: end.changed > 0 ? "converged" : "steady" } };
 }
 

@@ -15,7 +15,8 @@ import {
 } from "../model/event.ts";
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Protection } from "../model/protection.ts";
+import type { Protection, SpareUse } from "../model/protection.ts";
+import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
 export interface Outage {
@@ -147,3 +148,22 @@ export function interimOf(summary: RunSummary, cures?: "alarm"): RunSummary {
     end: { outcome, changed: 0, ms: 0, isInterim: true },
   };
 }
+
+/** Whether the run has ended with the service matching the config. */
+export const matchesConfig = ({ end }: Pick<RunSummary, "end">): boolean =>
+  end?.outcome === "steady" || end?.outcome === "converged";
+
+/** Whether this run has brought a lost cluster back. */
+export const servesAgain = ({ done, end }: Pick<RunSummary, "done" | "end">): boolean =>
+  done.some(isRecovery) && end?.outcome !== "quorumLost";
+
+export const sparesIn = ({ protections }: RunSummary): SpareUse | undefined =>
+  protections?.find(({ name }) => name === "spares")?.spares;
+
+/** The spares that these changes have made members. */
+export const joinsOfSpares = (summary: RunSummary, changes: RunSummary["changes"]): SpareUse["inUse"] =>
+  sparesIn(summary)?.inUse.filter(({ spare }) =>
+    changes.some((one) => JOINS.includes(one.case) && one.subject.split("→").at(-1) === spare)
+  ) ?? [];
+
+const JOINS = ["replace", "add"];

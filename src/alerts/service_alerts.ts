@@ -24,10 +24,10 @@ import {
   wasSent,
   withoutGone,
 } from "./incident.ts";
-import { matchesConfig, messageOf, servesAgain } from "./message.ts";
+import { messageOf } from "./message.ts";
+import { matchesConfig, type RunSummary, servesAgain } from "./run_summary.ts";
 import { coveredKeys, problemsOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
 import { withQuorumReturn } from "./quorum_return.ts";
-import type { RunSummary } from "./run_summary.ts";
 import { withMissed } from "./undelivered.ts";
 
 /** The problems that one incident tracks. A problem whose text is always new must not fill the disk. */

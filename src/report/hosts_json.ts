@@ -1,5 +1,5 @@
 /**
- * What `hosts` says of each host, as data: the shape of its JSON is a contract.
+ * The JSON document of `hosts`. Its shape is a public interface.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { diskNotices } from "../node/disk_and_clock.ts";
 import { nodeObjection } from "../classify/objections.ts";
 
 /** What the node check of one service found on a host. */
-interface Glimpse {
+interface ServiceCheck {
   readonly facts: NodeFacts;
   /** The host is a member of this service by the config. */
   readonly desired: boolean;
@@ -18,10 +18,10 @@ interface Glimpse {
   readonly blocked?: readonly BlockedPath[];
 }
 
-/** A host of the config, with one look for each service that may come to it. */
+/** A host of the config, with one check for each service that may use it. */
 export interface HostLook {
   readonly node: HostNode;
-  readonly glimpses: readonly Glimpse[];
+  readonly glimpses: readonly ServiceCheck[];
   /** Jobs on the host that may stop several members at once. */
   readonly automatic?: readonly HostProblem[];
 }
@@ -33,12 +33,12 @@ export interface HostsDocument {
 
 export interface HostStatus {
   readonly name: string;
-  /** Where SSH goes. */
+  /** The address for SSH. */
   readonly host: string;
   readonly manageable: boolean;
   /** What keeps Quorate from changing anything there, in the order in which a run meets it. */
   readonly troubles: readonly HostProblem[];
-  /** What does not, and should be repaired all the same. */
+  /** Problems that block no change, but should be fixed. */
   readonly notices: readonly HostProblem[];
 }
 
@@ -61,7 +61,7 @@ function statusOf({ node, glimpses, automatic = [] }: HostLook): HostStatus {
     const troubles = obstacles(node, facts).map((refusal) => problemOf(refusal, facts));
     return { troubles, notices: [...noticesOf(node, facts, troubles), ...networkProblem(blocked)] };
   });
-  // Nobody has said yet which service a spare host is for: it is ready if it is for one of them.
+  // A host without a member belongs to no service yet, so it is ready if any service could use it.
   const counted = desired.length > 0
     ? judged
     : judged.toSorted((a, b) => a.troubles.length - b.troubles.length).slice(0, 1);
@@ -87,20 +87,20 @@ const problemOf = ({ evidence, unblock, reason }: Refusal, { trouble }: NodeFact
     ? { code: trouble.code, detail: trouble.detail, unblock: trouble.unblock }
     : { code: reason?.kind ?? "other", detail: evidence, unblock };
 
-/** Of the host alone: what a service has to say is for `status`. */
+/** Only the notices about the host. `status` shows those about the service. */
 function noticesOf(
   { name }: HostNode,
   { notices, disk }: NodeFacts,
   troubles: readonly HostProblem[],
 ): readonly HostProblem[] {
-  const isTold = troubles.some(({ code }) => code.startsWith("disk"));
+  const isDiskReported = troubles.some(({ code }) => code.startsWith("disk"));
   return [
     ...notices.filter(({ code, relayed }) => code === "clock" && !relayed).map(({ code, text }) => ({
       code,
       detail: text,
       unblock: `run \`timedatectl set-ntp true\` on ${name}`,
     })),
-    ...(isTold ? [] : diskNotices(disk)).map(({ code, text }) => ({
+    ...(isDiskReported ? [] : diskNotices(disk)).map(({ code, text }) => ({
       code,
       detail: text,
       unblock: `free some space on ${name}`,

@@ -17,12 +17,12 @@ export const lineHtml = (line: Line): string => line.map(spanHtml).join("");
 export const withCode = (text: string): string => commandsIn(escaped(text));
 const commandsIn = (html: string): string => html.replaceAll(/`([^`]+)`/g, "<code>$1</code>");
 
-export const factsHtml = (facts: readonly (readonly [string, Span])[]): string =>
-  `<dl>${
-    facts.map(([label, value]) => `<dt>${escaped(label)}</dt><dd>${commandsIn(spanHtml(value))}</dd>`).join(
-      "",
-    )
-  }</dl>\n`;
+export function factsHtml(facts: readonly (readonly [string, Span])[]): string {
+  const items = facts.map(([label, value]) =>
+    `<dt>${escaped(label)}</dt><dd>${commandsIn(spanHtml(value))}</dd>`
+  );
+  return `<dl>${items.join("")}</dl>\n`;
+}
 
 /** `time` is ISO 8601 in UTC. */
 export const checkedFact = (time: string, host: string): readonly [string, Span] => [
@@ -69,12 +69,11 @@ export const htmlPage = (title: string, body: string, refreshSeconds?: number, s
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; img-src data:">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-${
-    refreshSeconds === undefined
-      ? ""
-      : `<meta http-equiv="refresh" content="${Math.ceil(refreshSeconds)}">\n`
-  }<link rel="icon" href="data:,">
+${refreshTag(refreshSeconds)}<link rel="icon" href="data:,">
 <title>${escaped(title)}</title>
 <style>${STYLE}${style}</style>
 ${body}</html>
 `;
+
+const refreshTag = (seconds: number | undefined): string =>
+  seconds === undefined ? "" : `<meta http-equiv="refresh" content="${Math.ceil(seconds)}">\n`;

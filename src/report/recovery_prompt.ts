@@ -12,7 +12,7 @@ import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { droppedData, nodesAhead } from "../playbook/survey/lost_writes.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import type { Survivor } from "../playbook/survey/survivors.ts";
-import { hang, type Line } from "./lines.ts";
+import { hang, type Line, type Style } from "./lines.ts";
 
 /** The snapshot of a restore. */
 export interface ChosenSnapshot extends SnapshotSight {
@@ -50,7 +50,7 @@ export const dataAndLoss = (begins: Begins, snapshot?: ChosenSnapshot): readonly
   ...hang("  may be lost  ", lost(begins, snapshot), "yellow"),
 ];
 
-/** The statement, a line each. `seen` may show why the old cluster has no quorum. */
+/** All that an operator confirms. `seen` may show why the old cluster has no quorum. */
 export function statement(
   begins: Begins,
   snapshot?: ChosenSnapshot,
@@ -58,50 +58,42 @@ export function statement(
   consequences: Consequences = {},
 ): readonly Line[] {
   const causes = seen && causesIn(seen);
-  const caveat = begins.kind === "disk"
-    ? begins.survivors.find((s) => s.node === begins.node)?.caveat
-    : snapshot?.caveat;
-  return [
-    ...(causes === undefined ? [] : [
-      ...hang(
-        "  known cause  ",
-        `${causes.evidence}. A new cluster may lose its quorum for the same reason when its second member joins`,
-        "yellow",
-      ),
-      ...hang("  try first    ", causes.cure, "bold"),
-    ]),
-    ...dataAndLoss(begins, snapshot),
-    ...droppedData(consequences).flatMap((text) => hang("  not kept     ", text, "yellow")),
-    ...(consequences.clients ?? []).flatMap((text) => hang("  clients      ", text, "yellow")),
-    ...(caveat === undefined ? [] : hang("  note         ", caveat, "yellow")),
-    ...(begins.kind === "disk" ? begins.survivors : []).flatMap(({ node, gap }) =>
-      gap === undefined ? [] : hang("  damaged      ", `the log on ${node.name}: ${gap}`, "yellow")
-    ),
-    ...(begins.kind === "snapshot" && begins.votersUnknown
-      ? hang(
-        "  unconfirmed  ",
-        "no disk or latch lists the members of the old cluster. If it had members that are not under " +
-          "`nodes:`, check first that they do not serve",
-        "yellow",
-      )
-      : []),
-    ...(begins.former.length === 0 ? [] : hang(
-      "  replaced     ",
-      `cluster ${begins.former.join(", ")}: it is stopped only on the hosts that Quorate reaches; ` +
-        "its data there is renamed, not deleted",
-    )),
-    ...(begins.others.length === 0 ? [] : hang(
-      "  fenced       ",
-      `${names(begins.others)}: those under \`members:\` join the new cluster with empty disks`,
-    )),
-    ...(begins.gone.length === 0 ? [] : hang(
-      "  gone         ",
-      `${begins.gone.join(", ")}, as you specified. Keep these hosts powered off. If enough of them ` +
-        "come back, they run the old cluster. The next apply fences only those that are under `nodes:`",
-      "yellow",
-    )),
-  ];
+  const caveat = begins.kind === "disk" ? chosenDisk(begins)?.caveat : snapshot?.caveat;
+  const lines: Line[] = [];
+  const add = (label: string, text: string, style?: Style): void => {
+    lines.push(...hang(`  ${label.padEnd(13)}`, text, style));
+  };
+
+  if (causes !== undefined) {
+    const risk = "A new cluster may lose its quorum for the same reason when its second member joins";
+    add("known cause", `${causes.evidence}. ${risk}`, "yellow");
+    add("try first", causes.cure, "bold");
+  }
+  lines.push(...dataAndLoss(begins, snapshot));
+  for (const text of droppedData(consequences)) add("not kept", text, "yellow");
+  for (const text of consequences.clients ?? []) add("clients", text, "yellow");
+  if (caveat !== undefined) add("note", caveat, "yellow");
+  for (const { node, gap } of begins.kind === "disk" ? begins.survivors : []) {
+    if (gap !== undefined) add("damaged", `the log on ${node.name}: ${gap}`, "yellow");
+  }
+  if (begins.kind === "snapshot" && begins.votersUnknown) add("unconfirmed", VOTERS_UNKNOWN, "yellow");
+  const { former, others, gone } = begins;
+  if (former.length > 0) add("replaced", `cluster ${former.join(", ")}: ${REPLACED}`);
+  if (others.length > 0) add("fenced", `${names(others)}: ${FENCED}`);
+  if (gone.length > 0) add("gone", `${gone.join(", ")}, as you specified. ${KEEP_OFF}`, "yellow");
+  return lines;
 }
+
+const VOTERS_UNKNOWN = "no disk or latch lists the members of the old cluster. " +
+  "If it had members that are not under `nodes:`, check first that they do not serve";
+const REPLACED =
+  "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted";
+const FENCED = "those under `members:` join the new cluster with empty disks";
+const KEEP_OFF = "Keep these hosts powered off. If enough of them come back, they run the old cluster. " +
+  "The next apply fences only those that are under `nodes:`";
+
+const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): Survivor | undefined =>
+  survivors.find((survivor) => survivor.node === node);
 
 /** The possible loss in a few words, for the prompt. */
 export function lossInShort(begins: Begins, snapshot?: ChosenSnapshot): string {
@@ -121,10 +113,10 @@ function beginning(begins: Begins, snapshot: ChosenSnapshot | undefined): string
     return `the snapshot${at === undefined ? "" : `, ${at}`}, on ${node.name}`;
   }
   const [own, ...others] = [
-    ...begins.survivors.filter((s) => s.node === node),
-    ...begins.survivors.filter((s) => s.node !== node),
+    ...begins.survivors.filter((survivor) => survivor.node === node),
+    ...begins.survivors.filter((survivor) => survivor.node !== node),
   ];
-  const rest = others.map((s) => `${s.node.name} ends at ${logText(s)}`).join("; ");
+  const rest = others.map((survivor) => `${survivor.node.name} ends at ${logText(survivor)}`).join("; ");
   return `the disk of ${node.name}, whose log ends at ${own === undefined ? "" : logText(own)}` +
     (rest === "" ? "; no other usable log was found" : `; the other logs: ${rest}`);
 }
@@ -132,23 +124,30 @@ function beginning(begins: Begins, snapshot: ChosenSnapshot | undefined): string
 function lost(begins: Begins, snapshot: ChosenSnapshot | undefined): string {
   if (begins.kind === "decided") return "only the writes that the earlier run listed as lost";
   if (begins.kind === "snapshot") {
-    const holding = names(begins.survivors.map((s) => s.node));
-    return `every write since ${revisionText(snapshot) ?? "it was taken"}` +
-      (holding === "" ? "" : `; ${holding} may hold some of those writes, which quorate recover would keep`) +
-      (begins.ready === undefined
-        ? ""
-        : `; ${begins.ready.name} has the data that an earlier recovery prepared: quorate recover continues with that data`);
+    const holding = names(begins.survivors.map((survivor) => survivor.node));
+    const clauses = [`every write since ${revisionText(snapshot) ?? "it was taken"}`];
+    if (holding !== "") {
+      clauses.push(`${holding} may hold some of those writes, which quorate recover would keep`);
+    }
+    if (begins.ready !== undefined) {
+      clauses.push(
+        `${begins.ready.name} has the data that an earlier recovery prepared: quorate recover continues with that data`,
+      );
+    }
+    return clauses.join("; ");
   }
-  const own = begins.survivors.find((s) => s.node === begins.node);
+  const { node, damaged, damagedAhead } = begins;
   const ahead = nodesAhead(begins);
-  return older(begins, own?.clusterId) +
-    unreceivedWrites(begins) +
-    (begins.damaged === undefined ? "" : ` (the data on ${begins.damaged.join(", ")} is damaged)`) +
-    (begins.damagedAhead === undefined
-      ? ""
-      : `. The damaged data on ${begins.damagedAhead.join(", ")} HOLDS MORE`) +
-    (ahead.length === 0 ? "" : `. ${ahead.join(", ")} HOLDS MORE, but you chose another disk`) +
-    `. The log of ${begins.node.name} is replayed to its readable end, including writes that were never acknowledged`;
+  const damage = damaged === undefined ? "" : ` (the data on ${damaged.join(", ")} is damaged)`;
+  const sentences = [
+    lossOfLaterCluster(begins, chosenDisk(begins)?.clusterId) + unreceivedWrites(begins) + damage,
+  ];
+  if (damagedAhead !== undefined) sentences.push(`The damaged data on ${damagedAhead.join(", ")} HOLDS MORE`);
+  if (ahead.length > 0) sentences.push(`${ahead.join(", ")} HOLDS MORE, but you chose another disk`);
+  sentences.push(
+    `The log of ${node.name} is replayed to its readable end, including writes that were never acknowledged`,
+  );
+  return sentences.join(". ");
 }
 
 /** The writes that a recovery from the disk of `node` loses. */
@@ -158,15 +157,15 @@ export function unreceivedWrites(
   if (diverged) {
     return `ALL WRITES that only other members have accepted since their histories diverged from that of ${node.name}`;
   }
-  const own = survivors.find((s) => s.node === node);
-  const unread = voters.filter((v) => !survivors.some((s) => s.node.name === v));
+  const own = chosenDisk({ node, survivors });
+  const unread = voters.filter((voter) => !survivors.some((survivor) => survivor.node.name === voter));
   return `writes that were acknowledged and that ${node.name} never received` +
     (own === undefined ? "" : `, all after ${own.log.called ?? `index ${own.log.index}`}`) +
     (unread.length === 0 ? "" : `: those that only ${unread.join(", ")} held`);
 }
 
-/** Said first: it may be weeks, where a log that lacks its end is moments. */
-function older({ later, node }: FromDisk, clusterId: string | undefined): string {
+/** This loss is stated first: it may cover weeks, while the missing end of a log covers moments. */
+function lossOfLaterCluster({ later, node }: FromDisk, clusterId: string | undefined): string {
   if (later === undefined) return "";
   return later.is === "certain"
     ? `ALL WRITES since cluster ${clusterId} was replaced in an earlier recovery; and `

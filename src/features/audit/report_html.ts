@@ -17,32 +17,38 @@ import {
 import type { Invocation } from "../../report/next_action.ts";
 import { assessedIn, EVENTS, evidenceOf, headlines, OUTCOMES, tally } from "./report.ts";
 
-const findingHtml = (one: AuditFinding): string =>
-  `<p>${withCode(evidenceOf(one))}</p>${
-    one.unblock === undefined ? "" : `<p><b>Fix:</b> ${withCode(one.unblock)}</p>`
-  }`;
+function findingHtml(finding: AuditFinding): string {
+  const fix = finding.unblock === undefined ? "" : `<p><b>Fix:</b> ${withCode(finding.unblock)}</p>`;
+  return `<p>${withCode(evidenceOf(finding))}</p>${fix}`;
+}
+
+const findingsHtml = (findings: readonly AuditFinding[] = []): string => findings.map(findingHtml).join("");
 
 function rowHtml({ event, outcome, findings }: AuditRow, shown: readonly AuditFinding[]): string {
   const [style, word] = OUTCOMES[outcome];
-  const details = findings.filter((one) => !shown.includes(one) && one.outcome !== "handled");
-  return `<div class="event"><b>${EVENTS[event]}</b>${
-    spanHtml([style, outcome === "handled" ? "handled automatically" : word])
-  }<div>${shown.map(findingHtml).join("")}${
-    details.length === 0 ? "" : `<div class="dim">${details.map(findingHtml).join("")}</div>`
-  }</div></div>\n`;
+  const label = spanHtml([style, outcome === "handled" ? "handled automatically" : word]);
+  const others = findings.filter((finding) => !shown.includes(finding) && finding.outcome !== "handled");
+  const details = others.length === 0 ? "" : `<div class="dim">${findingsHtml(others)}</div>`;
+  return `<div class="event"><b>${EVENTS[event]}</b>${label}<div>${
+    findingsHtml(shown)
+  }${details}</div></div>\n`;
 }
 
-const rowsHtml = (audit: Audit, isBrief: boolean): string =>
-  `<p>${withCode(audit.management)}</p>\n${(audit.otherOwner ?? []).map(findingHtml).join("")}${
-    audit.rows.map((row) => {
-      const shown = headlines(audit, row);
-      return rowHtml(isBrief ? { ...row, findings: shown } : row, shown);
-    }).join("")
-  }${
-    audit.next === undefined || audit.assessment.problems.length > 0
-      ? ""
-      : `<p><b>Next:</b> ${withCode(audit.next)}</p>\n`
-  }`;
+function rowsHtml(audit: Audit, isBrief: boolean): string {
+  const { management, otherOwner, next, assessment } = audit;
+  const rows = audit.rows.map((row) => {
+    const shown = headlines(audit, row);
+    return rowHtml(isBrief ? { ...row, findings: shown } : row, shown);
+  });
+  // With a problem, the first screen has the next action.
+  const showsNext = next !== undefined && assessment.problems.length === 0;
+  return [
+    `<p>${withCode(management)}</p>\n`,
+    findingsHtml(otherOwner),
+    ...rows,
+    showsNext ? `<p><b>Next:</b> ${withCode(next)}</p>\n` : "",
+  ].join("");
+}
 
 const DEGRADED = "While a member is down, `quorate audit -v` shows what a further failure would do.";
 
@@ -54,19 +60,24 @@ export const auditSection = (audit: Audit): string =>
     : `<h3>At the next failure: ${lineHtml(tally([audit]))}</h3>\n${rowsHtml(audit, true)}`;
 
 /** `time` is ISO 8601 in UTC. */
-export const auditPage = (
+export function auditPage(
   audits: readonly Audit[],
   host: string,
   time: string,
   invocation?: Invocation,
-): string =>
-  htmlPage(
-    `Quorate audit of ${audits.map(({ name }) => name).join(", ")}`,
-    `<h1>Audit: ${lineHtml(tally(audits))}</h1>\n${factsHtml([checkedFact(time, host)])}${
-      audits.map((audit) =>
-        `<section><h2>${escaped(audit.name)} ${spanHtml(["dim", audit.plugin])}</h2>\n${
-          firstScreenHtml(assessedIn(audit), invocation)
-        }${audit.state === "held" ? rowsHtml(audit, false) : ""}</section>\n`
-      ).join("")
-    }`,
-  );
+): string {
+  const body = [
+    `<h1>Audit: ${lineHtml(tally(audits))}</h1>\n`,
+    factsHtml([checkedFact(time, host)]),
+    ...audits.map((audit) => serviceHtml(audit, invocation)),
+  ];
+  return htmlPage(`Quorate audit of ${audits.map(({ name }) => name).join(", ")}`, body.join(""));
+}
+
+const serviceHtml = (audit: Audit, invocation: Invocation | undefined): string =>
+  [
+    `<section><h2>${escaped(audit.name)} ${spanHtml(["dim", audit.plugin])}</h2>\n`,
+    firstScreenHtml(assessedIn(audit), invocation),
+    audit.state === "held" ? rowsHtml(audit, false) : "",
+    "</section>\n",
+  ].join("");

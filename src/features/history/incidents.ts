@@ -25,7 +25,7 @@ interface Draft {
   readonly entries: Entry[];
 }
 
-const isSound = ({ unstable }: CheckRecord, state: State): boolean =>
+const isFullyHealthy = ({ unstable }: CheckRecord, state: State): boolean =>
   state === "full" && unstable === undefined;
 
 export class IncidentLog {
@@ -49,22 +49,21 @@ export class IncidentLog {
   ): void {
     if (this.#phase === "unseen" && check.state === "never-formed") this.#phase = "forming";
     if (state === "full" || (this.#phase === "unseen" && state !== "unknown")) this.#phase = "formed";
-    if (isSound(check, state) || this.#phase !== "formed" || this.#open !== undefined) return;
+    if (isFullyHealthy(check, state) || this.#phase !== "formed" || this.#open !== undefined) return;
     const planned = changed.length > 0;
-    this.#drafts.push(
-      this.#open = {
-        fromMs: atMs,
-        lastHealthyMs: previousMs,
-        toMs: atMs,
-        ongoing: true,
-        planned,
-        causes: new Map(),
-        diagnoses: new Map(),
-        evidence: check.state === "never-formed" ? "no host has the data of the cluster" : check.evidence,
-        spent: { full: 0, reduced: 0, lost: 0, unknown: 0 },
-        entries: planned && this.#change ? [this.#change] : [],
-      },
-    );
+    this.#open = {
+      fromMs: atMs,
+      lastHealthyMs: previousMs,
+      toMs: atMs,
+      ongoing: true,
+      planned,
+      causes: new Map(),
+      diagnoses: new Map(),
+      evidence: check.state === "never-formed" ? "no host has the data of the cluster" : check.evidence,
+      spent: { full: 0, reduced: 0, lost: 0, unknown: 0 },
+      entries: planned && this.#change ? [this.#change] : [],
+    };
+    this.#drafts.push(this.#open);
     this.#endedInChange = undefined;
   }
 
@@ -73,17 +72,20 @@ export class IncidentLog {
     const open = this.#open;
     if (open === undefined) return;
     for (const member of check.members.filter((m) => isFaulty(m) && m.role !== "learner")) {
-      const isOwn = changed.includes(member.name);
-      if (open.causes.has(member.name) || (isOwn && !open.planned)) continue;
-      open.causes.set(member.name, `${isOwn ? "during a change by Quorate, " : ""}${healthText(member)}`);
-      open.planned &&= isOwn;
+      const isBeingChanged = changed.includes(member.name);
+      if (open.causes.has(member.name) || (isBeingChanged && !open.planned)) continue;
+      open.causes.set(
+        member.name,
+        `${isBeingChanged ? "during a change by Quorate, " : ""}${healthText(member)}`,
+      );
+      open.planned &&= isBeingChanged;
     }
     if (state === "lost") open.planned = false;
     if (check.unstable !== undefined) {
       open.instability ??= check.unstable;
       open.planned = false;
     }
-    if (!isSound(check, state)) return;
+    if (!isFullyHealthy(check, state)) return;
     Object.assign(open, { toMs: atMs, ongoing: false });
     this.#endedInChange = this.#change && open;
     this.#open = undefined;

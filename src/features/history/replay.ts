@@ -7,7 +7,7 @@ import { quorumOf } from "../../model/quorum.ts";
 import { differences, entryOf, isFaulty, lengthText, quorumText, timeText, UNCHECKED } from "./entries.ts";
 import { IncidentLog } from "./incidents.ts";
 import { originText } from "./origin.ts";
-import type { CheckRecord, HistoryRecord, LastCheck } from "./record.ts";
+import type { CheckRecord, HistoryRecord, LastCheck, MemberState } from "./record.ts";
 import type { Entry, History, Mark, MemberSpan, Period, QuorumSpan } from "./types.ts";
 
 type Unended<T extends Period> = T & { toMs: number };
@@ -18,28 +18,30 @@ export function replay(
   last: Pick<LastCheck, "checkedMs" | "dueMs">,
   { sinceMs, nowMs }: { readonly sinceMs: number; readonly nowMs: number },
 ): History {
-  const all = new Replay(service);
-  for (const record of records) all.add(record);
-  const toMs = all.end(last, nowMs);
-  const fromMs = Math.min(Math.max(sinceMs, all.quorum[0]?.fromMs ?? toMs), toMs);
+  const replayed = new Replay(service);
+  for (const record of records) replayed.add(record);
+  const toMs = replayed.end(last, nowMs);
+  const fromMs = Math.min(Math.max(sinceMs, replayed.quorum[0]?.fromMs ?? toMs), toMs);
   const cut = <T extends Period>(spans: readonly T[]): readonly T[] =>
     spans.filter((one) => one.toMs > fromMs && one.toMs > one.fromMs)
       .map((one) => one.fromMs < fromMs ? { ...one, fromMs } : one);
-  const entries = all.entries.filter(({ atMs }) => atMs >= sinceMs);
+  const entries = replayed.entries.filter(({ atMs }) => atMs >= sinceMs);
   return {
     service,
     fromMs,
     toMs,
-    lanes: [...all.lanes].map(([member, spans]) => ({ member, spans: cut(spans) }))
+    lanes: [...replayed.lanes].map(([member, spans]) => ({ member, spans: cut(spans) }))
       .filter(({ spans }) => spans.length > 0),
-    quorum: cut(all.quorum),
-    marks: entries.filter((one): one is Mark => !NO_MARKS.includes(one.kind) && !all.completions.has(one)),
-    incidents: all.incidents.all(toMs).filter((one) => one.toMs >= fromMs),
+    quorum: cut(replayed.quorum),
+    marks: entries.filter((one): one is Mark =>
+      !NO_MARKS.includes(one.kind) && !replayed.completions.has(one)
+    ),
+    incidents: replayed.incidents.all(toMs).filter((one) => one.toMs >= fromMs),
     entries,
-    ...all.check && {
+    ...replayed.check && {
       lastCheck: {
-        atMs: Math.max(last.checkedMs ?? 0, Date.parse(all.check.time)),
-        text: quorumText(all.check),
+        atMs: Math.max(last.checkedMs ?? 0, Date.parse(replayed.check.time)),
+        text: quorumText(replayed.check),
       },
     },
   };
@@ -61,7 +63,7 @@ class Replay {
   #leader: string | undefined;
   /** The margin when all voters were last healthy. */
   #fullMargin = 0;
-  /** The words of the changes that are in progress, which include their nodes, and the run that makes them. */
+  /** By the title of each change in progress, the run that makes it. A title names the nodes of its change. */
   readonly #changes = new Map<string, string>();
   /** The members that have failed, and that no change has named since. */
   readonly #untouched = new Set<string>();
@@ -71,7 +73,8 @@ class Replay {
   }
 
   add(record: HistoryRecord): void {
-    const atMs = this.#atMs = Math.max(this.#atMs, Date.parse(record.time));
+    const atMs = Math.max(this.#atMs, Date.parse(record.time));
+    this.#atMs = atMs;
     if (record.kind === "check") return this.#checked(record, atMs);
     const happenedMs = record.kind === "disturbance" ? Math.min(atMs, Date.parse(record.until)) : atMs;
     const entry = { ...entryOf(record), atMs: happenedMs };
@@ -122,33 +125,41 @@ class Replay {
     }
     this.incidents.checked(check, state, atMs, changed);
 
-    const former = new Map(before?.members.map((m) => [m.name, m]));
     for (const member of check.members) {
-      const { name, health, role, version, evidence } = member;
-      const was = former.get(name);
-      if (!isFaulty(member)) this.#untouched.delete(name);
-      else if (!(was && isFaulty(was)) && !changed.includes(name)) this.#untouched.add(name);
-      if (role === "leader" && health === "healthy") this.#leader = name;
-      const span = { health, ...role && { role }, ...version && { version }, ...evidence && { evidence } };
-      open(
-        this.lanes.getOrInsert(name, []),
-        { ...span, fromMs: atMs, toMs: atMs },
-        (one) =>
-          one.health === health && one.role === role && one.version === version && was?.boot === member.boot,
-      );
+      const previous = before?.members.find(({ name }) => name === member.name);
+      this.#trackMember(member, previous, changed);
+      this.#openMemberSpan(member, previous, atMs);
     }
-    const { quorum } = check;
-    const evidence = check.state === "never-formed" ? "no host has a cluster" : check.evidence;
-    open(
-      this.quorum,
-      { state, ...quorum && { quorum }, ...evidence && { evidence }, fromMs: atMs, toMs: atMs },
-      (one) =>
-        one.state === state && one.quorum?.healthy === quorum?.healthy &&
-        one.quorum?.voters === quorum?.voters &&
-        one.evidence !== UNCHECKED,
-    );
+    this.#openQuorumSpan(check, state, atMs);
     this.check = check;
     this.#checkedMs = atMs;
+  }
+
+  #trackMember(member: MemberState, previous: MemberState | undefined, changed: readonly string[]): void {
+    const { name, health, role } = member;
+    const wasFaulty = previous !== undefined && isFaulty(previous);
+    if (!isFaulty(member)) this.#untouched.delete(name);
+    else if (!wasFaulty && !changed.includes(name)) this.#untouched.add(name);
+    if (role === "leader" && health === "healthy") this.#leader = name;
+  }
+
+  #openMemberSpan(member: MemberState, previous: MemberState | undefined, atMs: number): void {
+    const { name, health, role, version, evidence, boot } = member;
+    const span = { health, ...role && { role }, ...version && { version }, ...evidence && { evidence } };
+    const isSame = (last: MemberSpan): boolean =>
+      last.health === health && last.role === role && last.version === version && previous?.boot === boot;
+    open(this.lanes.getOrInsert(name, []), { ...span, fromMs: atMs, toMs: atMs }, isSame);
+  }
+
+  #openQuorumSpan(check: CheckRecord, state: QuorumSpan["state"], atMs: number): void {
+    const { quorum } = check;
+    const evidence = check.state === "never-formed" ? "no host has a cluster" : check.evidence;
+    const span = { state, ...quorum && { quorum }, ...evidence && { evidence }, fromMs: atMs, toMs: atMs };
+    open(this.quorum, span, (last) => {
+      const hasSameCounts = last.quorum?.healthy === quorum?.healthy &&
+        last.quorum?.voters === quorum?.voters;
+      return last.state === state && hasSameCounts && last.evidence !== UNCHECKED;
+    });
   }
 
   /** A cluster that has lost a member for good is not full while the config wants more and its margin is smaller than before. */
@@ -192,6 +203,7 @@ class Replay {
 
 const wordsOf = (title: string): readonly string[] => title.split(/[ ,]/);
 
+/** Begins a new span, unless the last one continues. */
 function open<T extends Period>(spans: T[], span: T, isSame: (last: T) => boolean): void {
   const last = spans.at(-1);
   if (last === undefined || last.toMs !== span.fromMs || !isSame(last)) spans.push(span);

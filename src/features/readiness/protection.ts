@@ -24,13 +24,13 @@ export const resultsIn = ({ seen, readiness }: Sources): Readiness | undefined =
 
 const isTestable = ({ state, members, nodes }: Observation): boolean =>
   state === "held" &&
-  members.every(({ role, health, node }) =>
-    role === "observer" ||
-    (role === "voter" && health === "healthy" &&
-      (node === undefined || !nodeObjection({ name: node }, nodes[node])))
-  );
+  members.every(({ role, health, node }) => {
+    if (role === "observer") return true;
+    if (role !== "voter" || health !== "healthy") return false;
+    return node === undefined || nodeObjection({ name: node }, nodes[node]) === undefined;
+  });
 
-/** A member can also stand in the way of a replacement. That counts towards `readiness`. */
+/** Whether the problem is on a spare. A member's problem counts towards `readiness`, even if it only prevents a replacement. */
 export const isOfSpare = (seen: Observation, { node, neededFor }: ReadinessProblem): boolean =>
   neededFor.every((one) => one === "replace") && memberOn(seen, node) === undefined;
 

@@ -3,12 +3,13 @@
  *
  * @module
  */
+import type { Input } from "../../classify/input.ts";
 import { cannotJoin } from "../../classify/join_objection.ts";
 import { provisionReason } from "../../classify/provision.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn } from "../../model/observation.ts";
-import { failuresIn, problemsIn } from "../../model/readiness.ts";
+import { failuresIn, problemsIn, type ReadinessProblem } from "../../model/readiness.ts";
 import { preconditionsOf } from "../../model/refusal.ts";
 import { substitutionsIn } from "../../classify/spares/substitution.ts";
 import {
@@ -33,49 +34,25 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
 
   const input = inputOf(run, seen, { attempts: {} }, false);
   const readiness = resultsIn(sources);
-  const current = substitutionsIn(run.target, seen);
-  // It is in maintenance, or a run is about to make it ready, or is testing it.
-  const isBusy = (node: HostNode): boolean => {
-    const facts = seen.nodes[node.name];
-    const reason = cannotJoin(input, node)?.reason;
-    const awaitsRetire = reason?.kind === "holdsData" && reason.member !== undefined &&
-      reason.cluster === seen.clusterId;
-    return facts?.hold !== undefined || awaitsRetire || (reason !== undefined && facts?.lock === "held");
-  };
+  const substitutions = substitutionsIn(run.target, seen);
   const free = spares.filter(({ name }) => memberOn(seen, name) === undefined);
-  const tested = failuresIn(readiness).filter((one) => isOfSpare(seen, one));
-  const faults = free.filter((node) => !isBusy(node)).flatMap((node): readonly ProtectionProblem[] => {
-    const { name } = node;
-    const obstacle = cannotJoin(input, node);
-    const isReached = seen.nodes[name]?.reached === true;
-    const failures = isReached ? problemsOf(name, tested.filter((one) => one.node === name)) : [];
-    if (failures.length > 0 || obstacle === undefined) return failures;
-    const { remedies: _, ...refusal } = obstacle;
-    return [{
-      ...refusal,
-      subject: name,
-      nodes: [name],
-      preconditions: [preconditionsOf(obstacle)[0] ?? { kind: "freeNode" }],
-      evidence: `the spare ${name} could not replace a member: ${obstacle.evidence}`,
-      unblock: isReached
-        ? obstacle.unblock
-        : `bring ${name} back, or name another host under \`spares:\` with \`quorate edit\``,
-      mayPass: true,
-    }];
-  });
-  const returned = current.map(({ member }) => member).filter((node) => !cannotJoin(input, node));
+  const failedChecks = failuresIn(readiness).filter((problem) => isOfSpare(seen, problem));
+  const faults = free.filter((node) => !isBusy(input, node)).flatMap((node) =>
+    faultsOf(input, node, failedChecks)
+  );
+  const returned = substitutions.map(({ member }) => member).filter((node) => !cannotJoin(input, node));
   const usable = [...free.filter(({ name }) => faults.every(({ subject }) => subject !== name)), ...returned];
   const use: SpareUse = {
-    ready: usable.filter((node) => !isBusy(node)).map(({ name }) => name),
-    inUse: current.map(({ spare, member }) => ({
+    ready: usable.filter((node) => !isBusy(input, node)).map(({ name }) => name),
+    inUse: substitutions.map(({ spare, member }) => ({
       spare: spare.name,
       member: member.name,
       isDown: seen.nodes[member.name]?.reached !== true,
     })),
   };
-  const mayReturn = usable.length > 0 || current.some(({ member }) => isBusy(member));
+  const mayReturn = usable.length > 0 || substitutions.some(({ member }) => isBusy(input, member));
   const state = (): ProtectionState => {
-    if (current.length > 0 && !mayReturn) {
+    if (substitutions.length > 0 && !mayReturn) {
       return broken("no spare is left", [usedUp(service, use), ...faults]);
     }
     if (faults.length > 0) {
@@ -85,13 +62,54 @@ export function sparesState(run: ProtectedRun, sources: Sources): ProtectionStat
     }
     if (use.ready.length === 0) return unknown("no spare is free at this moment");
     const ready = use.ready.join(", ");
-    const bare = usable.filter((node) => provisionReason(input, node)).map(({ name }) => name).join(", ");
+    const unprovisioned = usable.filter((node) => provisionReason(input, node)).map(({ name }) => name).join(
+      ", ",
+    );
     if (readiness === undefined) return unknown(`${ready} free; ${UNTESTED}`);
-    return problemsIn(readiness).some((one) => isOfSpare(seen, one) && one.result === "unknown")
+    return problemsIn(readiness).some((problem) => isOfSpare(seen, problem) && problem.result === "unknown")
       ? unknown(`${ready} free; a test gave no answer`)
-      : working(`${ready} ready${bare === "" ? "" : `; the provision command prepares ${bare} when needed`}`);
+      : working(
+        `${ready} ready${
+          unprovisioned === "" ? "" : `; the provision command prepares ${unprovisioned} when needed`
+        }`,
+      );
   };
   return { ...state(), spares: use };
+}
+
+/** The node is in maintenance, or a run is about to prepare it, or is testing it. */
+function isBusy(input: Input, node: HostNode): boolean {
+  const { seen } = input;
+  const facts = seen.nodes[node.name];
+  const reason = cannotJoin(input, node)?.reason;
+  const awaitsRetire = reason?.kind === "holdsData" && reason.member !== undefined &&
+    reason.cluster === seen.clusterId;
+  return facts?.hold !== undefined || awaitsRetire || (reason !== undefined && facts?.lock === "held");
+}
+
+/** The readiness checks that a spare has failed, or else what the rules say against its join. */
+function faultsOf(
+  input: Input,
+  node: HostNode,
+  failedChecks: readonly ReadinessProblem[],
+): readonly ProtectionProblem[] {
+  const { name } = node;
+  const obstacle = cannotJoin(input, node);
+  const isReached = input.seen.nodes[name]?.reached === true;
+  const failures = isReached ? problemsOf(name, failedChecks.filter((problem) => problem.node === name)) : [];
+  if (failures.length > 0 || obstacle === undefined) return failures;
+  const { remedies: _, ...refusal } = obstacle;
+  return [{
+    ...refusal,
+    subject: name,
+    nodes: [name],
+    preconditions: [preconditionsOf(obstacle)[0] ?? { kind: "freeNode" }],
+    evidence: `the spare ${name} could not replace a member: ${obstacle.evidence}`,
+    unblock: isReached
+      ? obstacle.unblock
+      : `bring ${name} back, or name another host under \`spares:\` with \`quorate edit\``,
+    mayPass: true,
+  }];
 }
 
 function usedUp(service: string, { inUse }: SpareUse): ProtectionProblem {

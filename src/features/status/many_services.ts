@@ -6,7 +6,7 @@
 import type { Warning } from "../../model/assessment.ts";
 import { failedChanges } from "../../model/change_key.ts";
 import { problemsIn } from "../../model/readiness.ts";
-import { hang, type Line, type Span, type Style } from "../../report/lines.ts";
+import { blank, hang, type Line, type Span, type Style } from "../../report/lines.ts";
 import type { ScreenOptions } from "../../report/first_screen.ts";
 import { isGoodNews } from "../../report/warning_text.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
@@ -63,53 +63,60 @@ const urgencyOf = (result: StatusResult): Urgency => {
 
 /** The most urgent first. Services of equal urgency keep their order. */
 export const byUrgency = (services: readonly StatusResult[]): readonly StatusResult[] =>
-  URGENCY.flatMap((urgency) => services.filter((one) => urgencyOf(one) === urgency));
+  URGENCY.flatMap((urgency) => services.filter((result) => urgencyOf(result) === urgency));
 
-export const nameOf = (one: StatusResult): string => "failed" in one ? one.service : one.seen.service;
+export const nameOf = (result: StatusResult): string =>
+  "failed" in result ? result.service : result.seen.service;
 
 /** Such as "quorum lost", in its style. */
-export const urgencySpan = (one: StatusResult): Span => [style[urgencyOf(one)], urgencyOf(one)];
+export const urgencySpan = (result: StatusResult): Span => [style[urgencyOf(result)], urgencyOf(result)];
 
 const warningsIn = ({ assessment }: CheckedService): readonly Warning[] =>
   assessment.warnings.filter((warning) => !warning.minor && !isGoodNews(warning));
 
 /** One line says enough about it. A notice about a version is the same for a whole fleet, and `status SERVICE` shows it. */
-export const isUneventful = (one: StatusResult): boolean =>
-  "assessment" in one && one.assessment.problems.length === 0 && urgencyOf(one) === "in sync" &&
-  !one.target.policy.paused && !one.unsent?.length &&
-  problemsIn(one.readiness).every(({ result }) => result === "unsupported") &&
-  warningsIn(one).every((n) => n.code === "version");
+export function isUneventful(result: StatusResult): boolean {
+  if ("failed" in result || urgencyOf(result) !== "in sync") return false;
+  const { assessment, target, unsent = [], readiness } = result;
+  if (assessment.problems.length > 0 || target.policy.paused || unsent.length > 0) return false;
+  const isReady = problemsIn(readiness).every((problem) => problem.result === "unsupported");
+  return isReady && warningsIn(result).every(({ code }) => code === "version");
+}
 
 /** All services. A single service gets no summary. `verbose` also shows the steady ones in full. */
 export function fleetText(services: readonly StatusResult[], options: ScreenOptions = {}): readonly Line[] {
-  const sorted = byUrgency(services);
-  const brief = (one: StatusResult): boolean => !options.verbose && services.length > 1 && isUneventful(one);
-  const blocks = sorted.filter((one) => !brief(one)).flatMap((one): readonly Line[] => [
-    ...("failed" in one ? failedText(one) : statusText(one, options)),
-    [],
-  ]);
-  const lines = sorted.filter(brief).flatMap((one): readonly Line[] => {
-    if ("failed" in one) return [];
-    const { length } = warningsIn(one);
-    return [[
-      ["bold", `${one.seen.service} (${one.plugin}): `],
-      ["green", "in sync"],
-      `, ${votersText(one.seen.quorum)}`,
-      ["yellow", length === 0 ? "" : `, ${count(length, "notice")} about its version`],
-    ]];
-  });
-  const all = [...blocks, ...lines];
-  if (services.length > 1) return [summary(services), [], ...(lines.length === 0 ? all.slice(0, -1) : all)];
-  return all.slice(0, -1);
+  const isFleet = services.length > 1;
+  const blocks: (readonly Line[])[] = isFleet ? [[summary(services)]] : [];
+  const briefLines: Line[] = [];
+  for (const result of byUrgency(services)) {
+    if ("failed" in result) blocks.push(failedText(result));
+    else if (isFleet && !options.verbose && isUneventful(result)) briefLines.push(briefLine(result));
+    else blocks.push(statusText(result, options));
+  }
+  if (briefLines.length > 0) blocks.push(briefLines);
+  return blocks.flatMap((block) => [blank, ...block]).slice(1);
+}
+
+function briefLine(checked: CheckedService): Line {
+  const notices = warningsIn(checked).length;
+  return [
+    ["bold", `${checked.seen.service} (${checked.plugin}): `],
+    ["green", "in sync"],
+    `, ${votersText(checked.seen.quorum)}`,
+    ["yellow", notices === 0 ? "" : `, ${count(notices, "notice")} about its version`],
+  ];
 }
 
 /** "3 services: 1 quorum lost, 2 in sync". */
 export function summary(services: readonly StatusResult[]): Line {
   const parts = URGENCY.flatMap((urgency) => {
-    const n = services.filter((one) => urgencyOf(one) === urgency).length;
-    return n === 0 ? [] : [[style[urgency], `${n} ${urgency}`] as const];
+    const total = services.filter((result) => urgencyOf(result) === urgency).length;
+    return total === 0 ? [] : [[style[urgency], `${total} ${urgency}`] as const];
   });
-  return [`${count(services.length, "service")}: `, ...parts.flatMap((p, i) => i === 0 ? [p] : [", ", p])];
+  return [
+    `${count(services.length, "service")}: `,
+    ...parts.flatMap((part, index) => index === 0 ? [part] : [", ", part]),
+  ];
 }
 
 const failedText = ({ service, failed }: { readonly service: string; readonly failed: string }) => [

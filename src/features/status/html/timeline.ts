@@ -13,16 +13,16 @@ import { gridHtml } from "./table.ts";
 
 export const DAY_MS = 86_400_000;
 /** The page keeps its size however much has happened. It says what it leaves out. */
-const INCIDENTS = 12;
-const LINES = 40;
+const MOST_INCIDENTS = 12;
+const MOST_LINES = 40;
 
 /** Stops that Quorate has planned are lines of the timeline, and no incidents on the page. */
 export const faultsIn = (history: History, period: Period = history): readonly Incident[] =>
-  history.incidents.filter((one) => !one.planned && overlaps(one, period));
+  history.incidents.filter((incident) => !incident.planned && overlaps(incident, period));
 
 /** The incidents that the page shows, and a period that covers them and the last day. */
 function shownOf(history: History): { readonly incidents: readonly Incident[]; readonly period: Period } {
-  const incidents = faultsIn(history).slice(-INCIDENTS);
+  const incidents = faultsIn(history).slice(-MOST_INCIDENTS);
   const { toMs } = history;
   const firstMs = incidents[0]?.fromMs ?? toMs;
   const fromMs = Math.max(history.fromMs, Math.min(toMs - DAY_MS, firstMs - (toMs - firstMs) / 20));
@@ -56,13 +56,17 @@ export function historyHtml(history: History | undefined): string {
   }
   const { incidents, period } = shownOf(history);
   const earlier = faultsIn(history).length - incidents.length;
-  const flags = incidents.map((one, i) => ({ atMs: one.fromMs, number: i + 1, anchor: anchorOf(one) }));
-  const rows = incidents.map((one, index) => [
-    `<a class="number" href="#${escaped(anchorOf(one))}">${index + 1}</a>`,
-    timeOf(one.fromMs),
-    lasted(one),
-    impactHtml(one),
-    escaped(one.cause),
+  const flags = incidents.map((incident, index) => ({
+    atMs: incident.fromMs,
+    number: index + 1,
+    anchor: anchorOf(incident),
+  }));
+  const rows = incidents.map((incident, index) => [
+    `<a class="number" href="#${escaped(anchorOf(incident))}">${index + 1}</a>`,
+    timeOf(incident.fromMs),
+    lasted(incident),
+    impactHtml(incident),
+    escaped(incident.cause),
   ]);
   return [
     `<h3>History <small>${periodText(period)} UTC</small></h3>\n`,
@@ -78,18 +82,20 @@ export function historyHtml(history: History | undefined): string {
 const omittedHtml = (what: string, command: string): string =>
   `<p class="dim">Not shown: ${what}. Run <code>${escaped(command)}</code>.</p>\n`;
 
-const isRoutine = (entry: Entry | undefined): boolean => entry?.kind === "backup" && !entry.failed;
+const isRoutine = (entry: Entry): boolean => entry.kind === "backup" && !entry.failed;
 
 /** Hourly backups would bury the other lines. */
 function withoutRepeats(entries: readonly Entry[]): readonly Entry[] {
-  let first = 0;
-  return entries.flatMap((entry, index) => {
-    if (!isRoutine(entry) || !isRoutine(entries[index - 1])) first = index;
-    if (isRoutine(entry) && isRoutine(entries[index + 1])) return [];
-    const start = entries[first] ?? entry;
-    return first === index
-      ? entry
-      : { ...start, text: `${index - first + 1} backups, the last at ${timeOf(entry.atMs)}` };
+  const groups: [Entry, ...Entry[]][] = [];
+  for (const entry of entries) {
+    const group = groups.at(-1);
+    if (group !== undefined && isRoutine(group[0]) && isRoutine(entry)) group.push(entry);
+    else groups.push([entry]);
+  }
+  return groups.map(([first, ...repeats]) => {
+    const last = repeats.at(-1);
+    if (last === undefined) return first;
+    return { ...first, text: `${repeats.length + 1} backups, the last at ${timeOf(last.atMs)}` };
   });
 }
 
@@ -116,23 +122,22 @@ function incidentHtml(history: History, incident: Incident, number: number): str
     toMs: Math.min(history.toMs, toMs + margin),
   };
   const entries = withoutRepeats(incident.entries);
-  const half = LINES / 2;
+  const heading = ongoing ? `Since ${timeOf(fromMs)}` : periodText(incident);
+  const length = spanHtml(ongoing ? ["red", `ongoing, ${lasted(incident)}`] : ["dim", lasted(incident)]);
+  const start = lastHealthyMs === undefined ? "" : `It began after the check at ${timeOf(lastHealthyMs)}. `;
+  const half = MOST_LINES / 2;
   const command = `quorate journal ${id}`;
   return [
     `<article class="incident${incident.lostMs > 0 ? " outage" : ""}" id="${escaped(anchorOf(incident))}">\n`,
-    `<h4><span class="number">${number}</span> ${
-      ongoing ? `Since ${timeOf(fromMs)}` : periodText(incident)
-    } ${spanHtml(ongoing ? ["red", `ongoing, ${lasted(incident)}`] : ["dim", lasted(incident)])}</h4>\n`,
+    `<h4><span class="number">${number}</span> ${heading} ${length}</h4>\n`,
     `<p>${impactHtml(incident)}</p>\n<p><b>Cause:</b> ${escaped(incident.cause)}</p>\n`,
     chartHtml(history, closer),
-    entries.length <= LINES ? linesHtml(entries, dayOf(fromMs)) : [
+    entries.length <= MOST_LINES ? linesHtml(entries, dayOf(fromMs)) : [
       linesHtml(entries.slice(0, half), dayOf(fromMs)),
-      omittedHtml(count(entries.length - LINES, "line"), command),
+      omittedHtml(count(entries.length - MOST_LINES, "line"), command),
       linesHtml(entries.slice(-half)),
     ].join(""),
-    `<p class="dim note">${
-      lastHealthyMs === undefined ? "" : `It began after the check at ${timeOf(lastHealthyMs)}. `
-    }Full report: <code>${escaped(command)}</code></p>\n</article>\n`,
+    `<p class="dim note">${start}Full report: <code>${escaped(command)}</code></p>\n</article>\n`,
   ].join("");
 }
 
@@ -149,11 +154,14 @@ export function timelineHtml(history: History | undefined): string {
   const gapHtml = (index: number): string => {
     const lines = withoutRepeats(gaps.get(index) ?? []);
     const before = incidents[index - 1];
-    return lines.length <= LINES
+    return lines.length <= MOST_LINES
       ? linesHtml(lines, before && dayOf(before.toMs))
-      : omittedHtml(count(lines.length - LINES, "line"), "quorate journal") + linesHtml(lines.slice(-LINES));
+      : omittedHtml(count(lines.length - MOST_LINES, "line"), "quorate journal") +
+        linesHtml(lines.slice(-MOST_LINES));
   };
   return `<h3>Timeline <small>oldest first, UTC</small></h3>\n${gapHtml(0)}${
-    incidents.map((one, i) => incidentHtml(history, one, i + 1) + gapHtml(i + 1)).join("")
+    incidents.map((incident, index) => incidentHtml(history, incident, index + 1) + gapHtml(index + 1)).join(
+      "",
+    )
   }`;
 }

@@ -1,0 +1,187 @@
+/**
+ * The sentences of an alert: the situation, the margin, what helps, and then the evidence.
+ *
+ * @module
+ */
+import { changeTitle } from "../model/change.ts";
+import { duration } from "../model/duration.ts";
+import type { Assessed } from "../model/event.ts";
+import { errorOf } from "../model/failure.ts";
+import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
+import { sectionsOf } from "../report/first_screen.ts";
+import {
+  headlineOf,
+  isRecovery,
+  isUpgradePause,
+  marginOf,
+  remedyOf,
+  situationOf,
+} from "../report/headline.ts";
+import { joinsOfSpares, matchesConfig, type RunSummary, servesAgain, sparesIn } from "./run_summary.ts";
+
+/** A sentence that does not apply is undefined. */
+export type Sentences = readonly (string | undefined)[];
+
+export function changeSentences(
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  since?: string,
+): Sentences {
+  const pause = refusals.find(isUpgradePause);
+  if (pause !== undefined) {
+    return [
+      `${situationOf(pause)}.`,
+      marginText(summary),
+      `Next: ${inOneLine(pause.unblock)}.`,
+      completedText(summary),
+    ];
+  }
+  const state = matchesConfig(summary) ? "completed" : "in progress";
+  const start = since === undefined ? "" : ` since ${since}`;
+  return [
+    `${state}${start}: ${titlesOf(summary.changes)}.`,
+    outageText(summary),
+    sparesText(summary),
+    marginText(summary),
+  ];
+}
+
+/** `isOnlyQuorum`: the quorum has returned, but the incident continues. */
+export function recoverySentences(
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  isOnlyQuorum: boolean,
+): Sentences {
+  const { changes, done, end } = summary;
+  const state = servesAgain(summary) || isOnlyQuorum ? "the cluster serves again" : "resolved";
+  const unfinished = changes.length > done.length ? changes.at(-1) : undefined;
+  return [
+    done.length === 0 ? `${state}.` : `${state} after ${titlesOf(done)}.`,
+    outageText(summary),
+    sparesText(summary),
+    marginText(summary),
+    stillBroken(summary),
+    ...end?.outcome === "failed" ? [`Then ${failureText(summary, unfinished)}`, fixText(summary)] : [],
+    ...refusals.map((refusal) =>
+      `Next: ${situationOf(refusal) ?? refusal.evidence}. ${adviceText(summary, refusal)}`
+    ),
+  ];
+}
+
+export const failureSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
+  failureText(summary, summary.changes.at(-1)),
+  outageText(summary),
+  marginText(summary),
+  fixText(summary),
+  ...refusals.map((refusal) => `Also: ${refusal.evidence}. ${adviceText(summary, refusal)}`),
+  completedText(summary),
+];
+
+export const lostQuorumSentences = (
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+): Sentences => ["the quorum is lost.", ...details(summary, refusals)];
+
+export function refusalSentences(summary: RunSummary, refusals: readonly Refusal[]): Sentences {
+  const headline = headlineOf(refusals);
+  const [first, ...others] = refusals;
+  if (headline !== undefined || first === undefined) {
+    return [`${headline ?? "an operator is needed"}.`, marginText(summary), ...details(summary, refusals)];
+  }
+  const cause = summary.assessed === undefined ? `: ${first.evidence}` : "";
+  return [`a change is blocked${cause}.`, marginText(summary), ...details(summary, refusals, others)];
+}
+
+/** `causes`: the refusals whose evidence the first sentence has not quoted. */
+function details(summary: RunSummary, refusals: readonly Refusal[], causes = refusals): Sentences {
+  if (summary.assessed !== undefined) {
+    return [...screenSentences(summary.assessed, refusals), completedText(summary)];
+  }
+  return [
+    ...new Set(refusals.map((refusal) => adviceText(summary, refusal))),
+    ...causes.map(({ evidence }) => `Cause: ${evidence}.`),
+    completedText(summary),
+  ];
+}
+
+/**
+ * What the first screen of `status` says about this state. The next action comes first, because some receivers cut a long text off.
+ * That action concerns the first problem, so each further one among `refusals` gets its own fix.
+ */
+function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): readonly string[] {
+  const { assessment } = assessed;
+  const [first] = assessment.problems;
+  const sections = sectionsOf({
+    ...assessed,
+    assessment: { ...assessment, problems: assessment.problems.slice(0, 1) },
+  })
+    .toSorted((one, other) => Number(one.label === "Problem") - Number(other.label === "Problem"));
+  const firstKey = first !== undefined && isRefusal(first) ? keyOf(first) : undefined;
+  const further = refusals.filter((refusal) => keyOf(refusal) !== firstKey);
+  return [
+    ...sections.map(({ label, paragraphs, commands = [] }) =>
+      [`${label}:`, ...paragraphs.map(inOneLine), ...commands.map((command) => `\`${command}\`.`)].join(" ")
+    ),
+    ...further.map(({ evidence, unblock }) => `Also: ${evidence}. Fix: ${inOneLine(unblock)}.`),
+  ];
+}
+
+/** The margin that was observed before a change does not hold if the change stopped halfway. */
+function marginText(summary: RunSummary): string | undefined {
+  const hasStoppedHalfway = summary.changes.length > summary.done.length && !matchesConfig(summary);
+  return hasStoppedHalfway ? undefined : marginOf(summary.seen);
+}
+
+function failureText(
+  { failure, end }: RunSummary,
+  change: RunSummary["changes"][number] | undefined,
+): string {
+  const subject = change === undefined ? "the run" : changeTitle(change);
+  if (failure === undefined) {
+    return end?.why === undefined ? `${subject} failed.` : `${subject} failed: ${end.why}.`;
+  }
+  const sentence = `${subject} failed: ${failure.what} (step ${failure.step} on ${failure.on}).`;
+  const error = errorOf(failure);
+  return error === undefined ? sentence : `${sentence} Error: ${error}.`;
+}
+
+const fixText = ({ failure }: RunSummary): string | undefined =>
+  failure && `Fix: ${inOneLine(failure.next)}.`;
+
+const adviceText = ({ done }: RunSummary, refusal: Refusal): string =>
+  remedyOf(refusal, done.some(isRecovery)) ?? `Fix: ${inOneLine(refusal.unblock)}.`;
+
+const completedText = ({ done }: RunSummary): string | undefined =>
+  done.length === 0 ? undefined : `Completed before: ${titlesOf(done)}.`;
+
+/** Quorate may have noticed the loss later than it began. */
+function outageText({ outage }: RunSummary): string | undefined {
+  if (outage?.until === undefined) return undefined;
+  const length = duration(Date.parse(outage.until) - Date.parse(outage.since));
+  const start = outage.since.slice(0, 19).replace("T", " ");
+  return `The quorum was lost for at least ${length}, from ${start} UTC.`;
+}
+
+/** "n2 is down, and the spare n4 stands in for it. 1 spare is left." */
+function sparesText(summary: RunSummary): string | undefined {
+  const joined = joinsOfSpares(summary, summary.done);
+  const left = sparesIn(summary)?.ready.length;
+  if (joined.length === 0) return undefined;
+  return [
+    ...joined.map(({ spare, member, isDown }) =>
+      `${member} ${isDown ? "is down" : "has failed"}, and the spare ${spare} stands in for it.`
+    ),
+    `${left || "No"} ${left !== undefined && left > 1 ? "spares are" : "spare is"} left.`,
+  ].join(" ");
+}
+
+/** The end of a service's incident must not read as if nothing were broken. */
+function stillBroken({ protections = [] }: RunSummary): string | undefined {
+  const open = protections.filter(({ name, state }) => state === "broken" && name !== "alerts");
+  return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
+}
+
+/** In a fix, each command has a line of its own. */
+export const inOneLine = (text: string): string => text.replaceAll(":\n", ": ").replaceAll("\n", "; ");
+
+export const titlesOf = (changes: RunSummary["changes"]): string => changes.map(changeTitle).join(", ");

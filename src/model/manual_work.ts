@@ -12,7 +12,7 @@ export interface ManualEffect {
   readonly nodes?: readonly string[];
   /** The part of the advice that helps without this effect. It remains if the rules forbid the effect. */
   readonly otherwise?: string;
-  /** The plugin may refuse Quorate's own restarts until this work is done, so only its objections under S6 and S27 count. */
+  /** The plugin may refuse Quorate's own restarts until this work is done, so the advice names no command of Quorate. */
   readonly byHand?: true;
   /** Quorate sets this once the rules have judged the effect. */
   readonly isPermitted?: boolean;

@@ -6,15 +6,7 @@
 import { type ManualEffect, oneAtATime } from "../../model/manual_work.ts";
 import { memberOn, takesPart, voters } from "../../model/observation.ts";
 import type { Problem } from "../../model/problem.ts";
-import {
-  allObjections,
-  distinct,
-  eachOf,
-  isRefusal,
-  keyOf,
-  preconditionsOf,
-  type Refusal,
-} from "../../model/refusal.ts";
+import { distinct, isRefusal, keyOf, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { during } from "../../playbook/projection.ts";
 import { hostNode, type Input } from "../input.ts";
 import { objectionsTo, policyObjections } from "../objections.ts";
@@ -38,10 +30,9 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   const nodes = votersAtStake(input, declared);
   if (nodes.length === 0) return problem;
 
-  const judge = declared.byHand ? { ...input.judge, forbids: quorumObjectionsOf(input.judge) } : input.judge;
   let { seen } = input;
   const raised = nodes.flatMap((node) => {
-    const objections = objectionsToStop({ ...input, judge, seen }, node);
+    const objections = objectionsToStop({ ...input, seen }, node);
     // A restarted member returns before the next one stops, but stops add up.
     if (declared.does === "stops") seen = during(seen, { does: "pauses", node });
     return objections.map((objection) => ({ node, objection }));
@@ -79,10 +70,6 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
     unblock: hasLaterWork ? `${firstStep}. Only afterwards, ${problem.unblock}` : firstStep,
   };
 }
-
-/** A plugin may count votes in its own way, for example by weights. That objection also holds for a restart by hand. */
-const quorumObjectionsOf = (judge: Input["judge"]): Input["judge"]["forbids"] => (change, seen) =>
-  allObjections(eachOf(judge.forbids(change, seen)).filter(({ rule }) => rule === "S6" || rule === "S27"));
 
 function withSentence<Advised extends Problem>(problem: Advised, sentence: string): Advised {
   const { unblock, firstStep } = problem;
@@ -139,8 +126,12 @@ function objectionsToStop(input: Input, name: string): readonly Refusal[] {
 }
 
 /** The problem itself keeps Quorate from making the stop, which is no reason against a stop by hand. */
-const isOwnLimit = (problem: Problem, objection: Refusal): boolean =>
-  objection.reason?.kind === "unsupported" && isRefusal(problem) && keyOf(problem) === keyOf(objection);
+function isOwnLimit(problem: Problem, objection: Refusal): boolean {
+  // Each of two limits that only a restart by hand lifts would otherwise wait for the other.
+  if (problem.effect?.byHand && objection.effect?.byHand) return true;
+  return objection.reason?.kind === "unsupported" && isRefusal(problem) &&
+    keyOf(problem) === keyOf(objection);
+}
 
 function commandsFor({ target }: Input, effect: ManualEffect, nodes: readonly string[]): string {
   if (effect.does === "restarts" && effect.nodes === undefined) {

@@ -74,12 +74,15 @@ Deno.test("judgeAdvice() obeys a plugin's objection to the restart", () => {
 
 const byHand: Refusal = { ...problem, effect: { does: "restarts", byHand: true } };
 
-Deno.test("judgeAdvice() lets work by hand pass a plugin's limit, but not its count of votes", () => {
-  const isPermitted = (rule: Refusal["rule"]) => {
-    const forbids = (): Refusal => ({ rule, evidence: "no", unblock: "wait" });
-    return judgeAdvice({ ...healthy, judge: { ...healthy.judge, forbids } }, byHand).effect?.isPermitted;
-  };
-  assert.deepEqual([isPermitted("S22"), isPermitted("S6")], [true, false]);
+Deno.test("judgeAdvice() lets work by hand pass only the limits that need such work themselves", () => {
+  const isPermitted = (objection: Refusal) =>
+    judgeAdvice({ ...healthy, judge: { ...healthy.judge, forbids: () => objection } }, byHand).effect
+      ?.isPermitted;
+  assert.equal(isPermitted({ ...byHand, evidence: "its list is unknown" }), true);
+  assert.equal(
+    isPermitted({ rule: "S22", evidence: "it would start alone", unblock: "edit its unit" }),
+    false,
+  );
 });
 
 Deno.test("judgeAdvice() does not let work by hand wait for a host that may be gone", () => {

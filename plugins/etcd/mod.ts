@@ -64,8 +64,8 @@ const shell = [etcdShell, defragShell, backupShell, readinessShell].join("\n");
 const IN_SYNC_ENTRIES = 1000n;
 
 /**
- * In sync, seen from outside: in the leader's term, few entries behind and past the nine tenths that etcd itself asks
- * for when it promotes (`isLearnerReady`). Both indexes come from one observation.
+ * A learner is in sync if it has the leader's term, is only a few entries behind, and has the 90 % of the log that etcd
+ * requires for a promotion (`isLearnerReady`). Both indexes come from one observation.
  */
 function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined || learner.local === "unknown") {
@@ -123,7 +123,7 @@ export const etcd = definePlugin({
       diskId: "etcd_disk_id",
       newIds: () => "always",
       // etcd chooses the ids itself. An installer configures the names.
-      installerIds: { of: (m) => m.name, toJoin: (node) => memberName(node.name, options) },
+      installerIds: { of: (member) => member.name, toJoin: (node) => memberName(node.name, options) },
       recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
     },
     configuration: {

@@ -108,7 +108,7 @@ export const kafkaKraft = definePlugin({
       newIds: (seen) => isStatic(seen) ? undefined : "always",
       diskId: "kafka_disk_id",
       installerIds: {
-        of: (m) => nodeIdIn(m.id),
+        of: (member) => nodeIdIn(member.id),
         toJoin: ({ name }, seen, replaced) =>
           replaced?.health === "unhealthy" && !Object.hasOwn(options.ids, name)
             ? nodeIdIn(replaced.id)
@@ -156,10 +156,11 @@ export const kafkaKraft = definePlugin({
 });
 
 function derivedValue(key: string, seen: Observation): string | undefined {
-  if (key === "leader") return seen.members.find((m) => m.leader)?.peerUrls[0];
+  if (key === "leader") return seen.members.find((member) => member.leader)?.peerUrls[0];
   if (key === "healthyEndpoints") {
-    return voters(seen).filter((m) => m.health === "healthy").flatMap((m) => m.peerUrls).join(",") ||
+    return voters(seen).filter((member) => member.health === "healthy").flatMap((member) => member.peerUrls)
+      .join(",") ||
       undefined;
   }
-  return key === "endpoints" ? voters(seen).flatMap((m) => m.peerUrls).join(",") : undefined;
+  return key === "endpoints" ? voters(seen).flatMap((member) => member.peerUrls).join(",") : undefined;
 }

@@ -48,8 +48,8 @@ export const superWord = ({ service, options: o }: Context): Command =>
   sh`${digestWord(o)}zk_super ${service}${authWord(o)}`;
 
 /** Writes a missing unit. The unit of a member must be ready to start after this step: the next run may only start it. */
-export const writeUnit = (n: HostNode, context: Context) =>
-  given(context.seen.nodes[n.name]?.unit.load === "not-found", () => {
+export const writeUnit = (host: HostNode, context: Context) =>
+  given(context.seen.nodes[host.name]?.unit.load === "not-found", () => {
     const o = context.options;
     // TLS needs Netty in the class path.
     const netty = o.clientTls || usesTls(o.settings)
@@ -57,14 +57,14 @@ export const writeUnit = (n: HostNode, context: Context) =>
       : sh``;
     const canRun = sh`zk_can_run ${o.java} ${o.classPath}`;
     const write = sh`${netty}zk_unit ${o.unit} ${o.user} ${unitFile(o, context.service)}`;
-    const command = memberOn(context.seen, n.name) === undefined
+    const command = memberOn(context.seen, host.name) === undefined
       ? sh`${canRun} && ${write}`
       : sh`${canRun} && ${superWord(context)} && zk_wanted ${o.unit} && ${write} && quorate_enable ${o.unit}`;
     return [
-      step(`unit:${n.name}`, run(command), {
-        title: `write ${o.unit} on ${n.name}`,
-        on: node(n),
-        effect: configures(n, "unchanged"),
+      step(`unit:${host.name}`, run(command), {
+        title: `write ${o.unit} on ${host.name}`,
+        on: node(host),
+        effect: configures(host, "unchanged"),
         idempotent: true,
       }),
     ];

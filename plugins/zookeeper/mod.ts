@@ -64,8 +64,8 @@ export const zookeeperPlaybook = bySetUp(dynamicPlaybook, staticPlaybook);
 const IN_SYNC_TRANSACTIONS = 1000n;
 
 /**
- * In sync, seen from outside: it serves, which it does only after a leader has brought it up to date, in the leader's
- * epoch, and few transactions behind it. Both zxids come from one observation.
+ * An observer is in sync if it serves in the leader's epoch, and is only a few transactions behind. A server serves only
+ * after the leader has synchronized it. Both zxids come from one observation.
  */
 function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined || learner.local === "unknown") {
@@ -78,8 +78,8 @@ function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
 }
 
 /**
- * Keeps ZooKeeper ensembles, 3.5 and later: those whose members can be changed while they run (`reconfigEnabled`), and
- * those whose list of servers stands in their files.
+ * Manages ensembles of ZooKeeper 3.5 and later: dynamic ones (`reconfigEnabled`), and static ones, whose servers are
+ * listed in zoo.cfg.
  */
 export const zookeeper = definePlugin({
   name: "zookeeper",
@@ -144,7 +144,7 @@ export const zookeeper = definePlugin({
       ...!options.container &&
         { newIds: () => "onJoin" as const },
       installerIds: {
-        of: (m) => m.id,
+        of: (member) => member.id,
         toJoin: (_, seen, replaced) => idToJoin(seen, replaced, options, nodes),
       },
     },
@@ -164,7 +164,7 @@ export const zookeeper = definePlugin({
       drift: (facts, node, member, seen) => {
         const list = listToJoin(seen, member);
         const drift = withPause(zookeeperDrift(options, facts, seen, list), member, { seen, nodes, options });
-        // One that has to join by the leader's list serves nothing.
+        // A server that has to join with the leader's list serves no clients, so its restart stops nothing.
         const mayStop = drift.shared && list !== listText(seen.members);
         // No change of the list begins before every server reports its own, also a server that is to leave.
         const needsConf = isStatic(options) && member.health === "healthy" && WORDS in drift.settings &&

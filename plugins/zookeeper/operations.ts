@@ -24,24 +24,28 @@ export const operations = {
   latch,
   snapshot,
 
-  stage: (n, context) => stage(n, context),
-  register: (n, context) => [register(n, context)],
-  configure: (n, context) => [configure(n, context)],
-  promote: (n, context) => [promote(n, context)],
-  remove: (m, context) => [remove(m, context)],
-  resume: (n, context, change) => [
-    change.case === "restart" && context.seen.nodes[n.name]?.process === "yes"
-      ? restartLeaderless(n, context)
-      : startOwn(n, context),
+  stage: (host, context) => stage(host, context),
+  register: (host, context) => [register(host, context)],
+  configure: (host, context) => [configure(host, context)],
+  promote: (host, context) => [promote(host, context)],
+  remove: (member, context) => [remove(member, context)],
+  resume: (host, context, change) => [
+    change.case === "restart" && context.seen.nodes[host.name]?.process === "yes"
+      ? restartLeaderless(host, context)
+      : startOwn(host, context),
   ],
-  stop: (n, context) => [mustBeSpare(n, context), q.stopStep(n, layout(context), { elects: true })],
-  restart: (n, context) => [restart(n, context)],
-  reconfigure: (n, context, { settings }) => [writeSettings(n, context, settings), restart(n, context)],
+  stop: (host, context) => [mustBeSpare(host, context), q.stopStep(host, layout(context), { elects: true })],
+  restart: (host, context) => [restart(host, context)],
+  reconfigure: (
+    host,
+    context,
+    { settings },
+  ) => [writeSettings(host, context, settings), restart(host, context)],
 
   configureNew,
-  startNew: (n, context) => {
+  startNew: (host, context) => {
     const command = sh`zk_start_new ${context.service} ${context.options.unit} ${context.options.dataDir}`;
-    return [q.startNew(n, layout(context), command)];
+    return [q.startNew(host, layout(context), command)];
   },
   initialize: nameNewEnsemble,
 } satisfies q.Operations<Bound, Context>;
@@ -57,9 +61,9 @@ export const zookeeperPhases = {
   recordIds: (_: ChangeOf<JoinCase | "repairConfig">, context: Context) => recordIds(context),
 
   /** A blank server has lost either its log or its snapshots, and has just been fenced. */
-  restage: ({ node: n }: ChangeOf<"repairWiped">, context: Context) => [
-    ...stage(n, context, context.seen.nodes[n.name]?.data.state === "blank"),
-    configureAgain(n, context),
+  restage: ({ node: host }: ChangeOf<"repairWiped">, context: Context) => [
+    ...stage(host, context, context.seen.nodes[host.name]?.data.state === "blank"),
+    configureAgain(host, context),
   ],
   /** The check is part of this phase, so that no copy can lose it. `db.autocreate=false` keeps the server from voting before it is in sync. */
   startEmpty: (

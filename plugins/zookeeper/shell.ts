@@ -8,7 +8,7 @@ import { checkShell } from "./check/check.ts";
 import type { ZooKeeperOptions } from "./options.ts";
 import { loginShell } from "./check/sasl_login.ts";
 import { sessionsAreLocal } from "./check/read.ts";
-import again from "./recovery/recovery.sh" with { type: "text" };
+import recovery from "./recovery/recovery.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
 import position from "./check/position.sh" with { type: "text" };
 import failure from "./check/damage.sh" with { type: "text" };
@@ -41,7 +41,7 @@ export const zookeeperShell: string = [
   ownFile,
   ownLine,
   txnLog,
-  again,
+  recovery,
   fallback,
   copyNeeds,
   load,

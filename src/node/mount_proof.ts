@@ -14,14 +14,14 @@
  * subvolume). XFS and others give the device's number (`xfs_fs_statfs`), which another disk may have after a boot. There the
  * UUID decides. A container may not see the device, and marks of 0.1.0 have no UUID. Then one of these has to hold:
  *
- * - The mark lies on the same mount. Its path is fixed, so this file system was mounted here when the mark was written.
+ * - The mark is on the same mount. Its path is fixed, so this file system was mounted here when the mark was written.
  * - The number is the same, and the node was not booted since.
  *
  * @module
  */
 import type { DataPlace } from "../model/node.ts";
 
-/** Where a data directory was found empty. What the node did not tell is false, or missing. */
+/** Where a data directory was found empty. What the node did not report is false, or missing. */
 export interface FoundPlace extends DataPlace {
   /** The UUIDs of all file systems on the node's disks, mounted or not. */
   readonly attached: readonly string[];
@@ -29,7 +29,7 @@ export interface FoundPlace extends DataPlace {
   readonly isNewer: boolean;
   /** The mark was written since the node was booted. */
   readonly sameBoot: boolean;
-  /** The mark lies on the same mount. */
+  /** The mark is on the same mount. */
   readonly holdsMark: boolean;
   /** It is in memory. That proves nothing, because the mark does not record whether the former one was. */
   readonly inMemory?: boolean;
@@ -49,11 +49,13 @@ export function whyNotGone(was: DataPlace, now: FoundPlace): string | undefined 
       : `what was mounted at ${former} is no longer mounted`;
   }
   if (isSame(was, now) || isSuccessor(was, now)) return undefined;
-  return was.fsUuid !== undefined && was.fsUuid !== now.fsUuid && now.attached.includes(was.fsUuid)
-    ? `the disk that held the data is attached, but not mounted: its UUID is ${was.fsUuid}`
-    : now.inMemory && was.fsUuid === undefined
-    ? "that path is on a new file system in memory: unless a disk belongs there, a reboot or a remount has erased the data"
-    : "that path is now on a different file system, so a disk may not be mounted";
+  if (was.fsUuid !== undefined && was.fsUuid !== now.fsUuid && now.attached.includes(was.fsUuid)) {
+    return `the disk that held the data is attached, but not mounted: its UUID is ${was.fsUuid}`;
+  }
+  if (now.inMemory && was.fsUuid === undefined) {
+    return "that path is on a new file system in memory: unless a disk belongs there, a reboot or a remount has erased the data";
+  }
+  return "that path is now on a different file system, so a disk may not be mounted";
 }
 
 function isSame(was: DataPlace, now: FoundPlace): boolean {

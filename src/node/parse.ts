@@ -1,12 +1,12 @@
 /**
- * From what a node's check printed to facts about one service on it. What was not answered, or not whole, is unknown;
- * nothing has a default that a rule could take for proof (S24).
+ * Parses the output of a node check into the facts of one service. A missing or incomplete answer is unknown, and never a
+ * default that a rule could take for proof (S24).
  *
  * @module
  */
 import type { Reply } from "../model/fleet.ts";
 import type { DataFacts, HostNode, Latch, NodeFacts, Notice, ServiceView, UnitFacts } from "../model/node.ts";
-import type { Tri } from "../model/tri.ts";
+import { notTri, type Tri } from "../model/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../playbook/contract/plugin.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { UnitReading } from "../playbook/contract/supervisor.ts";
@@ -32,42 +32,45 @@ import { otherEndpointNotices } from "./other_endpoint.ts";
 import { readConnections } from "./connections.ts";
 import { readMachine } from "./machine.ts";
 
-/** Facts from a check that ran to its end. Never throws: output that is not a whole document is as good as none. */
+/** The facts from a finished check. Incomplete output counts as no answer. */
 export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock: Sent): NodeFacts {
   const service = placedOn(of, node);
   const document = readDocument(stdout);
   const answers = document?.services.get(service.name);
   if (document === undefined || answers === undefined) {
     const unblock = "check what the login shell on the node prints, and try again";
-    return { ...blank(node, "the check came back incomplete", unblock), heard: true };
+    return { ...unknownFacts(node, "the check came back incomplete", unblock), heard: true };
   }
   const changedSinceExit = answers["changed-since-exit"]?.out.trim();
   const asks = withTime(changedSinceExit ? withoutExitLogs(answers) : answers, document.timeMs);
-  const sight = service.read(asks, node);
+  const byPlugin = service.read(asks, node);
   const started = readStarted(asks.started);
   const fence = readFence(asks.fenced);
   const reading = (service.supervisor ?? systemd).read(asks);
   const unit = reading.facts;
-  const isSpared = (isOf(fence, reading, service) || asks["stopped-dependents"] !== undefined) &&
+  const hasInterruptedFence =
+    (isFenceOfUnit(fence, reading, service) || asks["stopped-dependents"] !== undefined) &&
     unit.active === "active";
-  const latch = outdatedBy(readLatch(asks.latch), service, asks, sight, isSpared);
+  const latch = outdatedBy(readLatch(asks.latch), service, asks, byPlugin, hasInterruptedFence);
   const process = processOf(asks.pids, unit);
   const disk = readDisk(asks, service);
   const connections = readConnections(asks, unit.name);
   const unwritable = disk?.readOnly ? undefined : asks.unwritable?.out;
   const clockOffsetMs = offsetOf(document, clock);
   const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
-  const damage = process !== "no" ? undefined : sight.damage ?? (fatal?.damaged ? fatal.line : undefined);
+  const damage = process !== "no" ? undefined : byPlugin.damage ?? (fatal?.damaged ? fatal.line : undefined);
   const exit = changedSinceExit
     ? `${reading.exit ?? "it exited"}, before ${changedSinceExit} was changed`
     : reading.exit;
-  const lastError = process === "no" ? withExit(damage ?? sight.lastError ?? fatal?.line, exit) : undefined;
-  const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === sight.lastError);
+  const lastError = process === "no"
+    ? withExit(damage ?? byPlugin.lastError ?? fatal?.line, exit)
+    : undefined;
+  const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === byPlugin.lastError);
   const data = dataOf(
     asks,
     {
-      ...sight,
-      ...pathsToJudge(asks, sight, service),
+      ...byPlugin,
+      ...pathsToJudge(asks, byPlugin, service),
       damage: damage === undefined ? undefined : shortened(damage),
     },
     service,
@@ -87,36 +90,36 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...changedSinceExit && { changedSinceExit },
     ...(process === "yes" && readActivity(asks, service, document)),
-    ...(sight.staleAddress === undefined ? {} : { staleAddress: sight.staleAddress }),
-    ...sight.startsAtNewAddress && { startsAtNewAddress: true },
+    ...(byPlugin.staleAddress === undefined ? {} : { staleAddress: byPlugin.staleAddress }),
+    ...byPlugin.startsAtNewAddress && { startsAtNewAddress: true },
     ...readHostAddresses(asks),
     ...readForeignUnits(asks),
-    ...readMisplaced(asks, sight, service, { latch, data }),
+    ...readMisplaced(asks, byPlugin, service, { latch, data }),
     ...connections && { connections },
-    ...sight.impostor && { impostor: sight.impostor },
-    ...sight.volatile && { volatile: sight.volatile },
-    ...sight.otherTool && { otherTool: sight.otherTool },
-    ...sight.toolsPending && { toolsPending: true },
+    ...byPlugin.impostor && { impostor: byPlugin.impostor },
+    ...byPlugin.volatile && { volatile: byPlugin.volatile },
+    ...byPlugin.otherTool && { otherTool: byPlugin.otherTool },
+    ...byPlugin.toolsPending && { toolsPending: true },
     latch,
     ...machine && { machine },
-    ...sight.newName !== undefined && { newName: sight.newName },
+    ...byPlugin.newName !== undefined && { newName: byPlugin.newName },
     intent: readIntent(asks.intent),
     started,
     fenced: fencedOf(asks, fence, reading, service, process),
     ...(typeof fence === "string" || fence.decider === undefined ? {} : { decider: fence.decider }),
     ...typeof fence !== "string" && fence.provisioning && { provisioning: true },
-    ...(sight.joining === true ? { joining: true as const } : {}),
-    ...(sight.sharesProcess === true ? { sharesProcess: true as const } : {}),
-    ...sight.tookOver && { tookOver: sight.tookOver },
+    ...(byPlugin.joining === true ? { joining: true as const } : {}),
+    ...(byPlugin.sharesProcess === true ? { sharesProcess: true as const } : {}),
+    ...byPlugin.tookOver && { tookOver: byPlugin.tookOver },
     lock: lockOf(asks.lock, document.begunMs),
-    view: asks.exited === undefined ? sight.view : sight.view && ofExited(sight.view),
-    ...sight.storedFingerprints && { storedFingerprints: sight.storedFingerprints },
-    ...sight.newestLog && { newestLog: sight.newestLog },
-    ...sight.logEnd && { logEnd: sight.logEnd },
-    ...sight.storedMembers && { storedMembers: sight.storedMembers },
-    settings: sight.settings,
-    ...(sight.details && { details: sight.details }),
-    installed: sight.installed,
+    view: asks.exited === undefined ? byPlugin.view : byPlugin.view && ofExited(byPlugin.view),
+    ...byPlugin.storedFingerprints && { storedFingerprints: byPlugin.storedFingerprints },
+    ...byPlugin.newestLog && { newestLog: byPlugin.newestLog },
+    ...byPlugin.logEnd && { logEnd: byPlugin.logEnd },
+    ...byPlugin.storedMembers && { storedMembers: byPlugin.storedMembers },
+    settings: byPlugin.settings,
+    ...(byPlugin.details && { details: byPlugin.details }),
+    installed: byPlugin.installed,
     ...readTaskChecks(asks),
     ...readAcceptance(asks.acceptance?.out),
     ...(asks.maintenance && { maintenanceMark: readMaintenance(asks.maintenance, document.timeMs) }),
@@ -128,10 +131,10 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     clockOffsetMs,
     disk,
     notices: [
-      ...sight.notices,
+      ...byPlugin.notices,
       ...otherEndpointNotices(asks),
       ...guardNotices(asks),
-      ...nextStartNotices(asks, sight, service, { latch, data }),
+      ...nextStartNotices(asks, byPlugin, service, { latch, data }),
       ...hiddenUnitNotices(asks),
       ...memoryNotices(asks, service),
       ...diskNotices(disk),
@@ -186,25 +189,25 @@ export function unreached(node: HostNode, reply: Reply): NodeFacts {
   const again = "check the node's load and disks; the next run tries again";
   switch (reply.kind) {
     case "unreachable":
-      return { ...blank(node, "", ""), trouble: reply.trouble };
+      return { ...unknownFacts(node, "", ""), trouble: reply.trouble };
     case "timedOut":
-      return { ...blank(node, "the check timed out", again), heard: true };
+      return { ...unknownFacts(node, "the check timed out", again), heard: true };
     case "lost":
       return {
-        ...blank(node, `the connection went away during the check: ${reply.detail}`, again),
+        ...unknownFacts(node, `the connection went away during the check: ${reply.detail}`, again),
         heard: true,
       };
     case "exited": {
       const said = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1) ?? "";
       return {
-        ...blank(node, `the check ended with ${reply.code}${said === "" ? "" : `: ${said}`}`, again),
+        ...unknownFacts(node, `the check ended with ${reply.code}${said === "" ? "" : `: ${said}`}`, again),
         heard: true,
       };
     }
   }
 }
 
-const blank = (node: HostNode, detail: string, unblock: string): NodeFacts => ({
+const unknownFacts = (node: HostNode, detail: string, unblock: string): NodeFacts => ({
   node: node.name,
   reached: false,
   trouble: { code: "unreachable", detail, unblock },
@@ -237,20 +240,21 @@ function processOf(pids: Asked | undefined, unit: UnitFacts): Tri {
 }
 
 /**
- * Marks a latch as outdated if the log was moved since, so that it would name the wrong disk, or if the plugin says so; and if a
- * fence was broken off before it stopped the unit, which would fail at its next start: who latches it anew takes that away.
- * Writing the latch also installs the start guard, and starts the dependent units that a fence has stopped.
+ * Marks a latch that has to be written again, for example because the log has moved. Writing it also removes an
+ * interrupted fence, installs the start guard, and starts the dependent units that a fence has stopped.
  */
 function outdatedBy(
   latch: Latch | "none" | "unknown",
   { logDir }: Service,
   asks: Asks,
   { latchOutdated }: NodeReading,
-  isSpared: boolean,
+  hasInterruptedFence: boolean,
 ): typeof latch {
   if (typeof latch === "string") return latch;
   const isMoved = latch.log?.dataPath !== (logDir && placeOf(asks, "log-")?.dataPath);
-  return isMoved || latchOutdated || isSpared || lacksGuard(asks) ? { ...latch, outdated: true } : latch;
+  return isMoved || latchOutdated || hasInterruptedFence || lacksGuard(asks)
+    ? { ...latch, outdated: true }
+    : latch;
 }
 
 type Fenced = Fence | "none" | "unknown";
@@ -260,15 +264,15 @@ function fencedOf(asks: Asks, fence: Fenced, reading: UnitReading, service: Serv
   if (fence === "none") return "no";
   const dropIn = asks.fence?.code;
   if (fence === "unknown" || (dropIn !== 0 && dropIn !== 1)) return "unknown";
-  if (dropIn === 1 || !isOf(fence, reading, service) || reading.ignoresFence) return "no";
-  return process === "no" ? "yes" : process === "yes" ? "no" : "unknown";
+  if (dropIn === 1 || !isFenceOfUnit(fence, reading, service) || reading.ignoresFence) return "no";
+  return notTri(process);
 }
 
-/** A unit is fenced by its own name, and a config may have an alias of it, by which 0.1.0 fenced it. */
-const isOf = (fence: Fenced, { id }: UnitReading, service: Service): boolean =>
+/** The mark has the unit's real name, but version 0.1.0 wrote the alias from the config. */
+const isFenceOfUnit = (fence: Fenced, { id }: UnitReading, service: Service): boolean =>
   typeof fence !== "string" && [service.unit, id].includes(fence.unit);
 
-/** `free UPTIME HOLDER`, with the uptime in hundredths of a second: what an agent leaves in a lock that it lets go. */
+/** A released lock contains `free UPTIME HOLDER`, with the uptime in hundredths of a second. */
 function lockOf(asked: Asked | undefined, begunMs: number | undefined): NodeFacts["lock"] {
   if (asked?.code !== 0 || begunMs === undefined || asked.out === "") return "unknown";
   if (asked.out === "none") return { line: "", freeMs: Infinity };

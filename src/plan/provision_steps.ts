@@ -19,47 +19,47 @@ import { discardPackageData } from "../playbook/standard/fence_latch_steps.ts";
 
 export function provisionSteps(
   service: Service,
-  n: HostNode,
+  host: HostNode,
   work: ProvisionWork,
   seen: Observation,
 ): readonly Step[] {
-  const { name, unit, dataDir, process, diskId, provision, supervisor } = placedOn(service, n);
+  const { name, unit, dataDir, process, diskId, provision, supervisor } = placedOn(service, host);
   if (provision === undefined || diskId === undefined || supervisor?.capabilities?.systemdUnit === false) {
-    const why = `Quorate cannot keep the provision command from starting ${name} on ${n.name}, because ${
+    const why = `Quorate cannot keep the provision command from starting ${name} on ${host.name}, because ${
       diskId === undefined ? "the plugin has no `diskId`" : "systemd does not run it"
     }`;
-    return [step("refuse", refuse("config", why, `prepare ${n.name} by hand, or remove \`provision:\``))];
+    return [step("refuse", refuse("config", why, `prepare ${host.name} by hand, or remove \`provision:\``))];
   }
-  const onNode = { on: node(n), idempotent: true } as const;
-  const facts = seen.nodes[n.name];
+  const onNode = { on: node(host), idempotent: true } as const;
+  const facts = seen.nodes[host.name];
   const hasMarks = facts?.latch !== "none" || facts.started !== "none";
   const words = [unit, name, process, dataDir];
   return [
-    ...discardPackageData(n, seen, { service: name, unit, dataDir, process, diskId }),
-    step(`hold:${n.name}`, run(sh`quorate_hold ${words} ${diskId}`), {
+    ...discardPackageData(host, seen, { service: name, unit, dataDir, process, diskId }),
+    step(`hold:${host.name}`, run(sh`quorate_hold ${words} ${diskId}`), {
       ...onNode,
-      title: `make each start of ${unit} on ${n.name} do nothing`,
-      effect: effect("fences", n),
+      title: `make each start of ${unit} on ${host.name} do nothing`,
+      effect: effect("fences", host),
     }),
-    step(`provision:${n.name}`, run(command(name, n, work, provision)), {
-      title: `run the provision command for ${n.name}, with the id ${work.id}`,
+    step(`provision:${host.name}`, run(command(name, host, work, provision)), {
+      title: `run the provision command for ${host.name}, with the id ${work.id}`,
       on: management,
-      effect: { does: "provisions", node: n.name },
+      effect: { does: "provisions", node: host.name },
       idempotent: true,
       timeoutMs: provision.timeoutMs,
     }),
     // The repair of a member handles the remains of its data, but only if a mark shows that they are remains.
-    ...given(memberOn(seen, n.name) === undefined || !hasMarks, () => [
-      step(`set-format-aside:${n.name}`, run(sh`quorate_set_blank_aside ${words} ${diskId}`), {
+    ...given(memberOn(seen, host.name) === undefined || !hasMarks, () => [
+      step(`set-format-aside:${host.name}`, run(sh`quorate_set_blank_aside ${words} ${diskId}`), {
         ...onNode,
-        title: `set the data directory on ${n.name} aside, if the command has formatted it`,
-        effect: setsAside(n, "pristine"),
+        title: `set the data directory on ${host.name} aside, if the command has formatted it`,
+        effect: setsAside(host, "pristine"),
       }),
     ]),
-    step(`end-hold:${n.name}`, run(sh`quorate_fence ${words}`), {
+    step(`end-hold:${host.name}`, run(sh`quorate_fence ${words}`), {
       ...onNode,
-      title: `fence ${n.name} until it joins`,
-      effect: effect("fences", n),
+      title: `fence ${host.name} until it joins`,
+      effect: effect("fences", host),
     }),
   ];
 }

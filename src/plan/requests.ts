@@ -53,12 +53,12 @@ export const hostChange = (seen: Observation, on: HostNode, work: HostWork): Cha
   requestedTask(TASK_NAMES[work.do], memberOrNone(seen, on), on, "requested", work);
 
 /** A leader that does not serve cannot be relied on to transfer its leadership. */
-const killStep = (service: Service, n: HostNode): Step =>
-  step(`kill:${n.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, n).unit}`), {
-    title: `kill the process on ${n.name}, which does not serve`,
-    on: node(n),
-    effect: { does: "pauses", node: n.name, elects: true },
-    unless: healthy(n),
+const killStep = (service: Service, host: HostNode): Step =>
+  step(`kill:${host.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, host).unit}`), {
+    title: `kill the process on ${host.name}, which does not serve`,
+    on: node(host),
+    effect: { does: "pauses", node: host.name, elects: true },
+    unless: healthy(host),
     timeoutMs: 90_000,
   });
 

@@ -216,7 +216,7 @@ function configured(facts: NodeFacts, join: Join): NodeFacts {
   const unit = facts.unit.load === "not-found"
     ? { ...facts.unit, load: "loaded", enabled: "disabled" } as const
     : facts.unit;
-  const enabled = join === "new" ? "disabled" : join === "unchanged" ? unit.enabled : "enabled";
+  const enabled = { new: "disabled", existing: "enabled", formed: "enabled", unchanged: unit.enabled }[join];
   return {
     ...facts,
     unit: { ...unit, enabled },

@@ -1,12 +1,8 @@
 /**
- * ZooKeeper's part of the node check, and the questions to healthy members about others (S4).
- *
- * No Java is started for it. The four-letter word `srvr`, which every server allows by default, says
- * how the server takes itself; all else is read in one short session of ZooKeeper's own protocol: opening a session is a
- * write, so that it is answered at all proves that a majority took part just now (S2, S5), and what is read in it is at
- * least as new. The first byte of the session's id is the id of the server that opened it. Both go through bash's
- * `/dev/tcp`: of the programs that can open a connection, bash is the one that every host with systemd has. Where clients need
- * TLS, openssl connects, with the key of the node's own server if the servers ask for one.
+ * ZooKeeper's part of the node check, and the questions to healthy members about others (S4). It starts no JVM. `srvr`,
+ * which every server allows by default, reports the server's own state. Everything else is read in one short session.
+ * Opening a session is a write, so an answer proves a quorum (S2, S5), and the first byte of the session id is the
+ * server's id. The connection uses bash's `/dev/tcp`, or openssl if clients need TLS.
  *
  * @module
  */
@@ -64,9 +60,11 @@ export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node
 
 /** Shell text that opens a session at each of these members from another one's node. */
 export function zookeeperAskPeers(members: readonly RecordedMember[]): string {
-  const asks = members.flatMap((m) => {
-    const at = hostAndPort(m.clientUrls[0] ?? "");
-    return at ? `ask ${quote(`peer.${m.id}`)} 0 zk_read_member ${quote(at.host)} ${quote(at.port)} &` : [];
+  const asks = members.flatMap((member) => {
+    const at = hostAndPort(member.clientUrls[0] ?? "");
+    return at
+      ? `ask ${quote(`peer.${member.id}`)} 0 zk_read_member ${quote(at.host)} ${quote(at.port)} &`
+      : [];
   });
   return asks.length === 0 ? "" : `${asks.join("\n")}\nwait\n`;
 }

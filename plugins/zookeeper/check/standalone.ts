@@ -16,14 +16,18 @@ export const isStandalone = ({ srvr }: Asks): boolean => /^Mode: standalone$/m.t
 
 /** The cause and the risk. `lines` are the `server.N` lines of `config`. */
 export function standaloneRisk(config: string, lines: readonly string[]): string {
-  const keys = new Set(lines.flatMap((line) => /^server\.\d+/.exec(line) ?? []));
-  const cause = keys.size > 1
-    ? "it was started before its list of servers was complete"
-    : lines.length > 1
-    ? `all ${lines.length} server lines in ${config} have the key ${[...keys].join()}`
-    : `${config} lists no other server`;
+  const cause = standaloneCause(config, lines);
   return `${cause}, so it accepts writes on its own. If clients have used it, its data has diverged under the same zxids, and ` +
     "must not rejoin the ensemble: ZooKeeper would not notice the difference";
+}
+
+function standaloneCause(config: string, lines: readonly string[]): string {
+  const keys = new Set(lines.flatMap((line) => /^server\.\d+/.exec(line) ?? []));
+  if (keys.size > 1) return "it was started before its list of servers was complete";
+  if (lines.length > 1) {
+    return `all ${lines.length} server lines in ${config} have the key ${[...keys].join()}`;
+  }
+  return `${config} lists no other server`;
 }
 
 /**

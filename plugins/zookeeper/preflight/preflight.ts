@@ -29,9 +29,9 @@ import { ownWords, settingWords } from "../settings/first_start.ts";
 
 /** Those of the other healthy voters. Of `ADDRESS:QUORUMPORT:ELECTIONPORT`, a follower listens only on the last. */
 const electionPorts = (seen: Observation, { name }: HostNode): readonly string[] =>
-  voters(seen).flatMap((m) =>
-    m.health === "healthy" && m.node !== name
-      ? m.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2"))
+  voters(seen).flatMap((member) =>
+    member.health === "healthy" && member.node !== name
+      ? member.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2"))
       : []
   );
 
@@ -42,14 +42,14 @@ export const restartPreflightOf =
       serverSpec(node, "participant", options)
     }`} ${electionPorts(seen, node).join(" ")} ${settingWords(settings)}`;
 
-export function preflight(n: HostNode, context: Context) {
+export function preflight(host: HostNode, context: Context) {
   const { options: o, seen, service } = context;
-  const peers = electionPorts(seen, n);
+  const peers = electionPorts(seen, host);
   const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
   return [
-    ...discardPackageData(n, seen, layout(context)),
-    ...writeUnit(n, context),
-    ...given(peers.length > 0 && n, (at) => [
+    ...discardPackageData(host, seen, layout(context)),
+    ...writeUnit(host, context),
+    ...given(peers.length > 0 && host, (at) => [
       step(
         `try:${at.name}`,
         run(
@@ -66,6 +66,6 @@ export function preflight(n: HostNode, context: Context) {
         },
       ),
     ]),
-    stageStep(n, context),
+    stageStep(host, context),
   ];
 }

@@ -84,7 +84,7 @@ function forbids(
     }
     case "repairConfig":
       if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(options, seen) : undefined;
-      // Of fewer than three the engine's own rule has the better word.
+      // With fewer than three voters, the general quorum rule gives better advice.
       if (change.settings[SERVERS] === undefined) {
         return change.mayStop || seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
       }
@@ -103,7 +103,7 @@ function forbids(
     case "add":
     case "remove":
     case "replace":
-      // Who does not vote yet is in nobody's list but its own, unless it takes an id over.
+      // An observer is in no list but its own, unless it reuses an id.
       if (change.case === "remove" && change.member.role !== "voter") {
         return atLarge(change.member, seen) ?? missed(seen, change.member.id) ??
           mayBeMissed(options, seen, change.member);
@@ -118,11 +118,15 @@ function forbids(
   }
 }
 
-/** Those that are given the list before anything else (`finishRoll`). */
+/** The servers that still need the recorded list (`finishRoll`). */
 const lateIds = (seen: Observation, also?: Member): Ids =>
-  new Set(voters(seen).filter((m) => m.id === also?.id || isLate(seen, m)).map((m) => m.id));
+  new Set(
+    voters(seen).filter((member) => member.id === also?.id || isLate(seen, member)).map((member) =>
+      member.id
+    ),
+  );
 
-/** The lists that a change makes, one after the other. */
+/** Judges each rolling restart of a change, in their order. */
 function rolls(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
@@ -133,21 +137,21 @@ function rolls(
   const serve = serving(seen);
   const joining = change.case === "remove" ? undefined : memberOn(seen, change.node.name);
   const id = joining?.id ?? derive("nextId", seen, options, nodes) ?? "the next";
-  // What was not finished is finished first, unless a server takes over the place that it has left.
-  const ghost = vacated(seen, nodes, options);
-  const takes = joining === undefined && id === ghost &&
+  // An interrupted change is finished first, unless the new server reuses the id that it has vacated.
+  const vacatedId = vacated(seen, nodes, options);
+  const reusesId = joining === undefined && id === vacatedId &&
     (change.case === "add" || (change.case === "replace" && !change.dead));
-  const stop = takes ? apartOnceTaken(seen) : undefined;
+  const stop = reusesId ? apartOnceTaken(seen) : undefined;
   if (stop !== undefined) return stop;
   const roll = (list: Ids, leaving?: Member): Roll => ({
     list,
     pauses: pauses({ seen, nodes, options }, leaving),
   });
   const through = (up: Ids, ...next: readonly Roll[]) => {
-    const first = ghost === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
-    return costs(seen, [...first, ...next], up, ghost);
+    const first = vacatedId === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
+    return costs(seen, [...first, ...next], up, vacatedId);
   };
-  // One that does not serve is fenced first, and then no list with it can do harm.
+  // A server that does not serve is fenced first, so the lists that still name it are harmless.
   const leaves = (member: Member): Refusal | undefined =>
     fencedFirst(change, seen)
       ? costs(seen, [roll(without(now, member.id), member)], without(serve, member.id), member.id)
@@ -169,11 +173,11 @@ function rolls(
       if (!dead) {
         return through(plus(serve, id), { list: plus(now, id) }, { list: without(plus(now, id), member.id) });
       }
-      // Its id is taken over by the one that comes: nobody's list becomes shorter on the way, and none is finished before.
+      // The new server reuses the id, so no list becomes shorter, and no earlier change has to be finished.
       if (canVacate(seen, member, oldNode, nodes)) {
         return costs(seen, [{ list: now }], plus(serve, member.id), undefined);
       }
-      // Else it goes first, and whatever list can be made shorter can be made longer again.
+      // Otherwise the dead server leaves first. If the list can shrink, it can also grow again.
       const stop = leaves(member);
       const hosts = [nameOf(member), ...unseen(seen, nodes)];
       return stop && {
@@ -198,15 +202,17 @@ function cannotYield(
   seen: Observation,
 ): Refusal | undefined {
   if (change.case !== "remove") return undefined;
-  const m = change.member;
-  if (!m.leader || seen.nodes[m.node ?? ""]?.reached || pauses({ seen, nodes, options }, m)) return undefined;
+  const member = change.member;
+  if (!member.leader || seen.nodes[member.node ?? ""]?.reached || pauses({ seen, nodes, options }, member)) {
+    return undefined;
+  }
   return {
     rule: "S24",
     evidence: `${
-      nameOf(m)
+      nameOf(member)
     } cannot be reached, but its server is the leader, and must be stopped before its removal`,
     unblock: `make ${
-      nameOf(m)
+      nameOf(member)
     } reachable, or restart ZooKeeper there so that another server becomes the leader`,
     effect: {
       does: "restarts",
@@ -214,7 +220,7 @@ function cannotYield(
       byHand: true,
       otherwise: `make ${nameOf(change.member)} reachable`,
     },
-    reason: { kind: "memberSilent", member: m.id, node: m.node },
+    reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
 

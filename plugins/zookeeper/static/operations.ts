@@ -47,8 +47,8 @@ function firstPart(change: Membership, context: Context): Membership {
 /** The node of the member that leaves, if the member can be fenced there. */
 function oldHost(change: Leaving, context: Context): HostNode | undefined {
   if (change.case === "remove" && change.diskMayReturn) return undefined;
-  const n = change.case === "remove" ? change.node : change.oldNode;
-  return n !== undefined && context.seen.nodes[n.name]?.reached ? n : undefined;
+  const host = change.case === "remove" ? change.node : change.oldNode;
+  return host !== undefined && context.seen.nodes[host.name]?.reached ? host : undefined;
 }
 
 const isFenced = (change: Leaving | ChangeOf<"rebuild">, context: Context): boolean =>
@@ -77,29 +77,32 @@ export const staticPhases = {
   },
 
   stepDown: (change: Leaving, context: Context) =>
-    given(oldHost(change, context), (n) => yieldFirst(n, change.member, context)),
+    given(oldHost(change, context), (host) => yieldFirst(host, change.member, context)),
   prepareElection: (change: Leaving | ChangeOf<"rebuild">, context: Context) =>
     given(isFenced(change, context), () => prepareElection(change.member, context)),
   fenceOld: (change: Leaving, context: Context) =>
-    given(oldHost(change, context), (n) => [q.fence(n, layout(context))]),
+    given(oldHost(change, context), (host) => [q.fence(host, layout(context))]),
   forceElection: (change: Leaving | ChangeOf<"rebuild">, context: Context) =>
     given(isFenced(change, context), () => forceElection(change.member, context)),
   setOldAside: (change: Leaving, context: Context) =>
-    given(oldHost(change, context), (n) => [q.setAside(n, change.member.id, layout(context))]),
+    given(oldHost(change, context), (host) => [q.setAside(host, change.member.id, layout(context))]),
   /** Once the dead server is fenced, the new one takes its id over (`vacated`). */
-  takeOverId: ({ node: n, member }: ChangeOf<"replace">, context: Context) => [
-    register(n, context, member.id),
-    configure(n, context),
-    q.startExisting(n, layout(context)),
-    q.waitInSync(n, context.joinTimeoutMs),
+  takeOverId: ({ node: host, member }: ChangeOf<"replace">, context: Context) => [
+    register(host, context, member.id),
+    configure(host, context),
+    q.startExisting(host, layout(context)),
+    q.waitInSync(host, context.joinTimeoutMs),
   ],
 
   followLeader: (change: RepairConfig, context: Context) => followLeader(change.node, context),
-  reconfigure: ({ node: n, settings, mayStop }: RepairConfig, context: Context) =>
+  reconfigure: ({ node: host, settings, mayStop }: RepairConfig, context: Context) =>
     // All servers without the recorded list get it, also those that will be removed: all must agree on who restarts last.
-    settings[SERVERS] !== undefined ? finishRoll(context, n) : [
-      { ...writeList(`configure:${n.name}`, n, context, settings), ...takeBack(n, context, settings) },
-      (mayStop ? restartWithPause : reload)(`restart:${n.name}`, n, context),
+    settings[SERVERS] !== undefined ? finishRoll(context, host) : [
+      {
+        ...writeList(`configure:${host.name}`, host, context, settings),
+        ...takeBack(host, context, settings),
+      },
+      (mayStop ? restartWithPause : reload)(`restart:${host.name}`, host, context),
     ],
   /** During a pause a voter may be lost with an older list, and a latch would claim that it has the recorded one. */
   latch: (change: ChangeOf<"bootstrap" | "repairConfig">, context: Context) =>

@@ -24,7 +24,8 @@ import { allowConf, confByHand, shrinkByHand, toLearnItsList } from "./advice.ts
 import { hasRecordedList, hasTheList, isLate, vacated, withholdsList } from "./server_list.ts";
 
 export type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
-const leaver = (change: Membership): Member | undefined => change.case === "add" ? undefined : change.member;
+const leavingMember = (change: Membership): Member | undefined =>
+  change.case === "add" ? undefined : change.member;
 
 /** Whether the change begins with the fence of the leaving member: its host is reachable, and it does not serve. */
 export function fencedFirst(change: Membership, seen: Observation): boolean {
@@ -33,9 +34,12 @@ export function fencedFirst(change: Membership, seen: Observation): boolean {
   return health !== "healthy" && node !== undefined && seen.nodes[node]?.reached === true;
 }
 
-/** A latch with these voters says that all of them have had the list (`hasTheList`). */
+/**
+ * Refuses a latch during a change of the list. A latch counts as proof that all its voters have the recorded list
+ * (`hasTheList`).
+ */
 export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal | undefined {
-  const late = voters(seen).find((m) => hasTheList(seen, m) !== "yes");
+  const late = voters(seen).find((member) => hasTheList(seen, member) !== "yes");
   if (late === undefined || !hasRecordedList(seen)) return undefined;
   return {
     rule: "S7",
@@ -50,20 +54,21 @@ export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal |
   };
 }
 
-/** Settings with which its list is not its own. */
+/** Refuses if a server has `reconfigEnabled`, because it then ignores the list in zoo.cfg. */
 export function fixed(seen: Observation): Refusal | undefined {
-  for (const m of voters(seen)) {
-    const there = m.node === undefined ? undefined : seen.nodes[m.node]?.settings;
+  for (const member of voters(seen)) {
+    const there = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
     if (there === undefined) continue;
     if (isTrue(there.reconfigEnabled)) {
       return {
         rule: "S22",
-        evidence: `${m.node} runs with reconfigEnabled=true, but the options say that the ensemble is static`,
+        evidence:
+          `${member.node} runs with reconfigEnabled=true, but the options say that the ensemble is static`,
         unblock:
           "set membership: dynamic. Or remove reconfigEnabled from each zoo.cfg, which needs a restart",
         effect: restartsByHand("set membership: dynamic"),
         remedies: [{ do: "set", key: "options.membership", value: "dynamic" }],
-        reason: { kind: "unsupported", what: "reconfigEnabled", node: m.node },
+        reason: { kind: "unsupported", what: "reconfigEnabled", node: member.node },
       };
     }
   }
@@ -82,48 +87,50 @@ export function unreadyServers(
       isDown(change, seen, among);
   const first = firstOf(voters(seen));
   if (first === undefined) return undefined;
-  const all = [first, ...voters(seen).map((m) => firstOf([m]))];
+  const all = [first, ...voters(seen).map((member) => firstOf([member]))];
   // The advice for a forbidden `conf` covers all servers.
   const conf = all.find((r) => r?.reason?.kind === "unsupported");
   return allObjections(all.filter((r) => r === conf || r?.reason?.kind !== "unsupported"));
 }
 
-/** Every server that stays gets the new list, and it has to be known which one it works with. */
+/** Each remaining server must be reachable for the new list, and must report the list that it uses. */
 function listUnread(
   options: ZooKeeperOptions,
   change: Membership,
   seen: Observation,
   among: readonly Member[],
 ): Objection | undefined {
-  const leaves = leaver(change);
+  const leaving = leavingMember(change);
   // A member of a plan that does not exist yet has reported nothing.
-  const existing = among.filter((m) => /^\d+$/.test(m.id));
-  const away = existing.find((m) => m.id !== leaves?.id && seen.nodes[m.node ?? ""]?.reached !== true);
-  if (away !== undefined) {
-    const name = away.node ?? `server ${away.id}`;
+  const existing = among.filter((member) => /^\d+$/.test(member.id));
+  const unreachable = existing.find((member) =>
+    member.id !== leaving?.id && seen.nodes[member.node ?? ""]?.reached !== true
+  );
+  if (unreachable !== undefined) {
+    const name = unreachable.node ?? `server ${unreachable.id}`;
     // Of two dead servers, each would keep the list from which the other one is removed.
-    const ifGone = leaves?.health === "unhealthy" ? shrinkByHand(options, seen) : "replace it first";
+    const ifGone = leaving?.health === "unhealthy" ? shrinkByHand(options, seen) : "replace it first";
     return {
       rule: "S24",
       evidence: `${name} cannot be reached, but it must get the new list of servers`,
       unblock: `${
-        away.node === undefined ? `put the host of ${name} under \`nodes:\`` : `bring ${name} back`
+        unreachable.node === undefined ? `put the host of ${name} under \`nodes:\`` : `bring ${name} back`
       }. If it is gone for good, ${ifGone}`,
-      reason: { kind: "memberSilent", member: away.id, node: away.node },
+      reason: { kind: "memberSilent", member: unreachable.id, node: unreachable.node },
     };
   }
-  for (const m of existing) {
-    const facts = seen.nodes[m.node ?? ""];
+  for (const member of existing) {
+    const facts = seen.nodes[member.node ?? ""];
     if (facts?.reached !== true) continue;
-    if (m.health !== "healthy" || detailsOf(facts).running !== undefined) continue;
-    // Others were asked about it a moment later, when it had come to serve.
+    if (member.health !== "healthy" || detailsOf(facts).running !== undefined) continue;
+    // It began to serve after its own check, but before its peers were asked about it.
     const { process, view } = facts;
     if (process === "yes" && view !== undefined && view.linearizable !== "yes" && view.local !== "unknown") {
       return {
         rule: "S24",
-        evidence: `${m.node} was not serving yet when Quorate asked which list of servers it uses`,
+        evidence: `${member.node} was not serving yet when Quorate asked which list of servers it uses`,
         unblock: "nothing to do: the next run asks again; `quorate status` shows the server's state",
-        reason: { kind: "listNotSeen", member: m.id },
+        reason: { kind: "listNotSeen", member: member.id },
         passes: true,
       };
     }
@@ -132,7 +139,7 @@ function listUnread(
       return {
         rule: "S24",
         evidence:
-          `it is unknown which list of servers ${m.node} uses, because the processes on that node cannot be listed`,
+          `it is unknown which list of servers ${member.node} uses, because the processes on that node cannot be listed`,
         unblock: "find out why its processes cannot be listed: `quorate status`",
         reason: { kind: "unreadable", node: facts.node, what: "processes" },
       };
@@ -141,42 +148,42 @@ function listUnread(
       return {
         rule: "S22",
         evidence:
-          `${m.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
+          `${member.node} does not answer the four-letter command 'conf', so it is unknown which list of servers it uses`,
         ...allowConf(options, seen),
-        reason: { kind: "unsupported", what: "confNotAllowed", node: m.node },
+        reason: { kind: "unsupported", what: "confNotAllowed", node: member.node },
       };
     }
   }
   return undefined;
 }
 
-/** It would not get the new list, and a server that joins has to see a majority of that list follow the leader. */
+/** A stopped server would not get the new list, and a joining server needs a majority of that list to follow the leader. */
 function isDown(change: Membership, seen: Observation, among: readonly Member[]): Refusal | undefined {
-  const leaves = leaver(change);
-  const m = among.find(({ id, node, health, maintenance }) =>
-    id !== leaves?.id && health !== "healthy" && node !== undefined &&
+  const leaving = leavingMember(change);
+  const member = among.find(({ id, node, health, maintenance }) =>
+    id !== leaving?.id && health !== "healthy" && node !== undefined &&
     (maintenance || seen.nodes[node]?.process === "no")
   );
   // A member without its data is not repaired during a join (S8).
   const waits = change.case === "add" && memberOn(seen, change.node.name) !== undefined &&
-    ["empty", "blank"].includes(seen.nodes[m?.node ?? ""]?.data.state ?? "");
-  return m && {
+    ["empty", "blank"].includes(seen.nodes[member?.node ?? ""]?.data.state ?? "");
+  return member && {
     rule: "S7",
-    evidence: `${m.node} is down, but it must receive the new list of servers`,
+    evidence: `${member.node} is down, but it must receive the new list of servers`,
     unblock: waits
-      ? `remove ${change.node.name} from \`members:\` until Quorate has repaired ${m.node}, then add it again`
-      : `first repair ${m.node}`,
+      ? `remove ${change.node.name} from \`members:\` until Quorate has repaired ${member.node}, then add it again`
+      : `first repair ${member.node}`,
     ...(waits ? { remedies: [{ do: "removeMember", node: change.node.name }] } : {}),
     reason: {
       kind: "marginAtRisk",
       step: change.case,
       of: change.case === "remove" ? change.member.id : change.node.name,
-      members: [m.id],
+      members: [member.id],
     },
   };
 }
 
-/** One change at a time: every server works with the list that is recorded, but for one whose id is to be taken over. */
+/** One change at a time: all servers must use the recorded list, unless a vacated id is about to be reused. */
 function unfinished(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
@@ -184,12 +191,13 @@ function unfinished(
   seen: Observation,
   among: readonly Member[],
 ): Refusal | undefined {
-  const leaves = leaver(change);
-  // Those that can be given it are, as the first steps of this change.
+  const leaving = leavingMember(change);
+  // A server that can be restarted gets the recorded list in the first steps of this change.
   const late = vacated(seen, nodes, options) !== undefined
     ? undefined
-    : among.find((m) =>
-      m.id !== leaves?.id && m.health !== "healthy" && hasTheList(seen, m) !== "yes" && !isLate(seen, m)
+    : among.find((member) =>
+      member.id !== leaving?.id && member.health !== "healthy" && hasTheList(seen, member) !== "yes" &&
+      !isLate(seen, member)
     );
   if (late !== undefined) {
     return {
@@ -203,23 +211,23 @@ function unfinished(
       reason: { kind: "listNotSeen", member: late.id },
     };
   }
-  const isAmong = leaves !== undefined &&
-    (leaves.role !== "voter" || among.some(({ id }) => id === leaves.id));
-  if (isAmong && !fencedFirst(change, seen) && hasTheList(seen, leaves) === "unknown") {
+  const isAmong = leaving !== undefined &&
+    (leaving.role !== "voter" || among.some(({ id }) => id === leaving.id));
+  if (isAmong && !fencedFirst(change, seen) && hasTheList(seen, leaving) === "unknown") {
     return {
       rule: "S24",
       evidence:
         `it is unknown whether ${
-          leaves.node ?? `server ${leaves.id}`
+          leaving.node ?? `server ${leaving.id}`
         } has the list of servers from the last change: ` +
         "with an older one it could become a second leader",
-      unblock: toLearnItsList(options, leaves, seen),
-      reason: { kind: "listNotSeen", member: leaves.id },
+      unblock: toLearnItsList(options, leaving, seen),
+      reason: { kind: "listNotSeen", member: leaving.id },
     };
   }
   // Without a list in /quorate, the lists that the servers run with are the record. A zoo.cfg that was edited differs.
-  const edited = among.filter((m) => m.id !== leaves?.id).find((m) => {
-    const there = detailsOf(seen.nodes[m.node ?? ""]);
+  const edited = among.filter((member) => member.id !== leaving?.id).find((member) => {
+    const there = detailsOf(seen.nodes[member.node ?? ""]);
     return there.servers === undefined && there.written !== undefined && there.running !== undefined &&
       there.written !== there.running;
   });

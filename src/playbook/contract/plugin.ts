@@ -121,7 +121,7 @@ export type Placement =
   & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude" | "nodeTests">
   & Partial<Pick<Service, "programs" | "dataFiles">>;
 
-/** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. Everything is pure. */
+/** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. All is pure but `renaming.follow`. */
 export interface Service
   extends
     ServiceCore,

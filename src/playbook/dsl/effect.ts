@@ -1,21 +1,18 @@
 /**
- * Effects: what a step does, declared once and used three times. The safety rules project the quorum from it before
- * the step runs, a simulator applies it as the step's transition, and tests on real hosts hold the commands to it.
+ * An effect declares what a step does. The safety rules predict the quorum from it, the simulator applies it, and the
+ * engine compares it with what really happened.
  *
  * @module
  */
 import type { HostNode, Intent } from "../../model/node.ts";
 
 /**
- * `new`: by the intent alone, never at a boot. `existing`: nothing is left of a bootstrap. `formed`: a bootstrap is over.
- * With both it starts at boot from now on.
+ * How a member would start without data. `new`: it forms a cluster, so its unit is disabled. `existing`: it joins, and the
+ * marks of a bootstrap are deleted. `formed`: its bootstrap has finished. The last two enable the unit.
  */
 export type Join = "new" | "existing" | "formed" | "unchanged";
 
-/**
- * `elects`: leadership cannot be handed over by a command, or the service does it by itself as part of this, so that a
- * leader is touched like any other; it comes last all the same (S11).
- */
+/** `elects`: no command transfers leadership first, so the step may stop the leader. The leader still comes last (S11). */
 interface Election {
   readonly elects?: true;
 }
@@ -56,7 +53,8 @@ export type Effect =
   | { readonly does: "intends"; readonly node: string; readonly intent: Intent }
   /**
    * Writes the service's configuration. `join`: how the member would join if it next started without data. `program`: the
-   * version that the next start runs. `certificates`: it writes TLS files or their marks.
+   * version that the next start runs. `certificates`: it writes TLS files or their marks. `newName`: the name with
+   * which the node joins from now on.
    */
   | {
     readonly does: "configures";
@@ -86,7 +84,7 @@ export type Effect =
   | { readonly does: "tests"; readonly node: string }
   /** Deletes the latch of a cluster that was destroyed, so that a new one may be formed (S1). */
   | { readonly does: "forgets"; readonly node: string; readonly cluster: string }
-  /** Stops the process, and sees that none is left and that none comes back. */
+  /** Stops the process, checks that none is left, and keeps it from starting again. */
   | { readonly does: "fences"; readonly node: string }
   | { readonly does: "unfences"; readonly node: string }
   /**
@@ -97,20 +95,20 @@ export type Effect =
   /** Deletes data that was set aside (S14). */
   | { readonly does: "prunes"; readonly node: string; readonly paths: readonly string[] }
   | { readonly does: "latches"; readonly node: string }
-  /** Takes the latch of a former member away: it is removed, and its node joins as another. */
+  /** Deletes the latch of a removed member, whose node joins with a new id. */
   | { readonly does: "unlatches"; readonly node: string }
   /** Removes the start guard from units that are not the service's. */
   | { readonly does: "unguards"; readonly node: string }
   /**
-   * The data that was made ready beside it becomes the node's own, a cluster of this one voter, and the node's latch says
-   * so first: from then on the `former` clusters are given up (S19). What lay there is set aside.
+   * Activates the prepared data of a single-voter cluster, and sets the old data aside. The latch is written first; from
+   * then on, the `former` clusters are replaced (S19).
    */
   | {
     readonly does: "succeeds";
     readonly node: string;
     readonly former: readonly string[];
   }
-  /** Takes the bootstrap intent away: the cluster is formed and latched. */
+  /** Deletes the bootstrap intent, once the cluster is formed and latched. */
   | { readonly does: "formed"; readonly node: string }
   | { readonly does: "registersLearner"; readonly node: string }
   | { readonly does: "promotes"; readonly node: string }
@@ -140,7 +138,7 @@ type Plain =
   | "formed"
   | "registersLearner"
   | "promotes";
-/** An effect on a node that needs no more words. */
+/** An effect that has no field but its node. */
 export const effect = (does: Plain, node: HostNode): Effect => ({ does, node: node.name });
 export const starts = (
   node: HostNode,
@@ -157,7 +155,7 @@ export const configures = (node: HostNode, join: Join): Effect => ({
   node: node.name,
   join,
 });
-/** Puts another version of the service's program in place. What runs goes on as it is. */
+/** Installs another version of the service. The running process is not affected. */
 export const installs = (node: HostNode, program: string): Effect => ({
   does: "configures",
   node: node.name,
@@ -169,9 +167,9 @@ export const setsAside = (node: HostNode, whose: string): Effect => ({
   node: node.name,
   whose,
 });
-export const removes = (m: { readonly id: string }, how: Election = {}): Effect => ({
+export const removes = (member: { readonly id: string }, how: Election = {}): Effect => ({
   does: "removes",
-  member: m.id,
+  member: member.id,
   ...how,
 });
 export const restarts = (node: HostNode, how: Election = {}): Effect => ({
@@ -181,7 +179,7 @@ export const restarts = (node: HostNode, how: Election = {}): Effect => ({
 });
 export const pauses = (node: HostNode): Effect => ({ does: "pauses", node: node.name });
 export const reboots = (node: HostNode): Effect => ({ does: "reboots", node: node.name });
-export const movesLeaderFrom = (m: { readonly id: string }): Effect => ({
+export const movesLeaderFrom = (member: { readonly id: string }): Effect => ({
   does: "movesLeaderFrom",
-  member: m.id,
+  member: member.id,
 });

@@ -1,6 +1,5 @@
 /**
- * What steps run on the host of a monitor, besides what every playbook does: the functions that `plugins/ceph-mon/mod.ts` lists, as a
- * node with Ceph answers them.
+ * Simulates the shell functions of the Ceph plugin.
  *
  * @module
  */
@@ -16,19 +15,16 @@ import type { Ceph } from "./model.ts";
 import { type Mon, monitorAt } from "./monitor.ts";
 import { type MonMap, names, Store, storeOf } from "./store.ts";
 
-/**
- * Commands through the cluster hang without a quorum, and are ended after so long. One that changes the monitors must not wait for
- * the next quorum, in which somebody is missing: that takes more than 10 s.
- */
+/** The timeout of a command to the cluster. It ends before a new quorum can form, which takes more than 10 s. */
 const COMMAND_MS = 8_000;
 
-/** The time as a map tells when it was made. */
+/** The present time, in the format of a monmap's creation time. */
 export const stamp = ({ world: { time } }: Ceph): string =>
   new Date(1_700_000_000_000 + time.now).toISOString().replaceAll(/\D/g, "").slice(0, 14);
 
 export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
-  const { world: w } = ceph;
-  const soon = delayed(w);
+  const { world } = ceph;
+  const soon = delayed(world);
   /** A store that has never been in a quorum is thrown away: nothing was written to it. */
   const isBare = (): boolean => {
     const { disk } = host.volume;
@@ -48,19 +44,19 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       host.marks.set("name", pairs([`name=${name}`]));
       return ok;
     }),
-    ceph_try: () => preflight(w, host),
+    ceph_try: () => preflight(world, host),
     quorate_given: async ([, node = "", ...words]) => {
       const [manager = ""] = by.who.split(":");
-      if (!w.linked(manager, node)) {
-        await w.time.sleep(w.random.int(3_000, 3_000));
+      if (!world.linked(manager, node)) {
+        await world.time.sleep(world.random.int(3_000, 3_000));
         return failed(`${node} is gone`);
       }
-      const map = await hand(ceph, w.host(node), words);
+      const map = await handedMap(ceph, world.host(node), words);
       if (typeof map === "string") return failed(map);
       ceph.handed.set(host.name, map);
       return ok;
     },
-    ceph_make: delayed(w, 150, 400)(([, id = "", addresses = ""]) => {
+    ceph_make: delayed(world, 150, 400)(([, id = "", addresses = ""]) => {
       const map = takeMap();
       if (map === undefined) return failed("the monitors' map and key did not come");
       if (host.full) return failed("No space left on device");
@@ -79,9 +75,9 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
     }),
     ceph_found: soon(([, , ...monitors]) => {
       const members = monitors.flatMap((id, i) => i % 2 === 0 ? [monitorAt(id, monitors[i + 1] ?? "")] : []);
-      const fsid = w.random.hex(32);
+      const fsid = world.random.hex(32);
       // Ranks go by address, not by the order in a config, and anybody may have the lowest.
-      const first = w.random.int(0, members.length - 1);
+      const first = world.random.int(0, members.length - 1);
       const ranked = [...members.slice(first), ...members.slice(0, first)];
       ceph.seeds.set(fsid, { epoch: 0, fsid, created: stamp(ceph), members: ranked });
       host.marks.set("seed", pairs([`map=${fsid}`]));
@@ -91,7 +87,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       const map = takeMap();
       if (map === undefined) return failed("the first map and the key did not come");
       host.marks.set("seed", pairs([`map=${map.fsid}`]));
-      const said = await startNew(w, host);
+      const said = await startNew(world, host);
       if (said.code === 0) host.volume.disk = new Store(id, map);
       return said;
     }),
@@ -108,7 +104,9 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
     },
     ceph_rejoin: soon(([, id = "", other = ""]) => {
       const store = ofStore(host);
-      if (store === undefined || store.map.members.some((m) => m.id !== id && m.id !== other)) {
+      if (
+        store === undefined || store.map.members.some((monitor) => monitor.id !== id && monitor.id !== other)
+      ) {
         return failed("the store knows other monitors");
       }
       store.listed = true;
@@ -116,10 +114,10 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
     }),
     ceph_install: async ([, , , version = "", , from = "", , program = ""]) => {
       host.marks.set("former", pairs([`version=${from}`]));
-      await w.time.sleep(w.random.int(1_000, 20_000));
+      await world.time.sleep(world.random.int(1_000, 20_000));
       ceph.programs.install(host.name, version);
       const turn = host.turn;
-      await w.time.sleep(w.random.int(2_000, 8_000));
+      await world.time.sleep(world.random.int(2_000, 8_000));
       if (host.turn !== turn) return failed("the monitor was restarted during the installation");
       const why = host.broken ?? ceph.programs.cannotRead(host, version);
       if (why === undefined) return ok;
@@ -132,7 +130,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       host.marks.delete("former");
       return ok;
     }),
-    ceph_backup: delayed(w, 100, 2_000)(([, , file = ""]) => {
+    ceph_backup: delayed(world, 100, 2_000)(([, , file = ""]) => {
       const { disk } = host.volume;
       if (disk === undefined) return failed("there is no store");
       ceph.copies.set(disk.commit, storeOf(disk).map);
@@ -144,10 +142,10 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       if (disk === undefined) return { code: 1 };
       return { code: 0, out: `${disk.clusterId} ${disk.memberId}${ceph.blank(disk) ? " blank" : ""}\n` };
     }),
-    // `--inject-monmap`: who is alone then forgets what it has only accepted.
+    // After `--inject-monmap`, a single monitor drops a write that it has only accepted.
     "ceph-mon": soon(([, , id = ""]) => {
       const from = ofStore(host);
-      const self = from?.map.members.find((m) => m.id === id);
+      const self = from?.map.members.find((monitor) => monitor.id === id);
       if (host.process || from === undefined || self === undefined) return failed("the store cannot be used");
       host.next = successorOf({ map: from.map, log: from.commit }, self, stamp(ceph));
       return ok;
@@ -158,7 +156,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       const from = archive === undefined ? ofStore(host) : ofCopy(ceph, host.files.get(archive));
       if (from === undefined) return failed("there is no whole store");
       host.next = undefined;
-      await w.time.sleep(w.random.int(3_000, 20_000));
+      await world.time.sleep(world.random.int(3_000, 20_000));
       host.next = successorOf(from, monitorAt(id, addresses), stamp(ceph));
       return ok;
     }),
@@ -174,8 +172,8 @@ function logEnd({ volume: { disk } }: Host): Said {
   return { code: 0, out: `${commit.index} ${log === commit ? "0" : `1 ${log.term}`}\n` };
 }
 
-/** What a host hands out for a new store: a first map, the one of its own store, or the newest one of the monitors in quorum. */
-async function hand(
+/** The monmap that a host supplies for a new store: that of the bootstrap, of its own store, or of the quorum. */
+async function handedMap(
   ceph: Ceph,
   host: Host,
   [command, monitors = "", without]: readonly string[],
@@ -186,12 +184,12 @@ async function hand(
   const leader = await leaderBy(ceph, host, monitors);
   if (typeof leader === "string") return leader;
   // For some seconds after a death the others still answer as the quorum of before.
-  return leader.reign?.members.some((m) => m.id === without)
+  return leader.reign?.members.some((monitor) => monitor.id === without)
     ? `the monitors have not noticed yet that ${without} is gone`
     : leader.map;
 }
 
-/** Who leads the monitors at these addresses, for a command with the key of the monitor that runs on a host; or why none answers. */
+/** The leader that a command from this host reaches at these addresses, or the error. */
 async function leaderBy(ceph: Ceph, host: Host, monitors: string): Promise<Mon | string> {
   if (ceph.on(host)?.reign === undefined) return "the monitor here is in no quorum";
   return await leaderFrom(ceph, host.name, (url) => monitors.includes(url)) ?? "the monitors give no answer";
@@ -203,16 +201,17 @@ export async function leaderFrom(
   from: string,
   isMeant: (url: string) => boolean = () => true,
 ): Promise<Mon | undefined> {
-  const { world: w } = ceph;
-  for (const until = w.time.now + COMMAND_MS; w.time.now < until;) {
-    await w.time.sleep(w.random.int(300, 400));
-    const asked = [...ceph.peers].filter((m) =>
-      m.listensAt <= w.time.now && w.connects(from, m.host) && isMeant(w.model.peerUrl(w.host(m.host).node))
+  const { world } = ceph;
+  for (const until = world.time.now + COMMAND_MS; world.time.now < until;) {
+    await world.time.sleep(world.random.int(300, 400));
+    const asked = [...ceph.peers].filter((monitor) =>
+      monitor.listensAt <= world.time.now && world.connects(from, monitor.host) &&
+      isMeant(world.model.peerUrl(world.host(monitor.host).node))
     );
     for (const mon of asked) {
       const leader = mon.reign?.leader;
       const isFree = leader?.store.log === leader?.store.commit;
-      if (leader !== undefined && isFree && (leader === mon || w.linked(leader.host, mon.host))) {
+      if (leader !== undefined && isFree && (leader === mon || world.linked(leader.host, mon.host))) {
         return leader;
       }
     }
@@ -221,8 +220,8 @@ export async function leaderFrom(
 }
 
 /**
- * `mon remove`: it takes a name, and knows of no condition. It is answered as soon as the leader has it, and done once the quorum has
- * accepted it: if somebody in that is dead, after the next election. `by` is undefined where a person runs it.
+ * `mon remove` is unconditional. The leader answers at once, and commits when the whole quorum has accepted it, or after
+ * the next election. `by` is undefined if an operator runs it.
  */
 export async function removeMonitor(
   ceph: Ceph,
@@ -230,23 +229,23 @@ export async function removeMonitor(
   id: string,
   by: RunHistory | undefined,
 ): Promise<Said> {
-  const { world: w, paxos } = ceph;
+  const { world, paxos } = ceph;
   const { members } = leader;
   if (!names(leader.map, id)) return { code: 0, err: `mon.${id} does not exist or has already been removed` };
   if (members.length === 1) return failed("cannot remove the last monitor", 22);
-  const left = members.filter((m) => m.id !== id);
-  if (by !== undefined) judgeMemberChange(w, by, `mon remove ${id}`, leader, members, left);
-  w.tell(leader.host, `mon remove ${id}`);
+  const left = members.filter((monitor) => monitor.id !== id);
+  if (by !== undefined) judgeMemberChange(world, by, `mon remove ${id}`, leader, members, left);
+  world.tell(leader.host, `mon remove ${id}`);
   ceph.ran.delete(id);
   paxos.propose(leader, left);
-  await w.time.sleep(w.random.int(700, 2_000));
+  await world.time.sleep(world.random.int(700, 2_000));
   return ok;
 }
 
 // ---- monitors that begin again -----------------------------------------------------------------------------------------
 
 /** All that a store has accepted, and its map. */
-interface Left {
+interface StoreContents {
   readonly log: Entry;
   readonly map: MonMap;
   readonly gaps?: Store["gaps"];
@@ -257,16 +256,16 @@ function ofStore({ volume: { disk } }: Host): Store | undefined {
   return store === undefined || store.copying || store.damage !== undefined ? undefined : store;
 }
 
-function ofCopy({ copies }: Ceph, log: Entry | undefined): Left | undefined {
+function ofCopy({ copies }: Ceph, log: Entry | undefined): StoreContents | undefined {
   const map = log === undefined ? undefined : copies.get(log);
   return log === undefined || map === undefined ? undefined : { log, map };
 }
 
-/** Its map is newer than any that a given-up monitor may bring back: they all follow the newest. */
+/** A recovery raises the epoch by this much, because monitors accept any newer monmap. */
 const AHEAD = 1_000;
 
-/** The same as the store of the only monitor. */
-function successorOf({ log, map, gaps }: Left, self: RecordedMember, created: string): Store {
+/** The store of a single-monitor cluster with these contents. */
+function successorOf({ log, map, gaps }: StoreContents, self: RecordedMember, created: string): Store {
   const next = new Store(self.id, { fsid: map.fsid, created, epoch: map.epoch + AHEAD, members: [self] });
   next.joined = true;
   next.gaps = gaps;

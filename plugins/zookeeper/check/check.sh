@@ -339,12 +339,12 @@ zk_scan() {
 	[ -z "$zk_foreign" ] || { printf '%s holds what is not ZooKeeper'\''s: %.300s; move that out of the directory\n' "$1" "$zk_foreign" >&2; return 2; }
 }
 
-# DIR LOG_DIR: they have only the snapshot of the empty tree, which a standalone server writes at its first start.
+# DIR LOG_DIR: they have at most the snapshot of the empty tree, which a standalone server writes at its first start.
 zk_is_unwritten() (
 	for file in "$1"/version-2/* "$2"/version-2/*; do
 		if [ -e "$file" ] && [ "$file" != "$1/version-2/snapshot.0" ]; then exit 1; fi
 	done
-	[ -f "$1/version-2/snapshot.0" ] && [ "$(wc -c <"$1/version-2/snapshot.0")" -le 1024 ]
+	[ ! -e "$1/version-2/snapshot.0" ] || [ "$(wc -c <"$1/version-2/snapshot.0")" -le 1024 ]
 )
 
 # DIR: what is written beside the data there. $zk_given is a name and server ids: their data has that name until one is written.

@@ -9,6 +9,7 @@
 import { type HostNode, quote, type RecordedMember } from "quorate";
 import text from "./check.sh" with { type: "text" };
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
+import { askSample } from "./package_default.ts";
 
 /** Functions of the check that steps call, too. */
 export const checkShell: string = text;
@@ -28,7 +29,7 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
   // A secret stays on the node, unless the config has it too, and has to be compared with it.
   const hide = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
   const given = givenName(options, node.name);
-  return `zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${hide}${
+  return `zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${askSample}${hide}${
     given && `${given}ask given-disk 0 zk_disk_id "$dir"\n`
   }`;
 }
@@ -41,7 +42,6 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_epochs",
   "zk_file_age",
   "zk_is_loopback_name",
-  "zk_is_unwritten",
   "zk_log_heads",
   "zk_log_range",
   // It is being upgraded.

@@ -9,12 +9,26 @@ import { isStandalone } from "./standalone.ts";
 /** As `zk_disk_id` prints them for such data. */
 const IDENTITY = { clusterId: "standalone", memberId: "0" } as const;
 
+/** The dataDir in Apache's sample zoo.cfg, which Debian 12 installs. */
+const SAMPLE_DIR = "/tmp/zookeeper";
+
+/** A line of the node check, for a host without a latch and without a list of servers. */
+export const askSample =
+  `[ -s latch.out ] || [ -s list.out ] || ask sample 0 zk_is_unwritten ${SAMPLE_DIR} ${SAMPLE_DIR}\n`;
+
 export function withPackageDefault(reading: NodeReading, asks: Asks): NodeReading {
-  if (!outputOf(asks.disk)?.startsWith("standalone 0 pristine")) return reading;
-  const unused = { ...reading, disk: IDENTITY, blank: false, common: true, unwritten: true } as const;
-  if (reading.view === undefined) return unused;
+  const { view, disk, settings } = reading;
+  const isInDataDir = outputOf(asks.disk)?.startsWith("standalone 0 pristine") === true;
+  const isSample = disk === "none" && asks.sample?.code === 0 && settings?.dataDir === SAMPLE_DIR &&
+    settings.dataLogDir === undefined;
+  if (!isInDataDir && !isSample) return reading;
+
+  // A join writes the configured dataDir into the sample file, and leaves the sample's directory alone.
+  const placed = isSample ? { ...reading, dataPath: undefined } : reading;
+  const unused = { ...placed, disk: IDENTITY, blank: false, common: true, unwritten: true } as const;
+  if (view === undefined) return isSample ? placed : unused;
   // A running server may have its log in another directory.
   const hasNoWrite = isStandalone(asks) && /^Zxid: 0x0$/m.test(outputOf(asks.srvr) ?? "");
   if (!hasNoWrite) return reading;
-  return { ...unused, view: { ...reading.view, identity: IDENTITY, members: undefined, pristine: "yes" } };
+  return { ...unused, view: { ...view, identity: IDENTITY, members: undefined, pristine: "yes" } };
 }

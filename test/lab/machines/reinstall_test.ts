@@ -64,12 +64,6 @@ furtherTest("a reinstalled Ceph host gets a new name, and its old store forms no
   assert.ok(!await site.note("n1", "stale"));
   await lab.must("n2", "systemctl start ceph-mon@n2");
   assert.ok((await site.noted("n1")).has("late"));
-  console.log(
-    await lab.on(
-      "n3",
-      "systemctl is-active ceph-mon@n3; ceph -c /dev/null daemon mon.n3 mon_status | grep -E 'name|state'",
-    ),
-  ); //DEBUG
 });
 
 furtherTest(

@@ -18,8 +18,8 @@ const FLEET = {
 const REINSTALL = `systemctl stop zookeeper; while pgrep -x java; do sleep 0.2; done
 rm -rf /var/lib/quorate /var/lib/zookeeper/* /etc/systemd/system/zookeeper.service.d
 ${FLEET.prepare}; echo 'replace this text' >/etc/zookeeper/conf/myid
-sed -i -E '/^(server\\.|clientPortAddress|snapshot|4lw)/d' /etc/zookeeper/conf/zoo.cfg
-systemctl daemon-reload; systemctl start zookeeper`;
+printf '%s\\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/tmp/zookeeper clientPort=2181 >/etc/zookeeper/conf/zoo.cfg
+systemctl daemon-reload`;
 
 furtherTest(
   "apply repairs and replaces hosts of a static ensemble on which a standalone server runs",
@@ -27,8 +27,8 @@ furtherTest(
     const setUp = await setUpZooKeeper("zookeeperd", FLEET, 4);
     await using site = setUp.site;
     const { lab } = site;
-    const reinstall = async (host: string): Promise<void> => {
-      await lab.must(host, REINSTALL);
+    const reinstall = async (host: string, edit = ":"): Promise<void> => {
+      await lab.must(host, `${REINSTALL}; ${edit}; systemctl start zookeeper`);
       await until(`${host} runs standalone`, async () => /standalone/.test(await zkWord(lab, host, "srvr")));
     };
     await setUp.begin();
@@ -38,7 +38,6 @@ furtherTest(
 
     await reinstall("n3");
     const { err } = await site.exits(3, "apply -v");
-    console.log(err); //DEBUG
     assert.match(err, /allowPause/);
     assert.match(err, /quorate rebuild/);
     editConfig(site.config, (service) => service.options.allowPause = true);
@@ -46,7 +45,11 @@ furtherTest(
     await site.mustBe(...THREE);
     assert.notEqual(await lab.must("n3", "cat /var/lib/zookeeper/myid"), "3");
 
-    await reinstall("n4");
+    // Other packages use the member's own directory.
+    await reinstall(
+      "n4",
+      "sed -i s,/tmp/,/var/lib/, /etc/zookeeper/conf/zoo.cfg; rm /var/lib/zookeeper/myid",
+    );
     editConfig(site.config, (service, config) => {
       service.members = ["n1", "n3", "n4"];
       config.nodes = { n1: config.nodes.n1, n3: config.nodes.n3, n4: { host: site.address("n4") } };

@@ -44,3 +44,17 @@ Deno.test("withPackageDefault() accepts a running ZooKeeper only if it is standa
     assert.equal(read(srvr), reading);
   }
 });
+
+Deno.test("withPackageDefault() ignores the sample's dataDir only if nothing was written there", () => {
+  const dataDir = "/tmp/zookeeper";
+  const reading: NodeReading = {
+    view: undefined,
+    disk: "none",
+    dataPath: dataDir,
+    settings: { dataDir },
+    installed: undefined,
+    notices: [],
+  };
+  assert.equal(withPackageDefault(reading, answers({ sample: "" })).dataPath, undefined);
+  assert.equal(withPackageDefault(reading, { sample: { code: 1, out: "", err: "" } }), reading);
+});

@@ -70,7 +70,7 @@ export const cephMon = definePlugin({
       check: (node, reads) => monitorCheck(options, node, reads),
       read: (asks, node) => ({
         ...readMonitor(asks, monitorOn(node, options), node.name),
-        newName: newNameIn(asks, monitorOn(node, configured)),
+        newName: newNameIn(asks, monitorOn(node, configured), monitorOn(node, options)),
       }),
       claims: (member, node) => member.peerUrls.some((url) => hostOf(url) === node.address),
       forbids(change, seen) {

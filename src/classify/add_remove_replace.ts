@@ -25,7 +25,7 @@ import {
   wait,
 } from "./input.ts";
 import { cannotJoin } from "./join_objection.ts";
-import { findNewName } from "./new_name.ts";
+import { findNewNameToJoin } from "./new_name.ts";
 import { findProvision, provisionReason, wasProvisioned } from "./provision.ts";
 import { removal, replacement } from "./removal.ts";
 import { diagnosisOf } from "./stalled.ts";
@@ -63,10 +63,7 @@ export function findMembership(input: Input): readonly Finding[] {
   );
   const leaving = [...deadVoters, ...liveVoters.map(({ member }) => member)];
   const joiners = sortJoiners(input, absent, leaving[0]);
-  const newNames = joiners.ready.flatMap((node) =>
-    deadVoters.filter((member) => hostNode(input, member.node)?.formerName !== undefined)
-      .flatMap((member) => findNewName(input, node, member) ?? [])
-  );
+  const newNames = joiners.ready.flatMap((node) => findNewNameToJoin(input, node) ?? []);
   return newNames.length > 0 ? newNames : inSafeOrder(input, leaving, joiners);
 }
 

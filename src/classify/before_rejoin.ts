@@ -9,6 +9,7 @@ import type { Member } from "../model/observation.ts";
 import { allObjections, type Objection } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
 import { project } from "../playbook/projection.ts";
+import { heldByPerson } from "../rules/node_fit.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { dataFault } from "./data_fault.ts";
 import { backoff, due, dueUnless, type Finding, type Input, isChangeOf, refused } from "./input.ts";
@@ -40,8 +41,10 @@ export function beforeRejoin(
   if (needs === "settings") return findProvision(input, node, undefined, dataFault(input, member, facts));
   if (needs !== "repair") return undefined;
 
-  const objection = input.judge.forbids({ case: "repairWiped", member, node }, input.seen);
-  if (!objection?.needsRemovalFirst) return undefined;
+  const repair = { case: "repairWiped", member, node } as const;
+  if (!input.judge.forbids(repair, input.seen)?.needsRemovalFirst) return undefined;
+  const refusal = heldByPerson(node, facts, "masked") ?? policyObjections(input, repair)[0];
+  if (refusal !== undefined) return refused(refusal);
   return removal(input, member, "its data is lost, and its host can be prepared only after its removal");
 }
 
@@ -64,7 +67,7 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   }
   const [ofPolicy] = policyObjections(input, change);
   if (ofPolicy !== undefined) return refused(ofPolicy);
-  return findNewName(input, node, member) ?? due(change);
+  return findNewName(input, node, member.id) ?? due(change);
 }
 
 /** A new member may need more than a repaired one does, such as a location in Ceph's stretch mode. */

@@ -7,21 +7,47 @@ import { tryKey } from "../model/change_key.ts";
 import { firstName, generationOf, nextName } from "../model/member_name.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
-import { backoff, dueUnless, type Finding, type Input } from "./input.ts";
+import { departedEntries, recordedEntries } from "../model/roster.ts";
+import { isDead } from "../rules/s05_health.ts";
+import { backoff, dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
+import { wasProvisioned } from "./provision.ts";
+import { hasPlainDirectory } from "./reinstalled.ts";
 import { memberOrNone, requestedTask } from "./requests.ts";
 
-/** Undefined unless the node would join with the name of this member, or with an earlier one. */
-export function findNewName(input: Input, node: HostNode, { id }: Member): Finding | undefined {
+/** Undefined unless the node would join with the name `id`, or with an earlier one. */
+export function findNewName(input: Input, node: HostNode, id: string): Finding | undefined {
   const name = input.judge.renaming?.nameOn(node, input.seen);
   if (name === undefined || firstName(name) !== firstName(id)) return undefined;
   if (generationOf(name) > generationOf(id)) return undefined;
+  // An old disk may have joined again, so the roster can have a later name than the member.
+  const used = recordedEntries(input.seen).map(({ member }) => member).filter((other) =>
+    firstName(other) === firstName(id)
+  );
+  const latest = used.reduce((one, other) => generationOf(other) > generationOf(one) ? other : one, id);
   return rename(
     input,
     node,
-    nextName(id),
+    nextName(latest),
     `the former disk of ${id} could return, so its name is not reused`,
   );
+}
+
+/** For a node that is about to join: a former host still has its name, or a member of that name has left and was not retired there. */
+export function findNewNameToJoin(input: Input, node: HostNode): Finding | undefined {
+  const { seen, judge } = input;
+  const facts = seen.nodes[node.name];
+  if (judge.renaming === undefined || facts?.machine === undefined || !hasPlainDirectory(facts.machine)) {
+    return undefined;
+  }
+  const onFormerHosts = seen.members.filter((member) =>
+    isDead(member) && hostNode(input, member.node)?.formerName !== undefined
+  );
+  const wasRetired = facts.aside.length > 0 || (facts.fenced !== "no" && !wasProvisioned(input, node));
+  const isUntouched = !wasRetired && !facts.joining && facts.latch === "none" && facts.data.state === "empty";
+  const departed = isUntouched ? departedEntries(seen) : [];
+  const ids = [...onFormerHosts.map(({ id }) => id), ...departed.map(({ member }) => member)];
+  return ids.flatMap((id) => findNewName(input, node, id) ?? [])[0];
 }
 
 /** `rebuild` keeps the member's name, which a reinstalled node no longer knows. */

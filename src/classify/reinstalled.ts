@@ -82,7 +82,7 @@ function otherDiskObstacle(
 }
 
 /** A renamed member gets a directory beside the old one. That is on another disk if the old one is a mount point or a link. */
-const hasPlainDirectory = ({ disks, hasLinkedData }: Machine): boolean =>
+export const hasPlainDirectory = ({ disks, hasLinkedData }: Machine): boolean =>
   !hasLinkedData && disks.every(({ mount, dataPath }) => pointOf(mount) !== dataPath);
 
 /** The host has only the default instance of a package, to which nothing was written. */

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { generationOf } from "./member_name.ts";
 import type { Latch, NodeFacts, RosterEntry } from "./node.ts";
 import { type Member, type Observation, voters } from "./observation.ts";
 
@@ -25,19 +26,26 @@ export function currentEntries(seen: Observation): readonly RosterEntry[] {
   );
 }
 
-/** The members that have left, the latest first. One whose host has joined again under a new id has not left. */
-export function departedEntries(seen: Observation): readonly RosterEntry[] {
-  const departed = recordedEntries(seen).filter(({ member, peerUrl }) =>
-    !seen.members.some(({ id, peerUrls }) => id === member || peerUrls.includes(peerUrl))
-  );
-  return [...new Map(departed.map((entry) => [entry.member, entry])).values()];
+/** The entries of the ids that were removed, the latest first. */
+function removedEntries(seen: Observation): readonly RosterEntry[] {
+  const removed = recordedEntries(seen).filter(({ member }) => seen.members.every(({ id }) => id !== member));
+  return [...new Map(removed.map((entry) => [entry.member, entry])).values()];
 }
 
-/** What a latch that is written now records. */
-export const rosterOf = (seen: Observation): readonly RosterEntry[] => [
-  ...currentEntries(seen),
-  ...departedEntries(seen).slice(0, DEPARTED_LIMIT),
-];
+const hasJoinedAgain = (seen: Observation, { peerUrl }: RosterEntry): boolean =>
+  seen.members.some(({ peerUrls }) => peerUrls.includes(peerUrl));
+
+/** The members that have left, the latest first. One whose host has joined again under a new id has not left. */
+export const departedEntries = (seen: Observation): readonly RosterEntry[] =>
+  removedEntries(seen).filter((entry) => !hasJoinedAgain(seen, entry));
+
+/** What a latch that is written now records. It keeps the names that Quorate has given, so that none is given twice. */
+export function rosterOf(seen: Observation): readonly RosterEntry[] {
+  const kept = removedEntries(seen).filter((entry) =>
+    !hasJoinedAgain(seen, entry) || generationOf(entry.member) > 1
+  );
+  return [...currentEntries(seen), ...kept.slice(0, DEPARTED_LIMIT)];
+}
 
 /** Whether the latch agrees with every voter that was seen. Managers that reach different voters must not undo each other's work. */
 export function hasCurrentRoster({ roster = [] }: Latch, seen: Observation): boolean {

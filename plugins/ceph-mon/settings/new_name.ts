@@ -13,8 +13,12 @@ const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "")
 export const askNames = (name: string): string =>
   `ask names 0 ceph_known_names "$service" ${quote(withoutGeneration(name))}\n`;
 
-/** Undefined if the monitor has the configured name. A store decides first, because an operator may have created it since. */
-export function newNameIn(asks: Asks, configured: string): string | undefined {
+/**
+ * Undefined if the monitor has the configured name. A store decides first, because an operator may have created it since.
+ * Without an answer, the `known` name stays.
+ */
+export function newNameIn(asks: Asks, configured: string, known = configured): string | undefined {
+  if (outputOf(asks.names) === undefined) return known === configured ? undefined : known;
   const namesIn = (answer: string, pattern: RegExp): readonly string[] =>
     (outputOf(asks[answer])?.match(pattern) ?? [])
       .filter((name) => withoutGeneration(name) === withoutGeneration(configured));

@@ -42,6 +42,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_epochs",
   "zk_file_age",
   "zk_is_loopback_name",
+  "zk_is_unwritten",
   "zk_log_heads",
   "zk_log_range",
   // It is being upgraded.

@@ -38,6 +38,8 @@ const JUST_NOW_MS = 1_000;
  * fleet gets no extra load.
  */
 const LATE_MS = 200;
+/** One check finds the name of a member, and one reads it. Another run may rename it in between. */
+const NAME_TRIES = 3;
 
 export interface Checks {
   /** `fullTimeout`: a node that did not answer last time is waited for as long as any other one. */
@@ -189,13 +191,22 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   /** A renamed member has another unit and directory, so the check that finds its name has read the wrong ones. */
   const checkByName = async (service: Service, node: HostNode, fullTimeout: boolean): Promise<Reading> => {
     if (service.renaming === undefined) return await checkOnce(service, node, fullTimeout);
-    const checkedUnit = placedOn(service, node).unit;
-    const reading = await checkOnce(service, node, fullTimeout);
-    if (!reading.facts.reached) return reading;
-    service.renaming.follow(node, reading.facts.newName);
-    return placedOn(service, node).unit === checkedUnit
-      ? reading
-      : await checkByName(service, node, fullTimeout);
+    for (let tries = 0; tries < NAME_TRIES; tries++) {
+      const checkedUnit = placedOn(service, node).unit;
+      const reading = await checkOnce(service, node, fullTimeout);
+      if (!reading.facts.reached) return reading;
+      service.renaming.follow(node, reading.facts.newName);
+      if (placedOn(service, node).unit === checkedUnit) return reading;
+    }
+    const trouble = {
+      code: "unreachable",
+      detail: "the name of its member keeps changing",
+      unblock: "try again",
+    } as const;
+    return {
+      facts: { ...unreached(node, { kind: "unreachable", trouble }), heard: true },
+      asks: () => undefined,
+    };
   };
   const readings = new StableReadings(clock);
   return {

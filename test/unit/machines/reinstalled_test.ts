@@ -4,6 +4,7 @@ import type { Judge } from "../../../src/classify/input.ts";
 import type { Machine, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
+import { project } from "../../../src/playbook/projection.ts";
 import { text } from "../classify/judge.ts";
 import { empty, idOf, input, masked, place, sick, target, unreachable } from "../core_samples.ts";
 import { changed, dataDisk, latched, machine, rootDisk, unrecorded } from "./samples.ts";
@@ -192,4 +193,12 @@ Deno.test("classify() repairs a broker only if the recorded disk of its topics i
     assert.equal(verdictOf(reinstalled(seen, broker(unmounted)), "always"), REFUSED);
     assert.equal(verdictOf(reinstalled(seen, broker()), "always"), REFUSED);
   }
+});
+
+Deno.test("classify() renames an untouched host before it joins with the name of a removed member", () => {
+  const id = idOf(formed, "n3");
+  const named = { renaming: { ...renaming, nameOn: () => id } };
+  const removed = latched(project(reinstalled(formed), { does: "removes", member: id }));
+  assert.equal(verdictOf(removed, "byName", named), RENAME);
+  assert.equal(verdictOf(changed(removed, "n3", { fenced: "yes" }), "byName", named), "add n3");
 });

@@ -16,7 +16,7 @@ import { causeOf } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { failures } from "./format.ts";
 import { blank, type Line } from "./lines.ts";
-import { actionOf, commandLine, type Invocation } from "./next_action.ts";
+import { actionOf, type Invocation } from "./next_action.ts";
 import { sentence } from "./sentence.ts";
 import { wrapAroundCommands } from "./wrap.ts";
 
@@ -52,9 +52,7 @@ export const firstScreen = (assessed: Assessed, options: ScreenOptions = {}): re
 /** The screen without its title. Each part begins with an empty line. */
 export function screenBody(assessed: Assessed, options: ScreenOptions = {}): readonly Line[] {
   const sections = sectionsOf(assessed, options).flatMap((section) => sectionLines(section, options));
-  const details = options.verbose
-    ? (assessed.diagnoses ?? []).map(diagnosisSummary)
-    : [otherWaysLines(assessed, options)];
+  const details = options.verbose ? (assessed.diagnoses ?? []).map(diagnosisSummary) : [];
   return [sections, ...details].flatMap((lines) => lines.length === 0 ? [] : [blank, ...lines]);
 }
 
@@ -104,22 +102,50 @@ export function sectionsOf(
       ...actionOf(seen.service, way, options),
       effect: way.effect && sentence(way.effect),
     });
-    if (concernsData(way, availability)) {
-      sections.push({ label: "Loses", paragraphs: [sentence(way.loses ?? "no acknowledged write")] });
-    }
+    if (concernsData(way, availability)) sections.push(lossSection(way));
   }
   return options.verbose ? sections : [...sections, ...otherAnswers(seen.service, ways, options)];
 }
 
 /** Only the operator knows whether a disk or a host is gone for good, so the screen has the action for each answer. */
 function otherAnswers(service: string, ways: readonly Way[], options: ScreenOptions): readonly Section[] {
-  const others = ways.slice(1).filter(({ rung }) => rung === "rebuild" || rung === "replace");
-  return others.map((way) => {
-    const { paragraphs, commands } = actionOf(service, way, options);
-    if (way.condition === undefined) return { label: "Other", paragraphs, commands };
-    return { label: "Other", paragraphs: [sentence(way.condition).replace(/\.$/, ":")], commands };
-  });
+  const [first, ...others] = ways;
+  const repairs = others.filter(({ rung }) => rung === "rebuild" || rung === "replace");
+  // While members may serve on hosts that were not checked, a new cluster is no answer.
+  const cheapestNewCluster = first?.widensSearch
+    ? undefined
+    : others.find(({ rung }) => NEW_CLUSTER.includes(rung));
+  return [
+    ...repairs.map((way) => repairAnswer(service, way, options)),
+    ...cheapestNewCluster ? newClusterAnswer(service, cheapestNewCluster, options) : [],
+  ];
 }
+
+function repairAnswer(service: string, way: Way, options: ScreenOptions): Section {
+  const { paragraphs, commands } = actionOf(service, way, options);
+  if (way.condition === undefined) return { label: "Other", paragraphs, commands };
+  return { label: "Other", paragraphs: [sentence(way.condition).replace(/\.$/, ":")], commands };
+}
+
+const NEW_CLUSTER: readonly Rung[] = ["recover", "restore"];
+
+/** A command that gives up writes is never shown without its condition and its cost. */
+function newClusterAnswer(service: string, way: Way, options: ScreenOptions): readonly Section[] {
+  const { paragraphs, commands } = actionOf(service, way, options);
+  return [{ label: "Other", paragraphs: [conditionOf(way), ...paragraphs], commands }, lossSection(way)];
+}
+
+function conditionOf({ rung, command = [] }: Way): string {
+  const gone = command.filter((_, index) => command[index - 1] === "--gone");
+  if (gone.length === 0) return "If that is impossible:";
+  const areGone = `${gone.join(" and ")} ${gone.length === 1 ? "is" : "are"} gone for good`;
+  return rung === "restore" ? `If ${areGone}, and no disk can be recovered:` : `If ${areGone}:`;
+}
+
+const lossSection = ({ loses }: Way): Section => ({
+  label: "Loses",
+  paragraphs: [sentence(loses ?? "no acknowledged write")],
+});
 
 /** A numbered rule is named, because `quorate explain` and `--accept` take it. */
 function problemText(problem: Problem): string {
@@ -134,21 +160,6 @@ function concernsData({ rung, loses }: Way, availability: Availability): boolean
   if (availability === "notCreated" && rung === "start") return false;
   if (REPLACES_DATA.includes(rung) || availability === "notServing") return true;
   return loses !== null && loses !== UNKNOWN_LOSS;
-}
-
-const PURPOSES: Readonly<Partial<Record<Rung, string>>> = {
-  recover: "how to recover from a disk",
-  restore: "how to restore a snapshot",
-};
-
-function otherWaysLines({ assessment }: Assessed, options: ScreenOptions): readonly Line[] {
-  const [purpose] = assessment.ways.slice(1).flatMap(({ rung }) => PURPOSES[rung] ?? []);
-  if (purpose === undefined) return [];
-  const command = options.search === undefined
-    ? commandLine(["audit", "-v"], options)
-    : `quorate audit ${options.search} -v`;
-  const text = `If that fails, \`${command}\` shows ${purpose}.`;
-  return wrapAroundCommands(text, options.columns ?? Infinity).map((line) => [["dim", line]]);
 }
 
 const LABEL_WIDTH = 9;

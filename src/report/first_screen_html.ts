@@ -21,11 +21,10 @@ export function firstScreenHtml(assessed: Assessed, invocation: Invocation = {})
   const title = `<p class="quorum">${lineHtml(availabilityLine(assessed, invocation))}</p>\n`;
   const { problems } = assessed.assessment;
   if (problems.length === 0) return title;
-  const shown = sectionsOf(assessed, { ...invocation, verbose: false }).filter(({ label }) =>
-    label !== "Other"
-  );
-  const others = sectionsOf(assessed, { ...invocation, verbose: true }).slice(shown.length).map(sectionHtml)
-    .join("");
+  const sections = sectionsOf(assessed, { ...invocation, verbose: true });
+  const firstOther = sections.findIndex(({ label }) => label === "Other");
+  const shown = firstOther < 0 ? sections : sections.slice(0, firstOther);
+  const others = sections.slice(shown.length).map(sectionHtml).join("");
   const folded = others && `<details><summary>Other ways</summary>${others}</details>`;
   const style = problems.every(({ actionable }) => actionable === false) ? "problem progress" : "problem";
   return `${title}<div class="${style}">${shown.map(sectionHtml).join("")}${folded}</div>\n`;

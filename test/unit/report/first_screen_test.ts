@@ -56,8 +56,11 @@ Deno.test("a lost quorum has one next action, in at most 12 lines and 100 words"
     text,
     /^kv: not serving[^]*\nNext +Bring n4 or n5 back.*\n +quorate init --from n1\n +quorate apply kv\n/,
   );
-  assert.match(text, /Loses +Unknown until the data on n4, n5 can be read[^]*`quorate audit --from n1 -v`/);
-  assert.doesNotMatch(text, /quorate recover/);
+  assert.match(
+    text,
+    /Loses +Unknown until the data on n4, n5 can be read[^]*Other +If n4 and n5 are gone for good:[^]*quorate recover kv --gone n4 --gone n5\nLoses /,
+  );
+  assert.doesNotMatch(text, /quorate (audit|restore)/);
   assert.ok(lines.length <= 12 && lines.every(({ length }) => length <= 80), text);
   assert.ok(text.trim().split(/\s+/).length <= 100, text);
 });

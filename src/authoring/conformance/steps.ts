@@ -152,8 +152,7 @@ export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[
 function mustBeCases(scene: Scene, done: readonly string[], expected: readonly string[], text: string): void {
   // A static ensemble restarts for its new member list, old data accumulates, and a replacement may end as its second half.
   const incidental = ["repairConfig", "prune", ...expected.includes("replace") ? ["add", "remove"] : []];
-  // A service with learners may form a cluster of one, which the others join.
-  if (expected.includes("bootstrap")) incidental.push("add");
+  if (expected.includes("bootstrap") && scene.suite.adapter.growsFromOne) incidental.push("add");
   // A member that keeps running without its vote loses its latch in a change of its own.
   if (scene.suite.adapter.mustBeReleased) incidental.push("retire");
   // Where Quorate issues the certificates, a host gets its own before it joins.

@@ -36,6 +36,8 @@ export interface Traits {
   /** Unless it lacks `certs`: the options that name a signer, and a port on which a member presents its certificate. */
   readonly tls?: { readonly options: object; readonly port: number; readonly isAlwaysIssued?: true };
 
+  /** The bootstrap forms a cluster of one, which the other members join with `add`. */
+  readonly growsFromOne?: boolean;
   /** The playbook has tasks, which may become due in any scenario. */
   readonly hasTasks?: boolean;
   /** `versions` are in ascending order. An upgrade goes from each to the next. */

@@ -11,6 +11,7 @@ import type { Difference } from "../conformance/differences.ts";
 import { Suite } from "../conformance/scene.ts";
 import { type Scenario, writes, WrongResult } from "../conformance/steps.ts";
 import { answerLines } from "./answers.ts";
+import { growsFromOne } from "./founder.ts";
 import { HostTestbed, type Invoked, type TestSite, WrongEffect } from "./host_testbed.ts";
 import { lackingFor, type Selected } from "./selection.ts";
 import { HostFailure } from "./test_host.ts";
@@ -37,7 +38,8 @@ export async function* play(
   const { run, stop } = site;
   const { clock } = run.outside;
   const bed = new HostTestbed(site);
-  const suite = new Suite({ lacks: {}, hasTasks: (run.service.tasks ?? []).length > 0 }, bed);
+  const hasTasks = (run.service.tasks ?? []).length > 0;
+  const suite = new Suite({ lacks: {}, hasTasks, growsFromOne: growsFromOne(run.service, run.target) }, bed);
   let canBootstrap = true;
 
   async function playOne({ key, title, scenario }: Selected): Promise<Played> {

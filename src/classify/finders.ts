@@ -22,6 +22,7 @@ import {
   findLatchesAndSettings,
   findLatchesBeforeJoin,
 } from "./settings_drift.ts";
+import { findStrandedMembers } from "./stranded_members.ts";
 import { findTasks } from "./tasks.ts";
 import { findUnfinishedJoins } from "./unfinished_joins.ts";
 import { findUpgrades } from "./upgrades.ts";
@@ -37,6 +38,7 @@ const FINDERS: readonly Finder[] = [
   findFirstLatches,
   // These give the cluster more healthy voters, so they come before any change that takes a vote away.
   findExpired,
+  findStrandedMembers,
   findRepairs,
   findLatchesBeforeJoin,
   findUnfinishedJoins,

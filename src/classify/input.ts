@@ -27,6 +27,7 @@ export interface Judge extends
     | "consequences"
   > {
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
+  readonly claims?: Service["claims"];
   outdated?(facts: NodeFacts): boolean;
   exchanged?(facts: NodeFacts): boolean;
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;

@@ -5,6 +5,7 @@
  */
 import { type Change, type Changes, stoppedIn } from "../model/change.ts";
 import { memberText } from "../model/observation.ts";
+import { originalOf } from "../rules/s15_clone.ts";
 import type { Problem } from "../model/problem.ts";
 import { cannotRun } from "../rules/recovery/s19_member_can_start.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
@@ -56,6 +57,9 @@ function evidenceFor(input: Input, change: Change): string {
     case "retire":
       if (change.impostor) return `${node} runs a cluster of its own in place of its member`;
       if (change.staleId === "pristine") return `${node} is down: it has only the package's default instance`;
+      if (originalOf(input.seen, change.node.name)) {
+        return `${node} is a clone, with a copy of the data of member ${change.staleId}`;
+      }
       return `${node} still has the data or the unit of a former member`;
     case "repairCrashed":
       if (input.seen.nodes[node]?.process === "yes") return `${node} is running but does not serve requests`;

@@ -1,6 +1,7 @@
 /**
  * Finds former members that could still start. Such a node has the data or the latch of a member that was removed (S17), or of a
- * cluster that a recovery has replaced (S19). `retire` fences the node, and sets its data aside.
+ * cluster that a recovery has replaced (S19). `retire` fences the node, and sets its data aside. It does the same to a
+ * stopped clone of a member's machine.
  *
  * @module
  */
@@ -8,10 +9,11 @@ import { caseKey } from "../model/change_key.ts";
 import type { HostNode, Identity, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn } from "../model/observation.ts";
 import { inMaintenance } from "../rules/node_fit.ts";
+import { originalOf } from "../rules/s15_clone.ts";
 import { forbidsSetAside } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
 import { foreignJoin } from "./foreign_join.ts";
-import { backoff, dueUnless, type Finding, type Input } from "./input.ts";
+import { backoff, dueUnless, type Finding, type Input, isDesired } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 
 export const findRetirees = (input: Input): readonly Finding[] =>
@@ -31,7 +33,9 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
   const facts = seen.nodes[node.name];
   // The node of a current member is repaired, not retired.
   if (!facts?.reached || memberOn(seen, node.name) !== undefined) return undefined;
-  const staleId = formerMemberId(input, facts);
+  // A clone is left alone until the config asks for a member on it.
+  const original = isDesired(input, node.name) ? originalOf(seen, node.name) : undefined;
+  const staleId = original?.id ?? formerMemberId(input, facts);
   if (staleId === undefined) return undefined;
 
   let refusal = nodeObjection(node, facts);

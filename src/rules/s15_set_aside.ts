@@ -3,8 +3,9 @@
  * disk; data whose owner cannot be read stays. A cluster that this one has replaced (S19) counts as this one, because its
  * members would start again automatically.
  *
- * There are two exceptions for current members:
+ * There are three exceptions for current members:
  *
+ * - The data is only a copy, on a clone of the member's machine (`s15_clone.ts`).
  * - The member has lost its log or one of its two disks (`blank`). Nothing can start from the rest, so it may be set
  *   aside while the others hold the quorum.
  * - The member is rebuilt. It is stopped first, and then a majority of the voters, without it, must each serve a
@@ -16,6 +17,7 @@ import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, memberText, type Observation, voters } from "../model/observation.ts";
 import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { originalOf } from "./s15_clone.ts";
 
 /** Refuses to set aside the data on a node, unless that data is proven to be of no use to the cluster. */
 export function forbidsSetAside(seen: Observation, node: string): Refusal | undefined {
@@ -60,6 +62,7 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
   if (data.state === "blank" && seen.state === "held" && (wasReplaced || clusterId === seen.clusterId)) {
     return undefined;
   }
+  if (originalOf(seen, node) !== undefined) return undefined;
   if (seen.members.some((member) => member.id === memberId)) {
     const stays = refuse(
       { kind: "currentData", node, member: memberId },

@@ -220,6 +220,31 @@ export class Faults {
     await this.must(host, `cd '${path}' && find . -mindepth 1 -delete`);
   }
 
+  /** The host boots with another address, which is returned. It keeps its name, its disk and its host key. */
+  async renumber(name: string): Promise<string> {
+    const host = this.#host(name);
+    const former = host.address;
+    const address = former.replace(/\d+$/, (last) => `${Number(last) + 100}`);
+    await host.kill();
+    await sh(
+      `netns=$1 former=$2 address=$3; shift 3
+      ip -n $netns address del $former/24 dev eth0
+      ip -n $netns address add $address/24 dev eth0
+      # The hosts have mounted one of these files, so it must keep its inode.
+      for file; do edited=$(sed "s/$former /$address /" $file); echo "$edited" >$file; done`,
+      [
+        this.place.netns(name),
+        former,
+        address,
+        `${this.place.root}/hosts.txt`,
+        `${this.place.client}/known_hosts`,
+      ],
+    );
+    host.address = address;
+    await this.boot(name);
+    return address;
+  }
+
   /** The host comes back on an empty disk, with the same name, address and host key. */
   async freshDisk(host: string): Promise<void> {
     const one = this.#host(host);

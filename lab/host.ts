@@ -135,7 +135,7 @@ export class Host {
   constructor(
     place: Place,
     readonly name: string,
-    readonly address: string,
+    public address: string,
     readonly options: HostOptions,
     readonly system = "/",
   ) {

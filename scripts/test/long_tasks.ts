@@ -63,6 +63,11 @@ export const onHosts: Tasks = {
     FORTY,
     (numbers) => `task explore --seed ${SEED} --only kafka-kraft --numbers ${numbers}`,
   ),
+  ...each(
+    "explore/machines",
+    "reinstall-host recreate-host clone-host renumber-host roll-back-host return-after-replacement",
+    (event) => `task explore --event ${event}@follower`,
+  ),
   watch: "task chaos:watch",
   frozen: "task frozen",
   soak: "task soak",

@@ -24,7 +24,9 @@ export function begin(world: World, random: Random, desired: readonly HostNode[]
   if (random.percent(30)) {
     // Somebody else's service, on a host or two.
     const [first, second] = world.nodes.filter(() => random.percent(40));
-    if (first !== undefined) world.cluster.form(second === undefined ? [first] : [first, second]);
+    if (first === undefined) return;
+    world.count("another service runs on the hosts");
+    world.cluster.form(second === undefined ? [first] : [first, second]);
   } else if (random.percent(40)) {
     for (const h of world.hosts.values()) {
       if (random.percent(40)) world.start(h);

@@ -33,6 +33,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
   const own = host.process ? answerOf(world, host) : undefined;
   const view = own && peer?.cannotLog && !peer.leads ? { ...own, durable: "no" as const } : own;
   const lastError = lastErrorOn(host);
+  const staleAddress = world.staleAddressOn(host);
   const facts: NodeFacts = {
     node: host.name,
     reached: true,
@@ -68,6 +69,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
       machine: { id: host.machineId, disks: [{ ...place, mount: host.volume.mount }], attached: [] },
       addresses: { all: [host.node.address], named: [] },
     },
+    ...staleAddress !== undefined && { staleAddress },
     intent: intentOf(host.marks.get("intent")),
     started,
     ...(host.marks.has("joining") ? { joining: true as const } : {}),

@@ -53,6 +53,8 @@ export class Host {
   readonly name: string;
   /** Undefined: the host reports no machine, so the latches have no roster. */
   machineId: string | undefined;
+  /** This data was written at another address, because the machine was renumbered or cloned. */
+  moved: { readonly disk: Disk | undefined; readonly from: string } | undefined;
   /** Powered on; a frozen one is on and does nothing. */
   up = true;
   frozen = false;

@@ -110,6 +110,8 @@ class Played {
     const { model, service, target } = subject;
     const version = this.#random.pick(model.versions) ?? "";
     this.#world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
+    // As on real hosts, only a service that uses the roster asks for the machine.
+    if (service.newIds !== undefined) this.#world.hosts.forEach((host) => host.machineId = host.name);
     this.#target = target;
     this.#config = new EditedConfig(this.#world, this.#random, target.desired);
   }

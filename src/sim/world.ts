@@ -67,6 +67,12 @@ export class World {
   nodeOf(member: RecordedMember): HostNode | undefined {
     return this.nodes.find((n) => member.peerUrls.includes(this.model.peerUrl(n)));
   }
+  /** The former address of a host's data, until the member list has that member at the new one. */
+  staleAddressOn({ moved, volume: { disk }, node }: Host): string | undefined {
+    if (disk === undefined || moved?.disk !== disk) return undefined;
+    const member = this.record()?.find(({ id }) => id === disk.memberId);
+    return member !== undefined && this.nodeOf(member) === node ? undefined : moved.from;
+  }
   lacks(feature: Feature): boolean {
     return this.model.lacks?.includes(feature) === true;
   }
@@ -251,6 +257,7 @@ export class World {
   #boot(host: Host): void {
     if (host.full) return this.#exits(host, "no space left on device");
     if (host.broken !== undefined) return this.#exits(host, host.broken);
+    if (this.staleAddressOn(host) !== undefined) return this.#exits(host, "cannot assign requested address");
     const damage = host.volume.disk?.damage;
     if (damage !== undefined) return this.#exits(host, damage.proof === "none" ? "panic" : DAMAGE_ERROR);
     const found = this.cluster.open(host);

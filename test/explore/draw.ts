@@ -6,6 +6,7 @@
  */
 import { Random } from "../../src/sim/random.ts";
 import { conditions } from "./conditions.ts";
+import { machineLife } from "./machine_life.ts";
 import {
   conflictIn,
   eventsOf,
@@ -118,6 +119,10 @@ export function drawBlinded(seed: number, among = Object.keys(services)): Iterat
   }).filter((scenario) => conflictIn(scenario) === undefined);
 }
 
+/** The life of a machine is played by name, so that a seed that has found a fault keeps its scenarios. */
+export const drawnEventsOf = (service: string): Table =>
+  Object.fromEntries(Object.entries(eventsOf(service)).filter(([name]) => !(name in machineLife)));
+
 /** Each value, and each pair of values. A role counts only with its own event or condition. */
 export function pairsOf(scenario: Scenario): readonly string[] {
   const words = wordsOf(scenario).filter((word) => !word.startsWith("step="));
@@ -132,7 +137,7 @@ function candidate(random: Random, service: string, size: Size): Scenario {
     return name === undefined ? "none" : table[name]?.aimed ? `${name}@${random.pick(ROLES)}` : name;
   };
   const dimensions = Object.entries(serviceOf(service).dimensions);
-  const events = Array.from({ length: size.events }, () => choose(eventsOf(service)));
+  const events = Array.from({ length: size.events }, () => choose(drawnEventsOf(service)));
   return {
     service,
     setUp: Object.fromEntries(dimensions.map(([name, values]) => [name, random.pick(values) ?? ""])),

@@ -23,6 +23,8 @@ const DANGEROUS = {
   "no-progress": false,
   /** The faults are gone and all remedies were followed, but the cluster is not healthy. */
   "no-convergence": false,
+  /** A refusal beside a healthy majority stays, and no event of the scenario states its harm (calls.ts). */
+  "needless-call": false,
   "incident": false,
   /** `init --from` or the first `apply` fails on a healthy cluster, or `init --from` writes no config after a fault. */
   "adoption": false,

@@ -28,6 +28,7 @@ Without any, scenarios are drawn. Each takes a minute or more.
   --seed N          the seed of the draw [default: 1]
   --numbers A-B     which of the drawn scenarios to play [default: 1-20]
   --overlap         draw only scenarios whose last event happens while Quorate works on the one before
+  --event EVENT     play only this event, on the simplest set-up of each service
   --blind           draw only scenarios that also break Quorate's view of the cluster
   --only WORD       of these, only those with this service or value, such as etcd, wipe or mode=watch;
                     if repeated, those with all of them. kafka-kraft is drawn only if it is named here
@@ -124,6 +125,7 @@ function read() {
       jobs: { ...text, default: "1" },
       quorate: text,
       results: text,
+      event: text,
       overlap: flag,
       blind: flag,
       failed: flag,
@@ -151,7 +153,10 @@ function read() {
     throw new RangeError("--failed and --summary need --results with a file that exists");
   }
   if (values.overlap && values.blind) throw new RangeError("Use either --overlap or --blind");
-  const named = namedBy(positionals);
+  const ofEvent = values.event === undefined
+    ? []
+    : Object.keys(services).map((name) => `${name} event=${values.event}`);
+  const named = namedBy([...positionals, ...ofEvent]);
   if (
     named.length > 0 &&
     (values.failed || values.overlap || values.blind || values.only.length + values.without.length > 0)

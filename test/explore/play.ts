@@ -4,8 +4,10 @@
  * @module
  */
 import { exists } from "../../lab/place.ts";
-import { needsOperator } from "../../src/model/refusal.ts";
+import { needsOperator, type Refusal } from "../../src/model/refusal.ts";
+import { needlessAmong } from "../harms.ts";
 import { playBlinded } from "./blinded.ts";
+import { expectedHarms } from "./calls.ts";
 import * as check from "./checks.ts";
 import { Violation } from "./findings.ts";
 import { type RunEnd, sleep } from "./manager.ts";
@@ -240,9 +242,19 @@ async function react(
       stage.spares().some((host) => !witness.voters.includes(host) && !stage.isHurt(host));
     if (awaitsSpare && left.spare-- > 0 || continues(end) && left.retries-- > 0) {
       if (scenario.mode === "timer") await sleep(awaitsSpare ? stage.patience(3) : 1_000);
-    } else if (left.remedies-- <= 0 || !await operator.follow(end.refusals)) break;
+    } else if (left.remedies-- <= 0 || !await operator.follow(await justifiedCalls(stage, end))) break;
   }
   stage.manager.killAt(undefined);
+}
+
+/** The refusals on which the operator acts. Beside a healthy majority, Quorate has to get past the others alone. */
+async function justifiedCalls(stage: Stage, { refusals }: RunEnd): Promise<readonly Refusal[]> {
+  const needless = needlessAmong(refusals, expectedHarms(stage.scenario));
+  // A majority that has lost data is not healthy, even if it serves again.
+  if (needless.length === 0 || stage.witness.mayHaveLostWrites || !await stage.writesContinue()) {
+    return refusals;
+  }
+  return refusals.filter((refusal) => !needless.includes(refusal));
 }
 
 /** Returns the error of a removal that has failed: it matters only if the cluster does not recover. */
@@ -283,7 +295,11 @@ async function converge(stage: Stage, operator: Operator): Promise<void> {
     const key = JSON.stringify([end.outcome, end.refusals.map((r) => [r.rule, r.reason?.kind])]);
     same = key === same.key ? { ...same, runs: same.runs + 1 } : { key, since: Date.now(), runs: 1 };
     // The first refusal may be about a member that is still starting.
-    if (same.runs > 1 && (await operator.follow(end.refusals) || operator.withdraw(end.refusals))) {
+    const calls = same.runs > 1 ? await justifiedCalls(stage, end) : [];
+    if (await operator.follow(calls) || operator.withdraw(calls)) {
+      stage.notes.add(
+        `an operator was needed: ${calls.map(({ rule, reason }) => reason?.kind ?? rule).join(", ")}`,
+      );
       same = { ...same, since: Date.now(), runs: 1 };
       await witness.survey();
       continue;
@@ -292,6 +308,8 @@ async function converge(stage: Stage, operator: Operator): Promise<void> {
     if (isStuck || runs >= LEAST_RUNS && Date.now() - began > stage.patience(CONVERGE_S)) {
       check.nothingCrashed(stage);
       const text = `${surveyText(await check.surveyed(stage))}; the last run is ${end.text}`;
+      const hasNeedlessCall = (await justifiedCalls(stage, end)).length < end.refusals.length;
+      if (hasNeedlessCall) throw new Violation("needless-call", text);
       throw new Violation(isWell(end) ? "false-status" : "no-convergence", text);
     }
     if (stage.scenario.mode === "timer") await sleep(Math.min(1_000 * 2 ** same.runs, 12_000));

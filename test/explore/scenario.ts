@@ -5,6 +5,7 @@
  */
 import { conditions } from "./conditions.ts";
 import { events } from "./events.ts";
+import { machineLife } from "./machine_life.ts";
 import { services } from "./services.ts";
 import type { Choice, Role, Scenario, Service, Table, Value } from "./types.ts";
 import { tools, viewFaults } from "./view_faults.ts";
@@ -21,7 +22,11 @@ function lookUp<T>(kind: string, table: Readonly<Record<string, T>>, name: strin
 }
 
 export const serviceOf = (name: string): Service => lookUp("service", services, name);
-export const eventsOf = (service: string): Table => ({ ...events, ...serviceOf(service).events });
+export const eventsOf = (service: string): Table => ({
+  ...events,
+  ...machineLife,
+  ...serviceOf(service).events,
+});
 
 /** The condition, if there is one, and the events, in their order. Throws RangeError for an unknown name. */
 export const valuesOf = (scenario: Scenario): readonly (readonly [Choice, Value])[] => [

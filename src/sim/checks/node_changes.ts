@@ -93,9 +93,13 @@ export function setsAside(world: World, host: Host, by: RunHistory): void {
     }
     host.wasStartedEmpty = false;
   }
+  const isClone = host.moved?.disk === disk &&
+    [...world.hosts.values()].some((other) =>
+      other !== host && other.peer?.id === memberId && world.isCopy(other)
+    );
   if (mayRebuild) judgeRebuild(world, host);
   else if (
-    served === realm && disk.torn !== true && !isFormer &&
+    served === realm && disk.torn !== true && !isFormer && !isClone &&
     world.record()?.some((m) =>
       m.id === memberId && (m.role !== "learner" || !world.cluster.listsRunningLearners)
     )

@@ -68,6 +68,7 @@ export class EditedConfig {
 
   #setMembers(desired: readonly HostNode[]): void {
     this.desired = desired;
+    if (desired.length < 3) this.world.count("the config has fewer than three members");
     this.world.tell("config", `members: ${desired.map((n) => n.name).join(" ")}`);
   }
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { draw, drawBlinded, drawOverlapping, pairsOf } from "../../explore/draw.ts";
+import { draw, drawBlinded, drawnEventsOf, drawOverlapping, pairsOf } from "../../explore/draw.ts";
 import { keptScenarios } from "../../explore/kept.ts";
 import { type Result, summaryOf } from "../../explore/results.ts";
-import { eventsOf, lineOf, scenarioOf } from "../../explore/scenario.ts";
+import { lineOf, scenarioOf } from "../../explore/scenario.ts";
 import { shrink } from "../../explore/shrink.ts";
 
 const drawn = draw(1).take(100).toArray();
@@ -43,7 +43,7 @@ Deno.test("the first hundred have every event of etcd, and each covers a new pai
     pairsOf(scenario).forEach((pair) => covered.add(pair));
   }
   assert.deepEqual(
-    Object.keys(eventsOf("etcd")).filter((name) =>
+    Object.keys(drawnEventsOf("etcd")).filter((name) =>
       !covered.has(`etcd event=${name} mode=timer`) && !covered.has(`etcd event=${name} mode=watch`)
     ),
     [],

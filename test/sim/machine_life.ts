@@ -1,0 +1,45 @@
+/**
+ * Events in the life of a machine. Each leaves the host switched off.
+ *
+ * @module
+ */
+import type { Host } from "../../src/sim/host.ts";
+import type { Disk } from "../../src/sim/peer.ts";
+import type { World } from "../../src/sim/world.ts";
+import { switchOff } from "../../src/sim/faults/random_faults.ts";
+
+/** The store of a monitor is an instance of a class. */
+const copyOf = (disk: Disk | undefined): Disk | undefined =>
+  disk && Object.assign(Object.create(Object.getPrototypeOf(disk)), disk);
+
+/** Takes an image of the host's disk. Returns the function that puts it on a host: a rollback, or a clone. */
+export function takeImage(world: World, source: Host): (target: Host) => void {
+  world.cluster.catchUp();
+  const disk = copyOf(source.own.disk);
+  const dataFiles = new Map(source.own.files);
+  const marks = structuredClone(source.marks);
+  const settings = new Map(source.env);
+  const unit = { ...source.unit };
+  const { fsUuid, mount } = source.own;
+
+  return (target) => {
+    switchOff(world, target);
+    target.install(fsUuid, mount);
+    target.own.disk = copyOf(disk);
+    dataFiles.forEach((content, name) => target.own.files.set(name, content));
+    marks.forEach((lines, name) => target.marks.set(name, lines));
+    settings.forEach((value, key) => target.env.set(key, value));
+    target.unit = { ...unit, active: "inactive" };
+    if (target === source) return world.fault(target.name, "is rolled back", "a host is rolled back");
+    target.moved = { disk: target.own.disk, from: source.node.address };
+    world.fault(target.name, `is a clone of ${source.name}`, "a host is cloned");
+  };
+}
+
+/** The host gets another address. The config has the same node, so it follows. */
+export function renumber(world: World, host: Host, address: string): void {
+  switchOff(world, host);
+  host.moved = { disk: host.own.disk, from: host.node.address };
+  Object.assign(host.node, { address, host: address });
+  world.fault(host.name, `gets the address ${address}`, "a host is renumbered");
+}

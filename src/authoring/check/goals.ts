@@ -64,7 +64,12 @@ function missedGoal(variant: Variant, subject: Subject): string | undefined {
     has(name, ...kinds) ? undefined : `no step ${what} ${name}`;
   const start = (node: { readonly name: string }) => needs("starts", node, "starts", "restarts", "reboots");
   switch (change.case) {
-    case "bootstrap":
+    case "bootstrap": {
+      // A founder may form a cluster of one, which the others join with `add`.
+      const latched = change.nodes.filter(({ name }) => has(name, "latches"));
+      const founders = latched.length === 1 ? latched : change.nodes;
+      return founders.map(start).find((missed) => missed !== undefined);
+    }
     case "restart":
       return change.nodes.map(start).find((missed) => missed !== undefined);
     case "add":

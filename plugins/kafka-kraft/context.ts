@@ -14,7 +14,7 @@ export interface Bound {
 
 export type Context = PlanContext<KafkaKraftOptions>;
 
-export const contextOf = (f: CaseContext<Bound>): Context => planContext(f, f.options.kafka);
+export const contextOf = (facts: CaseContext<Bound>): Context => planContext(facts, facts.options.kafka);
 
 export const layout = ({ service, options: { unit, dataDir } }: Context): ServiceLayout => ({
   service,

@@ -7,7 +7,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type Arg, type HostNode, node, run, sh, step, text } from "quorate";
+import { type Arg, type HostNode, run, sh, step, text } from "quorate";
 import { withoutAutoJoin } from "./adopt/auto_join.ts";
 import { advertising } from "./advertised.ts";
 import { combinedOn, logDirsIn } from "./broker/broker.ts";
@@ -17,6 +17,7 @@ import { detailsOf } from "./details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
 import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
 import { type Cluster, listenersLikePeers, lostWithFile } from "./settings/like_peers.ts";
+import { fromLines, toLines } from "./settings/lines.ts";
 
 /** Java exits with 143 when it is stopped. After a fatal error Kafka exits with 1, which is left to `repairCrashed`. */
 function unitFile({ unit, user, home, config }: KafkaKraftOptions, isConfluent = false): string {
@@ -41,18 +42,18 @@ WantedBy=multi-user.target
 `;
 }
 
-export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
-  q.given(
-    seen.nodes[n.name]?.unit.load === "not-found" && unitFile(o, detailsOf(seen.nodes[n.name]).confluent),
-    (file) => [
-      step(`unit:${n.name}`, run(sh`kafka_write_unit ${o.unit} ${o.user} ${file}`), {
-        title: `write ${o.unit} on ${n.name}`,
-        on: node(n),
-        effect: q.configures(n, "unchanged"),
-        idempotent: true,
-      }),
-    ],
-  );
+/** Quorate writes a unit only if the node has none. */
+export function writeUnit(node: HostNode, { seen, options }: Context) {
+  const facts = seen.nodes[node.name];
+  if (facts?.unit.load !== "not-found") return [];
+  const file = unitFile(options, detailsOf(facts).confluent);
+  return [step(`unit:${node.name}`, run(sh`kafka_write_unit ${options.unit} ${options.user} ${file}`), {
+    title: `write ${options.unit} on ${node.name}`,
+    on: q.node(node),
+    effect: q.configures(node, "unchanged"),
+    idempotent: true,
+  })];
+}
 
 /** The directory of a broker stays as it is. */
 export function stage(node: HostNode, context: Context) {
@@ -69,58 +70,59 @@ export const nodeIdOf = (node: HostNode, cluster: Cluster): string =>
 
 /** The keys that Quorate sets, besides the voters. The listeners of an existing file stay; the check has compared them with the options. */
 export function propertiesToJoin(node: HostNode, cluster: Cluster): q.Settings {
-  const facts = cluster.seen.nodes[node.name];
-  const there = facts?.settings ?? {};
-  const { dataDir } = cluster.options;
-  const pairs = (lines: readonly string[]) =>
-    Object.fromEntries(lines.map((line) => line.split(/=(.*)/s, 2)));
-  const always = {
+  const { seen, options } = cluster;
+  const facts = seen.nodes[node.name];
+  const current = facts?.settings ?? {};
+  const common = {
     "node.id": nodeIdOf(node, cluster),
-    ...pairs(withoutAutoJoin(node, cluster.seen)),
-    // With that list and an empty log, it would take itself for a voter of a static quorum.
-    ...there["controller.quorum.voters"] && { "controller.quorum.voters": "" },
-    ...cluster.options.settings,
+    ...fromLines(withoutAutoJoin(node, seen)),
+    // With that list and an empty log, the controller would act as a voter of a static quorum.
+    ...current["controller.quorum.voters"] && { "controller.quorum.voters": "" },
+    ...options.settings,
   };
-  // The operator has written the file of a broker.
-  if (combinedOn(node, cluster.seen)) {
-    return {
-      ...always,
-      ...logDirsIn(there).length === 0 && { "log.dirs": dataDir },
-      ...pairs(advertising(endpointOf(node, cluster.options), facts, cluster.options)),
-    };
+  // The check has compared an existing value with the options.
+  const logDirs: q.Settings = logDirsIn(current).length === 0 ? { "log.dirs": options.dataDir } : {};
+  // The operator has written the file of a broker, so it has its roles and listeners.
+  if (combinedOn(node, seen)) {
+    return { ...common, ...logDirs, ...fromLines(advertising(endpointOf(node, options), facts, options)) };
   }
-  const listeners = Object.entries(listenersLikePeers(node, cluster)).filter(([key]) =>
-    there[key] === undefined
-  );
+  const missingListeners = Object.entries(listenersLikePeers(node, cluster))
+    .filter(([key]) => current[key] === undefined);
   return {
     "process.roles": "controller",
-    // The check has compared an existing value with the options.
-    ...logDirsIn(there).length === 0 && { "log.dirs": dataDir },
-    ...Object.fromEntries(listeners),
+    ...logDirs,
+    ...Object.fromEntries(missingListeners),
     ...lostWithFile(node, cluster),
-    ...always,
+    ...common,
   };
 }
 
-const properties = (node: HostNode, context: Context, bootstrapServers: string | q.Late): readonly Arg[] => [
-  ...Object.entries(propertiesToJoin(node, context)).map(([key, value]) => `${key}=${value}`),
+const propertyLines = (
+  node: HostNode,
+  context: Context,
+  bootstrapServers: string | q.Late,
+): readonly Arg[] => [
+  ...toLines(propertiesToJoin(node, context)),
   ...joinsWithOwnList(node, context) ? [] : [text`${SERVERS}=${bootstrapServers}`],
 ];
 
+/** Formats a temporary directory. `voters`: the founders of a new quorum, "static", or empty for an observer. */
 export const format = (
-  { service, options: o }: Context,
+  { service, options }: Context,
   cluster: Arg,
   voters: string,
   keys: readonly Arg[],
-) => sh`kafka_format ${service} ${o.unit} ${o.home} ${o.config} ${cluster} ${voters} ${keys}`;
+) =>
+  sh`kafka_format ${service} ${options.unit} ${options.home} ${options.config} ${cluster} ${voters} ${keys}`;
 
-export const activate = (node: HostNode, { service, seen, options: o }: Context, cluster: Arg) =>
-  sh`kafka_activate ${service} ${o.unit} ${o.dataDir} ${cluster}${
-    combinedOn(node, seen) ? sh` blank` : sh``
-  }`;
+/** Moves the formatted directory into place. */
+export function activate(node: HostNode, { service, seen, options }: Context, cluster: Arg) {
+  const mode = combinedOn(node, seen) ? sh` blank` : sh``;
+  return sh`kafka_activate ${service} ${options.unit} ${options.dataDir} ${cluster}${mode}`;
+}
 
 /** A command that ends in `&&`, or nothing. */
-const dirs = (action: "check" | "format", node: HostNode, context: Context, cluster: Arg) =>
+const ownTopicDirs = (action: "check" | "format", node: HostNode, context: Context, cluster: Arg) =>
   topicDirs(action, node, nodeIdOf(node, context), cluster, context);
 
 export const FORMAT_MS = 180_000;
@@ -128,38 +130,28 @@ const clusterId = q.derived("clusterId");
 const voterEndpoints = q.derived("healthyEndpoints");
 
 /** A joining controller is an observer with a new directory id, so it cannot cast the vote of a disk that was lost. */
-export const preflight = (n: HostNode, context: Context) =>
-  step(
-    `try:${n.name}`,
-    run(
-      sh`${dirs("check", n, context, clusterId)}${
-        format(context, clusterId, "", properties(n, context, voterEndpoints))
-      }`,
-    ),
-    {
-      title: `check that Kafka runs on ${n.name}: format a temporary directory for an observer`,
-      on: node(n),
-      effect: q.preflightOn(n),
-      ...unlessStarted(n, context),
-      timeoutMs: FORMAT_MS,
-    },
-  );
+export function preflight(node: HostNode, context: Context) {
+  const checkTopicDirs = ownTopicDirs("check", node, context, clusterId);
+  const formatObserver = format(context, clusterId, "", propertyLines(node, context, voterEndpoints));
+  return step(`try:${node.name}`, run(sh`${checkTopicDirs}${formatObserver}`), {
+    title: `check that Kafka runs on ${node.name}: format a temporary directory for an observer`,
+    on: q.node(node),
+    effect: q.preflightOn(node),
+    ...unlessStarted(node, context),
+    timeoutMs: FORMAT_MS,
+  });
+}
 
 export function configure(node: HostNode, context: Context) {
   if (hasBrokerData(node, context)) return markBroker(node, context);
-  const write = sh`${dirs("format", node, context, clusterId)}kafka_configure ${context.options.config} ${
-    properties(node, context, voterEndpoints)
-  }`;
-  const mark = sh`kafka_mark_joining ${context.service} ${context.options.dataDir}`;
-  return q.configureStep(
-    node,
-    layout(context),
-    sh`${write} && ${activate(node, context, clusterId)} && ${mark}`,
-    {
-      title:
-        `configure ${node.name} as an observer of the voters, and move the formatted directory into place`,
-    },
-  );
+  const { service, options } = context;
+  const formatTopicDirs = ownTopicDirs("format", node, context, clusterId);
+  const write = sh`kafka_configure ${options.config} ${propertyLines(node, context, voterEndpoints)}`;
+  const mark = sh`kafka_mark_joining ${service} ${options.dataDir}`;
+  const command = sh`${formatTopicDirs}${write} && ${activate(node, context, clusterId)} && ${mark}`;
+  return q.configureStep(node, layout(context), command, {
+    title: `configure ${node.name} as an observer of the voters, and move the formatted directory into place`,
+  });
 }
 
 /**
@@ -175,18 +167,16 @@ const newDirectoryId = (token: string, nodeId: string): string =>
  * happen only once on each node. `quorate_first` ensures that, as for any member that starts as `new` (S1).
  */
 export function configureNew(node: HostNode, context: Context, { token }: q.ChangeOf<"bootstrap">) {
-  const voters = context.desired.map((m) =>
-    `${nodeIdOf(m, context)}@${endpointOf(m, context.options)}:${newDirectoryId(token, nodeIdOf(m, context))}`
-  );
-  const keys = properties(
-    node,
-    context,
-    context.desired.map((m) => endpointOf(m, context.options)).join(","),
-  );
-  const formats = format(context, newClusterId(token), voters.join(","), keys);
-  const command = sh`${
-    dirs("check", node, context, newClusterId(token))
-  }${formats} && kafka_configure ${context.options.config} ${keys}`;
+  const { desired, options } = context;
+  const founders = desired.map((founder) => {
+    const nodeId = nodeIdOf(founder, context);
+    return `${nodeId}@${endpointOf(founder, options)}:${newDirectoryId(token, nodeId)}`;
+  });
+  const endpoints = desired.map((founder) => endpointOf(founder, options));
+  const lines = propertyLines(node, context, endpoints.join(","));
+  const checkTopicDirs = ownTopicDirs("check", node, context, newClusterId(token));
+  const formatFounder = format(context, newClusterId(token), founders.join(","), lines);
+  const command = sh`${checkTopicDirs}${formatFounder} && kafka_configure ${options.config} ${lines}`;
   return { ...q.configureNewStep(node, layout(context), command), timeoutMs: FORMAT_MS };
 }
 
@@ -196,6 +186,6 @@ export function startNew(node: HostNode, context: Context, { token }: q.ChangeOf
   return q.startNew(
     node,
     layout(context),
-    sh`${dirs("format", node, context, newClusterId(token))}${command}`,
+    sh`${ownTopicDirs("format", node, context, newClusterId(token))}${command}`,
   );
 }

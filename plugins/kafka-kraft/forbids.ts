@@ -32,25 +32,43 @@ export function controllerForbids(
   if (change.case === "recover") {
     return forbidsRecovery(change, seen, options) ?? unsupported([change.node], seen);
   }
-  const changed = "nodes" in change ? change.nodes : "node" in change && change.node ? [change.node] : [];
-  const leaving = change.case === "replace" ? change.member : undefined;
-  const joins = ["bootstrap", "add", "replace", "repairWiped"].includes(change.case);
-  const inherited = isStatic(seen) && "member" in change ? nodeIdIn(change.member.id) : undefined;
-  return unsupported(changed, seen) ??
-    allObjections([
-      staticForbids(change, seen, options),
-      forbidsWithBrokers(change, seen, options),
-      forbidsRemoval(change, seen, options.config),
-      joins ? cannotJoin(changed, seen, options) : undefined,
-      ...(joins ? changed : []).map((n) =>
-        forbidsBrokerAfterRecovery(n.name, seen) ??
-          forbidsJoin(n, inherited ?? nodeIdFor(n.name, options, seen), seen, options) ??
-          (inherited === undefined ? badNodeId(n, changed, leaving, seen, options) : undefined)
-      ),
-    ]) ?? unconfirmedRepair(change, seen, options);
+  const toSetUp = unsupported(changedNodes(change), seen);
+  if (toSetUp !== undefined) return toSetUp;
+  const toChange = allObjections([
+    staticForbids(change, seen, options),
+    forbidsWithBrokers(change, seen, options),
+    forbidsRemoval(change, seen, options.config),
+    ...joinObjections(change, seen, options),
+  ]);
+  // The operator is asked to confirm a repair only when nothing else forbids it.
+  return toChange ?? unconfirmedRepair(change, seen, options);
 }
 
-/** For `validate`. */
+function changedNodes(change: Change): readonly HostNode[] {
+  if ("nodes" in change) return change.nodes;
+  return "node" in change && change.node ? [change.node] : [];
+}
+
+function joinObjections(
+  change: Change,
+  seen: Observation,
+  options: KafkaKraftOptions,
+): readonly (Objection | undefined)[] {
+  if (!["bootstrap", "add", "replace", "repairWiped"].includes(change.case)) return [];
+  const joining = changedNodes(change);
+  const leaving = change.case === "replace" ? change.member : undefined;
+  // A static quorum cannot change its voters, so the node takes over the id of the member.
+  const inheritedId = isStatic(seen) && "member" in change ? nodeIdIn(change.member.id) : undefined;
+  const toNodes = joining.map((node) => {
+    const nodeId = inheritedId ?? nodeIdFor(node.name, options, seen);
+    const toBroker = forbidsBrokerAfterRecovery(node.name, seen) ?? forbidsJoin(node, nodeId, seen, options);
+    if (inheritedId !== undefined) return toBroker;
+    return toBroker ?? badNodeId(node, joining, leaving, seen, options);
+  });
+  return [cannotJoin(joining, seen, options), ...toNodes];
+}
+
+/** Two nodes have the same id in the config. `validate` finds that without any host. */
 export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
   const same = Map.groupBy(Object.keys(ids), (name) => ids[name]).values().find((group) => group.length > 1);
   return same && {
@@ -62,7 +80,7 @@ export function sameIds({ ids }: KafkaKraftOptions): Objection | undefined {
   };
 }
 
-/** One such member forbids every change. A node that has no part in the cluster forbids only its own join. */
+/** A member with an unsupported set-up forbids every change. Any other node with one forbids only its own join. */
 function unsupported(changed: readonly HostNode[], seen: Observation): Objection | undefined {
   for (const facts of Object.values(seen.nodes)) {
     const { node, data, latch } = facts;
@@ -86,6 +104,7 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
   return undefined;
 }
 
+/** The node has no `node.id`, or one that a voter, another joining node or an observer has. */
 function badNodeId(
   node: HostNode,
   joining: readonly HostNode[],
@@ -94,40 +113,48 @@ function badNodeId(
   options: KafkaKraftOptions,
 ): Objection | undefined {
   const { name } = node;
-  const id = nodeIdFor(name, options, seen);
-  const own = memberOn(seen, name)?.id;
-  const refusal = (evidence: string): Objection => ({
-    rule: "S22",
-    evidence,
-    unblock:
-      `set \`ids: { ${name}: "NUMBER" }\` under \`options:\`, with a number that no broker or controller has`,
-    reason: { kind: "unsupported", what: "nodeId", node: name },
-    preconditions: [{ kind: "configured", key: `options.ids.${name}` }],
-  });
-  if (id === undefined || !/^\d+$/.test(id)) return refusal(`${name} has no node.id`);
-  const holder = seen.members.find((m) => m.id !== own && nodeIdIn(m.id) === id);
+  const nodeId = nodeIdFor(name, options, seen);
+  if (nodeId === undefined || !/^\d+$/.test(nodeId)) return needsOtherId(name, `${name} has no node.id`);
+  const takenBy = (other: string): Objection =>
+    needsOtherId(name, `${name} would get node.id ${nodeId}, which ${other} has too`);
+
+  const holder = seen.members.find(({ id }) => id !== memberOn(seen, name)?.id && nodeIdIn(id) === nodeId);
   // A voter is a node id together with a directory id, and a dead one is removed before its successor starts. So its disk can
   // never vote again. A broker runs before it joins, and needs the id earlier.
-  const isInherited = holder?.health === "unhealthy" && holder.id === leaving?.id &&
-    !combinedOn(node, seen);
-  const voter = isInherited ? undefined : holder;
-  const other = voter === undefined
-    ? joining.find((n) => n.name !== name && nodeIdFor(n.name, options, seen) === id)?.name
-    : memberText(voter);
-  if (other !== undefined) {
-    const taken = refusal(`${name} would get node.id ${id}, which ${other} has too`);
-    if (voter?.health !== "unhealthy") return taken;
+  const isInherited = holder?.health === "unhealthy" && holder.id === leaving?.id && !combinedOn(node, seen);
+  if (holder !== undefined && !isInherited) {
+    const taken = takenBy(memberText(holder));
+    if (holder.health !== "unhealthy") return taken;
     // A broker gets the replicas of a dead one only with its id.
-    const unblock = `to take over that id, first remove ${other} from \`members:\`; or ${taken.unblock}`;
-    return { ...taken, unblock, needsRemovalFirst: voter.id === leaving?.id };
+    const unblock = `to take over that id, first remove ${
+      memberText(holder)
+    } from \`members:\`; or ${taken.unblock}`;
+    return { ...taken, unblock, needsRemovalFirst: holder.id === leaving?.id };
   }
-  const disk = seen.nodes[name]?.data.identity;
-  const running = typeof disk === "object" ? disk.memberId : own;
-  const observer = Object.values(seen.nodes).flatMap((facts) => detailsOf(facts).observers ?? [])
-    .find((one) => one !== own && one !== running && nodeIdIn(one) === id);
-  // The node's former controller may have stopped only a moment ago.
-  return observer === undefined ? undefined : {
-    ...refusal(`${name} would get node.id ${id}, which a running broker or observer has too (${observer})`),
-    passes: true,
-  };
+
+  const rival = joining.find((other) =>
+    other.name !== name && nodeIdFor(other.name, options, seen) === nodeId
+  );
+  return rival === undefined ? takenByObserver(name, nodeId, seen) : takenBy(rival.name);
 }
+
+function takenByObserver(name: string, nodeId: string, seen: Observation): Objection | undefined {
+  const disk = seen.nodes[name]?.data.identity;
+  const ownIds = [memberOn(seen, name)?.id, typeof disk === "object" ? disk.memberId : undefined];
+  const observer = Object.values(seen.nodes).flatMap((facts) => detailsOf(facts).observers ?? [])
+    .find((id) => !ownIds.includes(id) && nodeIdIn(id) === nodeId);
+  if (observer === undefined) return undefined;
+  const evidence =
+    `${name} would get node.id ${nodeId}, which a running broker or observer has too (${observer})`;
+  // The node's former controller may have stopped only a moment ago.
+  return { ...needsOtherId(name, evidence), passes: true };
+}
+
+const needsOtherId = (name: string, evidence: string): Objection => ({
+  rule: "S22",
+  evidence,
+  unblock:
+    `set \`ids: { ${name}: "NUMBER" }\` under \`options:\`, with a number that no broker or controller has`,
+  reason: { kind: "unsupported", what: "nodeId", node: name },
+  preconditions: [{ kind: "configured", key: `options.ids.${name}` }],
+});

@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type ChangeOf, given, type Member, node, run, sh, step } from "quorate";
+import { type ChangeOf, given, type Member, run, sh, step } from "quorate";
 import { checkAutoJoin } from "./adopt/auto_join.ts";
 import { combinedOn } from "./broker/broker.ts";
 import { keepRole, lacksRole, restartBroker } from "./broker/role.ts";
@@ -29,11 +29,14 @@ const cluster = [q.derived("leader"), q.derived("clusterId")];
 /** A request that timed out may have taken effect. Each try therefore checks the guard and the rules again (S13). */
 const retry = { forMs: 30_000, everyMs: 500, unserved: true } as const;
 
-/** Only its mark makes an observer a learner. Its node has to be checked to see that it is gone, which `healthy` causes. */
+/**
+ * Kafka has no learners: a learner is an observer with the mark `joining`, so this step deletes the mark. `verify` also asks for
+ * the health, because that makes the engine check the node again.
+ */
 const removeLearner = (member: Member, name: string, context: Context) =>
   step(`remove:${name}`, run(sh`kafka_end_join ${context.service}`), {
     title: `give up the join of ${member.id} (${name})`,
-    on: node({ name }),
+    on: q.node({ name }),
     effect: q.removes(member),
     onlyIf: q.learner(q.member(member.id)),
     verify: q.not(q.any(q.recorded(q.member(member.id)), q.healthy({ name }))),
@@ -47,11 +50,11 @@ const othersFollow = (member: Member) =>
 const removeVoter = (member: Member, context: Context) => [
   ...given(
     context.nodes.find(({ name }) => name === member.node && detailsOf(context.seen.nodes[name]).joining),
-    (n) => [
-      step(`joined:${n.name}`, run(sh`kafka_end_join ${context.service}`), {
-        title: `delete the mark of the finished join on ${n.name}`,
-        on: node(n),
-        effect: q.configures(n, "unchanged"),
+    (node) => [
+      step(`joined:${node.name}`, run(sh`kafka_end_join ${context.service}`), {
+        title: `delete the mark of the finished join on ${node.name}`,
+        on: q.node(node),
+        effect: q.configures(node, "unchanged"),
         idempotent: true,
       }),
     ],
@@ -62,13 +65,22 @@ const removeVoter = (member: Member, context: Context) => [
   }),
 ];
 
+/** The standard latch, which here also updates the bootstrap servers and deletes the mark of a join. */
+function latchStep(node: q.HostNode, context: Context) {
+  const nodeLayout = { ...layout(context), ...combinedOn(node, context.seen) && { diskId: "kafka_ids" } };
+  const latch = q.latch(node, nodeLayout, [...q.formerClusters(context.seen.nodes)]);
+  if (latch.action.do !== "run") return latch;
+  const write = withBootstrapServers(node, context, latch.action.command);
+  return { ...latch, action: run(sh`${write} && kafka_end_join ${context.service}`) };
+}
+
 const operations = {
   context: contextOf,
   layout,
   parallel: true,
   // `forbids` refuses every change of an unsupported node. This also holds for a step that was planned without asking it.
-  sharesProcess: (n, context) =>
-    combinedOn(n, context.seen) || detailsOf(context.seen.nodes[n.name]).unsupported !== undefined,
+  sharesProcess: (node, context) =>
+    combinedOn(node, context.seen) || detailsOf(context.seen.nodes[node.name]).unsupported !== undefined,
 
   snapshot: (context, leaving) =>
     q.snapshotSteps(context, leaving, "metadata.tgz", (file, host) => ({
@@ -76,26 +88,28 @@ const operations = {
       command: sh`kafka_archive ${context.options.dataDir} ${file}`,
     })),
 
-  preflight: (n, context, change) => [
-    ...writeUnit(n, context),
-    ...testLogin(n, context),
-    ...joinCheck(n, nodeIdOf(n, context), context, change.case === "repairWiped"),
+  preflight: (node, context, change) => [
+    ...writeUnit(node, context),
+    ...testLogin(node, context),
+    ...joinCheck(node, nodeIdOf(node, context), context, change.case === "repairWiped"),
     // After an interrupted change of its role, a broker must reach the step whose undo starts it again.
-    ...lacksRole(n, context) ? [] : [preflight(n, context)],
+    ...lacksRole(node, context) ? [] : [preflight(node, context)],
   ],
-  stage: (n, context, change) => [
-    ...change.case === "bootstrap" ? writeUnit(n, context) : q.clearLatch(n, context.seen, layout(context)),
-    stage(n, context),
+  stage: (node, context, change) => [
+    ...change.case === "bootstrap"
+      ? writeUnit(node, context)
+      : q.clearLatch(node, context.seen, layout(context)),
+    stage(node, context),
   ],
-  configure: (n, context) => [configure(n, context), ...restartBroker(n, context)],
+  configure: (node, context) => [configure(node, context), ...restartBroker(node, context)],
   // A join that is resumed after `policy.joinTimeout` has 1 s left, in which no JVM starts.
   catchUp: (
-    n,
+    node,
     context,
-  ) => [q.waitInSync(n, Math.max(context.joinTimeoutMs, 30_000)), ...keepRole(n, context)],
-  promote: (n, { options: { listener, port } }) => {
-    const voter = [q.memberId({ node: n.name }), listener, n.address, port];
-    return [q.promoteStep(n, sh`kafka_add_voter ${cluster} ${voter}`, { retry })];
+  ) => [q.waitInSync(node, Math.max(context.joinTimeoutMs, 30_000)), ...keepRole(node, context)],
+  promote: (node, { options: { listener, port } }) => {
+    const voter = [q.memberId({ node: node.name }), listener, node.address, port];
+    return [q.promoteStep(node, sh`kafka_add_voter ${cluster} ${voter}`, { retry })];
   },
   remove: (member, context) =>
     member.role === "learner" && member.node !== undefined && context.seen.nodes[member.node]?.reached
@@ -103,24 +117,10 @@ const operations = {
       : removeVoter(member, context),
   resume,
   reconfigure,
-  latch: (n, context) => {
-    const k = { ...layout(context), ...combinedOn(n, context.seen) && { diskId: "kafka_ids" } };
-    const own = q.latch(n, k, [...q.formerClusters(context.seen.nodes)]);
-    const { action } = own;
-    return [
-      action.do === "run"
-        ? {
-          ...own,
-          action: run(
-            sh`${withBootstrapServers(n, context, action.command)} && kafka_end_join ${context.service}`,
-          ),
-        }
-        : own,
-    ];
-  },
+  latch: (node, context) => [latchStep(node, context)],
 
-  configureNew: (n, context, change) => [configureNew(n, context, change)],
-  startNew: (n, context, change) => [startNew(n, context, change)],
+  configureNew: (node, context, change) => [configureNew(node, context, change)],
+  startNew: (node, context, change) => [startNew(node, context, change)],
 } satisfies q.Operations<Bound, Context>;
 
 const standard = q.standardPhases(operations);
@@ -163,9 +163,10 @@ export const kafkaKraftPhases = {
 export const kafkaKraftTasks: readonly q.Task<Bound>[] = [advertise, conversion];
 
 /** A broker of this cluster that has lost its vote. */
-function isOwnBroker({ node: n, impostor }: ChangeOf<"retire">, { seen }: Context): boolean {
-  const { latch } = seen.nodes[n.name] ?? {};
-  return combinedOn(n, seen) && typeof latch === "object" && latch.clusterId === seen.clusterId && !impostor;
+function isOwnBroker({ node, impostor }: ChangeOf<"retire">, { seen }: Context): boolean {
+  const { latch } = seen.nodes[node.name] ?? {};
+  return combinedOn(node, seen) && typeof latch === "object" && latch.clusterId === seen.clusterId &&
+    !impostor;
 }
 
 /** Makes a playbook for KRaft controllers from a table of `kafkaKraftPhases`. */

@@ -51,20 +51,24 @@ interface BrokerListener {
 
 /** The broker's listeners that other nodes can connect to. The inter-broker one comes first, because the node has credentials for it. */
 export function brokerListeners(node: HostNode, settings: Settings): readonly BrokerListener[] {
-  const controllers = listIn(settings?.["controller.listener.names"]?.toUpperCase());
-  const inner = settings?.["inter.broker.listener.name"] ?? settings?.["security.inter.broker.protocol"];
-  const isInner = (name: string): boolean => name === (inner?.toUpperCase() ?? "PLAINTEXT");
-  const advertised = listenersIn(settings?.["advertised.listeners"]);
+  const controllerNames = listIn(settings?.["controller.listener.names"]?.toUpperCase());
+  const interBroker = settings?.["inter.broker.listener.name"] ??
+    settings?.["security.inter.broker.protocol"];
+  const rank = ({ name }: Listener): number => name === (interBroker?.toUpperCase() ?? "PLAINTEXT") ? 0 : 1;
   const isLocal = ({ host = "" }: Listener): boolean =>
     /^(localhost$|127\.|::1$)/.test(host) && host !== node.address;
-  return listenersIn(settings?.listeners ?? "PLAINTEXT://:9092").flatMap((bound) => {
-    const { name } = bound;
-    if (controllers.includes(name) || isLocal(bound)) return [];
-    // A host from a config provider or a variable is unknown.
-    const named = advertised.find((one) =>
-      one.name === name && /^[\w.:-]+$/.test(one.host ?? "") && !isLocal(one)
-    );
-    const address = ({ host = node.address, port }: Listener): string => endpoint(host, port);
-    return [{ name, bound: address(bound), advertised: address(named ?? bound) }];
-  }).toSorted((a, b) => Number(isInner(b.name)) - Number(isInner(a.name)));
+  // A host from a config provider or a variable is unknown.
+  const hasKnownHost = ({ host = "" }: Listener): boolean => /^[\w.:-]+$/.test(host);
+  const addressOf = ({ host = node.address, port }: Listener): string => endpoint(host, port);
+
+  const advertised = listenersIn(settings?.["advertised.listeners"])
+    .filter((listener) => hasKnownHost(listener) && !isLocal(listener));
+  return listenersIn(settings?.listeners ?? "PLAINTEXT://:9092")
+    .filter((bound) => !controllerNames.includes(bound.name) && !isLocal(bound))
+    .toSorted((first, second) => rank(first) - rank(second))
+    .map((bound) => ({
+      name: bound.name,
+      bound: addressOf(bound),
+      advertised: addressOf(advertised.find(({ name }) => name === bound.name) ?? bound),
+    }));
 }

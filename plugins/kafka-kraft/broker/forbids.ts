@@ -20,13 +20,13 @@ export function forbidsWithBrokers(
   seen: Observation,
   options: KafkaKraftOptions,
 ): Objection | undefined {
-  const lapsed = Object.values(seen.nodes).find(({ node, settings }) =>
+  const voterWithoutRole = Object.values(seen.nodes).find(({ node, settings }) =>
     isBroker(settings) && !isCombined(settings) && memberOn(seen, node)?.role === "voter"
   )?.node;
-  if (lapsed !== undefined) {
+  if (voterWithoutRole !== undefined) {
     return objection(
-      { name: lapsed },
-      `${lapsed} is a voter, but ${options.config} there has process.roles=broker`,
+      { name: voterWithoutRole },
+      `${voterWithoutRole} is a voter, but ${options.config} there has process.roles=broker`,
       "set process.roles=broker,controller again; change it only after the node has lost its vote",
     );
   }
@@ -44,46 +44,50 @@ export function forbidsWithBrokers(
   );
 }
 
+/** `wantedId`: the `node.id` with which the node has to join. */
 export function forbidsJoin(
-  n: HostNode,
-  wanted: string | undefined,
+  node: HostNode,
+  wantedId: string | undefined,
   seen: Observation,
   options: KafkaKraftOptions,
 ): Objection | undefined {
-  const { settings, data, process, unit } = seen.nodes[n.name] ?? {};
-  if (!combinedOn(n, seen)) {
-    // A reinstalled combined node must not return as a dedicated controller, with the id of its broker.
-    const other = seen.members.find(({ node }) =>
-      node !== undefined && combinedOn({ ...n, name: node }, seen)
-    );
-    return other === undefined || settings?.["process.roles"] !== undefined ? undefined : objection(
-      n,
-      `${options.config} on ${n.name} has no process.roles, and ${other.node} is also a broker`,
-      "write that file first, with the settings of a broker or with process.roles=controller",
-    );
-  }
+  if (!combinedOn(node, seen)) return unknownRole(node, seen, options);
+  const { name } = node;
+  const { settings, data, process, unit } = seen.nodes[name] ?? {};
   if (!isCombined(settings) && data?.state !== "present") {
     return objection(
-      n,
-      `${n.name} has process.roles=broker, and no data of this cluster`,
+      node,
+      `${name} has process.roles=broker, and no data of this cluster`,
       `set process.roles=broker,controller in ${options.config} there, and add the controller's listener`,
     );
   }
-  const own = settings?.["node.id"];
-  if (own !== undefined && own !== wanted) {
+  const ownId = settings?.["node.id"];
+  if (ownId !== undefined && ownId !== wantedId) {
     return objection(
-      n,
-      `the broker on ${n.name} has node.id ${own}, but needs ${wanted}`,
+      node,
+      `the broker on ${name} has node.id ${ownId}, but needs ${wantedId}`,
       `correct node.id in ${options.config} there, or \`ids\` under \`options:\``,
     );
   }
-  // A former voter that has crashed is started like a member. Any other stopped broker is the operator's.
+  const isStopped = data?.state === "present" && process !== "yes";
+  // Quorate starts a former voter that has crashed. Only the operator starts any other broker.
   const mayStart = isCombined(settings) && unit?.enabled !== "disabled";
-  return data?.state === "present" && process !== "yes" && !mayStart && memberOn(seen, n.name) === undefined
-    ? objection(
-      n,
-      `the broker on ${n.name} is stopped`,
-      `start ${options.unit} on ${n.name}; it then gets its vote`,
-    )
-    : undefined;
+  if (!isStopped || mayStart || memberOn(seen, name) !== undefined) return undefined;
+  return objection(
+    node,
+    `the broker on ${name} is stopped`,
+    `start ${options.unit} on ${name}; it then gets its vote`,
+  );
+}
+
+/** A reinstalled combined node must not return as a dedicated controller, with the id of its broker. */
+function unknownRole(node: HostNode, seen: Observation, options: KafkaKraftOptions): Objection | undefined {
+  if (seen.nodes[node.name]?.settings?.["process.roles"] !== undefined) return undefined;
+  const combined = seen.members.find((member) => isBroker(seen.nodes[member.node ?? ""]?.settings));
+  if (combined === undefined) return undefined;
+  return objection(
+    node,
+    `${options.config} on ${node.name} has no process.roles, and ${combined.node} is also a broker`,
+    "write that file first, with the settings of a broker or with process.roles=controller",
+  );
 }

@@ -61,12 +61,12 @@ export function checkReplicas(
   home: string,
 ): Command {
   const running = [node, ...nodes.filter(({ name }) => name !== node.name)]
-    .map((one) => ({ one, facts: seen.nodes[one.name] }))
+    .map((broker) => ({ one: broker, facts: seen.nodes[broker.name] }))
     .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
   // A node may not reach a public address, least of all its own.
-  const offered = running.flatMap(({ one, facts }) =>
-    brokerListeners(one, facts?.settings).flatMap(({ name, bound, advertised }) =>
-      [...new Set(one === node ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
+  const offered = running.flatMap(({ one: broker, facts }) =>
+    brokerListeners(broker, facts?.settings).flatMap(({ name, bound, advertised }) =>
+      [...new Set(broker === node ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
     )
   );
   const addresses = brokerListeners(node, seen.nodes[node.name]?.settings)
@@ -139,7 +139,7 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
     partitions,
     listed: brokers.map(({ id }) => id),
     answering: answering.map(({ id }) => id),
-    minimums: answering.flatMap(({ answers }) => answers.flatMap((one) => one ?? [])),
+    minimums: answering.flatMap(({ answers }) => answers.flatMap((broker) => broker ?? [])),
     folders: linesOf("folder "),
   });
   return finding === undefined ? { is: "passed" } : judgementOf(finding, question);

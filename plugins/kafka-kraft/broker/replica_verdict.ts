@@ -58,24 +58,26 @@ export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): Finding |
     topic === NO_SUCH_TOPIC && error !== TOPIC_AUTHORIZATION_FAILED
   );
   if (!isPermitted) return NOTHING_KNOWN;
-  const local = new Set(
+
+  const onDisk = new Set(
     facts.folders.filter((name) => /-\d+$/.test(name) && name !== "__cluster_metadata-0"),
   );
   const minimums = highestMinimums(facts.minimums);
-  const found = facts.partitions.filter(({ replicas }) => replicas.includes(facts.self)).map((p) => ({
-    name: nameOf(p),
-    kind: purpose === "stop"
-      ? beforeStop(p, minimums.get(p.topic) ?? 0, facts)
-      : local.has(nameOf(p))
-      ? undefined
-      : beforeEmptyJoin(p, facts),
-  }));
-  // An ACL can hide single topics, and a stop could take them offline.
-  const hidden = purpose === "stop" ? [...local.difference(new Set(facts.partitions.map(nameOf)))] : [];
-  const all = [...found, ...hidden.map((name) => ({ name, kind: "unknown" }))];
-  return KINDS
-    .map((kind) => ({ kind, partitions: all.filter((one) => one.kind === kind).map(({ name }) => name) }))
-    .find(({ partitions }) => partitions.length > 0);
+  const kindOf = (partition: Partition): Kind | undefined => {
+    if (purpose === "stop") return beforeStop(partition, minimums.get(partition.topic) ?? 0, facts);
+    return onDisk.has(nameOf(partition)) ? undefined : beforeEmptyJoin(partition, facts);
+  };
+  const results = facts.partitions.filter(({ replicas }) => replicas.includes(facts.self))
+    .map((partition) => ({ name: nameOf(partition), kind: kindOf(partition) }));
+  if (purpose === "stop") {
+    // An ACL can hide single topics, and a stop could take them offline.
+    const hidden = onDisk.difference(new Set(facts.partitions.map(nameOf)));
+    for (const name of hidden) results.push({ name, kind: "unknown" });
+  }
+
+  const worst = KINDS.find((kind) => results.some((result) => result.kind === kind));
+  if (worst === undefined) return undefined;
+  return { kind: worst, partitions: results.filter(({ kind }) => kind === worst).map(({ name }) => name) };
 }
 
 function highestMinimums(minimums: readonly Minimum[]): ReadonlyMap<string, number> {

@@ -5,7 +5,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type HostNode, node, run, sh, step } from "quorate";
+import { type HostNode, run, sh, step } from "quorate";
 import { withoutAutoJoin } from "../adopt/auto_join.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -20,13 +20,13 @@ export function lacksRole(node: HostNode, context: Context): boolean {
     (!isCombined(facts?.settings) || detailsOf(facts).restartDue === true);
 }
 
-function roleProperties(node: HostNode, { seen, options: o }: Context): readonly string[] {
+function roleProperties(node: HostNode, { seen, options }: Context): readonly string[] {
   const settings = seen.nodes[node.name]?.settings ?? {};
   const { listeners = "PLAINTEXT://:9092", "advertised.listeners": advertised } = settings;
   const withController = (list: string): string =>
     [
-      ...listIn(list).filter((one) => !one.toUpperCase().startsWith(`${o.listener}:`)),
-      `${o.listener}://${endpointOf(node, o)}`,
+      ...listIn(list).filter((one) => !one.toUpperCase().startsWith(`${options.listener}:`)),
+      `${options.listener}://${endpointOf(node, options)}`,
     ].join();
   return [
     "process.roles=broker,controller",
@@ -59,31 +59,31 @@ export const restartBroker = (node: HostNode, context: Context) => [
 ];
 
 /** If Kafka does not run with the new properties, the broker starts again with its former ones. */
-const gainRole = (n: HostNode, context: Context) =>
-  q.given(lacksRole(n, context) && context.options, ({ config, unit }) => [
+const gainRole = (node: HostNode, context: Context) =>
+  q.given(lacksRole(node, context) && context.options, ({ config, unit }) => [
     step(
-      `role:${n.name}`,
-      run(sh`kafka_set_settings ${context.service} ${config} ${roleProperties(n, context)}`),
+      `role:${node.name}`,
+      run(sh`kafka_set_settings ${context.service} ${config} ${roleProperties(node, context)}`),
       {
-        title: `add the controller's role and listener to the broker on ${n.name}`,
-        on: node(n),
-        effect: q.configures(n, "unchanged"),
+        title: `add the controller's role and listener to the broker on ${node.name}`,
+        on: q.node(node),
+        effect: q.configures(node, "unchanged"),
         idempotent: true,
         undo: {
           command: sh`kafka_take_back ${context.service} ${config} && quorate_start_own ${unit}`,
-          if: q.not(q.running(n)),
-          effect: q.starts(n, "itself"),
+          if: q.not(q.running(node)),
+          effect: q.starts(node, "itself"),
         },
       },
     ),
   ]);
 
-export const keepRole = (n: HostNode, context: Context) =>
-  q.given(lacksRole(n, context), () => [
-    step(`configured:${n.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
-      title: `record that ${n.name} runs with these properties`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
+export const keepRole = (node: HostNode, context: Context) =>
+  q.given(lacksRole(node, context), () => [
+    step(`configured:${node.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
+      title: `record that ${node.name} runs with these properties`,
+      on: q.node(node),
+      effect: q.configures(node, "unchanged"),
       idempotent: true,
     }),
   ]);

@@ -7,7 +7,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type Arg, type Command, type HostNode, node, type Observation, run, sh, step } from "quorate";
+import { type Arg, type Command, type HostNode, type Observation, run, sh, step } from "quorate";
 import { advertising } from "../advertised.ts";
 import { joinsWithOwnList } from "../settings/bootstrap_servers.ts";
 import { type Context, layout } from "../context.ts";
@@ -30,13 +30,13 @@ export function stopCheck(
 }
 
 /** Kafka starts the controller first. The broker may still fail on new properties or a new release, and then ends the process. */
-export function waitBroker(n: HostNode, context: Context) {
-  const addresses = brokerListeners(n, context.seen.nodes[n.name]?.settings)
+export function waitBroker(node: HostNode, context: Context) {
+  const addresses = brokerListeners(node, context.seen.nodes[node.name]?.settings)
     .map(({ name, bound }) => `${name}://${bound}`);
-  return q.given(combinedOn(n, context.seen) && addresses.length > 0, () => [
-    step(`wait-broker:${n.name}`, run(sh`kafka_broker_serves ${context.options.unit} ${addresses}`), {
-      title: `wait until the broker on ${n.name} serves`,
-      on: node(n),
+  return q.given(combinedOn(node, context.seen) && addresses.length > 0, () => [
+    step(`wait-broker:${node.name}`, run(sh`kafka_broker_serves ${context.options.unit} ${addresses}`), {
+      title: `wait until the broker on ${node.name} serves`,
+      on: q.node(node),
       effect: q.nothing,
       idempotent: true,
       retry: { forMs: context.joinTimeoutMs, everyMs: 1_000, when: "waiting: " },
@@ -81,29 +81,32 @@ export function topicDirs(
  * A broker that returns empty as the last in-sync replica becomes the leader, and the other replicas then delete their records. An
  * `add` may be the rest of an interrupted repair; that repair had another broker to ask.
  */
-export function joinCheck(n: HostNode, nodeId: string, context: Context, isRepair: boolean) {
+export function joinCheck(node: HostNode, nodeId: string, context: Context, isRepair: boolean) {
   const hasOthers = context.nodes.some(({ name }) =>
-    name !== n.name && isBroker(context.seen.nodes[name]?.settings)
+    name !== node.name && isBroker(context.seen.nodes[name]?.settings)
   );
-  return q.given(combinedOn(n, context.seen) && !hasBrokerData(n, context) && (isRepair || hasOthers), () => [
-    step(
-      `replicas:${n.name}`,
-      run(checkReplicas("join", n, nodeId, context.nodes, context.seen, context.options.home)),
-      {
-        title: `check that other brokers lead the partitions that ${n.name} has lost`,
-        on: node(n),
-        effect: q.preflightOn(n),
-        ...unlessStarted(n, context),
-        retry: { forMs: 120_000, everyMs: 2_000, when: "waiting: " },
-        timeoutMs: 180_000,
-      },
-    ),
-  ]);
+  return q.given(
+    combinedOn(node, context.seen) && !hasBrokerData(node, context) && (isRepair || hasOthers),
+    () => [
+      step(
+        `replicas:${node.name}`,
+        run(checkReplicas("join", node, nodeId, context.nodes, context.seen, context.options.home)),
+        {
+          title: `check that other brokers lead the partitions that ${node.name} has lost`,
+          on: q.node(node),
+          effect: q.preflightOn(node),
+          ...unlessStarted(node, context),
+          retry: { forMs: 120_000, everyMs: 2_000, when: "waiting: " },
+          timeoutMs: 180_000,
+        },
+      ),
+    ],
+  );
 }
 
 /** A former voter needs this before it starts. */
-export const dropOwnVote = ({ options: o }: Context): Command =>
-  sh`kafka_drop_own_vote ${o.unit} ${o.dataDir}`;
+export const dropOwnVote = ({ options }: Context): Command =>
+  sh`kafka_drop_own_vote ${options.unit} ${options.dataDir}`;
 
 /** The mark makes an observer a learner. A stopped one may know none of the present voters. */
 export function markBroker(node: HostNode, context: Context) {
@@ -127,14 +130,14 @@ export function markBroker(node: HostNode, context: Context) {
 }
 
 /** `retire` of a broker that has lost its vote. Its start guard stays: a `format` in its unit could found a second cluster. */
-export const release = (n: HostNode, context: Context) =>
+export const release = (node: HostNode, context: Context) =>
   step(
-    `leave-latch:${n.name}`,
+    `leave-latch:${node.name}`,
     run(sh`${dropOwnVote(context)} && kafka_release ${context.service}`),
     {
-      title: `delete the recorded member id on ${n.name} (latch); its broker keeps running`,
-      on: node(n),
-      effect: q.effect("unlatches", n),
+      title: `delete the recorded member id on ${node.name} (latch); its broker keeps running`,
+      on: q.node(node),
+      effect: q.effect("unlatches", node),
       idempotent: true,
     },
   );

@@ -41,7 +41,9 @@ export interface Quorum {
 
 /** Undefined: there was no usable answer. A number: Kafka's error code. */
 export interface Answers {
+  /** The answer of the node's own controller. */
   readonly own: Leadership | undefined;
+  /** The leader's answers before and after the wait for a new record. */
   readonly first: Quorum | number | undefined;
   readonly last: Quorum | number | undefined;
 }
@@ -49,11 +51,15 @@ export interface Answers {
 /** The command may have failed after its first answers. */
 export function answersIn(asked: Asked | undefined): Answers {
   const [own, first, last] = asked?.out.split("\n") ?? [];
-  return { own: decode(own, fetched), first: decode(first, described), last: decode(last, described) };
+  return {
+    own: decode(own, readFetch),
+    first: decode(first, readDescribeQuorum),
+    last: decode(last, readDescribeQuorum),
+  };
 }
 
 /** FetchResponse v17. */
-function fetched(reader: Reader): Leadership {
+function readFetch(reader: Reader): Leadership {
   reader.int32(); // throttle time
   const error = reader.int16();
   reader.int32(); // session
@@ -73,7 +79,7 @@ function fetched(reader: Reader): Leadership {
 }
 
 /** DescribeQuorumResponse v2. */
-function described(reader: Reader): Quorum | number | undefined {
+function readDescribeQuorum(reader: Reader): Quorum | number | undefined {
   const replica = (): Replica => {
     const nodeId = reader.int32();
     const id = `${nodeId}:${reader.uuid()}`;
@@ -103,5 +109,6 @@ function described(reader: Reader): Quorum | number | undefined {
     reader.structs(() => [reader.int32(), new Map(reader.structs(listener))] as const),
   );
   reader.tags();
-  return error !== 0 ? error : typeof partition === "object" ? { ...partition, endpoints } : partition;
+  if (error !== 0) return error;
+  return typeof partition === "object" ? { ...partition, endpoints } : partition;
 }

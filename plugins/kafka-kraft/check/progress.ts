@@ -49,11 +49,15 @@ export function fetchingObservers(quorum: Quorum): readonly string[] {
 
 /** S4: a member is dead if it did not fetch during the whole wait, in which the others committed a record. */
 export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
-  const p = progressIn(answersIn(asks.quorum));
-  return Object.fromEntries(members.map(({ id }): readonly [string, Tri] => {
-    if (p === undefined || !hasCommitted(p)) return [id, "unknown"];
-    if (hasReached(p, id)) return [id, "yes"];
-    const [before, after] = [replicaIn(p.first, id), replicaIn(p.last, id)];
-    return [id, before !== undefined && before.lastFetch === after?.lastFetch ? "no" : "unknown"];
-  }));
+  const progress = progressIn(answersIn(asks.quorum));
+  return Object.fromEntries(members.map(({ id }) => [id, isAlive(progress, id)]));
+}
+
+function isAlive(progress: Progress | undefined, id: string): Tri {
+  if (progress === undefined || !hasCommitted(progress)) return "unknown";
+  if (hasReached(progress, id)) return "yes";
+  const before = replicaIn(progress.first, id);
+  const after = replicaIn(progress.last, id);
+  const wasSilent = before !== undefined && before.lastFetch === after?.lastFetch;
+  return wasSilent ? "no" : "unknown";
 }

@@ -51,22 +51,18 @@ export function unsupportedOn(
     const evidence = `Quorate cannot read ${escaped} in ${file}, because its value has a backslash`;
     return { what: "unreadable", evidence, unblock: "write the value on one line, without escapes" };
   }
-  return broker(node, asks, settings) ?? otherCommand(node, asks, settings, options) ??
-    otherQuorum(file, settings) ??
+  return hiddenBroker(node, asks, settings) ?? otherCommand(node, asks, settings, options) ??
+    longIdleInterval(file, settings) ??
     otherListener(node, file, settings, options) ?? otherDirectories(file, settings, options) ??
     withoutLogin(node, asks, options);
 }
 
-function broker(node: HostNode, asks: Asks, settings: Settings): Unsupported | undefined {
+/** The node may have topics, although its properties do not give it the role of a broker. */
+function hiddenBroker(node: HostNode, asks: Asks, settings: Settings): Unsupported | undefined {
   if (isBroker(settings)) return undefined;
-  const roles = settings["process.roles"];
-  const found = outputOf(asks.broker)?.trim();
-  const sign = roles !== undefined && roles !== "controller"
-    ? `process.roles=${roles}`
-    : roles === undefined && settings["log.dirs"] !== undefined
-    ? "its properties have no process.roles"
-    : found && `it holds ${found}`;
-  return !sign ? undefined : {
+  const sign = signOfBroker(asks, settings);
+  if (sign === undefined) return undefined;
+  return {
     what: "broker",
     evidence: `${node.name} is not a dedicated controller (${sign}). ${NOT_YET}`,
     unblock:
@@ -74,7 +70,17 @@ function broker(node: HostNode, asks: Asks, settings: Settings): Unsupported | u
   };
 }
 
-function otherQuorum(file: string, settings: Settings): Unsupported | undefined {
+function signOfBroker(asks: Asks, settings: Settings): string | undefined {
+  const roles = settings["process.roles"];
+  if (roles !== undefined && roles !== "controller") return `process.roles=${roles}`;
+  if (roles === undefined && settings["log.dirs"] !== undefined) {
+    return "its properties have no process.roles";
+  }
+  const brokerFile = outputOf(asks.broker)?.trim();
+  return brokerFile ? `it holds ${brokerFile}` : undefined;
+}
+
+function longIdleInterval(file: string, settings: Settings): Unsupported | undefined {
   const idle = Number(settings["metadata.max.idle.interval.ms"] ?? 500);
   return idle > 0 && idle <= 1_000 ? undefined : {
     what: "idleInterval",
@@ -85,28 +91,40 @@ function otherQuorum(file: string, settings: Settings): Unsupported | undefined 
   };
 }
 
+/** The key whose value contradicts the listener's name, address or port in the config. */
+function wrongListenerKey(
+  node: HostNode,
+  settings: Settings,
+  { listener, port }: KafkaKraftOptions,
+): string | undefined {
+  const [name = listener] = listIn(settings["controller.listener.names"]?.toUpperCase());
+  const isWrong = (key: string): boolean => {
+    const entry = listIn(settings[key]).find((entry) => entry.toUpperCase().startsWith(`${name}:`));
+    // Only advertised.listeners may leave the controller out.
+    if (entry === undefined) return key === "listeners" && key in settings;
+    const address = entry.slice(name.length + 1);
+    const isLocal = /^\/\/(localhost|127\.|\[::1\])/.test(address) && !address.includes(node.address);
+    return isLocal || !address.endsWith(`:${port}`);
+  };
+  // A broker gets the listener when it joins.
+  const isOnlyBroker = isBroker(settings) && !isCombined(settings);
+  const wrongKey = isOnlyBroker ? undefined : ["listeners", "advertised.listeners"].find(isWrong);
+  if (wrongKey !== undefined) return wrongKey;
+  return name === listener ? undefined : "controller.listener.names";
+}
+
 function otherListener(
   node: HostNode,
   file: string,
   settings: Settings,
-  { listener, port }: KafkaKraftOptions,
+  options: KafkaKraftOptions,
 ): Unsupported | undefined {
-  const [name = listener] = listIn(settings["controller.listener.names"]?.toUpperCase());
-  const entryIn = (key: string): string | undefined =>
-    listIn(settings[key]).find((one) => one.toUpperCase().startsWith(`${name}:`))?.slice(name.length + 1);
-  // A broker gets the listener when it joins.
-  const keys = isBroker(settings) && !isCombined(settings) ? [] : ["listeners", "advertised.listeners"];
-  const key = keys.find((key) => {
-    const address = entryIn(key);
-    if (address === undefined) return key === "listeners" && key in settings;
-    const isLocal = /^\/\/(localhost|127\.|\[::1\])/.test(address) && !address.includes(node.address);
-    return isLocal || !address.endsWith(`:${port}`);
-  }) ?? (name === listener ? undefined : "controller.listener.names");
-  return key === undefined ? undefined : {
+  const key = wrongListenerKey(node, settings, options);
+  if (key === undefined) return undefined;
+  const expected = `${options.listener} at ${node.address}, port ${options.port}`;
+  return {
     what: "listener",
-    evidence: `${file} sets ${key}=${
-      settings[key]
-    }, but the config expects ${listener} at ${node.address}, port ${port}`,
+    evidence: `${file} sets ${key}=${settings[key]}, but the config expects ${expected}`,
     unblock: "correct `listener` and `port` under `options:`; or correct that line, which needs a restart",
     effect: {
       does: "restarts",
@@ -118,20 +136,18 @@ function otherListener(
 function otherDirectories(
   file: string,
   settings: Settings,
-  options: KafkaKraftOptions,
+  { dataDir }: KafkaKraftOptions,
 ): Unsupported | undefined {
+  const isDataDir = (path: string | undefined): boolean =>
+    path?.replace(/\/$/, "") === dataDir.replace(/\/$/, "");
   // A broker may have more directories for topics.
-  if (
-    isBroker(settings) && metadataDirIn(settings)?.replace(/\/$/, "") === options.dataDir.replace(/\/$/, "")
-  ) {
-    return undefined;
-  }
-  const key = ["log.dirs" in settings ? "log.dirs" : "log.dir", "metadata.log.dir"].find((key) =>
-    key in settings && settings[key]?.replace(/\/$/, "") !== options.dataDir.replace(/\/$/, "")
-  );
-  return key === undefined ? undefined : {
+  if (isBroker(settings) && isDataDir(metadataDirIn(settings))) return undefined;
+  const keys = ["log.dirs" in settings ? "log.dirs" : "log.dir", "metadata.log.dir"];
+  const wrongKey = keys.find((key) => key in settings && !isDataDir(settings[key]));
+  if (wrongKey === undefined) return undefined;
+  return {
     what: "directories",
-    evidence: `${file} sets ${key}=${settings[key]}, but Quorate expects ${options.dataDir}`,
+    evidence: `${file} sets ${wrongKey}=${settings[wrongKey]}, but Quorate expects ${dataDir}`,
     unblock:
       "correct `dataDir` under `options:`. It names the directory of the metadata log, and a dedicated controller may have no other",
   };

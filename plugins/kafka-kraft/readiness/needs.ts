@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Command, derived, type Observation, sh, type TestOn } from "quorate";
+import { type Command, derived, type Observation, type Settings, sh, type TestOn } from "quorate";
 import { detailsOf } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { emptyStart } from "../adopt/start.ts";
@@ -12,13 +12,13 @@ import { isStatic } from "../static/ids.ts";
 
 export { default as readinessShell } from "./tests.sh" with { type: "text" };
 
-const kindOf = (seen: Observation): Command => isStatic(seen) ? sh`kafka_static=yes && ` : sh``;
+const setQuorumKind = (seen: Observation): Command => isStatic(seen) ? sh`kafka_static=yes && ` : sh``;
 
 /** The needs of a healthy controller. */
 export const memberNeeds = (options: KafkaKraftOptions): TestOn<"member"> => (_node, seen) => [{
   id: "tools",
   neededFor: ["repair"],
-  test: sh`${kindOf(seen)}kafka_needs_tools ${options.home}`,
+  test: sh`${setQuorumKind(seen)}kafka_needs_tools ${options.home}`,
 }];
 
 /** The needs of a node that joins. */
@@ -30,7 +30,7 @@ export const joinNeeds = (options: KafkaKraftOptions): TestOn<"join"> => ({ name
     { id: "tools", ...joins, test: sh`kafka_find_tool ${options.home} kafka-storage >/dev/null` },
     { id: "java", ...joins, test: sh`kafka_needs_java` },
     { id: "release", ...release, test: sh`kafka_needs_release ${options.home}` },
-    { id: "unit", ...joins, test: sh`${kindOf(seen)}kafka_needs_unit` },
+    { id: "unit", ...joins, test: sh`${setQuorumKind(seen)}kafka_needs_unit` },
     { id: "data-dir", ...joins, test: sh`quorate_needs_data_dir ${options.user}` },
     { id: "ports", ...joins, test: sh`called=Kafka && quorate_ports_free java ${options.port}` },
     ...hasLogin(name, seen, options)
@@ -41,19 +41,17 @@ export const joinNeeds = (options: KafkaKraftOptions): TestOn<"join"> => ({ name
 
 export const controllerOutlook: TestOn<"audit"> = (_node, _seen, facts) => {
   const { settings = {} } = facts;
+  const usesTls = hasTlsListener(settings);
   const { format } = detailsOf(facts);
-  // The default map names every protocol, also those that no listener has.
-  const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`;
-  const tls = [...protocols.toUpperCase().matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)];
-  const listeners = settings.listeners?.toUpperCase().match(/[\w-]+(?=:\/\/)/g) ?? [];
-  return {
-    usesTls: listeners.some((listener) => tls.some(([, name]) => name === listener)),
-    ...format &&
-      {
-        emptyStart: emptyStart(
-          format === "none" ? undefined : format,
-          !!settings["controller.quorum.voters"],
-        ),
-      },
-  };
+  if (format === undefined) return { usesTls };
+  const hasVoterList = Boolean(settings["controller.quorum.voters"]);
+  return { usesTls, emptyStart: emptyStart(format === "none" ? undefined : format, hasVoterList) };
 };
+
+/** The protocol map alone does not show this: its default names every protocol, also those that no listener has. */
+function hasTlsListener(settings: Settings): boolean {
+  const protocols = `${settings["listener.security.protocol.map"]},SSL:SSL,SASL_SSL:SASL_SSL`.toUpperCase();
+  const tlsNames = [...protocols.matchAll(/([\w-]+)\s*:\s*(?:SASL_)?SSL/g)].map(([, name]) => name);
+  const listeners = settings.listeners?.toUpperCase().match(/[\w-]+(?=:\/\/)/g) ?? [];
+  return listeners.some((listener) => tlsNames.includes(listener));
+}

@@ -16,7 +16,7 @@ import {
   type Surveyed,
 } from "quorate";
 import type { KafkaKraftOptions } from "../options.ts";
-import { decode } from "../wire/reader.ts";
+import { decode, withHeaderTags } from "../wire/reader.ts";
 
 /** The end of a log on a disk, or of the records that a running broker has applied. The latter has no epoch. */
 interface Position {
@@ -64,12 +64,11 @@ export function readBrokers(asks: Asks): Brokers {
 
 /** In ApiVersionsResponse v4, a broker gives the offset of its last applied record as the epoch of its features. */
 function appliedEnd(answer: string): Position | undefined {
-  // Only this answer has no tags in its header.
-  const last = decode(`${answer.slice(0, 8)}00${answer.slice(8)}`, (r) => {
-    r.int16(); // error
-    r.structs(() => r.bytes(6)); // requests
-    r.int32(); // throttle time
-    return r.tags().get(1)?.int64();
+  const last = decode(withHeaderTags(answer), (reader) => {
+    reader.int16(); // error
+    reader.structs(() => reader.bytes(6)); // requests
+    reader.int32(); // throttle time
+    return reader.tags().get(1)?.int64();
   });
   return last === undefined || last < 0n ? undefined : { offset: last + 1n };
 }
@@ -78,11 +77,28 @@ function appliedEnd(answer: string): Position | undefined {
 const isAhead = ({ epoch, offset }: Position, log: LogEnd): boolean =>
   epoch === undefined || epoch === log.term ? offset > log.index : epoch > log.term;
 
-interface Sighting {
+/** How far the metadata of one broker goes. */
+interface BrokerLog {
   readonly id: string;
-  readonly end: Position;
+  /** Undefined if it could not be read. */
+  readonly end: Position | undefined;
   /** `NODE:DIR`, if the log was read from a disk. */
   readonly place?: string;
+}
+type KnownLog = BrokerLog & { readonly end: Position };
+
+/** What all nodes have found of this cluster's brokers, on their disks and by asking them. */
+function brokerLogsOf({ surveyed }: RecoverySource, cluster: string | undefined): readonly BrokerLog[] {
+  const registered = Object.values(surveyed).map(brokersOf)
+    .filter((survey) => survey.cluster === cluster)
+    .flatMap((survey) => survey.registered ?? []);
+  const isOfBroker = (log: LocalLog): boolean =>
+    log.cluster === cluster && (log.hasTopics || registered.some(({ id }) => id === log.id));
+  const onDisk = Object.entries(surveyed).flatMap(([node, survey]) => {
+    const { local = [] } = brokersOf(survey);
+    return local.filter(isOfBroker).map((log) => ({ ...log, place: `${node}:${log.dir}` }));
+  });
+  return [...onDisk, ...registered];
 }
 
 const IF_AHEAD =
@@ -91,41 +107,32 @@ const IF_AHEAD =
 
 export function controllerConsequences(source: RecoverySource, options: KafkaKraftOptions): Consequences {
   const chosen = source.surveyed[source.node.name];
-  const { cluster, registered } = brokersOf(chosen);
   if (typeof chosen?.log !== "object") return {};
   const { log } = chosen;
-  const surveys = Object.entries(source.surveyed);
-  const asked = surveys.map(([, one]) => brokersOf(one)).filter((one) => one.cluster === cluster)
-    .flatMap((one) => one.registered ?? []);
-  const onDisk = surveys.flatMap(([host, one]) =>
-    (brokersOf(one).local ?? []).map((found) => ({ ...found, place: `${host}:${found.dir}` }))
-  ).filter((found) =>
-    found.cluster === cluster && (found.hasTopics || asked.some(({ id }) => id === found.id))
-  );
-  const all = [...onDisk, ...asked];
-  const known: readonly Sighting[] = all.flatMap(({ end, ...rest }) =>
-    end === undefined ? [] : [{ ...rest, end }]
-  );
-  const [newest] = known.filter(({ end }) => isAhead(end, log)).sort((a, b) =>
-    Number(b.end.offset - a.end.offset)
-  );
-  if (newest !== undefined) return { objection: behind(source, log, newest, options) };
-  const unread = all.filter(({ id }) => !known.some((one) => one.id === id));
-  // A directory may be an old copy of a broker's, so the operator gets its path.
-  const places = known.flatMap(({ place }) => place ?? []).join(", ");
+  const { cluster, registered } = brokersOf(chosen);
+  const brokers = brokerLogsOf(source, cluster);
+  const known = brokers.filter((broker): broker is KnownLog => broker.end !== undefined);
+  const [furthestAhead] = known.filter(({ end }) => isAhead(end, log))
+    .sort((first, second) => Number(second.end.offset - first.end.offset));
+  if (furthestAhead !== undefined) return { objection: behindBroker(source, log, furthestAhead, options) };
+
+  const clients: string[] = [];
+  if (known.length > 0) {
+    // A directory may be an old copy of a broker's, so the operator gets its path.
+    const places = known.flatMap(({ place }) => place ?? []).join(", ");
+    const origin = places === "" ? "" : ` (read from ${places})`;
+    clients.push(
+      `This log is not behind ${named(known)}${origin}. A broker that is not ahead can keep running`,
+    );
+  }
+  const unread = brokers.filter(({ id }) => !known.some((broker) => broker.id === id));
   const unknown = registered === undefined ? "any other broker" : named(unread);
-  return {
-    clients: [
-      ...known.length === 0 ? [] : [
-        `This log is not behind ${named(known)}${
-          places && ` (read from ${places})`
-        }. A broker that is not ahead can keep running`,
-      ],
-      ...unknown === "" ? [] : [
-        `The metadata of ${unknown} is unknown. To compare it, add the hosts under \`nodes:\`. ${IF_AHEAD}`,
-      ],
-    ],
-  };
+  if (unknown !== "") {
+    clients.push(
+      `The metadata of ${unknown} is unknown. To compare it, add the hosts under \`nodes:\`. ${IF_AHEAD}`,
+    );
+  }
+  return { clients };
 }
 
 function named(brokers: readonly { readonly id: string }[]): string {
@@ -133,36 +140,42 @@ function named(brokers: readonly { readonly id: string }[]): string {
   return ids.length === 0 ? "" : `${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
 }
 
-function behind(
-  { node, surveyed }: RecoverySource,
+function behindBroker(
+  source: RecoverySource,
   log: LogEnd,
-  broker: Sighting,
+  broker: KnownLog,
   options: KafkaKraftOptions,
 ): Objection {
-  const [current] =
-    Object.entries(surveyed).find(([, one]) =>
-      typeof one.log === "object" && brokersOf(one).cluster === brokersOf(surveyed[node.name]).cluster &&
-      !isAhead(broker.end, one.log)
-    ) ?? [];
   const { epoch, offset } = broker.end;
-  const from = broker.place === undefined
-    ? "that broker's __cluster_metadata-0"
-    : `${broker.place}/__cluster_metadata-0`;
+  const brokerEnd = epoch === undefined ? `offset ${offset}` : `epoch ${epoch}, offset ${offset}`;
   return {
     rule: "S22",
-    evidence:
-      `the metadata log on ${node.name} ends at epoch ${log.term}, offset ${log.index}, but broker ${broker.id} ` +
-      `has it up to ${
-        epoch === undefined ? "" : `epoch ${epoch}, `
-      }offset ${offset}. That broker could crash, and later ` +
-      "topics and changes of partition leaders would be lost",
-    unblock: current !== undefined
-      ? `use the log on ${current}, which is not behind: add \`--from ${current}\``
-      : `bring back a controller with a newer log. If none is left, use the broker's log. On ${node.name}, stop ${options.unit}, ` +
-        `and move all files except quorum-state and quorate-recovery from ${options.dataDir}/__cluster_metadata-0 to a backup ` +
-        `directory. Copy all files except quorum-state from ${from} in their place, for the same owner. Then recover`,
+    evidence: `the metadata log on ${source.node.name} ends at epoch ${log.term}, offset ${log.index}, ` +
+      `but broker ${broker.id} has it up to ${brokerEnd}. ` +
+      "That broker could crash, and later topics and changes of partition leaders would be lost",
+    unblock: toGetNewerLog(source, broker, options),
     reason: { kind: "unsupported", what: "recover" },
     preconditions: [{ kind: "changedByHand", what: "recover" }],
     remedies: [{ do: "quorate", args: ["audit"] }],
   };
+}
+
+function toGetNewerLog(
+  { node, surveyed }: RecoverySource,
+  broker: KnownLog,
+  options: KafkaKraftOptions,
+): string {
+  const { cluster } = brokersOf(surveyed[node.name]);
+  const isUpToDate = (survey: Surveyed | undefined): boolean =>
+    typeof survey?.log === "object" && brokersOf(survey).cluster === cluster &&
+    !isAhead(broker.end, survey.log);
+  const better = Object.keys(surveyed).find((name) => isUpToDate(surveyed[name]));
+  if (better !== undefined) return `use the log on ${better}, which is not behind: add \`--from ${better}\``;
+
+  const brokerLog = broker.place === undefined
+    ? "that broker's __cluster_metadata-0"
+    : `${broker.place}/__cluster_metadata-0`;
+  return `bring back a controller with a newer log. If none is left, use the broker's log. On ${node.name}, stop ${options.unit}, ` +
+    `and move all files except quorum-state and quorate-recovery from ${options.dataDir}/__cluster_metadata-0 to a backup ` +
+    `directory. Copy all files except quorum-state from ${brokerLog} in their place, for the same owner. Then recover`;
 }

@@ -29,9 +29,9 @@ const GARBLED = /^(JsonParse|JsonEOF|MalformedInput|EOF)Exception/;
 const DAMAGED_COPY = [BAD_LOG, BAD_OFFSET, GARBLED].map(({ source }) => source.replaceAll("^", "")).join("|");
 
 /** The tests before an unattended rebuild. */
-export const damageTestsOf = (options: KafkaKraftOptions): TestOn<"rebuild"> => (n) => ({
+export const damageTestsOf = (options: KafkaKraftOptions): TestOn<"rebuild"> => (node) => ({
   data: sh`kafka_test_data ${options.home} ${options.listener} ${OPENING} ${DAMAGED_COPY}`,
-  emptyStart: sh`kafka_starts_empty ${options.home} ${options.config} ${n.address} ${options.port}`,
+  emptyStart: sh`kafka_starts_empty ${options.home} ${options.config} ${node.address} ${options.port}`,
 });
 
 /** Finds the first fatal error in the journal of one start. */
@@ -56,7 +56,9 @@ function causesIn(lines: readonly string[]): readonly string[] {
   const causes: string[] = [];
   for (const line of lines) {
     const [, causedBy, text] = EXCEPTION.exec(line) ?? [];
-    if (causes.length === 0 ? text === undefined : text !== undefined && causedBy === undefined) break;
+    if (causes.length === 0 && text === undefined) break;
+    const beginsOtherTrace = causes.length > 0 && text !== undefined && causedBy === undefined;
+    if (beginsOtherTrace) break;
     if (text !== undefined) causes.push(text);
   }
   return causes;

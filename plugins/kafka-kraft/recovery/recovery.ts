@@ -26,26 +26,26 @@ const NOT_OFFICIAL = "Apache Kafka has no official recovery from a lost majority
 const BRING_BACK =
   "after a loss of the quorum, bring back a majority of the controllers with their disks, and do not format any of them";
 
-function prepare({ node: n, former }: Changes["recover"], context: Context) {
+function prepare({ node, former }: Changes["recover"], context: Context) {
   const { unit, dataDir, home, listener, port } = context.options;
-  const latest = Math.max(0, ...former.map((id) => Number(id.split(".")[1] ?? 0)));
+  const lastRecoveryEpoch = Math.max(0, ...former.map((id) => Number(id.split(".")[1] ?? 0)));
   return q.prepareNewCluster(
-    n,
-    sh`kafka_prepare_recovery ${[unit, dataDir, home, listener, n.address, port, latest]}`,
-    `copy the metadata log of ${n.name}, make ${n.name} the only voter in the copy, and verify its checksums`,
+    node,
+    sh`kafka_prepare_recovery ${[unit, dataDir, home, listener, node.address, port, lastRecoveryEpoch]}`,
+    `copy the metadata log of ${node.name}, make ${node.name} the only voter in the copy, and verify its checksums`,
   );
 }
 
 function checkLog(change: Changes["recover"], context: Context) {
   const { unit, dataDir, home } = context.options;
-  const n = change.node;
+  const node = change.node;
   return q.given(!change.decided, () => [
     q.step(
-      `check-log:${n.name}`,
+      `check-log:${node.name}`,
       q.run(sh`kafka_needs_dedicated_voters ${[unit, home, dataDir, BRING_BACK]}`),
       {
-        title: `check in the log of ${n.name} that the quorum is dynamic, and that no voter is a broker`,
-        on: q.node(n),
+        title: `check in the log of ${node.name} that the quorum is dynamic, and that no voter is a broker`,
+        on: q.node(node),
         effect: q.nothing,
         idempotent: true,
         timeoutMs: prepare(change, context).timeoutMs,
@@ -88,29 +88,14 @@ const refusal = (evidence: string, unblock = BRING_BACK): Objection => ({
 
 /** Why the recovery must not run (S22), or undefined. */
 export function forbidsRecovery(
-  { node: { name }, decided }: Extract<Change, { case: "recover" }>,
+  change: Extract<Change, { case: "recover" }>,
   seen: Observation,
   options: KafkaKraftOptions,
 ): Objection | undefined {
-  const { installed, settings = {} } = seen.nodes[name] ?? {};
-  const all = Object.values(seen.nodes);
-  const broker = all.find((f) => isBroker(f.settings))?.node;
-  const joiner = all.find((f) => hasAutoJoin(f.settings))?.node;
-  const limit = broker !== undefined
-    ? `${broker} is a broker too, and the method supports only dedicated controllers`
-    : settings["controller.quorum.voters"]
-    ? `${name} has controller.quorum.voters, so the quorum may be static. If it was made dynamic, delete that line`
-    : joiner !== undefined
-    ? `${joiner} enables auto-join, with which the given-up voters could add themselves again`
-    : detailsOf(seen.nodes[name]).confluent
-    ? `${name} has Confluent's packages, which are not verified`
-    : !decided && !VERIFIED.includes(installed ?? "")
-    ? `${name} has Kafka ${installed ?? "of an unknown release"}, and the method is verified only with ${
-      VERIFIED.join(" and ")
-    }`
-    : undefined;
+  const limit = limitOfMethod(change, seen);
   if (limit !== undefined) return refusal(`${NOT_OFFICIAL}, and Quorate's own does not apply: ${limit}`);
-  return options.unofficialRecovery === true ? undefined : {
+  if (options.unofficialRecovery === true) return undefined;
+  return {
     ...refusal(
       `${NOT_OFFICIAL}, and the config does not allow Quorate's own`,
       `${BRING_BACK}. If that is impossible, read "A lost majority" in docs/kafka-kraft.md, and set ` +
@@ -121,9 +106,35 @@ export function forbidsRecovery(
   };
 }
 
+function limitOfMethod(
+  { node: { name }, decided }: Changes["recover"],
+  seen: Observation,
+): string | undefined {
+  const nodes = Object.values(seen.nodes);
+  const broker = nodes.find(({ settings }) => isBroker(settings));
+  if (broker) return `${broker.node} is a broker too, and the method supports only dedicated controllers`;
+
+  const source = seen.nodes[name];
+  if (source?.settings?.["controller.quorum.voters"]) {
+    return `${name} has controller.quorum.voters, so the quorum may be static. If it was made dynamic, delete that line`;
+  }
+  const joiner = nodes.find(({ settings }) => hasAutoJoin(settings));
+  if (joiner) {
+    return `${joiner.node} enables auto-join, with which the given-up voters could add themselves again`;
+  }
+  if (detailsOf(source).confluent) return `${name} has Confluent's packages, which are not verified`;
+
+  // An interrupted recovery has already edited the log, so the release no longer matters.
+  if (decided || VERIFIED.includes(source?.installed ?? "")) return undefined;
+  const release = source?.installed ?? "of an unknown release";
+  return `${name} has Kafka ${release}, and the method is verified only with ${VERIFIED.join(" and ")}`;
+}
+
 /** A broker's directory has no mark of the recovery, so it would pass for data of the given-up quorum. */
 export function forbidsBrokerAfterRecovery(node: string, seen: Observation): Objection | undefined {
-  return !seen.clusterId?.includes(".") || !isBroker(seen.nodes[node]?.settings) ? undefined : {
+  const wasRecovered = seen.clusterId?.includes(".");
+  if (!wasRecovered || !isBroker(seen.nodes[node]?.settings)) return undefined;
+  return {
     rule: "S22",
     evidence: `${node} is a broker, which cannot become a voter of a quorum that \`recover\` has started`,
     unblock: "use a dedicated controller",

@@ -10,11 +10,12 @@ import {
   noLogEnd,
   outputOf,
   readyIn,
+  type RecordedMember,
   type Survey,
   type Surveyed,
 } from "quorate";
 import { endpoint, type KafkaKraftOptions } from "../options.ts";
-import { decode } from "../wire/reader.ts";
+import { decode, type Reader } from "../wire/reader.ts";
 import { readBrokers } from "./brokers.ts";
 
 const CAVEAT =
@@ -45,30 +46,43 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
 /** `decode` reads answers, which begin with a correlation id and tags. */
 const NO_HEADER = "0000000000";
 
-/** `kafka_last_voters`. A static quorum has no such record. Bytes that only look like one do not fill its length exactly. */
+/**
+ * Reads the VotersRecord that `kafka_last_voters` has found in the log. A static quorum has none. Bytes that only look like such
+ * a record do not fill its length exactly, so `decode` rejects them.
+ */
 export function votersOf(asked: Asked | undefined, listener: string): Pick<Surveyed, "members"> {
-  const hex = outputOf(asked) ?? "";
-  const byte = (at: number): number => parseInt(hex.slice(2 * at, 2 * at + 2), 16);
-  // The length is a zigzag varint.
-  const [start, length] = byte(0) < 128 ? [1, byte(0) / 2] : [2, (byte(0) - 128 + byte(1) * 128) / 2];
-  const members = decode(`${NO_HEADER}${hex.slice(2 * start, 2 * (start + length))}`, (r) => {
-    r.int16();
-    const voters = r.structs(() => {
-      const nodeId = r.int32();
-      const id = `${nodeId}:${r.uuid()}`;
-      const urls = r.structs(() => [r.string(), endpoint(r.string(), r.int16() & 0xffff)] as const)
-        .flatMap(([name, url]) => name === listener ? [url] : []);
-      r.bytes(4); // the versions of KRaft that it supports
-      r.tags();
-      return { id, name: `controller ${nodeId}`, role: "voter", peerUrls: urls, clientUrls: urls } as const;
-    });
-    r.tags();
+  const members = decode(NO_HEADER + recordIn(outputOf(asked) ?? ""), (reader) => {
+    reader.int16(); // version
+    const voters = reader.structs(() => readVoter(reader, listener));
+    reader.tags();
     return voters;
   });
   return members?.length ? { members } : {};
 }
 
-/** `kafka_log_ends`. A snapshot that was fetched from the leader may be ahead of the log. */
+/** The record follows its length, which is a zigzag varint of one or two bytes. */
+function recordIn(hex: string): string {
+  const bytes = (start: number, count: number): string => hex.slice(2 * start, 2 * (start + count));
+  const low = parseInt(bytes(0, 1), 16);
+  if (low < 128) return bytes(1, low / 2);
+  const high = parseInt(bytes(1, 1), 16);
+  return bytes(2, (low - 128 + high * 128) / 2);
+}
+
+function readVoter(reader: Reader, listener: string): RecordedMember {
+  const nodeId = reader.int32();
+  const id = `${nodeId}:${reader.uuid()}`;
+  const listeners = reader.structs(() => ({
+    name: reader.string(),
+    url: endpoint(reader.string(), reader.int16() & 0xffff),
+  }));
+  reader.bytes(4); // the versions of KRaft that it supports
+  reader.tags();
+  const urls = listeners.filter(({ name }) => name === listener).map(({ url }) => url);
+  return { id, name: `controller ${nodeId}`, role: "voter", peerUrls: urls, clientUrls: urls };
+}
+
+/** Reads the output of `kafka_log_ends`. A snapshot that was fetched from the leader may be ahead of the log. */
 export function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
   const last = [...(outputOf(asked) ?? "").matchAll(/^(\d+) (\d+)$/gm)]
     .map(([, epoch = "", offset = ""]) => ({ term: BigInt(epoch), index: BigInt(offset) }))

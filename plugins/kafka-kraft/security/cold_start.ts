@@ -29,25 +29,17 @@ export function coldStartNotices(
 ): readonly Notice[] {
   const isAlone = (voters ?? listIn(settings["controller.quorum.voters"]).length) === 1;
   if (isAlone || !listIn(settings["process.roles"]).includes("controller")) return [];
-  return [...scram(asks, settings, options), ...authorizer(asks, settings, options)].map((
-    { evidence, unblock, isActive },
-  ) =>
-    isActive
-      ? {
-        code: "unit",
-        certainty: "probable",
-        text: evidence,
-        cure: `${unblock}, and restart the controller`,
-        effect: { does: "restarts" },
-      }
-      : {
-        code: "coldStart",
-        certainty: "probable",
-        effect: { does: "restarts" },
-        text:
-          `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`,
-      }
-  );
+  return [...scram(asks, settings, options), ...authorizer(asks, settings, options)].map(noticeOf);
+}
+
+function noticeOf({ evidence, unblock, isActive }: ColdStartProblem): Notice {
+  const common = { certainty: "probable", effect: { does: "restarts" } } as const;
+  if (isActive) {
+    return { code: "unit", ...common, text: evidence, cure: `${unblock}, and restart the controller` };
+  }
+  const text =
+    `after a stop of all controllers, the quorum cannot form again: ${evidence}. To fix it: ${unblock}`;
+  return { code: "coldStart", ...common, text };
 }
 
 /** KAFKA-15513, seen on 4.4.0. `format --add-scram` does not help: the first leader writes those credentials. */
@@ -64,7 +56,7 @@ function scram(asks: Asks, settings: Settings, options: KafkaKraftOptions): read
   }];
 }
 
-/** Until it has loaded the ACLs, it throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
+/** Until it has loaded the ACLs, the authorizer throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
 function authorizer(asks: Asks, settings: Settings, options: KafkaKraftOptions): readonly ColdStartProblem[] {
   const own = asks.authorizer && settingsIn({ settings: asks.authorizer }) || {};
   const users = own["super.users"] ?? "";
@@ -73,9 +65,10 @@ function authorizer(asks: Asks, settings: Settings, options: KafkaKraftOptions):
   const isActive = answersIn(asks.quorum).own?.error === ERRORS.UNKNOWN_SERVER_ERROR;
   const hasBuilder = Object.keys(own).some((key) => key.endsWith("principal.builder.class"));
   const principal = hasBuilder ? undefined : principalOf(asks, protocolIn(settings, options));
-  if (principal === undefined ? !isActive : users.split(";").some((one) => one.trim() === principal)) {
-    return [];
-  }
+  // If the principal is unknown, only a refused request shows the problem.
+  if (principal === undefined && !isActive) return [];
+  if (users.split(";").some((user) => user.trim() === principal)) return [];
+
   const list = `super.users${users === "" ? "" : `=${users}`}`;
   const finding = principal === undefined
     ? `the controller refuses its own principal, which may be missing from ${list}`

@@ -12,7 +12,7 @@ import { endpoint } from "../options.ts";
 
 export const SERVERS = "controller.quorum.bootstrap.servers";
 
-/** The nodes that the list of `n` names. An entry that names no node is undefined. */
+/** The nodes that the list on this node names. An entry that names no node is undefined. */
 function listedOn(
   node: HostNode,
   { seen, nodes, options: { port } }: Context,
@@ -46,25 +46,29 @@ export function joinsWithOwnList(node: HostNode, context: Context): boolean {
     const facts = context.seen.nodes[name];
     return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
   };
-  const hasPreVote = context.seen.members.every((m) =>
-    m.version === undefined ? m.health !== "healthy" : parseInt(m.version) >= 4
+  const hasPreVote = context.seen.members.every((member) =>
+    member.version === undefined ? member.health !== "healthy" : parseInt(member.version) >= 4
   );
   return findsLeader(node, context) && (hasPreVote || !listedOn(node, context).some(mayMislead));
 }
 
 /** Whether a latch of this node leaves its list as it is. */
 export function keepsList(node: HostNode, context: Context): boolean {
+  const { seen } = context;
   // The facts are from before this node's join, which has shortened the list.
-  if (!serves(context.seen, node.name) && findsLeader(node, context) && !joinsWithOwnList(node, context)) {
-    return false;
-  }
-  const facts = context.seen.nodes[node.name];
-  const listed = listedOn(node, context);
-  const desired = context.desired.map(({ name }) => name);
-  const isDesired = (names: readonly (string | undefined)[]): boolean =>
-    names.length === desired.length && desired.every((name) => names.includes(name));
-  const isAdoption = typeof facts?.latch !== "object" && memberOn(context.seen, node.name)?.role === "voter";
-  const isSameQuorum = typeof facts?.latch === "object" && isDesired(facts.latch.voters);
-  return isAdoption || isDesired(listed) ||
-    (findsLeader(node, context) && (isSameQuorum || detailsOf(facts).generated !== undefined));
+  const wasShortened = !serves(seen, node.name) && findsLeader(node, context) &&
+    !joinsWithOwnList(node, context);
+  if (wasShortened) return false;
+
+  const facts = seen.nodes[node.name];
+  const isAdoption = typeof facts?.latch !== "object" && memberOn(seen, node.name)?.role === "voter";
+  if (isAdoption) return true;
+
+  const areDesired = (names: readonly (string | undefined)[]): boolean =>
+    names.length === context.desired.length && context.desired.every(({ name }) => names.includes(name));
+  if (areDesired(listedOn(node, context))) return true;
+
+  const hasSameVoters = typeof facts?.latch === "object" && areDesired(facts.latch.voters);
+  const isGenerated = detailsOf(facts).generated !== undefined;
+  return findsLeader(node, context) && (hasSameVoters || isGenerated);
 }

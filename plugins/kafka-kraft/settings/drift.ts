@@ -33,29 +33,33 @@ export function settingsCheck({ config, settings }: KafkaKraftOptions): string {
 /** Kafka reads the file only when it starts. After an interrupted change, the file does not show what is in effect. */
 export function controllerDrift(
   facts: NodeFacts,
-  { health }: Member,
+  member: Member,
   seen: Observation,
   options: KafkaKraftOptions,
 ): Drift {
-  const there = facts.settings;
-  const version = facts.view?.version;
-  const { restartDue, former, staticQuorum } = detailsOf(facts);
-  if (there === undefined) return { settings: {} };
-  const differing = [
-    ...Object.entries(options.settings).filter(([key, value]) => restartDue || there[key] !== value),
-    ...isStatic(seen) ? Object.entries(outdatedList(facts, seen)) : [],
-  ];
-  const isHealthy = health === "healthy";
-  // A follower that cannot reach the leader does not know whether the quorum is static.
-  const isConverted = isHealthy && options.convertStaticQuorum && !staticQuorum &&
-    facts.view?.members !== undefined;
+  const current = facts.settings;
+  if (current === undefined) return { settings: {} };
+  const { restartDue } = detailsOf(facts);
+  const differing = Object.entries(options.settings).filter(([key, value]) =>
+    restartDue || current[key] !== value
+  );
+  if (isStatic(seen)) differing.push(...Object.entries(outdatedList(facts, seen)));
+  const needsOnlyRestart = restartDue && differing.length === 0;
   return {
-    settings: restartDue && differing.length === 0 ? { restart: "due" } : Object.fromEntries(differing),
-    // These need no restart: the end of an unfinished upgrade, the id, and the end of a conversion.
-    firstStart: isHealthy && former !== undefined && version !== undefined ? { release: version } : {
-      ...identityDrift(facts),
-      ...isConverted && there["controller.quorum.voters"] && !(SERVERS in there) &&
-        { [SERVERS]: "the voters" },
-    },
+    settings: needsOnlyRestart ? { restart: "due" } : Object.fromEntries(differing),
+    firstStart: driftWithoutRestart(facts, member, options),
   };
+}
+
+/** The end of an unfinished upgrade, the id, and the end of a conversion. */
+function driftWithoutRestart(facts: NodeFacts, { health }: Member, options: KafkaKraftOptions): Settings {
+  if (health !== "healthy") return identityDrift(facts);
+  const { view, settings = {} } = facts;
+  const { former: formerRelease, staticQuorum } = detailsOf(facts);
+  if (formerRelease !== undefined && view?.version !== undefined) return { release: view.version };
+
+  // A follower that cannot reach the leader does not know whether the quorum is static.
+  const isConverted = options.convertStaticQuorum && !staticQuorum && view?.members !== undefined;
+  const hasOnlyStaticList = Boolean(settings["controller.quorum.voters"]) && !(SERVERS in settings);
+  return { ...identityDrift(facts), ...isConverted && hasOnlyStaticList && { [SERVERS]: "the voters" } };
 }

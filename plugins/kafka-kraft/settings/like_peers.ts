@@ -1,5 +1,5 @@
 /**
- * What the other controllers state about the properties of a dedicated controller that has none.
+ * Derives the properties of a dedicated controller that has none from those of its peers.
  *
  * @module
  */
@@ -43,33 +43,35 @@ const dedicatedPeers = (node: HostNode, { seen, nodes }: Cluster) =>
  * A new controller listens on its node's address, or in the network of its peers. One that returns also gets their wildcard, and
  * advertises the endpoint that the quorum has recorded.
  */
-export function listenersLikePeers(n: HostNode, cluster: Cluster): Settings {
-  const { listener, port } = cluster.options;
-  const own = endpointOf(n, cluster.options);
-  const member = memberOn(cluster.seen, n.name);
-  const hosts = dedicatedPeers(n, cluster).flatMap(({ node, settings }) => {
-    const entry = listenersIn(settings.listeners).find(({ name }) => name === listener);
-    return entry === undefined ? [] : hostLike(entry.host ?? "", node, n, cluster.seen.nodes[n.name]) ?? [];
+export function listenersLikePeers(node: HostNode, cluster: Cluster): Settings {
+  const { seen, options } = cluster;
+  const { listener, port } = options;
+  const member = memberOn(seen, node.name);
+  const candidates = dedicatedPeers(node, cluster).flatMap((peer) => {
+    const entry = listenersIn(peer.settings.listeners).find(({ name }) => name === listener);
+    if (entry === undefined) return [];
+    return hostLike(entry.host ?? "", peer.node, node, seen.nodes[node.name]) ?? [];
   });
-  const host = hosts.find((one) => !isAnyAddress(one)) ?? (member?.role === "voter" ? hosts[0] : undefined);
-  const recorded = member?.peerUrls.find((url) => url === endpoint(n.host, port));
+  const specific = candidates.find((host) => !isAnyAddress(host));
+  const wildcard = member?.role === "voter" ? candidates[0] : undefined;
+  const recorded = member?.peerUrls.find((url) => url === endpoint(node.host, port));
   return {
     "controller.listener.names": listener,
-    listeners: `${listener}://${host === undefined ? own : endpoint(host, port)}`,
-    "advertised.listeners": `${listener}://${recorded ?? own}`,
+    listeners: `${listener}://${endpoint(specific ?? wildcard ?? node.address, port)}`,
+    "advertised.listeners": `${listener}://${recorded ?? endpointOf(node, options)}`,
   };
 }
 
-/** For a voter whose file is gone. TLS and SASL need files and passwords, which only an operator can bring. */
+/** The settings that the peers share, for a voter whose file is gone. */
 export function lostWithFile(node: HostNode, cluster: Cluster): Settings {
-  const there = cluster.seen.nodes[node.name]?.settings;
-  if (memberOn(cluster.seen, node.name)?.role !== "voter" || there?.["process.roles"] !== undefined) {
-    return {};
-  }
-  return sharedSettings(
-    dedicatedPeers(node, cluster),
-    (key) =>
-      new RegExp(kafkaKraftOptions.settings.keys).test(key) && !/ssl|sasl/.test(key) &&
-      !Object.hasOwn(cluster.options.settings, key) && there?.[key] === undefined,
-  );
+  const current = cluster.seen.nodes[node.name]?.settings;
+  const isVoter = memberOn(cluster.seen, node.name)?.role === "voter";
+  if (!isVoter || current?.["process.roles"] !== undefined) return {};
+  const mayCopy = (key: string): boolean => {
+    // TLS and SASL need files and passwords, which only an operator can provide.
+    if (/ssl|sasl/.test(key)) return false;
+    const isSet = Object.hasOwn(cluster.options.settings, key) || current?.[key] !== undefined;
+    return !isSet && new RegExp(kafkaKraftOptions.settings.keys).test(key);
+  };
+  return sharedSettings(dedicatedPeers(node, cluster), mayCopy);
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type Command, type HostNode, node, run, type Settings, sh, step } from "quorate";
+import { type Command, type HostNode, run, type Settings, sh, step } from "quorate";
 import { isBroker } from "../broker/broker.ts";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
@@ -29,28 +29,28 @@ const managed = (settings: Settings, { options }: Cluster): Settings =>
   );
 
 /** Quorate manages only the keys that the config lists. A wrong one is taken back, or it would stay after the operator has deleted it. */
-export function reconfigure(n: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
+export function reconfigure(node: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
   const changed = Object.entries(managed(settings, context));
   const pairs = changed.map(([key, value]) => `${key}=${value}`);
-  const effect = q.configures(n, "unchanged");
+  const effect = q.configures(node, "unchanged");
   return [
     step(
-      `configure:${n.name}`,
+      `configure:${node.name}`,
       run(sh`kafka_set_settings ${context.service} ${context.options.config} ${pairs}`),
       {
-        title: `set ${changed.map(([key]) => key).join(", ") || "the former properties"} on ${n.name}`,
-        on: node(n),
+        title: `set ${changed.map(([key]) => key).join(", ") || "the former properties"} on ${node.name}`,
+        on: q.node(node),
         effect,
         idempotent: true,
-        undo: { command: takeBack(context), if: q.not(q.running(n)), effect },
+        undo: { command: takeBack(context), if: q.not(q.running(node)), effect },
       },
     ),
-    q.restartStep(n, layout(context), { elects: true }),
-    q.waitSettled("wait-restarted", [n], context.seen),
-    ...waitBroker(n, context),
-    step(`configured:${n.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
-      title: `record that ${n.name} runs with these properties`,
-      on: node(n),
+    q.restartStep(node, layout(context), { elects: true }),
+    q.waitSettled("wait-restarted", [node], context.seen),
+    ...waitBroker(node, context),
+    step(`configured:${node.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {
+      title: `record that ${node.name} runs with these properties`,
+      on: q.node(node),
       effect,
       idempotent: true,
     }),
@@ -58,12 +58,14 @@ export function reconfigure(n: HostNode, context: Context, { settings }: q.Chang
 }
 
 /** A dedicated voter of a dynamic quorum has its data, and no properties. With TLS or SASL, only an operator can write them. */
-const hasLostItsFile = (node: HostNode, { seen, options }: Cluster): boolean =>
-  seen.state === "held" && !isStatic(seen) && seen.nodes[node.name]?.data.state === "present" &&
-  ["process.roles", "listeners"].every((key) => seen.nodes[node.name]?.settings?.[key] === undefined) &&
-  // Beside brokers, it may have been one too.
-  q.voters(seen).every((m) => !isBroker(seen.nodes[m.node ?? ""]?.settings)) &&
-  cannotJoin([node], seen, options) === undefined;
+function hasLostItsFile(node: HostNode, { seen, options }: Cluster): boolean {
+  const { data, settings } = seen.nodes[node.name] ?? {};
+  if (seen.state !== "held" || isStatic(seen) || data?.state !== "present") return false;
+  if (settings?.["process.roles"] !== undefined || settings?.listeners !== undefined) return false;
+  // If other voters are brokers, this one may have been a broker too.
+  const hasBrokers = q.voters(seen).some((voter) => isBroker(seen.nodes[voter.node ?? ""]?.settings));
+  return !hasBrokers && cannotJoin([node], seen, options) === undefined;
+}
 
 /** The disk has the id, whatever the config says. */
 function lostProperties(node: HostNode, cluster: Cluster): Settings {
@@ -71,27 +73,27 @@ function lostProperties(node: HostNode, cluster: Cluster): Settings {
   return { ...propertiesToJoin(node, cluster), "node.id": id };
 }
 
-const restoreLostFile = (n: HostNode, context: Context) =>
-  q.given(hasLostItsFile(n, context), () => {
-    const pairs = Object.entries(lostProperties(n, context)).map(([key, value]) => `${key}=${value}`);
+const restoreLostFile = (node: HostNode, context: Context) =>
+  q.given(hasLostItsFile(node, context), () => {
+    const pairs = Object.entries(lostProperties(node, context)).map(([key, value]) => `${key}=${value}`);
     const servers = q.text`controller.quorum.bootstrap.servers=${q.derived("endpoints")}`;
     return [
-      step(`configure:${n.name}`, run(sh`kafka_configure ${context.options.config} ${pairs} ${servers}`), {
-        title: `restore the lost properties of ${n.name}`,
-        on: node(n),
-        effect: q.configures(n, "unchanged"),
-        unless: q.running(n),
+      step(`configure:${node.name}`, run(sh`kafka_configure ${context.options.config} ${pairs} ${servers}`), {
+        title: `restore the lost properties of ${node.name}`,
+        on: q.node(node),
+        effect: q.configures(node, "unchanged"),
+        unless: q.running(node),
       }),
     ];
   });
 
 /** Kafka exits if its properties have another id than its disk. */
-const restoreId = (n: HostNode, { seen, options: o }: Context) =>
-  q.given(identityDrift(seen.nodes[n.name])[NODE_ID], (id) => [
-    step(`identity:${n.name}`, run(sh`kafka_set_id ${o.config} ${id}`), {
-      title: `set node.id on ${n.name} back to ${id}, the id of its data`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
+const restoreId = (node: HostNode, { seen, options }: Context) =>
+  q.given(identityDrift(seen.nodes[node.name])[NODE_ID], (id) => [
+    step(`identity:${node.name}`, run(sh`kafka_set_id ${options.config} ${id}`), {
+      title: `set node.id on ${node.name} back to ${id}, the id of its data`,
+      on: q.node(node),
+      effect: q.configures(node, "unchanged"),
       idempotent: true,
     }),
   ]);
@@ -114,24 +116,24 @@ export function controllerWrites(change: q.Change, node: HostNode, cluster: Clus
 }
 
 /** The properties or the release of an interrupted change may be the reason why the controller has stopped. */
-export const resume = (n: HostNode, context: Context) => [
-  ...restoreLostFile(n, context),
-  ...restoreId(n, context),
-  ...q.given(detailsOf(context.seen.nodes[n.name]).restartDue, () => [
-    step(`take-back:${n.name}`, run(takeBack(context)), {
-      title: `take back the unfinished change of properties on ${n.name}`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
-      unless: q.running(n),
+export const resume = (node: HostNode, context: Context) => [
+  ...restoreLostFile(node, context),
+  ...restoreId(node, context),
+  ...q.given(detailsOf(context.seen.nodes[node.name]).restartDue, () => [
+    step(`take-back:${node.name}`, run(takeBack(context)), {
+      title: `take back the unfinished change of properties on ${node.name}`,
+      on: q.node(node),
+      effect: q.configures(node, "unchanged"),
+      unless: q.running(node),
     }),
   ]),
   {
-    ...q.startOwn(n, context.seen, layout(context)),
+    ...q.startOwn(node, context.seen, layout(context)),
     ...rollback(
-      n,
+      node,
       context,
-      detailsOf(context.seen.nodes[n.name]).former,
-      context.seen.nodes[n.name]?.installed,
+      detailsOf(context.seen.nodes[node.name]).former,
+      context.seen.nodes[node.name]?.installed,
     ),
   },
 ];
@@ -144,20 +146,23 @@ export const withBootstrapServers = (node: HostNode, context: Context, latch: Co
     ? sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("endpoints")} && ${latch}`
     : latch;
 
-/** Writes what needs no restart: the id, and the end of a conversion. A latch causes no new check, so without this step the run would not see that the line is there. */
+/**
+ * Writes what needs no restart: the id, and the bootstrap servers after a conversion. The latch step would write the servers too,
+ * but no node check follows it, so the run would still see the line missing.
+ */
 export const addBootstrapServers = (
-  { node: n, latchOnly, settings }: Omit<q.ChangeOf<"repairConfig">, "case">,
+  { node, latchOnly, settings }: Omit<q.ChangeOf<"repairConfig">, "case">,
   context: Context,
 ) => [
-  ...restoreId(n, context),
+  ...restoreId(node, context),
   ...q.given(latchOnly && "controller.quorum.bootstrap.servers" in settings, () => [
     step(
-      `servers:${n.name}`,
+      `servers:${node.name}`,
       run(sh`kafka_bootstrap_servers ${context.options.config} ${q.derived("endpoints")}`),
       {
-        title: `set controller.quorum.bootstrap.servers on ${n.name}, for its next start`,
-        on: node(n),
-        effect: q.configures(n, "unchanged"),
+        title: `set controller.quorum.bootstrap.servers on ${node.name}, for its next start`,
+        on: q.node(node),
+        effect: q.configures(node, "unchanged"),
         idempotent: true,
       },
     ),

@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import { node, oneAtATime, run, sh, step } from "quorate";
+import { oneAtATime, run, sh, step } from "quorate";
 import { advertisedWith, advertising } from "../advertised.ts";
 import type { Bound } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -25,12 +25,12 @@ export const advertise: q.Task<Bound> = {
       linesFor(member, seen, kafka).length > 0
       ? `without controller.quorum.voters, this voter would not keep its endpoint ${member.peerUrls[0]}`
       : undefined,
-  steps({ node: n, member, seen, options: { kafka } }) {
+  steps({ node, member, seen, options: { kafka } }) {
     const lines = linesFor(member, seen, kafka);
-    return [step(`advertise:${n.name}`, run(sh`kafka_configure ${kafka.config} ${lines}`), {
-      title: `set ${lines[0] ?? "advertised.listeners"} on ${n.name}, for its next start`,
-      on: node(n),
-      effect: q.configures(n, "unchanged"),
+    return [step(`advertise:${node.name}`, run(sh`kafka_configure ${kafka.config} ${lines}`), {
+      title: `set ${lines[0] ?? "advertised.listeners"} on ${node.name}, for its next start`,
+      on: q.node(node),
+      effect: q.configures(node, "unchanged"),
       idempotent: true,
     })];
   },
@@ -68,7 +68,9 @@ export function endpointChecks(
     const next = registered[nodeIdIn(to.id)];
     const name = q.memberText(to);
     if (next === undefined || to.peerUrls.includes(next)) return [];
-    const others = options.nodes.filter((n) => n.name !== to.node && voters.some((m) => m.node === n.name));
+    const others = options.nodes.filter((node) =>
+      node.name !== to.node && voters.some((member) => member.node === node.name)
+    );
     const fix =
       `check that advertised.listeners on ${name} has ${to.peerUrls[0]} for the controller, and run ` +
       `\`quorate restart ${service}\`; or make ${next} reachable`;
@@ -76,7 +78,7 @@ export function endpointChecks(
       const why = `in a dynamic quorum, ${name} would be at ${next}, which ${from.name} cannot reach`;
       return step(`reach-${name}:${from.name}`, run(sh`kafka_reaches ${next} ${why} ${fix}`), {
         title: `check that ${from.name} reaches ${name} at ${next}, which it advertises`,
-        on: node(from),
+        on: q.node(from),
         effect: q.preflightOn(from),
         idempotent: true,
       });

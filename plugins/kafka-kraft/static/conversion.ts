@@ -4,7 +4,7 @@
  * @module
  */
 import * as q from "quorate";
-import { node, run, sh, step } from "quorate";
+import { run, sh, step } from "quorate";
 import type { Bound } from "../context.ts";
 import { endpointChecks, unadvertised } from "./advertise.ts";
 import { isStatic } from "./ids.ts";
@@ -18,28 +18,28 @@ export const conversion: q.Task<Bound> = {
     if (!options.kafka.convertStaticQuorum || !member.leader || !isStatic(seen)) return undefined;
     const cannot = (why: string, unblock: string) =>
       staticRefusal(`the static quorum cannot be made dynamic: ${why}`, unblock);
-    const unhealthy = q.voters(seen).find((m) => m.health !== "healthy");
+    const unhealthy = q.voters(seen).find((member) => member.health !== "healthy");
     if (unhealthy) return cannot(`${q.memberText(unhealthy)} is not healthy`, "repair that voter first");
     const lacking = tooOldToConvert(seen, options.kafka) ?? unadvertised(seen, options.kafka, isPlanned);
     return lacking
       ? { ...cannot(lacking.evidence, lacking.unblock), ...lacking.effect && { effect: lacking.effect } }
       : "the quorum is static, and the config asks for a dynamic one; this cannot be undone";
   },
-  steps: (f) => [...endpointChecks(f), ...convert(f)],
+  steps: (facts) => [...endpointChecks(facts), ...convert(facts)],
 };
 
-const convert = ({ node: n, options }: q.Facts<"task", Bound>): readonly q.Step[] => [
+const convert = ({ node, options }: q.Facts<"task", Bound>): readonly q.Step[] => [
   step("wait-reported", run(sh`kafka_wait_for_reports ${options.kafka.config}`), {
     title: "wait until every voter has reported its present directory id to the leader",
-    on: node(n),
-    effect: q.preflightOn(n),
+    on: q.node(node),
+    effect: q.preflightOn(node),
     idempotent: true,
     timeoutMs: 300_000,
   }),
   step("convert", run(sh`kafka_make_dynamic ${q.derived("leader")}`), {
     title: "make the quorum dynamic (kraft.version=1); this cannot be undone",
-    on: node(n),
-    effect: q.configures(n, "unchanged"),
+    on: q.node(node),
+    effect: q.configures(node, "unchanged"),
     idempotent: true,
     // A new leader refuses until every voter has reported its directory id.
     retry: { forMs: 30_000, everyMs: 1_000 },

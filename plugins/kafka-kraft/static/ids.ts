@@ -17,22 +17,31 @@ export const staticIdOf = (memberId: string): string => `${nodeIdIn(memberId)}:A
 
 export const isStaticId = (memberId: string): boolean => memberId === staticIdOf(memberId);
 
-/** A static voter is any disk with its node id. Without a log, the latch counts first. If two nodes claim the id, the one that Quorate repaired last gets it, or neither. */
+/**
+ * Adds the directory id to the id of a static voter. It comes from the first of these that any node has: a disk with a log, a
+ * latch, or a disk without a log. If that leaves two candidates, the id stays incomplete.
+ */
 export function completeId({ clusterId, memberId }: Identity, nodes: readonly NodeFacts[]): string {
   if (!isStaticId(memberId)) return memberId;
-  const idsIn = (found: readonly (Identity | string)[]): readonly string[] =>
-    found.flatMap((one) =>
-      typeof one === "object" && one.clusterId === clusterId && staticIdOf(one.memberId) === memberId
-        ? [one.memberId]
-        : []
-    );
-  const holders = nodes.filter(({ data }) => data.state === "present" && idsIn([data.identity]).length > 0);
-  const sinceOf = (facts: NodeFacts): number => detailsOf(facts).voterSince ?? -1;
-  const newest = Math.max(...holders.map(sinceOf));
-  const [id = memberId, ...others] = [
-    idsIn(holders.filter((facts) => sinceOf(facts) === newest).map(({ data }) => data.identity)),
-    idsIn(nodes.map(({ latch }) => latch)),
-    idsIn(nodes.map(({ data }) => data.identity)),
-  ].find((ids) => ids.length > 0) ?? [];
-  return others.length === 0 ? id : memberId;
+  const isOfVoter = (identity: Identity | string): identity is Identity =>
+    typeof identity === "object" && identity.clusterId === clusterId &&
+    staticIdOf(identity.memberId) === memberId;
+  const withLog = nodes.filter(({ data }) => data.state === "present" && isOfVoter(data.identity));
+  const sources: readonly (readonly (Identity | string)[])[] = [
+    repairedLast(withLog).map(({ data }) => data.identity),
+    nodes.map(({ latch }) => latch),
+    nodes.map(({ data }) => data.identity),
+  ];
+  for (const identities of sources) {
+    const [candidate, ...rivals] = identities.filter(isOfVoter);
+    if (candidate !== undefined) return rivals.length === 0 ? candidate.memberId : memberId;
+  }
+  return memberId;
+}
+
+/** Of several disks with one node id, the one that Quorate has repaired last is the voter. */
+function repairedLast(nodes: readonly NodeFacts[]): readonly NodeFacts[] {
+  const repairOffset = (facts: NodeFacts): number => detailsOf(facts).voterSince ?? -1;
+  const latest = Math.max(...nodes.map(repairOffset));
+  return nodes.filter((facts) => repairOffset(facts) === latest);
 }

@@ -48,14 +48,14 @@ export function tooOldToConvert(
   seen: Observation,
   options: KafkaKraftOptions,
 ): Problem & { readonly unblock: string } | undefined {
-  const old = voters(seen).find((m) => /^(3\.|4\.0\.)/.test(m.version ?? ""));
+  const old = voters(seen).find((member) => /^(3\.|4\.0\.)/.test(member.version ?? ""));
   if (old !== undefined) {
     return {
       evidence: `${memberText(old)} runs Kafka ${old.version}`,
       unblock: "upgrade to 4.1 or later with `version:`",
     };
   }
-  const leader = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""];
+  const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""];
   const { metadataLevel = LEAST_LEVEL, confluent, featuresVia } = detailsOf(leader);
   const tool = toolIn({ home: options.home, confluent }, "features");
   return metadataLevel >= LEAST_LEVEL ? undefined : {
@@ -88,7 +88,7 @@ export function staticForbids(
 ): Objection | undefined {
   if (!isStatic(seen)) return undefined;
   if (isRepair(change)) {
-    return allObjections([...candidates(change, seen), unfitSuccessor(change, seen, options)]);
+    return allObjections([...possibleCandidates(change, seen), unfitSuccessor(change, seen, options)]);
   }
   if (change.case === "retire") return maybeTheVoter(change, seen) ?? duplicateBroker(change, seen, options);
   if (change.case !== "add" && change.case !== "remove" && change.case !== "replace") return undefined;
@@ -110,7 +110,7 @@ const unhealthyOthers = ({ member }: Repair, seen: Observation): readonly Member
   voters(seen).filter((m) => m.id !== member.id && m.health !== "healthy");
 
 /** A running voter that does not follow the leader may be a candidate, and may hold a vote that the repaired voter has forgotten. */
-const candidates = (change: Repair, seen: Observation): readonly Objection[] =>
+const possibleCandidates = (change: Repair, seen: Observation): readonly Objection[] =>
   unhealthyOthers(change, seen).flatMap(({ node = "" }) =>
     !seen.nodes[node]?.reached || seen.nodes[node].process === "no" ? [] : withRemedy(
       node,
@@ -126,25 +126,35 @@ function unfitSuccessor(
   options: KafkaKraftOptions,
 ): Objection | undefined {
   if (change.case === "rebuild") return undefined;
-  const { name } = change.node;
-  const id = nodeIdIn(change.member.id);
-  const old = memberText(change.member);
   const oldNode = change.case === "replace" ? change.oldNode : undefined;
+  const changesHost = oldNode !== undefined && oldNode.name !== change.node.name;
   return allObjections([
-    !Object.hasOwn(options.ids, name) || options.ids[name] === id ? undefined : withRemedy(
-      name,
-      `so ${name} needs the node.id of ${old}, but the config says ${options.ids[name]}`,
-      `delete ${name} from \`ids\` under \`options:\`; it then gets the id ${id}`,
-      { do: "set", key: `options.ids.${name}`, value: id },
-    ),
-    oldNode === undefined || oldNode.name === name
-      ? undefined
-      : duplicateBroker({ node: oldNode }, seen, options),
-    voterList(seen) !== undefined ? undefined : staticRefusal(
-      `the quorum is static, and the leader's controller.quorum.voters cannot be read from ${options.config}`,
-      "make the leader's host reachable, or put that key into its file",
-    ),
+    otherIdInConfig(change, options),
+    changesHost ? duplicateBroker({ node: oldNode }, seen, options) : undefined,
+    unreadableList(seen, options),
   ]);
+}
+
+function otherIdInConfig(
+  { node: { name }, member }: Repair,
+  { ids }: KafkaKraftOptions,
+): Objection | undefined {
+  const id = nodeIdIn(member.id);
+  if (!Object.hasOwn(ids, name) || ids[name] === id) return undefined;
+  return withRemedy(
+    name,
+    `so ${name} needs the node.id of ${memberText(member)}, but the config says ${ids[name]}`,
+    `delete ${name} from \`ids\` under \`options:\`; it then gets the id ${id}`,
+    { do: "set", key: `options.ids.${name}`, value: id },
+  );
+}
+
+function unreadableList(seen: Observation, { config }: KafkaKraftOptions): Objection | undefined {
+  if (voterList(seen) !== undefined) return undefined;
+  return staticRefusal(
+    `the quorum is static, and the leader's controller.quorum.voters cannot be read from ${config}`,
+    "make the leader's host reachable, or put that key into its file",
+  );
 }
 
 /** Two disks have the id of a voter, and nothing shows which one counts. One that runs may be the voter. */
@@ -152,7 +162,7 @@ function maybeTheVoter({ node: { name } }: ChangeOf<"retire">, seen: Observation
   const facts = seen.nodes[name];
   const disk = facts?.data.identity;
   if (typeof disk !== "object" || facts?.process === "no") return undefined;
-  return seen.members.every((m) => m.id !== staticIdOf(disk.memberId)) ? undefined : withRemedy(
+  return seen.members.every((member) => member.id !== staticIdOf(disk.memberId)) ? undefined : withRemedy(
     name,
     `and both ${name} and another node have the data of voter ${nodeIdIn(disk.memberId)}`,
     `find out which host has the older data. If it is ${name}, stop the controller there`,
@@ -186,33 +196,45 @@ export function unconfirmedRepair(
 ): Objection | undefined {
   if (!isStatic(seen) || !isRepair(change)) return undefined;
   const { member, node } = change;
-  const id = nodeIdIn(member.id);
   const isReplace = change.case === "replace";
   // Advice asks whether any node could replace a member, and names the member's own node for that.
   if (isReplace && node.name === member.node) return undefined;
-  const silent = unhealthyOthers(change, seen).filter((m) => !seen.nodes[m.node ?? ""]?.reached);
-  const conditions = [
-    ...isReplace
-      ? [
-        `the former host of voter ${id} must never start Kafka again`,
-        `every broker that is not under \`members:\` needs ${id}@${
-          endpointOf(node, options)
-        } in controller.quorum.voters, and a restart, ` +
-        "or it loses the quorum when that voter leads; Quorate then changes and restarts the other controllers",
-      ]
-      : [`no other host may have a copy of voter ${id} that could start`],
-    ...silent.map((m) => `${memberText(m)} must be powered off`),
-  ];
+
+  const id = nodeIdIn(member.id);
+  const loss = isReplace
+    ? `${memberText(member)} is lost for good`
+    : `the data on ${node.name} is gone or unusable`;
+  const conditions = conditionsToConfirm(change, seen, options).join(", and ");
   const args = ["rebuild", seen.service, node.name, "--yes"];
   return {
     ...staticRefusal(
       `the quorum is static, so a repair lets ${node.name} vote as ${id} with an empty log. That needs an operator's confirmation`,
-      `if ${
-        isReplace ? `${memberText(member)} is lost for good` : `the data on ${node.name} is gone or unusable`
-      }, run \`quorate ${args.join(" ")}\`. Before that, ${conditions.join(", and ")}`,
+      `if ${loss}, run \`quorate ${args.join(" ")}\`. Before that, ${conditions}`,
     ),
     preconditions: [],
     remedies: [{ do: "quorate", args }],
     untilConfirmed: true,
   };
+}
+
+/** What Quorate cannot check itself. */
+function conditionsToConfirm(
+  change: Repair,
+  seen: Observation,
+  options: KafkaKraftOptions,
+): readonly string[] {
+  const id = nodeIdIn(change.member.id);
+  const poweredOff = unhealthyOthers(change, seen)
+    .filter(({ node = "" }) => !seen.nodes[node]?.reached)
+    .map((voter) => `${memberText(voter)} must be powered off`);
+  if (change.case !== "replace") {
+    return [`no other host may have a copy of voter ${id} that could start`, ...poweredOff];
+  }
+  const entry = `${id}@${endpointOf(change.node, options)}`;
+  return [
+    `the former host of voter ${id} must never start Kafka again`,
+    `every broker that is not under \`members:\` needs ${entry} in controller.quorum.voters, and a restart, ` +
+    "or it loses the quorum when that voter leads; Quorate then changes and restarts the other controllers",
+    ...poweredOff,
+  ];
 }

@@ -8,106 +8,110 @@
  * @module
  */
 import * as q from "quorate";
-import { type ChangeOf, type HostNode, type Member, node, run, type Settings, sh, step } from "quorate";
+import { type ChangeOf, type HostNode, type Member, run, type Settings, sh, step } from "quorate";
 import { testLogin } from "../security/security.ts";
 import { joinCheck, topicDirs, unlessStarted, waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { activate, format, FORMAT_MS, propertiesToJoin, stage, writeUnit } from "../first_start.ts";
 import { endpointOf, nodeIdIn } from "../options.ts";
 import type { Cluster } from "../settings/like_peers.ts";
+import { toLines } from "../settings/lines.ts";
 import { endpointsOf, moved, outdatedList, type Succession, voterList, VOTERS } from "./voter_list.ts";
 
 type Rejoin = ChangeOf<"repairWiped" | "replace">;
 
 const clusterId = q.derived("clusterId");
 
-function successionOf(
-  { case: kind, member, node: n }: Rejoin,
-  { seen, options }: Cluster,
-): Succession | undefined {
-  const to = endpointOf(n, options);
-  const from = [...new Set([...member.peerUrls, ...endpointsOf(nodeIdIn(member.id), seen)])].filter((one) =>
-    one !== to
-  );
-  return kind === "replace" && from.length > 0 ? { from, to } : undefined;
+/** The former and the new endpoint of a voter that moves to another host. */
+function successionOf(change: Rejoin, { seen, options }: Cluster): Succession | undefined {
+  if (change.case !== "replace") return undefined;
+  const to = endpointOf(change.node, options);
+  const former = new Set([...change.member.peerUrls, ...endpointsOf(nodeIdIn(change.member.id), seen)]);
+  former.delete(to);
+  return former.size === 0 ? undefined : { from: [...former], to };
+}
+
+/** A node keeps its own list, unless it has none, or takes the voter over from another host. */
+function listToRejoin(change: Rejoin, cluster: Cluster): string {
+  const { seen } = cluster;
+  const leadersList = voterList(seen) ?? "";
+  const succession = successionOf(change, cluster);
+  if (succession !== undefined) return moved(leadersList, nodeIdIn(change.member.id), succession);
+  const facts = seen.nodes[change.node.name];
+  const ownList = facts && (outdatedList(facts, seen)[VOTERS] ?? facts.settings?.[VOTERS]);
+  return ownList || leadersList;
 }
 
 /** The properties that the node lacks. A node that has kept its file needs none. */
 export function propertiesToRejoin(change: Rejoin, cluster: Cluster): Settings {
-  const id = nodeIdIn(change.member.id);
-  const facts = cluster.seen.nodes[change.node.name];
-  const there = facts?.settings ?? {};
-  const succession = successionOf(change, cluster);
-  const own = succession === undefined && facts &&
-    (outdatedList(facts, cluster.seen)[VOTERS] ?? there[VOTERS]);
-  const list = own || (voterList(cluster.seen) ?? "");
-  const isComplete = there["process.roles"] !== undefined && there[VOTERS] !== undefined;
+  const current = cluster.seen.nodes[change.node.name]?.settings ?? {};
+  const hasFile = current["process.roles"] !== undefined && current[VOTERS] !== undefined;
   const wanted = {
-    ...isComplete ? cluster.options.settings : propertiesToJoin(change.node, cluster),
-    "node.id": id,
-    [VOTERS]: succession === undefined ? list : moved(list, id, succession),
+    ...hasFile ? cluster.options.settings : propertiesToJoin(change.node, cluster),
+    "node.id": nodeIdIn(change.member.id),
+    [VOTERS]: listToRejoin(change, cluster),
   };
-  return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => there[key] !== value));
+  return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => current[key] !== value));
 }
 
-const pairs = (change: Rejoin, context: Context): readonly string[] =>
-  Object.entries(propertiesToRejoin(change, context)).map(([key, value]) => `${key}=${value}`);
-
 function preflight(change: Rejoin, context: Context) {
-  const n = change.node;
+  const { node } = change;
   const id = nodeIdIn(change.member.id);
+  const checkTopicDirs = topicDirs("check", node, id, clusterId, context);
+  const formatVoter = format(context, clusterId, "static", toLines(propertiesToRejoin(change, context)));
   return [
-    ...writeUnit(n, context),
-    ...testLogin(n, context),
-    ...joinCheck(n, id, context, true),
-    step(
-      `try:${n.name}`,
-      run(
-        sh`${topicDirs("check", n, id, clusterId, context)}${
-          format(context, clusterId, "static", pairs(change, context))
-        }`,
-      ),
-      {
-        title: `check that Kafka runs on ${n.name}: format a temporary directory for voter ${id}`,
-        on: node(n),
-        effect: q.preflightOn(n),
-        ...unlessStarted(n, context),
-        timeoutMs: FORMAT_MS,
-      },
-    ),
+    ...writeUnit(node, context),
+    ...testLogin(node, context),
+    ...joinCheck(node, id, context, true),
+    step(`try:${node.name}`, run(sh`${checkTopicDirs}${formatVoter}`), {
+      title: `check that Kafka runs on ${node.name}: format a temporary directory for voter ${id}`,
+      on: q.node(node),
+      effect: q.preflightOn(node),
+      ...unlessStarted(node, context),
+      timeoutMs: FORMAT_MS,
+    }),
   ];
+}
+
+/** The end of the leader's log, or else of any log that is known. */
+function currentOffset({ members, nodes }: q.Observation): bigint {
+  const leader = nodes[members.find((member) => member.leader)?.node ?? ""];
+  const [offset = 0n] = [leader, ...Object.values(nodes)].flatMap((facts) => facts?.view?.index ?? []);
+  return offset;
+}
+
+/** The mark shows later runs which disk is the voter, and which entries of the lists are outdated. */
+function markSuccessor(change: Rejoin, context: Context): q.Command {
+  const { service, seen, options } = context;
+  const unmoved = { to: endpointOf(change.node, options), from: [] };
+  const { to, from } = successionOf(change, context) ?? seen.nodes[change.node.name]?.tookOver ?? unmoved;
+  const lines = [
+    `voter=${nodeIdIn(change.member.id)}`,
+    `to=${to}`,
+    `from=${from.join()}`,
+    `since=${currentOffset(seen)}`,
+  ];
+  return sh`quorate_mark ${service} successor ${lines}`;
 }
 
 /** The proof and the new directory are one command, so no voter exists that the proof does not cover. */
 function configure(change: Rejoin, context: Context) {
-  const n = change.node;
-  const id = nodeIdIn(change.member.id);
-  const keys = pairs(change, context);
-  const succession = successionOf(change, context);
-  const proof = sh`kafka_others_follow ${q.derived("leader")} ${change.member.id} && `;
-  const write = keys.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${keys} && `;
-  const { to, from } = succession ?? context.seen.nodes[n.name]?.tookOver ??
-    { to: endpointOf(n, context.options), from: [] };
-  const since = context.seen.nodes[context.seen.members.find((m) => m.leader)?.node ?? ""]?.view?.index ??
-    Object.values(context.seen.nodes).find(({ view }) => view?.index !== undefined)?.view?.index ?? 0n;
-  const lines = [`voter=${id}`, `to=${to}`, `from=${from.join()}`, `since=${since}`];
-  const mark = sh`quorate_mark ${context.service} successor ${lines} && `;
-  const dirs = topicDirs("format", n, id, clusterId, context);
-  return step(
-    `configure:${n.name}`,
-    run(
-      sh`${proof}${dirs}${write}${mark}${
-        activate(n, context, clusterId)
-      } && quorate_enable ${context.options.unit}`,
-    ),
-    {
-      title:
-        `check that the others commit without voter ${id}, and move its formatted directory into place on ${n.name}`,
-      on: node(n),
-      effect: q.configures(n, "existing"),
-      ...unlessStarted(n, context),
-    },
-  );
+  const { node, member } = change;
+  const id = nodeIdIn(member.id);
+  const lines = toLines(propertiesToRejoin(change, context));
+  const proof = sh`kafka_others_follow ${q.derived("leader")} ${member.id}`;
+  const formatTopicDirs = topicDirs("format", node, id, clusterId, context);
+  const write = lines.length === 0 ? sh`` : sh`kafka_configure ${context.options.config} ${lines} && `;
+  const prepare = sh`${formatTopicDirs}${write}${markSuccessor(change, context)}`;
+  const enable = sh`quorate_enable ${context.options.unit}`;
+  const command = sh`${proof} && ${prepare} && ${activate(node, context, clusterId)} && ${enable}`;
+  return step(`configure:${node.name}`, run(command), {
+    title:
+      `check that the others commit without voter ${id}, and move its formatted directory into place on ${node.name}`,
+    on: q.node(node),
+    effect: q.configures(node, "existing"),
+    ...unlessStarted(node, context),
+  });
 }
 
 const start = (node: HostNode, member: Member, context: Context) => ({
@@ -122,7 +126,7 @@ export const staticPhases = {
     const facts = context.seen.nodes[change.oldNode?.name ?? ""];
     return q.given(
       facts?.reached && !facts.sharesProcess && change.oldNode,
-      (n) => [q.fence(n, layout(context))],
+      (node) => [q.fence(node, layout(context))],
     );
   },
   rejoinVoter: (change: Rejoin, context: Context) => [

@@ -41,16 +41,16 @@ export const moved = (list: string, id: string, { from, to }: Succession): strin
   list.replace(/[^,\s]+/g, (entry) => from.some((old) => entry === `${id}@${old}`) ? `${id}@${to}` : entry);
 
 /** `list` after all moves that the voters' nodes have recorded. */
-const current = (list: string, seen: Observation): string =>
-  voters(seen).reduce((text, m) => {
-    const succession = seen.nodes[m.node ?? ""]?.tookOver;
-    return succession === undefined ? text : moved(text, nodeIdIn(m.id), succession);
+const afterMoves = (list: string, seen: Observation): string =>
+  voters(seen).reduce((text, member) => {
+    const succession = seen.nodes[member.node ?? ""]?.tookOver;
+    return succession === undefined ? text : moved(text, nodeIdIn(member.id), succession);
   }, list);
 
 /** The list for a node that has none: the leader's. */
 export function voterList(seen: Observation): string | undefined {
-  const list = seen.nodes[seen.members.find((m) => m.leader)?.node ?? ""]?.settings?.[VOTERS];
-  return list ? current(list, seen) : undefined;
+  const list = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.settings?.[VOTERS];
+  return list ? afterMoves(list, seen) : undefined;
 }
 
 /** The endpoints that any node has for this node id. */
@@ -64,7 +64,7 @@ export const endpointsOf = (id: string, seen: Observation): readonly string[] =>
 /** The list that this node needs, if its own still names the former host of a voter. */
 export function outdatedList({ settings }: NodeFacts, seen: Observation): Settings {
   const list = settings?.[VOTERS] ?? "";
-  const wanted = current(list, seen);
+  const wanted = afterMoves(list, seen);
   return wanted === list ? {} : { [VOTERS]: wanted };
 }
 
@@ -80,7 +80,9 @@ export function missingList(
   const isStatic = asks.static !== undefined && asks.voters?.code === 1 &&
     !outputOf(asks.disk)?.endsWith(" blank\n");
   const isController = listIn(settings?.["process.roles"]).includes("controller");
-  return !isStatic || !isController || settings?.[VOTERS] || overridesIn(asks).has(VOTERS) ? [] : [{
+  const hasList = Boolean(settings?.[VOTERS]) || overridesIn(asks).has(VOTERS);
+  if (!isStatic || !isController || hasList) return [];
+  return [{
     code: "unit",
     certainty: "proven",
     text:

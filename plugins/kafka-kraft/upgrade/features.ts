@@ -12,7 +12,7 @@ import type { Context } from "../context.ts";
 import { type ControllerDetails, detailsOf } from "../details.ts";
 import { endpoint, nodeIdIn } from "../options.ts";
 import { toolIn, type Tools } from "../tools.ts";
-import { decode, type Reader } from "../wire/reader.ts";
+import { decode, type Reader, withHeaderTags } from "../wire/reader.ts";
 
 /** The level of metadata.version 3.7-IV0. Below it, controllers do not register, and Kafka's tools reject `--bootstrap-controller`. */
 const REGISTERS = 15;
@@ -42,23 +42,31 @@ function levels(reader: Reader) {
   reader.structs(() => reader.bytes(6)); // requests
   reader.int32(); // throttle time
   const tags = reader.tags();
-  const [supported, finalized] = [tags.get(0), tags.get(2)].map((list) =>
-    new Map(list?.structs(() => [list.string(), Math.max(list.int16(), list.int16())])).get(
-      "metadata.version",
-    )
+  return { supported: metadataLevelIn(tags.get(0)), finalized: metadataLevelIn(tags.get(2)) };
+}
+
+/** Each feature has a name and two levels. The two lists of features have the higher level in different places. */
+function metadataLevelIn(features: Reader | undefined): number | undefined {
+  const byName = new Map(
+    features?.structs(() => [features.string(), Math.max(features.int16(), features.int16())]),
   );
-  return { supported, finalized };
+  return byName.get("metadata.version");
 }
 
 /** DescribeClusterResponse v1: the endpoints by node id. */
 function registrations(reader: Reader): Readonly<Record<string, string>> {
-  reader.bytes(6), reader.string(), reader.bytes(1), reader.string(), reader.int32(); // up to the leader's id
+  reader.bytes(6); // throttle time and error
+  reader.string(); // error text
+  reader.bytes(1); // endpoint type
+  reader.string(); // cluster id
+  reader.int32(); // the leader's id
   const entries = reader.structs(() => {
     const entry = [`${reader.int32()}`, endpoint(reader.string(), reader.int32())] as const;
     reader.string(); // rack
     return entry;
   });
-  reader.int32(), reader.tags();
+  reader.int32(); // permissions
+  reader.tags();
   return Object.fromEntries(entries);
 }
 
@@ -74,42 +82,48 @@ export function featuresIn(
   tools: Tools,
 ): Features {
   const [versions = "", cluster] = asks.quorum?.out.split("\n").slice(3) ?? [];
-  // Only this answer has no tags in its header.
-  const { supported = 0, finalized } = decode(`${versions.slice(0, 8)}00${versions.slice(8)}`, levels) ?? {};
+  const { supported = 0, finalized } = decode(withHeaderTags(versions), levels) ?? {};
   if (quorum === undefined || finalized === undefined) return { notices: [] };
+  const featuresVia = finalized >= REGISTERS
+    ? `--bootstrap-controller ${address}`
+    : "--bootstrap-server BROKER:PORT";
+
+  const texts: string[] = [];
+  if (finalized < supported) {
+    const command = `${
+      toolIn(tools, "features")
+    } ${featuresVia} upgrade --feature metadata.version=${supported}`;
+    texts.push(
+      `metadata.version is at level ${finalized}, and the leader supports ${supported}. ` +
+        `When all controllers and brokers run its release, you can run \`${command}\`. That rules out a downgrade`,
+    );
+  }
+
   const inUse = [...quorum.voters.map(({ id }) => id), ...fetchingObservers(quorum)].map(nodeIdIn);
   const registered = decode(cluster, registrations);
   const removed = Object.keys(registered ?? {}).filter((id) => !inUse.includes(id));
-  const at = finalized >= REGISTERS ? `--bootstrap-controller ${address}` : "--bootstrap-server BROKER:PORT";
-  const texts = [
-    ...finalized >= supported ? [] : [
-      `metadata.version is at level ${finalized}, and the leader supports ${supported}. When all controllers and brokers run its ` +
-      `release, you can run \`${
-        toolIn(tools, "features")
-      } ${at} upgrade --feature metadata.version=${supported}\`. That rules out a downgrade`,
-    ],
-    ...removed.map((id) =>
-      `controller ${id} is no voter, but is still registered, which can block a rise of metadata.version. ` +
-      (finalized >= UNREGISTERS
-        ? `Run \`${toolIn(tools, "cluster")} unregister-controller ${at} --id ${id}\``
-        : "Kafka can unregister it only from metadata.version 4.4 on. If it blocks the rise, run an observer with that node.id and the new release once")
-    ),
-  ];
-  return {
-    metadataLevel: finalized,
-    featuresVia: at,
-    registered,
-    notices: texts.map((text): q.Notice => ({ code: "version", certainty: "proven", text })),
-  };
+  for (const id of removed) {
+    const advice = finalized >= UNREGISTERS
+      ? `Run \`${toolIn(tools, "cluster")} unregister-controller ${featuresVia} --id ${id}\``
+      : "Kafka can unregister it only from metadata.version 4.4 on. If it blocks the rise, run an observer with that node.id and the new release once";
+    texts.push(
+      `controller ${id} is no voter, but is still registered, which can block a rise of metadata.version. ${advice}`,
+    );
+  }
+  const notices = texts.map((text): q.Notice => ({ code: "version", certainty: "proven", text }));
+  return { metadataLevel: finalized, featuresVia, registered, notices };
 }
 
 /** It follows the fence, because a running controller registers again. A failure leaves the removal complete, and `status` reports it. */
-export const unregister = (m: q.Member, { seen }: Context) =>
-  q.given(Object.values(seen.nodes).some((f) => (detailsOf(f).metadataLevel ?? 0) >= UNREGISTERS), () => [
-    step("unregister", run(sh`kafka_unregister ${q.derived("leader")} ${nodeIdIn(m.id)} || :`), {
-      title: `try to unregister controller ${nodeIdIn(m.id)}`,
-      on: q.anyVoter({ not: m.id }),
-      effect: q.nothing,
-      idempotent: true,
-    }),
-  ]);
+export const unregister = (member: q.Member, { seen }: Context) =>
+  q.given(
+    Object.values(seen.nodes).some((facts) => (detailsOf(facts).metadataLevel ?? 0) >= UNREGISTERS),
+    () => [
+      step("unregister", run(sh`kafka_unregister ${q.derived("leader")} ${nodeIdIn(member.id)} || :`), {
+        title: `try to unregister controller ${nodeIdIn(member.id)}`,
+        on: q.anyVoter({ not: member.id }),
+        effect: q.nothing,
+        idempotent: true,
+      }),
+    ],
+  );

@@ -5,7 +5,7 @@
  * @module
  */
 import * as q from "quorate";
-import { type HostNode, node, run, sh, step } from "quorate";
+import { type HostNode, run, sh, step } from "quorate";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
@@ -31,7 +31,7 @@ export const upgradeOf = (service: string, options: KafkaKraftOptions, nodes: re
 const programOf = ({ service, options }: Context) => ({ service, program: "kafka", sources: options });
 
 /** The first arguments of the functions in install.sh. */
-const target = (context: Context, version: string): readonly string[] => {
+const installArguments = (context: Context, version: string): readonly string[] => {
   const { unit, home, config } = context.options;
   return [context.service, unit, home, config, version, q.howToInstall(programOf(context), version) ?? ""];
 };
@@ -44,42 +44,45 @@ export function rollback(
   to = "",
 ): Pick<q.Step, "undo"> {
   if (from === undefined || from === to) return {};
-  const command = sh`kafka_roll_back ${target(context, from)} ${q.programId(context.options, to)}`;
+  const command = sh`kafka_roll_back ${installArguments(context, from)} ${q.programId(context.options, to)}`;
   return { undo: { command, if: q.not(q.healthy(node)), effect: q.restarts(node, { elects: true }) } };
 }
 
 /** The service's own steps of an upgrade, without the snapshot. */
-export function controllerUpgrade(f: q.Changes["upgrade" | "downgrade"], context: Context) {
-  const { node: n, from, to } = f;
-  const warning = f.last ? ` (the last controller: Quorate does not go back to ${from} after this)` : "";
+export function controllerUpgrade(change: q.Changes["upgrade" | "downgrade"], context: Context) {
+  const { node, from, to } = change;
+  const warning = change.last ? ` (the last controller: Quorate does not go back to ${from} after this)` : "";
   return {
     program: programOf(context),
     install: (_: string, howFormer: string) => ({
-      title: `install Kafka ${to} on ${n.name}, without a restart`,
-      command: sh`kafka_upgrade ${target(context, to)} ${from} ${howFormer}`,
+      title: `install Kafka ${to} on ${node.name}, without a restart`,
+      command: sh`kafka_upgrade ${installArguments(context, to)} ${from} ${howFormer}`,
       timeoutMs: INSTALL_MS,
     }),
     restart: {
-      ...q.restartStep(n, layout(context), { elects: true }),
-      title: `restart Kafka on ${n.name}: ${from} becomes ${to}${warning}`,
-      ...rollback(n, context, from, to),
+      ...q.restartStep(node, layout(context), { elects: true }),
+      title: `restart Kafka on ${node.name}: ${from} becomes ${to}${warning}`,
+      ...rollback(node, context, from, to),
     },
     end: q.endUpgradeStep(
-      n,
-      sh`kafka_end_upgrade ${target(context, to)}`,
-      `record that Kafka ${to} works on ${n.name}`,
+      node,
+      sh`kafka_end_upgrade ${installArguments(context, to)}`,
+      `record that Kafka ${to} works on ${node.name}`,
     ),
   };
 }
 
-/** After an interruption, the release that a healthy controller runs is installed again. Its next start would run another unwatched. */
-export const endInterruptedUpgrade = (n: HostNode, version: string, context: Context) => [
-  ...q.bringPackages(n, programOf(context), version),
-  ...waitBroker(n, context),
-  step(`works:${n.name}`, run(sh`kafka_end_upgrade ${target(context, version)}`), {
-    title: `end the unfinished upgrade on ${n.name} with Kafka ${version}, which runs there`,
-    on: node(n),
-    effect: q.installs(n, version),
+/**
+ * After an interruption, the release that a healthy controller runs is installed again. Otherwise its next start would change the
+ * release while no run is there to roll it back.
+ */
+export const endInterruptedUpgrade = (node: HostNode, version: string, context: Context) => [
+  ...q.bringPackages(node, programOf(context), version),
+  ...waitBroker(node, context),
+  step(`works:${node.name}`, run(sh`kafka_end_upgrade ${installArguments(context, version)}`), {
+    title: `end the unfinished upgrade on ${node.name} with Kafka ${version}, which runs there`,
+    on: q.node(node),
+    effect: q.installs(node, version),
     idempotent: true,
     timeoutMs: INSTALL_MS,
   }),

@@ -27,32 +27,32 @@ export interface Metadata {
 
 /** MetadataResponse v9. Undefined if a topic has an error, because its partitions would be missing. */
 export const metadataIn = (hex: string | undefined): Metadata | undefined =>
-  decode(hex, (r) => {
-    const ids = (): readonly number[] => r.array(() => r.int32());
-    r.int32(); // throttle time
-    const brokers = r.structs(() => {
-      const broker = { id: r.int32(), address: endpoint(r.string(), r.int32()) };
-      r.string(); // rack
+  decode(hex, (reader) => {
+    const ids = (): readonly number[] => reader.array(() => reader.int32());
+    reader.int32(); // throttle time
+    const brokers = reader.structs(() => {
+      const broker = { id: reader.int32(), address: endpoint(reader.string(), reader.int32()) };
+      reader.string(); // rack
       return broker;
     });
-    const clusterId = r.string();
-    r.int32(); // controller
-    const topics = r.structs(() => {
-      const error = r.int16();
-      const topic = r.string();
-      r.bytes(1); // is internal
-      const partitions = r.structs((): Partition => {
-        r.int16(); // error
-        const index = r.int32();
-        const leader = r.int32();
-        r.int32(); // the leader's epoch
+    const clusterId = reader.string();
+    reader.int32(); // controller
+    const topics = reader.structs(() => {
+      const error = reader.int16();
+      const topic = reader.string();
+      reader.bytes(1); // is internal
+      const partitions = reader.structs((): Partition => {
+        reader.int16(); // error
+        const index = reader.int32();
+        const leader = reader.int32();
+        reader.int32(); // the leader's epoch
         return { topic, index, leader, replicas: ids(), inSync: ids(), offline: ids() };
       });
-      r.int32(); // permissions
+      reader.int32(); // permissions
       return { error, partitions };
     });
-    r.int32(); // permissions
-    r.tags();
+    reader.int32(); // permissions
+    reader.tags();
     return topics.some(({ error }) => error !== 0)
       ? undefined
       : { clusterId, brokers, partitions: topics.flatMap(({ partitions }) => partitions) };
@@ -68,24 +68,24 @@ export interface Minimum {
 
 /** DescribeConfigsResponse v4. */
 export const minimumsIn = (hex: string): readonly Minimum[] | undefined =>
-  decode(hex, (r) => {
-    r.int32(); // throttle time
-    const minimums = r.structs((): Minimum => {
-      const error = r.int16();
-      r.string(); // error text
-      r.bytes(1); // resource type
-      const topic = r.string();
-      const [value = ""] = r.structs(() => {
-        r.string(); // key
-        const value = r.string();
-        r.bytes(3); // is read-only, source, is sensitive
-        r.structs(() => [r.string(), r.string(), r.bytes(1)]); // synonyms
-        r.bytes(1); // type
-        r.string(); // documentation
+  decode(hex, (reader) => {
+    reader.int32(); // throttle time
+    const minimums = reader.structs((): Minimum => {
+      const error = reader.int16();
+      reader.string(); // error text
+      reader.bytes(1); // resource type
+      const topic = reader.string();
+      const [value = ""] = reader.structs(() => {
+        reader.string(); // key
+        const value = reader.string();
+        reader.bytes(3); // is read-only, source, is sensitive
+        reader.structs(() => [reader.string(), reader.string(), reader.bytes(1)]); // synonyms
+        reader.bytes(1); // type
+        reader.string(); // documentation
         return value;
       });
       return { topic, error, value: /^\s*\d+\s*$/.test(value) ? Number(value) : undefined };
     });
-    r.tags();
+    reader.tags();
     return minimums;
   });

@@ -6,17 +6,20 @@
 
 export function decode<T>(hex: string | undefined, body: (reader: Reader) => T): T | undefined {
   if (hex === undefined || hex.length % 2 !== 0 || /[^0-9a-f]/.test(hex)) return undefined;
-  const r = new Reader(Uint8Array.fromHex(hex));
+  const reader = new Reader(Uint8Array.fromHex(hex));
   try {
-    r.int32(); // the correlation id
-    r.tags();
-    const value = body(r);
-    return r.isAtEnd ? value : undefined;
+    reader.int32(); // the correlation id
+    reader.tags();
+    const value = body(reader);
+    return reader.isAtEnd ? value : undefined;
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
 }
+
+/** ApiVersionsResponse is the only answer without tags in its header. This inserts empty ones, so that `decode` can read it. */
+export const withHeaderTags = (hex: string): string => `${hex.slice(0, 8)}00${hex.slice(8)}`;
 
 /** The types of Kafka's flexible message versions. Throws RangeError at the end of the bytes. */
 export class Reader {

@@ -24,7 +24,8 @@ const int16 = int(2);
 const int32 = int(4);
 const int64 = int(8);
 const uuid = int(16);
-const varint = (n: number): string => n < 128 ? int8(n) : int8(n & 127 | 128) + varint(n >> 7);
+const varint = (value: number): string =>
+  value < 128 ? int8(value) : int8(value & 127 | 128) + varint(value >> 7);
 const utf8 = (text: string): string => new TextEncoder().encode(text).toHex();
 export const string = (text: string): string => varint(utf8(text).length / 2 + 1) + utf8(text);
 const array = (...elements: readonly string[]): string => varint(elements.length + 1) + elements.join("");

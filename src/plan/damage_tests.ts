@@ -12,7 +12,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
-import { node } from "../playbook/dsl/where.ts";
+import { node as onNode } from "../playbook/dsl/where.ts";
 import { damageError } from "../model/member_process.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
@@ -29,34 +29,35 @@ export function withDamageTests(
   if (change.case !== "rebuild" || change.requested || steps.some(({ action }) => action.do === "refuse")) {
     return steps;
   }
-  const n = change.node;
-  const tests = testsFor(service, "rebuild", n, seen, damageError(seen.nodes[n.name]) ?? "");
+  const node = change.node;
+  const tests = testsFor(service, "rebuild", node, seen, damageError(seen.nodes[node.name]) ?? "");
   if (tests.length === 0) {
-    const why = `the plugin ${service.plugin} has no test that proves that the data on ${n.name} is damaged`;
+    const why =
+      `the plugin ${service.plugin} has no test that proves that the data on ${node.name} is damaged`;
     return [
-      step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${n.name}\``)),
+      step("refuse", refuse("S12", why, `if it is, run \`quorate rebuild ${service.name} ${node.name}\``)),
     ];
   }
-  const { unit, dataDir } = placedOn(service, n);
-  const words = [service.name, n.name, unit, dataDir];
+  const { unit, dataDir } = placedOn(service, node);
+  const words = [service.name, node.name, unit, dataDir];
   const test = (id: string, title: string, command: Command, timeoutMs: number): Step =>
-    step(`${id}:${n.name}`, run(command), {
+    step(`${id}:${node.name}`, run(command), {
       title,
-      on: node(n),
-      effect: preflightOn(n),
+      on: onNode(node),
+      effect: preflightOn(node),
       idempotent: true,
       timeoutMs,
     });
   const proofs = tests.flatMap(({ data, emptyStart }, index) => [
     test(
       numberedId("test-data", index),
-      `check on a copy that the data on ${n.name} is damaged`,
+      `check on a copy that the data on ${node.name} is damaged`,
       sh`quorate_prove_damage ${words} ${data}`,
       DATA_MS,
     ),
     test(
       numberedId("test-empty-start", index),
-      `check that the service starts on ${n.name} with empty data`,
+      `check that the service starts on ${node.name} with empty data`,
       sh`quorate_prove_empty_start ${words} ${emptyStart}`,
       START_MS,
     ),

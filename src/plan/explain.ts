@@ -1,5 +1,5 @@
 /**
- * What a case's playbook does, on sample facts and this config's own nodes. Nobody is asked.
+ * What a case's playbook does, on sample facts and this config's own nodes. No host is contacted.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { ofTasks, sampleCase } from "./sample.ts";
 import { planChange } from "./steps.ts";
 
-/** Plans one case for one node: the last desired one unless told. */
+/** Plans one case for one node, by default the last one under `members:`. */
 export function explainCase(service: Service, target: Target, kind: Case, nodeName?: string): ServicePlan {
   const sample = { about: "", ...sampleCase(target, kind, nodeName) };
   const { seen } = sample;

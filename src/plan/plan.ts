@@ -4,6 +4,7 @@
  * @module
  */
 import { classify } from "../classify/classify.ts";
+import type { Judge } from "../classify/input.ts";
 import { fulfilsRebuild } from "../classify/rebuild_request.ts";
 import { concerns, withLacking, withMore } from "../classify/missing_needs.ts";
 import { provisionedBy, type Verdict } from "../model/change.ts";
@@ -38,7 +39,8 @@ export function planService(
   const lacking = { ...checked.lacking };
   const provisioned: string[] = [];
   // It is not known what the provision command will install.
-  const isUnknown = (refusal: Refusal): boolean => provisioned.some((node) => concerns(refusal, node));
+  const mayEndWithProvision = (refusal: Refusal): boolean =>
+    provisioned.some((node) => concerns(refusal, node));
   const changes: PlannedChange[] = [];
   const settled = new Settled();
   let votersAtStart = voters(checked.seen).length;
@@ -55,16 +57,19 @@ export function planService(
       verdict = { kind: "refused", refusals: [repetition.refusal] };
       break;
     }
+
     const { planned, after, started } = planChange(service, target, seen, change, changes.length === 0);
     const context = { ...stepContext(target, seen), joinTimeoutMs: 0 };
     const steps = stepsFor(service, target, change, context);
-    const bad = refusedAtOnce(steps) ?? badOrder(steps, context.backup && seen.state === "held");
-    if (bad !== undefined) {
-      verdict = { kind: "refused", refusals: [bad] };
+    const refusal = refusedAtOnce(steps) ?? badOrder(steps, context.backup && seen.state === "held");
+    if (refusal !== undefined) {
+      verdict = { kind: "refused", refusals: [refusal] };
       break;
     }
     const clients = strandedBy({ target, seen, memory, judge: service }, change);
     changes.push({ ...planned, ...clients && { clients } });
+
+    // Predict the state after this change, and ask for the next one as a run would.
     const prepared = provisionedBy(change);
     if (prepared !== undefined) {
       provisioned.push(prepared);
@@ -77,7 +82,7 @@ export function planService(
     restarted ||= change.case === "restart";
     if (next === undefined) break;
     const expected = afterStarts(service, started, change, seen, next);
-    settled.by(change, steps, expected.known);
+    settled.record(change, steps, expected.known);
     seen = change.case === "task" ? afterMarks(expected.seen, change.requested) : expected.seen;
     votersAtStart ||= voters(seen).length;
     verdict = classify({
@@ -86,17 +91,15 @@ export function planService(
       memory,
       request: openRequest,
       tasks: tasksBeside(openRequest, service),
-      judge: withLacking({
-        ...service,
-        forbids: (next, o) => [service.forbids(next, o)].find((r) => r && !isUnknown(r)),
-        drift: (facts, node, m, o) => settled.rest(m, node.name, () => service.drift(facts, node, m, o)),
-      }, lacking),
+      judge: withLacking(judgeOfLaterChanges(service, settled, mayEndWithProvision), lacking),
       wallMs: checked.wallMs,
       token: "<token>",
       removals: { done: removed, votersAtStart },
       mayWait: false,
     });
   }
+
+  // The work on the host follows when its member is in maintenance.
   if (request?.do === "maintain" && request.work !== undefined && verdict.kind === "steady") {
     const { node, work } = request;
     for (const on of target.nodes.filter(({ name }) => name === node)) {
@@ -105,11 +108,12 @@ export function planService(
       );
     }
   }
-  // What a plugin asks of a service that is stopped is not known before it runs: so its objections are none yet.
+
   const found = refusalsOf(verdict);
-  const open = restarted && found.some((r) => r.rule === "S22");
-  const refusals = found.filter((r) => !isUnknown(r));
-  const isOfJoiner = Object.keys(lacking).some((node) => refusals.some((r) => concerns(r, node)));
+  // A plugin's objection may rest on facts that a stopped service cannot report.
+  const areRefusalsPremature = restarted && found.some((refusal) => refusal.rule === "S22");
+  const refusals = found.filter((refusal) => !mayEndWithProvision(refusal));
+  const isOfJoiner = Object.keys(lacking).some((node) => refusals.some((refusal) => concerns(refusal, node)));
   return {
     name: service.name,
     plugin: service.plugin,
@@ -117,9 +121,26 @@ export function planService(
     seen: checked.seen,
     ...checked.assessment && { assessment: checked.assessment },
     changes,
-    refusals: open ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
+    refusals: areRefusalsPremature ? [] : withMore(refusals, isOfJoiner ? Object.values(lacking) : []),
     // Stopped members do not report their versions, nor the addresses in their member list.
     ...(restarted || verdict.kind === "change" || provisioned.length > 0) && { isPartial: true },
+  };
+}
+
+/** The plugin sees facts from before the plan. This leaves out what the planned changes have resolved, or may resolve. */
+function judgeOfLaterChanges(
+  service: Service,
+  settled: Settled,
+  mayEnd: (refusal: Refusal) => boolean,
+): Judge {
+  return {
+    ...service,
+    forbids(change, seen) {
+      const objection = service.forbids(change, seen);
+      return objection && !mayEnd(objection) ? objection : undefined;
+    },
+    drift: (facts, node, member, seen) =>
+      settled.remainingDrift(member, node.name, () => service.drift(facts, node, member, seen)),
   };
 }
 
@@ -131,14 +152,12 @@ const withoutWaits = (memory: Memory, runMs: number): Memory => ({
   ),
 });
 
-/** A playbook whose first step says no. */
+/** The refusal of a playbook whose first step refuses the change. */
 function refusedAtOnce([first]: readonly Step[]): Refusal | undefined {
   return first?.action.do === "refuse" ? refusalOf(first.action) : undefined;
 }
 
-const refusalsOf = (verdict: Verdict): readonly Refusal[] =>
-  verdict.kind === "refused" || verdict.kind === "wait"
-    ? verdict.refusals
-    : verdict.kind === "quorumLost"
-    ? [verdict.refusal]
-    : [];
+function refusalsOf(verdict: Verdict): readonly Refusal[] {
+  if (verdict.kind === "quorumLost") return [verdict.refusal];
+  return verdict.kind === "refused" || verdict.kind === "wait" ? verdict.refusals : [];
+}

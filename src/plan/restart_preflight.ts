@@ -14,7 +14,7 @@ import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
-import { node } from "../playbook/dsl/where.ts";
+import { node as onNode } from "../playbook/dsl/where.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import { testsFor } from "../playbook/contract/node_tests.ts";
 
@@ -26,21 +26,18 @@ export function withRestartPreflights(
   seen: Observation,
 ): readonly Step[] {
   if (policy.skipStartCheck || steps.some(({ action }) => action.do === "refuse")) return steps;
-  // Without its data, the member has nothing to lose.
-  const rebuilt = change.case === "rebuild" && mayServe(seen, change.node.name) &&
-      seen.nodes[change.node.name]?.data.state === "present"
-    ? change.node
-    : undefined;
+  const rebuilt = workingNodeToRebuild(change, seen);
   const isStalled = change.case === "repairCrashed" && change.stalled === true;
-  const stopped = nodes.filter(({ name }) =>
-    name !== rebuilt?.name && steps.some(({ effect }) => stops(effect) && hostOf(effect) === name) &&
-    (isStalled ? seen.nodes[name]?.process === "yes" : mayServe(seen, name))
-  );
+  const isStopped = (name: string): boolean =>
+    steps.some(({ effect }) => stops(effect) && hostOf(effect) === name);
+  const isAtStake = (name: string): boolean =>
+    isStalled ? seen.nodes[name]?.process === "yes" : mayServe(seen, name);
+  const stopped = nodes.filter(({ name }) => name !== rebuilt?.name && isStopped(name) && isAtStake(name));
   const settingsOf = (node: HostNode) =>
     change.case === "repairConfig" && change.node.name === node.name ? change.settings : {};
   return [
     ...rebuilt === undefined ? [] : [rejoinPreflight(service, rebuilt, seen)],
-    ...stopped.map((n) => restartPreflight(placedOn(service, n), n, seen, settingsOf(n))),
+    ...stopped.map((node) => restartPreflight(placedOn(service, node), node, seen, settingsOf(node))),
     ...steps,
   ];
 }
@@ -50,9 +47,17 @@ export function withRestartPreflights(
  * A learner that does not answer has no vote to lose, and may have no data yet.
  */
 function mayServe(seen: Observation, name: string): boolean {
+  if (seen.nodes[name]?.process === "no") return false;
   const { health, role } = memberOn(seen, name) ?? {};
-  return seen.nodes[name]?.process !== "no" &&
-    (health === "healthy" || (health === "unknown" && role !== "learner" && seen.state === "held"));
+  if (health === "healthy") return true;
+  return health === "unknown" && role !== "learner" && seen.state === "held";
+}
+
+/** A member without data has nothing to lose by a rebuild. */
+function workingNodeToRebuild(change: Change, seen: Observation): HostNode | undefined {
+  if (change.case !== "rebuild") return undefined;
+  const { name } = change.node;
+  return mayServe(seen, name) && seen.nodes[name]?.data.state === "present" ? change.node : undefined;
 }
 
 export const stops = (effect: Effect): boolean =>
@@ -60,14 +65,14 @@ export const stops = (effect: Effect): boolean =>
 
 const restartPreflight = (
   service: Service,
-  n: HostNode,
+  node: HostNode,
   seen: Observation,
   settings: Readonly<Record<string, string>>,
 ): Step =>
-  step(`can-return:${n.name}`, run(restartPreflightCommand(service, n, seen, { settings })), {
-    title: `check that the member on ${n.name} could start again`,
-    on: node(n),
-    effect: preflightOn(n),
+  step(`can-return:${node.name}`, run(restartPreflightCommand(service, node, seen, { settings })), {
+    title: `check that the member on ${node.name} could start again`,
+    on: onNode(node),
+    effect: preflightOn(node),
     idempotent: true,
     timeoutMs: 120_000,
   });

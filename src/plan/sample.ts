@@ -1,6 +1,6 @@
 /**
- * Invented observations, to explain a case on a config's own nodes, and for tests. Everybody is healthy unless said
- * otherwise.
+ * Invented observations, to explain a case on a config's own nodes, and for tests. All members are healthy, unless
+ * the case needs a fault.
  *
  * @module
  */
@@ -61,25 +61,25 @@ export const sampleNode = (node: string): NodeFacts => ({
 });
 
 /** The id of the member on the i-th node. */
-const sampleId = (at: number): string => `a${at + 1}00000000000000`;
+const sampleId = (index: number): string => `a${index + 1}00000000000000`;
 
-/** A member that runs on a node, the first one the leader. */
-const sampleMember = (node: HostNode, at: number): Member => ({
-  id: sampleId(at),
+/** A healthy voter. The first one is the leader. */
+const sampleMember = (node: HostNode, index: number): Member => ({
+  id: sampleId(index),
   name: node.name,
   node: node.name,
   role: "voter",
   peerUrls: [`http://${node.address}:2380`],
   clientUrls: [`http://${node.address}:2379`],
-  leader: at === 0,
+  leader: index === 0,
   health: "healthy",
   caughtUp: "no",
   version: undefined,
 });
 
 /** A node whose member runs. */
-const sampleRunning = (node: HostNode, at: number, voters: readonly HostNode[]): NodeFacts => {
-  const identity = { clusterId, memberId: sampleId(at) };
+const sampleRunning = (node: HostNode, index: number, voters: readonly HostNode[]): NodeFacts => {
+  const identity = { clusterId, memberId: sampleId(index) };
   const latch: Latch = { ...identity, ...place, voters: voters.map((v) => v.name) };
   return {
     ...sampleNode(node.name),
@@ -96,8 +96,8 @@ export function sampleCluster(
   members: readonly HostNode[],
 ): Observation {
   const nodes = target.nodes.map((node): NodeFacts => {
-    const at = members.findIndex((m) => m.name === node.name);
-    return at < 0 ? sampleNode(node.name) : sampleRunning(node, at, members);
+    const index = members.findIndex((member) => member.name === node.name);
+    return index < 0 ? sampleNode(node.name) : sampleRunning(node, index, members);
   });
   return recount({
     service: target.service,
@@ -106,7 +106,7 @@ export function sampleCluster(
     clusterId,
     state: "held",
     quorum: { voters: 0, healthy: 0, needed: 0, margin: 0 },
-    nodes: Object.fromEntries(nodes.map((f) => [f.node, f])),
+    nodes: Object.fromEntries(nodes.map((facts) => [facts.node, facts])),
     conflicts: [],
   });
 }
@@ -125,20 +125,20 @@ export function sampleCase(
   nodeName?: string,
 ): { readonly seen: Observation; readonly change: Change } {
   const { desired } = target;
-  const node = target.nodes.find((n) => n.name === nodeName) ?? desired.at(-1);
+  const node = target.nodes.find((node) => node.name === nodeName) ?? desired.at(-1);
   if (node === undefined) {
     throw new RangeError(`Cannot explain ${kind} for ${target.service}: it has no members`);
   }
   const others = desired.filter((n) => n.name !== node.name);
   const all = sampleCluster(target, [...others, node]);
-  const without = sampleCluster(target, others);
+  const withoutNode = sampleCluster(target, others);
   const member = sampleMember(node, others.length);
   const running = sampleRunning(node, others.length, desired);
-  const facts = (f: Partial<NodeFacts>, health: Member["health"] = "unhealthy"): Observation =>
+  const withNodeFacts = (facts: Partial<NodeFacts>, health: Member["health"] = "unhealthy"): Observation =>
     recount({
       ...all,
-      members: all.members.map((m) => m.node === node.name ? { ...m, health } : m),
-      nodes: { ...all.nodes, [node.name]: { ...running, ...f } },
+      members: all.members.map((member) => member.node === node.name ? { ...member, health } : member),
+      nodes: { ...all.nodes, [node.name]: { ...running, ...facts } },
     });
   const empty = { state: "empty", identity: "none", place } as const;
   switch (kind) {
@@ -147,32 +147,33 @@ export function sampleCase(
     case "restart":
       return { seen: { ...all, state: "lost" }, change: { case: kind, nodes: desired } };
     case "add":
-      return { seen: without, change: { case: kind, node } };
+      return { seen: withoutNode, change: { case: kind, node } };
     case "remove":
       return { seen: all, change: { case: kind, member, node } };
     case "replace": {
-      const spare = target.nodes.find((n) => !desired.includes(n)) ?? node;
+      // Without a free node, the chosen node joins in place of another member.
+      const spare = target.nodes.find((node) => !desired.includes(node)) ?? node;
       const old = spare === node ? others[0] ?? node : node;
-      const seen = spare === node ? without : all;
-      const leaving = seen.members.find((m) => m.node === old.name) ?? member;
+      const seen = spare === node ? withoutNode : all;
+      const leaving = seen.members.find((member) => member.node === old.name) ?? member;
       return { seen, change: { case: kind, member: leaving, oldNode: old, node: spare, dead: false } };
     }
     case "retire":
       return {
-        seen: { ...without, nodes: { ...without.nodes, [node.name]: { ...running, process: "no" } } },
+        seen: { ...withoutNode, nodes: { ...withoutNode.nodes, [node.name]: { ...running, process: "no" } } },
         change: { case: kind, node, staleId: member.id },
       };
     case "repairCrashed":
-      return { seen: facts({ process: "no" }), change: { case: kind, member, node } };
+      return { seen: withNodeFacts({ process: "no" }), change: { case: kind, member, node } };
     case "repairWiped":
-      return { seen: facts({ process: "no", data: empty }), change: { case: kind, member, node } };
+      return { seen: withNodeFacts({ process: "no", data: empty }), change: { case: kind, member, node } };
     case "rebuild": {
       const data = { ...running.data, state: "damaged" } as const;
-      return { seen: facts({ process: "no", data }), change: { case: kind, member, node } };
+      return { seen: withNodeFacts({ process: "no", data }), change: { case: kind, member, node } };
     }
     case "repairConfig":
       return {
-        seen: facts({}, "healthy"),
+        seen: withNodeFacts({}, "healthy"),
         change: { case: kind, member, node, settings: { SETTING: "as the config says" }, latchOnly: false },
       };
     case "upgrade":
@@ -180,7 +181,7 @@ export function sampleCase(
       const [from, other] = kind === "upgrade" ? ["an older", "a newer"] : ["a newer", "an older"];
       const to = target.version ?? `${other} version`;
       return {
-        seen: facts({}, "healthy"),
+        seen: withNodeFacts({}, "healthy"),
         change: { case: kind, member, node, from: `${from} version`, to },
       };
     }
@@ -191,17 +192,17 @@ export function sampleCase(
         clusterId,
         memberId: `b${index}`,
       }));
-      const seen = facts({ aside }, "healthy");
+      const seen = withNodeFacts({ aside }, "healthy");
       return { seen, change: { case: kind, node, paths: aside.slice(0, 1).map((a) => a.path) } };
     }
     case "task": {
       const change = { case: kind, task: "<task>", member, node, why: "it is due", disturbs: true };
-      return { seen: facts({}, "healthy"), change };
+      return { seen: withNodeFacts({}, "healthy"), change };
     }
     case "recover":
     case "restore": {
-      const stopped = desired.map((n, i) =>
-        [n.name, { ...sampleRunning(n, i, desired), process: "no" }] as const
+      const stopped = desired.map((node, i) =>
+        [node.name, { ...sampleRunning(node, i, desired), process: "no" }] as const
       );
       const nodes = { ...all.nodes, ...Object.fromEntries(stopped) };
       const memberId = sampleId(Math.max(desired.findIndex((n) => n.name === node.name), 0));
@@ -214,7 +215,7 @@ export function sampleCase(
     }
     case "quorumLost": {
       const { needed } = quorumOf(desired.length, 0);
-      const missing = desired.slice(-needed).map((n) => n.name);
+      const missing = desired.slice(-needed).map((node) => node.name);
       const refusal: Refusal = {
         rule: "S19",
         evidence: `${
@@ -229,53 +230,58 @@ export function sampleCase(
   }
 }
 
-/** A case as it may be found, and in which form. */
+/** One variant of a case. `about` names it in messages, and is empty for the usual one. */
 export interface Sample {
   readonly about: string;
   readonly seen: Observation;
   readonly change: Change;
 }
 
-/** One case in the forms that it is found in on hosts: each with other steps. */
+/** The variants of a case for which a playbook may give different steps. */
 export function samplesOf(target: Target, kind: Case, nodeName?: string): readonly Sample[] {
   const usual = sampleCase(target, kind, nodeName);
   const { seen, change } = usual;
   const subject = "node" in change ? change.node?.name : target.desired.at(-1)?.name;
-  const variant = (about: string, facts: (facts: NodeFacts) => NodeFacts): Sample => {
-    const at = subject === undefined ? undefined : seen.nodes[subject];
-    if (subject === undefined || at === undefined) return { about, seen, change };
-    return { about, change, seen: { ...seen, nodes: { ...seen.nodes, [subject]: facts(at) } } };
+  const variant = (about: string, edit: (facts: NodeFacts) => NodeFacts): Sample => {
+    const facts = seen.nodes[subject ?? ""];
+    if (subject === undefined || facts === undefined) return { about, seen, change };
+    return { about, change, seen: { ...seen, nodes: { ...seen.nodes, [subject]: edit(facts) } } };
   };
-  const as = (about: string, over: Change): Sample => ({ about, seen, change: over });
+  const withChange = (about: string, otherChange: Change): Sample => ({ about, seen, change: otherChange });
   const pristine: NodeFacts["data"] = {
     state: "pristine",
     identity: { clusterId: "cdf818194e3a8c32", memberId: "8e9e05c52164694d" },
     place,
   };
   const fresh: readonly Sample[] = [
-    variant("with a bare host", (f) => ({ ...f, unit: { ...f.unit, load: "not-found" } })),
-    variant("with a package's default setup on the host", (f) => ({ ...f, data: pristine })),
+    variant("with a bare host", (facts) => ({ ...facts, unit: { ...facts.unit, load: "not-found" } })),
+    variant("with a package's default setup on the host", (facts) => ({ ...facts, data: pristine })),
   ];
   const first = { about: "", ...usual };
   switch (change.case) {
     case "bootstrap": {
-      const intent = { token: change.token, members: change.nodes.map((n) => n.name) };
-      return [first, ...fresh, variant("resumed", (f) => ({ ...f, started: place, intent }))];
+      const intent = { token: change.token, members: change.nodes.map((node) => node.name) };
+      return [first, ...fresh, variant("resumed", (facts) => ({ ...facts, started: place, intent }))];
     }
     case "add":
       return [first, ...fresh];
     case "remove":
-      return [first, as("without its host", { case: "remove", member: change.member })];
+      return [first, withChange("without its host", { case: "remove", member: change.member })];
     case "replace": {
       const dead = { ...change, dead: true };
       const { oldNode: _, ...hostless } = dead;
-      return [first, as("of a dead one", dead), as("of one without a host", hostless), ...fresh];
+      return [
+        first,
+        withChange("of a dead one", dead),
+        withChange("of one without a host", hostless),
+        ...fresh,
+      ];
     }
     case "repairConfig":
       return [
         first,
-        as("of the peer URL", { ...change, peerUrl: "http://192.0.2.1:2380" }),
-        as("of the latch alone", { ...change, settings: {}, latchOnly: true }),
+        withChange("of the peer URL", { ...change, peerUrl: "http://192.0.2.1:2380" }),
+        withChange("of the latch alone", { ...change, settings: {}, latchOnly: true }),
       ];
     case "upgrade":
     case "downgrade": {
@@ -284,23 +290,27 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
       return [first, { about: "of the last member", change, seen: { ...seen, members } }];
     }
     case "recover":
-      return [first, as("gone on with", { ...change, decided: true })];
+      return [first, withChange("gone on with", { ...change, decided: true })];
     case "restore": {
       const { memberId: _, ...rest } = change;
-      return [first, as("on a host without data", rest)];
+      return [first, withChange("on a host without data", rest)];
     }
     case "repairWiped":
       return [
         first,
-        variant("of a member that was started on an empty disk", (f) => ({
-          ...f,
-          data: { state: "blank", identity: typeof f.latch === "string" ? "unknown" : f.latch, place },
+        variant("of a member that was started on an empty disk", (facts) => ({
+          ...facts,
+          data: {
+            state: "blank",
+            identity: typeof facts.latch === "string" ? "unknown" : facts.latch,
+            place,
+          },
         })),
       ];
     case "rebuild":
-      return [first, variant("of one without a latch", (f) => ({ ...f, latch: "none" }))];
+      return [first, variant("of one without a latch", (facts) => ({ ...facts, latch: "none" }))];
     case "repairCrashed":
-      return [first, variant("of a fenced one", (f) => ({ ...f, fenced: "yes" }))];
+      return [first, variant("of a fenced one", (facts) => ({ ...facts, fenced: "yes" }))];
     default:
       return [first];
   }

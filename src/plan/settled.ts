@@ -16,41 +16,41 @@ export class Settled {
   /** What was written, by node. */
   readonly #written = new Map<string, Settings>();
   readonly #peerUrls = new Map<string, string>();
-  /** Nodes that were configured from the beginning. */
+  /** Nodes on which a repair has written all settings. */
   readonly #rewritten = new Set<string>();
   /** Nodes whose settings the plugin has forecast. */
-  readonly #known = new Set<string>();
+  readonly #forecast = new Set<string>();
 
-  /** Takes down what a change writes by these steps, and the nodes whose settings were forecast after it. */
-  by(change: Change, steps: readonly Pick<Step, "effect">[], known: readonly string[]): void {
-    // Its host had lost all settings.
-    const again = change.case === "repairCrashed" &&
+  /** Records what a change writes. `known`: the nodes whose settings the plugin has forecast after it. */
+  record(change: Change, steps: readonly Pick<Step, "effect">[], known: readonly string[]): void {
+    const restoresLostSettings = change.case === "repairCrashed" &&
       steps.some(({ effect }) => effect.does === "configures" && effect.join === "formed");
-    if (change.case === "repairWiped" || again) {
+    if (change.case === "repairWiped" || restoresLostSettings) {
       this.#rewritten.add(change.node.name);
-      this.#known.delete(change.node.name);
+      this.#forecast.delete(change.node.name);
     }
-    for (const node of known) this.#known.add(node);
+    for (const node of known) this.#forecast.add(node);
     if (change.case !== "repairConfig") return;
     const { node, settings, peerUrl } = change;
     this.#written.set(node.name, { ...this.#written.get(node.name), ...settings });
     if (peerUrl !== undefined) this.#peerUrls.set(node.name, peerUrl);
   }
 
-  /** What of a difference is left. A value other than the one that was written is a new difference. */
-  rest(member: Member, node: string, driftOf: () => Drift): Drift {
+  /** The drift that the recorded changes leave. A value other than the one that was written is a new difference. */
+  remainingDrift(member: Member, node: string, driftOf: () => Drift): Drift {
     const isNew = isFuture(member) || this.#rewritten.has(node);
-    if (isNew && !this.#known.has(node)) return { settings: {} };
+    if (isNew && !this.#forecast.has(node)) return { settings: {} };
     const { settings, peerUrl, firstStart, ...drift } = driftOf();
     const written = this.#written.get(node) ?? {};
-    const left = (wanted: Settings): Settings =>
+    const unwritten = (wanted: Settings): Settings =>
       Object.fromEntries(Object.entries(wanted).filter(([key, value]) => written[key] !== value));
-    const known = member.peerUrls.length > 0 && this.#peerUrls.get(node) !== peerUrl;
+    const needsPeerUrl = peerUrl !== undefined && member.peerUrls.length > 0 &&
+      this.#peerUrls.get(node) !== peerUrl;
     return {
       ...drift,
-      settings: left(settings),
-      ...(peerUrl === undefined || !known ? {} : { peerUrl }),
-      ...(firstStart === undefined || isNew ? {} : { firstStart: left(firstStart) }),
+      settings: unwritten(settings),
+      ...needsPeerUrl && { peerUrl },
+      ...(firstStart === undefined || isNew ? {} : { firstStart: unwritten(firstStart) }),
     };
   }
 }

@@ -21,22 +21,23 @@ export function outcome(
   desired: readonly HostNode[],
 ): Observation {
   const { action, effect } = step;
-  if (action.do === "wait") return hoped(action.until, seen);
-  if (effect.does !== "movesLeaderFrom") return elected(project(seen, effect), seen, effect);
+  if (action.do === "wait") return afterWait(action.until, seen);
+  if (effect.does !== "movesLeaderFrom") return afterElection(project(seen, effect), seen, effect);
   const heir = service.derived("heir", seen, desired);
   return heir === undefined ? project(seen, effect) : ledBy(seen, heir);
 }
 
-function hoped(probe: Probe, seen: Observation): Observation {
+/** A plan assumes that each wait succeeds. */
+function afterWait(probe: Probe, seen: Observation): Observation {
   switch (probe.ask) {
     case "settled": {
-      const well = probe.well.flatMap((s) => "node" in s ? [s.node] : []);
-      return assumeHealthy(expectFormed(seen, well), well);
+      const healthy = probe.well.flatMap((subject) => "node" in subject ? [subject.node] : []);
+      return assumeHealthy(expectFormed(seen, healthy), healthy);
     }
     case "quorum":
       return assumeHealthy(
         expectFormed(seen, []),
-        Object.keys(seen.nodes).filter((n) => seen.nodes[n]?.process === "yes"),
+        Object.keys(seen.nodes).filter((node) => seen.nodes[node]?.process === "yes"),
       );
     case "fact":
       return "node" in probe.of && (probe.fact === "healthy" || probe.fact === "caughtUp")
@@ -44,40 +45,37 @@ function hoped(probe: Probe, seen: Observation): Observation {
         : seen;
     case "all":
     case "any":
-      return probe.probes.reduce((s, p) => hoped(p, s), seen);
+      return probe.probes.reduce((state, part) => afterWait(part, state), seen);
     default:
       return seen;
   }
 }
 
-/** A service that elects by itself has another leader once the former one was restarted, or is no member any more. */
-function elected(after: Observation, before: Observation, effect: Effect): Observation {
+/** Without a transfer of leadership, the restart or removal of the leader causes an election. */
+function afterElection(after: Observation, before: Observation, effect: Effect): Observation {
   if (!("elects" in effect) || effect.elects !== true) return after;
-  const leader = before.members.find((m) => m.leader);
+  const leader = before.members.find((member) => member.leader);
   const touched = effect.does === "removes" ? effect.member : memberOn(before, effect.node)?.id;
   if (leader === undefined || leader.id !== touched) return after;
-  const next = firstInElection(after.members.filter((m) => m.id !== leader.id));
+  const next = firstInElection(after.members.filter((member) => member.id !== leader.id));
   return next === undefined ? after : ledBy(after, next.id);
 }
 
-/** ZooKeeper elects the server with the highest id of those that have all writes. A member of the future gets the highest. */
+/** ZooKeeper elects the server with the highest id of those that have all writes. A member that the plan adds gets the highest. */
 const firstInElection = (members: readonly Member[]): Member | undefined =>
-  members.filter((m) => m.role === "voter" && m.health === "healthy")
+  members.filter((member) => member.role === "voter" && member.health === "healthy")
     .toSorted((a, b) => Number(isFuture(a)) - Number(isFuture(b)) || byId(a, b)).at(-1);
 /** Ids are numbers without leading zeros, decimal or hexadecimal. */
 const byId = ({ id: a }: Member, { id: b }: Member): number => a.length - b.length || (a < b ? -1 : 1);
 
 const ledBy = (seen: Observation, id: string): Observation => ({
   ...seen,
-  members: seen.members.map((m) => ({ ...m, leader: m.id === id })),
+  members: seen.members.map((member) => ({ ...member, leader: member.id === id })),
 });
 
-/**
- * A stopped cluster that runs again. Who its members are tells the member list that was seen, or else the latches, where
- * all of them say the same; undefined where neither does.
- */
+/** The state of a stopped cluster after its start. Undefined if neither a member list nor agreeing latches name its members. */
 export function runsAgain(seen: Observation): Observation | undefined {
-  const again = seen.members.length > 0 ? seen : latched(seen);
+  const again = seen.members.length > 0 ? seen : withMembersFromLatches(seen);
   const next = firstInElection(again.members);
   return next === undefined ? undefined : ledBy(recount(again), next.id);
 }
@@ -85,20 +83,21 @@ export function runsAgain(seen: Observation): Observation | undefined {
 /** The quorum after a restart. If neither a member list nor the latches name the voters, they are the members of the config. */
 export function quorumAfterRestart(seen: Observation, desired: readonly HostNode[]): Quorum {
   if (seen.members.length > 0) return seen.quorum;
-  const running = desired.filter((n) =>
-    seen.nodes[n.name]?.process === "yes" && cannotRun(seen, n) === undefined
+  const running = desired.filter((node) =>
+    seen.nodes[node.name]?.process === "yes" && cannotRun(seen, node) === undefined
   );
   return runsAgain(seen)?.quorum ?? quorumOf(desired.length, running.length);
 }
 
-function latched(seen: Observation): Observation {
+/** Takes the members from the latches, if each latch names the same cluster, and exactly the latched nodes as its voters. */
+function withMembersFromLatches(seen: Observation): Observation {
   const { nodes } = seen;
   const former = formerClusters(nodes);
   const found = Object.values(nodes).flatMap(({ node, latch, process }) =>
     typeof latch === "string" || former.has(latch.clusterId) ? [] : [{ node, latch, process }]
   );
   const textOf = ({ clusterId, voters }: Latch): string => `${clusterId} ${[...voters].sort().join()}`;
-  const names = found.map((f) => f.node).sort().join();
+  const names = found.map((facts) => facts.node).sort().join();
   const clusterId = found[0]?.latch.clusterId;
   if (!found.every(({ latch }) => textOf(latch) === `${clusterId} ${names}`)) return seen;
   const members = found.map(({ node, latch, process }): Member => ({
@@ -106,7 +105,7 @@ function latched(seen: Observation): Observation {
     name: node,
     node,
     role: "voter",
-    // No latch tells them, so nothing can differ in them.
+    // The URLs are unknown. Empty lists keep the plan from correcting them.
     peerUrls: [],
     clientUrls: [],
     leader: false,

@@ -8,20 +8,17 @@ import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import { type Observation, stepContext, type Target } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
-import { preambleFor } from "../node/shell.ts";
-import { placedAt } from "../playbook/contract/placement.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import type { Command, Late } from "../playbook/dsl/command.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { evaluate } from "../playbook/dsl/evaluate.ts";
-import { lateValue, resolveWhere } from "../playbook/dsl/late_values.ts";
+import { resolveWhere } from "../playbook/dsl/late_values.ts";
 import { type Probe, probeText } from "../playbook/dsl/probe.ts";
-import { quote, renderCommand } from "../playbook/dsl/render.ts";
-import { type Acting, type Step, titleOf, transferText, withInputText } from "../playbook/dsl/step.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import { type Step, titleOf, transferText } from "../playbook/dsl/step.ts";
 import { whereText } from "../playbook/dsl/where.ts";
-import { isFuture } from "../playbook/projection.ts";
 import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
+import { commandText, inputText, inSubshell, retryLoop, runbookText } from "./command_text.ts";
 import { afterMarks } from "./forecast.ts";
 import { loadSteps } from "./load_steps.ts";
 import { ownerWarnings } from "./other_owner.ts";
@@ -84,7 +81,15 @@ const isDone = (step: Step, seen: Observation): boolean =>
   (step.unless !== undefined && evaluate(step.unless, seen) === "yes") ||
   (step.onlyIf !== undefined && evaluate(step.onlyIf, seen) === "no");
 
-/** A step without its effect on later ones. */
+/** What keeps a command from doing its work twice. */
+function guardOf({ unless, onlyIf, effect, idempotent }: Step): Pick<PlannedStep, "guard"> {
+  if (unless !== undefined) return { guard: `unless ${probeText(unless)}` };
+  if (onlyIf !== undefined) return { guard: `only if ${probeText(onlyIf)}` };
+  if (effect.does === "maintains") return { guard: "sent once" };
+  return idempotent ? { guard: "idempotent" } : {};
+}
+
+/** Describes one step, as it would run in this state. */
 export function planStep(
   step: Step,
   seen: Observation,
@@ -92,15 +97,6 @@ export function planStep(
   target: Target,
 ): Omit<PlannedStep, "skip"> {
   const on = resolveWhere(step.on, seen) ?? whereText(step.on);
-  const guard = step.unless !== undefined
-    ? `unless ${probeText(step.unless)}`
-    : step.onlyIf !== undefined
-    ? `only if ${probeText(step.onlyIf)}`
-    : step.effect.does === "maintains"
-    ? "sent once"
-    : step.idempotent
-    ? "idempotent"
-    : undefined;
   const common = { id: step.id, title: titleOf(step), on: step.on.on === "management" ? "management" : on };
   const { action } = step;
   switch (action.do) {
@@ -111,7 +107,7 @@ export function planStep(
         command: commandText(action, seen, service, target),
         runbook: inputText(action, seen, service, target) +
           runbookText(step, action.command, seen, service, target),
-        ...(guard === undefined ? {} : { guard }),
+        ...guardOf(step),
       };
     case "fetch":
       return {
@@ -122,7 +118,7 @@ export function planStep(
           `# copy ${action.from} from here to a safe place, and compare its hash there with:\nsha256sum ${
             quote(action.from)
           }`,
-        ...(guard === undefined ? {} : { guard }),
+        ...guardOf(step),
       };
     case "put":
       return {
@@ -131,19 +127,19 @@ export function planStep(
         command: transferText(action),
         runbook: `# copy ${action.from} of the management node to ${action.to}, and compare its hash:\n` +
           `[ "$(sha256sum <${quote(action.to)} | cut -c 1-64)" = ${action.sha256} ]`,
-        ...(guard === undefined ? {} : { guard }),
+        ...guardOf(step),
       };
     case "wait": {
-      const asked = service.probeShell(action.until, seen, target.desired);
+      const test = service.probeShell(action.until, seen, target.desired);
       // The service's own tools and credentials are on its nodes.
       const runbookOn = nodeIn(action.until) ?? seen.members[0]?.node ?? target.desired[0]?.name;
       return {
         ...common,
         effect: "waits",
         guard: `until ${probeText(action.until)}`,
-        ...(asked === undefined || runbookOn === undefined
+        ...(test === undefined || runbookOn === undefined
           ? {}
-          : { runbook: alone(bounded(asked, step.timeoutMs, 1_000)), runbookOn }),
+          : { runbook: inSubshell(retryLoop(test, step.timeoutMs, 1_000)), runbookOn }),
       };
     }
     case "must":
@@ -153,98 +149,17 @@ export function planStep(
   }
 }
 
-type Running = Extract<Acting, { readonly do: "run" }>;
-
-const commandText = ({ command, input }: Running, seen: Observation, service: Service, target: Target) => {
-  const text = exactText(command, seen, service, target);
-  return input === undefined ? text : withInputText(
-    text,
-    exactText(input.of, seen, service, target),
-    resolveWhere(input.on, seen) ?? whereText(input.on),
-  );
-};
-
-/** For a person: what to run elsewhere first, as a comment. */
-function inputText({ input }: Running, seen: Observation, service: Service, target: Target): string {
-  if (input === undefined) return "";
-  const on = resolveWhere(input.on, seen) ?? whereText(input.on);
-  const text = exactText(input.of, seen, service, target);
-  const lines = `${preambleFor(text, placedAt(service, target.nodes, on))}${text}`.trim().split("\n");
-  return [
-    `this step reads the output of the following command, which runs on ${on}. The output may be a secret, so do not save it`,
-    ...lines.map((line) => `  ${line}`),
-  ].map((line) => `# ${line}\n`).join("");
-}
-
-/** What runs; a value that does not exist yet stands by its name. */
-function exactText(command: Command, seen: Observation, service: Service, target: Target): string {
-  return renderCommand(command, (late) => {
-    const value = knownValue(late, seen, service, target);
-    return value === undefined ? `<${lateName(late)}>` : quote(value);
-  });
-}
-/** A late value that exists already; that of a member that does not stands for itself as `<id of n4>`. */
-function knownValue(late: Late, seen: Observation, service: Service, target: Target): string | undefined {
-  const value = isOpen(late, seen) ? undefined : lateValue(late, seen, service, target.desired);
-  return value?.startsWith("<") ? undefined : value;
-}
-/** What is derived while a member has no id yet would be a guess. */
-const isOpen = (late: Late, seen: Observation): boolean => {
-  if (late.late === "memberId") {
-    const { of } = late;
-    return "node" in of && seen.members.some((m) => m.node === of.node && isFuture(m));
-  }
-  return (late.key === "initialCluster" && seen.members.some(isFuture)) ||
-    // There may be another one before the step.
-    late.key === "election" ||
-    (late.key === "clusterId" && seen.clusterId?.startsWith("<") === true) ||
-    // ZooKeeper counts the changes of its list, and what was seen of that is from before those of this plan.
-    (late.key === "version" && Object.values(seen.nodes).some(({ view }) => !listsAll(view?.members, seen)));
-};
-const listsAll = (members: readonly { readonly id: string }[] = [], seen: Observation): boolean =>
-  members.every((m) => seen.members.some((now) => now.id === m.id));
-const lateName = (late: Late): string =>
-  late.late === "derived" ? late.key : `id of ${"node" in late.of ? late.of.node : late.of.member}`;
-
-function runbookText(
-  step: Step,
-  command: Command,
-  seen: Observation,
-  service: Service,
-  target: Target,
-): string {
-  if (command.judged !== undefined) {
-    // No shell can run the judge. The step fails unless the operator confirms, so that a script cannot skip the check.
-    const question = `Check this yourself: ${command.judged.byHand}\nType yes if it holds: `;
-    return `printf %s ${quote(question)} >&2 && read -r answer </dev/tty && [ "$answer" = yes ]`;
-  }
-  const text = renderCommand(command, (late) => {
-    const value = knownValue(late, seen, service, target);
-    return value === undefined ? `"$(${service.lateShell(late, seen, target.desired)})"` : quote(value);
-  });
-  const body = alone(step.retry === undefined ? text : bounded(text, step.retry.forMs, step.retry.everyMs));
-  const on = resolveWhere(step.on, seen);
-  const functions = preambleFor(body, placedAt(service, target.nodes, on ?? ""));
-  return functions === "" ? body : `${functions}\n${body}`;
-}
 /** The first node that a probe asks about. */
 function nodeIn(probe: Probe): string | undefined {
   switch (probe.ask) {
     case "fact":
       return "node" in probe.of ? probe.of.node : undefined;
     case "settled":
-      return probe.well.flatMap((s) => "node" in s ? [s.node] : [])[0];
+      return probe.well.flatMap((subject) => "node" in subject ? [subject.node] : [])[0];
     case "all":
     case "any":
-      return probe.probes.map(nodeIn).find((n) => n !== undefined);
+      return probe.probes.map(nodeIn).find((node) => node !== undefined);
     default:
       return undefined;
   }
 }
-/** What may leave its shell gets one of its own: the person who typed it stays. */
-const alone = (command: string): string => /\bexit\b/.test(command) ? `(\n${command}\n)` : command;
-/** Again and again, for a while. */
-const bounded = (command: string, forMs: number, everyMs: number): string =>
-  `tries=0\nuntil ${command}; do\n  tries=$((tries + 1))\n  [ $tries -lt ${
-    Math.ceil(forMs / Math.max(everyMs, 1000))
-  } ] || exit 1\n  sleep ${Math.max(1, Math.round(everyMs / 1000))}\ndone`;

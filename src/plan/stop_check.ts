@@ -1,5 +1,5 @@
 /**
- * The steps that ask the plugin whether the other work of a process allows its stop.
+ * The steps that ask the plugin whether a process may stop although it does other work, as a Kafka broker does.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
-import { node } from "../playbook/dsl/where.ts";
+import { node as onNode } from "../playbook/dsl/where.ts";
 import { stops } from "./restart_preflight.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
@@ -23,13 +23,13 @@ export function withStopChecks(
 ): readonly Step[] {
   if (steps.some(({ action }) => action.do === "refuse")) return steps;
   const check = (id: string, name: string): readonly Step[] => {
-    const n = nodes.find((one) => one.name === name);
-    if (n === undefined || seen.nodes[name]?.process === "no") return [];
-    return testsFor(service, "stop", n, seen).map((command, index) =>
+    const node = nodes.find((host) => host.name === name);
+    if (node === undefined || seen.nodes[name]?.process === "no") return [];
+    return testsFor(service, "stop", node, seen).map((command, index) =>
       step(`${numberedId(id, index)}:${name}`, run(command), {
         title: `check that the other work on ${name} allows a stop`,
-        on: node(n),
-        effect: preflightOn(n),
+        on: onNode(node),
+        effect: preflightOn(node),
         idempotent: true,
         retry: { forMs: policy.joinTimeoutMs, everyMs: 2_000, when: "waiting: " },
         timeoutMs: 180_000,
@@ -37,19 +37,19 @@ export function withStopChecks(
     );
   };
   const stopped = steps.map(({ effect }) => stops(effect) ? hostOf(effect) : undefined);
-  const all = new Set([...stopped, handedOver(change, seen)].filter((name) => name !== undefined));
+  const all = new Set([...stopped, maintainedWithoutStop(change, seen)].filter((name) => name !== undefined));
   return [
     ...[...all].flatMap((name) => check("may-stop", name)),
-    ...steps.flatMap((one, at) => {
-      const name = stopped[at];
-      const isLater = name !== undefined && at > 0 && stopped.indexOf(name) === at;
-      return isLater ? [...check("may-stop-now", name), one] : [one];
+    ...steps.flatMap((ownStep, index) => {
+      const name = stopped[index];
+      const isLater = name !== undefined && index > 0 && stopped.indexOf(name) === index;
+      return isLater ? [...check("may-stop-now", name), ownStep] : [ownStep];
     }),
   ];
 }
 
 /** The node whose maintenance begins without a stop, because it has no member. A reboot then ends its process. */
-function handedOver(change: Change, seen: Observation): string | undefined {
+function maintainedWithoutStop(change: Change, seen: Observation): string | undefined {
   if (change.case !== "task" || change.requested?.do !== "mark") return undefined;
   const { name } = change.node;
   return change.requested.entries[name]?.hold && !seen.nodes[name]?.hold ? name : undefined;

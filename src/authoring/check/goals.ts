@@ -12,7 +12,7 @@ import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 import type { Probe } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { assumeHealthy, project } from "../../playbook/projection.ts";
-import { contextOf } from "../load/validate_with_samples.ts";
+import { contextOf } from "../load/samples.ts";
 import type { Finding, Subject, Variant } from "./finding.ts";
 
 export const isRefused = ({ steps }: Variant): boolean => steps.some(({ action }) => action.do === "refuse");

@@ -11,7 +11,8 @@ import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { recordedTemplates } from "../load/call_sites.ts";
 import type { Modules } from "../load/modules.ts";
 import { literal, spotOf, stackSpot, textOfError } from "../load/source_positions.ts";
-import { spotOfRow, variantsOf } from "../load/validate_with_samples.ts";
+import { variantsOf } from "../load/samples.ts";
+import { spotOfRow } from "../load/validate_with_samples.ts";
 import type { Finding, Subject } from "./finding.ts";
 import { goalFindings, isRefused, sampleSteps } from "./goals.ts";
 import { quotingFindings } from "./quoted_values.ts";
@@ -87,6 +88,7 @@ export async function checkWithoutHosts(
   };
 }
 
+/** Finds whole words. Of several lines, the last one is marked, and their indentation may differ. */
 function spotOfText(text: string, sought: string): ReturnType<typeof spotOf> {
   const lines = sought.split("\n").map(literal);
   const before = lines.slice(0, -1).map((line) => `${line}\\s+`).join("");

@@ -3,19 +3,19 @@
  *
  * Compared, for every node that can be reached:
  * - the unit: loaded or not, enabled or not, on (active, or on the way there) or off; whether a process is alive;
- * - the data: present, empty or pristine, where it lies, and whose it is where the prediction names that;
+ * - the data: present, empty or pristine, where it is stored, and whose it is where the prediction names that;
  * - the marks: latch with its voters, intent, started, fenced;
  * - the version of the installed program, where another one was installed;
  *
  * and, while a quorum is held, for every member (by its node): that it is recorded, its role, its peer URLs, that it is
- * healthy where that is predicted, and after a hand-over that the one who led does not.
+ * healthy where that is predicted, and that it no longer leads after a transfer of leadership.
  *
- * By nature not predictable, and not compared: ids that the service draws, terms, indexes, times, versions, pids and
- * counters; who leads, which every election may change; the process of a member that was removed, which ends itself when it hears of it;
- * the URLs of a member that is only now registered; what a service says of itself while it
- * starts; that a member which is predicted to be down is not (the rules count a
- * new voter as down until it is seen to serve, S6); settings, which an effect does not name; and members while no
- * quorum is held, whose list is evidence only.
+ * Not compared, because no effect predicts them:
+ * - new ids and URLs, terms, indexes, times, versions, pids, counters and settings;
+ * - the leader, which any election may change;
+ * - the process of a removed member, which may exit when it learns of its removal;
+ * - the health of a member that is predicted to be down: a new voter counts as down until it is seen to serve (S6);
+ * - the member list while no quorum is held.
  *
  * @module
  */
@@ -34,28 +34,45 @@ export interface Difference {
   readonly observed: unknown;
 }
 
-/** All differences; `effect`: what was done, where it says that something of the above cannot be told. */
+/** All differences. `effect` is that of the step in between, and decides which facts can be predicted. */
 export function differences(
   predicted: Observation,
   observed: Observation,
   effect?: Effect,
 ): readonly Difference[] {
+  return [...nodeDifferences(predicted, observed, effect), ...memberDifferences(predicted, observed, effect)];
+}
+
+function nodeDifferences(
+  predicted: Observation,
+  observed: Observation,
+  effect?: Effect,
+): readonly Difference[] {
   const leaving = effect?.does === "removes"
-    ? Object.values(observed.nodes).find((f) => idOf(f) === effect.member)?.node
+    ? Object.values(observed.nodes).find((facts) => idOf(facts) === effect.member)?.node
     : undefined;
-  const nodes = Object.values(predicted.nodes).flatMap((p): readonly Difference[] => {
-    const o = observed.nodes[p.node];
-    if (o === undefined || !o.reached || !p.reached) return [];
-    const installs = effect?.does === "configures" && effect.node === p.node && effect.program !== undefined;
-    return [
-      ...compare("node", p.node, nodeFields(p, p.node === leaving), nodeFields(o, p.node === leaving)),
-      ...(installs ? compare("node", p.node, { installed: p.installed }, { installed: o.installed }) : []),
-    ];
+  return Object.values(predicted.nodes).flatMap((expected) => {
+    const { node } = expected;
+    const actual = observed.nodes[node];
+    if (!actual?.reached || !expected.reached) return [];
+    const installs = effect?.does === "configures" && effect.node === node && effect.program !== undefined;
+    const fieldsOf = (facts: NodeFacts): Fields => ({
+      ...nodeFields(facts, node === leaving),
+      ...installs && { installed: facts.installed },
+    });
+    return compare("node", node, fieldsOf(expected), fieldsOf(actual));
   });
-  // Who the members of a stopped cluster are is not known before it runs.
-  if (predicted.state !== "held" || predicted.members.length === 0) return nodes;
+}
+
+function memberDifferences(
+  predicted: Observation,
+  observed: Observation,
+  effect?: Effect,
+): readonly Difference[] {
+  // The members of a stopped cluster are unknown until it runs.
+  if (predicted.state !== "held" || predicted.members.length === 0) return [];
   if (observed.state !== "held") {
-    return [...nodes, {
+    return [{
       field: "state",
       about: "cluster",
       name: "",
@@ -64,14 +81,19 @@ export function differences(
       observed: observed.state,
     }];
   }
-  const nameOf = (member: Member) => member.node ?? member.id;
+  const nameOf = (member: Member): string => member.node ?? member.id;
   const names = new Set([...predicted.members, ...observed.members].map(nameOf));
-  const members = [...names].flatMap((name): readonly Difference[] => {
-    const [p, o] = [predicted, observed].map((seen) => seen.members.find((m) => nameOf(m) === name));
-    const led = effect?.does === "movesLeaderFrom" && p?.id === effect.member;
-    return compare("member", name, memberFields(p, p, led), memberFields(o, p, led));
+  return [...names].flatMap((name) => {
+    const expected = predicted.members.find((member) => nameOf(member) === name);
+    const actual = observed.members.find((member) => nameOf(member) === name);
+    const wasLeader = effect?.does === "movesLeaderFrom" && expected?.id === effect.member;
+    return compare(
+      "member",
+      name,
+      memberFields(expected, expected, wasLeader),
+      memberFields(actual, expected, wasLeader),
+    );
   });
-  return [...nodes, ...members];
 }
 
 const idOf = (facts: NodeFacts): string | undefined =>
@@ -88,13 +110,17 @@ function compare(
   predicted: Fields,
   observed: Fields,
 ): readonly Difference[] {
-  const of = about === "node" ? name : `member ${name}`;
-  return Object.keys({ ...predicted, ...observed }).flatMap((key) => {
-    const [p, o] = [predicted[key], observed[key]];
-    return isOpen(p) || p === o
-      ? []
-      : [{ field: `${of}.${key}`, about, name, fact: key, predicted: p, observed: o }];
-  });
+  const subject = about === "node" ? name : `member ${name}`;
+  return Object.keys({ ...predicted, ...observed })
+    .filter((fact) => !isOpen(predicted[fact]) && predicted[fact] !== observed[fact])
+    .map((fact) => ({
+      field: `${subject}.${fact}`,
+      about,
+      name,
+      fact,
+      predicted: predicted[fact],
+      observed: observed[fact],
+    }));
 }
 
 function nodeFields(facts: NodeFacts, leaving: boolean): Fields {
@@ -118,14 +144,14 @@ function nodeFields(facts: NodeFacts, leaving: boolean): Fields {
   };
 }
 
-/** `predicted`: how much of a member can be told; `led`: it has just handed over. */
-function memberFields(m: Member | undefined, predicted: Member | undefined, led: boolean): Fields {
-  if (m === undefined) return { recorded: "no" };
+/** The fields of a member for which `predicted` has a value. */
+function memberFields(member: Member | undefined, predicted: Member | undefined, wasLeader: boolean): Fields {
+  if (member === undefined) return { recorded: "no" };
   return {
     recorded: "yes",
-    role: m.role,
-    ...(predicted?.peerUrls.length ? { peerUrls: m.peerUrls.toSorted().join() } : {}),
-    ...(predicted?.health === "healthy" ? { health: m.health } : {}),
-    ...(led ? { leader: m.leader } : {}),
+    role: member.role,
+    ...(predicted?.peerUrls.length ? { peerUrls: member.peerUrls.toSorted().join() } : {}),
+    ...(predicted?.health === "healthy" ? { health: member.health } : {}),
+    ...(wasLeader ? { leader: member.leader } : {}),
   };
 }

@@ -17,7 +17,7 @@ import { type Difference, differences } from "./differences.ts";
 export interface Watched {
   readonly step: string;
   readonly does: string;
-  /** Empty where all came as predicted. */
+  /** Empty if the command had exactly its declared effect. */
   readonly differences: readonly Difference[];
 }
 
@@ -71,8 +71,8 @@ export function watchedFleet(
     last = turn.catch(() => {});
     return turn;
   };
-  // What the command before has left. A member that was removed or started may still change after it.
-  let left: Observation | undefined;
+  // Saves one check. It is not kept after a removal or a start, because that member may still change.
+  let afterLastCommand: Observation | undefined;
   const watchedRun = async (
     session: Session,
     script: string,
@@ -80,15 +80,15 @@ export function watchedFleet(
     about: About,
   ): Promise<Reply> => {
     if (stop?.aborted) return NOT_SENT;
-    const before = left ?? await observe(run);
-    left = undefined;
+    const before = afterLastCommand ?? await observe(run);
+    afterLastCommand = undefined;
     const reply = await session.run(script, options);
     if (reply.kind !== "exited" || reply.code !== 0) return reply;
     // Every effect that a step declares is one of these.
     const effect = about.effect as Effect;
     const predicted = project(before, effect);
     const found = await settled(run, (now) => {
-      if (effect.does !== "removes" && effect.does !== "starts") left = now;
+      if (effect.does !== "removes" && effect.does !== "starts") afterLastCommand = now;
       return differences(predicted, now, effect).filter((one) =>
         counts?.(one, { effect, on: session.node, before, now }) ?? true
       );
@@ -143,7 +143,7 @@ export async function settled(
   }
 }
 
-/** What did not come as predicted, one line each; a change that was not completed among it. */
+/** One line for each difference from the prediction, and one if the change was not completed. */
 export function mismatches({ case: kind, outcome, why, steps, plan }: WatchedChange): readonly string[] {
   const line = (where: string, difference: Difference) =>
     `${kind}, ${where}: ${difference.field} is ${JSON.stringify(difference.observed)}, not ${
@@ -151,7 +151,9 @@ export function mismatches({ case: kind, outcome, why, steps, plan }: WatchedCha
     }`;
   return [
     ...(isComplete(outcome) ? [] : [`${kind}: ${outcome}: ${why}`]),
-    ...steps.flatMap((step) => step.differences.map((d) => line(`${step.step} (${step.does})`, d))),
-    ...plan.map((d) => line("as planned", d)),
+    ...steps.flatMap((step) =>
+      step.differences.map((difference) => line(`${step.step} (${step.does})`, difference))
+    ),
+    ...plan.map((difference) => line("as planned", difference)),
   ];
 }

@@ -33,18 +33,18 @@ export const inTurn = (...steps: readonly Step[]): Step => async (scene) => {
   for (const step of steps) await step(scene);
 };
 
-export const ifOnHosts = (step: Step): Step => (s) => s.bed.isReal && step(s);
+export const ifOnHosts = (step: Step): Step => (scene) => scene.bed.isReal && step(scene);
 
 // ---- the config -------------------------------------------------------------------------------------------------------
 
-export const members = (roles: string): Step => (s) => s.configure(s.hosts(roles), s.more);
+export const members = (roles: string): Step => (scene) => scene.configure(scene.hosts(roles), scene.more);
 /** Replaces all keys of the service but `members`. */
 export const config =
-  ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): Step => (s) =>
-    s.configure(s.members, { ...more, ...spares && { spares: s.hosts(spares) } });
+  ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): Step => (scene) =>
+    scene.configure(scene.members, { ...more, ...spares && { spares: scene.hosts(spares) } });
 
-export const mayReplaceDeadHost: Step = (s) =>
-  s.configure(s.members, { ...s.more, options: s.suite.adapter.toReplaceDeadHost ?? {} });
+export const mayReplaceDeadHost: Step = (scene) =>
+  scene.configure(scene.members, { ...scene.more, options: scene.suite.adapter.toReplaceDeadHost ?? {} });
 
 // ---- faults -----------------------------------------------------------------------------------------------------------
 
@@ -64,36 +64,36 @@ const HARMLESS: readonly Fault[] = [
 
 /** If a majority is left, it then acknowledges a write that these hosts miss. */
 export const fault = (kind: Fault, roles: string): Step => asFault(causes(kind, roles));
-const causes = (kind: Fault, roles: string): Step => async (s) => {
-  const hosts = s.hosts(roles);
-  await Promise.all(hosts.map((host) => s.bed.cause(kind, host)));
-  if (HARMLESS.includes(kind) || s.ids.size === 0) return;
-  hosts.forEach((host) => s.down.add(host));
-  const serving = s.members.filter((host) => !s.down.has(host));
-  if (serving.length > s.members.length / 2) return await s.write();
+const causes = (kind: Fault, roles: string): Step => async (scene) => {
+  const hosts = scene.hosts(roles);
+  await Promise.all(hosts.map((host) => scene.bed.cause(kind, host)));
+  if (HARMLESS.includes(kind) || scene.ids.size === 0) return;
+  hosts.forEach((host) => scene.down.add(host));
+  const serving = scene.members.filter((host) => !scene.down.has(host));
+  if (serving.length > scene.members.length / 2) return await scene.write();
   // Until the others have noticed the fault, they report a quorum.
-  for (const host of serving) await s.bed.until("writes stop", async () => !await s.bed.write(host));
+  for (const host of serving) await scene.bed.until("writes stop", async () => !await scene.bed.write(host));
 };
 
-export const faultEnds = (kind: Fault, roles: string): Step => async (s) => {
-  for (const host of s.hosts(roles)) {
-    await s.bed.end(kind, host);
-    s.down.delete(host);
+export const faultEnds = (kind: Fault, roles: string): Step => async (scene) => {
+  for (const host of scene.hosts(roles)) {
+    await scene.bed.end(kind, host);
+    scene.down.delete(host);
   }
 };
 
-export const anotherManager: Step = (s) => s.bed.switchManager();
+export const anotherManager: Step = (scene) => scene.bed.switchManager();
 /** `apply` is killed when this step is done. The hosts of `cutOff` are cut off at once. */
-export const killedAfter = (step: string, cutOff = ""): Step => async (s) => {
-  assert.ok(s.bed.killAfter, "this testbed cannot kill a run");
-  await s.bed.killAfter(s.fill(step));
-  for (const host of s.hosts(cutOff)) await s.bed.cause("cutOff", host);
+export const killedAfter = (step: string, cutOff = ""): Step => async (scene) => {
+  assert.ok(scene.bed.killAfter, "this testbed cannot kill a run");
+  await scene.bed.killAfter(scene.fill(step));
+  for (const host of scene.hosts(cutOff)) await scene.bed.cause("cutOff", host);
 };
 /** The role `leader` goes to the host that leads now. */
-export const findLeader: Step = async (s) => {
-  const [before, now] = [s.host("leader"), await s.bed.leader(s.members)];
-  for (const [role, host] of s.roles) if (host === now) s.roles.set(role, before);
-  s.roles.set("leader", now);
+export const findLeader: Step = async (scene) => {
+  const [before, now] = [scene.host("leader"), await scene.bed.leader(scene.members)];
+  for (const [role, host] of scene.roles) if (host === now) scene.roles.set(role, before);
+  scene.roles.set("leader", now);
 };
 
 // ---- commands ---------------------------------------------------------------------------------------------------------
@@ -109,9 +109,9 @@ async function run(scene: Scene, line: string): Promise<Result> {
   const result = await scene.bed.run(
     [...scene.fill(line).matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
   );
-  for (const e of result.events) {
-    if (e.event === "changeDone") scene.suite.seen.cases.add(e.case);
-    if (e.event === "quorumLost") scene.suite.seen.cases.add("quorumLost");
+  for (const event of result.events) {
+    if (event.event === "changeDone") scene.suite.seen.cases.add(event.case);
+    if (event.event === "quorumLost") scene.suite.seen.cases.add("quorumLost");
   }
   return result;
 }
@@ -125,15 +125,15 @@ function expect(scene: Scene, result: Result, code: number, patterns: readonly s
 }
 
 /** The command exits with this code, and its output matches each pattern. */
-export const exits = (code: number, line: string, ...patterns: readonly string[]): Step => async (s) =>
-  expect(s, await run(s, line), code, patterns);
+export const exits = (code: number, line: string, ...patterns: readonly string[]): Step => async (scene) =>
+  expect(scene, await run(scene, line), code, patterns);
 
 /** The same, and it changes nothing on any host. */
 export const leavesAlone =
-  (code: number, line: string, ...patterns: readonly string[]): Step => async (s) => {
-    const before = await s.bed.fingerprint();
-    await exits(code, line, ...patterns)(s);
-    assert.equal(await s.bed.fingerprint(), before, `\`${s.fill(line)}\` has changed a host`);
+  (code: number, line: string, ...patterns: readonly string[]): Step => async (scene) => {
+    const before = await scene.bed.fingerprint();
+    await exits(code, line, ...patterns)(scene);
+    assert.equal(await scene.bed.fingerprint(), before, `\`${scene.fill(line)}\` has changed a host`);
   };
 
 /** `apply` refuses by this rule, and changes nothing. */
@@ -141,12 +141,12 @@ export const refuses = (rule: string, evidence: string): Step =>
   leavesAlone(rule === "S19" ? 4 : 3, "apply", `"rule":"${rule}"`, evidence);
 
 /** If the plugin lacks this feature, the command is refused as its adapter declares. `cleanUp` then ends the scenario. */
-export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[]): Step => async (s) => {
-  const [code, message] = s.suite.adapter.lacks[feature] ?? [];
+export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[]): Step => async (scene) => {
+  const [code, message] = scene.suite.adapter.lacks[feature] ?? [];
   if (code === undefined || message === undefined) return;
-  await inTurn(leavesAlone(code, line, message), ...cleanUp)(s);
-  s.suite.seen.refused.add(feature);
-  s.isOver = true;
+  await inTurn(leavesAlone(code, line, message), ...cleanUp)(scene);
+  scene.suite.seen.refused.add(feature);
+  scene.isOver = true;
 };
 
 function mustBeCases(scene: Scene, done: readonly string[], expected: readonly string[], text: string): void {
@@ -163,7 +163,7 @@ function mustBeCases(scene: Scene, done: readonly string[], expected: readonly s
   if (found !== wanted) throw new WrongResult(`ran the cases [${found}], not [${wanted}]`, { text });
 }
 const casesOf = ({ events }: Result): string[] =>
-  events.flatMap((e) => e.event === "changeDone" ? e.case : []);
+  events.flatMap((event) => event.event === "changeDone" ? event.case : []);
 
 /** Makes at most so many of the due changes, if the testbed checks effects. Returns their cases. */
 export async function watchChanges(scene: Scene, most = 30): Promise<readonly string[]> {
@@ -182,28 +182,30 @@ export async function watchChanges(scene: Scene, most = 30): Promise<readonly st
 }
 
 /** One `apply` reaches the config by changes of these cases, in this order. Each command has its declared effect. */
-export const applies = (...cases: readonly string[]): Step => async (s) => {
-  const watched = await watchChanges(s);
-  const result = await run(s, "apply");
-  expect(s, result, 0, []);
-  mustBeCases(s, [...watched, ...casesOf(result)], cases, result.text);
-  s.members.forEach((host) => s.down.delete(host));
+export const applies = (...cases: readonly string[]): Step => async (scene) => {
+  const watched = await watchChanges(scene);
+  const result = await run(scene, "apply");
+  expect(scene, result, 0, []);
+  mustBeCases(scene, [...watched, ...casesOf(result)], cases, result.text);
+  scene.members.forEach((host) => scene.down.delete(host));
 };
 
 /** Runs of `apply`, as a timer starts them, reach the config. These cases are among their changes. */
-export const converges = (...cases: readonly string[]): Step => async (s) => {
+export const converges = (...cases: readonly string[]): Step => async (scene) => {
   const done: string[] = [];
   let text = "";
-  await s.bed.until("apply reaches the config", async () => {
-    const result = await run(s, "apply");
+  await scene.bed.until("apply reaches the config", async () => {
+    const result = await run(scene, "apply");
     done.push(...casesOf(result));
     text += result.text;
-    const isReached = result.events.some((e) => e.event === "runEnded" && /steady|converged/.test(e.outcome));
+    const isReached = result.events.some((event) =>
+      event.event === "runEnded" && /steady|converged/.test(event.outcome)
+    );
     return isReached && cases.every((kind) => done.includes(kind));
   }).catch((error: Error) => {
     throw new WrongResult(`did not reach the config: ${error.message}`, { text: text.slice(-4000) });
   });
-  s.members.forEach((host) => s.down.delete(host));
+  scene.members.forEach((host) => scene.down.delete(host));
 };
 
 /** The config gets these members, and `apply` makes them the cluster by changes of these cases. */
@@ -211,118 +213,128 @@ export const becomes = (roles: string, ...cases: readonly string[]): Step =>
   inTurn(members(roles), applies(...cases), serve(roles));
 
 /** Each member is upgraded through all later versions of the adapter, or downgraded through all earlier ones. */
-export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (s) => {
-  const versions = s.suite.adapter.simulator?.versions ?? [];
+export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (scene) => {
+  const versions = scene.suite.adapter.simulator?.versions ?? [];
   const policy = { upgrade: { downgrade: kind === "downgrade" } };
+  const ordered = kind === "upgrade" ? versions : versions.toReversed();
   // A plugin without versions must refuse any.
-  const [, ...path] = versions.length < 2
-    ? ["", "1.0"]
-    : kind === "upgrade"
-    ? versions
-    : versions.toReversed();
+  const path = versions.length < 2 ? ["1.0"] : ordered.slice(1);
   for (const version of path) {
-    await inTurn(config({ version, policy }), needs(kind, "apply", config({})))(s);
-    if (s.isOver) return;
-    await applies(kind)(s);
-    for (const host of s.members) assert.equal(s.bed.version?.(host), version);
+    await inTurn(config({ version, policy }), needs(kind, "apply", config({})))(scene);
+    if (scene.isOver) return;
+    await applies(kind)(scene);
+    for (const host of scene.members) assert.equal(scene.bed.version?.(host), version);
   }
 };
 
 // ---- checks -----------------------------------------------------------------------------------------------------------
 
 /** Exactly these hosts have a voter, and each serves. */
-export const serve = (roles: string): Step => (s) => s.bed.mustBe(s.hosts(roles));
-export const steady: Step = (s) => s.bed.mustBeSteady();
-export const writes: Step = (s) => s.write();
+export const serve = (roles: string): Step => (scene) => scene.bed.mustBe(scene.hosts(roles));
+export const steady: Step = (scene) => scene.bed.mustBeSteady();
+export const writes: Step = (scene) => scene.write();
 
-export const leads = (role: string): Step => async (s) =>
-  assert.equal(await s.bed.leader(s.members), s.host(role), `${s.host(role)} is not the leader`);
+export const leads = (role: string): Step => async (scene) =>
+  assert.equal(
+    await scene.bed.leader(scene.members),
+    scene.host(role),
+    `${scene.host(role)} is not the leader`,
+  );
 
-export const stopped = (role: string): Step => async (s) => {
-  assert.equal(await s.bed.process(s.host(role)), undefined, `the service still runs on ${s.host(role)}`);
-  s.down.add(s.host(role));
+export const stopped = (role: string): Step => async (scene) => {
+  assert.equal(
+    await scene.bed.process(scene.host(role)),
+    undefined,
+    `the service still runs on ${scene.host(role)}`,
+  );
+  scene.down.add(scene.host(role));
 };
 
 /** The host is fenced, and has data that is set aside. */
-export const retired = (role: string): Step => async (s) => {
-  const isFenced = inTurn(() => s.bed.mustBeFenced(s.host(role)), hasDataAside(role));
-  await (s.suite.adapter.mustBeReleased?.(role) ?? isFenced)(s);
-  s.ids.delete(s.host(role));
+export const retired = (role: string): Step => async (scene) => {
+  const isFenced = inTurn(() => scene.bed.mustBeFenced(scene.host(role)), hasDataAside(role));
+  await (scene.suite.adapter.mustBeReleased?.(role) ?? isFenced)(scene);
+  scene.ids.delete(scene.host(role));
 };
 
 /** More data was set aside on the host during this scenario. */
-export const hasDataAside = (role: string): Step => async (s) => {
-  const host = s.host(role);
-  const newest = (await s.bed.setAside(host)).at(-1);
-  assert.ok(newest !== undefined && newest !== s.newestAside.get(host), `no data was set aside on ${host}`);
+export const hasDataAside = (role: string): Step => async (scene) => {
+  const host = scene.host(role);
+  const newest = (await scene.bed.setAside(host)).at(-1);
+  assert.ok(
+    newest !== undefined && newest !== scene.newestAside.get(host),
+    `no data was set aside on ${host}`,
+  );
 };
 
 /** The member has a new id, unless the service keeps ids. */
-export const rejoined = (role: string): Step => async (s) => {
-  const host = s.host(role);
-  const before = s.ids.get(host);
-  const now = await s.bed.memberId(host);
+export const rejoined = (role: string): Step => async (scene) => {
+  const host = scene.host(role);
+  const before = scene.ids.get(host);
+  const now = await scene.bed.memberId(host);
   assert.equal(
     now === before,
-    s.suite.adapter.keepsIds ?? now === before,
+    scene.suite.adapter.keepsIds ?? now === before,
     `${host} was ${before}, and is ${now}`,
   );
-  s.ids.set(host, now);
+  scene.ids.set(host, now);
 };
-export const newCluster: Step = (s) => s.ids.clear();
+export const newCluster: Step = (scene) => scene.ids.clear();
 
-export const remember: Step = async (s) => {
-  for (const host of s.members) s.processes.set(host, await s.bed.process(host));
+export const remember: Step = async (scene) => {
+  for (const host of scene.members) scene.processes.set(host, await scene.bed.process(host));
 };
 
 /** Since `remember`, exactly these of the members without a fault have a new process. */
-export const restarted = (roles: string): Step => async (s) => {
-  for (const host of s.members.filter((one) => !s.down.has(one))) {
-    const isNew = await s.bed.process(host) !== s.processes.get(host);
-    assert.equal(isNew, s.hosts(roles).includes(host), `${host} was ${isNew ? "" : "not "}restarted`);
+export const restarted = (roles: string): Step => async (scene) => {
+  for (const host of scene.members.filter((one) => !scene.down.has(one))) {
+    const isNew = await scene.bed.process(host) !== scene.processes.get(host);
+    assert.equal(isNew, scene.hosts(roles).includes(host), `${host} was ${isNew ? "" : "not "}restarted`);
   }
 };
 
 /** A write is acknowledged, and is gone after these steps. */
-export const losesAWrite = (...steps: readonly Step[]): Step => async (s) => {
-  const mustBeLost = await s.bed.writeToLose?.(s.host("leader"));
-  await inTurn(...steps)(s);
+export const losesAWrite = (...steps: readonly Step[]): Step => async (scene) => {
+  const mustBeLost = await scene.bed.writeToLose?.(scene.host("leader"));
+  await inTurn(...steps)(scene);
   await mustBeLost?.();
 };
 
 /** After these steps, the member has the same sockets and settings as before, if the testbed can read them. */
 export function asBefore(role: string, ...steps: readonly Step[]): Step {
-  const compared: Step = async (s) => {
-    const mustBeSame = await s.bed.noteSettings?.(s.host(role));
-    await inTurn(...steps)(s);
+  const compared: Step = async (scene) => {
+    const mustBeSame = await scene.bed.noteSettings?.(scene.host(role));
+    await inTurn(...steps)(scene);
     await mustBeSame?.();
   };
   return steps.some(isFault) ? asFault(compared) : compared;
 }
 
-export const leavesNoBackupFiles: Step = async (s) => {
-  for (const host of s.members) {
-    const remains = await s.bed.backupRemains?.(host);
+export const leavesNoBackupFiles: Step = async (scene) => {
+  for (const host of scene.members) {
+    const remains = await scene.bed.backupRemains?.(host);
     assert.ok(remains === "", `the backup has left this on ${host}: ${remains}`);
   }
 };
 
 /** The command succeeds with one change on each member, and the former leader comes last. */
-export const rollsOver = (line: string): Step => async (s) => {
-  const result = await run(s, line);
-  expect(s, result, 0, []);
-  const subjects = result.events.flatMap((e) => e.event === "changeDone" ? e.subject : []);
+export const rollsOver = (line: string): Step => async (scene) => {
+  const result = await run(scene, line);
+  expect(scene, result, 0, []);
+  const subjects = result.events.flatMap((event) => event.event === "changeDone" ? event.subject : []);
   const hosts = subjects.map((subject) => subject.split(" ").at(-1));
-  if (hosts.toSorted().join() === s.members.toSorted().join() && hosts.at(-1) === s.host("leader")) return;
+  if (hosts.toSorted().join() === scene.members.toSorted().join() && hosts.at(-1) === scene.host("leader")) {
+    return;
+  }
   throw new WrongResult(
-    `changed ${hosts.join(", ")}, not each member once with ${s.host("leader")} last`,
+    `changed ${hosts.join(", ")}, not each member once with ${scene.host("leader")} last`,
     result,
   );
 };
 
 /** `apply` deletes the older of the two directories of the fault `oldData`, and keeps the newest of each cluster. */
-export const prunes = (role: string): Step => async (s) => {
-  const [, newer, ...own] = await s.bed.setAside(s.host(role));
-  await applies("prune")(s);
-  assert.deepEqual(await s.bed.setAside(s.host(role)), [newer, ...own.slice(-1)]);
+export const prunes = (role: string): Step => async (scene) => {
+  const [, newer, ...own] = await scene.bed.setAside(scene.host(role));
+  await applies("prune")(scene);
+  assert.deepEqual(await scene.bed.setAside(scene.host(role)), [newer, ...own.slice(-1)]);
 };

@@ -52,8 +52,8 @@ export class CustomFiles implements OwnFiles {
   async plugin(path: string): Promise<OwnPlugin | Problem> {
     const value = await this.#exported(path, "export default definePlugin({ … });");
     if ("severity" in value) return value;
-    const wrong = (said: { readonly message: string; readonly expected: string }) =>
-      this.modules.problem(path, spotOf(this.modules.textOf(path), DEFAULT), said);
+    const wrong = (description: { readonly message: string; readonly expected: string }) =>
+      this.modules.problem(path, spotOf(this.modules.textOf(path), DEFAULT), description);
     const plugin = value.default;
     if (!isPlugin(plugin)) {
       return wrong({

@@ -29,10 +29,10 @@ const RUNNING = `${SCHEME}running/`;
 /** The global key under which the generated proxy modules find the running modules. */
 const KEY = Symbol.for("quorate.running");
 
-const WAITS = "it does not finish loading: it is stuck on a top-level `await`";
+const STUCK = "it does not finish loading: it is stuck on a top-level `await`";
 
 /** A problem that was found while the runtime resolved or loaded a module. */
-class Found extends Error {
+class LoadError extends Error {
   constructor(readonly problem: Problem) {
     super(problem.message);
   }
@@ -43,7 +43,7 @@ export class Modules {
   readonly #texts = new Map<string, string>();
   readonly #imports = new Map<string, Set<string>>();
   readonly #running: Running;
-  #found: Problem | undefined;
+  #firstProblem: Problem | undefined;
   #generation = 0;
   #hasFailed = false;
 
@@ -103,15 +103,15 @@ export class Modules {
 
   /** A file's exports, or the problem of the file or of one of its imports. Load one file at a time. */
   async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | Problem> {
-    this.#found = undefined;
+    this.#firstProblem = undefined;
     const hooks = this.#hook();
-    const late = Promise.withResolvers<never>();
-    const timer = setTimeout(() => late.reject(new Error(WAITS)), limitMs);
+    const timeout = Promise.withResolvers<never>();
+    const timer = setTimeout(() => timeout.reject(new Error(STUCK)), limitMs);
     try {
-      return await Promise.race([import(this.#urlOf(path)), late.promise]);
+      return await Promise.race([import(this.#urlOf(path)), timeout.promise]);
     } catch (error) {
       this.#hasFailed = true;
-      return this.#found ?? this.problemOf(error, path);
+      return this.#firstProblem ?? this.problemOf(error, path);
     } finally {
       clearTimeout(timer);
       // While hooks are registered, Deno 2.9 parses the JSON that a CommonJS package requires as JavaScript.
@@ -148,7 +148,7 @@ export class Modules {
   problem(
     path: string,
     spot: Spot & { readonly endColumn?: number } | undefined,
-    said: Pick<Problem, "message" | "expected" | "didYouMean" | "hint">,
+    description: Pick<Problem, "message" | "expected" | "didYouMean" | "hint">,
   ): Problem {
     return {
       severity: "error",
@@ -157,17 +157,17 @@ export class Modules {
       line: spot?.line ?? 0,
       column: spot?.column ?? 0,
       endColumn: spot?.endColumn,
-      ...said,
+      ...description,
     };
   }
 
   #resolve(specifier: string, from: string): string {
     if (Object.hasOwn(this.#running, specifier)) {
-      this.#import(from, specifier);
+      this.#recordImport(from, specifier);
       return `${RUNNING}${specifier}`;
     }
-    const refuse = (said: Parameters<Modules["problem"]>[2]): never => {
-      throw this.#stop(this.problem(from, spotOfImport(this.textOf(from), specifier), said));
+    const refuse = (description: Parameters<Modules["problem"]>[2]): never => {
+      throw this.#stop(this.problem(from, spotOfImport(this.textOf(from), specifier), description));
     };
     const names = Object.keys(this.#running);
     if (/^(?:\.{0,2}\/|file:)/.test(specifier)) {
@@ -177,15 +177,15 @@ export class Modules {
       if (!path.endsWith(".ts")) {
         refuse({ message: `${specifier} cannot be imported`, expected: "a file whose name ends with .ts" });
       }
-      const circle = this.#wayBack(path, from);
-      if (circle !== undefined) {
-        const names = [from, ...circle].map((one) => relative(dirname(from), one) || basename(one));
+      const cycle = this.#importChain(path, from);
+      if (cycle !== undefined) {
+        const names = [from, ...cycle].map((one) => relative(dirname(from), one) || basename(one));
         refuse({
           message: `the imports are circular: ${names.join(" → ")}`,
           hint: "move the shared code into a separate file; import types with `import type`",
         });
       }
-      this.#import(from, path);
+      this.#recordImport(from, path);
       if (!exists(path)) {
         refuse({ message: `there is no file ${path}`, expected: "a relative path that ends with .ts" });
       }
@@ -202,15 +202,15 @@ export class Modules {
     });
   }
 
-  #import(from: string, what: string): void {
+  #recordImport(from: string, what: string): void {
     this.#imports.set(from, (this.#imports.get(from) ?? new Set()).add(what));
   }
 
   /** The imports that lead from one file to another. */
-  #wayBack(from: string, to: string): readonly string[] | undefined {
+  #importChain(from: string, to: string): readonly string[] | undefined {
     if (from === to) return [to];
     for (const next of this.#imports.get(from) ?? []) {
-      const way = this.#wayBack(next, to);
+      const way = this.#importChain(next, to);
       if (way !== undefined) return [from, ...way];
     }
     return undefined;
@@ -246,7 +246,7 @@ export class Modules {
       const expected = "a file that only you or root can write, in folders that only you or root can write";
       throw this.#stop(this.problem(path, undefined, { ...distrust, expected }));
     } catch (error) {
-      if (error instanceof Found) throw error;
+      if (error instanceof LoadError) throw error;
       throw this.#stop(this.problem(path, undefined, { message: `it cannot be read: ${reasonOf(error)}` }));
     } finally {
       if (fd !== undefined) closeSync(fd);
@@ -254,9 +254,9 @@ export class Modules {
   }
 
   /** The runtime wraps the errors of hooks, so the first problem is stored here. */
-  #stop(problem: Problem): Found {
-    this.#found ??= problem;
-    return new Found(problem);
+  #stop(problem: Problem): LoadError {
+    this.#firstProblem ??= problem;
+    return new LoadError(problem);
   }
 }
 

@@ -28,16 +28,18 @@ export function stackSpot(error: unknown): { readonly path: string; readonly spo
 /** What was thrown, in one line. */
 export function textOfError(error: unknown): string {
   if (!(error instanceof Error)) return `${String(error)} was thrown`;
-  const said = error.message.split("\n", 1)[0]?.replace(/ at quorate:\/\/\/\S+:\d+:\d+$/, "") ?? "";
-  const gone = /^The requested module '([^']*)' does not provide an export named '([^']*)'$/.exec(said);
-  if (gone !== null) {
-    const [, module = "", name = ""] = gone;
+  const description = error.message.split("\n", 1)[0]?.replace(/ at quorate:\/\/\/\S+:\d+:\d+$/, "") ?? "";
+  const missingExport = /^The requested module '([^']*)' does not provide an export named '([^']*)'$/.exec(
+    description,
+  );
+  if (missingExport !== null) {
+    const [, module = "", name = ""] = missingExport;
     const type = /^[A-Z]/.test(name) ? `: if it is a type, write import type { ${name} }` : "";
     return `${module.replace(/^quorate:running\//, "")} exports no ${name}${type}`;
   }
   return error.name === "Error" || error instanceof Malformed || error instanceof NoSteps
-    ? said
-    : `${error.name}: ${said}`;
+    ? description
+    : `${error.name}: ${description}`;
 }
 
 /** A text with its comments blanked, so that searches do not match them. */

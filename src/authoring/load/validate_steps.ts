@@ -14,7 +14,7 @@ import { placeOfStep } from "./call_sites.ts";
 import type { Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
 
-export interface Wrong {
+export interface StepFault {
   readonly problem: Problem;
   /** The safety rule that it breaks, if any. */
   readonly rule?: Refusal["rule"];
@@ -26,26 +26,26 @@ export function judgeSteps(
   { backup, hosts }: { readonly backup: boolean; readonly hosts: Service["hosts"] },
   modules: Modules,
   path: string,
-): Wrong | undefined {
+): StepFault | undefined {
   if (!Array.isArray(steps)) {
     return { problem: modules.problem(path, undefined, { message: noList(steps) }) };
   }
   for (const one of steps) {
-    const flaw = flawOf(one) ?? strange(one, hosts);
+    const flaw = flawOf(one) ?? unknownHost(one, hosts);
     if (flaw !== undefined) {
       const message = `step ${nameOf(one)}: ${flaw}`;
-      return { problem: placed(one, modules, path, { message }) };
+      return { problem: problemAtStep(one, modules, path, { message }) };
     }
   }
   const list: readonly Step[] = steps;
-  const bad = misplaced(list, backup);
-  if (bad === undefined) return undefined;
-  const said = { message: `step ${bad.step.id}: ${bad.what}`, hint: bad.unblock };
-  return { rule: bad.rule, problem: placed(bad.step, modules, path, said) };
+  const fault = misplaced(list, backup);
+  if (fault === undefined) return undefined;
+  const description = { message: `step ${fault.step.id}: ${fault.what}`, hint: fault.unblock };
+  return { rule: fault.rule, problem: problemAtStep(fault.step, modules, path, description) };
 }
 
 /** A step whose place or effect is on a host that the config does not have. Its conditions may be about a former host. */
-function strange({ on, effect }: Step, hosts: Service["hosts"]): string | undefined {
+function unknownHost({ on, effect }: Step, hosts: Service["hosts"]): string | undefined {
   const names = [on, effect].flatMap((one) => "node" in one ? [one.node] : []);
   const name = names.find((one) => hosts?.has(one) === false);
   return name === undefined ? undefined : `the config has no node ${name}: add it under nodes`;
@@ -55,18 +55,18 @@ const nameOf = (one: unknown): string =>
   typeof one === "object" && one !== null && "id" in one ? String(one.id) : String(one);
 
 /** Where the step was created, or else where its id is written. */
-function placed(
+function problemAtStep(
   one: unknown,
   modules: Modules,
   path: string,
-  said: { readonly message: string; readonly hint?: string },
+  description: { readonly message: string; readonly hint?: string },
 ): Problem {
   const made = typeof one === "object" && one !== null ? placeOfStep(one) : undefined;
   const at = made === undefined ? undefined : modules.problemOf(made, path);
-  if (at !== undefined && at.line > 0) return { ...at, ...said };
+  if (at !== undefined && at.line > 0) return { ...at, ...description };
   const id = baseId(nameOf(one)).replaceAll(/[^\w-]/g, "");
   const spot = id === ""
     ? undefined
     : spotOf(modules.textOf(path), new RegExp(`(?<![\\w$.-])(${id})(?=["'\`:]|\\s*\\()`));
-  return modules.problem(path, spot, said);
+  return modules.problem(path, spot, description);
 }

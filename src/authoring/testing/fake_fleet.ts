@@ -78,20 +78,20 @@ export class FakeFleet {
     // A member that has never started is identified by its address. The plugin's URLs are not used.
     this.#service = {
       ...service,
-      claims: (member, n) => member.peerUrls.includes(urlOf(n.name)),
+      claims: (member, node) => member.peerUrls.includes(urlOf(node.name)),
       caughtUp: (learner) => learner.local,
       drift: () => ({ settings: {} }),
       derived: (key, seen, desired) => service.derived(key, seen, desired) ?? this.#inherited(key),
     };
     this.#target = target;
     this.#hosts = new Map(target.nodes.map((node) => [node.name, new Host(node)]));
-    if (of.formed ?? true) { for (const n of target.desired) this.#form(n.name); }
-    for (const n of target.desired) this.#latch(n.name);
+    if (of.formed ?? true) { for (const node of target.desired) this.#form(node.name); }
+    for (const node of target.desired) this.#latch(node.name);
   }
 
   /** Names of the recorded members' nodes; a learner's with a star, in the order in which they joined. */
   get members(): readonly string[] {
-    return this.#members.map((m) => `${nodeOf(m)}${m.role === "learner" ? "*" : ""}`);
+    return this.#members.map((member) => `${nodeOf(member)}${member.role === "learner" ? "*" : ""}`);
   }
 
   /** Stops the member's process, and keeps its data. */
@@ -120,16 +120,16 @@ export class FakeFleet {
     const stop = new AbortController();
     const target = { ...this.#target, desired: wanted, nodes };
     const run = { service: this.#service, target, outside: this.#outside() };
-    const { outcome } = await applyService(run, (h) => events.push(h), stop.signal);
+    const { outcome } = await applyService(run, (happening) => events.push(happening), stop.signal);
     return {
       outcome,
-      ran: events.flatMap((e) =>
-        e.event === "stepStarted" && e.command !== undefined ? [`${e.on}: ${e.command}`] : []
+      ran: events.flatMap((event) =>
+        event.event === "stepStarted" && event.command !== undefined ? [`${event.on}: ${event.command}`] : []
       ),
-      changes: events.flatMap((e) => e.event === "changeDone" ? [`${e.case} ${e.subject}`] : []),
-      refusals: events.flatMap((e) =>
-        e.event === "refused" ? e.refusals : e.event === "quorumLost" ? [e.refusal] : []
+      changes: events.flatMap((event) =>
+        event.event === "changeDone" ? [`${event.case} ${event.subject}`] : []
       ),
+      refusals: events.flatMap(refusalsIn),
     };
   }
 
@@ -141,7 +141,7 @@ export class FakeFleet {
 
   // ---- the declared effects ----------------------------------------------------------------------------------------
 
-  #do(effect: Effect): void {
+  #applyEffect(effect: Effect): void {
     switch (effect.does) {
       case "intends":
         this.#host(effect.node).intent = effect.intent;
@@ -155,7 +155,7 @@ export class FakeFleet {
         }
         break;
       case "starts":
-        if (votesByItself(effect) && !this.#members.some((m) => nodeOf(m) === effect.node)) {
+        if (votesByItself(effect) && !this.#members.some((member) => nodeOf(member) === effect.node)) {
           this.#members = [...this.#members, this.#newMember(effect.node)];
         }
         this.#start(effect.node, effect.as);
@@ -184,14 +184,15 @@ export class FakeFleet {
         this.#members = [...this.#members, { ...this.#newMember(effect.node), name: "", role: "learner" }];
         break;
       case "promotes":
-        this.#change((m) => nodeOf(m) === effect.node, { role: "voter" });
+        this.#updateMembers((member) => nodeOf(member) === effect.node, { role: "voter" });
         break;
       case "removes":
-        this.#members = this.#members.filter((m) => m.id !== effect.member);
+        this.#members = this.#members.filter((member) => member.id !== effect.member);
         this.#former.add(effect.member);
         break;
       case "movesLeaderFrom":
-        this.#leader = this.#members.find((m) => m.id !== effect.member && this.#serves(m))?.id;
+        this.#leader = this.#members.find((member) => member.id !== effect.member && this.#serves(member))
+          ?.id;
         break;
     }
     this.#elect();
@@ -202,15 +203,15 @@ export class FakeFleet {
     if (as === "new") {
       host.started = true;
       for (const one of host.intent?.members ?? [name]) {
-        if (!this.#members.some((m) => nodeOf(m) === one)) {
+        if (!this.#members.some((member) => nodeOf(member) === one)) {
           this.#members = [...this.#members, this.#newMember(one)];
         }
       }
     }
-    const own = this.#members.find((m) => nodeOf(m) === name);
+    const own = this.#members.find((member) => nodeOf(member) === name);
     if (own === undefined) return;
     Object.assign(host, { running: true, enabled: true, data: own.id });
-    this.#change((m) => m.id === own.id, { name });
+    this.#updateMembers((member) => member.id === own.id, { name });
   }
 
   #form(name: string): void {
@@ -232,27 +233,28 @@ export class FakeFleet {
    */
   #inherited = (key: string): string | undefined =>
     key.split(":").some((part) => this.#former.has(part)) ? `<${key}>` : undefined;
-  #change(which: (member: RecordedMember) => boolean, over: Partial<RecordedMember>): void {
-    this.#members = this.#members.map((m) => which(m) ? { ...m, ...over } : m);
+  #updateMembers(which: (member: RecordedMember) => boolean, over: Partial<RecordedMember>): void {
+    this.#members = this.#members.map((member) => which(member) ? { ...member, ...over } : member);
   }
   #latch(name: string): void {
     const host = this.#host(name);
     if (host.data === undefined) return;
-    const voters = this.#members.filter((m) => m.role === "voter").map(nodeOf);
+    const voters = this.#members.filter((member) => member.role === "voter").map(nodeOf);
     host.latch = { clusterId, memberId: host.data, ...place, voters };
   }
   #serves = (member: RecordedMember): boolean =>
     member.role === "voter" && this.#host(nodeOf(member)).running;
-  get #held(): boolean {
-    const voters = this.#members.filter((m) => m.role === "voter");
+  get #hasQuorum(): boolean {
+    const voters = this.#members.filter((member) => member.role === "voter");
     return voters.length > 0 && voters.filter(this.#serves).length > voters.length / 2;
   }
-  #leads = (node: string): boolean => this.#members.some((m) => m.id === this.#leader && nodeOf(m) === node);
-  /** `not`: the member that must not lead again, if another one can. */
-  #elect(not?: string): void {
-    const able = this.#members.filter(this.#serves);
-    if (not === undefined && able.some((m) => m.id === this.#leader)) return;
-    this.#leader = (able.find((m) => nodeOf(m) !== not) ?? able[0])?.id;
+  #leads = (node: string): boolean =>
+    this.#members.some((member) => member.id === this.#leader && nodeOf(member) === node);
+  /** `excluded`: the member that must not lead again, if another one can. */
+  #elect(excluded?: string): void {
+    const serving = this.#members.filter(this.#serves);
+    if (excluded === undefined && serving.some((member) => member.id === this.#leader)) return;
+    this.#leader = (serving.find((member) => nodeOf(member) !== excluded) ?? serving[0])?.id;
   }
 
   // ---- what the engine sees ----------------------------------------------------------------------------------------
@@ -271,7 +273,7 @@ export class FakeFleet {
       } as const;
       return { ...base, ...nothing, reached: false, trouble, data, fenced: "unknown" };
     }
-    const own = this.#members.find((m) => m.id === host.data);
+    const own = this.#members.find((member) => member.id === host.data);
     const identity = host.data === undefined ? undefined : { clusterId, memberId: host.data };
     const enabled = host.enabled ? "enabled" : "disabled";
     return {
@@ -289,10 +291,10 @@ export class FakeFleet {
         : { state: "present", identity, place },
       view: !host.running || identity === undefined ? undefined : {
         identity,
-        linearizable: known(this.#held && own?.role === "voter"),
-        local: known(this.#held),
+        linearizable: known(this.#hasQuorum && own?.role === "voter"),
+        local: known(this.#hasQuorum),
         members: this.#members,
-        leaderId: this.#held ? this.#leader : undefined,
+        leaderId: this.#hasQuorum ? this.#leader : undefined,
         role: own?.role,
         term: 1n,
         index: 1n,
@@ -308,7 +310,7 @@ export class FakeFleet {
     if (about === undefined) return exited(0, `${NO_SUM}\n`);
     const why = this.onStep(about.step, on);
     if (why !== undefined) return exited(1, "", why);
-    if (isEffect(about.effect)) this.#do(about.effect);
+    if (isEffect(about.effect)) this.#applyEffect(about.effect);
     return exited(0);
   }
 
@@ -347,7 +349,9 @@ export class FakeFleet {
         late: () => Promise.resolve(),
         peers: (_, members) =>
           Promise.resolve(
-            Object.fromEntries(members.map((m) => [m.id, known(this.#held && this.#serves(m))])),
+            Object.fromEntries(
+              members.map((member) => [member.id, known(this.#hasQuorum && this.#serves(member))]),
+            ),
           ),
         survey: () => Promise.resolve(undefined),
         fingerprints: () => Promise.resolve([]),
@@ -382,6 +386,11 @@ export class FakeFleet {
       holder: "test",
     };
   }
+}
+
+function refusalsIn(happening: Happening): readonly Refusal[] {
+  if (happening.event === "quorumLost") return [happening.refusal];
+  return happening.event === "refused" ? happening.refusals : [];
 }
 
 /** The engine passes the step's own effect. */

@@ -1,0 +1,57 @@
+/**
+ * The sample states on which the cases of an author's file are run.
+ *
+ * @module
+ */
+import type { Case, Change } from "../../model/change.ts";
+import type { Target } from "../../model/observation.ts";
+import { CERTIFICATE_STEPS, type RequestedWork } from "../../model/request.ts";
+import { ofTasks, type Sample, samplesOf } from "../../plan/sample.ts";
+import type { Service } from "../../playbook/contract/plugin.ts";
+import { step, wait } from "../../playbook/dsl/step.ts";
+import { BACKUP } from "../../playbook/standard/backup.ts";
+
+/** The cases of requests, each with a sample. */
+export const REQUEST_CASES = new Map<string, RequestedWork>([
+  ["restartMember", { do: "restart" }],
+  ["stopMember", { do: "stop", on: [], entries: {} }],
+  ["rebootHost", { do: "rebootHost", boot: "1" }],
+  ["runOnHost", { do: "runOnHost", command: "true", timeoutMs: 1_000 }],
+  ["forget", { do: "forget", cluster: "1", unit: "a", process: "a", dataDir: "/a" }],
+  ["certificates", {
+    do: "certificates",
+    nodes: [],
+    steps: CERTIFICATE_STEPS.map((id) => step(id, wait({ ask: "quorum" }))),
+  }],
+]);
+
+export const contextOf = (target: Target, backup: boolean) => ({
+  desired: target.desired,
+  backup,
+  joinTimeoutMs: target.policy.joinTimeoutMs,
+});
+
+/** A config of one node has no other to replace it by. */
+export const replacesItself = (change: Change): boolean =>
+  change.case === "replace" && change.oldNode?.name === change.node.name;
+
+/** Every variant of a case, named by `about`. `task` also has the service's tasks, its backup, and the requests. */
+export const variantsOf = (service: Service, target: Target, kind: Case): readonly Sample[] =>
+  samplesOf(target, kind)
+    .flatMap((one) => [...ofTasks(one, service), ...ofBackup(one, service), ...ofRequests(one)])
+    .filter(({ change }) => !replacesItself(change))
+    .map(({ about, ...sample }) => ({
+      ...sample,
+      about: about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim(),
+    }));
+
+const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
+  change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];
+
+function ofRequests({ seen, change }: Sample): readonly Sample[] {
+  if (change.case !== "task") return [];
+  return [...REQUEST_CASES].map(([about, work]) => {
+    const requested = work.do === "certificates" ? { ...work, nodes: [change.node] } : work;
+    return { about, seen, change: { ...change, requested } };
+  });
+}

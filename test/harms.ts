@@ -64,7 +64,7 @@ const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefine
   holdsData: ["foreignData", "the data may be in use elsewhere, or an operator's only copy"],
   twoClusters: ["foreignData", "either cluster may have the data that counts"],
   givenUpIsBack: ["foreignData", "clients may have written to both clusters"],
-  notThisService: ["foreignData", "the cluster may be another service's"],
+  notThisService: ["wrongConfig", "the cluster may be another service's"],
   contradicts: ["foreignData", "a restore by hand looks like a start on an empty disk"],
   runs: ["foreignData", "the process may serve other clients"],
   answers: ["foreignData", "another program has the port"],

@@ -58,7 +58,7 @@ function evidenceFor(input: Input, change: Change): string {
       if (change.impostor) return `${node} runs a cluster of its own in place of its member`;
       if (change.staleId === "pristine") return `${node} is down: it has only the package's default instance`;
       if (originalOf(input.seen, change.node.name)) {
-        return `${node} is a clone, with a copy of the data of member ${change.staleId}`;
+        return `${node} is a clone, with a copy of another member's data`;
       }
       return `${node} still has the data or the unit of a former member`;
     case "repairCrashed":

@@ -12,6 +12,7 @@ import { inMaintenance } from "../rules/node_fit.ts";
 import { originalOf } from "../rules/s15_clone.ts";
 import { forbidsSetAside } from "../rules/s15_set_aside.ts";
 import { stopsForGood } from "../rules/s29_dependents.ts";
+import { dataOwner } from "./data_fault.ts";
 import { foreignJoin } from "./foreign_join.ts";
 import { backoff, dueUnless, type Finding, type Input, isDesired } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
@@ -34,8 +35,8 @@ function retirementOf(input: Input, node: HostNode): Finding | undefined {
   // The node of a current member is repaired, not retired.
   if (!facts?.reached || memberOn(seen, node.name) !== undefined) return undefined;
   // A clone is left alone until the config asks for a member on it.
-  const original = isDesired(input, node.name) ? originalOf(seen, node.name) : undefined;
-  const staleId = original?.id ?? formerMemberId(input, facts);
+  const isWantedClone = isDesired(input, node.name) && originalOf(seen, node.name) !== undefined;
+  const staleId = isWantedClone ? dataOwner(facts) : formerMemberId(input, facts);
   if (staleId === undefined) return undefined;
 
   let refusal = nodeObjection(node, facts);

@@ -1,6 +1,6 @@
 /**
  * Finds dead members that no start brings back, although their machine works: it has another address, or it was rolled back to
- * the time of an earlier member. Such a member is removed, and its node then joins as any new node does.
+ * the time of an earlier member, or it missed its bootstrap. Such a member is removed, and its node then joins as any new node does.
  *
  * The rules judge that removal like any other. The other voters hold the quorum, so they have every acknowledged write.
  *
@@ -8,12 +8,13 @@
  */
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { type Member, memberById, voters } from "../model/observation.ts";
+import { type Member, memberById, neverStarted, voters } from "../model/observation.ts";
 import { isSameMachine, recordedEntries } from "../model/roster.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
 import { isDead } from "../rules/s05_health.ts";
+import { neverRan } from "./bootstrap.ts";
 import { dataOwner } from "./data_fault.ts";
-import { backoff, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
+import { backoff, due, type Finding, hostNode, type Input, isChangeOf, isDesired, refused } from "./input.ts";
 import { policyObjections } from "./objections.ts";
 import { removal } from "./removal.ts";
 import { cannotStartAgain } from "./start_objection.ts";
@@ -29,8 +30,8 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   const node = hostNode(input, member.node);
   const facts = node && seen.nodes[node.name];
   if (!node || !facts || !isDesired(input, node.name) || facts.sharesProcess) return undefined;
-  const why = whyRenumbered(input, member, node, facts) ?? whyRolledBack(input, facts);
-  if (why === undefined || !isRecordedMachine(input, member, facts)) return undefined;
+  const why = whyStranded(input, member, node, facts);
+  if (why === undefined) return undefined;
   // `findRepairs` reports a fault of the host, and an operator's hold.
   if (cannotStartAgain(node, facts) !== undefined) return undefined;
 
@@ -39,7 +40,28 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   const afterRemoval = { ...seen, members: seen.members.filter(({ id }) => id !== member.id) };
   const refusal = judge.forbids(join, afterRemoval) ?? backoff(input, caseKey("add", node.name)) ??
     policyObjections(input, join)[0];
-  return refusal === undefined ? removal(input, member, why) : refused(refusal);
+  if (refusal !== undefined) return refused(refusal);
+
+  const found = removal(input, member, why);
+  // A newer image of a machine that was rolled back could be booted again.
+  const diskMayReturn = whyRolledBack(input, facts) !== undefined;
+  return diskMayReturn && isChangeOf(found, "remove") ? due({ ...found.change, diskMayReturn }) : found;
+}
+
+function whyStranded(input: Input, member: Member, node: HostNode, facts: NodeFacts): string | undefined {
+  if (hasMissedBootstrap(input, member, facts)) {
+    return "it was never started, and the members have changed since its bootstrap";
+  }
+  if (!isRecordedMachine(input, member, facts)) return undefined;
+  return whyRenumbered(input, member, node, facts) ?? whyRolledBack(input, facts);
+}
+
+/** Its first start would use the original member list. `findUnfinishedJoins` handles a member that the service lists as unstarted. */
+function hasMissedBootstrap({ seen }: Input, member: Member, facts: NodeFacts): boolean {
+  if (!neverRan(facts) || neverStarted(member) || typeof facts.intent === "string") return false;
+  const nodes = seen.members.map(({ node }) => node);
+  // A member without a node may be a founder that the config lacks.
+  return !nodes.includes(undefined) && nodes.toSorted().join() !== facts.intent.members.toSorted().join();
 }
 
 /** Otherwise the config may name a copy or a predecessor, while the member's own machine is only down. */

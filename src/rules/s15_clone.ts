@@ -20,9 +20,13 @@ export function originalOf(seen: Observation, node: string): Member | undefined 
     return undefined;
   }
   // Without the latch, an operator has copied only the data, perhaps to move the member by hand.
-  if (typeof latch !== "object" || latch.memberId !== identity.memberId) return undefined;
+  if (typeof latch !== "object") return undefined;
+  // An installer may have written the clone's own id beside the data, as ZooKeeper's myid.
+  const isOfOtherMember = identity.memberId !== latch.memberId &&
+    memberById(seen, identity.memberId) !== undefined;
+  if (isOfOtherMember) return undefined;
 
-  const member = memberById(seen, identity.memberId);
+  const member = memberById(seen, latch.memberId);
   if (member?.role !== "voter" || member.health !== "healthy") return undefined;
   const original = seen.nodes[member.node ?? ""];
   if (original?.view?.identity?.memberId !== member.id) return undefined;

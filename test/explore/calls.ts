@@ -98,9 +98,10 @@ export function expectedHarms(scenario: Scenario): readonly Harm[] {
   const hasNewSystem = names.some((name) => NEW_SYSTEM.includes(name));
   // No latch has recorded whose data was where.
   if (scenario.adopt) harms.push("wrongDisk", "unknownState", "ownData");
-  // The id of a monitor is its name, so its former disk could return with that id.
-  if (scenario.service === "ceph-mon" && hasNewSystem) harms.push("wrongDisk");
-  if (hasPlainSetUp(scenario)) return harms;
+  // A static list changes only with restarts, which stop the service while a member is down.
+  const isStatic = Object.values(scenario.setUp).includes("static");
+  if (isStatic) harms.push("quorum");
+  if (!isStatic && hasPlainSetUp(scenario)) return harms;
 
   harms.push("serviceLimit");
   // A new system lacks the mounts and programs of the set-up, and the config has no `provision`.
@@ -110,5 +111,7 @@ export function expectedHarms(scenario: Scenario): readonly Harm[] {
 
 function hasPlainSetUp({ service, setUp }: Scenario): boolean {
   const plain = simplest(service).setUp;
-  return Object.entries(setUp).every(([key, value]) => key === "version" || value === plain[key]);
+  return Object.entries(setUp).every(([key, value]) =>
+    key === "version" || value === "dynamic" || value === plain[key]
+  );
 }

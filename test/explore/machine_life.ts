@@ -49,7 +49,15 @@ async function clone(scene: Scene, host: string): Promise<void> {
 
 async function renumber(scene: Scene, host: string): Promise<void> {
   scene.fault({ hosts: [host] });
+  const former = scene.cluster.address(host);
   const address = await scene.lab.renumber(host);
+  // Quorate never changes the listeners in an existing file of Kafka, so the host's provisioning has to.
+  if (scene.scenario.service === "kafka-kraft") {
+    await scene.lab.must(
+      host,
+      `sed -i /listeners=/s/${former}:/${address}:/g ${scene.cluster.files(host).join(" ")}`,
+    );
+  }
   scene.set([["nodes", host], { host: address }]);
 }
 
@@ -78,7 +86,11 @@ const withQuorate = { aimed: true, managed: true, alone: true, fits: hasNoSpare 
 export const machineLife: Table = {
   "recreate-host": { aimed: true, fourthHost: "free", happen: recreate },
   "clone-host": { ...withQuorate, fourthHost: "free", happen: clone },
-  "renumber-host": { ...withQuorate, happen: renumber },
+  "renumber-host": {
+    ...withQuorate,
+    fits: (scenario) => hasNoSpare(scenario) && !Object.values(scenario.setUp).includes("static"),
+    happen: renumber,
+  },
   "roll-back-host": { ...withQuorate, lab: { blockDisk: true }, happen: rollBack },
   "return-after-replacement": { ...withQuorate, fourthHost: "free", happen: replaceWhileOff },
 };

@@ -19,6 +19,8 @@ import { shrink } from "./shrink.ts";
 import type { Scenario, Table } from "./types.ts";
 import { viewFaults } from "./view_faults.ts";
 
+const DYNAMIC_SET_UPS = ["etcd", "zookeeper membership=dynamic", "ceph-mon", "kafka-kraft"];
+
 const USAGE = `usage: deno task explore [OPTION...] [SCENARIO...]
 
 Plays scenarios on real test hosts, which need root. A SCENARIO is a line such as
@@ -28,7 +30,7 @@ Without any, scenarios are drawn. Each takes a minute or more.
   --seed N          the seed of the draw [default: 1]
   --numbers A-B     which of the drawn scenarios to play [default: 1-20]
   --overlap         draw only scenarios whose last event happens while Quorate works on the one before
-  --event EVENT     play only this event, on the simplest set-up of each service
+  --event EVENT     play only this event, on the simplest dynamic set-up of each service
   --blind           draw only scenarios that also break Quorate's view of the cluster
   --only WORD       of these, only those with this service or value, such as etcd, wipe or mode=watch;
                     if repeated, those with all of them. kafka-kraft is drawn only if it is named here
@@ -155,7 +157,7 @@ function read() {
   if (values.overlap && values.blind) throw new RangeError("Use either --overlap or --blind");
   const ofEvent = values.event === undefined
     ? []
-    : Object.keys(services).map((name) => `${name} event=${values.event}`);
+    : DYNAMIC_SET_UPS.map((setUp) => `${setUp} event=${values.event}`);
   const named = namedBy([...positionals, ...ofEvent]);
   if (
     named.length > 0 &&

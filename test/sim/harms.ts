@@ -8,20 +8,27 @@ const HARMS_OF_EVENTS: Readonly<Record<string, readonly Harm[]>> = {
   "a host accepts no connections": ["network"],
   "a host has damaged data": ["ownData", "unknownState"],
   "a host has damaged data, and no error proves that": ["failedChange", "quorum", "serviceLimit"],
-  "a host loses data that no latch records": ["wrongDisk"],
+  "a member fails before its first latch": ["wrongDisk", "unknownState", "ownData"],
+  // The operator may use the id of a server that still has its data.
+  "another hand: adds": ["identity"],
   // Two voters cannot be restarted without a pause, and a static ensemble needs three.
   "the config has fewer than three members": ["quorum", "serviceLimit"],
   "the config is edited": ["wrongConfig"],
   "the config asks for a version": ["serviceLimit"],
   "another hand: installs another version": ["serviceLimit"],
-  "another service runs on the hosts": ["foreignData"],
+  "another service runs on the hosts": ["foreignData", "wrongConfig", "quorum"],
+};
+
+/** A static ensemble changes its list, or gives a new id, only with restarts. Beside a dead server, those may stop the service. */
+const HARMS_IF_STATIC: Readonly<Record<string, readonly Harm[]>> = {
+  "the config is edited": ["quorum"],
+  "a host is reinstalled": ["wrongDisk"],
 };
 
 /** The calls for an operator that no event of the schedule justifies. */
-export function needlessCalls({ seed, faults, calls = [] }: Schedule): readonly string[] {
+export function needlessCalls({ seed, faults, calls = [] }: Schedule, isStatic = false): readonly string[] {
   const hasHappened = (event: string): boolean => Object.keys(faults).some((name) => name.startsWith(event));
-  const expected = Object.entries(HARMS_OF_EVENTS).flatMap(([event, harms]) =>
-    hasHappened(event) ? harms : []
-  );
+  const stated = [...Object.entries(HARMS_OF_EVENTS), ...isStatic ? Object.entries(HARMS_IF_STATIC) : []];
+  const expected = stated.flatMap(([event, harms]) => hasHappened(event) ? harms : []);
   return needlessAmong(calls, expected).map(({ rule, evidence }) => `seed ${seed}: ${rule}: ${evidence}`);
 }

@@ -53,7 +53,7 @@ for (const { name, of, fixed, fresh, same } of services) {
   const test = ["disks", "tls", "adopted"].includes(of) ? furtherTest : Deno.test;
   test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
-    assert.deepEqual(played.flatMap(needlessCalls), []);
+    assert.deepEqual(played.flatMap((schedule) => needlessCalls(schedule, of === "static")), []);
     const faults = played.map(tallyOf).reduce(together, noTally).faults;
     // Small ranges vary more, and Ceph's monitors take longer for everything.
     const [kinds, changes, writes] = of === "ceph-mon" || fixed < 40 ? [20, 1, 30] : [25, 2, 50];

@@ -5,7 +5,6 @@
  * @module
  */
 import { quorumOf } from "../../model/quorum.ts";
-import { readRoster } from "../../node/roster_line.ts";
 import { erase, type Host, UNIT_LIMIT_MS } from "../host.ts";
 import type { Manager } from "../manager.ts";
 import { emptyLog } from "../peer.ts";
@@ -102,19 +101,9 @@ export function mount(world: World, host: Host): void {
   host.volume = host.own;
 }
 
-const UNRECORDED_LOSS = "a host loses data that no latch records";
-
-/** Whether the latch of another host records the machine of this host's member. */
-function isInRoster(world: World, host: Host): boolean {
-  const others = [...world.hosts.values()].filter((other) => other !== host);
-  const entries = others.flatMap(({ marks }) => readRoster(marks.get("latch")?.get("roster")) ?? []);
-  return entries.some(({ member }) => member === host.own.disk?.memberId);
-}
-
 /** Destroys the data on a host. Every second loss also replaces the disk. */
 export function wipe(world: World, host: Host): boolean {
   if (!mayLose(world, host) || host.own.disk === undefined) return false;
-  if (!host.marks.has("latch")) world.count(UNRECORDED_LOSS);
   host.losses++;
   host.lostAt = world.time.now;
   if (host.losses % 2 === 0) host.own.fsUuid = `${host.name}-${host.losses}`;
@@ -164,9 +153,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     (world, host) => wipe(world, host) && (powerOff(world, host, 1_000, 9_000), true),
   ],
   [1, "is reinstalled", (world, host) => {
-    const isRecorded = isInRoster(world, host);
     if (!wipe(world, host)) return false;
-    if (!isRecorded) world.count(UNRECORDED_LOSS);
     host.marks.clear();
     host.env.clear();
     host.fence = false;

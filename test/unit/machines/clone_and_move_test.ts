@@ -4,7 +4,7 @@ import { findStrandedMembers } from "../../../src/classify/stranded_members.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { forbidsSetAside } from "../../../src/rules/s15_set_aside.ts";
-import { input, masked, sick, target, view } from "../core_samples.ts";
+import { empty, input, masked, sick, target, view } from "../core_samples.ts";
 import { changed, dataDisk, latched, machine, rootDisk, unrecorded } from "./samples.ts";
 
 const THREE = "n1 n2 n3";
@@ -20,6 +20,12 @@ Deno.test("findRetirees() retires a stopped clone only if it is under members:",
   assert.equal(forbidsSetAside(cloned(), "n4"), undefined);
   assert.equal(findRetirees(input(target(FOUR), cloned()))[0]?.kind, "change");
   assert.deepEqual(findRetirees(input(target(THREE, FOUR), cloned())), []);
+});
+
+Deno.test("findRetirees() retires a clone to which an installer has given another id", () => {
+  const seen = cloned({ data: { ...data, identity: { clusterId: latch.clusterId, memberId: "4" } } });
+  const change = { case: "retire", node: target(FOUR).nodes[3], staleId: "4" };
+  assert.deepEqual(findRetirees(input(target(FOUR), seen)), [{ kind: "change", change }]);
 });
 
 const doubtfulClones: Readonly<Record<string, Observation>> = {
@@ -42,6 +48,12 @@ const renumbered = { staleAddress: "10.0.9.3", addresses: { all: ["10.0.0.3"], n
 const olderData = { ...data, identity: { clusterId: latch.clusterId, memberId: "removed" } };
 const rolledBack = { data: olderData, latch: { ...latch, memberId: "removed" } };
 
+const unstarted = (founders: string): Partial<NodeFacts> => ({
+  ...empty,
+  latch: "none",
+  intent: { token: "token", members: founders.split(" ") },
+});
+
 interface Case {
   readonly state: string;
   readonly facts: Partial<NodeFacts>;
@@ -60,6 +72,8 @@ const cases: readonly Case[] = [
   { state: "is a copy at a new address", facts: { ...renumbered, machine: machine("other") } },
   { state: "has a new address and a masked unit", facts: { ...renumbered, ...masked } },
   { state: "was rolled back to a removed member", facts: rolledBack, isRemoved: true },
+  { state: "missed a bootstrap with other members", facts: unstarted(FOUR), isRemoved: true },
+  { state: "can still finish its bootstrap", facts: unstarted(THREE) },
   { state: "has old data, but its present latch", facts: { data: olderData } },
   { state: "is the member's predecessor", facts: { ...rolledBack, machine: machine("other") } },
 ];

@@ -45,7 +45,7 @@ const LASTING = [
   "has damaged data",
   "accepts no connections",
 ];
-const ADVICE = ["rebuild", "recover", "removeMember", "set ", "opens a port", "chooses the right data"]
+const ADVICE = ["rebuild", "recover", "set ", "opens a port", "chooses the right data"]
   .map((name) => `follows advice: ${name}`);
 
 for (const { name, of, fixed, fresh, same } of services) {
@@ -61,10 +61,12 @@ for (const { name, of, fixed, fresh, same } of services) {
     assert.ok(Object.keys(faults).length >= kinds, `kinds of faults: ${Object.keys(faults).join(", ")}`);
     assert.ok(sum(played, "changes") > changes * fixed, "changes");
     assert.ok(sum(played, "writes") > writes * fixed, "acknowledged writes");
-    // Only etcd's full range is large enough for every kind of advice.
+    // Only etcd's full range is large enough for these kinds of advice.
     for (const kind of of === "etcd" && long ? [...LASTING, ...ADVICE] : fixed < 40 ? [] : LASTING) {
       assert.ok(Object.keys(faults).some((fault) => fault.includes(kind)), kind);
     }
+    // A removal is advised only where `rebuild` is refused, and etcd permits it in all of these schedules.
+    if (of === "static" && long) assert.ok("an operator follows advice: removeMember" in faults);
     const asDesired = played.filter((s) => s.outcome === "steady").length;
     assert.ok(asDesired >= leastAsDesired(of, fixed), `${asDesired} end as desired`);
   });

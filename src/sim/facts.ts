@@ -29,6 +29,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
   const { peer, unit } = host;
   const place = placeOf(host.volume);
   const latch = latchOf(host.marks.get("latch"), host.marks.has("joining"));
+  if (latch !== "none") world.latched.add(latch.memberId);
   const started = markedPlace(host.marks.get("started"));
   const own = host.process ? answerOf(world, host) : undefined;
   const view = own && peer?.cannotLog && !peer.leads ? { ...own, durable: "no" as const } : own;

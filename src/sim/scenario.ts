@@ -21,7 +21,7 @@ import { hasStandingFault, injectStandingFaults } from "./faults/standing_faults
 import { Manager, Run } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
 import { isVoter } from "./peer.ts";
-import { hasUnrecordedMember } from "./rosters.ts";
+import { hasUnlatchedMember } from "./first_latch.ts";
 import { Random } from "./random.ts";
 import { lost, type Truth, untrue } from "./checks/refusal_reasons.ts";
 import { dataIn, leadersIn } from "./rest.ts";
@@ -213,7 +213,7 @@ class Played {
     };
     const end = await this.#converge(PAUSES_MS);
     if (end !== undefined && this.#world.leaders().length > 0) this.#calls = end.refusals;
-    if (this.#calls.length > 0 && hasUnrecordedMember(this.#world)) {
+    if (this.#calls.length > 0 && hasUnlatchedMember(this.#world)) {
       this.#world.count("a member fails before its first latch");
     }
     if (end !== undefined) await new Operator(this.#world, this.#config, terminal).followAdvice(end);

@@ -33,6 +33,8 @@ export class World {
   readonly snapshots: Entry[] = [];
   restored: Entry | undefined;
   writes = 0;
+  /** The ids of the members whose latch any check has found. */
+  readonly latched = new Set<string>();
   /** Peer URLs that were ever recorded. */
   readonly recorded = new Set<string>();
   /** Members by id that managers registered. */

@@ -1,5 +1,11 @@
 import type { DetailsOf, PluginDetails, Problem } from "quorate";
-import type { Format } from "./adopt/start.ts";
+
+/** A `format` that runs before each start. */
+export interface Format {
+  /** The unit or the script that has it. */
+  readonly source: string;
+  readonly flag: string | undefined;
+}
 
 /** Something about a node that the plugin does not support. */
 export interface Unsupported extends Problem {

@@ -4,15 +4,8 @@
  * @module
  */
 import { type Asks, type HostNode, outputOf } from "quorate";
-import type { Unsupported } from "../details.ts";
+import type { Format, Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
-
-/** A `format` that runs before each start. */
-export interface Format {
-  /** The unit or the script that has it. */
-  readonly source: string;
-  readonly flag: string | undefined;
-}
 
 /** A script may keep its flags in variables, so they count wherever they are. The most dangerous flag is reported. */
 export function formatIn({ command }: Asks): Format | undefined {

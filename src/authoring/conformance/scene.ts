@@ -4,8 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { type Scenario, WrongResult } from "./steps.ts";
-import type { More, Testbed } from "./testbed.ts";
+import type { More, Result, Testbed } from "./testbed.ts";
 import type { Traits } from "./traits.ts";
 
 /** The state of one scenario. */
@@ -68,7 +67,7 @@ export class Suite {
   #isBroken = false;
   #isSpoilt = false;
 
-  constructor(readonly adapter: Traits, readonly bed: Testbed) {}
+  constructor(readonly adapter: Traits<Step>, readonly bed: Testbed) {}
 
   /** Throws if the scenario fails. The next one then gets a new cluster. */
   async playOne(scenario: Scenario): Promise<void> {
@@ -129,5 +128,28 @@ export class Suite {
     }
     await bed.mustBeSteady();
     this.#members = members;
+  }
+}
+
+export type Step = (scene: Scene) => void | Promise<void>;
+
+export interface Scenario {
+  readonly steps: readonly Step[];
+  /** The other testbed cannot play it. A comment in the table says why. */
+  readonly only?: "simulator" | "hosts";
+  /** The hosts have no cluster at first, or never get one. */
+  readonly empty?: "at first" | "throughout";
+  /** Picks the version with which a new simulated cluster begins. */
+  readonly installed?: (versions: readonly string[]) => string | undefined;
+  /** It may lose the newest writes, so the client that writes all the time is judged before it. */
+  readonly losesWrites?: true;
+  /** It leaves settings on the hosts, so the next scenario gets a new cluster. */
+  readonly spoilsHosts?: true;
+}
+
+/** A command of Quorate has not done what a scenario expects. `what` is a clause about the command. */
+export class WrongResult extends Error {
+  constructor(readonly what: string, { text }: Pick<Result, "text">) {
+    super(`the command ${what}\n${text}`);
   }
 }

@@ -6,25 +6,12 @@
  */
 import assert from "node:assert/strict";
 import { mismatches } from "./effects.ts";
-import type { Scene } from "./scene.ts";
+import { type Scenario, type Scene, type Step, WrongResult } from "./scene.ts";
 import type { Fault, More, Result } from "./testbed.ts";
 import type { Feature } from "./traits.ts";
 
-export type Step = (scene: Scene) => void | Promise<void>;
+export { type Scenario, type Step, WrongResult };
 
-export interface Scenario {
-  readonly steps: readonly Step[];
-  /** The other testbed cannot play it. A comment in the table says why. */
-  readonly only?: "simulator" | "hosts";
-  /** The hosts have no cluster at first, or never get one. */
-  readonly empty?: "at first" | "throughout";
-  /** Picks the version with which a new simulated cluster begins. */
-  readonly installed?: (versions: readonly string[]) => string | undefined;
-  /** It may lose the newest writes, so the client that writes all the time is judged before it. */
-  readonly losesWrites?: true;
-  /** It leaves settings on the hosts, so the next scenario gets a new cluster. */
-  readonly spoilsHosts?: true;
-}
 /** By name. A name begins with a key and a colon. */
 export type Scenarios = Readonly<Record<string, Scenario>>;
 
@@ -97,13 +84,6 @@ export const findLeader: Step = async (scene) => {
 };
 
 // ---- commands ---------------------------------------------------------------------------------------------------------
-
-/** A command of Quorate has not done what a scenario expects. `what` is a clause about the command. */
-export class WrongResult extends Error {
-  constructor(readonly what: string, { text }: Pick<Result, "text">) {
-    super(`the command ${what}\n${text}`);
-  }
-}
 
 async function run(scene: Scene, line: string): Promise<Result> {
   const result = await scene.bed.run(

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { Step } from "./steps.ts";
 
 /** What a plugin may lack. */
 export type Feature =
@@ -21,7 +20,7 @@ export type Feature =
   | "restore"
   | "upgrade";
 
-export interface Traits {
+export interface Traits<Step> {
   /** The exit code and the message with which Quorate refuses each feature that the plugin lacks. */
   readonly lacks: { readonly [F in Feature]?: readonly [code: number, message: string] };
   /** Patterns of the differences between a step and its declared effect that are known, each with its reason. */

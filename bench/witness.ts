@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { Lab, Running } from "../lab/mod.ts";
+import type { Lab } from "../lab/mod.ts";
+import { Session } from "../test/drivers/session.ts";
 import { deno } from "./manager.ts";
 
 const LIMIT_MS = 1_800_000;
@@ -12,29 +13,19 @@ type Service = "etcd" | "zookeeper";
 
 /** It ends with the lab. */
 export class Witness {
-  readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();
-  readonly #writer = this.#input.writable.getWriter();
-  readonly #running: Running;
-  #asked = 0;
+  readonly #session: Session;
 
   constructor(lab: Lab) {
-    this.#running = lab.spawn(deno("witness_main.ts"), { stdin: this.#input.readable });
+    this.#session = new Session(lab.spawn.bind(lab), deno("witness_main.ts"), LIMIT_MS);
   }
 
   /** The time of day at which the member at this address serves a linearizable read as a voter. */
-  serves(service: Service, address: string): Promise<number> {
-    return this.#ask(`serves ${service} ${address}`);
+  async serves(service: Service, address: string): Promise<number> {
+    return Number(await this.#session.ask("serves", service, address));
   }
 
   /** Writes random values, which raise the size of the database from `from` to `to` megabytes. */
   async fill(service: Service, address: string, from: number, to: number): Promise<void> {
-    await this.#ask(`fill ${service} ${address} ${from} ${to}`);
-  }
-
-  async #ask(line: string): Promise<number> {
-    const id = this.#asked++;
-    await this.#writer.write(new TextEncoder().encode(`${id} ${line}\n`));
-    const [, time] = await this.#running.says(new RegExp(`^${id} (\\d+)\n`, "m"), LIMIT_MS);
-    return Number(time);
+    await this.#session.ask("fill", service, address, from, to);
   }
 }

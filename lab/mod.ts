@@ -37,7 +37,6 @@ export type { OnOptions } from "./host.ts";
 export { cached } from "./later.ts";
 export { debianPackages, repacked } from "./packages.ts";
 export { installTls, type Tls } from "./tls.ts";
-export { type Judged, Writes } from "./writes.ts";
 export {
   byTls,
   loggedIn,
@@ -46,11 +45,8 @@ export {
   zkMode,
   zkServe,
   zkShell,
-  zkShellAtEach,
-  zkShellAtEachWith,
   zkShellWith,
   zkWord,
-  ZnodeWrites,
 } from "./znodes.ts";
 export {
   type EtcdVersion,
@@ -150,6 +146,11 @@ export class Lab extends Faults implements AsyncDisposable {
   /** In the order in which they were added. */
   get hosts(): readonly LabHost[] {
     return [...this.all.values()].map(({ name, address }) => ({ name, address }));
+  }
+
+  /** The address of a host. Any other name is returned as it is. */
+  address(host: string): string {
+    return this.all.get(host)?.address ?? host;
   }
 
   /** @ignore */

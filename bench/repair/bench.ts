@@ -7,8 +7,8 @@
 import { fileURLToPath } from "node:url";
 import { exists } from "../../lab/place.ts";
 import { until, within } from "../../lab/process.ts";
-import type { WritingClient } from "../../lab/writes.ts";
 import type { Event } from "../../src/model/event.ts";
+import type { Writer } from "../../test/drivers/writer.ts";
 import { THREE } from "../../test/lab/managed.ts";
 import { FAULTS, inject, type Kind } from "../faults.ts";
 import { shipped, shippedOf } from "../manager.ts";
@@ -82,9 +82,9 @@ export class Bench {
   async row(megabytes: number, kind: Kind, rounds: number): Promise<Record<Repairer, readonly Sample[]>> {
     await this.subject.fill?.(this.members, this.#megabytes, megabytes);
     this.#megabytes = megabytes;
-    const { client, judged } = await this.subject.write(this.members);
+    const client = await this.subject.write(this.members);
     const samples = await this.#series(kind, rounds, client);
-    await judged(this.members);
+    console.log(await client.judged(this.members));
     // Without a shortcut, the documented commands are the fastest script.
     const fastest = this.subject.hasShortcutFor.includes(kind) ? "fastest" : "documented";
     const of = (by: Repairer): readonly Sample[] => samples.filter((one) => one.by === by);
@@ -97,7 +97,7 @@ export class Bench {
   }
 
   /** Every third round hits the leader. The repairers take turns at being first. */
-  async #series(kind: Kind, rounds: number, client: WritingClient): Promise<readonly Sample[]> {
+  async #series(kind: Kind, rounds: number, client: Writer): Promise<readonly Sample[]> {
     const repairers: Repairer[] = ["documented", "watch"];
     const samples: Sample[] = [];
     if (this.subject.hasShortcutFor.includes(kind)) repairers.unshift("fastest");
@@ -122,7 +122,7 @@ export class Bench {
     kind: Kind,
     role: "leader" | "follower",
     by: Repairer,
-    client: WritingClient,
+    client: Writer,
   ): Promise<Sample> {
     const { subject, members } = this;
     const { site } = subject;

@@ -4,14 +4,12 @@
  * @module
  */
 import { quorumOf } from "../../lab/ceph/witness.ts";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
-import { SMALL_JVM, Writes } from "../../lab/mod.ts";
-import type { WritingClient } from "../../lab/writes.ts";
+import { labUp, SMALL_JVM } from "../../lab/mod.ts";
+import type { Writer } from "../../test/drivers/writer.ts";
+import { ZooKeeperDriver } from "../../test/drivers/zookeeper.ts";
 import { Monitors } from "../../test/lab/ceph_kit.ts";
-import { Controllers, kafkaOptions } from "../../test/lab/kafka_kit.ts";
-import { KafkaClients, KafkaWrites } from "../../test/lab/kafka_load.ts";
+import { Controllers } from "../../test/lab/kafka_kit.ts";
 import { type Managed, THREE } from "../../test/lab/managed.ts";
-import { Writer } from "../../test/lab/writer_kit.ts";
 import { Ensemble } from "../../test/lab/zookeeper_kit.ts";
 import { acceptsChanges, Cluster } from "../cluster.ts";
 import { type Kind, withoutRestarts } from "../faults.ts";
@@ -35,8 +33,7 @@ export interface Subject extends AsyncDisposable {
   acceptsChanges?(members: Hosts): Promise<void>;
   /** The time of day at which this host's member serves as a voter. */
   serves(host: string): Promise<number>;
-  /** Starts a client. `judged` stops it, and throws if an acknowledged write is lost. */
-  write(members: Hosts): Promise<{ client: WritingClient; judged(members: Hosts): Promise<unknown> }>;
+  write(members: Hosts): Promise<Writer>;
 }
 
 const WRITE_EVERY_MS = 100;
@@ -58,8 +55,7 @@ async function etcd(labName: string): Promise<Subject> {
     serves: (host) => cluster.serves(host),
     async write([first = ""]) {
       await site.etcdctl(first, "del --prefix writer/");
-      const client = new Writer(site, WRITE_EVERY_MS);
-      return { client, judged: ([host = ""]) => client.judged(host) };
+      return await site.driver.writer(WRITE_EVERY_MS);
     },
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
@@ -97,24 +93,8 @@ async function zookeeper(labName: string): Promise<Subject> {
       await install(host);
     },
     serves: (host) => witness.serves("zookeeper", site.address(host)),
-    write() {
-      const client = new Writes(
-        lab,
-        lab.hosts.map(({ name }) => site.server(name)),
-        WRITE_EVERY_MS,
-        "zookeeper",
-      );
-      const judged = async (members: Hosts): Promise<void> => {
-        await client[Symbol.asyncDispose]();
-        const names = (await site.shell(members, "sync /", "ls /writer")).match(/\d{13}/g) ?? [];
-        const { acknowledged, lost } = client.judge(
-          names.map((name) => `writer/${name}\n${name}`).join("\n"),
-        );
-        if (lost.length > 0) throw new Error(`Acknowledged writes were lost: ${lost.join(" ")}`);
-        console.log(`${acknowledged} writes acknowledged, none lost`);
-      };
-      return Promise.resolve({ client, judged });
-    },
+    // A short timeout keeps the client from adding to the measured stall.
+    write: () => new ZooKeeperDriver(lab, { answerMs: 1_000 }).writer(WRITE_EVERY_MS),
     [Symbol.asyncDispose]: () => site[Symbol.asyncDispose](),
   };
 }
@@ -152,18 +132,14 @@ async function cephMon(labName: string): Promise<Subject> {
       await lab.must(host, `${IN_QUORUM} /run/ceph/ceph-mon.${host}.asok`, { timeoutMs: 600_000 });
       return Date.now();
     },
-    async write(members) {
-      const client = await MonitorWrites.start(lab, undefined, members, WRITE_EVERY_MS);
-      return { client, judged: (members) => client.judged(members) };
-    },
+    write: ([member]) => site.driver.writer(WRITE_EVERY_MS, member),
     [Symbol.asyncDispose]: () => site[Symbol.asyncDispose](),
   };
 }
 
 async function kafkaKraft(labName: string): Promise<Subject> {
-  const site = await Controllers.up(labName, 3, "4.4");
-  const { lab } = site;
-  const clients = new KafkaClients(await lab.clientSide());
+  const lab = await labUp({ name: labName, hosts: 3, kafka: "4.4" });
+  const site = new Controllers(lab, { spawn: await lab.clientSide() });
   const config = (policy = {}): string => site.config(THREE, { policy: { ...POLICY, ...policy } });
   await lab.each(THREE, withoutRestarts(site.unit));
   await site.apply(config());
@@ -174,20 +150,12 @@ async function kafkaKraft(labName: string): Promise<Subject> {
     config,
     reinstall: (host) => lab.freshDisk(host),
     async serves(host) {
-      while (await clients.serves(site.address(host), kafkaOptions.ids[host] ?? "") === undefined) {
+      while (await site.driver.ask(host) === undefined) {
         await new Promise((resolve) => setTimeout(resolve, 50));
       }
       return Date.now();
     },
-    write(members) {
-      const addresses = members.map((host) => site.address(host));
-      const client = new KafkaWrites(clients.start("change", addresses));
-      const judged = async (): Promise<void> => {
-        await client[Symbol.asyncDispose]();
-        await client.mustBeKept(() => clients.changes(client.running, addresses));
-      };
-      return Promise.resolve({ client, judged });
-    },
+    write: () => site.driver.writer(400),
     [Symbol.asyncDispose]: () => site[Symbol.asyncDispose](),
   };
 }

@@ -25,6 +25,9 @@ export const dataOf = (host: string): string => `/var/lib/ceph/mon/ceph-${host}`
 export const nameOn = (host: string): string =>
   `$(sed -n s/^name=//p /var/lib/quorate/*/name 2>/dev/null | grep . || echo ${host})`;
 
+/** Gives each monitor in Ceph's output the name of its host. */
+export const withHostNames = (output: string): string => output.replaceAll(/_gen\d+/g, "");
+
 /**
  * Runs `ceph` on the host of a member, with that member's own key and no configuration. Without a quorum it would wait for
  * ever: it ends with exit code 124 after these seconds.
@@ -39,29 +42,9 @@ export function ceph(lab: Lab, host: string, command: string, seconds = 20): Pro
 export async function quorumOf(lab: Lab, host: string): Promise<Quorum | undefined> {
   const { code, stdout } = await ceph(lab, host, "quorum_status -f json");
   if (code !== 0) return undefined;
-  const { quorum_names: present, quorum_leader_name: leader, monmap } = JSON.parse(
-    stdout.replaceAll(/_gen\d+/g, ""),
-  );
+  const { quorum_names: present, quorum_leader_name: leader, monmap } = JSON.parse(withHostNames(stdout));
   const members = monmap.mons.map(({ name }: { name: string }) => name);
   return { fsid: monmap.fsid, epoch: monmap.epoch, members, present, leader };
-}
-
-/** The hosts on which a monitor runs, with the cluster that it takes part in: a recovery keeps the fsid, and makes another first map. */
-export async function monitorsOf(
-  lab: Lab,
-): Promise<readonly { readonly name: string; readonly cluster?: string }[]> {
-  const said = await Promise.all(lab.hosts.map(async ({ name }) => {
-    const ask = `pgrep -x ceph-mon >/dev/null || exit 3; timeout 10 ceph -c /dev/null daemon mon.${
-      nameOn(name)
-    } mon_status`;
-    // A killed host runs nothing.
-    const { code, stdout } = await lab.on(name, ask).catch(() => ({ code: 3, stdout: "" }));
-    if (code === 3) return [];
-    const { state, monmap } = code === 0 ? JSON.parse(stdout) : {};
-    const takesPart = state === "leader" || state === "peon";
-    return [takesPart ? { name, cluster: `${monmap.fsid} of ${monmap.created}` } : { name }];
-  }));
-  return said.flat();
 }
 
 /** Waits until exactly these are members, and all of them in the quorum. */

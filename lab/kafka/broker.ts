@@ -24,7 +24,7 @@ export async function startBroker(
     "process.roles=broker",
     `node.id=${id}`,
     "controller.listener.names=CONTROLLER",
-    `listeners=PLAINTEXT://${lab.hosts.find(({ name }) => name === host)?.address}:9092`,
+    `listeners=PLAINTEXT://${lab.address(host)}:9092`,
     `controller.quorum.bootstrap.servers=${controllers.join(",")}`,
     "log.dirs=/root/topics",
     "log.cleaner.dedupe.buffer.size=4194304",

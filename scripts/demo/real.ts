@@ -4,23 +4,17 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import {
-  type EtcdVersion,
-  type Judged,
-  type Lab,
-  labUp,
-  SMALL_JVM,
-  Writes,
-  zkShell,
-  ZnodeWrites,
-} from "../../lab/mod.ts";
+import { type EtcdVersion, type Lab, labUp, SMALL_JVM } from "../../lab/mod.ts";
 import { ceph } from "../../lab/ceph/witness.ts";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
+import { CephDriver } from "../../test/drivers/ceph.ts";
+import type { Driver } from "../../test/drivers/driver.ts";
+import { EtcdDriver } from "../../test/drivers/etcd.ts";
+import type { Writer, WriteSummary } from "../../test/drivers/writer.ts";
+import { ZooKeeperDriver } from "../../test/drivers/zookeeper.ts";
 import { configText } from "./config.ts";
 import { type Kind, serviceOf, type Stage, wordsOf } from "./stage.ts";
 
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
-const ETCDCTL = "ETCDCTL_API=3 etcdctl";
 
 /** systemd restarts a killed unit at most five times in ten seconds. */
 const killOf = (unit: string): string => `
@@ -57,6 +51,8 @@ abstract class Real {
   readonly #config: string;
   /** As the config has it, all but its members. */
   protected abstract readonly service: object;
+  protected abstract readonly driver: Driver;
+  #writer: Writer | undefined;
 
   constructor(readonly lab: Lab) {
     this.#config = `${lab.dir}/quorate.yaml`;
@@ -64,9 +60,6 @@ abstract class Real {
 
   get hosts(): readonly string[] {
     return this.lab.hosts.map((h) => h.name);
-  }
-  protected address(name: string): string {
-    return this.lab.hosts.find((h) => h.name === name)?.address ?? name;
   }
 
   desire(wish: Parameters<Stage["desire"]>[0]): void {
@@ -77,7 +70,10 @@ abstract class Real {
       knownHosts: [`${dir}/known_hosts`],
       connectTimeout: "2s",
     };
-    Deno.writeTextFileSync(this.#config, configText(wish, ssh, (name) => this.address(name), this.service));
+    Deno.writeTextFileSync(
+      this.#config,
+      configText(wish, ssh, (name) => this.lab.address(name), this.service),
+    );
   }
 
   #argv(...args: string[]): string[] {
@@ -109,6 +105,19 @@ abstract class Real {
     return this.#quorate("status");
   }
 
+  async write([first]: readonly string[]): Promise<string> {
+    this.#writer = await this.driver.writer(20, first);
+    return `From now on, a client writes to ${first}. After a failed write, it tries the next host.`;
+  }
+  async goesOn(): Promise<void> {
+    await this.#writer?.goesOn("with a quorum");
+  }
+  async judge(host: string): Promise<WriteSummary> {
+    if (this.#writer === undefined) throw new Error("no client has written");
+    await this.goesOn();
+    return await this.#writer.judged([host]);
+  }
+
   protected async killed(host: string, unit: string): Promise<readonly string[]> {
     const { stdout, stderr, code } = await this.lab.on(host, killOf(unit));
     const state = stderr.trim();
@@ -127,10 +136,6 @@ abstract class Real {
   }
 }
 
-const writesTo = (hosts: readonly string[]): string =>
-  `From now on, a client writes to ${hosts[0]}. After a failed write, it uses the next of ${
-    hosts.join(", ")
-  }.`;
 const killedRepeatedly = (pids: readonly string[]): string =>
   `systemd restarts it (Restart=on-abnormal), so the demo kills it ${pids.length} times, until systemd gives up.\n` +
   "The unit has now failed, and stays down.";
@@ -138,79 +143,35 @@ const killedRepeatedly = (pids: readonly string[]): string =>
 class RealEtcd extends Real implements Stage {
   readonly words = wordsOf("etcd");
   protected readonly service = serviceOf("etcd");
-  #writes: Writes | undefined;
+  protected readonly driver = new EtcdDriver(this.lab, {});
 
-  async write(hosts: readonly string[]): Promise<string> {
-    this.#writes = new Writes(this.lab, hosts.map((name) => `http://${this.address(name)}:2379`), 20);
-    await this.goesOn();
-    return writesTo(hosts);
-  }
-  async goesOn(): Promise<void> {
-    await this.#writes?.goesOn("where a quorum is held");
-  }
   async kill(host: string): Promise<string> {
     return killedRepeatedly(await this.killed(host, "etcd"));
   }
   async witness(host: string): Promise<string> {
-    return `$ etcdctl member list   (on ${host})\n${await this.lab.must(host, `${ETCDCTL} member list`)}`;
-  }
-  async judge(host: string): Promise<Judged> {
-    const writes = this.#writes;
-    if (writes === undefined) throw new Error("no client has written");
-    await this.goesOn();
-    await writes[Symbol.asyncDispose]();
-    return writes.judge(await this.lab.must(host, `${ETCDCTL} get --prefix writer/`));
+    return `$ etcdctl member list   (on ${host})\n${(await this.driver.must(host, "member list")).trimEnd()}`;
   }
 }
 
 class RealZooKeeper extends Real implements Stage {
   readonly words = wordsOf("zookeeper");
   protected readonly service = serviceOf("zookeeper", { jvm: `-Xmx128m ${SMALL_JVM}` });
-  #writes: ZnodeWrites | undefined;
+  protected readonly driver = new ZooKeeperDriver(this.lab, {});
 
-  #server(host: string): string {
-    return `${this.address(host)}:2181`;
-  }
-  async write(hosts: readonly string[]): Promise<string> {
-    const servers = hosts.map((host) => this.#server(host));
-    this.#writes = await ZnodeWrites.start(
-      this.lab,
-      servers,
-      this.hosts.map((host) => this.#server(host)),
-      20,
-    );
-    await this.goesOn();
-    return writesTo(hosts);
-  }
-  async goesOn(): Promise<void> {
-    await this.#writes?.goesOn("where a quorum is held");
-  }
   async kill(host: string): Promise<string> {
     return killedRepeatedly(await this.killed(host, "zookeeper"));
   }
   async witness(host: string): Promise<string> {
-    const said = await zkShell(this.lab, [this.#server(host)], "config");
+    const said = await this.driver.shell([host], "config");
     return `$ zkCli.sh -server ${host} config\n${said.match(/^server\..*$/gm)?.join("\n")}\n`;
-  }
-  async judge(host: string): Promise<Judged> {
-    if (this.#writes === undefined) throw new Error("no client has written");
-    await this.goesOn();
-    return await this.#writes.judge(this.#server(host));
   }
 }
 
 class RealMonitors extends Real implements Stage {
   readonly words = wordsOf("ceph-mon");
   protected readonly service = serviceOf("ceph-mon");
-  #writes: MonitorWrites | undefined;
+  protected readonly driver = new CephDriver(this.lab, {});
 
-  async write(hosts: readonly string[]): Promise<string> {
-    this.#writes = await MonitorWrites.start(this.lab, undefined, hosts, 20);
-    return "From now on, a client writes to the monitors, over a session with one of them.";
-  }
-  async goesOn(): Promise<void> {
-    await this.#writes?.goesOn("where a quorum is held");
-  }
   async kill(host: string): Promise<string> {
     const unit = `ceph-mon@${host}`;
     await this.lab.must(host, `systemctl kill -s KILL ${unit}; systemctl stop ${unit}`);
@@ -218,10 +179,5 @@ class RealMonitors extends Real implements Stage {
   }
   async witness(host: string): Promise<string> {
     return `$ ceph mon dump   (on ${host})\n${(await ceph(this.lab, host, "mon dump")).stdout}`;
-  }
-  async judge(host: string): Promise<Judged> {
-    if (this.#writes === undefined) throw new Error("no client has written");
-    await this.goesOn();
-    return await this.#writes.judged([host]);
   }
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Judged } from "../../lab/mod.ts";
+import type { WriteSummary } from "../../test/drivers/writer.ts";
 
 /** What the config names. */
 export interface Wish {
@@ -41,7 +41,7 @@ export interface Stage extends AsyncDisposable {
   /** A witness of the members that is not Quorate. */
   witness(host: string): Promise<string>;
   /** Stops the client, and checks that this host has every acknowledged write. */
-  judge(host: string): Promise<Judged>;
+  judge(host: string): Promise<WriteSummary>;
 }
 
 /** The services that the demo can show. */

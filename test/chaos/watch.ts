@@ -15,7 +15,6 @@ import { clock } from "../../src/manager/compose.ts";
 import { Random } from "../../src/sim/random.ts";
 import { Site } from "../lab/kit.ts";
 import { editConfig } from "../lab/managed.ts";
-import { Writer } from "../lab/writer_kit.ts";
 import { cure, draw, type Fault, inject } from "./faults.ts";
 
 const { values } = parseArgs({
@@ -40,7 +39,7 @@ const policy = { replaceAfter: REPLACE_AFTER, replaceLimit: 1000, backup: { keep
 const config = await site.config(["n1", "n2", "n3"], { policy });
 editConfig(config, (service) => service.spares = ["n4"]);
 await site.apply(config);
-await using writer = new Writer(site);
+await using writer = await site.driver.writer();
 // The runtime's flags decide how far its heap grows, so this is the program that the executable runs.
 const program = await shippedOf(fileURLToPath(new URL("../..", import.meta.url)), `${lab.dir}/quorate`);
 const flags = ["--state", site.state, "--every", "20s", "--listen", "9463", "-o", "json"];
@@ -116,7 +115,7 @@ const changes = [...watch.stdout().matchAll(/"changeDone","case":"(\w+)"/g)].map
 console.log(
   `changes: ${[...Map.groupBy(changes, String)].map(([kind, all]) => `${all.length} ${kind}`).join(", ")}`,
 );
-await writer.judged((await healed("the end"))[0] ?? "");
+console.log(await writer.judged(await healed("the end")));
 for (const [what, unit] of [["mb", "MB"], ["files", "file descriptors"]] as const) {
   const medians = [0, 1, 2, 3].map((quarter) => {
     const part = samples.slice(quarter * samples.length / 4, (quarter + 1) * samples.length / 4);

@@ -62,7 +62,7 @@ for (const [name, service] of Object.entries(services)) {
       await acknowledged();
 
       async function acknowledged(): Promise<readonly string[]> {
-        const writer = cluster.writer();
+        const { running: writer } = await cluster.writer();
         const keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [];
         await until("writes are accepted", () => Promise.resolve(keys().length >= 3), LIMIT_MS)
           .finally(() => writer.kill("SIGKILL"));

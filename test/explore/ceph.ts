@@ -3,16 +3,13 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import { startMonitors } from "../../lab/ceph/by_hand.ts";
 import { dataOf } from "../../lab/ceph/witness.ts";
-import { type Lab, labUp, type Running, until } from "../../lab/mod.ts";
+import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { CephDriver } from "../drivers/ceph.ts";
+import { THREE } from "../drivers/driver.ts";
 import { write } from "../fleets/files.ts";
-import { Session } from "./clients/session.ts";
-import type { Answer, Cluster, Scenario, Service } from "./types.ts";
-
-const FIRST = ["n1", "n2", "n3"];
-const CLIENT = ["/usr/bin/python3", "-B", fileURLToPath(new URL("./clients/ceph.py", import.meta.url))];
+import type { Cluster, Scenario, Service } from "./types.ts";
 
 /** Lines of ceph.conf. */
 const SECURITY: Readonly<Record<string, readonly string[]>> = {
@@ -40,17 +37,7 @@ export const ceph: Service = {
   },
 };
 
-interface QuorumStatus {
-  readonly quorum_names: readonly string[];
-  readonly quorum_leader_name: string;
-  readonly monmap: {
-    readonly fsid: string;
-    readonly created: string;
-    readonly mons: readonly { readonly name: string }[];
-  };
-}
-
-class Monitors implements Cluster {
+class Monitors extends CephDriver implements Cluster {
   readonly name = "ceph-mon";
   readonly process = "ceph-mon";
   readonly user = "ceph";
@@ -60,57 +47,40 @@ class Monitors implements Cluster {
   /** Quorate manages no setting of a running monitor. sshd has the port, so no new monitor can start. */
   readonly settings = { valid: ["policy.repairTries", 4], fatal: ["options.port", 22] } as const;
   #key = "none";
-  #session: Session | undefined;
 
-  constructor(readonly lab: Lab, readonly setUp: Scenario["setUp"], readonly spawn: Lab["spawn"]) {}
+  constructor(lab: Lab, readonly setUp: Scenario["setUp"], spawn: Lab["spawn"]) {
+    super(lab, { spawn });
+  }
 
   unit = (host: string): string => `ceph-mon@${host}.service`;
   dataDirs = (host: string): readonly string[] => [dataOf(host)];
   files = (host: string): readonly string[] => ["/etc/ceph/ceph.conf", `/var/log/ceph/ceph-mon.${host}.log`];
-  address = (host: string): string => this.lab.hosts.find(({ name }) => name === host)?.address ?? host;
 
   async start(): Promise<void> {
     const { lab } = this;
     const hosts = lab.hosts.map(({ name }) => name);
-    await startMonitors(lab, FIRST, { conf: [COMPARE_CLOCKS, ...SECURITY[this.setUp.security ?? ""] ?? []] });
+    await startMonitors(lab, THREE, { conf: [COMPARE_CLOCKS, ...SECURITY[this.setUp.security ?? ""] ?? []] });
     // As docs/ceph.md asks for a new node.
     const conf = await lab.must("n1", "cat /etc/ceph/ceph.conf");
-    for (const host of hosts.slice(FIRST.length)) {
+    for (const host of hosts.slice(THREE.length)) {
       await lab.must(host, "cat >/etc/ceph/ceph.conf", { stdin: `${conf}\n` });
     }
     if (this.setUp.security !== "none") {
       this.#key = await lab.must("n1", "sed -n 's/^.key = //p' /etc/ceph/ceph.client.admin.keyring");
     }
-    this.#session = new Session(this.spawn, [...CLIENT, this.#key, "answer"]);
-    for (const host of FIRST) {
+    for (const host of THREE) {
       await until(`${host} is in the quorum`, async () => await this.ask(host) !== undefined, 180_000);
     }
     await lab.flush(...hosts);
   }
 
-  async ask(host: string): Promise<Answer | undefined> {
-    const text = await this.#session?.ask("status", this.address(host));
-    if (text === undefined) return undefined;
-    const { quorum_names: present, quorum_leader_name: leader, monmap }: QuorumStatus = JSON.parse(text);
-    if (!present.includes(host)) return undefined;
-    return {
-      // A recovery keeps the fsid, and creates another first map.
-      cluster: `${monmap.fsid} of ${monmap.created}`,
-      leads: leader === host,
-      members: monmap.mons.map(({ name }) => ({ host: name, voter: true })),
-    };
+  protected override login(): Promise<readonly [string, string]> {
+    return Promise.resolve(["client.admin", this.#key]);
   }
 
-  writer(): Running {
-    return this.spawn([...CLIENT, this.#key, "write", ...this.lab.hosts.map(({ address }) => address)]);
-  }
-
-  async keys(host: string): Promise<ReadonlySet<string> | undefined> {
-    const text = await this.#session?.ask("keys", this.address(host));
+  /** Asks over the network, because a fault of the host may prevent a copy of its store. */
+  override async keys(host: string): Promise<ReadonlySet<string> | undefined> {
+    const text = await this.query("keys", host);
     return text === undefined ? undefined : new Set<string>(JSON.parse(text));
-  }
-
-  async load(host: string, kib: number): Promise<void> {
-    await this.#session?.ask("load", this.address(host), kib);
   }
 }

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { type Lab, labUp, type Running, until } from "../../lab/mod.ts";
-import { KafkaClients } from "../lab/kafka_load.ts";
+import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { THREE } from "../drivers/driver.ts";
+import { type KafkaAccess, KafkaDriver } from "../drivers/kafka.ts";
 import { events } from "./events.ts";
 import * as setUps from "./kafka_set_ups.ts";
-import type { Answer, Cluster, Scenario, Service, Table } from "./types.ts";
+import type { Cluster, Scenario, Service, Table } from "./types.ts";
 
-const FIRST = ["n1", "n2", "n3"];
 const LOSES_DATA = /^(wipe|reinstall-host|lose-host|killed-in-repair|stale-disk-image)@/;
 
 /** Quorate has no backups of Kafka, and cannot recover a lost majority. So a scenario loses one disk at most. */
@@ -35,11 +35,11 @@ export const kafka: Service = {
       ...setUp.disks === "data" && { disks: [setUps.DATA_DISK] },
     });
     const env = await setUps.install(lab, setUp);
-    return new Quorum(lab, setUp, new KafkaClients(await lab.clientSide(), env));
+    return new Quorum(lab, setUp, { spawn: await lab.clientSide(), env, data: setUps.DATA });
   },
 };
 
-class Quorum implements Cluster {
+class Quorum extends KafkaDriver implements Cluster {
   readonly name = "kafka-kraft";
   readonly process = "java";
   readonly user = "kafka";
@@ -50,43 +50,21 @@ class Quorum implements Cluster {
     valid: [["options", "settings", "num.io.threads"], "3"],
     fatal: [["options", "settings", "num.io.threads"], "many"],
   } as const;
-  #writer: Running | undefined;
 
-  constructor(readonly lab: Lab, readonly setUp: Scenario["setUp"], readonly clients: KafkaClients) {}
+  constructor(lab: Lab, readonly setUp: Scenario["setUp"], access: KafkaAccess) {
+    super(lab, access);
+  }
 
   unit = (): string => setUps.UNIT;
   dataDirs = (): readonly string[] => [setUps.DATA];
   files = (): readonly string[] => [setUps.PROPERTIES];
-  address = (host: string): string => this.lab.hosts.find(({ name }) => name === host)?.address ?? host;
 
   async start(): Promise<void> {
-    await Promise.all(FIRST.map((host) => this.lab.must(host, setUps.firstStart(this.lab, this.setUp))));
-    for (const host of FIRST) {
+    await Promise.all(THREE.map((host) => this.lab.must(host, setUps.firstStart(this.lab, this.setUp))));
+    for (const host of THREE) {
       await until(`${host} serves`, async () => await this.ask(host) !== undefined, 180_000);
     }
-    if (this.setUp.roles === "combined") await this.clients.createTopic(this.address("n1"));
+    if (this.setUp.roles === "combined") await this.createTopic(this.address("n1"));
     await this.lab.flush(...this.lab.hosts.map(({ name }) => name));
-  }
-
-  async ask(host: string): Promise<Answer | undefined> {
-    const id = setUps.nodeIdOf(host);
-    const quorum = await this.clients.serves(this.address(host), id);
-    return quorum && {
-      leads: quorum.leader === id,
-      members: quorum.voters.map((voter) => ({ host: setUps.hostOf(voter), voter: true })),
-    };
-  }
-
-  writer(): Running {
-    return this.#writer = this.clients.start("change", this.lab.hosts.map(({ address }) => address));
-  }
-
-  async keys(host: string): Promise<ReadonlySet<string> | undefined> {
-    const keys = this.#writer && await this.clients.changes(this.#writer, [this.address(host)]);
-    return keys && new Set(keys);
-  }
-
-  async load(host: string, kib: number): Promise<void> {
-    await this.clients.ask("load", this.address(host), kib);
   }
 }

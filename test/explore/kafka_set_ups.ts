@@ -57,8 +57,7 @@ export const dimensions = {
   snapshots: Object.keys(SNAPSHOTS),
 };
 
-export const nodeIdOf = (host: string): number => Number(host.slice(1));
-export const hostOf = (nodeId: number): string => `n${nodeId}`;
+const nodeIdOf = (host: string): number => Number(host.slice(1));
 
 function propertiesOf(lab: Lab, { name, address }: Lab["hosts"][number], setUp: SetUp): readonly string[] {
   const isCombined = setUp.roles === "combined";
@@ -103,7 +102,7 @@ WantedBy=multi-user.target`;
 const CERTIFICATE = `openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=kafka \
   -addext subjectAltName=$2 -keyout $1.key -out $1.crt; cat $1.key $1.crt | tee $1`;
 
-/** Returns the variables with which lab/kafka/load.py connects. */
+/** Returns the variables with which the driver's client connects. */
 export async function install(lab: Lab, setUp: SetUp): Promise<readonly string[]> {
   const file = `${lab.dir}/kafka.pem`;
   const names = lab.hosts.map(({ address }) => `IP:${address}`).join(",");

@@ -10,6 +10,7 @@ import { within } from "../../lab/process.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { Event, Outcome } from "../../src/model/event.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
+import { environment, writeSshConfig } from "../lab/managed.ts";
 import { Violation } from "./findings.ts";
 import type { Program } from "./program.ts";
 import type { Ran, Setting } from "./types.ts";
@@ -78,18 +79,16 @@ export class Manager {
     const { dir } = lab;
     this.config = `${dir}/quorate.yaml`;
     this.alertsFile = `${dir}/alerts.jsonl`;
-    Deno.mkdirSync(`${dir}/.ssh`, { recursive: true });
-    Deno.writeTextFileSync(
-      `${dir}/.ssh/config`,
-      `Host *\n  User root\n  IdentityFile ${dir}/id_ed25519\n  UserKnownHostsFile ${dir}/known_hosts\n`,
-    );
+    writeSshConfig(lab);
   }
 
   #start(args: readonly string[]): Running {
-    const { dir } = this.lab;
-    const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
-    const env = { HOME: dir, QUORATE_STATE: `${dir}/state`, DENO_DIR: cache, NO_COLOR: "1" };
-    const running = this.lab.spawn([...this.program.argv, ...args], { cwd: dir, env });
+    const running = this.lab.spawn([
+      ...environment(this.lab.dir),
+      "NO_COLOR=1",
+      ...this.program.argv,
+      ...args,
+    ]);
     this.processes.push({ args, at: Date.now(), running });
     return running;
   }

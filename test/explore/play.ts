@@ -100,7 +100,7 @@ function needsManualReplacement(stage: Stage): boolean {
 
 async function start(stage: Stage): Promise<void> {
   for (const [, value] of valuesOf(stage.scenario)) await value.prepare?.(stage.cluster);
-  await stage.cluster.start();
+  await stage.start();
   const { witness } = stage;
   if (!await witness.writesContinue(stage.patience(60))) {
     throw new Error(`The client cannot write: ${witness.writer.stderr().slice(-1_000)}`);

@@ -55,9 +55,16 @@ export class Stage implements Scene {
     this.manager = new Manager(this.lab, program, cluster.name, log);
   }
 
-  /** Starts the writing client when it is first used. */
+  /** Starts the first members and the writing client. */
+  async start(): Promise<void> {
+    const { cluster } = this;
+    await cluster.start();
+    this.#witness = new Witness(cluster, await cluster.writer(250), (host) => this.isDown(host), this.log);
+  }
+
   get witness(): Witness {
-    return this.#witness ??= new Witness(this.cluster, (host) => this.isDown(host), this.log);
+    if (this.#witness === undefined) throw new Error("The writing client has not started");
+    return this.#witness;
   }
 
   /** So many seconds for a fast service, in milliseconds for this one. */

@@ -9,6 +9,7 @@
  * @module
  */
 import type { Lab, LabOptions, Running } from "../../lab/mod.ts";
+import type { Answer, Driver, Ran } from "../drivers/driver.ts";
 import type { Operation } from "./linear.ts";
 
 /** A first member, by its state when the writing client starts. `other` is the second follower. */
@@ -75,23 +76,10 @@ export interface Service {
 /** `certificates`: `Cluster.reissue` exists. `upgrade`: `Cluster.upgrade` exists. `container`: the service runs in one. */
 export type Trait = "certificates" | "container" | "defrag" | "moveLeader" | "upgrade";
 
-/** A member, as the service's own member list has it. */
-export interface Member {
-  readonly host: string;
-  readonly voter: boolean;
-}
+export type { Answer, Ran };
 
-/** What a host's member answers to the service's own client. */
-export interface Answer {
-  /** Differs between two clusters, if the service has such an id. */
-  readonly cluster?: string;
-  readonly leads: boolean;
-  readonly members: readonly Member[];
-}
-
-/** A cluster that others built on n1, n2 and n3, and the service's own client. No method asks Quorate. */
-export interface Cluster {
-  readonly lab: Lab;
+/** The driver of a cluster that others built on n1, n2 and n3. No method asks Quorate. */
+export interface Cluster extends Pick<Driver, "lab" | "address" | "ask" | "writer" | "keys" | "load"> {
   /** The name that `init` gives the service in the config. */
   readonly name: string;
   /** The name of the server process, for `pgrep -x`, and the user who owns its data. */
@@ -104,27 +92,14 @@ export interface Cluster {
   dataDirs(host: string): readonly string[];
   /** The files and directories with the member's settings, and its logs outside the journal. A failure's folder gets them. */
   files(host: string): readonly string[];
-  /** The `host:` of a node that an operator adds to the config. */
-  address(host: string): string;
 
   /** Starts and enables the first three members, and returns when they serve. */
   start(): Promise<void>;
   /** What the operator types after `init --from HOST`. */
   readonly initOptions: readonly string[];
 
-  /** Undefined unless the host's member serves with a quorum now. Never throws, and takes a few seconds at most. */
-  ask(host: string): Promise<Answer | undefined>;
-  /**
-   * Starts one long-lived client that writes a new key a few times a second, through any host of the lab that serves. It
-   * prints `KEY MILLISECONDS` for an acknowledged write, and `- MILLISECONDS` for a failed try, as lab/writes.ts describes.
-   */
-  writer(): Running;
   /** What the writer has seen of one register, through all hosts in turn. It must be linearizable. */
   history?(writer: Running): readonly Operation[];
-  /** The writer's keys, as it prints them, read through this host's member. Undefined if the member does not answer. */
-  keys(host: string): Promise<ReadonlySet<string> | undefined>;
-  /** Writes about so many KiB through this host's member, so that a full disk is felt. Failed writes are ignored. */
-  load(host: string, kib: number): Promise<void>;
 
   /** Keys of the config below the service, such as "options.env.X", for a harmless setting and one that prevents a start. */
   readonly settings: { readonly valid: Setting; readonly fatal: Setting };
@@ -188,12 +163,6 @@ export interface Fault {
    * its hosts are removed.
    */
   remove?(): Promise<void>;
-}
-
-export interface Ran {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
 }
 
 /** What a value can do. */

@@ -4,17 +4,14 @@
  * @module
  */
 import type { Running } from "../../lab/mod.ts";
+import type { Write, Writer } from "../drivers/writer.ts";
 import { sleep } from "./manager.ts";
 import type { Answer, Cluster } from "./types.ts";
 
 /** The answers of the hosts that serve. */
 export type Survey = ReadonlyMap<string, Answer>;
 
-export interface Write {
-  readonly key: string;
-  /** The time of day of the acknowledgement, in milliseconds. */
-  readonly at: number;
-}
+export type { Write };
 
 export const surveyText = (survey: Survey): string =>
   [...survey].map(([host, { members, leads }]) =>
@@ -50,17 +47,15 @@ export class Witness {
 
   constructor(
     readonly cluster: Cluster,
+    readonly client: Writer,
     readonly isDown: (host: string) => boolean,
     readonly log: (line: string) => void,
   ) {
-    this.writer = cluster.writer();
+    this.writer = client.running;
   }
 
   writes(): readonly Write[] {
-    return [...this.writer.stdout().matchAll(/^([^-\s]\S*) (\d+)\n/gm)].map(([, key = "", at]) => ({
-      key,
-      at: Number(at),
-    }));
+    return this.client.writes();
   }
 
   /** Waits for two writes that are acknowledged after `since`; the first may have been sent earlier. */

@@ -3,14 +3,13 @@
  *
  * @module
  */
-import { type Lab, labUp, type Running, until } from "../../lab/mod.ts";
-import { javaClient, shareClasses } from "./clients/java.ts";
-import { Session } from "./clients/session.ts";
+import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { THREE } from "../drivers/driver.ts";
+import { shareClasses } from "../drivers/clients/java.ts";
+import { type ZooKeeperAccess, ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { crashLoop } from "./events.ts";
-import type { Answer, Cluster, Scenario, Service, Setting } from "./types.ts";
+import type { Cluster, Service, Setting } from "./types.ts";
 import * as setUps from "./zookeeper_set_ups.ts";
-
-const FIRST = ["n1", "n2", "n3"];
 
 export const zookeeper: Service = {
   share: 11,
@@ -34,12 +33,12 @@ export const zookeeper: Service = {
     await setUps.install(lab, setUp, places);
     if (setUp.layout !== "container") await shareClasses(lab);
     const { flags, port } = setUps.clientOf(lab, setUp);
-    const client = [...await javaClient(flags), `${port}`];
-    return new Ensemble(lab, setUp, places, await lab.clientSide(), client);
+    const access = { spawn: await lab.clientSide(), port, flags, isDynamic: setUp.membership === "dynamic" };
+    return new Ensemble(lab, places, access);
   },
 };
 
-class Ensemble implements Cluster {
+class Ensemble extends ZooKeeperDriver implements Cluster {
   readonly name = "zookeeper";
   readonly process = "java";
   readonly user: string;
@@ -50,31 +49,23 @@ class Ensemble implements Cluster {
     valid: [["options", "settings", "maxClientCnxns"], "100"],
     fatal: [["options", "settings", "metricsProvider.className"], "com.example.Missing"],
   } as const;
-  readonly #session: Session;
 
-  constructor(
-    readonly lab: Lab,
-    readonly setUp: Scenario["setUp"],
-    readonly places: setUps.Places,
-    readonly spawn: Lab["spawn"],
-    readonly client: readonly string[],
-  ) {
+  constructor(lab: Lab, readonly places: setUps.Places, access: ZooKeeperAccess) {
+    super(lab, access);
     this.user = places.user;
-    this.initOptions = setUp.membership === "dynamic" ? ["--option", `auth=${setUps.AUTH}`] : [];
-    this.#session = new Session(spawn, [...client, "answer"]);
+    this.initOptions = access.isDynamic ? ["--option", `auth=${setUps.AUTH}`] : [];
   }
 
   unit = (): string => this.places.described.unit;
   dataDirs = (): readonly string[] => [this.places.described.dataDir, this.places.logDir ?? []].flat();
   files = (): readonly string[] => [this.places.config.replace(/[^/]*$/, ""), "/opt/zookeeper/logs/"];
-  address = (host: string): string => this.lab.hosts.find(({ name }) => name === host)?.address ?? host;
 
   async start(): Promise<void> {
     await this.lab.each(
-      FIRST,
+      THREE,
       `systemctl enable -q --no-reload ${this.unit()} && systemctl start ${this.unit()}`,
     );
-    for (const host of FIRST) {
+    for (const host of THREE) {
       const serves = async () => {
         if (await this.ask(host) !== undefined) return true;
         return await new Promise<boolean>((resolve) => setTimeout(resolve, 300, false));
@@ -84,38 +75,13 @@ class Ensemble implements Cluster {
     await this.lab.flush(...this.lab.hosts.map(({ name }) => name));
   }
 
-  async ask(host: string): Promise<Answer | undefined> {
-    const text = await this.#session.ask(this.setUp.membership ?? "", this.address(host));
-    if (text === undefined) return undefined;
-    // A static server that does not allow `conf` reports its list nowhere, so its files have to do.
-    const list = /server\.\d+=/.test(text) ? text : await this.#listOnDisk(host);
-    const lines = [...list.matchAll(/(?:^|\s)server\.\d+=([^:]+):(\S*)/g)];
-    return {
-      leads: /^Mode: (leader|standalone)/.test(text),
-      members: lines.map(([, at = "", rest = ""]) => ({
-        host: this.lab.hosts.find(({ address }) => address === at)?.name ?? at,
-        voter: !rest.includes(":observer"),
-      })),
-    };
-  }
-
-  async #listOnDisk(host: string): Promise<string> {
+  /** A static server that does not allow `conf` reports its list nowhere, so the list is read from its files. */
+  protected override async describe(host: string): Promise<string | undefined> {
+    const description = await super.describe(host);
+    if (description === undefined || /server\.\d+=/.test(description)) return description;
     const { config } = this.places;
     const read = `cat ${config} $(sed -n 's/^dynamicConfigFile=//p' ${config})`;
-    return (await this.lab.on(host, read).catch(() => undefined))?.stdout ?? "";
-  }
-
-  writer(): Running {
-    return this.spawn([...this.client, "write", ...this.lab.hosts.map(({ address }) => address)]);
-  }
-
-  async keys(host: string): Promise<ReadonlySet<string> | undefined> {
-    const text = await this.#session.ask("keys", this.address(host));
-    return text === undefined ? undefined : new Set(text.match(/\d+/g)?.map((name) => `writer/${name}`));
-  }
-
-  async load(host: string, kib: number): Promise<void> {
-    await this.#session.ask("load", this.address(host), kib);
+    return `${description}\n${(await this.lab.on(host, read).catch(() => undefined))?.stdout ?? ""}`;
   }
 
   upgrade(): Promise<readonly Setting[]> {

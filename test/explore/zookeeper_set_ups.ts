@@ -10,7 +10,7 @@ import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
 import { folder, write } from "../fleets/files.ts";
 import type { ZooKeeperFleet } from "../fleets/zookeeper.ts";
-import { CHEAP_JVM } from "./clients/java.ts";
+import { CHEAP_JVM } from "../drivers/clients/java.ts";
 import type { Scenario } from "./types.ts";
 
 type SetUp = Scenario["setUp"];
@@ -244,7 +244,7 @@ const ISSUE = `mkdir -p $1/$2; cd $1/$2
 
 /** Gives the host a certificate for `owner` that expires in so many seconds, as PEM and as a key store. */
 export async function issue(lab: Lab, host: string, seconds: number, owner = host): Promise<void> {
-  const address = lab.hosts.find(({ name }) => name === owner)?.address ?? owner;
+  const address = lab.address(owner);
   const stdin = await sh(ISSUE, [`${lab.dir}/tls`, owner, address, `${seconds}`]);
   await lab.must(host, `mkdir -p ${SECRETS} && base64 -d | tar -xC ${SECRETS}`, { stdin });
 }
@@ -253,13 +253,13 @@ export async function issue(lab: Lab, host: string, seconds: number, owner = hos
 export function clientOf(
   lab: Lab,
   { security }: SetUp,
-): { readonly flags: readonly string[]; readonly port: number } {
+): { readonly flags: string; readonly port: number } {
   if (isTlsOnly({ security: security ?? "" })) {
     // Netty would start threads and reserve buffers for a large server.
     const small = "-Dio.netty.allocator.type=unpooled -Dio.netty.eventLoopThreads=1";
-    return { flags: `${byTls(`${lab.dir}/tls/client/own.pem`)} ${small}`.split(" "), port: 2281 };
+    return { flags: `${byTls(`${lab.dir}/tls/client/own.pem`)} ${small}`, port: 2281 };
   }
-  if (security !== "sasl") return { flags: ["-Dzookeeper.sasl.client=false"], port: 2181 };
+  if (security !== "sasl") return { flags: "", port: 2181 };
   Deno.writeTextFileSync(`${lab.dir}/client.conf`, CLIENT_LOGIN);
-  return { flags: loggedIn(`${lab.dir}/client.conf`).split(" "), port: 2181 };
+  return { flags: loggedIn(`${lab.dir}/client.conf`), port: 2181 };
 }

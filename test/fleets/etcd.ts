@@ -5,9 +5,10 @@
  */
 import { installContainers } from "../../lab/containers.ts";
 import { type EtcdVersion, installTls, type Lab } from "../../lab/mod.ts";
+import { bracketed } from "../drivers/driver.ts";
 import { begin, TheirEtcd } from "../lab/adopt_etcd.ts";
 import { THREE } from "../lab/adopt_kit.ts";
-import { bracketed, connect, filled, type Fleet, type SetUp, write } from "./files.ts";
+import { connect, filled, type Fleet, type SetUp, write } from "./files.ts";
 
 export interface EtcdFleet extends Fleet {
   readonly etcd: EtcdVersion;

@@ -66,14 +66,10 @@ function filesOf(name: string, under = "root"): readonly (readonly [path: string
 
 /** `text` as it is on a host. */
 export function filled(text: string, host: string, lab: Lab): string {
-  const address = (name: string) => lab.hosts.find((h) => h.name === name)?.address ?? name;
-  return text.replaceAll("@NAME@", host).replaceAll("@NUMBER@", host.slice(1)).replaceAll(
-    "@ADDRESS@",
-    address(host),
-  ).replace(/@ADDRESS(\d)@/g, (_, number) => address(`n${number}`));
+  return text.replaceAll("@NAME@", host).replaceAll("@NUMBER@", host.slice(1))
+    .replaceAll("@ADDRESS@", lab.address(host))
+    .replace(/@ADDRESS(\d)@/g, (_, number) => lab.address(`n${number}`));
 }
-
-export const bracketed = (address: string): string => address.includes(":") ? `[${address}]` : address;
 
 /** Runs shell text on the management side, in the person's folder. */
 async function managed(lab: Lab, script: string): Promise<void> {

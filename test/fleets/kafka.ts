@@ -5,8 +5,8 @@
  * @module
  */
 import assert from "node:assert/strict";
-import judge from "../../lab/kafka/client.py" with { type: "text" };
 import { type Lab, labUp, until } from "../../lab/mod.ts";
+import { KafkaDriver } from "../drivers/kafka.ts";
 import { Theirs, THREE } from "../lab/adopt_kit.ts";
 import { editConfig } from "../lab/managed.ts";
 import { auditUntouched } from "./audit.ts";
@@ -48,47 +48,27 @@ class TheirKafka extends Theirs {
     "pgrep -x java; find /etc /root /usr/local /opt /srv/bin /var/lib/quorate -xdev -type f " +
     "-newer /etc/hostname ! -path '*/data/*' ! -path '*/logs/*' -printf '%p %T@ %s\\n' 2>/dev/null | sort";
   readonly #keys: string[] = [];
+  readonly driver: KafkaDriver;
 
   constructor(lab: Lab, readonly fleet: KafkaFleet) {
     super(lab);
+    this.driver = new KafkaDriver(lab, { data: fleet.dataDir });
   }
 
-  async #ask(host: string, command: string): Promise<string | undefined> {
-    const { code, stdout } = await this.lab.on(host, `python3 -IS - ${this.address(host)} ${command}`, {
-      stdin: judge,
-    });
-    if (code === 0) return stdout.trim();
-    await new Promise((resolve) => setTimeout(resolve, 1_000));
-  }
   protected override async members(host: string): Promise<string> {
-    let voters: string | undefined;
-    await until(
-      "the leader lists its voters",
-      async () => (voters = await this.#ask(host, "quorum")) !== undefined,
-    );
-    return JSON.parse(voters ?? "[]").sort().join();
-  }
-  memberId(host: string): Promise<string> {
-    const value = (key: string) => `$(sed -n 's/^${key}=//p' ${this.fleet.dataDir}/meta.properties)`;
-    return this.lab.must(host, `echo ${value("node.id")}:${value("directory.id")}`);
+    return (await this.driver.voters(host)).join();
   }
   /** A new write and all earlier ones reach these hosts, and as many voters are listed. */
   async serves(...hosts: readonly string[]): Promise<void> {
-    const [first = ""] = hosts;
-    const key = crypto.randomUUID();
+    const { driver } = this;
     const keys = this.#keys;
-    await until("a write is acknowledged", async () => await this.#ask(first, `put ${key}`) === key, 90_000);
-    keys.push(key);
-    for (const host of hosts) {
-      const hasAll = async () => await this.#ask(host, `has ${keys.join(" ")}`) === keys.join("\n");
-      await until(`${host} has every write`, hasAll, 90_000);
-    }
-    await until("all vote", async () => (await this.members(first)).split(",").length === hosts.length);
+    keys.push(await driver.replicate(hosts));
+    for (const host of hosts) await driver.eventually(host, `has ${keys.join(" ")}`, keys.join("\n"));
+    await until("all vote", async () => (await driver.voters(hosts[0] ?? "")).length === hosts.length);
   }
   override async mustBe(...hosts: readonly string[]): Promise<void> {
     await this.serves(...hosts);
-    const ids = await Promise.all(hosts.map((host) => this.memberId(host)));
-    assert.equal(await this.members(hosts[0] ?? ""), ids.sort().join());
+    await this.driver.mustBe(hosts);
   }
 }
 
@@ -96,7 +76,6 @@ async function build(name: string, site: TheirKafka): Promise<void> {
   const { lab, fleet } = site;
   const { user = "kafka", config, topics, format, written = ":" } = fleet;
   const layout = LAYOUTS[fleet.kafka];
-  await site.home();
   await connect(site, fleet);
   await Promise.all(lab.hosts.map(({ name: host }) =>
     lab.must(
@@ -215,7 +194,7 @@ export async function liveKafka(
     if (isDynamic === false) return;
   }
   await step("a wiped controller does not start, and returns with a new directory id", async () => {
-    const before = await site.memberId("n1");
+    const before = await site.driver.memberId("n1");
     await lab.must("n1", `systemctl stop ${unit} && find ${dataDir}/ ${topics} -mindepth 1 -delete`);
     assert.notEqual((await lab.on("n1", `systemctl start ${unit}`)).code, 0);
     assert.equal(await lab.must("n1", `find ${dataDir}/ -name '*.log'`), "");
@@ -226,7 +205,7 @@ export async function liveKafka(
     }
     await site.apply();
     await site.mustBe(...THREE);
-    assert.notEqual(await site.memberId("n1"), before);
+    assert.notEqual(await site.driver.memberId("n1"), before);
     await site.exits(0, "status --check");
   });
   await step("the audit with the config finds no trap", async () => {
@@ -256,7 +235,7 @@ export async function liveKafka(
   }
   if (!fleet.autoJoin) return;
   await step("a controller with auto-join is not removed until it runs without it", async () => {
-    assert.match(await lab.must("n1", `cat ${config}`), /^controller.quorum.auto.join.enable=false$/m);
+    assert.match(await lab.must("n1", `cat ${config}`), /^controller.quorum.auto.join.enable *= *false$/m);
     await site.edit("n1", "n2");
     assert.match((await site.exits(3, "apply")).err, /[Ss]et controller.quorum.auto.join.enable=false/);
     await lab.must("n3", `sed -i /auto.join/d ${config}`);

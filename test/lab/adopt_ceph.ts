@@ -3,11 +3,13 @@
  *
  * @module
  */
-import { mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
-import { type Lab, type LabOptions, labUp } from "../../lab/mod.ts";
+import { quorumOf } from "../../lab/ceph/witness.ts";
+import { type LabOptions, labUp } from "../../lab/mod.ts";
+import { CephDriver } from "../drivers/ceph.ts";
 import { Theirs } from "./adopt_kit.ts";
 
 export class TheirMonitors extends Theirs {
+  readonly driver = new CephDriver(this.lab, {});
   readonly plugin = "ceph-mon";
   protected readonly trace =
     "pgrep -a ceph-mon; find /etc /root /usr/local /opt /srv /var/lib/quorate -xdev -type f -newer /etc/hostname " +
@@ -18,16 +20,13 @@ export class TheirMonitors extends Theirs {
     hosts: readonly string[],
     options: Pick<LabOptions, "base"> = {},
   ): Promise<TheirMonitors> {
-    const lab: Lab = await labUp({ name, hosts, ceph: true, ...options });
-    const site = new TheirMonitors(lab);
-    await site.home();
-    return site;
+    return new TheirMonitors(await labUp({ name, hosts, ceph: true, ...options }));
   }
 
   protected override async members(host: string): Promise<string> {
     return JSON.stringify(await quorumOf(this.lab, host));
   }
   override async mustBe(...hosts: readonly string[]): Promise<void> {
-    await mustBeInQuorum(this.lab, hosts);
+    await this.driver.mustBe(hosts);
   }
 }

@@ -5,47 +5,37 @@
  */
 import assert from "node:assert/strict";
 import { type EtcdVersion, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { EtcdDriver } from "../drivers/etcd.ts";
 import { Theirs, THREE } from "./adopt_kit.ts";
 
-/** An etcd cluster that was built by hand, and `etcdctl` as a witness. */
+type PerHost = (lab: Lab, host: string) => string;
+
 export class TheirEtcd extends Theirs {
   readonly plugin = "etcd";
   protected readonly trace =
     "pgrep -a etcd; find /etc /root /usr/local /opt /var/lib/quorate -xdev -type f -newer /etc/hostname -printf '%p %T@ %s\\n' 2>/dev/null | sort";
 
-  private constructor(
-    lab: Lab,
-    readonly ctl: (host: string) => string,
-    readonly at?: (host: string) => string,
-  ) {
-    super(lab);
+  readonly driver: EtcdDriver;
+
+  private constructor(lab: Lab, flags: PerHost, addressOf?: PerHost) {
+    super(lab, addressOf);
+    const address = (host: string): string => this.address(host);
+    this.driver = new EtcdDriver(lab, { address, flags: (host) => flags(lab, host), hasOwnNames: true });
   }
 
-  /** `at`: where a host is for the others, unless at its address in the lab. */
+  /** `flags`: those of `etcdctl`. */
   static async up(
     name: string,
     etcd: EtcdVersion,
-    ctl: (lab: Lab, host: string) => string,
-    at?: (lab: Lab, host: string) => string,
+    flags: PerHost,
+    addressOf?: PerHost,
     options: Partial<LabOptions> = {},
   ): Promise<TheirEtcd> {
-    const lab = await labUp({ name, hosts: 5, etcd, ...options });
-    const site = new TheirEtcd(lab, (host) => ctl(lab, host), at && ((host) => at(lab, host)));
-    await site.home();
-    return site;
+    return new TheirEtcd(await labUp({ name, hosts: 5, etcd, ...options }), flags, addressOf);
   }
 
-  override address(host: string): string {
-    return this.at?.(host) ?? super.address(host);
-  }
-
-  async etcdctl(host: string, command: string): Promise<string> {
-    const { code, stdout, stderr } = await this.lab.on(
-      host,
-      `PATH=$PATH:/opt/witness ETCDCTL_API=3 etcdctl ${this.ctl(host)} --command-timeout=5s ${command}`,
-    );
-    assert.equal(code, 0, `etcdctl ${command} on ${host}: ${stderr}`);
-    return stdout;
+  etcdctl(host: string, command: string): Promise<string> {
+    return this.driver.must(host, command);
   }
 
   protected override members(host: string): Promise<string> {
@@ -53,11 +43,7 @@ export class TheirEtcd extends Theirs {
   }
 
   override async mustBe(...hosts: readonly string[]): Promise<void> {
-    const list = (await this.members(hosts[0] ?? "")).trim().split("\n").map((l) => l.split(", "));
-    assert.deepEqual(
-      list.map((m) => [m[1], m[3]?.replace(/^.*\/\/\[?|\]?:\d+$/g, ""), m[5]]).sort(),
-      hosts.map((h) => ["started", this.address(h), "false"]).sort(),
-    );
+    await this.driver.mustBe(hosts);
     for (const host of hosts) {
       assert.equal(await this.etcdctl(host, "get --print-value-only witness"), "kept\n", host);
     }

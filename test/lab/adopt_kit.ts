@@ -7,13 +7,13 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
-import { mustExit, type Ran, Tool } from "./managed.ts";
+import { mustExit, type Ran, THREE, Tool, writeSshConfig } from "./managed.ts";
 
 const PAGE = shellOf(await Deno.readTextFile(new URL("../../docs/adopt.md", import.meta.url))).flatMap((s) =>
   s.text.trim().split("\n")
 );
 
-export const THREE = ["n1", "n2", "n3"];
+export { THREE };
 
 /** What a first plan does, and what is typed for it. */
 export interface Adoption {
@@ -30,20 +30,13 @@ export abstract class Theirs implements AsyncDisposable {
   /** The plugin, after which the service in the config is called. */
   abstract readonly plugin: string;
 
-  constructor(readonly lab: Lab) {}
-
-  /** What SSH needs is in the person's own ssh_config, as always. */
-  async home(): Promise<void> {
-    const { dir } = this.lab;
-    await Deno.mkdir(`${dir}/.ssh`, { recursive: true });
-    await Deno.writeTextFile(
-      `${dir}/.ssh/config`,
-      `Host *\n  User root\n  IdentityFile ${dir}/id_ed25519\n  UserKnownHostsFile ${dir}/known_hosts\n`,
-    );
+  /** `addressOf`: how the members know a host, if not by its address in the lab. */
+  constructor(readonly lab: Lab, readonly addressOf?: (lab: Lab, host: string) => string) {
+    writeSshConfig(lab);
   }
 
   address(host: string): string {
-    return this.lab.hosts.find((h) => h.name === host)?.address ?? host;
+    return this.addressOf?.(this.lab, host) ?? this.lab.address(host);
   }
   get config(): string {
     return `${this.lab.dir}/quorate.yaml`;

@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { parseDocument } from "yaml";
 import { monitorsByHand, type Variant } from "../../lab/ceph/by_hand.ts";
 import { ceph, dataOf, keysIn } from "../../lab/ceph/witness.ts";
-import { type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
+import { type LabOptions, labUp, until } from "../../lab/mod.ts";
 import { TheirMonitors } from "./adopt_ceph.ts";
 import { THREE } from "./adopt_kit.ts";
 import type { Ran } from "./managed.ts";
@@ -29,10 +29,7 @@ export class FieldMonitors extends TheirMonitors {
     hosts: number,
     options: Pick<LabOptions, "base"> = {},
   ): Promise<FieldMonitors> {
-    const lab: Lab = await labUp({ name, hosts, ceph: true, ...options });
-    const site = new FieldMonitors(lab);
-    await site.home();
-    return site;
+    return new FieldMonitors(await labUp({ name, hosts, ceph: true, ...options }));
   }
 
   /** Builds three monitors, writes the key `witness`, and takes them over. `before` runs on each host before that. */

@@ -1,7 +1,6 @@
 /** Stores of Ceph monitors that are damaged, deleted or different from the others, while the quorum is held. */
 import assert from "node:assert/strict";
 import { dataOf, keysIn } from "../../lab/ceph/witness.ts";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { THREE } from "./adopt_kit.ts";
 import { DAMAGE, FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest } from "./scope.ts";
@@ -55,7 +54,7 @@ for (const release of ["16.2", "20.2"] as const) {
         await site.setMembers("n1", "n2");
         await site.heals("n1", "n2");
         assert.equal(await lab.must("n3", `ls ${dataOf("n3")}`), "");
-        await using writes = await MonitorWrites.start(lab, undefined, ["n1", "n2"]);
+        await using writes = await site.driver.writer(50);
         await site.setMembers(...THREE);
         await site.heals(...THREE);
         for (let round = 0; round < 3; round++) {

@@ -5,16 +5,13 @@
  * @module
  */
 import { type LabOptions, labUp, until } from "../../lab/mod.ts";
-import { ceph, dataOf, monitorsOf, mustBeInQuorum, quorumOf } from "../../lab/ceph/witness.ts";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
-import { type Client, Managed, type Serving } from "./managed.ts";
-import { readKeys } from "./stored_keys.ts";
-
-/** Longer than the election after a death: what is not acknowledged by then is not waited for. */
-const NOTED_S = 20;
+import { ceph, dataOf } from "../../lab/ceph/witness.ts";
+import { CephDriver } from "../drivers/ceph.ts";
+import { type Client, Managed } from "./managed.ts";
 
 /** Hosts n1, n2, … that can run monitors, a config that may create their cluster, and the tool. */
 export class Monitors extends Managed {
+  readonly driver = new CephDriver(this.lab, {});
   readonly service = "storage";
   protected readonly plugin = "ceph-mon";
   protected readonly defaults = { createCluster: true };
@@ -33,43 +30,13 @@ export class Monitors extends Managed {
     return dataOf(host);
   }
 
-  override async mustBe(...hosts: readonly string[]): Promise<void> {
-    await mustBeInQuorum(this.lab, hosts);
-  }
-
-  protected override async leads(among: readonly string[]): Promise<string | undefined> {
-    for (const host of among) {
-      const quorum = await quorumOf(this.lab, host);
-      if (quorum !== undefined) return quorum.leader;
-    }
-    return undefined;
-  }
-
   /** The lowest rank in the quorum leads. */
   lead(host: string, among: readonly string[]): Promise<void> {
     return until(`${host} leads`, async () => {
-      if (await this.leads(among) === host) return true;
+      if (await this.driver.findLeader(among) === host) return true;
       await ceph(this.lab, host, `mon set-rank ${host} 0`);
       return false;
     }, 60_000);
-  }
-
-  override async running(): Promise<readonly Serving[]> {
-    return await monitorsOf(this.lab);
-  }
-
-  override async note(host: string, key: string): Promise<boolean> {
-    const noted = await ceph(this.lab, host, `config-key set noted/${key} x`, NOTED_S).catch(() => ({
-      code: 1,
-    }));
-    return noted.code === 0;
-  }
-  override noted(host: string): Promise<ReadonlySet<string>> {
-    return readKeys(host, async () => {
-      const { code, stdout, stderr } = await ceph(this.lab, host, "config-key ls -f json", 60);
-      if (code !== 0) return { failure: stderr };
-      return [...stdout.matchAll(/"noted\/([^"]+)"/g)].map(([, key = ""]) => key);
-    });
   }
 
   override memberId(host: string): Promise<string> {
@@ -78,12 +45,7 @@ export class Monitors extends Managed {
       return `${name} of ${monmap.fsid}`;
     });
   }
-  override async client(host: string): Promise<Client> {
-    return await MonitorWrites.start(
-      this.lab,
-      undefined,
-      (await quorumOf(this.lab, host))?.present ?? [],
-      300,
-    );
+  override client(host: string): Promise<Client> {
+    return this.driver.writer(300, host);
   }
 }

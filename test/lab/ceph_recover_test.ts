@@ -3,7 +3,6 @@
  * one that is left has it, although it may not know yet that it was committed.
  */
 import assert from "node:assert/strict";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { furtherTest } from "./scope.ts";
@@ -31,7 +30,7 @@ furtherTest("Ceph monitors begin again from one disk, with every write that was 
       const leader = await site.leader(THREE);
       const [survivor = "", other = ""] = THREE.filter((host) => host !== leader);
       {
-        await using writes = await MonitorWrites.start(lab, undefined, THREE, 0);
+        await using writes = await site.driver.writer(0);
         await until("writes are on their way all the while", () => writes.count > 100, 60_000);
         await Promise.all([leader, other].map((host) => lab.kill(host)));
         const { code, err } = await recover([leader, other]);

@@ -6,12 +6,10 @@
  */
 import assert from "node:assert/strict";
 import { ceph, quorumOf } from "../../lab/ceph/witness.ts";
-import { MonitorWrites } from "../../lab/ceph/writer.ts";
 import { debianPackages, repacked, until } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provideSystem } from "../../lab/release.ts";
 import { Monitors } from "./ceph_kit.ts";
-import { reportFigures } from "../figures.ts";
 
 const NEXT = "18.2.7";
 const BAD = "18.2.99";
@@ -109,7 +107,7 @@ export async function cephUpgrades(): Promise<void> {
 
   await applied(config());
   assert.deepEqual(await versions(), ["3 16.2.15"]);
-  await using writes = await MonitorWrites.start(lab, undefined, hosts);
+  await using writes = await site.driver.writer(50);
   const killed = Date.now();
   const leader = (await quorumOf(lab, "n1"))?.leader ?? assert.fail("there is no leader");
   await lab.must(leader, `systemctl kill -s KILL ${site.unitOn(leader)}`);
@@ -157,5 +155,5 @@ export async function cephUpgrades(): Promise<void> {
   }
   const older = await site.apply(config("16.2"), 3);
   assert.match(older.err, /runs Ceph 18\.2\.7, but the config asks for the older version 16\.2/);
-  reportFigures({ "writes verified": (await writes.judged(hosts)).acknowledged });
+  await writes.judged(hosts);
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import type { EtcdVersion } from "../../lab/mod.ts";
+import { EtcdDriver } from "../drivers/etcd.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 
@@ -24,16 +25,15 @@ export async function cluster(etcd: EtcdVersion, hosts: number) {
     policy: { replaceAfter: "2s" },
   });
   const url = (host: string) => site.url(host).replace("http:", "https:");
+  const flags = (host: string) =>
+    `--endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key}`;
   return {
     site,
+    driver: new EtcdDriver(lab, { scheme: "https", flags }),
     config,
     run: (line: string, code = 0) => site.exits(config, code, line),
     urls: THREE.map(url),
-    ctl: (host: string, line: string) =>
-      lab.must(
-        host,
-        `etcdctl --endpoints=${url(host)} --cacert=${tls.ca} --cert=${tls.cert} --key=${tls.key} ${line}`,
-      ),
+    ctl: (host: string, line: string) => lab.must(host, `etcdctl ${flags(host)} ${line}`),
     starts: () => lab.each(THREE, "systemctl show -p InvocationID etcd"),
     [Symbol.asyncDispose]: () => lab.down(),
   };

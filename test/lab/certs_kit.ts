@@ -62,7 +62,7 @@ export async function expire({ lab }: Managed, host: string, path: string, ca: s
 }
 
 /** The command line of a program beside this file. */
-export const programOf = (path: string): readonly string[] => [
+const programOf = (path: string): readonly string[] => [
   Deno.execPath(),
   ..."run -A --no-check".split(" "),
   fileURLToPath(new URL(path, import.meta.url)),

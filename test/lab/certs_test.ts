@@ -1,7 +1,7 @@
 /** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { type EtcdVersion, until, Writes } from "../../lab/mod.ts";
+import { type EtcdVersion, until } from "../../lab/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import type { Site } from "./kit.ts";
@@ -50,14 +50,11 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
     /** `change` runs under clients that verify certificates. Returns the new connections that needed a retry. */
     const writing = async (change: () => Promise<unknown>) => {
       await ctl("n1", "del --prefix writer/");
-      await using writer = new Writes(lab, c.urls, 100);
+      await using writer = await c.driver.writer(100);
       await writer.goesOn("before");
       const retried = await probing(site, "etcd", c.urls.map((url) => new URL(url).host), change);
       await writer.goesOn("afterwards");
-      await writer[Symbol.asyncDispose]();
-      const judged = writer.judge(await ctl("n1", "get --prefix writer/"));
-      assert.deepEqual(judged.lost, []);
-      console.log(JSON.stringify(judged));
+      console.log(await writer.judged(["n1"]));
       return retried;
     };
 

@@ -1,36 +1,13 @@
 /** Certificates for ZooKeeper on real hosts, with TLS for peers and for clients. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { byTls, type Lab, SMALL_JVM, TLS_CLASSES, until, zkShellWith } from "../../lab/mod.ts";
-import { type Judged, WritingClient } from "../../lab/writes.ts";
-import {
-  expire,
-  killedAt,
-  leafIds,
-  listed,
-  newClient,
-  probing,
-  programOf,
-  setIssue,
-  THREE,
-} from "./certs_kit.ts";
+import { byTls, SMALL_JVM, TLS_CLASSES, until } from "../../lab/mod.ts";
+import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
+import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const DIR = "/etc/zookeeper/pki";
-
-class Writer extends WritingClient {
-  constructor(lab: Lab, servers: readonly string[]) {
-    const program = programOf("../../lab/znode_writer.ts");
-    super(lab.spawn(["env", `WRITER_TLS=${lab.dir}/tls/n1`, ...program, "200", ...servers]), 90_000);
-  }
-
-  /** `listed`: the output of `ls /writer`. */
-  judge(listed: string): Judged {
-    const kept = new Set(listed.match(/\d{13}/g));
-    return this.judgedBy((key) => kept.has(key.slice("writer/".length)));
-  }
-}
 
 furtherTest("ZooKeeper gets its certificates from a CA on the management node", async (t) => {
   await using site = await Ensemble.up("certszk", 4);
@@ -52,15 +29,16 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     },
   });
   const run = (line: string, code = 0) => site.exits(config, code, line);
-  /** ZooKeeper's own shell, with the newest client certificate. */
-  const shell = async (host: string, ...lines: readonly string[]) => {
+  /** A driver with the newest client certificate. */
+  const newDriver = (): ZooKeeperDriver => {
     const dir = `${lab.dir}/tls/n1`;
     const parts = ["client.key", "client.crt", "ca.crt"].map((name) =>
       Deno.readTextFileSync(`${dir}/${name}`)
     );
     Deno.writeTextFileSync(`${dir}/all.pem`, parts.join(""));
-    return await zkShellWith(byTls(`${dir}/all.pem`), lab, [`${site.address(host)}:2281`], ...lines);
+    return new ZooKeeperDriver(lab, { port: 2281, flags: byTls(`${dir}/all.pem`) });
   };
+  const shell = (host: string, ...lines: readonly string[]) => newDriver().shell([host], ...lines);
   const serves = async (host: string) => {
     assert.match(await shell(host, "sync /", "get /kept"), /^from the start$/m);
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
@@ -69,14 +47,11 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
   /** `change` runs under clients that verify certificates. */
   const writing = async (change: () => Promise<unknown>) => {
     const servers = THREE.map((host) => `${site.address(host)}:2281`);
-    await using writer = new Writer(lab, servers);
+    await using writer = await newDriver().writer(200);
     await writer.goesOn("before");
     await probing(site, "zookeeper", servers, change);
     await writer.goesOn("afterwards");
-    await writer[Symbol.asyncDispose]();
-    const judged = writer.judge(await shell("n1", "sync /writer", "ls /writer"));
-    console.log(JSON.stringify(judged));
-    assert.deepEqual(judged.lost, []);
+    console.log(await writer.judged(["n1"]));
   };
 
   await t.step("hosts without any file are bootstrapped", async () => {

@@ -4,7 +4,6 @@ import type { Event } from "../../src/model/event.ts";
 import { Site } from "./kit.ts";
 import { fill, withSignals } from "./backup_defrag_kit.ts";
 import { furtherTest } from "./scope.ts";
-import { Writer } from "./writer_kit.ts";
 
 const members = ["n1", "n2", "n3"];
 const quota = (mib: number) => ({ env: { ETCD_QUOTA_BACKEND_BYTES: String(mib * 1024 ** 2) } });
@@ -49,9 +48,9 @@ for (const etcd of ["3.5", "3.7"] as const) {
       async () => {
         assert.equal(await fill(site, "large/$i", megabytes), "");
         const leader = await site.leader(members);
-        await using writer = new Writer(site, 50);
+        await using writer = await site.driver.writer(50);
         const { out } = await site.exits(roomy, 0, "defrag metadata -o json");
-        await writer.judged("n1");
+        await writer.judged(["n1"]);
         const events = out.trim().split("\n").map((line): Event => JSON.parse(line));
         const steps = events.flatMap((e) =>
           "step" in e && typeof e.step === "object" ? `${e.event} ${e.step.id}` : []

@@ -6,7 +6,6 @@ import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
-import { Writer } from "./writer_kit.ts";
 
 const DIR = "/etc/etcd/pki";
 const files = { ca: `${DIR}/ca.crt`, cert: `${DIR}/server.crt`, key: `${DIR}/server.key` };
@@ -63,7 +62,7 @@ for (const version of ["3.5", "3.7"] as const) {
     await using c = await cluster(version, {});
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);
-    await using writer = new Writer(c.site);
+    await using writer = await c.site.driver.writer();
 
     // Without certificates nothing is restarted.
     const started = () => c.site.lab.each(THREE, "systemctl show -p InvocationID etcd");
@@ -74,7 +73,7 @@ for (const version of ["3.5", "3.7"] as const) {
     await c.applyAsPlanned({ tls }, 2);
     assert.deepEqual(await c.schemes(), THREE.map(() => "https http"));
     assert.match((await c.run("status")).out, /still serves clients without TLS/);
-    await writer.judged("n2");
+    await writer.judged(["n2"]);
 
     await c.applyAsPlanned({ tls: { ...tls, plainClients: false } }, 1);
     assert.deepEqual(await c.schemes(), THREE.map(() => "https https"));

@@ -4,14 +4,13 @@ import { until } from "../../lab/mod.ts";
 import { counts, diverge, enablePasswords, KEYS, THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
-import { Writer } from "./writer_kit.ts";
 
 furtherTest("under a writer, a diverged leader goes first, and two replacements lose no write", async (t) => {
   await using site = await Site.up("etcd-diverged", { hosts: 4, etcd: "3.5" });
   await site.formed(THREE);
 
   await t.step("members with the same data are never reported as diverged", async () => {
-    await using writer = new Writer(site, 0);
+    await using writer = await site.driver.writer(0);
     await writer.goesOn("at first");
     const four = site.config([...THREE, "n4"]);
     for (let i = 0; i < 15; i++) {
@@ -24,7 +23,7 @@ furtherTest("under a writer, a diverged leader goes first, and two replacements 
 
   await diverge(site, "n3", "n1", "lost");
   await site.lead("n3", THREE);
-  await using writer = new Writer(site, 0);
+  await using writer = await site.driver.writer(0);
   await writer.goesOn("with a diverged leader");
 
   await t.step("no member of the majority is replaced", async () => {
@@ -38,7 +37,7 @@ furtherTest("under a writer, a diverged leader goes first, and two replacements 
     assert.doesNotMatch(err, /snapshot on n3/);
     await site.mustBe("n4", "n2", "n5");
     assert.deepEqual(await counts(site, ["n4", "n2", "n5"], "lost"), [KEYS, KEYS, KEYS]);
-    await writer.judged("n5");
+    await writer.judged(["n5"]);
   });
 });
 

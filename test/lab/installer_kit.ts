@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseDocument } from "yaml";
 import { provide } from "../../lab/setup.ts";
-import { type Managed, mustExit, policy, type Ran, THREE, Tool } from "./managed.ts";
+import { type Managed, mustExit, policy, type Ran, THREE, Tool, writeSshConfig } from "./managed.ts";
 
 export const provideAnsible = (): Promise<void> =>
   provide({ "ansible-core": "the installer whose cluster Quorate adopts" });
@@ -37,15 +37,13 @@ export class Installation {
   /** The first run of the role, with the owner's own inventory. */
   async install(ids: readonly string[]): Promise<void> {
     const { dir } = this;
-    const login = `IdentityFile ${dir}/id_ed25519\nUserKnownHostsFile ${dir}/known_hosts`;
     await this.site.lab.mustExec([
       "cp",
       "-R",
       fileURLToPath(new URL("./installer/.", import.meta.url)) + ".",
       dir,
     ]);
-    await Deno.mkdir(`${dir}/.ssh`, { recursive: true });
-    await Deno.writeTextFile(`${dir}/.ssh/config`, `User root\n${login}\n`);
+    writeSshConfig(this.site.lab);
     await Deno.writeTextFile(
       `${dir}/ansible.cfg`,
       `ssh_args = -F ${dir}/.ssh/config -o ControlMaster=auto -o ControlPersist=10m\ncontrol_path_dir = ${dir}/.ssh\n`,

@@ -1,10 +1,9 @@
 /**
- * Real hosts whose Kafka nodes are both broker and controller. The judge of topics is lab/kafka/broker_client.py.
+ * Real hosts whose Kafka nodes are both broker and controller.
  *
  * @module
  */
-import client from "../../lab/kafka/broker_client.py" with { type: "text" };
-import { type KafkaVersion, labUp, until } from "../../lab/mod.ts";
+import { type KafkaVersion, type Lab, labUp } from "../../lab/mod.ts";
 import { Controllers, kafkaOptions } from "./kafka_kit.ts";
 
 const SMALL = [
@@ -22,6 +21,10 @@ const SMALL = [
 /** A note is a change of the metadata, and a record with `acks=all` in the topic `notes`. */
 export class CombinedNodes extends Controllers {
   #hasNotes = false;
+
+  constructor(lab: Lab) {
+    super(lab, { beforeNote: (host, key) => this.#produceNote(host, key) });
+  }
 
   static override async up(name: string, hosts: number, kafka: KafkaVersion): Promise<CombinedNodes> {
     const site = new CombinedNodes(await labUp({ name, hosts, kafka }));
@@ -51,24 +54,8 @@ export class CombinedNodes extends Controllers {
     });
   }
 
-  /** Undefined if the command failed. */
-  async broker(host: string, command: string): Promise<string | undefined> {
-    const { code, stdout } = await this.lab.on(host, `python3 -IS - ${this.address(host)} ${command}`, {
-      stdin: client,
-    });
-    return code === 0 ? stdout.trim() : undefined;
-  }
-
-  /** Repeats the command until it succeeds. */
-  async eventually(host: string, command: string, expected?: string): Promise<string> {
-    let said: string | undefined;
-    await until(`\`${command}\` succeeds on ${host}`, async () => {
-      said = await this.broker(host, command);
-      if (said !== undefined && said === (expected ?? said)) return true;
-      await new Promise((resolve) => setTimeout(resolve, 1_000));
-      return false;
-    }, 120_000);
-    return said ?? "";
+  eventually(host: string, command: string, expected?: string): Promise<string> {
+    return this.driver.eventually(host, command, expected);
   }
 
   /** Creates a topic unless it exists, and waits until its replicas on these hosts are in sync. */
@@ -79,15 +66,13 @@ export class CombinedNodes extends Controllers {
     await this.eventually(first, `synced ${name}`, ids);
   }
 
-  override async note(host: string, key: string): Promise<boolean> {
+  async #produceNote(host: string, key: string): Promise<boolean> {
     if (!this.#hasNotes) {
       const hosts = (await this.running()).slice(0, 3).map(({ name }) => name);
       await this.topic("notes", hosts.length === 3 ? 2 : 1, hosts);
       this.#hasNotes = true;
     }
-    if (await this.broker(host, `produce notes ${key}`) !== undefined) return await super.note(host, key);
-    await new Promise((resolve) => setTimeout(resolve, 500));
-    return false;
+    return await this.driver.command(host, `produce notes ${key}`) !== undefined;
   }
 
   override async noted(host: string): Promise<ReadonlySet<string>> {

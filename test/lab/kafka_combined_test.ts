@@ -74,7 +74,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
         "n1",
         `${ELECT} preferred --topic single --partition 0 --bootstrap-server ${site.address("n1")}:9092`,
       );
-      return await site.broker("n3", "consume single") === "only";
+      return await site.driver.command("n3", "consume single") === "only";
     }, 120_000);
   });
 
@@ -102,7 +102,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
       lab.must("n3", `sleep 6; ip rule del ${noFetches}`),
     ]);
     assert.equal(await pid("n1"), "0");
-    assert.equal(await site.broker("n2", "synced lag"), "3002 3003");
+    assert.equal(await site.driver.command("n2", "synced lag"), "3002 3003");
     const read = `kafka-console-consumer.sh --bootstrap-server ${site.address("n2")}:9092 --topic notes`;
     assert.match(await lab.must("n2", `${read} --partition 0 --offset earliest --max-messages 2`), /^kept$/m);
   });

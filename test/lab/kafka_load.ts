@@ -1,119 +1,39 @@
 /**
- * Kafka under load: a producer with `acks=all`, and a client that changes metadata. Their program is lab/kafka/load.py.
+ * Kafka under load: a producer with `acks=all`, and a client that changes metadata.
  *
  * @module
  */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
-import { cached, type KafkaVersion, type Lab, labUp, type Running, until } from "../../lab/mod.ts";
+import { cached, type KafkaVersion, type Lab, labUp, until } from "../../lab/mod.ts";
 import { laterKafka } from "../../lab/versions.ts";
-import { WritingClient } from "../../lab/writes.ts";
-import { Session } from "../explore/clients/session.ts";
+import type { KafkaDriver } from "../drivers/kafka.ts";
+import type { Writer } from "../drivers/writer.ts";
 import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import type { Client } from "./managed.ts";
 
-const PROGRAM = fileURLToPath(new URL("../../lab/kafka/load.py", import.meta.url));
-/** A broker that has lost the controllers registers again, and a partition gets a new leader. */
-const PATIENCE_MS = 180_000;
-
-/** The programs of load.py on the lab's client side. */
-export class KafkaClients {
-  readonly #argv: readonly string[];
-  readonly #session: Session;
-
-  /** `env`: the variables of load.py, as `NAME=VALUE`. */
-  constructor(readonly spawn: Lab["spawn"], env: readonly string[] = []) {
-    this.#argv = ["env", ...env, "/usr/bin/python3", "-IS", PROGRAM];
-    this.#session = new Session(spawn, [...this.#argv, "answer"]);
-  }
-
-  start(mode: "change" | "produce", addresses: readonly string[]): Running {
-    return this.spawn([...this.#argv, mode, ...addresses]);
-  }
-
-  /** Undefined if Kafka gives no answer. */
-  async ask<T>(...words: readonly (string | number)[]): Promise<T | undefined> {
-    const text = await this.#session.ask(...words);
-    return text === undefined ? undefined : JSON.parse(text);
-  }
-
-  /** The node ids of the leader and of the voters, if this controller is a voter that gets new records. */
-  serves(address: string, nodeId: number | string) {
-    return this.ask<{ readonly leader: number; readonly voters: readonly number[] }>(
-      "serves",
-      address,
-      nodeId,
-    );
-  }
-
-  /** The changes of this writer that the first of these controllers to answer has. */
-  changes(writer: Running, addresses: readonly string[]): Promise<readonly string[] | undefined> {
-    return this.ask("changes", writer.stdout().split("\n").length, ...addresses);
-  }
-
-  /** Creates the producer's topic. */
-  async createTopic(broker: string): Promise<void> {
-    await until(
-      "the topic is created",
-      async () => await this.ask("create", broker) !== undefined,
-      PATIENCE_MS,
-    );
-  }
-}
-
-/** One of the two writers. */
-export class KafkaWrites extends WritingClient {
-  constructor(readonly running: Running) {
-    super(running, PATIENCE_MS);
-  }
-
-  /**
-   * `read` returns every write that was acknowledged before it. A new leader of a partition may hide its newest records for a moment,
-   * so a write is lost only if it stays away.
-   */
-  async mustBeKept(read: () => Promise<readonly string[] | undefined>): Promise<void> {
-    const acknowledged = this.running.stdout().match(/^[a-z]+-\d+(?= \d+\n)/gm) ?? assert.fail("no write");
-    let lost: readonly string[] = acknowledged;
-    await until("all writes are read", async () => {
-      const found = await read();
-      const kept = new Set(found);
-      if (found !== undefined) lost = acknowledged.filter((key) => !kept.has(key));
-      return lost.length === 0;
-    }, PATIENCE_MS).catch(() => assert.deepEqual(lost, [], "acknowledged writes that are lost"));
-  }
-}
+const PAUSE_MS = 400;
 
 /** Both writers. `goesOn` also judges all writes so far, so each scenario of a suite stands for itself. */
-export class KafkaLoad implements Client, AsyncDisposable {
-  readonly changes: KafkaWrites;
-  readonly records: KafkaWrites;
+class KafkaLoad implements Client, AsyncDisposable {
+  private constructor(readonly driver: KafkaDriver, readonly changes: Writer, readonly records: Writer) {}
 
-  constructor(
-    readonly site: Controllers,
-    readonly clients: KafkaClients,
-    readonly brokers: readonly string[],
-  ) {
-    this.changes = new KafkaWrites(clients.start("change", site.lab.hosts.map(({ address }) => address)));
-    this.records = new KafkaWrites(clients.start("produce", brokers));
+  /** `brokers`: their addresses. */
+  static async start(driver: KafkaDriver, brokers: readonly string[]): Promise<KafkaLoad> {
+    return new KafkaLoad(driver, await driver.writer(PAUSE_MS), driver.producer(PAUSE_MS, brokers));
   }
 
   async goesOn(when: string): Promise<void> {
     await Promise.all([this.changes.goesOn(`${when} (metadata)`), this.records.goesOn(`${when} (records)`)]);
-    await this.#mustHaveChanges(this.site.lab.hosts.map(({ name }) => name));
-    await this.records.mustBeKept(() => this.clients.ask("records", ...this.brokers));
+    const hosts = this.driver.lab.hosts.map(({ name }) => name);
+    await this.changes.mustBeKept("the metadata", () => this.driver.keys(...hosts));
+    await this.records.mustBeKept("the topic", () => this.records.store.keys("any broker"));
   }
 
   async judged(members: readonly string[]): Promise<void> {
     await this.goesOn("at the end");
     await this[Symbol.asyncDispose]();
-    for (const host of members) await this.#mustHaveChanges([host]);
-    console.log(`${this.records.count} records and ${this.changes.count} changes acknowledged, none lost`);
-  }
-
-  #mustHaveChanges(hosts: readonly string[]): Promise<void> {
-    const addresses = hosts.map((host) => this.site.address(host));
-    return this.changes.mustBeKept(() => this.clients.changes(this.changes.running, addresses));
+    await this.changes.judged(members);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -141,18 +61,18 @@ const RUN_BROKER = `mount --bind $1/opt /opt; mkdir $2; cd $2; cluster=$3; shift
 export class ControllersWithBroker extends Controllers {
   #running = new AsyncDisposableStack();
 
-  private constructor(lab: Lab, readonly version: KafkaVersion, readonly clients: KafkaClients) {
-    super(lab);
+  private constructor(lab: Lab, readonly version: KafkaVersion, spawn: Lab["spawn"]) {
+    super(lab, { spawn });
   }
 
   static override async up(name: string, hosts: number, kafka: KafkaVersion): Promise<ControllersWithBroker> {
     const lab = await labUp({ name, hosts, kafka });
-    return new ControllersWithBroker(lab, kafka, new KafkaClients(await lab.clientSide()));
+    return new ControllersWithBroker(lab, kafka, await lab.clientSide());
   }
 
   override async client(host: string): Promise<KafkaLoad> {
     await this.#endClient();
-    const { lab, clients } = this;
+    const { lab, driver } = this;
     const address = this.address(host).replace(/\d+$/, "2");
     const properties = [
       "process.roles=broker",
@@ -166,9 +86,9 @@ export class ControllersWithBroker extends Controllers {
     const kafka = cached(laterKafka(this.version)?.name ?? "");
     const folder = `${lab.dir}/broker-${Date.now()}`;
     const args = [kafka, folder, await this.meta(host, "cluster.id"), ...properties];
-    this.#running.use(clients.spawn(["unshare", "--mount", "sh", "-ec", RUN_BROKER, "-", ...args]));
-    await clients.createTopic(address);
-    const load = this.#running.use(new KafkaLoad(this, clients, [address]));
+    this.#running.use(driver.spawn(["unshare", "--mount", "sh", "-ec", RUN_BROKER, "-", ...args]));
+    await driver.createTopic(address);
+    const load = this.#running.use(await KafkaLoad.start(driver, [address]));
     await load.goesOn("at first");
     return load;
   }
@@ -188,13 +108,9 @@ export class ControllersWithBroker extends Controllers {
 export class CombinedWithLoad extends Controllers {
   #load: KafkaLoad | undefined;
 
-  private constructor(lab: Lab, readonly clients: KafkaClients) {
-    super(lab);
-  }
-
   static override async up(name: string, hosts: number, kafka: KafkaVersion): Promise<CombinedWithLoad> {
     const lab = await labUp({ name, hosts, kafka });
-    const site = new CombinedWithLoad(lab, new KafkaClients(await lab.clientSide()));
+    const site = new CombinedWithLoad(lab, { spawn: await lab.clientSide() });
     await site.prepare();
     return site;
   }
@@ -213,9 +129,9 @@ export class CombinedWithLoad extends Controllers {
   }
 
   override async client(host: string): Promise<Client> {
-    const { lab, clients } = this;
-    await clients.createTopic(this.address(host));
-    const load = this.#load = new KafkaLoad(this, clients, lab.hosts.map(({ address }) => address));
+    const { lab, driver } = this;
+    await driver.createTopic(this.address(host));
+    const load = this.#load = await KafkaLoad.start(driver, lab.hosts.map(({ address }) => address));
     await load.goesOn("at first");
     return {
       goesOn: async (when) => {
@@ -236,8 +152,8 @@ export class CombinedWithLoad extends Controllers {
     const isFormer = `[ -e ${this.data}/meta.properties ] && [ ! -e /var/lib/quorate/${this.service}/latch ]`;
     await this.lab.each(hosts, `if ${isFormer}; then systemctl start ${this.unit}; fi`);
     for (const { name } of await this.running()) {
-      const isSynced = async () => await this.clients.ask("synced", this.address(name)) === true;
-      await until(`${name} finds all replicas in sync`, isSynced, PATIENCE_MS);
+      const isSynced = async () => await this.driver.query("synced", this.address(name)) === true;
+      await until(`${name} finds all replicas in sync`, isSynced, this.driver.resumeMs);
     }
   }
 }

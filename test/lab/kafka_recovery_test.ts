@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { type KafkaVersion, until } from "../../lab/mod.ts";
 import { startBroker } from "../../lab/kafka/broker.ts";
-import brokerClient from "../../lab/kafka/broker_client.py" with { type: "text" };
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -75,14 +74,13 @@ async function recovers(version: KafkaVersion): Promise<void> {
   const { lab, unit, data } = site;
   const log = `${data}/__cluster_metadata-0`;
   const nodes = THREE;
-  const succeeds = (what: string, host: string, command: string, stdin = "") =>
+  const succeeds = (what: string, host: string, command: string) =>
     until(what, async () => {
-      if ((await lab.on(host, command, { stdin })).code === 0) return true;
+      if ((await lab.on(host, command)).code === 0) return true;
       await new Promise((resolve) => setTimeout(resolve, 1_000));
       return false;
     }, 120_000);
-  const broker = (command: string) =>
-    succeeds(command, "n4", `python3 -IS - ${site.address("n4")} ${command}`, brokerClient);
+  const broker = (command: string) => site.driver.eventually("n4", command);
   const note = (host: string, key: string) => until(`${key} is written`, () => site.note(host, key), 120_000);
 
   const often = "metadata.log.max.record.bytes.between.snapshots=4096";

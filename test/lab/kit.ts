@@ -5,23 +5,14 @@
  */
 import assert from "node:assert/strict";
 import { type HostOptions, installTls, type Lab, type LabOptions, labUp, until } from "../../lab/mod.ts";
-import { type Client, Managed, type Ran, runTool, type Serving } from "./managed.ts";
-import { readKeys } from "./stored_keys.ts";
-import { Writer } from "./writer_kit.ts";
+import { TLS } from "../../lab/tls.ts";
+import { EtcdDriver, type Listed } from "../drivers/etcd.ts";
+import { type Client, Managed, type Ran, runTool } from "./managed.ts";
 
 export const DATA = "/var/lib/etcd/default";
 
 export interface SiteOptions extends HostOptions, Pick<LabOptions, "base" | "hosts"> {
   readonly tls?: boolean;
-}
-
-/** A member as `etcdctl member list` tells it. */
-export interface Listed {
-  readonly id: string;
-  readonly name: string;
-  readonly peerUrl: string;
-  readonly learner: boolean;
-  readonly started: boolean;
 }
 
 /** A lab whose hosts can run etcd, its config, and the tool. */
@@ -35,11 +26,11 @@ export class Site extends Managed {
   readonly data = DATA;
   /** The list of all members, as those have it that others configured. */
   override opened(): string {
-    const scheme = this.#tls === undefined ? "http" : "https";
+    const { scheme } = this.driver.access;
     const list = this.lab.hosts.map((h) => `${h.name}=${scheme}://${h.address}:2380`).join(",");
     return `sed -i 's|^ETCD_INITIAL_CLUSTER=.*|ETCD_INITIAL_CLUSTER=${list}|' /etc/default/etcd`;
   }
-  #tls: Awaited<ReturnType<typeof installTls>> | undefined;
+  readonly driver: EtcdDriver;
   /** What `etcdctl` as a witness needs besides, e.g. `--user`. */
   witness = "";
   /** Where a person is at home whose ssh_config the tool is to read. */
@@ -47,6 +38,11 @@ export class Site extends Managed {
 
   constructor(lab: Lab, readonly options: SiteOptions) {
     super(lab);
+    const files = options.tls ? `--cacert=${TLS.ca} --cert=${TLS.clientCert} --key=${TLS.clientKey}` : "";
+    this.driver = new EtcdDriver(lab, {
+      scheme: options.tls ? "https" : "http",
+      flags: (host) => `--endpoints=${this.url(host)} ${files} ${this.witness}`,
+    });
   }
 
   static async up(name: string, options: SiteOptions): Promise<Site> {
@@ -58,12 +54,12 @@ export class Site extends Managed {
   }
 
   override async prepare(): Promise<void> {
-    if (this.options.tls) this.#tls = await installTls(this.lab);
+    if (this.options.tls) await installTls(this.lab);
   }
 
   protected get defaults(): object {
-    if (this.#tls === undefined) return {};
-    const { ctlEnv: _, ...tls } = this.#tls;
+    if (!this.options.tls) return {};
+    const { ctlEnv: _, ...tls } = TLS;
     return { tls };
   }
 
@@ -73,81 +69,27 @@ export class Site extends Managed {
   }
 
   url(host: string): string {
-    return `${this.#tls === undefined ? "http" : "https"}://${this.address(host)}:2379`;
+    return this.driver.url(host);
   }
-
-  /** `etcdctl` on a host, without the tool. */
-  async etcdctl(host: string, command: string, timeoutMs = 15_000): Promise<Ran> {
-    const tls = this.#tls;
-    const flags = tls === undefined
-      ? ""
-      : `--cacert=${tls.ca} --cert=${tls.clientCert} --key=${tls.clientKey}`;
-    const { code, stdout, stderr } = await this.lab.on(
-      host,
-      `ETCDCTL_API=3 etcdctl --endpoints=${
-        this.url(host)
-      } ${flags} ${this.witness} --command-timeout=5s ${command}`,
-      { timeoutMs },
-    );
-    return { code, out: stdout, err: stderr };
+  etcdctl(host: string, command: string, timeoutMs = 15_000): Promise<Ran> {
+    return this.driver.etcdctl(host, command, timeoutMs);
   }
-
-  /** The member list that a host's etcd gives. */
-  async members(host: string): Promise<readonly Listed[]> {
-    // etcd 3.4 lists what this member knows; after a read through the leader that is the newest. Without a quorum it fails.
-    await this.etcdctl(host, "get witness");
-    const { code, out, err } = await this.etcdctl(host, "member list");
-    assert.equal(code, 0, `etcdctl member list on ${host}: ${err}`);
-    return out.trim().split("\n").map((line) => {
-      const [id = "", status = "", name = "", peerUrl = "", , learner = ""] = line.split(", ");
-      return { id, name, peerUrl, learner: learner === "true", started: status === "started" };
-    });
-  }
-
-  /** The witness: exactly these members, all started voters, each serving a linearizable read; and keys are kept. */
-  override async mustBe(...hosts: readonly string[]): Promise<void> {
-    const [first = ""] = hosts;
-    const listed = await this.members(first);
-    assert.deepEqual(listed.map((m) => m.name).sort(), [...hosts].sort(), "members");
-    assert.deepEqual(listed.filter((m) => m.learner || !m.started), [], "all started voters");
-    const clusters = new Set<string>();
-    for (const host of hosts) {
-      const { code, err, out } = await this.etcdctl(host, "get witness -w json");
-      assert.equal(code, 0, `${host} serves no linearizable read: ${err}`);
-      clusters.add(/"cluster_id":(\d+)/.exec(out)?.[1] ?? host);
-    }
-    assert.equal(clusters.size, 1, "one cluster");
+  members(host: string): Promise<readonly Listed[]> {
+    return this.driver.members(host);
   }
 
   override async memberId(host: string): Promise<string> {
     return (await this.members(host)).find((m) => m.name === host)?.id ?? assert.fail(`${host} is no member`);
   }
-  override client(): Promise<Client> {
-    const writer = new Writer(this);
-    return Promise.resolve({
-      goesOn: (when) => writer.goesOn(when),
-      judged: ([host = ""]) => writer.judged(host),
-    });
+  override client(_host?: string): Promise<Client> {
+    return this.driver.writer();
   }
 
   async put(host: string, key: string, value: string): Promise<void> {
-    const { code, err } = await this.etcdctl(host, `put ${key} ${value}`);
-    assert.equal(code, 0, `put on ${host}: ${err}`);
+    await this.driver.must(host, `put ${key} ${value}`);
   }
   async get(host: string, key: string): Promise<string> {
-    const { code, out, err } = await this.etcdctl(host, `get --print-value-only ${key}`);
-    assert.equal(code, 0, `get on ${host}: ${err}`);
-    return out.trim();
-  }
-
-  /** The host whose member leads. */
-  protected override async leads(among: readonly string[]): Promise<string | undefined> {
-    for (const host of among) {
-      const { out } = await this.etcdctl(host, "endpoint status -w json");
-      const [, member, leader] = /"member_id":(\d+)[^]*"leader":(\d+)/.exec(out) ?? [];
-      if (member !== undefined && member === leader) return host;
-    }
-    return undefined;
+    return (await this.driver.must(host, `get --print-value-only ${key}`)).trim();
   }
 
   /** Makes this host's member the leader. */
@@ -158,29 +100,6 @@ export class Site extends Managed {
       const id = (await this.members(leader)).find((m) => m.name === host)?.id;
       await this.etcdctl(leader, `move-leader ${id}`);
       return false;
-    });
-  }
-
-  override async running(): Promise<readonly Serving[]> {
-    const said = await Promise.all(this.lab.hosts.map(async ({ name }) => {
-      // A killed host runs nothing.
-      const { stdout } = await this.lab.on(name, "pidof etcd").catch(() => ({ stdout: "" }));
-      if (stdout === "") return [];
-      const { out } = await this.etcdctl(name, "endpoint status -w json");
-      const cluster = /"cluster_id":(\d+)/.exec(out)?.[1];
-      return [cluster === undefined ? { name } : { name, cluster }];
-    }));
-    return said.flat();
-  }
-
-  override async note(host: string, key: string): Promise<boolean> {
-    return (await this.etcdctl(host, `put noted/${key} x --command-timeout=2s`)).code === 0;
-  }
-  override noted(host: string): Promise<ReadonlySet<string>> {
-    return readKeys(host, async () => {
-      const { code, out, err } = await this.etcdctl(host, "get noted/ --prefix --keys-only");
-      if (code !== 0) return { failure: err };
-      return [...out.matchAll(/^noted\/(.+)$/gm)].map(([, key = ""]) => key);
     });
   }
 

@@ -1,12 +1,12 @@
 /** Planned work on real hosts: maintenance, reboots, restarts, leadership, and the addresses for clients. */
 import assert from "node:assert/strict";
-import { until, Writes } from "../../lab/mod.ts";
+import { until } from "../../lab/mod.ts";
+import { EtcdDriver } from "../drivers/etcd.ts";
 import { Site } from "./kit.ts";
 import { editConfig, type Managed, policy, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 import type { HostProblem, HostStatus } from "../../src/report/hosts_json.ts";
-import { reportFigures } from "../figures.ts";
 
 const commandsOf = (site: Managed, config: string) => (code: number, line: string, ...more: string[]) =>
   site.prints(config, code, line, ...more);
@@ -169,8 +169,8 @@ furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers
     `${five.map((h) => site.server(h))}\n`,
   );
   const boots = await bootCounter(site, five);
-  const etcd = new Writes(site.lab, five.map((h) => `http://${site.address(h)}:2379`), 100);
-  const zookeeper = new Writes(site.lab, five.map((h) => site.server(h)), 100, "zookeeper");
+  const etcd = await new EtcdDriver(site.lab, {}).writer(100);
+  const zookeeper = await site.driver.writer(100);
   const events = (await must(0, "reboot", "-o", "json")).split("\n").filter((l) => l.startsWith("{")).map((
     l,
   ) => JSON.parse(l));
@@ -182,15 +182,7 @@ furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers
       : []
   );
   assert.deepEqual(healthyAtStop, Array(10).fill(5), "each member is stopped while all five serve");
-  const ofEtcd = etcd.judge(await site.lab.must("n1", "etcdctl get --prefix writer/"));
-  const listed = await site.shell(["n1"], "sync /", "ls /writer");
-  const kept = new Set(/^\[(.*)\]$/m.exec(listed)?.[1]?.split(", "));
-  const ofZooKeeper = zookeeper.judge([...kept].map((name) => `writer/${name}\n${name}`).join("\n"));
-  console.log({ ofEtcd, ofZooKeeper });
-  for (const { acknowledged, lost } of [ofEtcd, ofZooKeeper]) {
-    assert.ok(acknowledged > 50 && lost.length === 0);
-    reportFigures({ "writes verified": acknowledged });
-  }
+  for (const writer of [etcd, zookeeper]) assert.ok((await writer.judged(five)).acknowledged > 50);
   await site.mustBe(...five);
 });
 

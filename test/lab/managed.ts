@@ -1,6 +1,5 @@
 /**
- * What tests of any service on real hosts share: a lab, the tool as a process, and the questions that the service's own
- * client answers as a witness.
+ * What tests of any service on real hosts share: a lab, Quorate as a process, and the service's driver.
  *
  * @module
  */
@@ -9,6 +8,7 @@ import { fileURLToPath } from "node:url";
 import { parse, stringify } from "yaml";
 import type { Lab, Running } from "../../lab/mod.ts";
 import { until } from "../../lab/process.ts";
+import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts";
 
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
@@ -18,11 +18,7 @@ const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
  */
 export const policy = { stabilize: "0s", removalWindow: "0s", deadline: "8m" };
 
-export interface Ran {
-  readonly code: number;
-  readonly out: string;
-  readonly err: string;
-}
+export { type Ran, THREE };
 
 export function mustExit(ran: Ran, code: number, line: string): Ran {
   assert.equal(ran.code, code, `${line} exited with ${ran.code}:\n${ran.err}\n${ran.out}`);
@@ -37,8 +33,6 @@ export interface More {
   readonly version?: string | undefined;
   readonly spares?: readonly string[];
 }
-
-export const THREE = ["n1", "n2", "n3"];
 
 /** A service as a config has it. `options` are those that `more` does not set. */
 export const serviceConfig = (plugin: string, members: readonly string[], options: object, more: More) => ({
@@ -67,20 +61,23 @@ export interface Client {
   judged(members: readonly string[]): Promise<unknown>;
 }
 
-/** Where a process of the service runs, and of which cluster it is, as far as it tells. */
-export interface Serving {
-  readonly name: string;
-  readonly cluster?: string;
-}
-
 /** A rolling reboot of three Ceph monitors takes more than four minutes on a busy machine. */
 const RUN_MS = 600_000;
 const program = (main: string): string[] => [Deno.execPath(), "run", "-q", "-A", "--no-check", main];
 
-/** Of a person who is at home in this folder. */
-function environment(home: string): string[] {
+/** What precedes a command that runs in this folder, which is also its HOME and has its state. */
+export function environment(home: string): string[] {
   const deno = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
   return ["env", "-C", home, `HOME=${home}`, `QUORATE_STATE=${home}/state`, `DENO_DIR=${deno}`];
+}
+
+/** Writes an ssh_config with which an operator whose HOME is the lab's folder can log in to the hosts. */
+export function writeSshConfig({ dir }: Lab): void {
+  Deno.mkdirSync(`${dir}/.ssh`, { recursive: true });
+  Deno.writeTextFileSync(
+    `${dir}/.ssh/config`,
+    `Host *\n  User root\n  IdentityFile ${dir}/id_ed25519\n  UserKnownHostsFile ${dir}/known_hosts\n`,
+  );
 }
 
 /** Runs the tool in a process of its own, for a person at home in this folder. */
@@ -127,6 +124,7 @@ export class Tool {
 
 /** Hosts with one service on them, whose members the tool keeps. */
 export abstract class Managed implements AsyncDisposable {
+  abstract readonly driver: Judge;
   /** Its name in the config. */
   abstract readonly service: string;
   abstract readonly unit: string;
@@ -166,7 +164,7 @@ export abstract class Managed implements AsyncDisposable {
   async prepare(): Promise<void> {}
 
   address(host: string): string {
-    return this.lab.hosts.find((h) => h.name === host)?.address ?? host;
+    return this.lab.address(host);
   }
   /** Changes with each boot. The kernel's own boot id is the same for all hosts of a lab. */
   bootId(host: string): Promise<string> {
@@ -331,16 +329,15 @@ export abstract class Managed implements AsyncDisposable {
   client?(host: string): Promise<Client>;
 
   /** Exactly these members, all of them voters, each serving what a majority has confirmed; one cluster. */
-  abstract mustBe(...hosts: readonly string[]): Promise<void>;
-
-  /** The host whose member leads, if any does. */
-  protected abstract leads(among: readonly string[]): Promise<string | undefined>;
+  async mustBe(...hosts: readonly string[]): Promise<void> {
+    await this.driver.mustBe(hosts);
+  }
 
   /** The host whose member leads; an election that goes on is waited for. */
   async leader(among: readonly string[]): Promise<string> {
     let found: string | undefined;
     await until(`one of ${among.join(", ")} leads`, async () => {
-      found = await this.leads(among);
+      found = await this.driver.findLeader(among);
       return found !== undefined;
     });
     assert.ok(found);
@@ -352,14 +349,15 @@ export abstract class Managed implements AsyncDisposable {
     return among.find((host) => host !== leader) ?? assert.fail();
   }
 
-  /** The hosts on which the service runs. */
-  abstract running(): Promise<readonly Serving[]>;
-
-  /** Writes a key through this host's member; whether that was acknowledged. A lost answer is not waited for long. */
-  abstract note(host: string, key: string): Promise<boolean>;
-
-  /** The keys that `note` has written, by a linearizable read through this host's member. */
-  abstract noted(host: string): Promise<ReadonlySet<string>>;
+  running(): Promise<readonly Serving[]> {
+    return this.driver.running();
+  }
+  note(host: string, key: string): Promise<boolean> {
+    return this.driver.note(host, key);
+  }
+  noted(host: string): Promise<ReadonlySet<string>> {
+    return this.driver.noted(host);
+  }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.lab.down();

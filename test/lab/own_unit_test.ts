@@ -8,6 +8,7 @@ import { quote } from "../../src/playbook/dsl/render.ts";
 import { root, scratch } from "../exe/kit.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 import { THREE } from "./adopt_kit.ts";
+import { environment } from "./managed.ts";
 import { overSsh, switchToPrintedUnit } from "./own_unit_kit.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 
@@ -63,19 +64,8 @@ async function adoptWithoutProof(lab: Lab): Promise<void> {
   const source = scratch();
   await must(["git", "-C", root, "archive", "-o", `${source}/source.tar`, WITHOUT_PROOF]);
   await must(["tar", "-xf", `${source}/source.tar`, "-C", source]);
-  const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
-  const older = [
-    "env",
-    "-C",
-    lab.dir,
-    `HOME=${lab.dir}`,
-    `DENO_DIR=${cache}`,
-    `QUORATE_STATE=${source}/state`,
-    Deno.execPath(),
-    "run",
-    "-A",
-    `${source}/src/main.ts`,
-  ];
+  const state = `QUORATE_STATE=${source}/state`;
+  const older = [...environment(lab.dir), state, Deno.execPath(), "run", "-A", `${source}/src/main.ts`];
   for (const args of [["init", "--from", "n1"], ["apply"]]) {
     const { code, stderr } = await lab.spawn([...older, ...args]).exited;
     assert.equal(code, 0, stderr);

@@ -7,7 +7,6 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
-import { Writer } from "./writer_kit.ts";
 
 /** What happens to the third member: `cut` from everybody, or only from the other hosts, so that SSH still reaches it. */
 type Silence = "cut" | "isolate";
@@ -27,7 +26,7 @@ async function addWhileThirdIsSilent(
   const three = site.config(["n1", "n2", "n3"]);
   const four = site.config(["n1", "n2", "n3", "n4"]);
   await site.apply(three);
-  await using writer = new Writer(site);
+  await using writer = await site.driver.writer();
   for (const [seconds, silence] of cases) {
     const name = `n3 ${
       silence === "cut" ? "cut off" : "cut off from the other hosts"
@@ -48,7 +47,7 @@ async function addWhileThirdIsSilent(
       await site.converges(four, "n1", "n2", "n3", "n4");
     });
   }
-  await writer.judged("n1");
+  await writer.judged(["n1"]);
 }
 
 furtherTest("an add while the third member is silent, on etcd 3.5", async (t) => {

@@ -3,8 +3,9 @@
  * `--job=PROFILE/SERVICE` selects one test. The release suite runs each as a job of its own.
  */
 import assert from "node:assert/strict";
-import { type Lab, type Running, until } from "../../lab/mod.ts";
+import { type Lab, until } from "../../lab/mod.ts";
 import type { Profile } from "../../lab/profiles.ts";
+import type { Writer } from "../drivers/writer.ts";
 import { Manager } from "../explore/manager.ts";
 import { programAt } from "../explore/program.ts";
 import { simplest } from "../explore/scenario.ts";
@@ -49,13 +50,13 @@ async function mustHaveProfile(lab: Lab, profile: Profile, host: string): Promis
 }
 
 /** Lets the service's own client write for a moment, and returns all keys that were acknowledged since it started. */
-async function write(writer: Running): Promise<readonly string[]> {
-  const keys = () => writer.stdout().match(/^(?!- )\S+(?= \d+\n)/gm) ?? [];
+async function write(writer: Writer): Promise<readonly string[]> {
+  const keys = () => writer.writes().map(({ key }) => key);
   const before = keys().length;
-  writer.kill("SIGCONT");
+  writer.running.kill("SIGCONT");
   await until("writes are accepted", () => keys().length >= before + 3, LIMIT_MS);
   // A write during the loss of the majority may be lost.
-  writer.kill("SIGSTOP");
+  writer.running.kill("SIGSTOP");
   return keys();
 }
 
@@ -90,7 +91,7 @@ async function play(profile: Profile, name: string, test: Deno.TestContext): Pro
       host,
       `systemctl stop ${cluster.unit(host)} && find ${cluster.dataDirs(host).join(" ")} -mindepth 1 -delete`,
     );
-  const writer = cluster.writer();
+  const writer = await cluster.writer();
   let written = await write(writer);
   const stages: Readonly<Record<string, () => Promise<void>>> = {
     "a cluster that was built by hand is adopted": async () => {

@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
+import type { Writer } from "../drivers/writer.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherStep, furtherTest, long } from "./scope.ts";
-import { Writer } from "./writer_kit.ts";
 
 /** What docs/recovery.md has a person type, without the program and the command. */
 const page = shellOf(await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url)));
@@ -45,13 +45,12 @@ async function recovered(site: Site, config: string, ...args: readonly string[])
 /** Ends the writer; what is missing of its writes, by number, and how many are there from the first one on. */
 async function missing(site: Site, writer: Writer, host: string) {
   await writer[Symbol.asyncDispose]();
-  const { out } = await site.etcdctl(host, "get --prefix writer/");
-  const lost = writer.judge(out).lost.map((key) => Number(key.slice("writer/".length)));
-  const there = new Set(
-    out.split("\n").filter((l) => l.startsWith("writer/")).map((l) => Number(l.slice(7))),
+  const kept = await site.driver.keys(host) ?? assert.fail(`cannot read the keys on ${host}`);
+  const lost = writer.writes().filter(({ key }) => !kept.has(key)).map(({ key }) =>
+    Number(key.slice("writer/".length))
   );
   let first = 0;
-  while (there.has(first + 1)) first++;
+  while (kept.has(`writer/${first + 1}`)) first++;
   return { lost, first };
 }
 
@@ -59,7 +58,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
   const { site, config } = await up("rc34", 3, "3.4");
   await using _site = site;
   const { lab } = site;
-  await using writer = new Writer(site);
+  await using writer = await site.driver.writer();
   await writer.goesOn("at first");
 
   await t.step(
@@ -168,7 +167,7 @@ furtherTest("three of five hosts are lost, and come back all at once (etcd 3.5)"
   const { site, config } = await up("rc35", 5, "3.5");
   await using _site = site;
   const { lab } = site;
-  await using writer = new Writer(site, 5);
+  await using writer = await site.driver.writer(5);
   await writer.goesOn("at first");
   const lostHosts = ["n3", "n4", "n5"];
   const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });

@@ -9,7 +9,6 @@ import { until } from "../../lab/mod.ts";
 import { Crash } from "./crash.ts";
 import { editConfig } from "./managed.ts";
 import { badArchive, fresh, type Upgrades } from "./upgrade_kit.ts";
-import { Writer } from "./writer_kit.ts";
 
 /** A program that ends or hangs at its start: the member is back on the former one, and no other member was restarted. */
 export async function bad(up: Upgrades): Promise<void> {
@@ -19,7 +18,7 @@ export async function bad(up: Upgrades): Promise<void> {
     const [version, instead] of [["3.7.98", "echo no >&2; exit 1"], ["3.7.99", "exec sleep 600"]] as const
   ) {
     const before = await up.starts();
-    await using writer = new Writer(site, 50);
+    await using writer = await site.driver.writer(50);
     const archive = await badArchive(up, version, instead);
     const config = await up.config(version, { [version]: archive }, { joinTimeout: "15s" });
     const began = performance.now();
@@ -28,7 +27,7 @@ export async function bad(up: Upgrades): Promise<void> {
     await up.mustRun("3.7.4");
     const after = await up.starts();
     assert.equal(after.filter((at, i) => at !== before[i]).length, 1, "one member was restarted");
-    await writer.judged("n1");
+    await writer.judged(["n1"]);
     assert.match(err, /etcd_put_back/);
     console.log(
       `one member could not start ${version}; after ${seconds} s all ${hosts.length} run 3.7.4 again`,
@@ -51,7 +50,7 @@ export async function hangs(up: Upgrades): Promise<void> {
   await up.reaches(await up.config("3.7.4"));
   const archive = await badArchive(up, "3.7.97", "exec sleep 600");
   const config = await up.config("3.7.97", { "3.7.97": archive }, { joinTimeout: "60s" });
-  await using writer = new Writer(site, 50);
+  await using writer = await site.driver.writer(50);
   await site.exits(config, 5, "apply --deadline 25s");
   assert.equal((await up.versions()).filter((version) => version !== "3.7.4").length, 1, "one hangs");
   await site.apply(config, 1);
@@ -61,7 +60,7 @@ export async function hangs(up: Upgrades): Promise<void> {
     "S22",
     /etcd 3\.7\.97 did not work on n\d/,
   );
-  await writer.judged("n1");
+  await writer.judged(["n1"]);
   for (const host of hosts) {
     await site.lab.must(host, "rm -r /etc/systemd/system/etcd.service.d/type.conf; systemctl daemon-reload");
   }

@@ -7,7 +7,6 @@
 import assert from "node:assert/strict";
 import { cached, debianPackages, laterEtcd, repacked } from "../../lab/mod.ts";
 import { fresh, type Upgrades } from "./upgrade_kit.ts";
-import { Writer } from "./writer_kit.ts";
 
 const NEXT = "3.5.30";
 const BAD = "3.5.98";
@@ -39,7 +38,7 @@ export async function packages(up: Upgrades): Promise<void> {
   await fresh(up, "3.4");
   await up.reaches(await config(hosts));
   const before = await Promise.all(hosts.map(started));
-  await using writer = new Writer(site, 50);
+  await using writer = await site.driver.writer(50);
   await up.reaches(await config(hosts, NEXT));
   await up.mustRun(NEXT);
   await site.mustBeSteady(await config(hosts, NEXT));
@@ -67,7 +66,7 @@ export async function packages(up: Upgrades): Promise<void> {
   assert.match(err, /etcd_put_back/);
   await up.mustRun(NEXT);
   for (const host of hosts) assert.equal((await known(host)).trim(), `install ok installed ${NEXT}-1`);
-  await writer.judged("n1");
+  await writer.judged(["n1"]);
   console.log(`one member could not start ${BAD}, and has the package of ${NEXT} again`);
 
   await site.lab.add("n4");

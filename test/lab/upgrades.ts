@@ -10,23 +10,22 @@
  */
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
-import { type EtcdVersion, Writes } from "../../lab/mod.ts";
+import type { EtcdVersion } from "../../lab/mod.ts";
 import { cephUpgrades } from "./ceph_upgrades.ts";
 import { Site } from "./kit.ts";
 import { bad, hangs, killed, marked, resumed } from "./upgrade_failures.ts";
 import { fresh, Upgrades, WAY } from "./upgrade_kit.ts";
 import { packages } from "./upgrade_packages.ts";
-import { Writer } from "./writer_kit.ts";
 import { zookeeperUpgrades } from "./zookeeper_upgrades.ts";
 
 /** The longest time without an acknowledged write when a leader is killed. */
 async function electionMs({ site, hosts }: Upgrades): Promise<number> {
-  await using writes = new Writes(site.lab, hosts.map((host) => site.url(host)), 20);
+  await using writes = await site.driver.writer(20);
   await writes.goesOn("at first");
   await site.lab.must(await site.leader(hosts), "systemctl kill -s KILL etcd");
   await writes.goesOn("after an election");
   await writes[Symbol.asyncDispose]();
-  return writes.judge("").stallMs;
+  return writes.stallSince(0);
 }
 
 /** 3.4 to 3.7, one `apply` for each minor version. */
@@ -39,7 +38,7 @@ async function way(up: Upgrades): Promise<void> {
   const damaged = await up.config("3.7", { "3.7.4": `${"0".repeat(64)}  ${site.lab.dir}/known_hosts` });
   assert.match((await site.apply(damaged, 1)).err, /known_hosts: FAILED/);
   assert.ok((await up.versions()).every((version) => version.startsWith("3.4.")), "no member was touched");
-  await using writer = new Writer(site, 20);
+  await using writer = await site.driver.writer(20);
   for (const version of WAY) {
     const config = await up.config(version);
     const began = performance.now();
@@ -49,7 +48,7 @@ async function way(up: Upgrades): Promise<void> {
     console.log(`${hosts.length} members run ${version} after ${Math.round(performance.now() - began)} ms`);
   }
   console.log(`one election stalled writes for ${election} ms; and the upgrades:`);
-  await writer.judged("n1");
+  console.log(await writer.judged(hosts));
   const left = await site.lab.must("n1", "ls /usr/bin /var/lib/quorate/*");
   assert.doesNotMatch(left, /quorate-former|quorate-etcd|tar\.gz/, "nothing of the upgrade is left");
   await site.refuses(
@@ -68,7 +67,7 @@ async function back(up: Upgrades): Promise<void> {
   const election = await electionMs(up);
   for (const host of hosts) await site.serving(host);
   await up.reaches(await up.config(undefined, {}, policy));
-  await using writer = new Writer(site, 20);
+  await using writer = await site.driver.writer(20);
   await writer.goesOn("at first");
   const began = performance.now();
   await up.reaches(await up.config("3.6", {}, policy));
@@ -76,7 +75,7 @@ async function back(up: Upgrades): Promise<void> {
   await writer.goesOn("after the downgrade");
   console.log(`${hosts.length} members run 3.6.17 again after ${Math.round(performance.now() - began)} ms`);
   console.log(`one election stalled writes for ${election} ms; and the downgrade:`);
-  await writer.judged("n1");
+  console.log(await writer.judged(hosts));
 }
 
 /** Clusters that grew by learners. 3.5.12 does not store promotions where 3.6 reads them (etcd-io/etcd#19557). */
@@ -94,11 +93,11 @@ async function grownOn(up: Upgrades, version: EtcdVersion): Promise<void> {
   await up.reaches(await of(hosts.slice(0, -1)));
   await up.reaches(await of(hosts));
   const before = (await site.members("n1")).map((m) => m.id).sort();
-  await using writer = new Writer(site, 50);
+  await using writer = await site.driver.writer(50);
   await up.reaches(await of(hosts, "3.6"));
   await up.mustRun("3.6.17");
   assert.deepEqual((await site.members("n1")).map((m) => m.id).sort(), before, "the same members");
-  await writer.judged("n1");
+  console.log(await writer.judged(hosts));
   console.log(`${hosts.length} members that had joined as learners on ${version} are voters on 3.6.17`);
 }
 

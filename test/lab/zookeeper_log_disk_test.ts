@@ -4,7 +4,6 @@
  */
 import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
-import { ZnodeWrites } from "../../lab/mod.ts";
 import { furtherStep, long, variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -41,8 +40,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
     try {
       for (const { name } of lab.hosts) await on(name, `disk /log.img ${LOG}`);
       await become(...all);
-      const servers = lab.hosts.map((h) => site.server(h.name));
-      await using writer = await ZnodeWrites.start(lab, servers.slice(0, 3), servers);
+      await using writer = await site.driver.writer();
       await writer.goesOn("at first");
       const [one = "", other = ""] = await followers(all);
 
@@ -90,7 +88,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
 
       await t.step("no acknowledged write was lost", async () => {
         await writer.goesOn("after all of it");
-        await writer.judged(site.server(members[0] ?? ""));
+        await writer.judged(members);
       });
 
       if (membership === "static") return;

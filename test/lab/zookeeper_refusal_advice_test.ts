@@ -1,7 +1,7 @@
 /** Static ensembles that others built get out of trouble by doing what each refusal says. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
-import { SMALL_JVM, until, zkMode, zkServe, ZnodeWrites } from "../../lab/mod.ts";
+import { SMALL_JVM, until, zkMode, zkServe } from "../../lab/mod.ts";
 import { TheirZooKeeper } from "./adopt_zookeeper.ts";
 import { startTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
@@ -64,8 +64,7 @@ furtherTest(
     await using site = await TheirZooKeeper.up("zkway", 4);
     const { lab } = site;
     await adopt(site, 3);
-    const at = (...hosts: readonly string[]) => hosts.map((host) => `${site.address(host)}:2181`);
-    await using writer = await ZnodeWrites.start(lab, at("n1"), at("n1", "n2", "n3", "n4"));
+    await using writer = await site.driver.writer();
     await lab.kill("n2");
     await zkServe(site.lab, "n1", "n3");
 
@@ -112,7 +111,7 @@ furtherTest(
       await lab.heal();
       await site.apply();
       assert.notEqual((await lab.on("n2", "systemctl is-active zookeeper")).code, 0);
-      await writer.judged(at("n4")[0] ?? "");
+      await writer.judged(["n4"]);
     });
   },
 );

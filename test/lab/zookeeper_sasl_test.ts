@@ -3,7 +3,8 @@
  * majority and begins again. `test/fleets/zookeeper-sasl` is one that others built; unit tests keep the login in every run.
  */
 import assert from "node:assert/strict";
-import { loggedIn, SMALL_JVM, zkShellWith, ZnodeWrites } from "../../lab/mod.ts";
+import { loggedIn, SMALL_JVM, zkShellWith } from "../../lab/mod.ts";
+import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -52,11 +53,10 @@ for (const membership of ["dynamic", "static"] as const) {
     await site.apply(config("n1", "n2", "n3"));
     assert.doesNotMatch(await site.shell(["n1"], "create /stranger"), /Created/);
     await shell("n1", 'create /kept "from the start"');
-    const servers = all.map((host) => site.server(host));
     let left: readonly string[] = ["n1", "n2", "n3"];
 
     await t.step("it changes while a client writes", async () => {
-      await using writer = await ZnodeWrites.start(lab, servers.slice(0, 3), servers, 300, flags);
+      await using writer = await new ZooKeeperDriver(lab, { flags }).writer();
       await writer.goesOn("at first");
       await become("n1", "n2", "n3", "n4");
       const leader = await site.leader(all);
@@ -67,7 +67,7 @@ for (const membership of ["dynamic", "static"] as const) {
       left = all.filter((host) => host !== leader);
       await become(...left);
       await writer.goesOn("after all of it");
-      await writer.judged(site.server(left[0] ?? ""));
+      await writer.judged(left);
     });
 
     await t.step("who cannot log in is told why, and no server is touched", async () => {

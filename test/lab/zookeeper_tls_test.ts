@@ -3,15 +3,7 @@
  * kind of change works on them. Unit tests of `quorum_tls.ts` keep the order of the restarts in every run.
  */
 import assert from "node:assert/strict";
-import {
-  byTls,
-  installTls,
-  loggedIn,
-  SMALL_JVM,
-  TLS_CLASSES,
-  zkShellWith,
-  ZnodeWrites,
-} from "../../lab/mod.ts";
+import { byTls, installTls, loggedIn, SMALL_JVM, TLS_CLASSES, zkShellWith } from "../../lab/mod.ts";
 import { furtherTest } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -60,8 +52,7 @@ for (const membership of ["dynamic", "static"] as const) {
       };
       await site.apply(config("n1", "n2", "n3"));
       await site.shell(["n1"], 'create /kept "from the start"');
-      const servers = lab.hosts.map((h) => site.server(h.name));
-      await using writer = await ZnodeWrites.start(lab, servers.slice(0, 3), servers);
+      await using writer = await site.driver.writer();
       await writer.goesOn("at first");
 
       /** Whether a server speaks TLS at its port for elections. */
@@ -97,7 +88,7 @@ for (const membership of ["dynamic", "static"] as const) {
 
       await t.step("no acknowledged write was lost", async () => {
         await writer.goesOn("after all of it");
-        await writer.judged(site.server(left[0] ?? ""));
+        await writer.judged(left);
       });
     },
   );

@@ -5,9 +5,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { cached, debianPackages, laterZooKeeper, repacked, until, Writes } from "../../lab/mod.ts";
+import { cached, debianPackages, laterZooKeeper, repacked, until } from "../../lab/mod.ts";
+import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
-import { reportFigures } from "../figures.ts";
 
 const ELECTIONS = 7;
 const JARS = "usr/share/java";
@@ -61,29 +61,22 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
 
   await applied(config());
   assert.deepEqual(await versions(), all("3.8.0"));
-  const writing = () => new Writes(site.lab, hosts.map((host) => site.server(host)), 20, "zookeeper");
-  /** Ends the writer; this server, once it has caught up, shows each write that was acknowledged. */
-  const judged = async (writes: Writes, host: string) => {
-    await writes[Symbol.asyncDispose]();
-    const said = await site.shell([host], "sync /writer", "ls /writer");
-    const names = /^\[(.*)\]$/m.exec(said)?.[1]?.split(", ") ?? [];
-    return writes.judge(names.map((name) => `writer/${name}\n${name}`).join("\n"));
-  };
+  const driver = new ZooKeeperDriver(site.lab, { answerMs: 1_000 });
   /** How long nothing is acknowledged when a leader is killed. */
   const election = async (): Promise<number> => {
-    await using writes = writing();
+    await using writes = await driver.writer(20);
     await writes.goesOn("at first");
     const leader = await site.leader(hosts);
     await site.lab.must(leader, "systemctl kill -s KILL zookeeper");
     await writes.goesOn("after an election");
-    const { stallMs } = await judged(writes, hosts.find((host) => host !== leader) ?? leader);
+    const { stallMs } = await writes.judged([hosts.find((host) => host !== leader) ?? leader]);
     await applied(config());
     return stallMs;
   };
   const elections: number[] = [];
   while (elections.length < ELECTIONS) elections.push(await election());
   await givenUp();
-  await using writer = writing();
+  await using writer = await driver.writer(20);
   await writer.goesOn("before the upgrade");
   await applied(config("3.9.6"));
   assert.deepEqual(await versions(), all("3.9.6"));
@@ -91,9 +84,7 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
     assert.doesNotMatch(await site.lab.must(host, "ls -R /var/lib/quorate"), /former|zookeeper-3/);
   }
   await writer.goesOn("after the upgrade");
-  const { acknowledged, lost, stallMs } = await judged(writer, "n1");
-  assert.deepEqual(lost, [], "acknowledged writes that were lost");
-  reportFigures({ "writes verified": acknowledged });
+  const { acknowledged, stallMs } = await writer.judged(["n1"]);
   const one = elections.reduce((sum, ms) => sum + ms, 0) / elections.length;
   console.log(
     `${acknowledged} writes acknowledged, none lost, longest stall ${stallMs} ms: ${

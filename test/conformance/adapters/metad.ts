@@ -6,14 +6,61 @@
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import metad from "../../../examples/metad/metad.ts";
-import { labUp } from "../../../lab/mod.ts";
-import { Managed, type Serving } from "../../lab/managed.ts";
+import { type Lab, labUp } from "../../../lab/mod.ts";
+import { hostsRunning, type Judge, type Serving } from "../../drivers/driver.ts";
+import { Managed } from "../../lab/managed.ts";
 import type { Adapter } from "../adapter.ts";
 
 const example = (name: string): string =>
   fileURLToPath(new URL(`../../../examples/metad/${name}`, import.meta.url));
 
-/** Real hosts with metad. `metad ctl` is the judge. */
+/** Verifies the cluster with `metad ctl`. */
+class MetadJudge implements Judge {
+  /** metad cannot list its keys. */
+  readonly #keys: string[] = [];
+
+  constructor(readonly lab: Lab) {}
+
+  /** The answer of this host's member; undefined if it gives none. */
+  async #ctl(host: string, command: string) {
+    const { code, stdout } = await this.lab.on(
+      host,
+      `metad ctl http://${this.lab.address(host)}:7400 ${command}`,
+    );
+    return code === 0 ? JSON.parse(stdout) : undefined;
+  }
+
+  async mustBe(hosts: readonly string[]): Promise<void> {
+    const answers = await Promise.all(hosts.map((host) => this.#ctl(host, "members")));
+    for (const answer of answers) {
+      const listed = answer?.members.map((m: { name: string; role: string }) => `${m.name} ${m.role}`);
+      assert.deepEqual(listed?.sort(), hosts.map((name) => `${name} voter`).sort());
+      assert.equal(answer.cluster, answers[0].cluster, "one cluster");
+    }
+  }
+  async findLeader(among: readonly string[]): Promise<string | undefined> {
+    for (const host of among) {
+      const status = await this.#ctl(host, "status");
+      if (status !== undefined && status.leader === status.id) return host;
+    }
+  }
+  running(): Promise<readonly Serving[]> {
+    return hostsRunning(this.lab, "-x metad");
+  }
+  async note(host: string, key: string): Promise<boolean> {
+    this.#keys.push(key);
+    return await this.#ctl(host, `put ${key} x`) !== undefined;
+  }
+  async noted(host: string): Promise<ReadonlySet<string>> {
+    const url = `http://${this.lab.address(host)}:7400`;
+    const each = `for key in ${
+      this.#keys.join(" ")
+    }; do curl -s ${url}/keys/$key | grep -q '"x"' && echo $key; done`;
+    return new Set((await this.lab.on(host, each)).stdout.split("\n"));
+  }
+}
+
+/** Real hosts with metad. */
 class Directory extends Managed {
   readonly service = "directory";
   protected readonly plugin = example("metad.ts");
@@ -21,8 +68,7 @@ class Directory extends Managed {
   protected readonly files = "stat -c '%n %Y %s' /etc/default/metad; ls -d /var/lib/metad/*";
   readonly unit = "metad";
   readonly data = "/var/lib/metad/data";
-  /** metad cannot list its keys. */
-  readonly #keys: string[] = [];
+  readonly driver = new MetadJudge(this.lab);
 
   override async prepare(): Promise<void> {
     const put = (host: string, name: string, then: string) =>
@@ -37,48 +83,8 @@ class Directory extends Managed {
     }));
   }
 
-  /** The answer of this host's member; undefined if it gives none. */
-  async #ctl(host: string, command: string) {
-    const { code, stdout } = await this.lab.on(
-      host,
-      `metad ctl http://${this.address(host)}:7400 ${command}`,
-    );
-    return code === 0 ? JSON.parse(stdout) : undefined;
-  }
-
-  override async mustBe(...hosts: readonly string[]): Promise<void> {
-    const answers = await Promise.all(hosts.map((host) => this.#ctl(host, "members")));
-    for (const answer of answers) {
-      const listed = answer?.members.map((m: { name: string; role: string }) => `${m.name} ${m.role}`);
-      assert.deepEqual(listed?.sort(), hosts.map((name) => `${name} voter`).sort());
-      assert.equal(answer.cluster, answers[0].cluster, "one cluster");
-    }
-  }
-  protected override async leads(among: readonly string[]): Promise<string | undefined> {
-    for (const host of among) {
-      const status = await this.#ctl(host, "status");
-      if (status !== undefined && status.leader === status.id) return host;
-    }
-  }
-  override async running(): Promise<readonly Serving[]> {
-    const runs = ({ name }: Serving) =>
-      this.lab.on(name, "pgrep -x metad").then(({ code }) => code === 0, () => false);
-    const found = await Promise.all(this.lab.hosts.map(runs));
-    return this.lab.hosts.filter((_, at) => found[at]);
-  }
   override memberId(host: string): Promise<string> {
     return this.lab.must(host, `cat ${this.data}/identity`);
-  }
-  override async note(host: string, key: string): Promise<boolean> {
-    this.#keys.push(key);
-    return await this.#ctl(host, `put ${key} x`) !== undefined;
-  }
-  override async noted(host: string): Promise<ReadonlySet<string>> {
-    const url = `http://${this.address(host)}:7400`;
-    const each = `for key in ${
-      this.#keys.join(" ")
-    }; do curl -s ${url}/keys/$key | grep -q '"x"' && echo $key; done`;
-    return new Set((await this.lab.on(host, each)).stdout.split("\n"));
   }
 }
 

@@ -3,22 +3,22 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { installContainers } from "../../../lab/containers.ts";
 import { cached, type Lab, laterEtcd, type Running, until } from "../../../lab/mod.ts";
 import { placeOf } from "../../../lab/place.ts";
 import { run, sh } from "../../../lab/process.ts";
 import { TLS } from "../../../lab/tls.ts";
+import { type Ran, THREE } from "../../drivers/driver.ts";
+import { EtcdDriver } from "../../drivers/etcd.ts";
 import type { EtcdFleet } from "../../fleets/etcd.ts";
 import { filled, folder, write } from "../../fleets/files.ts";
 import type { Operation } from "../linear.ts";
-import type { Answer, Cluster, Scenario, Setting } from "../types.ts";
+import type { Cluster, Scenario, Setting } from "../types.ts";
 import dns from "./dns.py" with { type: "text" };
 import { Authority } from "./pki.ts";
 import { DOMAIN, LOG_DISK, merged, WAL, withSettings } from "./set_ups.ts";
 
-const THREE = ["n1", "n2", "n3"];
 const PASSWORD = "secret";
 const CTL_ENV = "/etc/etcd/ctl.env";
 /** The options of `init` for an operator who knows how to log in. */
@@ -26,7 +26,6 @@ const LOGINS = {
   password: [`ctlEnv=${CTL_ENV}`],
   certificate: [`tls.clientCert=${TLS.clientCert}`, `tls.clientKey=${TLS.clientKey}`],
 };
-const WRITER = fileURLToPath(new URL("./writer.ts", import.meta.url));
 
 /** Prints its file as sha256sum does. */
 const ARCHIVE = `
@@ -54,7 +53,7 @@ export function disksOf(setUp: Scenario["setUp"]): readonly string[] {
   ];
 }
 
-export class EtcdCluster implements Cluster {
+export class EtcdCluster extends EtcdDriver implements Cluster {
   readonly name = "etcd";
   readonly process = "etcd";
   readonly user: string;
@@ -70,7 +69,8 @@ export class EtcdCluster implements Cluster {
   #needsLogin = false;
 
   /** `spawn` starts a program where the clients are. */
-  constructor(readonly lab: Lab, setUp: Scenario["setUp"], readonly spawn: Lab["spawn"]) {
+  constructor(lab: Lab, setUp: Scenario["setUp"], spawn: Lab["spawn"]) {
+    super(lab, { spawn, address: merged(setUp).hostName, hasOwnNames: true });
     const { pki, login, slowness = 1 } = this.#setUp = merged(setUp);
     this.#fleet = fleetOf(setUp);
     this.#authority = pki && new Authority(lab, pki, DOMAIN);
@@ -88,19 +88,15 @@ export class EtcdCluster implements Cluster {
   files(): readonly string[] {
     return ["/etc/default/etcd", "/etc/etcd", "/etc/etcd.env", "/etc/sysconfig"];
   }
-  address(host: string): string {
-    return this.#setUp.hostName?.(host) ?? this.#ip(host);
-  }
-  #ip(host: string): string {
-    return filled("@ADDRESS@", host, this.lab);
-  }
   /** A node that joins gets the ports of the config, which are those of n1. */
   #port(host: string, kind: "client" | "peer"): string {
     const [client, peer] = this.#fleet.ports ?? ["2379", "2380"];
     return filled(kind === "client" ? client : peer, THREE.includes(host) ? host : "n1", this.lab);
   }
-  #url(host: string): string {
-    return `${this.#setUp.clients ? "https" : "http"}://${this.#ip(host)}:${this.#port(host, "client")}`;
+  override url(host: string): string {
+    return `${this.#setUp.clients ? "https" : "http"}://${this.lab.address(host)}:${
+      this.#port(host, "client")
+    }`;
   }
   #onAll(script: (host: string) => string, stdin = ""): Promise<unknown> {
     return Promise.all(
@@ -155,7 +151,7 @@ export class EtcdCluster implements Cluster {
     const { lab } = this;
     const service = this.#setUp.peers ? "_etcd-server-ssl" : "_etcd-server";
     const command = `python3 /srv/dns.py ${service} ${DOMAIN} ${
-      THREE.map((h) => `${h}=${this.#ip(h)}`).join(" ")
+      THREE.map((h) => `${h}=${this.lab.address(h)}`).join(" ")
     }`;
     const listens = `sh -c "until grep -q :0035 /proc/net/udp; do sleep 0.1; done"`;
     const names = lab.hosts.map(({ name, address }) => `${address} ${name}.${DOMAIN}\n`).join("");
@@ -188,7 +184,7 @@ export class EtcdCluster implements Cluster {
       ),
     );
     const succeeds = (command: string) =>
-      until(command, async () => await this.#etcdctl("n1", command) !== undefined, 120_000);
+      until(command, async () => await this.attempt("n1", command) !== undefined, 120_000);
     await succeeds("get witness");
     await this.lab.flush(...this.lab.hosts.map(({ name }) => name));
     if (this.#setUp.login === undefined) return;
@@ -200,10 +196,10 @@ export class EtcdCluster implements Cluster {
   }
 
   /**
-   * The output of the machine's own etcdctl in the host's network, so that no fault of the host's files affects it. Undefined if
-   * it fails. The test of the port saves its wait for a member that does not run.
+   * Runs the machine's own etcdctl in the host's network, so that no fault of the host's files affects it.
+   * The test of the port saves its wait for a member that does not run.
    */
-  async #etcdctl(host: string, command: string, seconds = 3): Promise<string | undefined> {
+  override async etcdctl(host: string, command: string): Promise<Ran> {
     const { clients, login } = this.#setUp;
     const pki = this.#authority?.dir;
     const port = Number(this.#port(host, "client")).toString(16).toUpperCase().padStart(4, "0");
@@ -211,9 +207,8 @@ export class EtcdCluster implements Cluster {
       GOMAXPROCS: "1",
       GOGC: "off",
       ETCDCTL_API: "3",
-      ETCDCTL_ENDPOINTS: this.#url(host),
-      ETCDCTL_COMMAND_TIMEOUT: `${seconds}s`,
-      ETCDCTL_DIAL_TIMEOUT: `${seconds}s`,
+      ETCDCTL_ENDPOINTS: this.url(host),
+      ETCDCTL_DIAL_TIMEOUT: "3s",
       ...clients === "unverified" &&
         { ETCDCTL_INSECURE_SKIP_TLS_VERIFY: "true", ETCDCTL_INSECURE_TRANSPORT: "false" },
       ...clients === "https" &&
@@ -226,58 +221,27 @@ export class EtcdCluster implements Cluster {
     };
     const listens = `grep -qs ':${port} 0*:0000 0A' /proc/net/tcp /proc/net/tcp6 || exit 1`;
     const inHost = ["nsenter", `--net=/run/netns/${placeOf(this.lab.name).netns(host)}`];
-    const ran = await run([...inHost, "sh", "-c", `${listens}; etcdctl ${command}`], { env }).catch(() =>
-      undefined
-    );
-    return ran?.code === 0 ? ran.stdout : undefined;
+    const script = `${listens}; etcdctl --command-timeout=3s ${command}`;
+    const { code, stdout, stderr } = await run([...inHost, "sh", "-c", script], { env });
+    return { code, out: stdout, err: stderr };
   }
 
-  async ask(host: string): Promise<Answer | undefined> {
-    const said = await this.#etcdctl(
-      host,
-      "get witness && etcdctl endpoint status -w fields && etcdctl member list",
-    );
-    if (said === undefined) return undefined;
-    const value = (name: string) => new RegExp(`^"${name}" : (\\d+)`, "m").exec(said)?.[1] ?? "";
-    const members = [...said.matchAll(/^\w+, \w+, [^,]*, https?:\/\/([^:]+):.*, (true|false)$/gm)].map((
-      [, at = "", isLearner],
-    ) => ({
-      host: this.lab.hosts.find(({ name }) => [this.address(name), this.#ip(name)].includes(at))?.name ?? at,
-      voter: isLearner === "false",
-    }));
-    return { cluster: value("ClusterID"), leads: value("Leader") === value("MemberID"), members };
-  }
-
-  writer(): Running {
+  protected override writerSettings(): ReturnType<EtcdDriver["writerSettings"]> {
     const { clients, login } = this.#setUp;
-    const flags = clients === "unverified" ? ["--unsafely-ignore-certificate-errors"] : [];
-    const urls = this.lab.hosts.map(({ name }) => this.#url(name));
-    return this.spawn([Deno.execPath(), "run", "-qA", "--no-config", ...flags, WRITER, ...urls], {
+    return {
+      denoFlags: clients === "unverified" ? ["--unsafely-ignore-certificate-errors"] : [],
       env: {
-        NO_PROXY: "*",
+        WRITER_REGISTER: "yes",
         ...clients === "https" && { WRITER_TLS: this.#authority?.dir ?? "" },
         ...login === "password" && { WRITER_PASSWORD: PASSWORD },
       },
-    });
+    };
   }
 
   history(writer: Running): readonly Operation[] {
     return writer.stderr().split("\n").slice(0, -1).filter((line) => line.startsWith("{")).map((line) =>
       JSON.parse(line)
     );
-  }
-
-  async keys(host: string): Promise<ReadonlySet<string> | undefined> {
-    const said = await this.#etcdctl(host, "get writer/ --prefix --keys-only", 10);
-    return said === undefined ? undefined : new Set(said.split("\n"));
-  }
-
-  async load(host: string, kib: number): Promise<void> {
-    const each = Math.min(kib, 900);
-    for (let left = kib; left > 0; left -= each) {
-      const value = `$(head -c ${each * 768} /dev/urandom | base64 -w 0)`;
-      if (await this.#etcdctl(host, `put load/${left} <<E\n${value}\nE`) === undefined) return;
-    }
   }
 
   async upgrade(): Promise<readonly Setting[]> {

@@ -17,7 +17,6 @@ const words = Deno.args.filter((word) => !word.startsWith("-"));
 
 Deno.test("fleet: kubeadm", async (t) => {
   await using site = new KubeadmSite(await labUp({ name: "kubeadm", hosts: 3 }));
-  await site.home();
   await build(site);
   await t.step("audit finds the traps of kubeadm's manifests, and changes nothing", () => audit(site));
   const chosen = Object.entries({ ...stages, ...security, ...readiness, ...kills })

@@ -1,17 +1,12 @@
 /** Two brokers, of which only the first is on a host under `nodes:`. A write needs both. */
 import { BROKER_PROPERTIES, startBroker } from "../../../lab/kafka/broker.ts";
-import brokerClient from "../../../lab/kafka/broker_client.py" with { type: "text" };
 import { Controllers } from "../kafka_kit.ts";
 import { type Application, FIRST, LAST, newList, Operator } from "./operator.ts";
 
 const HOSTS = ["n7", "n8"];
 
 function brokers(site: Controllers): Application {
-  const ask = async (command: string): Promise<string | undefined> => {
-    const script = `python3 -IS - ${site.address("n7")} ${command}`;
-    const { code, stdout } = await site.lab.on("n7", script, { stdin: brokerClient });
-    return code === 0 ? stdout : undefined;
-  };
+  const ask = (command: string): Promise<string | undefined> => site.driver.command("n7", command);
   return {
     hosts: HOSTS,
     names: ["broker.service on n7", site.address("n8")],

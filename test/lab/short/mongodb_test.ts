@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import type { Lab } from "../../../lab/mod.ts";
 import { mongodbLab } from "../../../lab/mongodb.ts";
-import { editConfig, mustExit, policy, THREE } from "../managed.ts";
+import { editConfig, environment, mustExit, policy, THREE } from "../managed.ts";
 import { furtherTest } from "../scope.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
@@ -25,18 +25,9 @@ type Quorate = (code: number, line: string, ...more: readonly string[]) => Promi
 function operatorOf(lab: Lab): Quorate {
   Deno.copyFileSync(`${ROOT}examples/mongodb/mongodb.ts`, `${lab.dir}/mongodb.ts`);
   Deno.symlinkSync(lab.dir, `${lab.dir}/.ssh`);
-  const cache = Deno.env.get("DENO_DIR") ?? `${Deno.env.get("HOME")}/.cache/deno`;
-  const env = [
-    "env",
-    "-C",
-    lab.dir,
-    `HOME=${lab.dir}`,
-    `QUORATE_STATE=${lab.dir}/state`,
-    `DENO_DIR=${cache}`,
-  ];
   const program = [Deno.execPath(), "run", "-A", "--config", `${ROOT}deno.json`, `${ROOT}src/main.ts`];
   return async (expected, line, ...more) => {
-    const words = [...env, ...program, ...line.split(" "), ...more];
+    const words = [...environment(lab.dir), ...program, ...line.split(" "), ...more];
     const { code, stdout, stderr } = await lab.exec(words, { timeoutMs: 3_600_000 });
     if (Deno.args.includes("--verbose")) console.log(`$ quorate ${line}\n${stdout}${stderr}`);
     mustExit({ code, out: stdout, err: stderr }, expected, line);

@@ -13,8 +13,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
 /**
- * ZooKeeper's own library as a client: `Client PORT write ADDRESS...`, or `Client PORT answer` as session.ts describes. Each
- * session is with one server, so that an answer is that server's.
+ * ZooKeeper's own library as a client: `Client PORT write PAUSE_MS ANSWER_MS ADDRESS...`, or `Client PORT answer`. ../writer.ts
+ * and ../session.ts describe the output. Each session is with one server, so that an answer is that server's.
  */
 public class Client {
   static final ExecutorService THREADS = Executors.newCachedThreadPool();
@@ -22,7 +22,9 @@ public class Client {
 
   public static void main(String[] args) throws Exception {
     port = Integer.parseInt(args[0]);
-    if (args[1].equals("write")) write(List.of(args).subList(2, args.length));
+    if (args[1].equals("write")) {
+      write(Integer.parseInt(args[2]), Integer.parseInt(args[3]), List.of(args).subList(4, args.length));
+    }
     BufferedReader questions = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = questions.readLine()) != null;) {
       String[] words = line.split(" ");
@@ -36,36 +38,40 @@ public class Client {
     try {
       String mode = mode(address);
       try (Session session = new Session(address)) {
-        return within(verb.equals("keys") || verb.equals("load") ? 30 : 8, () -> switch (verb) {
+        String text = within(verb.equals("dynamic") || verb.equals("static") ? 8_000 : 30_000, () -> switch (verb) {
           case "dynamic" -> mode + "\n" + session.config();
           // In a static ensemble /zookeeper/config may come from an old snapshot.
           case "static" -> mode + "\n" + session.conf();
-          case "keys" -> session.keys();
+          case "children" -> session.children(words[3]);
+          case "get" -> session.get(words[3]);
+          case "create" -> session.create(words[3], 1);
           default -> session.load(Integer.parseInt(words[3]));
         });
+        session.awaitClose();
+        return text;
       }
     } catch (Exception failure) {
       return "-";
     }
   }
 
-  static void write(List<String> addresses) throws Exception {
+  static void write(int pauseMs, int answerMs, List<String> addresses) throws Exception {
     long number = System.currentTimeMillis();
     for (int turn = 0;; turn++) {
       String address = addresses.get(turn % addresses.size());
       try {
-        mode(address);
+        within(answerMs, () -> mode(address));
         try (Session session = new Session(address)) {
           for (;; number++) {
             String key = "writer/" + number;
-            within(4, () -> session.create("/" + key, 0));
+            within(answerMs, () -> session.create("/" + key, 0));
             System.out.println(key + " " + System.currentTimeMillis());
-            Thread.sleep(250);
+            Thread.sleep(pauseMs);
           }
         }
       } catch (Exception failure) {
         System.out.println("- " + System.currentTimeMillis());
-        Thread.sleep(250);
+        Thread.sleep(pauseMs);
       }
     }
   }
@@ -79,8 +85,8 @@ public class Client {
     return FourLetterWordMain.send4LetterWord(address, port, word, Boolean.getBoolean("zookeeper.client.secure"), 3000);
   }
 
-  static <T> T within(int seconds, Callable<T> work) throws Exception {
-    return THREADS.submit(work).get(seconds, TimeUnit.SECONDS);
+  static <T> T within(int ms, Callable<T> work) throws Exception {
+    return THREADS.submit(work).get(ms, TimeUnit.MILLISECONDS);
   }
 
   static class Session implements AutoCloseable {
@@ -121,15 +127,29 @@ public class Client {
       return new String(zk.getConfig(false, null));
     }
 
-    String keys() throws Exception {
+    String get(String path) throws Exception {
       sync();
-      return zk.exists("/writer", false) == null ? "" : String.join(" ", zk.getChildren("/writer", false));
+      return new String(zk.getData(path, false, null));
+    }
+
+    String children(String path) throws Exception {
+      sync();
+      return zk.exists(path, false) == null ? "" : String.join(" ", zk.getChildren(path, false));
     }
 
     String load(int kib) throws Exception {
       create("/load", 0);
       for (int left = kib; left > 0; left -= 64) zk.setData("/load", "x".repeat(64 * 1024).getBytes(), -1);
       return "";
+    }
+
+    /** The end of a session is a transaction, which must not race with the test's next step. */
+    void awaitClose() {
+      try {
+        within(2_000, () -> zk.close(2_000));
+      } catch (Exception hangs) {
+        // The answer is valid all the same.
+      }
     }
 
     /** In the background, because it waits for a server that may hang. */

@@ -1,20 +1,19 @@
 /**
- * The writing client of etcd: `deno run -A writer.ts URL…`. It speaks gRPC, because etcd's JSON gateway refuses the users of
+ * The writing client of etcd: `deno run -A etcd.ts PAUSE_MS URL…`. It speaks gRPC, because etcd's JSON gateway refuses the users of
  * certificates. `WRITER_TLS` names a folder with ca.crt, client.crt and client.key, and `WRITER_PASSWORD` is that of root.
  *
- * Standard output has the lines that lab/writes.ts describes. Standard error has one `Operation` a line, as JSON: the history of a
- * register that is written and read through all hosts in turn.
+ * Standard output has the lines that ../writer.ts describes. With `WRITER_REGISTER`, standard error has one `Operation` a line,
+ * as JSON: the history of a register that is written and read through all hosts in turn.
  *
  * @module
  */
-import type { Operation } from "../linear.ts";
+import type { Operation } from "../../explore/linear.ts";
 
-const PAUSE_MS = 200;
 const REGISTER_PAUSE_MS = 400;
 /** The first tries are short, to get past a dead host. Later ones wait for a slow disk or a busy machine. */
 const ANSWER_MS = { first: 1_000, later: 4_000 };
 
-const urls = Deno.args;
+const [pauseMs, ...urls] = Deno.args;
 const tls = Deno.env.get("WRITER_TLS");
 const password = Deno.env.get("WRITER_PASSWORD");
 const read = (name: string): string => Deno.readTextFileSync(`${tls}/${name}`);
@@ -95,10 +94,10 @@ const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const urlAt = (turn: number): string => urls[turn % urls.length] ?? "";
 
 async function writeKeys(): Promise<never> {
-  for (let number = 1, turn = 0, failures = 0;; await sleep(PAUSE_MS)) {
+  for (let number = 1, turn = 0, failures = 0;; await sleep(Number(pauseMs))) {
     const key = `writer/${number}`;
     const ms = failures < 2 * urls.length ? ANSWER_MS.first : ANSWER_MS.later;
-    const isAcknowledged = await call(urlAt(turn), "KV/Put", [key, "x"], ms) !== undefined;
+    const isAcknowledged = await call(urlAt(turn), "KV/Put", [key, `${number}`], ms) !== undefined;
     console.log(`${isAcknowledged ? key : "-"} ${Date.now()}`);
     if (isAcknowledged) [number, failures] = [number + 1, 0];
     else [turn, failures] = [turn + 1, failures + 1];
@@ -124,4 +123,4 @@ async function useRegister(): Promise<never> {
   }
 }
 
-await Promise.all([writeKeys(), useRegister()]);
+await Promise.all([writeKeys(), Deno.env.has("WRITER_REGISTER") && useRegister()]);

@@ -1,6 +1,6 @@
-"""Ceph's own library as a client: `ceph.py KEY write ADDRESS...`, or `ceph.py KEY answer` as session.ts describes.
+"""Ceph's own library as a client: `ceph.py USER KEY write PAUSE_MS ADDRESS...`, or `ceph.py USER KEY answer`.
 
-KEY is that of client.admin, or `none` for a cluster without cephx.
+../writer.ts and ../session.ts describe the output. KEY is `none` for a cluster without cephx.
 """
 
 import json
@@ -10,7 +10,7 @@ import time
 
 import rados
 
-key, mode, *addresses = sys.argv[1:]
+user, key, mode, *mode_arguments = sys.argv[1:]
 printing = threading.Lock()
 
 
@@ -24,7 +24,7 @@ def connect(address, seconds):
     login = {"auth_client_required": "none"} if key == "none" else {"key": key}
     limits = {"client_mount_timeout": str(seconds), "rados_mon_op_timeout": str(seconds)}
     place = {"mon_host": address, "mon_host_override": address}
-    cluster = rados.Rados(conf={"keyring": "/dev/null", "ms_async_op_threads": "1", **login, **limits, **place})
+    cluster = rados.Rados(name=user, conf={"keyring": "/dev/null", "ms_async_op_threads": "1", **login, **limits, **place})
     try:
         cluster.connect()
     except rados.Error:
@@ -40,8 +40,8 @@ def command(cluster, prefix, **arguments):
     return output
 
 
-def write():
-    number = time.time_ns() // 1_000_000
+def write(pause_ms, *addresses):
+    number = time.time_ns() // 1_000
     while True:
         for address in addresses:
             cluster = None
@@ -51,7 +51,7 @@ def write():
                     command(cluster, "config-key set", key=f"writer/{number}", val="x")
                     report(f"writer/{number}", time.time_ns() // 1_000_000)
                     number += 1
-                    time.sleep(0.3)
+                    time.sleep(int(pause_ms) / 1000)
             except rados.Error:
                 report("-", time.time_ns() // 1_000_000)
                 if cluster:
@@ -76,6 +76,6 @@ def answer(number, verb, address, kib="0"):
 
 
 if mode == "write":
-    write()
+    write(*mode_arguments)
 for line in sys.stdin:
     threading.Thread(target=answer, args=line.split(), daemon=True).start()

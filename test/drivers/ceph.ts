@@ -1,0 +1,101 @@
+/**
+ * The driver of Ceph monitors. It asks with Ceph's tools on the hosts, and asks and writes with librados in clients/ceph.py.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { ceph, keysIn, mustBeInQuorum, nameOn, quorumOf, withHostNames } from "../../lab/ceph/witness.ts";
+import type { Running } from "../../lab/mod.ts";
+import { type Answer, clientFile, Driver, hostsRunning, type Judge, type Serving } from "./driver.ts";
+
+/** Debian's own Python has its packages. */
+const CLIENT = ["/usr/bin/python3", "-B", clientFile("ceph.py")];
+
+interface MonitorMap {
+  readonly fsid: string;
+  readonly created: string;
+  readonly mons: readonly { readonly name: string }[];
+}
+
+/** A recovery keeps the fsid, and creates another first map. */
+const clusterOf = ({ fsid, created }: MonitorMap): string => `${fsid} of ${created}`;
+
+export class CephDriver extends Driver implements Judge {
+  /** The death of a monitor stops the writes for 15 s, and its return for 5 s more. */
+  readonly resumeMs = 90_000;
+  override readonly lagMs = 60_000;
+
+  /** The user and the key of clients/ceph.py. */
+  protected async login(member: string): Promise<readonly [user: string, key: string]> {
+    const { code, stdout, stderr } = await ceph(
+      this.lab,
+      member,
+      "auth get-or-create-key client.writer mon 'allow *'",
+    );
+    assert.equal(code, 0, stderr);
+    return ["client.writer", stdout.trim()];
+  }
+
+  protected async query(
+    verb: string,
+    host: string,
+    ...words: readonly number[]
+  ): Promise<string | undefined> {
+    const login = await this.login(host).catch(() => undefined);
+    return login && await this.session([...CLIENT, ...login]).ask(verb, this.address(host), ...words);
+  }
+
+  async ask(host: string): Promise<Answer | undefined> {
+    const status = JSON.parse(withHostNames(await this.query("status", host) ?? "null"));
+    if (!status?.quorum_names.includes(host)) return undefined;
+    const map: MonitorMap = status.monmap;
+    const members = map.mons.map(({ name }) => ({ host: name, voter: true }));
+    return { cluster: clusterOf(map), leads: status.quorum_leader_name === host, members };
+  }
+
+  async mustBe(hosts: readonly string[]): Promise<void> {
+    await mustBeInQuorum(this.lab, hosts);
+  }
+
+  async findLeader(among: readonly string[]): Promise<string | undefined> {
+    for (const host of among) {
+      const quorum = await quorumOf(this.lab, host);
+      if (quorum !== undefined) return quorum.leader;
+    }
+  }
+
+  running(): Promise<readonly Serving[]> {
+    return hostsRunning(this.lab, "-x ceph-mon", async (host) => {
+      const { code, stdout } = await this.lab.on(
+        host,
+        `timeout 10 ceph -c /dev/null daemon mon.${nameOn(host)} mon_status`,
+      );
+      if (code !== 0) return undefined;
+      const { state, monmap } = JSON.parse(stdout);
+      return state === "leader" || state === "peon" ? clusterOf(monmap) : undefined;
+    });
+  }
+
+  async note(host: string, key: string): Promise<boolean> {
+    return (await ceph(this.lab, host, `config-key set noted/${key} x`).catch(() => undefined))?.code === 0;
+  }
+
+  protected async readNotes(host: string): Promise<Iterable<string> | undefined> {
+    const { code, stdout } = await ceph(this.lab, host, "config-key ls -f json", 60);
+    return code === 0 ? stdout.matchAll(/"noted\/([^"]+)"/g).map(([, key = ""]) => key) : undefined;
+  }
+
+  /** Reads the member's own store, whatever the other members have. */
+  keys(host: string): Promise<ReadonlySet<string> | undefined> {
+    return keysIn(this.lab, host);
+  }
+
+  async load(host: string, kib: number): Promise<void> {
+    await this.query("load", host, kib);
+  }
+
+  protected async startWriter(pauseMs: number, member: string): Promise<Running> {
+    const addresses = this.lab.hosts.map(({ name }) => this.address(name));
+    return this.spawn([...CLIENT, ...await this.login(member), "write", `${pauseMs}`, ...addresses]);
+  }
+}

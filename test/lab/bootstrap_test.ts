@@ -24,13 +24,13 @@ Deno.test("a bootstrap is refused where a service may have been", async (t) => {
 
   await furtherStep(t, "one node is down", async () => {
     await lab.kill("n3");
-    await site.refuses(three, "S1", /n3 cannot be asked/);
+    await site.refuses(three, "S1", { kind: "unreachable", node: "n3" });
     await lab.boot("n3");
   });
 
   await furtherStep(t, "a host that is no member cannot be reached", async () => {
     await lab.cut("n3");
-    await site.refuses(site.config(["n1", "n2"]), "S1", /n3 cannot be asked/);
+    await site.refuses(site.config(["n1", "n2"]), "S1", { kind: "unreachable", node: "n3" });
     await lab.heal();
   });
 
@@ -41,32 +41,32 @@ Deno.test("a bootstrap is refused where a service may have been", async (t) => {
       printf 'quorate=1\\ndataPath=${DATA}\\nfsId=1\\nclusterId=abc\\nmemberId=def\\nvoters=x1,x2,x3\\n' \\
         >/var/lib/quorate/metadata/latch`,
     );
-    await site.refuses(three, "S1", /n2 was member def of cluster abc/);
+    await site.refuses(three, "S1", { kind: "latched", node: "n2", member: "def", cluster: "abc" });
     await cleared("n2");
   });
 
   await t.step("a stray etcd runs on one node", async () => {
     await stray("n2");
-    await site.refuses(three, "S1", /already answers on n2/);
+    await site.refuses(three, "S1", { kind: "notThisService", nodes: ["n2"] });
   });
 
   await t.step("one node holds data", async () => {
     await lab.must("n2", "systemctl stop stray");
-    await site.refuses(three, "S1", /n2 holds data/);
+    await site.refuses(three, "S1", { kind: "holdsData", node: "n2" });
     await cleared("n2");
   });
 
   await furtherStep(t, "a stray etcd runs on one node, elsewhere", async () => {
     await stray("n2", "/var/lib/etcd/stray");
-    await site.refuses(three, "S1", /something answers on n2/);
+    await site.refuses(three, "S1", { kind: "answers", node: "n2" });
     await cleared("n2", "/var/lib/etcd/stray");
   });
 
   await t.step("the package's default on one node has been written to", async () => {
     await lab.must("n3", "systemctl start etcd && ETCDCTL_API=3 etcdctl put a b");
-    await site.refuses(three, "S1", /already answers on n3/);
+    await site.refuses(three, "S1", { kind: "notThisService", nodes: ["n3"] });
     await lab.must("n3", "systemctl stop etcd");
-    await site.refuses(three, "S1", /n3 holds data/);
+    await site.refuses(three, "S1", { kind: "holdsData", node: "n3" });
     await lab.wipe("n3", DATA);
   });
 

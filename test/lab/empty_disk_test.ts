@@ -56,7 +56,7 @@ releaseTest(
     printf '%s\\n' '${founder.replace("=existing", "=new")}' >/etc/default/etcd; systemctl start etcd
     mount --bind ${DATA}.real ${DATA}`,
     );
-    await site.refuses(config, "S3", /n1 serves alone .* has never known the members on n2, n3/);
+    await site.refuses(config, "S3", { kind: "twoClusters", nodes: ["n1", "n2", "n3"] });
 
     await lab.must("n1", "systemctl stop etcd");
     await site.converges(config, "n1", "n2", "n3");

@@ -8,7 +8,9 @@ import { fileURLToPath } from "node:url";
 import { parse, stringify } from "yaml";
 import type { Lab, Running } from "../../lab/mod.ts";
 import { until } from "../../lab/process.ts";
+import type { Reason } from "../../src/model/reason.ts";
 import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts";
+import { mustHaveRefusal } from "./refusals.ts";
 
 const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
@@ -287,12 +289,16 @@ export abstract class Managed implements AsyncDisposable {
     });
   }
 
-  /** `apply` refuses by this rule, for a reason that matches, and changes nothing on any host. */
-  async refuses(config: string, rule: string, evidence: RegExp, code = 3): Promise<void> {
+  /** `apply` refuses by this rule, and changes nothing on any host. Use a pattern only for what the reason does not hold. */
+  async refuses(config: string, rule: string, reason: Partial<Reason> | RegExp, code = 3): Promise<void> {
     const before = await this.revisions();
-    const { err } = await this.apply(config, code);
-    assert.match(err, new RegExp(`^ {2}${rule} `, "m"));
-    assert.match(err, evidence);
+    if (reason instanceof RegExp) {
+      const { err } = await this.apply(config, code);
+      assert.match(err, new RegExp(`^ {2}${rule} `, "m"));
+      assert.match(err, reason);
+    } else {
+      mustHaveRefusal(await this.exits(config, code, "apply -o json"), rule, reason);
+    }
     assert.equal(await this.revisions(), before, "nothing was touched");
   }
 

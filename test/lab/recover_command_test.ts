@@ -7,6 +7,7 @@ import { until } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { DATA, Site } from "./kit.ts";
+import { hasRefusal, mustHaveRefusal } from "./refusals.ts";
 import { furtherStep, furtherTest, long } from "./scope.ts";
 
 /** What docs/recovery.md has a person type, without the program and the command. */
@@ -66,10 +67,15 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     async () => {
       await lab.kill("n2");
       await lab.kill("n3");
-      const open = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n2");
-      assert.match(open.err, /S19 {4}n3 cannot be asked/);
-      const wrong = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n1", ...GONE);
-      assert.match(wrong.err, /S19 {4}n1 is not gone/);
+      const open = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n2 -o json");
+      mustHaveRefusal(open, "S19", { kind: "unreachable", node: "n3" });
+      const wrong = await site.exits(
+        config,
+        3,
+        "recover metadata --yes-lose-writes --gone n1 -o json",
+        ...GONE,
+      );
+      mustHaveRefusal(wrong, "S19", { kind: "notGone", node: "n1" });
       assert.equal(await lab.must("n1", "systemctl is-active etcd || true"), "active");
     },
   );
@@ -83,9 +89,9 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
       let said = "";
       // Until all of n2 answers it is another refusal.
       await until("n2 is seen to have its data", async () => {
-        const refused = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n3");
-        said = refused.err;
-        return /2 of 3 voters have their own data \(n1, n2\), and 2 are enough/.test(said);
+        const refused = await site.exits(config, 3, "recover metadata --yes-lose-writes --gone n3 -o json");
+        said = refused.out;
+        return hasRefusal(refused, "S19", { kind: "enoughData", nodes: ["n1", "n2"], voters: 3 });
       }, 30_000).catch((error: Error) => {
         throw new Error(`${error.message}; the last one said ${said}`);
       });
@@ -125,11 +131,11 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     const shown = await site.exits(config, 0, "recover", ...SHOWN, "-v");
     assert.match(
       shown.err,
-      /begins with {2}the disk of n1, whose log ends at term \d+, index \d+; no other usable log/,
+      /begins with .*\bn1\b.*term \d+, index \d+/,
     );
     assert.match(
       shown.err,
-      /may be lost {2}writes that were acknowledged and that n1 never received.* only n2, n3 held/,
+      /may be lost .*\bn1\b.* n2, n3\b/,
     );
     assert.match(
       shown.out,

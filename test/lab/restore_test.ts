@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
+import { mustHaveRefusal } from "./refusals.ts";
 import { furtherStep } from "./scope.ts";
 
 /** What docs/recovery.md has a person type. */
@@ -47,21 +48,18 @@ Deno.test("a snapshot begins again over what is left, and on empty hosts", async
             ["--snapshot", newer],
             /is refused: .* http:\S+.* none of these members is a node of metadata; add --foreign/,
           ],
-          [[], /S19 {4}the quorum is held/],
         ] as const
       ) {
         const { code, err } = await restore(...args);
         assert.equal(code, 3, err);
         assert.match(err, says);
       }
+      const asJson = "restore metadata --yes-lose-writes -o json";
+      mustHaveRefusal(await site.exits(three, 3, asJson), "S19", { kind: "quorumHeld" });
       assert.equal(await site.revisions(), before, "nothing was touched");
       await lab.each(["n1", "n2", "n3"], "systemctl stop etcd");
-      const { code, err } = await restore("--snapshot", newer, "--foreign");
-      assert.equal(code, 3, err);
-      assert.match(
-        err,
-        /S22 {4}the snapshot is from etcd 3\.5\.0, and n1 has the older 3\.4\.\d+/,
-      );
+      const tooNew = await site.exits(three, 3, asJson, "--snapshot", newer, "--foreign");
+      mustHaveRefusal(tooNew, "S22", { kind: "unsupported", what: "snapshotNewer", node: "n1" });
     },
   );
 

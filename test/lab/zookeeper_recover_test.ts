@@ -5,6 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { until, zkWord } from "../../lab/mod.ts";
+import { mustHaveRefusal } from "./refusals.ts";
 import { variants } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
@@ -107,7 +108,6 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
           ["--snapshot", foreign],
           /foreign\.tgz is refused: .*192\.0\.2\.\S+.* none of these members is a node of coordination; add --foreign/,
         ],
-        [["--snapshot", kept, "--gone", leader], /S19 {4}the quorum is held/],
       ] as const
     ) {
       const { err } = await site.exits(
@@ -118,6 +118,8 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
       );
       assert.match(err, says);
     }
+    const line = `restore coordination --yes-lose-writes -o json --snapshot ${kept} --gone ${leader}`;
+    mustHaveRefusal(await site.exits(naming(left, other), 3, line), "S19", { kind: "quorumHeld" });
   });
 
   await test.step("it begins again with a snapshot on a bare host, over what is left on others", async () => {
@@ -125,11 +127,8 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
     await lab.each([left, other], "systemctl stop zookeeper");
     const args = ["coordination", "--yes-lose-writes", "--gone", leader];
     const newer = await told("newer", "s/^zookeeper=.*/zookeeper=3.99.0/");
-    const not = await site.exits(naming("n4"), 3, "restore", ...args, "--snapshot", newer);
-    assert.match(
-      not.err,
-      /S22 {4}the snapshot is from ZooKeeper 3\.99\.0, and n4 has the older 3\.8\.\d+/,
-    );
+    const not = await site.exits(naming("n4"), 3, "restore -o json", ...args, "--snapshot", newer);
+    mustHaveRefusal(not, "S22", { kind: "unsupported", what: "snapshotNewer", node: "n4" });
     const { err } = await site.exits(naming("n4"), 0, "restore", ...args);
     assert.match(err, new RegExp(`begins with {2}the snapshot, zxid 0x\\w+, on n4`));
     assert.match(err, /every write since zxid 0x\w+; n\d, n\d may hold some of those writes/);

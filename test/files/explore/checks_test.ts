@@ -1,6 +1,8 @@
 /** Each check of `explore` can fail. The client's answers and Quorate's output are scripted. */
 import assert from "node:assert/strict";
+import type { Running } from "../../../lab/mod.ts";
 import { crash } from "../../../src/cli/process/uncaught_errors.ts";
+import { Writer } from "../../drivers/writer.ts";
 import * as check from "../../explore/checks.ts";
 import { type Check, Violation } from "../../explore/findings.ts";
 import { simplest } from "../../explore/scenario.ts";
@@ -43,15 +45,15 @@ async function failed(world: Partial<World>, work: (stage: Stage) => unknown): P
       stderr: () => err,
     }),
   };
-  const cluster = {
+  const writes = () => `old ${began}\n${acceptsWrites ? `new ${Date.now() + 1_000}\n`.repeat(2) : ""}`;
+  const cluster: Cluster = {
     lab,
     name: "etcd",
     slowness: 0.001,
     ask: (host: string) => Promise.resolve(answers[host]),
     keys: () => Promise.resolve(keys),
-    writer: () => ({
-      stdout: () => `old ${began}\n${acceptsWrites ? `new ${Date.now() + 1_000}\n`.repeat(2) : ""}`,
-    }),
+    start: () => Promise.resolve(),
+    writer: () => new Writer({ stdout: writes } as Running, { resumeMs: 0, lagMs: 0, keys: cluster.keys }),
   } as unknown as Cluster;
   const stage = new Stage(
     simplest("etcd"),
@@ -63,6 +65,7 @@ async function failed(world: Partial<World>, work: (stage: Stage) => unknown): P
   try {
     await Deno.writeTextFile(stage.manager.config, "services: { etcd: { members: [n1, n2, n3] } }");
     await Deno.writeTextFile(stage.manager.alertsFile, lines(...alerts));
+    await stage.start();
     await stage.runOnce();
     await stage.witness.survey();
     await work(stage);

@@ -7,6 +7,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { stringify } from "yaml";
 import type { Lab } from "../lab/mod.ts";
 import { lazily } from "../scripts/compile/self_extracting.ts";
+import { sshSettings } from "../test/lab/managed.ts";
 import { type Cost, cost } from "./client.ts";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
@@ -75,13 +76,7 @@ export async function configure(
     path,
     stringify({
       version: 1,
-      ssh: {
-        user: "root",
-        identityFiles: [`${lab.dir}/id_ed25519`],
-        knownHosts: [`${lab.dir}/known_hosts`],
-        connectTimeout: "3s",
-        ...ssh,
-      },
+      ssh: { ...sshSettings(lab), ...ssh },
       nodes: Object.fromEntries(hosts.map((h) => [h.name, { host: h.address }])),
       services: Object.fromEntries(
         Object.entries(services).map((

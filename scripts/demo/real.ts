@@ -11,6 +11,7 @@ import type { Driver } from "../../test/drivers/driver.ts";
 import { EtcdDriver } from "../../test/drivers/etcd.ts";
 import type { Writer, WriteSummary } from "../../test/drivers/writer.ts";
 import { ZooKeeperDriver } from "../../test/drivers/zookeeper.ts";
+import { sshSettings } from "../../test/lab/managed.ts";
 import { configText } from "./config.ts";
 import { type Kind, serviceOf, type Stage, wordsOf } from "./stage.ts";
 
@@ -63,13 +64,7 @@ abstract class Real {
   }
 
   desire(wish: Parameters<Stage["desire"]>[0]): void {
-    const { dir } = this.lab;
-    const ssh = {
-      user: "root",
-      identityFiles: [`${dir}/id_ed25519`],
-      knownHosts: [`${dir}/known_hosts`],
-      connectTimeout: "2s",
-    };
+    const ssh = { ...sshSettings(this.lab), connectTimeout: "2s" };
     Deno.writeTextFileSync(
       this.#config,
       configText(wish, ssh, (name) => this.lab.address(name), this.service),

@@ -108,7 +108,3 @@ export async function cure(lab: Lab, { kind, host }: Fault): Promise<void> {
       return;
   }
 }
-
-/** Needs a member that runs, or its data. */
-export const onMembersOnly = (kind: Kind): boolean =>
-  loses(kind) || kind === "process killed" || kind === "process stopped" || kind === "disk full";

@@ -3,12 +3,11 @@
  *
  * @module
  */
-import { parse } from "yaml";
 import { installContainers } from "../../lab/containers.ts";
 import { byTls, cached, type Lab, laterZooKeeper, loggedIn, TLS_CLASSES } from "../../lab/mod.ts";
 import { sh } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
-import { folder, write } from "../fleets/files.ts";
+import { readFleet, write } from "../fleets/files.ts";
 import type { ZooKeeperFleet } from "../fleets/zookeeper.ts";
 import { CHEAP_JVM } from "../drivers/clients/java.ts";
 import type { Scenario } from "./types.ts";
@@ -130,9 +129,7 @@ export interface Places extends Layout {
 export function placesOf(setUp: SetUp): Places {
   const layout = LAYOUTS[setUp.layout ?? ""];
   if (layout === undefined) throw new TypeError(`ZooKeeper has no layout "${setUp.layout}"`);
-  const described: ZooKeeperFleet = parse(
-    Deno.readTextFileSync(new URL(`${layout.fleet}/fleet.yaml`, folder)),
-  );
+  const described: ZooKeeperFleet = readFleet(layout.fleet);
   const inContainer = described.container !== undefined;
   const logDisk = inContainer ? "/srv/zookeeper/log" : "/srv/txnlog";
   return {

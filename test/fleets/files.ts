@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { parse } from "yaml";
 import type { Runtime } from "../../lab/containers.ts";
 import type { Lab } from "../../lab/mod.ts";
 import type { Adoption, Theirs } from "../lab/adopt_kit.ts";
@@ -53,6 +54,11 @@ export interface SetUp {
 }
 
 export const folder = new URL("./", import.meta.url);
+
+/** The `fleet.yaml` of this folder. The files are ours, so their shape is not validated. */
+export function readFleet(name: string): ReturnType<typeof parse> {
+  return parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
+}
 
 /** Each file of a set-up by its path on a host. */
 function filesOf(name: string, under = "root"): readonly (readonly [path: string, text: string])[] {

@@ -5,14 +5,13 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { exists } from "../../lab/place.ts";
 import { THREE } from "../lab/adopt_kit.ts";
 import { auditUntouched } from "./audit.ts";
 import { type CephFleet, setUpCeph } from "./ceph.ts";
 import { type EtcdFleet, setUpEtcd } from "./etcd.ts";
-import { filled, folder } from "./files.ts";
+import { filled, folder, readFleet } from "./files.ts";
 import { type KafkaFleet, liveKafka } from "./kafka.ts";
 import { setUpZooKeeper, type ZooKeeperFleet } from "./zookeeper.ts";
 
@@ -30,10 +29,7 @@ export async function live(
   whole = true,
   onlyAudit = false,
 ): Promise<void> {
-  // The file is ours: its shape is one of these interfaces.
-  const fleet: EtcdFleet | ZooKeeperFleet | CephFleet | KafkaFleet = parse(
-    Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)),
-  );
+  const fleet: EtcdFleet | ZooKeeperFleet | CephFleet | KafkaFleet = readFleet(name);
   if ("kafka" in fleet) return await liveKafka(name, fleet, step, onlyAudit);
   const { noted = ":" } = fleet;
   const hosts = onlyAudit && fleet.network === undefined ? 3 : 5;

@@ -1,14 +1,11 @@
 /** The config of an adopted cluster still works after an operator has upgraded the cluster by hand. */
 import assert from "node:assert/strict";
-import { parse } from "yaml";
 import { until } from "../../lab/mod.ts";
 import { setUpEtcd } from "../fleets/etcd.ts";
-import { folder } from "../fleets/files.ts";
+import { readFleet } from "../fleets/files.ts";
 import { setUpZooKeeper } from "../fleets/zookeeper.ts";
 import { type Theirs, THREE } from "./adopt_kit.ts";
 import { furtherTest } from "./scope.ts";
-
-const fleetOf = (name: string) => parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
 
 async function adopt(site: Theirs, ...more: readonly string[]): Promise<void> {
   const { err } = await site.exits(0, "init --from n1", ...more);
@@ -26,7 +23,7 @@ async function onEachMember(site: Theirs, script: string): Promise<void> {
 furtherTest("etcd behind a link is backed up after the link has moved to another release", async () => {
   const prepare =
     "mkdir /opt/etcd-v3.5.1 && mv /usr/bin/etcd* /opt/etcd-v3.5.1/ && ln -s etcd-v3.5.1 /opt/etcd && ln -s etcd /opt/witness";
-  const { site, begin } = await setUpEtcd("opt-archive", { ...fleetOf("opt-archive"), prepare });
+  const { site, begin } = await setUpEtcd("opt-archive", { ...readFleet("opt-archive"), prepare });
   await using _ = site;
   await begin();
   await adopt(site);
@@ -39,7 +36,7 @@ furtherTest("etcd behind a link is backed up after the link has moved to another
 });
 
 furtherTest("ZooKeeper from a release archive is backed up after its jars have changed", async () => {
-  const { site, begin, adoption } = await setUpZooKeeper("zookeeper-release", fleetOf("zookeeper-release"));
+  const { site, begin, adoption } = await setUpZooKeeper("zookeeper-release", readFleet("zookeeper-release"));
   await using _ = site;
   await begin();
   await adopt(site, ...adoption.more ?? []);

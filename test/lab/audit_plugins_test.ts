@@ -1,7 +1,6 @@
 /** The predictions of `quorate audit` for a lost disk and a lost host come true for ZooKeeper and Ceph. */
-import { parse } from "yaml";
 import { setUpCeph } from "../fleets/ceph.ts";
-import { filled, folder } from "../fleets/files.ts";
+import { filled, readFleet } from "../fleets/files.ts";
 import { setUpZooKeeper } from "../fleets/zookeeper.ts";
 import { Audited } from "./audit_kit.ts";
 import { THREE } from "./managed.ts";
@@ -9,7 +8,7 @@ import { furtherTest } from "./scope.ts";
 
 for (const [name, setUp] of [["zookeeper-bound", setUpZooKeeper], ["ceph-manual", setUpCeph]] as const) {
   furtherTest(`the audit of ${name} predicts what a lost disk and a lost host do`, async (t) => {
-    const fleet = parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
+    const fleet = readFleet(name);
     const { site: theirs, begin, adoption } = await setUp(name, fleet, 4);
     await using site = theirs;
     const { lab } = site;

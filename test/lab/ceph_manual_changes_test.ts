@@ -8,9 +8,8 @@ import { ceph } from "../../lab/ceph/witness.ts";
 import { cephMonShell } from "../../plugins/ceph-mon/shell.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Monitors } from "./ceph_kit.ts";
+import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
-
-const THREE = ["n1", "n2", "n3"];
 
 /** Makes a store for n2 as a person would, with the map of the others. */
 const BY_HAND = `

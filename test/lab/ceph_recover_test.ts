@@ -5,10 +5,10 @@
 import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { Monitors } from "./ceph_kit.ts";
+import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 const ROUNDS = 3;
-const THREE = ["n1", "n2", "n3"];
 
 furtherTest("Ceph monitors begin again from one disk, with every write that was acknowledged", async (t) => {
   await using site = await Monitors.up("ceph-again", 3);

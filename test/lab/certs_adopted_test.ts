@@ -1,14 +1,13 @@
 /** The certificates of a cluster that others built are renewed with its own CA: from a folder, and by cfssl. */
 import assert from "node:assert/strict";
-import { parse } from "yaml";
 import { type EtcdFleet, setUpEtcd } from "../fleets/etcd.ts";
-import { filled, folder } from "../fleets/files.ts";
+import { filled, readFleet } from "../fleets/files.ts";
 import { setIssue, THREE } from "./certs_kit.ts";
 import { provideCfssl } from "./outside_programs.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest("Kubespray's certificates are renewed, and its clients keep working", async (t) => {
-  const fleet: EtcdFleet = parse(Deno.readTextFileSync(new URL("kubespray/fleet.yaml", folder)));
+  const fleet: EtcdFleet = readFleet("kubespray");
   const setUp = await setUpEtcd("kubespray", fleet);
   await using site = setUp.site;
   const { lab } = site;

@@ -7,10 +7,10 @@ import { type Running, until } from "../../lab/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Crash, eventsOf, type Goal } from "./crash.ts";
 import { Site } from "./kit.ts";
+import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 const LOCK = "/run/quorate/etcd.service.lock";
-const THREE = ["n1", "n2", "n3"];
 const FOUR = [...THREE, "n4"];
 const policy = { stabilize: "0s" };
 /** Of a session that is lost without a word they live for 45 s. */

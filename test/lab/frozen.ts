@@ -15,10 +15,10 @@ import { Random } from "../../src/sim/random.ts";
 import { build, scratch } from "../exe/kit.ts";
 import { eventsOf } from "./crash.ts";
 import { Site } from "./kit.ts";
+import { THREE } from "./managed.ts";
 
 const MANAGERS = ["m1", "m2"] as const;
 type Manager = typeof MANAGERS[number];
-const THREE = ["n1", "n2", "n3"];
 const FOUR = [...THREE, "n4"];
 /** A third place: the etcd that keeps the lock. */
 const LOCKS = "locks";

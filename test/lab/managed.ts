@@ -46,6 +46,14 @@ export const serviceConfig = (plugin: string, members: readonly string[], option
   policy: { ...policy, ...more.policy },
 });
 
+/** The `ssh:` of a config for this lab. */
+export const sshSettings = ({ dir }: Lab): object => ({
+  user: "root",
+  identityFiles: [`${dir}/id_ed25519`],
+  knownHosts: [`${dir}/known_hosts`],
+  connectTimeout: "3s",
+});
+
 /** Rewrites a config file. `change` gets its first service, and the whole document. */
 export function editConfig(path: string, change: (service: Parsed, all: Parsed) => unknown): string {
   const all = parse(Deno.readTextFileSync(path));
@@ -191,12 +199,7 @@ export abstract class Managed implements AsyncDisposable {
     const path = `${dir}/quorate-${members.join("-")}-${crypto.randomUUID().slice(0, 8)}.yaml`;
     const config = {
       version: 1,
-      ssh: {
-        user: "root",
-        identityFiles: [`${dir}/id_ed25519`],
-        knownHosts: [`${dir}/known_hosts`],
-        connectTimeout: "3s",
-      },
+      ssh: sshSettings(this.lab),
       nodes: Object.fromEntries(
         hosts.filter((h) => nodes.includes(h.name)).map((h) => [h.name, { host: h.address }]),
       ),

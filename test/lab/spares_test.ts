@@ -4,11 +4,10 @@ import { until } from "../../lab/mod.ts";
 import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Site } from "./kit.ts";
-import { editConfig, type Managed, runTool } from "./managed.ts";
+import { editConfig, type Managed, runTool, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
-const THREE = ["n1", "n2", "n3"];
 /** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
 const LIMIT_MS = 720_000;
 

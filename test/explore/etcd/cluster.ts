@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { parse } from "yaml";
 import { installContainers } from "../../../lab/containers.ts";
 import { cached, type Lab, laterEtcd, type Running, until } from "../../../lab/mod.ts";
 import { placeOf } from "../../../lab/place.ts";
@@ -12,7 +11,7 @@ import { TLS } from "../../../lab/tls.ts";
 import { type Ran, THREE } from "../../drivers/driver.ts";
 import { EtcdDriver } from "../../drivers/etcd.ts";
 import type { EtcdFleet } from "../../fleets/etcd.ts";
-import { filled, folder, write } from "../../fleets/files.ts";
+import { filled, readFleet, write } from "../../fleets/files.ts";
 import type { Operation } from "../linear.ts";
 import type { Cluster, Scenario, Setting } from "../types.ts";
 import dns from "./dns.py" with { type: "text" };
@@ -38,8 +37,8 @@ const INTO_SCRIPT = `unit=/etc/systemd/system/etcd.service script=/opt/wrapper/e
 sed -i "/^ExecStart=/,/IMAGE}/c ExecStart=$script" $unit; systemctl daemon-reload`;
 
 function fleetOf(setUp: Scenario["setUp"]): EtcdFleet {
-  const { fleet, instead } = merged(setUp);
-  return { ...parse(Deno.readTextFileSync(new URL(`${fleet}/fleet.yaml`, folder))), ...instead };
+  const { fleet = "", instead } = merged(setUp);
+  return { ...readFleet(fleet), ...instead };
 }
 
 /** The mount points of the set-up's further disks. */

@@ -24,6 +24,12 @@ export class CephDriver extends Driver implements Judge {
   /** The death of a monitor stops the writes for 15 s, and its return for 5 s more. */
   readonly resumeMs = 90_000;
   override readonly lagMs = 60_000;
+  readonly #names = new Map<string, string>();
+
+  /** The name under which `ask` has last seen this host's monitor in the quorum. */
+  monitorName(host: string): string {
+    return this.#names.get(host) ?? host;
+  }
 
   /** The user and the key of clients/ceph.py. */
   protected async login(member: string): Promise<readonly [user: string, key: string]> {
@@ -46,8 +52,10 @@ export class CephDriver extends Driver implements Judge {
   }
 
   async ask(host: string): Promise<Answer | undefined> {
-    const status = JSON.parse(withHostNames(await this.query("status", host) ?? "null"));
+    const text = await this.query("status", host) ?? "null";
+    const status = JSON.parse(withHostNames(text));
     if (!status?.quorum_names.includes(host)) return undefined;
+    for (const name of JSON.parse(text).quorum_names) this.#names.set(withHostNames(name), name);
     const map: MonitorMap = status.monmap;
     const members = map.mons.map(({ name }) => ({ host: name, voter: true }));
     return { cluster: clusterOf(map), leads: status.quorum_leader_name === host, members };

@@ -52,9 +52,11 @@ class Monitors extends CephDriver implements Cluster {
     super(lab, { spawn });
   }
 
-  unit = (host: string): string => `ceph-mon@${host}.service`;
-  dataDirs = (host: string): readonly string[] => [dataOf(host)];
-  files = (host: string): readonly string[] => ["/etc/ceph/ceph.conf", `/var/log/ceph/ceph-mon.${host}.log`];
+  unit = (host: string): string => `ceph-mon@${this.monitorName(host)}.service`;
+  dataDirs = (host: string): readonly string[] => [dataOf(this.monitorName(host))];
+  files = (
+    host: string,
+  ): readonly string[] => ["/etc/ceph/ceph.conf", `/var/log/ceph/ceph-mon.${this.monitorName(host)}.log`];
 
   async start(): Promise<void> {
     const { lab } = this;

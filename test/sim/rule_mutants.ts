@@ -418,6 +418,24 @@ export const ruleMutants: readonly RuleMutant[] = [
     ),
   ),
   beyond(
+    "S15",
+    "a clone's data is set aside although it may be the original's",
+    ["test/unit/machines"],
+    edit("src/rules/s15_clone.ts", "hasOwnStorage(clone, original) ?", "true ?"),
+  ),
+  beyond(
+    "S15",
+    "a clone's data is set aside while the original is unhealthy",
+    ["test/unit/machines"],
+    edit("src/rules/s15_clone.ts", 'member.health !== "healthy"', "false"),
+  ),
+  beyond(
+    "S3",
+    "a member is removed because another machine has its old data",
+    ["test/unit/machines"],
+    edit("src/classify/stranded_members.ts", "!isRecordedMachine(input, member, facts)", "false"),
+  ),
+  beyond(
     "S17",
     "a reverted config undoes a replacement",
     ["test/unit/machines"],

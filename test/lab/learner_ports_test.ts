@@ -19,7 +19,9 @@ furtherTest("a wiped member gets no vote while it rejects the connections of a v
   for (const role of ["follower", "leader"] as const) {
     const voter = await site[role](others);
     await lab.must(wiped, `systemctl stop etcd; rm -r ${DATA}/member`);
-    await firewall(`-A INPUT -s ${site.address(voter)} -p tcp --dport 2380 -j REJECT`);
+    await firewall(
+      `-A INPUT -s ${site.address(voter)} -p tcp --dport 2380 -j REJECT --reject-with tcp-reset`,
+    );
     const refusal = new RegExp(`S28 .*${voter} cannot reach ${wiped} at .*, peer port 2380 \\(refused\\)`);
     assert.match((await site.apply(config, 5)).err, refusal);
     site.forget();

@@ -36,10 +36,10 @@ const retry = { forMs: 30_000, everyMs: 300, when: "unhealthy cluster" };
 /** etcdctl for the healthy voters. With `json`, a member change prints the new member list. */
 const ctl = (context: Context, format?: "json", leaving?: q.Member) =>
   etcdctl(context.options, endpoints(context, leaving), format);
-const setKeys = ({ options: o }: Context) => sh`etcd_set_keys ${o.unit} ${o.envFile}`;
+const setKeys = ({ options }: Context) => sh`etcd_set_keys ${options.unit} ${options.envFile}`;
 /** A node without etcd gets this version in a bootstrap. */
-const firstVersion = (n: q.HostNode, context: Context) =>
-  versionForBootstrap({ etcd: context.options, version: context.version }, n, context.seen);
+const firstVersion = (node: q.HostNode, context: Context) =>
+  versionForBootstrap({ etcd: context.options, version: context.version }, node, context.seen);
 
 export const operations = {
   context: contextOf,
@@ -49,82 +49,85 @@ export const operations = {
   transfer,
   reconfigure,
 
-  preflight: (n, context, change) => [
+  preflight: (node, context, change) => [
     ...cancelDowngrade(context),
-    ...checkDataForJoin(n, context),
-    ...install(n, context),
-    ...preflight(n, context, change),
+    ...checkDataForJoin(node, context),
+    ...install(node, context),
+    ...preflight(node, context, change),
   ],
-  stage: (n, context, change) => {
+  stage: (node, context, change) => {
     const { unit, dataDir, binary } = context.options;
     const isNew = change.case === "bootstrap";
     return [
       ...isNew
-        ? install(n, context, firstVersion(n, context))
-        : q.clearLatch(n, context.seen, layout(context)),
-      ...q.discardPackageData(n, context.seen, layout(context)),
+        ? install(node, context, firstVersion(node, context))
+        : q.clearLatch(node, context.seen, layout(context)),
+      ...q.discardPackageData(node, context.seen, layout(context)),
       // In a join the preflight has written the unit.
-      ...isNew ? writeUnit(n, context) : [],
-      q.stageNode(n, layout(context), sh`etcd_stage ${context.service} ${unit} ${dataDir} ${binary}`),
+      ...isNew ? writeUnit(node, context) : [],
+      q.stageNode(node, layout(context), sh`etcd_stage ${context.service} ${unit} ${dataDir} ${binary}`),
     ];
   },
-  register: (n, context) => {
-    const [name, url] = [nameToJoin(n, context), peerUrlsToJoin(n, context).join(",")];
+  register: (node, context) => {
+    const name = nameToJoin(node, context);
+    const url = peerUrlsToJoin(node, context).join(",");
     const add = sh`${ctl(context, "json")} member add ${name} --learner --peer-urls=${url}`;
-    const undo = sh`${ctl(context)} member remove ${memberId({ node: n.name })}`;
-    return [q.registerStep(n, add, { retry, undo })];
+    const undo = sh`${ctl(context)} member remove ${memberId({ node: node.name })}`;
+    return [q.registerStep(node, add, { retry, undo })];
   },
-  configure: (n, context) => {
-    const name = nameToJoin(n, context);
+  configure: (node, context) => {
+    const name = nameToJoin(node, context);
     const cluster = derived(
-      name === memberName(n.name, context.options) ? "initialCluster" : `${NAMED}${n.name}=${name}`,
+      name === memberName(node.name, context.options) ? "initialCluster" : `${NAMED}${node.name}=${name}`,
     );
-    return [
-      q.configureStep(n, layout(context), joinCommand(n, context, cluster, versionToStart(n, context))),
-    ];
+    const command = joinCommand(node, context, cluster, versionToStart(node, context));
+    return [q.configureStep(node, layout(context), command)];
   },
-  start: (n, context, change) => [startLearner(n, context, change)],
-  catchUp: (
-    n,
-    context,
-  ) => [q.waitInSync(n, context.joinTimeoutMs), ...restartWithoutWrapper(n, context), sealStep(n, context)],
-  promote: (n, context) => {
+  start: (node, context, change) => [startLearner(node, context, change)],
+  catchUp: (node, context) => [
+    q.waitInSync(node, context.joinTimeoutMs),
+    ...restartWithoutWrapper(node, context),
+    sealStep(node, context),
+  ],
+  promote: (node, context) => {
     // With passwords, a follower before 3.5.28 or of 3.6.0 to 3.6.5 cannot forward a promotion, and each attempt hangs.
-    const to = context.options.ctlEnv === undefined
+    const client = context.options.ctlEnv === undefined
       ? ctl(context)
       : etcdctl(context.options, derived("leaderUrl"));
-    return [q.promoteStep(n, sh`${to} member promote ${memberId({ node: n.name })}`)];
+    return [q.promoteStep(node, sh`${client} member promote ${memberId({ node: node.name })}`)];
   },
-  remove: (m, context) => [q.removeStep(m, sh`${ctl(context, "json", m)} member remove ${m.id}`, { retry })],
-  resume: (
-    n,
-    context,
-    change,
-  ) => [change.case === "restart" ? startTogetherOrRollBack(n, context) : startTogether(n, context)],
+  remove: (member, context) => {
+    const command = sh`${ctl(context, "json", member)} member remove ${member.id}`;
+    return [q.removeStep(member, command, { retry })];
+  },
+  resume: (node, context, change) => {
+    const start = change.case === "restart" ? startTogetherOrRollBack : startTogether;
+    return [start(node, context)];
+  },
 
-  configureNew: (n, context, { token }) => {
+  configureNew: (node, context, { token }) => {
     // A resumed bootstrap has the members of its intent as `desired`, so the list stays the same.
-    const cluster = context.desired.map((m) =>
-      `${memberName(m.name, context.options)}=${peerUrl(m, context.options)}`
+    const cluster = context.desired.map((member) =>
+      `${memberName(member.name, context.options)}=${peerUrl(member, context.options)}`
     );
-    const version = firstVersion(n, context) ?? context.seen.nodes[n.name]?.installed;
+    const version = firstVersion(node, context) ?? context.seen.nodes[node.name]?.installed;
     const settings = initialSettings(
-      n,
+      node,
       { ...context, seen: { ...context.seen, members: [] } },
       "new",
       cluster.join(","),
       version,
     );
     const command = sh`${setKeys(context)} ${settings} ${text`ETCD_INITIAL_CLUSTER_TOKEN=${token}`}`;
-    return [q.configureNewStep(n, layout(context), command)];
+    return [q.configureNewStep(node, layout(context), command)];
   },
-  startNew: (n, context) => {
+  startNew: (node, context) => {
     const command = sh`etcd_start_new ${context.service} ${context.options.unit} ${context.options.dataDir}`;
-    return [q.startNew(n, layout(context), command)];
+    return [q.startNew(node, layout(context), command)];
   },
-  enable: (n, context) => {
-    const command = sh`${sealCommand(n, context)} && quorate_enable ${context.options.unit}`;
-    return [q.enableFormed(n, layout(context), command, ", but never on an empty disk")];
+  enable: (node, context) => {
+    const command = sh`${sealCommand(node, context)} && quorate_enable ${context.options.unit}`;
+    return [q.enableFormed(node, layout(context), command, ", but never on an empty disk")];
   },
 } satisfies q.Operations<Bound, Context>;
 
@@ -135,15 +138,15 @@ export const etcdPhases = {
   ...q.standardPhases(operations),
   ...upgradePhases,
   ...recoveryPhases,
-  repairSettings: (f: q.PhaseFacts<"restart" | "repairCrashed", Bound>, context: Context) =>
-    f.case === "repairCrashed" ? repairSettings(f, context) : [
-      ...f.nodes.flatMap((n) => clearForceNewCluster(n, context.seen, f.options.etcd)),
-      ...f.nodes.flatMap((n) => updateOwnAddress(n, context.seen, f.options.etcd)),
+  repairSettings: (change: q.PhaseFacts<"restart" | "repairCrashed", Bound>, context: Context) =>
+    change.case === "repairCrashed" ? repairSettings(change, context) : [
+      ...change.nodes.flatMap((node) => clearForceNewCluster(node, context.seen, change.options.etcd)),
+      ...change.nodes.flatMap((node) => updateOwnAddress(node, context.seen, change.options.etcd)),
     ],
   startOrRollBack: (
-    f: q.ChangeOf<"repairCrashed">,
+    change: q.ChangeOf<"repairCrashed">,
     context: Context,
-  ) => [...startOrRollBack(f.node, context)],
+  ) => [...startOrRollBack(change.node, context)],
   checkRestart: (change: RepairConfig, context: Context) => [
     ...preflightTls(change, context.options, context.seen),
     ...checkDataForRestart(change.node, change.member.version, context),
@@ -156,7 +159,7 @@ export const etcdPhases = {
 export const etcdTable = q.defineTable({
   operations,
   setUp: {
-    fits: (f) => f.options.etcd.manifest === undefined,
+    fits: (facts) => facts.options.etcd.manifest === undefined,
     otherwise:
       "this playbook is for etcd under systemd, but the service has `options.manifest`: start from `quorate playbook etcd-kubeadm`",
   },

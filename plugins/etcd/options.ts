@@ -9,14 +9,14 @@ export interface EtcdTls {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
-  /** What `etcdctl` shows on the node; the server's own certificate unless told. */
+  /** The certificate of `etcdctl` on the node. Default: the server's. */
   readonly clientCert?: string;
   readonly clientKey?: string;
   readonly peerCa?: string;
   readonly peerCert?: string;
   readonly peerKey?: string;
   readonly clientCertAuth: boolean;
-  /** As `clientCertAuth` unless told. */
+  /** Default: `clientCertAuth`. */
   readonly peerClientCertAuth?: boolean;
   readonly issue?: Issue;
   /** `peers` or `clients`: the other side has no certificates from a CA. */
@@ -83,10 +83,10 @@ const authority = (address: string, port: number): string =>
 const optionsOn = (node: string, options: EtcdOptions): EtcdOptions => options[ON_NODE]?.(node) ?? options;
 export const clientUrl = (node: HostNode, options: EtcdOptions): string =>
   `${scheme(options)}://${authority(node.address, optionsOn(node.name, options).clientPort)}`;
-export const peerUrl = (node: HostNode, options: EtcdOptions): string =>
-  `${options[TRANSITION]?.hasPlainPeerUrl(node.name) ? "http" : scheme(options, "peers")}://${
-    authority(node.address, optionsOn(node.name, options).peerPort)
-  }`;
+export function peerUrl(node: HostNode, options: EtcdOptions): string {
+  const peerScheme = options[TRANSITION]?.hasPlainPeerUrl(node.name) ? "http" : scheme(options, "peers");
+  return `${peerScheme}://${authority(node.address, optionsOn(node.name, options).peerPort)}`;
+}
 /** The client port and the peer port of a node. */
 export function portsOn(node: HostNode, options: EtcdOptions): readonly number[] {
   const { clientPort, peerPort } = optionsOn(node.name, options);

@@ -10,7 +10,7 @@ import {
   given,
   type HostNode,
   type Member,
-  node,
+  node as onNode,
   run,
   sh,
   snapshotSteps,
@@ -39,7 +39,7 @@ export const snapshot = (context: Context, leaving?: Member) =>
 
 /** etcdctl needs the leader among its endpoints to transfer leadership, and a leader may not count as healthy. */
 export function transfer(member: Member, context: Context) {
-  const own = ownEndpoint(member, context.nodes.find((n) => n.name === member.node), context.options);
+  const own = ownEndpoint(member, context.nodes.find((node) => node.name === member.node), context.options);
   const unhealthy = member.health !== "healthy" && takesPart(member) && own !== undefined ? [own] : [];
   // The step runs on the leader's own node if that answers.
   const local = context.seen.nodes[member.node ?? ""]?.reached ? localEndpoint(member) : undefined;
@@ -51,12 +51,12 @@ export function transfer(member: Member, context: Context) {
 }
 
 /** Writes a unit if the node has only the binary. */
-export const writeUnit = (n: HostNode, { seen, options: o }: Context) =>
-  given(seen.nodes[n.name]?.unit.load === "not-found", () => [
-    step(`unit:${n.name}`, run(sh`etcd_unit ${o.unit} ${o.user} ${unitFile(o)}`), {
-      title: `write ${o.unit} on ${n.name}`,
-      on: node(n),
-      effect: configures(n, "unchanged"),
+export const writeUnit = (node: HostNode, { seen, options }: Context) =>
+  given(seen.nodes[node.name]?.unit.load === "not-found", () => [
+    step(`unit:${node.name}`, run(sh`etcd_unit ${options.unit} ${options.user} ${unitFile(options)}`), {
+      title: `write ${options.unit} on ${node.name}`,
+      on: onNode(node),
+      effect: configures(node, "unchanged"),
       idempotent: true,
     }),
   ]);

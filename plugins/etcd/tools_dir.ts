@@ -46,17 +46,16 @@ done
 export const findingTools = (usual: Discovery): Discovery => ({
   ...usual,
   probe: `${PROBE}${usual.probe}`,
-  read(found, wishes, yaml) {
-    const named = { etcdctl: { code: 0, out: "", err: "" } };
-    const hosts = found.map((h) =>
-      wishes.toolsDir === undefined && h.asks?.tools === undefined
-        ? h
-        : { ...h, asks: h.asks && { ...h.asks, ...named } }
-    );
-    const toolsDir = found.map((h) => outputOf(h.asks?.tools)).find(isPath);
-    const adopted = usual.read(hosts, toolsDir === undefined ? wishes : { toolsDir, ...wishes }, yaml);
-    return toolsDir === undefined
-      ? adopted
-      : { ...adopted, options: adopted.options.map((way) => ({ ...way, toolsDir })) };
+  read(found, given, yaml) {
+    // The usual discovery must not report a missing etcdctl on a host whose folder is known.
+    const etcdctl = { code: 0, out: "", err: "" };
+    const hosts = found.map((host) => {
+      const hasFolder = given.toolsDir !== undefined || host.asks?.tools !== undefined;
+      return hasFolder ? { ...host, asks: host.asks && { ...host.asks, etcdctl } } : host;
+    });
+    const toolsDir = found.map((host) => outputOf(host.asks?.tools)).find(isPath);
+    if (toolsDir === undefined) return usual.read(hosts, given, yaml);
+    const adopted = usual.read(hosts, { toolsDir, ...given }, yaml);
+    return { ...adopted, options: adopted.options.map((options) => ({ ...options, toolsDir })) };
   },
 });

@@ -56,7 +56,7 @@ etcd_segment_id() {
 			;;
 		*)
 			words=
-			# A running member's log is not judged by what it lacks, and each look would start a program for it.
+			# Only a stopped member can be blank. That test would also cost each check a process.
 			[ -z "$pid" ] && [ "$segment" = "$etcd_wal/0000000000000000-0000000000000000.wal" ] && etcd_blank "$data" && words=' blank'
 			# A separate log has outlived its database.
 			[ "$etcd_wal" = "$data/member/wal" ] || [ -e "$data/member/snap/db" ] || words=' blank'
@@ -68,11 +68,11 @@ etcd_segment_id() {
 	return 1
 }
 
-# DIR: its log is in its first segment still, has no entry before the zeros that follow what is written, and no snapshot
-# has come instead: what a start on a disk that was wiped leaves. Or it holds only what `snapshot restore` writes: an entry for
-# each member, and a snapshot of these in term 1. With the cluster's own token such data has its former ids, and not its votes.
-# It would then also apply the cluster's log a second time to the data of the snapshot, without any error (tried on 3.5.30). A
-# cluster of one is not judged: `restore` makes it, and it votes for itself.
+# DIR: the data has a member's ids, but not its history. That has two causes:
+# - A start on a wiped disk. The log has one segment without entries, and no snapshot has arrived.
+# - `snapshot restore` with the cluster's own token. The log has only an entry for each member, and a snapshot in term 1. Such a
+#   member has forgotten its votes, and would silently apply the cluster's log a second time (seen on 3.5.30).
+# A cluster of one does not count, because `restore` creates it, and it votes only for itself.
 etcd_blank() {
 	etcd_find_log "$1"
 	set -- "$1" "$etcd_wal"/*.wal "$1"/member/snap/*.snap
@@ -95,8 +95,8 @@ etcd_blank() {
 	return 1
 }
 
-# SEGMENT: nobody but etcd itself has written to a package's default, as its whole log shows: beside the election of its
-# leader it only joined itself, and set its own attributes and the cluster's version.
+# SEGMENT: no client has written to a package's default data. Its whole log has only an election, the member itself, that
+# member's attributes, and the cluster's version.
 etcd_unwritten() {
 	joins=0
 	# shellcheck disable=SC2046
@@ -181,7 +181,7 @@ etcd_hex() {
 		set -- 0 1 2 3 4 5 6 7 8 9 a b c d e f
 		shift $((etcd_left & 15))
 		etcd_number=$1$etcd_number
-		# The sign of a shell's number goes along to the right.
+		# The shell's right shift keeps the sign.
 		etcd_left=$((etcd_left >> 4 & 0xfffffffffffffff))
 		[ "$etcd_left" != 0 ] || return 0
 	done

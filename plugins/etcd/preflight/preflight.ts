@@ -2,15 +2,14 @@
  * Checks that etcd can start on a new node before a member is removed or registered for it (S12). A member that cannot
  * start counts against the quorum, and the vote of one that was removed for it is missing.
  *
- * The node itself sees to that, in about half a second:
+ * The test runs on the node, and takes about half a second:
  *
- * - `known_obstacles.sh` looks for what is known to fail: another program on etcd's ports, no way to any member, a certificate that the
- *   members do not trust or that names another address.
- * - `preflight.sh` starts etcd once, as its own unit does and with its own settings: in a network of its own that has the node's
- *   addresses, with an empty folder in place of the data and everything else read-only. There it is a cluster of one, so that
- *   it comes up without the others.
+ * - `known_obstacles.sh` looks for another process on etcd's ports, a missing route to the members, and a certificate that they do
+ *   not trust or that names another address.
+ * - `preflight.sh` starts etcd as a cluster of one, with its own unit and settings. It gets a private network with the node's
+ *   addresses, and an empty data directory. All other files are read-only.
  *
- * It comes before the snapshot: while a node says no, each run asks it again, and should cost no more than that.
+ * It comes before the snapshot, because each run repeats it for as long as it fails.
  *
  * @module
  */
@@ -18,7 +17,7 @@ import {
   type Change,
   given,
   type HostNode,
-  node,
+  node as onNode,
   preflightOn,
   recorded,
   run,
@@ -39,17 +38,17 @@ import { inEffect } from "../settings/effective.ts";
 import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
 
-const alone = (node: HostNode, cluster: Cluster): string =>
+const clusterOfOne = (node: HostNode, cluster: Cluster): string =>
   peerUrlsToJoin(node, cluster).map((url) => `${nameToJoin(node, cluster)}=${url}`).join(",");
 
 /** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
 function keptFiles(node: HostNode, cluster: Cluster): Settings {
   const written = settingsToJoin(node, cluster, undefined);
-  const there = cluster.seen.nodes[node.name]?.settings ?? {};
+  const present = cluster.seen.nodes[node.name]?.settings ?? {};
   return Object.fromEntries(
     Object.entries(ownSettings({ ...cluster.options, env: {} }, node))
       .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
-      .map(([key, path]) => [key, inEffect(there, key)?.value ?? path]),
+      .map(([key, path]) => [key, inEffect(present, key)?.value ?? path]),
   );
 }
 
@@ -60,27 +59,31 @@ export const settingsAtStart = (node: HostNode, cluster: Cluster): Settings => (
   ...keptFiles(node, cluster),
 });
 
-export function preflight(n: HostNode, context: Context, change: Change) {
-  const { options: o, seen } = context;
-  const peers = seen.members.flatMap((m) =>
-    m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
+export function preflight(node: HostNode, context: Context, change: Change) {
+  const { options, seen } = context;
+  const peers = seen.members.flatMap((member) =>
+    member.role === "voter" && member.health === "healthy" && member.node !== node.name ? member.peerUrls : []
   );
-  const settings = initialSettings(n, context, "new", alone(n, context), versionToStart(n, context))
-    .concat(settingWords(keptFiles(n, context)));
-  return [
-    ...writeUnit(n, context),
-    ...readdress(n, seen, o),
-    ...given(peers.length > 0 && n, (at) => [
-      step(`try:${at.name}`, run(sh`etcd_try ${o.unit} ${o.envFile} ${peers.join(",")} ${settings}`), {
-        title: `check that etcd can start on ${at.name}`,
-        on: node(at),
-        effect: preflightOn(at),
-        timeoutMs: 120_000,
-        // The former member of a wiped node is still recorded.
-        ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(at) }),
-      }),
-    ]),
-  ];
+  const settings = initialSettings(
+    node,
+    context,
+    "new",
+    clusterOfOne(node, context),
+    versionToStart(node, context),
+  )
+    .concat(settingWords(keptFiles(node, context)));
+  const command = sh`etcd_try ${options.unit} ${options.envFile} ${peers.join(",")} ${settings}`;
+  const test = given(peers.length > 0, () => [
+    step(`try:${node.name}`, run(command), {
+      title: `check that etcd can start on ${node.name}`,
+      on: onNode(node),
+      effect: preflightOn(node),
+      timeoutMs: 120_000,
+      // The former member of a wiped node is still recorded.
+      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(node) }),
+    }),
+  ]);
+  return [...writeUnit(node, context), ...readdress(node, seen, options), ...test];
 }
 
 /**
@@ -90,9 +93,10 @@ export function preflight(n: HostNode, context: Context, change: Change) {
 export const restartPreflightOf = (options: EtcdOptions): TestOn<"restart"> => (node, seen, settings) => {
   const isContained = options.manifest !== undefined || options.container;
   const hasTestStart = !isContained && detailsOf(seen.nodes[node.name]).former === undefined;
-  const binary = hasTestStart ? options.binary : isContained ? "container" : "";
-  const now = inTransition(options, seen);
-  return sh`etcd_can_return ${binary} ${options.envFile} ${memberName(node.name, options)} ${
-    peerUrl(node, now)
-  } ${clientUrl(node, now)} ${hasTestStart ? settingWords(settings) : []}`;
+  const insteadOfBinary = isContained ? "container" : "";
+  const binary = hasTestStart ? options.binary : insteadOfBinary;
+  const current = inTransition(options, seen);
+  const identity = [memberName(node.name, options), peerUrl(node, current), clientUrl(node, current)];
+  const changes = hasTestStart ? settingWords(settings) : [];
+  return sh`etcd_can_return ${binary} ${options.envFile} ${identity} ${changes}`;
 };

@@ -30,27 +30,27 @@ const unitFits = (options: EtcdOptions, neededFor: Need["neededFor"]): readonly 
       : sh`etcd_needs_amendable_unit ${options.envFile}`,
   }];
 
+function howToGetEtcdutl({ manifest, container }: EtcdOptions): string {
+  if (manifest !== undefined) {
+    return "use an image that has etcdutl. Kubernetes' etcd:3.6.4-0 lacks it, and etcd:3.6.5-0 has it";
+  }
+  if (container === true) return "use an image that has etcdutl beside etcd";
+  return "install the etcdutl of this etcd release on the PATH, or in options.toolsDir";
+}
+
 /** The needs of a healthy member. */
 export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observation): readonly Need[] {
   const member = memberOn(seen, node.name);
   const { installed } = seen.nodes[node.name] ?? {};
   const inImage = options.manifest !== undefined || options.container === true;
-  const restorer = options.manifest !== undefined
-    ? "use an image that has etcdutl. Kubernetes' etcd:3.6.4-0 lacks it, and etcd:3.6.5-0 has it"
-    : inImage
-    ? "use an image that has etcdutl beside etcd"
-    : "install the etcdutl of this etcd release on the PATH, or in options.toolsDir";
+  const url = (member && ownEndpoint(member, node, options)) ?? clientUrl(node, options);
   const data = [`${options.dataDir}/member`, ...options.walDir === undefined ? [] : [options.walDir]];
   return [
-    hasRoot(options, (member && ownEndpoint(member, node, options)) ?? clientUrl(node, options), [
-      "backup",
-      "repair",
-      "replace",
-    ]),
+    hasRoot(options, url, ["backup", "repair", "replace"]),
     {
       id: "restore-tool",
       neededFor: ["verify", "recover", "restore"],
-      test: sh`etcd_needs_restorer ${restorer}`,
+      test: sh`etcd_needs_restorer ${howToGetEtcdutl(options)}`,
     },
     ...inImage || installed === member?.version ? [] : [
       {
@@ -78,7 +78,7 @@ export function joinNeeds(
   node: HostNode,
   seen: Observation,
 ): readonly Need[] {
-  const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name);
+  const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== node.name);
   const { installed, missing = [] } = seen.nodes[node.name] ?? {};
   const start = settingsAtStart(node, { seen, nodes, options });
   const [peer = ""] = start.ETCD_INITIAL_ADVERTISE_PEER_URLS?.split(",") ?? [];
@@ -86,46 +86,49 @@ export function joinNeeds(
   // Certificates that Quorate issues, and tools that it installs, come with the join.
   const hasFiles = options.tls?.issue === undefined && options[TRANSITION] === undefined;
   const file = (key: string): string => hasFiles ? start[`ETCD_${key}_FILE`] ?? "" : "";
-  const ofPeer = ["PEER_CERT", "PEER_KEY", "PEER_TRUSTED_CA"].map(file);
+  const peerFiles = ["PEER_CERT", "PEER_KEY", "PEER_TRUSTED_CA"].map(file);
   const tls = tlsFor(options, "clients");
-  const ofClient = tls ? [tls.ca, tls.clientCert ?? tls.cert, tls.clientKey ?? tls.key] : [];
-  const files = new Set([...hasFiles ? ofClient : [], file("CERT"), file("KEY"), ...ofPeer]);
+  const clientFiles = tls ? [tls.ca, tls.clientCert ?? tls.cert, tls.clientKey ?? tls.key] : [];
+  const files = new Set([...hasFiles ? clientFiles : [], file("CERT"), file("KEY"), ...peerFiles]);
   const paths = [...files].filter((path) => path.startsWith("/"));
-  const login = [...ofClient, ...options.ctlEnv === undefined ? [] : [options.ctlEnv]];
-  const [url] = others.flatMap((m) =>
-    ownEndpoint(m, nodes.find(({ name }) => name === m.node), options) ?? []
+  const login = [...clientFiles, ...options.ctlEnv === undefined ? [] : [options.ctlEnv]];
+  const [voterUrl] = others.flatMap((member) =>
+    ownEndpoint(member, nodes.find(({ name }) => name === member.node), options) ?? []
   );
   const hasClient = installed !== undefined && missing.length === 0 && options.manifest === undefined;
-  const need = (id: string, test: Command): Need => ({ id, neededFor: JOINS, atBootstrap: true, test });
-  return [
-    ...unitFits(options, JOINS),
-    ...options.ctlEnv === undefined ? [] : [
-      need(
-        "ctl-env",
-        sh`quorate_needs_files ${`copy ${options.ctlEnv} (options.ctlEnv) from a member`} ${options.ctlEnv}`,
-      ),
-    ],
-    ...paths.length === 0 ? [] : [
-      need("certificates", sh`quorate_needs_files ${noCertificates(seen)} ${paths}`),
-      need("certificate-names", sh`etcd_needs_names ${client} ${peer} ${file("CERT")} ${file("PEER_CERT")}`),
-    ],
-    // etcd allocates the first segment of its log at once.
-    need("log-room", sh`quorate_needs_room ${options.walDir ?? options.dataDir} 0 62500 /dev/null`),
-    ...options.container || options.manifest !== undefined
-      ? []
-      : [need("data-dir", sh`quorate_needs_data_dir ${options.user}`)],
-    need("ports", sh`etcd_needs_ports ${client} ${peer}`),
-    ...others.length === 0 ? [] : [{
-      id: "members",
-      neededFor: JOINS,
-      test: sh`etcd_needs_members ${peer} ${others.flatMap((m) => m.peerUrls).join(",")} ${ofPeer}`,
-    }],
-    ...!hasClient || url === undefined ? [] : [{
-      id: "root-role",
-      neededFor: JOINS,
-      test: sh`etcd_needs_login ${clientText(options, url)} ${url} ${hasFiles ? "own" : "issued"} ${login}`,
-    }],
-  ];
+
+  const needs = [...unitFits(options, JOINS)];
+  const addForEveryStart = (id: string, test: Command) =>
+    needs.push({ id, neededFor: JOINS, atBootstrap: true, test });
+  const addForJoin = (id: string, test: Command) => needs.push({ id, neededFor: JOINS, test });
+  if (options.ctlEnv !== undefined) {
+    const advice = `copy ${options.ctlEnv} (options.ctlEnv) from a member`;
+    addForEveryStart("ctl-env", sh`quorate_needs_files ${advice} ${options.ctlEnv}`);
+  }
+  if (paths.length > 0) {
+    addForEveryStart("certificates", sh`quorate_needs_files ${noCertificates(seen)} ${paths}`);
+    addForEveryStart(
+      "certificate-names",
+      sh`etcd_needs_names ${client} ${peer} ${file("CERT")} ${file("PEER_CERT")}`,
+    );
+  }
+  // etcd allocates the first segment of its log at once.
+  addForEveryStart("log-room", sh`quorate_needs_room ${options.walDir ?? options.dataDir} 0 62500 /dev/null`);
+  const runsOnHost = !options.container && options.manifest === undefined;
+  if (runsOnHost) addForEveryStart("data-dir", sh`quorate_needs_data_dir ${options.user}`);
+  addForEveryStart("ports", sh`etcd_needs_ports ${client} ${peer}`);
+  if (others.length > 0) {
+    const peerUrls = others.flatMap((member) => member.peerUrls).join(",");
+    addForJoin("members", sh`etcd_needs_members ${peer} ${peerUrls} ${peerFiles}`);
+  }
+  if (hasClient && voterUrl !== undefined) {
+    const origin = hasFiles ? "own" : "issued";
+    addForJoin(
+      "root-role",
+      sh`etcd_needs_login ${clientText(options, voterUrl)} ${voterUrl} ${origin} ${login}`,
+    );
+  }
+  return needs;
 }
 
 const JOINS: Need["neededFor"] = ["replace", "repair"];

@@ -1,5 +1,5 @@
 /**
- * What the settings of an etcd member make of failures that have not happened.
+ * How an etcd member would behave after failures, according to its settings.
  *
  * @module
  */
@@ -17,23 +17,17 @@ const NO_FSYNC = "ETCD_UNSAFE_NO_FSYNC";
 
 export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observation): Outlook {
   const { manifest } = podOf(facts) ?? {};
-  const told = manifest?.flags ?? facts.settings;
+  const settings = manifest?.flags ?? facts.settings;
   const { peerUrls = [], clientUrls = [] } = memberOn(seen, facts.node) ?? {};
   const usesTls = [...peerUrls, ...clientUrls].some((url) => url.startsWith("https:"));
-  if (told === undefined) return { usesTls };
+  if (settings === undefined) return { usesTls };
   const { space } = spaceDetails(facts);
-  const noFsync = inEffect(told, NO_FSYNC);
+  const noFsync = inEffect(settings, NO_FSYNC);
   const alarm = { name: "NOSPACE", unblock: "" };
   return {
     usesTls,
-    emptyStart: emptyStart(told, seen.members.length),
-    startFaults: manifest === undefined
-      ? startFaults(facts.installed ?? facts.view?.version, told, options)
-      : forcesNewCluster(manifest)
-      ? [
-        `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
-      ]
-      : [],
+    emptyStart: emptyStart(settings, seen.members.length),
+    startFaults: faultsAtNextStart(options, facts, settings),
     unflushed: isOn(noFsync?.value ?? options.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
     whenFull: space && {
       details: { ...facts.details, space: { ...space, size: space.quota } },
@@ -42,25 +36,39 @@ export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observ
   };
 }
 
+function faultsAtNextStart(
+  options: EtcdOptions,
+  facts: NodeFacts,
+  settings: EtcdSettings,
+): readonly string[] {
+  const { manifest } = podOf(facts) ?? {};
+  if (manifest === undefined) return startFaults(facts.installed ?? facts.view?.version, settings, options);
+  if (!forcesNewCluster(manifest)) return [];
+  return [
+    `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
+  ];
+}
+
 /** Source: `bootstrapCluster` in etcd's server/etcdserver/bootstrap.go. Without a list, etcd lists only the member itself. */
-function emptyStart(told: EtcdSettings, members: number): NonNullable<Outlook["emptyStart"]> {
-  const discovery = discoveryIn(told);
+function emptyStart(settings: EtcdSettings, members: number): NonNullable<Outlook["emptyStart"]> {
+  const discovery = discoveryIn(settings);
   if (discovery !== undefined) {
     return { does: "unknown", why: `its member list comes from ${discovery.name}` };
   }
-  const list = inEffect(told, INITIAL_CLUSTER)?.value.split(",").filter((entry) => entry.includes("=")) ?? [];
+  const list = inEffect(settings, INITIAL_CLUSTER)?.value.split(",").filter((entry) => entry.includes("=")) ??
+    [];
   const listed = new Set(list.map((entry) => entry.split("=")[0]?.trim())).size;
-  const state = inEffect(told, INITIAL_STATE)?.value ?? "new";
-  const settings = `initial-cluster-state is ${state}, and initial-cluster lists ${
+  const state = inEffect(settings, INITIAL_STATE)?.value ?? "new";
+  const evidence = `initial-cluster-state is ${state}, and initial-cluster lists ${
     listed > 1 ? listed : "no other"
   } members`;
   if (state === "existing") {
     // A list that differs from the cluster's ends the start with "member count is unequal".
     return listed > 1 && listed === members
-      ? { does: "votes", why: `${settings}: on an empty disk etcd starts under its former id` }
-      : { does: "exits", why: `${settings}: on an empty disk etcd exits` };
+      ? { does: "votes", why: `${evidence}: on an empty disk etcd starts under its former id` }
+      : { does: "exits", why: `${evidence}: on an empty disk etcd exits` };
   }
   return listed > 1
-    ? { does: "asksFirst", why: `${settings}: on an empty disk etcd exits only if another member answers` }
-    : { does: "foundsCluster", why: `${settings}: on an empty disk etcd serves alone` };
+    ? { does: "asksFirst", why: `${evidence}: on an empty disk etcd exits only if another member answers` }
+    : { does: "foundsCluster", why: `${evidence}: on an empty disk etcd serves alone` };
 }

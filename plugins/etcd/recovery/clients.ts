@@ -48,18 +48,18 @@ export function etcdConsequences(source: RecoverySource): Consequences {
     revokes: behind === undefined ? [] : ["short leases with their keys"],
     clients: [
       "their watches fail as compacted. Each client must read its keys again, or needs a restart",
-      ...behind === undefined ? [] : [
-        `leases of up to ${
-          expiredSeconds(behind)
-        } s are revoked with their keys before a client can connect, so their holders ` +
-        `must lock or register again. ${
-          behind.isExact ? "" : "The exact age of the data is unknown. "
-        }Longer leases and all ` +
-        "other keys may name a former leader, and any client can take a free lock. With clients such as Patroni, " +
-        "first stop all except the last primary, and start them when it leads again",
-      ],
+      ...behind === undefined ? [] : [revokedLeasesText(behind)],
     ],
   };
+}
+
+function revokedLeasesText(behind: NonNullable<RecoverySource["behind"]>): string {
+  const seconds = expiredSeconds(behind);
+  const doubt = behind.isExact ? "" : "The exact age of the data is unknown. ";
+  return `leases of up to ${seconds} s are revoked with their keys before a client can connect, so their holders ` +
+    `must lock or register again. ${doubt}Longer leases and all ` +
+    "other keys may name a former leader, and any client can take a free lock. With clients such as Patroni, " +
+    "first stop all except the last primary, and start them when it leads again";
 }
 
 /** A snapshot never has these keys, so only a disk or the version can show that the cluster had none. 3.6 has removed the API. */

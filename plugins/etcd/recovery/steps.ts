@@ -1,9 +1,9 @@
 /**
  * Steps that start a new etcd cluster from one disk or from a snapshot (S19).
  *
- * The data becomes another cluster: `etcdctl snapshot restore` gives it ids of its own, from a token that is used once. A
- * member that was forced alone (`--force-new-cluster`) keeps the ids of then, so the others would join it when they come
- * back, or elect a leader beside it: on 3.5.30 two clusters of the same id served at once.
+ * `etcdctl snapshot restore` gives the data new ids, from a token that is used once. `--force-new-cluster` would keep the old ids,
+ * so former members that return would join the new cluster, or elect a leader beside it. On 3.5.30, two clusters with the same id
+ * then served at once.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import {
   given,
   type HostNode,
   type KeptSnapshot,
-  node,
+  node as onNode,
   nothing,
   prepareNewCluster,
   putSnapshot,
@@ -37,13 +37,13 @@ type Recovery = ChangeOf<"recover" | "restore">;
 
 /** Calls a shell function that prepares a new cluster from the node's disk. */
 function fromDisk(prepare: q.Command, recovery: Recovery, context: Context): q.Command {
-  const { node: n, token } = recovery;
-  const o = context.options;
+  const { node, token } = recovery;
+  const options = context.options;
   const end = recovery.case === "recover" ? recovery.loadedEnd : undefined;
   const loaded = end === undefined
     ? sh``
     : sh`etcd_loaded_term=${`${end.term}`} etcd_loaded_index=${`${end.index}`} && `;
-  const words = sh`${o.unit} ${o.dataDir} ${o.binary} ${n.name} ${peerUrl(n, o)} ${token}`;
+  const words = [options.unit, options.dataDir, options.binary, node.name, peerUrl(node, options), token];
   return withTemporaryClient(recovery, context, sh`${loaded}${prepare} ${words}`);
 }
 
@@ -69,10 +69,10 @@ export const recoveryPhases = {
   readdress: (recovery: Recovery, context: Context) => atNewAddress(recovery.node, context),
   /** Tests a copy before anything is fenced. That copy is used if nothing has been written since. */
   rehearse: (change: ChangeOf<"recover">, context: Context) =>
-    given(!change.decided && change.node, (n) => [
-      step(`rehearse:${n.name}`, run(fromDisk(sh`etcd_rehearse`, change, context)), {
-        title: `use a copy of the data on ${n.name} to check that a new cluster can start from that data`,
-        on: node(n),
+    given(!change.decided && change.node, (node) => [
+      step(`rehearse:${node.name}`, run(fromDisk(sh`etcd_rehearse`, change, context)), {
+        title: `use a copy of the data on ${node.name} to check that a new cluster can start from that data`,
+        on: onNode(node),
         effect: nothing,
         idempotent: true,
         timeoutMs: REPLAY_MS,
@@ -86,26 +86,22 @@ export const recoveryPhases = {
   startAlone,
 };
 
-const startWithLog = ({ options: o }: Context) =>
-  o.walDir === undefined ? {} : { start: afterLogMove(o, sh`quorate_start_own ${o.unit}`) };
+const startWithLog = ({ options }: Context) =>
+  options.walDir === undefined ? {} : { start: afterLogMove(options, sh`quorate_start_own ${options.unit}`) };
 
 /** If the host has a new address, its certificates and its settings have to name it before the old cluster is given up. */
-function atNewAddress(n: HostNode, { seen, options: o }: Context) {
-  return [
-    ...given(seen.nodes[n.name]?.settings?.[STALE] !== undefined && o.tls, ({ cert, peerCert = cert }) => [
-      step(
-        `certified:${n.name}`,
-        run(sh`etcd_all_certified ${n.name} ${peerUrl(n, o)} ${cert} ${peerCert}`),
-        {
-          title: `check that the certificates of ${n.name} are valid for ${n.address}`,
-          on: node(n),
-          effect: nothing,
-          idempotent: true,
-        },
-      ),
-    ]),
-    ...readdress(n, seen, o),
-  ];
+function atNewAddress(node: HostNode, { seen, options }: Context) {
+  const hasNewAddress = seen.nodes[node.name]?.settings?.[STALE] !== undefined;
+  const checkCertificates = given(hasNewAddress && options.tls, ({ cert, peerCert = cert }) => {
+    const command = sh`etcd_all_certified ${node.name} ${peerUrl(node, options)} ${cert} ${peerCert}`;
+    return [step(`certified:${node.name}`, run(command), {
+      title: `check that the certificates of ${node.name} are valid for ${node.address}`,
+      on: onNode(node),
+      effect: nothing,
+      idempotent: true,
+    })];
+  });
+  return [...checkCertificates, ...readdress(node, seen, options)];
 }
 
 /** What `etcd_next_revision` adds if it cannot use the clock: 10^9 for each week. */
@@ -115,19 +111,20 @@ function bump({ ageMs = 0 }: KeptSnapshot) {
 }
 
 /** A host that never was a member has no settings yet. Those of a former member stay as they are. */
-function configureAlone(n: HostNode, context: Context) {
-  const o = context.options;
-  const facts = context.seen.nodes[n.name];
+function configureAlone(node: HostNode, context: Context) {
+  const options = context.options;
+  const facts = context.seen.nodes[node.name];
   return given(facts?.latch === "none" && facts.data.state !== "present", () => {
     const alone = { ...context, seen: { ...context.seen, members: [] } };
-    const cluster = `${memberName(n.name, o)}=${peerUrl(n, o)}`;
-    const settings = initialSettings(n, alone, "existing", cluster, facts?.installed);
-    const command = sh`quorate_disable ${o.unit} && etcd_set_keys ${o.unit} ${o.envFile} ${settings}`;
+    const cluster = `${memberName(node.name, options)}=${peerUrl(node, options)}`;
+    const settings = initialSettings(node, alone, "existing", cluster, facts?.installed);
+    const command =
+      sh`quorate_disable ${options.unit} && etcd_set_keys ${options.unit} ${options.envFile} ${settings}`;
     return [
-      step(`configure:${n.name}`, run(command), {
-        title: `configure ${n.name}`,
-        on: node(n),
-        effect: configures(n, "existing"),
+      step(`configure:${node.name}`, run(command), {
+        title: `configure ${node.name}`,
+        on: onNode(node),
+        effect: configures(node, "existing"),
         idempotent: true,
       }),
     ];
@@ -135,21 +132,21 @@ function configureAlone(n: HostNode, context: Context) {
 }
 
 function unpackSnapshot(change: ChangeOf<"restore">, context: Context) {
-  const { node: n, token, snapshot } = change;
-  const { service, options: o } = context;
+  const { node, token, snapshot } = change;
+  const { service, options } = context;
   const file = `/var/lib/quorate/${service}/restore.db`;
-  const url = peerUrl(n, o);
-  const words = sh`${o.unit} ${o.dataDir} ${file} ${n.name} ${url} ${token}${bump(snapshot)}`;
+  const url = peerUrl(node, options);
+  const words = sh`${options.unit} ${options.dataDir} ${file} ${node.name} ${url} ${token}${bump(snapshot)}`;
   return [
-    putSnapshot(n, snapshot, file),
+    putSnapshot(node, snapshot, file),
     prepareNewCluster(
-      n,
+      node,
       withTemporaryClient(
         change,
         context,
-        sh`etcd_temporary_binary=${o.binary} && etcd_ready_snapshot ${words}`,
+        sh`etcd_temporary_binary=${options.binary} && etcd_ready_snapshot ${words}`,
       ),
-      `restore the snapshot into a new directory beside the data directory of ${n.name}`,
+      `restore the snapshot into a new directory beside the data directory of ${node.name}`,
       snapshot,
     ),
   ];

@@ -15,7 +15,7 @@ import {
   given,
   type HostNode,
   isLoopbackAddress,
-  node,
+  node as onNode,
   type Observation,
   type RecordedMember,
   type Refusal,
@@ -45,7 +45,7 @@ interface Stale {
 /** Reads the answer `addresses` of a check. `own`: the member as its own database lists it. */
 export function readStale(
   { addresses }: Asks,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   node: HostNode,
   own: RecordedMember | undefined,
 ): Stale {
@@ -55,7 +55,7 @@ export function readStale(
   const isGone = (host: string): boolean =>
     local.size > 0 && isIp(host) && !local.has(host) && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host);
   const hostsOf = (keys: readonly string[]) =>
-    keys.flatMap((key) => urlsOf(inEffect(told, key))).flatMap((url) => hostIn(url) ?? []);
+    keys.flatMap((key) => urlsOf(inEffect(settings, key))).flatMap((url) => hostIn(url) ?? []);
   // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
   const address = canonicalIp(node.address) ?? node.address;
   const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
@@ -80,18 +80,20 @@ interface Correction extends Setting {
   readonly wanted: string | undefined;
 }
 
-/** The settings that name an address that the host no longer has. */
-function correctionsOf(told: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] {
-  const stale = told[STALE]?.split(",") ?? [];
+/** etcd binds only to IP addresses. A wildcard in place of the old one would expose the member more than before. */
+function addressToBind(settings: EtcdSettings, node: HostNode, options: EtcdOptions): string | undefined {
   const address = canonicalIp(node.address);
-  // etcd binds to addresses only. A wildcard in place of the old one would expose the member more than before.
-  const bind = address === undefined
-    ? (options.configureMembers ? told[RESOLVED] : undefined)
-    : stale.includes(address)
-    ? undefined
-    : address;
+  if (address === undefined) return options.configureMembers ? settings[RESOLVED] : undefined;
+  return settings[STALE]?.split(",").includes(address) ? undefined : address;
+}
+
+/** The settings that name an address that the host no longer has. */
+function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] {
+  const stale = settings[STALE]?.split(",") ?? [];
+  const address = canonicalIp(node.address);
+  const bind = addressToBind(settings, node, options);
   return [...LISTEN, ...ADVERTISE].flatMap((key) => {
-    const setting = inEffect(told, key);
+    const setting = inEffect(settings, key);
     const to = LISTEN.includes(key) ? bind : address ?? node.address;
     const isStale = (url: string): boolean => stale.includes(hostIn(url) ?? "") && hostIn(url) !== to;
     if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
@@ -99,49 +101,58 @@ function correctionsOf(told: EtcdSettings, node: HostNode, options: EtcdOptions)
       isStale(url) ? url.replace(/\/\/(\[.*\]|[^:/]*)/, `//${to?.includes(":") ? `[${to}]` : to}`) : url
     );
     // Nothing can listen on a port beside a listener on all addresses.
-    const any = moved.find((url) => hostIn(url) === "0.0.0.0");
+    const wildcard = moved.find((url) => hostIn(url) === "0.0.0.0");
     const port = (url: string): string => url.slice(url.lastIndexOf(":"));
-    const kept = moved.filter((url) => any === undefined || url === any || port(url) !== port(any));
+    const kept = moved.filter((url) =>
+      wildcard === undefined || url === wildcard || port(url) !== port(wildcard)
+    );
     return [{ ...setting, key, wanted: to && [...new Set(kept)].join(",") }];
   });
 }
 
-const isWritable = ({ by, wanted }: Correction, told: EtcdSettings): boolean =>
-  wanted !== undefined && told[UNREAD] === undefined && told[OVERRULED] === undefined &&
+const isWritable = ({ by, wanted }: Correction, settings: EtcdSettings): boolean =>
+  wanted !== undefined && settings[UNREAD] === undefined && settings[OVERRULED] === undefined &&
   (by === "envFile" || by === "unit");
 
 /** Corrections that only an operator can make. A member with data ignores its initial peer URL, and one that joins gets it from us. */
-const manual = (told: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] =>
-  correctionsOf(told, node, options).filter((one) =>
-    !isWritable(one, told) && !one.key.startsWith("ETCD_INITIAL_")
+const manualCorrections = (
+  settings: EtcdSettings,
+  node: HostNode,
+  options: EtcdOptions,
+): readonly Correction[] =>
+  correctionsOf(settings, node, options).filter((correction) =>
+    !isWritable(correction, settings) && !correction.key.startsWith("ETCD_INITIAL_")
   );
 
 /** The address that keeps a member from serving although Quorate starts it. */
 export const lastingAddress = (
   stale: Stale,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   node: HostNode,
   options: EtcdOptions,
 ): string | undefined =>
   stale.recorded ??
-    (!options.configureMembers || manual(told, node, options).length > 0 ? stale.all[0] : undefined);
+    (!options.configureMembers || manualCorrections(settings, node, options).length > 0
+      ? stale.all[0]
+      : undefined);
 
 /** The member listens on an address that its host has lost, and Quorate replaces all such settings before it starts the member. */
 export const correctsAtStart = (settings: EtcdSettings, host: HostNode, options: EtcdOptions): boolean =>
-  options.configureMembers && manual(settings, host, options).length === 0 &&
+  options.configureMembers && manualCorrections(settings, host, options).length === 0 &&
   correctionsOf(settings, host, options).some(({ key }) => LISTEN.includes(key));
 
 /** Writes the node's address in place of those that its host no longer has. No steps if there are none. */
-export function readdress(n: HostNode, seen: Observation, options: EtcdOptions) {
-  const told = seen.nodes[n.name]?.settings ?? {};
-  const words = correctionsOf(told, n, options).filter((one) => isWritable(one, told)).map((
-    { key, wanted = "" },
-  ) => text`${key}=${wanted}`);
-  return given(words.length > 0 && n, (at) => [
-    step(`readdress:${n.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${words}`), {
-      title: `write the new address of ${n.name}, ${n.address}, into ${options.envFile}`,
-      on: node(at),
-      effect: configures(n, "unchanged"),
+export function readdress(node: HostNode, seen: Observation, options: EtcdOptions) {
+  const settings = seen.nodes[node.name]?.settings ?? {};
+  const writable = correctionsOf(settings, node, options).filter((correction) =>
+    isWritable(correction, settings)
+  );
+  const words = writable.map(({ key, wanted = "" }) => text`${key}=${wanted}`);
+  return given(words.length > 0, () => [
+    step(`readdress:${node.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${words}`), {
+      title: `write the new address of ${node.name}, ${node.address}, into ${options.envFile}`,
+      on: onNode(node),
+      effect: configures(node, "unchanged"),
       idempotent: true,
     }),
   ]);
@@ -153,38 +164,42 @@ export const updateOwnAddress = (node: HostNode, seen: Observation, options: Etc
 
 /** Refuses to start a new member, or a new cluster, on a node with an old address that Quorate cannot replace. */
 export function staleSettings(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
-  const start = startOf(change);
-  const begins = change.case === "recover" || change.case === "restore";
-  const nodes = begins ? [change.node, ...change.others] : start?.how === "join" ? [start.node] : [];
-  const [first, ...others] = nodes.map((node) => {
-    const told = seen.nodes[node.name]?.settings ?? {};
-    return { n: node, told, todo: manual(told, node, options) };
+  const nodes = nodesToStart(change).map((node) => {
+    const settings = seen.nodes[node.name]?.settings ?? {};
+    return { node, settings, corrections: manualCorrections(settings, node, options) };
   });
-  if (first === undefined || first.todo.length === 0) return undefined;
+  const [first] = nodes;
+  if (first === undefined || first.corrections.length === 0) return undefined;
   // The other nodes join next, so the operator can edit all of them at once.
-  const edits = [first, ...others].flatMap(({ n, told, todo }) =>
-    [...Map.groupBy(todo, (one) => placeOf(one, told, options))].map(([place, settings]) =>
-      settings.every(({ wanted }) => wanted !== undefined)
-        ? `on ${n.name}, in ${place}: set ${
-          settings.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ")
-        }`
-        : `on ${n.name}, in ${place}: put an address of the host into ${
-          settings.map(({ name }) => name).join(", ")
-        }; ` +
-          `if ${n.address} is no longer the host's address, correct nodes.${n.name} in the config instead`
-    )
+  const edits = nodes.flatMap(({ node, settings, corrections }) => {
+    const byPlace = Map.groupBy(corrections, (correction) => placeOf(correction, settings, options));
+    return [...byPlace].map(([place, group]) => `on ${node.name}, in ${place}: ${editText(node, group)}`);
+  });
+  const editsUnit = nodes.some(({ corrections }) =>
+    corrections.some(({ by }) => by === "flag" || by === "unit")
   );
-  const reload = [first, ...others].some(({ todo }) => todo.some(({ by }) => by === "flag" || by === "unit"));
+  const reload = editsUnit ? "run `systemctl daemon-reload` after you edit a unit, " : "";
+  const { name } = first.node;
+  const addresses = first.settings[STALE]?.replaceAll(",", " and ");
   return {
     rule: "node",
-    evidence: `etcd on ${first.n.name} is configured with ${
-      first.told[STALE]?.replaceAll(",", " and ")
-    }, but the host has no such address`,
-    unblock: [
-      ...edits,
-      `${reload ? "run `systemctl daemon-reload` after you edit a unit, " : ""}then run this command again`,
-    ].join("\n"),
-    reason: { kind: "unsupported", what: "staleAddress", node: first.n.name },
-    preconditions: [{ kind: "hostSetting", node: first.n.name, setting: "listen-peer-urls" }],
+    evidence: `etcd on ${name} is configured with ${addresses}, but the host has no such address`,
+    unblock: [...edits, `${reload}then run this command again`].join("\n"),
+    reason: { kind: "unsupported", what: "staleAddress", node: name },
+    preconditions: [{ kind: "hostSetting", node: name, setting: "listen-peer-urls" }],
   };
+}
+
+function nodesToStart(change: Change): readonly HostNode[] {
+  if (change.case === "recover" || change.case === "restore") return [change.node, ...change.others];
+  const start = startOf(change);
+  return start?.how === "join" ? [start.node] : [];
+}
+
+function editText(node: HostNode, corrections: readonly Correction[]): string {
+  if (corrections.every(({ wanted }) => wanted !== undefined)) {
+    return `set ${corrections.map(({ name, wanted }) => `${name} to ${wanted}`).join(", ")}`;
+  }
+  return `put an address of the host into ${corrections.map(({ name }) => name).join(", ")}; ` +
+    `if ${node.address} is no longer the host's address, correct nodes.${node.name} in the config instead`;
 }

@@ -6,35 +6,38 @@
 import { printable } from "quorate";
 import { keyOf } from "./sources.ts";
 
-/** Keys in these sections are named after the section in flags and variables, those of clients without a word of theirs. */
+/** The prefix that the keys of each section have as flags. */
 const SECTIONS: Readonly<Record<string, string>> = {
   "client-transport-security": "",
   "peer-transport-security": "peer-",
 };
 
-/** Its settings as the variables that would say the same; undefined where `file`, as it was parsed, is no such file. */
+/** The settings of a parsed file, by the names of their variables. Undefined if it is not a config file. */
 export function settingsIn(file: unknown): Readonly<Record<string, string>> | undefined {
   if (file === null) return {};
-  return !isMap(file) ? undefined : Object.fromEntries(
+  if (!isMap(file)) return undefined;
+  return Object.fromEntries(
     Object.entries(file).flatMap(([key, value]) =>
       key in SECTIONS && isMap(value)
-        ? Object.entries(value).flatMap(([inner, one]) => setting(`${SECTIONS[key]}${inner}`, one))
+        ? Object.entries(value).flatMap(([innerKey, innerValue]) =>
+          setting(`${SECTIONS[key]}${innerKey}`, innerValue)
+        )
         : setting(key, value)
     ),
   );
 }
 
-type Map = Readonly<Record<string, unknown>>;
-const isMap = (value: unknown): value is Map =>
+type Mapping = Readonly<Record<string, unknown>>;
+const isMap = (value: unknown): value is Mapping =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
+const scalarText = (value: unknown): string | undefined =>
+  ["string", "bigint", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
+
 function setting(key: string, value: unknown): readonly (readonly [string, string])[] {
-  const plain = (one: unknown): string | undefined =>
-    typeof one === "string" || typeof one === "bigint" || typeof one === "number" || typeof one === "boolean"
-      ? String(one)
-      : undefined;
-  const said = Array.isArray(value) ? value.flatMap((one) => plain(one) ?? []).join(",") : plain(value);
-  return /^[a-z][a-z0-9-]*$/.test(key) && said !== undefined && said !== "" && printable(said)
-    ? [[keyOf(key), said]]
-    : [];
+  const text = Array.isArray(value)
+    ? value.flatMap((item) => scalarText(item) ?? []).join(",")
+    : scalarText(value);
+  if (!text || !printable(text) || !/^[a-z][a-z0-9-]*$/.test(key)) return [];
+  return [[keyOf(key), text]];
 }

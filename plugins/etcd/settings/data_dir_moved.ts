@@ -9,21 +9,21 @@ import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, MOVES } from "./sources.ts";
 
-/** What a person has to correct; undefined if the next start finds the data. */
-export const movesBy = (told: EtcdSettings, { envFile }: EtcdOptions): string | undefined =>
-  told[MOVES] &&
-  `${configFileOf(told) ?? envFile} has ${
-    told[MOVES]
-  }, but the data of the running member is not at that path`;
+/** What an operator has to correct; undefined if the next start finds the data. */
+export function movesBy(settings: EtcdSettings, { envFile }: EtcdOptions): string | undefined {
+  const line = settings[MOVES];
+  const file = configFileOf(settings) ?? envFile;
+  return line && `${file} has ${line}, but the data of the running member is not at that path`;
+}
 
 /** Refuses to restart a member that would not find its data. One that is stopped is judged by its disk (S3). */
 export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   const name = start?.how === "restart" ? start.node.name : "";
-  const by = movesBy(seen.nodes[name]?.settings ?? {}, options);
-  return by === undefined ? undefined : {
+  const evidence = movesBy(seen.nodes[name]?.settings ?? {}, options);
+  return evidence === undefined ? undefined : {
     rule: "node",
-    evidence: `after a restart, etcd on ${name} would not find its data: ${by}`,
+    evidence: `after a restart, etcd on ${name} would not find its data: ${evidence}`,
     unblock: `change that line back on ${name}`,
     reason: { kind: "unsupported", what: "dataMoves", node: name },
     preconditions: [{ kind: "hostSetting", node: name, setting: "data-dir" }],

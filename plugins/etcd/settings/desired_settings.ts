@@ -26,23 +26,24 @@ export const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
 
 /** The keys that Quorate writes on every node, and keeps as they are. */
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
-  const anywhere = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
-  const [clients, peers] = [tlsFor(options, "clients"), tlsFor(options, "peers")];
+  const listener = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
+  const clients = tlsFor(options, "clients");
+  const peers = tlsFor(options, "peers");
   const local = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
-  const listen = clientUrl(anywhere, options);
+  const listen = clientUrl(listener, options);
   const listens = isAnyHost(listen) || listen === local ? [listen] : [listen, local];
   // etcd serves both schemes on one port. Clients that read the member list keep http until it ends.
   const isPlainToo = clients !== undefined &&
     (clients.plainClients === true || options[TRANSITION]?.hasPlainClients(node.name) === true);
   return {
-    [LISTEN_PEER]: peerUrl(anywhere, options),
+    [LISTEN_PEER]: peerUrl(listener, options),
     [LISTEN_CLIENT]: listens.flatMap((url) => isPlainToo ? [url, withScheme(url, "http")] : url).join(","),
     [ADVERTISE_CLIENT]: withScheme(clientUrl(node, options), isPlainToo ? "http" : scheme(options)),
     ...(clients === undefined ? {} : {
       ETCD_CERT_FILE: clients.cert,
       ETCD_KEY_FILE: clients.key,
-      // Where it is set etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (tried on 3.7.4;
-      // client/pkg/transport/listener.go). Peers check each other with theirs, so that one has to be there.
+      // With a trusted CA, etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (3.7.4,
+      // client/pkg/transport/listener.go). The peers' CA is always set, because they verify each other with it.
       ...(clients.clientCertAuth ? { [TRUSTED_CA]: clients.ca } : {}),
       ETCD_CLIENT_CERT_AUTH: String(clients.clientCertAuth),
     }),
@@ -55,16 +56,16 @@ export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Reco
     ...(clients === undefined && isSelfSigned(options, "clients") ? { ETCD_AUTO_TLS: "true" } : {}),
     ...(peers === undefined && isSelfSigned(options, "peers") ? { ETCD_PEER_AUTO_TLS: "true" } : {}),
     ...options.env,
-    // An empty variable is none to etcd, and a config takes no empty text.
+    // The config accepts no empty text, so "none" stands for an empty variable, which etcd ignores.
     ...(options.env[TRUSTED_CA] === "none" ? { [TRUSTED_CA]: "" } : {}),
   };
 }
 const isAnyHost = (url: string): boolean => /\/\/(0\.0\.0\.0|\[::\]):/.test(url);
 
 /**
- * What keeps a formed member from starting on an empty disk: it is to join what exists, and knows of nobody to ask. With a
- * list that names the others etcd would start, under its former id and with its vote, and elect whoever asks for it: writes
- * that only it and one other had are lost then (seen on 3.4.23 and 3.5.30). With data etcd does not look at what they say.
+ * The settings that keep a member from starting on an empty disk: it must join an existing cluster, but knows no member to ask.
+ * With a list of the others, etcd would start under its former id, and vote for any candidate. That loses the writes that only it and
+ * one other member had (seen on 3.4.23 and 3.5.30). A member with data ignores these settings.
  */
 export const sealed = (options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> => ({
   [INITIAL_CLUSTER]: `${memberName(node.name, options)}=${peerUrl(node, options)}`,

@@ -18,27 +18,26 @@ const given = (value: string | undefined, name: string, by: Setting["by"]): Sett
   value ? { value, name, by } : undefined;
 
 /** `key` is the name of the variable. Undefined if etcd uses its default. */
-export function inEffect(told: EtcdSettings, key: string): Setting | undefined {
-  if (configFileOf(told) !== undefined) {
-    return given(told[IN_CONFIG + key], flagOf(key).slice(2), "configFile");
+export function inEffect(settings: EtcdSettings, key: string): Setting | undefined {
+  if (configFileOf(settings) !== undefined) {
+    return given(settings[IN_CONFIG + key], flagOf(key).slice(2), "configFile");
   }
-  return given(flagged(told, key), flagOf(key), "flag") ?? given(told[IN_UNIT + key], key, "unit") ??
-    (told[UNREAD] === undefined ? given(told[key], key, "envFile") : undefined);
+  return given(flagged(settings, key), flagOf(key), "flag") ?? given(settings[IN_UNIT + key], key, "unit") ??
+    (settings[UNREAD] === undefined ? given(settings[key], key, "envFile") : undefined);
 }
 
 /** The setting by which etcd finds the members of a new cluster, in place of a list. */
-export const discoveryIn = (told: EtcdSettings): Setting | undefined =>
+export const discoveryIn = (settings: EtcdSettings): Setting | undefined =>
   ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "ETCD_DISCOVERY_ENDPOINTS"]
-    .map((key) => inEffect(told, key)).find((one) => one !== undefined);
+    .map((key) => inEffect(settings, key)).find((setting) => setting !== undefined);
 
 /** Where an operator finds the setting on its node. */
-export const placeOf = (
+export function placeOf(
   { by }: Pick<Setting, "by">,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   { envFile, unit }: EtcdOptions,
-): string =>
-  by === "envFile"
-    ? envFile
-    : by === "configFile"
-    ? configFileOf(told) ?? unit
-    : `${unit} or a file that it reads`;
+): string {
+  if (by === "envFile") return envFile;
+  if (by === "configFile") return configFileOf(settings) ?? unit;
+  return `${unit} or a file that it reads`;
+}

@@ -17,18 +17,18 @@ import type { EtcdOptions } from "../options.ts";
  */
 export const initialSettings = (
   node: HostNode,
-  c: Cluster,
+  context: Cluster,
   state: "new" | "existing",
   cluster: string | Extract<Arg, { readonly late: string }>,
   program: string | undefined,
 ): readonly Arg[] => [
-  text`ETCD_NAME=${nameToJoin(node, c)}`,
-  text`ETCD_DATA_DIR=${c.options.dataDir}`,
-  ...(c.options.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${c.options.walDir}`]),
-  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrlsToJoin(node, c).join(",")}`,
+  text`ETCD_NAME=${nameToJoin(node, context)}`,
+  text`ETCD_DATA_DIR=${context.options.dataDir}`,
+  ...(context.options.walDir === undefined ? [] : [text`ETCD_WAL_DIR=${context.options.walDir}`]),
+  text`ETCD_INITIAL_ADVERTISE_PEER_URLS=${peerUrlsToJoin(node, context).join(",")}`,
   text`ETCD_INITIAL_CLUSTER=${cluster}`,
   text`ETCD_INITIAL_CLUSTER_STATE=${state}`,
-  ...settingWords(settingsToJoin(node, c, program)),
+  ...settingWords(settingsToJoin(node, context, program)),
 ];
 
 /** `KEY=value` words for the environment file. */
@@ -36,16 +36,17 @@ export const settingWords = (settings: Readonly<Record<string, string>>): readon
   Object.entries(settings).map(([key, value]) => text`${key}=${value}`);
 
 /** Keeps etcd from starting on an empty disk. If no flag sets these keys, the command need not search the unit for one. */
-export function sealCommand(node: HostNode, { seen, options: o }: Context): Command {
-  const keys = sealed(o, node);
+export function sealCommand(node: HostNode, { seen, options }: Context): Command {
+  const keys = sealed(options, node);
   const settings = seen.nodes[node.name]?.settings;
-  return settings !== undefined && !needsMore(settings) &&
-      Object.keys(keys).every((key) => flagged(settings, key) === undefined)
-    ? sh`quorate_set_keys ${o.envFile} ${settingWords(keys)}`
-    : sh`etcd_set_keys ${o.unit} ${o.envFile} ${text`ETCD_DATA_DIR=${o.dataDir}`} ${settingWords(keys)}`;
+  const envFileDecides = settings !== undefined && !needsMore(settings) &&
+    Object.keys(keys).every((key) => flagged(settings, key) === undefined);
+  if (envFileDecides) return sh`quorate_set_keys ${options.envFile} ${settingWords(keys)}`;
+  const words = settingWords({ ETCD_DATA_DIR: options.dataDir, ...keys });
+  return sh`etcd_set_keys ${options.unit} ${options.envFile} ${words}`;
 }
 
-/** The unit of a node that has only the binary. An exit code is not restarted: that is for `repairCrashed` to judge. */
+/** The unit of a node that has only the binary. systemd does not restart it after an error code; `repairCrashed` decides that. */
 export const unitFile = (options: EtcdOptions): string =>
   `[Unit]
 Description=etcd (kept by Quorate)

@@ -9,7 +9,7 @@ import {
   configures,
   given,
   type HostNode,
-  node,
+  node as onNode,
   type Observation,
   type Refusal,
   run,
@@ -20,63 +20,75 @@ import type { EtcdOptions } from "../options.ts";
 import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, FORCE, FORCED, isOn, OVERRULED, UNREAD } from "./sources.ts";
 
-/** What Quorate writes in the place of that variable. */
+/** The setting that turns it off. */
 export const together = { [FORCE]: "false" } as const;
 
-/** The environment file says it, the next start obeys that file, and Quorate may write there. */
-export const isWritable = (told: EtcdSettings, { configureMembers }: EtcdOptions): boolean =>
-  configureMembers && isOn(told[FORCE]) && configFileOf(told) === undefined &&
-  (told[FORCED] ?? FORCE) === FORCE &&
-  told[OVERRULED] === undefined && told[UNREAD] === undefined;
+/** Whether the setting is on, and Quorate can turn it off in the environment file. */
+export function isWritable(settings: EtcdSettings, { configureMembers }: EtcdOptions): boolean {
+  const isSetByVariable = isOn(settings[FORCE]) && (settings[FORCED] ?? FORCE) === FORCE;
+  const envFileDecides = configFileOf(settings) === undefined && settings[OVERRULED] === undefined &&
+    settings[UNREAD] === undefined;
+  return configureMembers && isSetByVariable && envFileDecides;
+}
 
-/** Where the next start hears it, as a person looks for it: `setting` in `file`. Undefined if it does not. */
+/** Where an operator finds the setting. Undefined if the next start does not get it. */
 export function aloneBy(
-  told: EtcdSettings,
+  settings: EtcdSettings,
   { unit, envFile }: EtcdOptions,
 ): { readonly setting: string; readonly file: string } | undefined {
-  const by = told[FORCED];
-  if (by?.startsWith("/")) return { setting: "force-new-cluster", file: by };
-  const inFile = configFileOf(told) === undefined && told[UNREAD] === undefined && isOn(told[FORCE]);
-  if (inFile && (by ?? FORCE) === FORCE) return { setting: FORCE, file: envFile };
-  return by === undefined ? undefined : { setting: by, file: `${unit} and the files that it reads` };
+  const source = settings[FORCED];
+  if (source?.startsWith("/")) return { setting: "force-new-cluster", file: source };
+  const inFile = configFileOf(settings) === undefined && settings[UNREAD] === undefined &&
+    isOn(settings[FORCE]);
+  if (inFile && (source ?? FORCE) === FORCE) return { setting: FORCE, file: envFile };
+  return source === undefined ? undefined : { setting: source, file: `${unit} and the files that it reads` };
 }
 
 /** Nodes whose etcd a change starts, at once or when it has joined. */
-const started = (change: Change): readonly HostNode[] =>
-  change.case === "bootstrap" || change.case === "restart"
-    ? change.nodes
-    : [startOf(change)?.node ?? []].flat();
+function started(change: Change): readonly HostNode[] {
+  if (change.case === "bootstrap" || change.case === "restart") return change.nodes;
+  const start = startOf(change);
+  return start === undefined ? [] : [start.node];
+}
 
 /** Refuses to start a member that would leave its cluster, where Quorate cannot prevent that. */
 export function wouldLeave(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   for (const { name } of started(change)) {
     // The only member removes nobody.
-    if (seen.members.length > 0 && seen.members.every((m) => m.node === name)) continue;
-    const told = seen.nodes[name]?.settings;
-    const by = told === undefined || isWritable(told, options) ? undefined : aloneBy(told, options);
-    if (by === undefined) continue;
+    if (seen.members.length > 0 && seen.members.every((member) => member.node === name)) continue;
+    const settings = seen.nodes[name]?.settings;
+    const source = settings === undefined || isWritable(settings, options)
+      ? undefined
+      : aloneBy(settings, options);
+    if (source === undefined) continue;
     return {
       rule: "node",
       evidence:
-        `at its next start etcd on ${name} would remove all other members and serve alone (${by.setting})`,
-      unblock: `remove ${by.setting} from ${by.file} on ${name}; until then do not start etcd there`,
+        `at its next start etcd on ${name} would remove all other members and serve alone (${source.setting})`,
+      unblock: `remove ${source.setting} from ${source.file} on ${name}; until then do not start etcd there`,
       reason: { kind: "unsupported", what: "forceNewCluster", node: name },
-      preconditions: [{ kind: "hostSetting", node: name, setting: by.setting, value: null, file: by.file }],
+      preconditions: [{
+        kind: "hostSetting",
+        node: name,
+        setting: source.setting,
+        value: null,
+        file: source.file,
+      }],
     };
   }
   return undefined;
 }
 
-/** Before a stopped member is started. No steps if its environment file does not say it. */
-export const clearForceNewCluster = (n: HostNode, seen: Observation, options: EtcdOptions) =>
-  given(isWritable(seen.nodes[n.name]?.settings ?? {}, options) && n, (at) => [
+/** Turns the setting off before a stopped member is started, if its environment file has it. */
+export const clearForceNewCluster = (node: HostNode, seen: Observation, options: EtcdOptions) =>
+  given(isWritable(seen.nodes[node.name]?.settings ?? {}, options), () => [
     step(
-      `together:${n.name}`,
+      `together:${node.name}`,
       run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${`${FORCE}=false`}`),
       {
-        title: `set ${FORCE}=false on ${n.name}: etcd would remove all other members`,
-        on: node(at),
-        effect: configures(n, "unchanged"),
+        title: `set ${FORCE}=false on ${node.name}: etcd would remove all other members`,
+        on: onNode(node),
+        effect: configures(node, "unchanged"),
         idempotent: true,
       },
     ),

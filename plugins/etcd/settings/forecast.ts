@@ -14,8 +14,8 @@ export function etcdForecast(
   options: EtcdOptions,
   { node, facts, change, before }: PlannedStart,
 ): Forecast | undefined {
-  const o = inTransition(options, before);
-  if (o[TRANSITION] === undefined) return undefined;
+  const current = inTransition(options, before);
+  if (current[TRANSITION] === undefined) return undefined;
   const { [UNHEARD]: _, ...present } = facts.settings ?? {};
   const after = (written: Readonly<Record<string, string>>): Forecast => ({
     settings: { ...present, ...written },
@@ -27,7 +27,7 @@ export function etcdForecast(
     const advertised = inEffect(present, ADVERTISE_CLIENT)?.value;
     if (advertised?.startsWith("https:")) return { settings: present, clientUrls: advertised.split(",") };
   }
-  return change.case === "add" || change.case === "replace" || change.case === "repairWiped"
-    ? { ...after(ownSettings(o, node)), peerUrls: [peerUrl(node, o)] }
-    : undefined;
+  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
+  if (!joins) return undefined;
+  return { ...after(ownSettings(current, node)), peerUrls: [peerUrl(node, current)] };
 }

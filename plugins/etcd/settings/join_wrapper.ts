@@ -2,10 +2,10 @@
  * Passes the cluster to join to etcd's first start, whatever its unit says. These settings matter for that one start, and
  * a unit can have them in any form: flags, `Environment=` lines, a config file, or a shell. So none of these is edited.
  *
- * - The settings go into a file of Quorate (own_files.ts), or into the environment file of a node that has none. Where etcd would
- *   still hear another cluster from its unit, a drop-in in `/run` puts a small program in the place of etcd's, which adds the right words and becomes etcd.
- * - The drop-in takes itself away when that start ends, however it ends.
- * - Before the new member gets a vote, it is started once more, by its unit alone: so it is known that it will start again.
+ * - The settings go into a file of Quorate (own_files.ts), or into the environment file of a node that has none. If the unit would
+ *   override them, a drop-in in `/run` mounts a wrapper over etcd's binary. The wrapper adds the settings, and executes etcd.
+ * - The drop-in deletes itself when that start ends, also after a failure.
+ * - Before the new member gets a vote, it is restarted without the wrapper, which proves that its unit can start it.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import {
   given,
   healthy,
   type HostNode,
-  node,
+  node as onNode,
   run,
   sh,
   step,
@@ -35,22 +35,23 @@ const OF_ONE_START = [
 ];
 
 /** The environment file alone does not tell this node's etcd which cluster to join. */
-export const needsMore = (told: EtcdSettings): boolean =>
-  configFileOf(told) !== undefined || told[UNREAD] !== undefined || told[OVERRULED] !== undefined ||
-  OF_ONE_START.some((key) => flagged(told, key) !== undefined);
+export const needsMore = (settings: EtcdSettings): boolean =>
+  configFileOf(settings) !== undefined || settings[UNREAD] !== undefined ||
+  settings[OVERRULED] !== undefined ||
+  OF_ONE_START.some((key) => flagged(settings, key) !== undefined);
 
 /** Restarts a new member that needed the wrapper, this time by its unit alone. It has no vote yet, so the quorum is not affected. */
-export function restartWithoutWrapper(n: HostNode, { seen, options: { unit }, joinTimeoutMs }: Context) {
-  const settings = seen.nodes[n.name]?.settings;
+export function restartWithoutWrapper(node: HostNode, { seen, options: { unit }, joinTimeoutMs }: Context) {
+  const settings = seen.nodes[node.name]?.settings;
   return given(settings !== undefined && needsMore(settings), () => [
-    step(`start-itself:${n.name}`, run(sh`etcd_start_itself ${unit}`), {
-      title: `restart etcd on ${n.name} with only the settings of ${unit}`,
-      on: node(n),
-      effect: effect("restarts", n),
+    step(`start-itself:${node.name}`, run(sh`etcd_start_itself ${unit}`), {
+      title: `restart etcd on ${node.name} with only the settings of ${unit}`,
+      on: onNode(node),
+      effect: effect("restarts", node),
       idempotent: true,
       timeoutMs: 180_000,
     }),
-    waitInSyncAgain(n, joinTimeoutMs),
+    waitInSyncAgain(node, joinTimeoutMs),
   ]);
 }
 

@@ -22,21 +22,22 @@ export function unreadableLearner(
   if (start?.how !== "join" || tlsFor(options, "clients")?.clientCertAuth === true) return undefined;
   const { name } = start.node;
   const version = parseVersion(seen.nodes[name]?.installed);
-  const hasPasswords = Object.values(seen.nodes).some((f) => detailsOf(f).passwords !== undefined);
+  const hasPasswords = Object.values(seen.nodes).some((facts) => detailsOf(facts).passwords !== undefined);
   if (version === undefined || minorOf(version) < 306 || !hasPasswords) return undefined;
-  const told = { ...seen.nodes[name]?.settings, ...options.env };
-  const own = inEffect(told, "ETCD_ENABLE_GRPC_GATEWAY");
-  const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== name);
+  const settings = { ...seen.nodes[name]?.settings, ...options.env };
+  const gateway = inEffect(settings, "ETCD_ENABLE_GRPC_GATEWAY");
+  const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== name);
   const hasNoToken = others.length > 0 &&
-    others.every((m) => detailsOf(seen.nodes[m.node ?? ""]).noGateway !== undefined);
+    others.every((member) => detailsOf(seen.nodes[member.node ?? ""]).noGateway !== undefined);
   const issuer = hasNoToken ? (others.find(({ leader }) => !leader) ?? others[0])?.node : undefined;
-  const edits = [
-    ...(own === undefined || isOn(own.value)
-      ? []
-      : [`remove ${own.name} from ${placeOf(own, told, options)} on ${name}, and from options.env`]),
-    ...(issuer === undefined ? [] : [`remove enable-grpc-gateway on ${issuer}, which needs a restart`]),
-  ];
-  return edits.length === 0 ? undefined : {
+  const edits: string[] = [];
+  if (gateway !== undefined && !isOn(gateway.value)) {
+    const place = placeOf(gateway, settings, options);
+    edits.push(`remove ${gateway.name} from ${place} on ${name}, and from options.env`);
+  }
+  if (issuer !== undefined) edits.push(`remove enable-grpc-gateway on ${issuer}, which needs a restart`);
+  if (edits.length === 0) return undefined;
+  return {
     rule: "S22",
     evidence:
       `${name} could not be promoted, because etcd's HTTP gateway is off. With password authentication ` +

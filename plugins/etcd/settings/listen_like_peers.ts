@@ -61,33 +61,34 @@ export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
     const host = hostFor(joiner, peer, key, hostIn(url) ?? "");
     const port = portIn(url);
     if (host === undefined) return [];
-    return `${url.slice(0, url.indexOf(":"))}://${host.includes(":") ? `[${host}]` : host}:${
-      ports.get(port) ?? port
-    }`;
+    const scheme = url.slice(0, url.indexOf(":"));
+    const urlHost = host.includes(":") ? `[${host}]` : host;
+    return `${scheme}://${urlHost}:${ports.get(port) ?? port}`;
   });
   return urls.length === 0 ? undefined : [...new Set(urls)].join(",");
 }
 
+/** The joining node's counterpart of `host`, which `peer` has in the setting `key`. */
 function hostFor({ node, facts, peers }: Joiner, peer: Peer, key: string, host: string): string | undefined {
-  const like = hostLike(host, peer.node, node, facts);
+  const counterpart = hostLike(host, peer.node, node, facts);
   if (key === ADVERTISE_CLIENT) {
     const isShared = peers.length > 1 &&
       peers.every(({ member }) => member.clientUrls.some((url) => hostIn(url) === host));
     // All members may advertise the name of a load balancer.
-    return isShared ? host : like;
+    return isShared ? host : counterpart;
   }
   if (isAnyAddress(host) || isLoopbackAddress(host)) return host;
   // etcd binds to IP addresses only. Behind NAT, the address of the node is not one of the host's.
   const { all, named = [] } = facts?.addresses ?? {};
-  const own = isIp(node.address) && all?.includes(canonicalIp(node.address) ?? "") !== false
-    ? node.address
-    : named[0];
-  const remoteHosts = (of: string): readonly (string | undefined)[] => [
-    ...new Set(urlsIn(valueOf(peer, of)).filter((url) => !isLocalOnly([url])).map(hostIn)),
+  const canBindAddress = isIp(node.address) && all?.includes(canonicalIp(node.address) ?? "") !== false;
+  const own = canBindAddress ? node.address : named[0];
+  const remoteHosts = (setting: string): readonly (string | undefined)[] => [
+    ...new Set(urlsIn(valueOf(peer, setting)).filter((url) => !isLocalOnly([url])).map(hostIn)),
   ];
-  const forPeers = remoteHosts(LISTEN_PEER);
-  if (own !== undefined && forPeers.length === 1 && forPeers[0] === host) return own;
-  const nearest = like === node.address ? own ?? hostLike(host, node, node, facts) : like;
+  const peerListeners = remoteHosts(LISTEN_PEER);
+  const isOnlyPeerListener = peerListeners.length === 1 && peerListeners[0] === host;
+  if (own !== undefined && isOnlyPeerListener) return own;
+  const nearest = counterpart === node.address ? own ?? hostLike(host, node, node, facts) : counterpart;
   // A further network may be missing on this host, but not the only one.
   return nearest ?? (remoteHosts(key).length === 1 ? own : undefined);
 }

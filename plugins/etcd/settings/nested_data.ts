@@ -15,7 +15,7 @@ import type { EtcdOptions } from "../options.ts";
 import { inEffect } from "./effective.ts";
 import { type EtcdSettings, NESTED } from "./sources.ts";
 
-/** What an operator should correct before a member has to go; undefined if its data directory is whole and its own. */
+/** What an operator must correct before the data directory can be renamed. */
 export function layoutProblem(
   settings: EtcdSettings,
   { dataDir, walDir }: EtcdOptions,
@@ -42,16 +42,17 @@ export function layoutProblem(
 }
 
 /**
- * Refuses to take a member from a node whose data directory cannot be renamed as a whole, or to put one where another etcd's lies
- * inside. A log elsewhere is no reason not to join: whose it is was seen, too.
+ * Refuses to remove a member from a node whose data directory cannot be renamed as a whole. Also refuses to start a member in a
+ * directory that contains another etcd's.
  */
 export function notWhole(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
-  const { left, begun } = touched(change);
-  for (const { name } of [...left, ...begun]) {
+  const { leaving, joining } = touched(change);
+  for (const { name } of [...leaving, ...joining]) {
     const problem = layoutProblem(seen.nodes[name]?.settings ?? {}, options);
-    if (problem === undefined || (problem.kind === "logElsewhere" && !left.some((n) => n.name === name))) {
-      continue;
-    }
+    if (problem === undefined) continue;
+    // The check also identifies the owner of a separate log, so that does not prevent a join.
+    const isLeaving = leaving.some((node) => node.name === name);
+    if (problem.kind === "logElsewhere" && !isLeaving) continue;
     return {
       rule: "node",
       evidence: `Quorate would not be able to rename etcd's data directory on ${name}: ${problem.evidence}`,
@@ -66,24 +67,24 @@ export function notWhole(options: EtcdOptions, change: Change, seen: Observation
 /** The nodes whose data a change sets aside, and those on which it begins a member. */
 function touched(
   change: Change,
-): { readonly left: readonly HostNode[]; readonly begun: readonly HostNode[] } {
+): { readonly leaving: readonly HostNode[]; readonly joining: readonly HostNode[] } {
   switch (change.case) {
     case "bootstrap":
-      return { left: [], begun: change.nodes };
+      return { leaving: [], joining: change.nodes };
     case "add":
     case "repairWiped":
-      return { left: [], begun: [change.node] };
+      return { leaving: [], joining: [change.node] };
     case "retire":
     case "rebuild":
-      return { left: [change.node], begun: [] };
+      return { leaving: [change.node], joining: [] };
     case "remove":
-      return { left: change.node === undefined ? [] : [change.node], begun: [] };
+      return { leaving: change.node === undefined ? [] : [change.node], joining: [] };
     case "replace":
-      return { left: change.oldNode === undefined ? [] : [change.oldNode], begun: [change.node] };
+      return { leaving: change.oldNode === undefined ? [] : [change.oldNode], joining: [change.node] };
     case "recover":
     case "restore":
-      return { left: [change.node, ...change.others], begun: [] };
+      return { leaving: [change.node, ...change.others], joining: [] };
     default:
-      return { left: [], begun: [] };
+      return { leaving: [], joining: [] };
   }
 }

@@ -13,7 +13,7 @@ import {
   type Command,
   configures,
   type HostNode,
-  node,
+  node as onNode,
   run,
   type Settings,
   sh,
@@ -46,24 +46,24 @@ function keepsItsFiles(node: HostNode, cluster: Cluster): boolean {
 /** Of these settings, those that a join must write: a node's own spelling of a value stays. */
 export function toWrite(node: HostNode, cluster: Cluster, settings: Settings): Settings {
   if (!keepsItsFiles(node, cluster)) return settings;
-  const told = cluster.seen.nodes[node.name]?.settings ?? {};
-  return Object.fromEntries(
-    Object.entries(settings).filter(([key, wanted]) => {
-      const now = inEffect(told, key);
-      // `etcd_amend` removes a variable that stands beside its flag, and knows the unit's other variables.
-      if (now?.by === "flag") return true;
-      return now === undefined
-        ? !isDefault(wanted) && inEffect(told, otherName(key) ?? "")?.value !== wanted
-        : !sameSetting(key, now.value, wanted);
-    }),
-  );
+  const present = cluster.seen.nodes[node.name]?.settings ?? {};
+  function mustWrite(key: string, wanted: string): boolean {
+    const current = inEffect(present, key);
+    // `etcd_amend` removes a variable that duplicates its flag, and knows the unit's other variables.
+    if (current?.by === "flag") return true;
+    if (current !== undefined) return !sameSetting(key, current.value, wanted);
+    const isSetUnderOtherName = inEffect(present, otherName(key) ?? "")?.value === wanted;
+    return !isDefault(wanted) && !isSetUnderOtherName;
+  }
+  return Object.fromEntries(Object.entries(settings).filter(([key, wanted]) => mustWrite(key, wanted)));
 }
 
 /** An installer that numbers its hosts gives a successor the name of the member that leaves. That name is free after the replacement. */
 function keepsItsName(node: HostNode, { seen, desired }: Context): boolean {
   const name = inEffect(seen.nodes[node.name]?.settings ?? {}, "ETCD_NAME")?.value;
-  const holders = seen.members.filter((m) => m.name === name);
-  return holders.length > 0 && holders.every((m) => desired.every((one) => one.name !== m.node));
+  const holders = seen.members.filter((member) => member.name === name);
+  return holders.length > 0 &&
+    holders.every((member) => desired.every((staying) => staying.name !== member.node));
 }
 
 /** Writes the settings with which a node joins `cluster`. `program` is the version that will start. */
@@ -75,9 +75,8 @@ export function joinCommand(
 ): Command {
   const { unit, envFile, dataDir, walDir } = context.options;
   if (!keepsItsFiles(node, context)) {
-    return sh`etcd_set_keys ${unit} ${envFile} ${
-      initialSettings(node, context, "existing", cluster, program)
-    }`;
+    const settings = initialSettings(node, context, "existing", cluster, program);
+    return sh`etcd_set_keys ${unit} ${envFile} ${settings}`;
   }
   const name = { ETCD_NAME: nameToJoin(node, context) };
   const peer = { [ADVERTISE_PEER]: peerUrlsToJoin(node, context).join(",") };
@@ -88,23 +87,22 @@ export function joinCommand(
     ...settingsToJoin(node, context, program),
   });
   const first = [...settingWords({ ...name, ...peer }), text`ETCD_INITIAL_CLUSTER=${cluster}`];
-  return sh`etcd_amend ${unit} ${envFile} ${
-    settingWords(lasting)
-  } && etcd_first_start ${unit} ${envFile} ${first} ETCD_INITIAL_CLUSTER_STATE=existing`;
+  const amend = sh`etcd_amend ${unit} ${envFile} ${settingWords(lasting)}`;
+  return sh`${amend} && etcd_first_start ${unit} ${envFile} ${first} ETCD_INITIAL_CLUSTER_STATE=existing`;
 }
 
 /** After its first start, which needs the list of all members, a learner must not start on an empty disk again. */
-export function sealStep(n: HostNode, context: Context) {
-  const isKept = keepsItsFiles(n, context);
+export function sealStep(node: HostNode, context: Context) {
+  const isKept = keepsItsFiles(node, context);
   const { unit, envFile, dataDir } = context.options;
-  const keys = settingWords({ ETCD_DATA_DIR: dataDir, ...sealed(context.options, n) });
+  const keys = settingWords({ ETCD_DATA_DIR: dataDir, ...sealed(context.options, node) });
   const guard = sh`quorate_guard ${dataDir} && etcd_seal_if_unguarded ${unit} ${envFile} ${keys}`;
-  return step(`seal:${n.name}`, run(isKept ? guard : sealCommand(n, context)), {
+  return step(`seal:${node.name}`, run(isKept ? guard : sealCommand(node, context)), {
     title: isKept
-      ? `install the start guard on ${n.name}`
-      : `set initial-cluster-state=existing on ${n.name}`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
+      ? `install the start guard on ${node.name}`
+      : `set initial-cluster-state=existing on ${node.name}`,
+    on: onNode(node),
+    effect: configures(node, "unchanged"),
     idempotent: true,
   });
 }

@@ -1,6 +1,6 @@
 /**
  * The sources of etcd's settings on a node. One setting can come as a flag, as an `ETCD_…` variable or from a config file:
- * - Flags stand in the unit's command, in a variable that it names (`$DAEMON_ARGS`), or in a script that it starts.
+ * - Flags are in the unit's command, in a variable that it names (`$DAEMON_ARGS`), or in a script that it starts.
  * - Variables come from environment files, else from the unit's `Environment=` lines.
  * - With a config file etcd ignores all flags and variables.
  *
@@ -33,8 +33,8 @@ export function flagOf(key: string): string {
 export const keyOf = (flag: string): string =>
   `ETCD_${flag.replace(/^--?/, "").toUpperCase().replaceAll("-", "_")}`;
 
-/** What a flag says of this setting, so that its variable must not be there. */
-export const flagged = (told: EtcdSettings, key: string): string | undefined => told[flagOf(key)];
+/** The value of this setting's flag. If there is one, its variable must not be set. */
+export const flagged = (settings: EtcdSettings, key: string): string | undefined => settings[flagOf(key)];
 
 /** The unit does not read the environment file that Quorate writes. */
 export const UNREAD = "unread";
@@ -54,13 +54,13 @@ export const UNGUARDED = "unguarded";
 /** The variable for a start that is to remove all other members (force_new_cluster.ts). */
 export const FORCE = "ETCD_FORCE_NEW_CLUSTER";
 
-/** The unit says the same at the next start: `--force-new-cluster`, {@linkcode FORCE}, or the path of the config file. */
+/** Where the next start gets that setting: `--force-new-cluster`, {@linkcode FORCE}, or the path of the config file. */
 export const FORCED = "forced";
 
-/** The environment file or the config file names another place for the data than the running process has: that line. */
+/** The line of the environment file or the config file that names another data directory than the running process uses. */
 export const MOVES = "moves";
 
-/** Another etcd runs with this data directory, which lies inside the member's (nested_data.ts). */
+/** Another etcd runs with this data directory, which is inside the member's (nested_data.ts). */
 export const NESTED = "nested";
 
 /** A certificate revocation list that 3.6 cannot read (versions/crl.ts): `pem PATH` or `v1 PATH`. */
@@ -79,8 +79,8 @@ export const IN_UNIT = "unit:";
 export const IN_LATER_FILE = "later:";
 
 /** The value that etcd gets whatever the environment file says: from a flag, or from a file that the unit reads later. */
-export const overriding = (told: EtcdSettings, key: string): string | undefined =>
-  flagged(told, key) ?? told[IN_LATER_FILE + key];
+export const overriding = (settings: EtcdSettings, key: string): string | undefined =>
+  flagged(settings, key) ?? settings[IN_LATER_FILE + key];
 
 /** Prefix of a setting of etcd's config file, named as its variable (effective.ts). */
 export const IN_CONFIG = "config:";
@@ -88,15 +88,15 @@ export const IN_CONFIG = "config:";
 /** The variable matters only for a start on an empty disk. */
 export const isOfFirstStart = (key: string): boolean => /^ETCD_(INITIAL_|DISCOVERY)/.test(key);
 
-/** As Go reads a switch. */
+/** Whether a boolean setting is true, as Go's `strconv.ParseBool` reads it. */
 export const isOn = (value: string | undefined): boolean => /^(1|t|T|true|True|TRUE)$/.test(value ?? "");
 
 /** The config file that makes etcd ignore all else. */
-export const configFileOf = (told: EtcdSettings): string | undefined =>
-  told["--config-file"] ?? told.ETCD_CONFIG_FILE;
+export const configFileOf = (settings: EtcdSettings): string | undefined =>
+  settings["--config-file"] ?? settings.ETCD_CONFIG_FILE;
 
-/** Settings that are a flag and stand in the environment file as well: etcd does not start with them, unless it ignores both. */
-export const shadowed = (told: EtcdSettings): readonly string[] =>
-  configFileOf(told) !== undefined
+/** Settings that are both a flag and a variable of the environment file. etcd does not start with them, unless it has a config file. */
+export const shadowed = (settings: EtcdSettings): readonly string[] =>
+  configFileOf(settings) !== undefined
     ? []
-    : Object.keys(told).filter((key) => key.startsWith("ETCD_") && flagged(told, key) !== undefined);
+    : Object.keys(settings).filter((key) => key.startsWith("ETCD_") && flagged(settings, key) !== undefined);

@@ -17,7 +17,7 @@ import {
   given,
   type Member,
   memberOn,
-  node,
+  node as onNode,
   nothing,
   type Notice,
   type Observation,
@@ -41,30 +41,34 @@ export function inTransition(options: EtcdOptions, seen: Observation | undefined
   if (options.tls === undefined || !options.configureMembers || seen === undefined) return options;
   if (seen.state !== "held") return asConfigured(options, seen);
   const { members } = seen;
-  const plainPeers = tlsFor(options, "peers") ? members.filter((m) => allPlain(m.peerUrls)) : [];
-  const plainClients = tlsFor(options, "clients") ? members.filter((m) => allPlain(m.clientUrls)) : [];
+  const plainPeers = tlsFor(options, "peers") ? members.filter((member) => allPlain(member.peerUrls)) : [];
+  const plainClients = tlsFor(options, "clients")
+    ? members.filter((member) => allPlain(member.clientUrls))
+    : [];
   // Invented observations, as for `explain`, have http URLs and no settings.
-  const isObserved = members.some((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS") !== undefined);
+  const isObserved = members.some((member) => valueOn(member, seen, "ETCD_LISTEN_CLIENT_URLS") !== undefined);
   if (plainPeers.length + plainClients.length === 0 || !isObserved) return options;
   const allCallTls = members.every((member) =>
     member.health === "healthy" && valueOn(member, seen, "ETCD_PEER_CERT_FILE") &&
     valueOn(member, seen, "ETCD_PEER_TRUSTED_CA_FILE")
   );
-  const mayDrop = options.tls.plainClients === false &&
-    members.every((m) => valueOn(m, seen, "ETCD_LISTEN_CLIENT_URLS")?.includes("https:"));
-  // A node that joins starts with http while any member has it, and switches like the others.
-  const keeps = (plain: readonly Member[], isOver: boolean) => (name: string): boolean => {
-    const own = memberOn(seen, name);
-    return own === undefined ? plain.length > 0 : plain.includes(own) && (!isOver || own.role === "learner");
-  };
-  const keepsClients = keeps(plainClients, mayDrop);
+  const mayDropHttp = options.tls.plainClients === false &&
+    members.every((member) => valueOn(member, seen, "ETCD_LISTEN_CLIENT_URLS")?.includes("https:"));
+  /** `plain`: the members that use http now. */
+  function keepsHttp(name: string, plain: readonly Member[], maySwitch: boolean): boolean {
+    const member = seen && memberOn(seen, name);
+    // A node that joins starts with http while any member has it, and switches when it is a voter.
+    if (member === undefined) return plain.length > 0;
+    return plain.includes(member) && (!maySwitch || member.role === "learner");
+  }
   return {
     ...options,
     [TRANSITION]: {
-      hasPlainPeerUrl: keeps(plainPeers, allCallTls),
-      // A member that has never started has no client URL yet.
-      hasPlainClients: (name) =>
-        memberOn(seen, name)?.clientUrls.length === 0 ? plainClients.length > 0 : keepsClients(name),
+      hasPlainPeerUrl: (name) => keepsHttp(name, plainPeers, allCallTls),
+      hasPlainClients(name) {
+        const hasNeverStarted = memberOn(seen, name)?.clientUrls.length === 0;
+        return hasNeverStarted ? plainClients.length > 0 : keepsHttp(name, plainClients, mayDropHttp);
+      },
     },
   };
 }
@@ -87,13 +91,14 @@ function asConfigured(options: EtcdOptions, { nodes }: Observation): EtcdOptions
 
 /** Checks a member's files and connections before the restart that depends on them. No steps unless TLS is being turned on. */
 export function preflightTls(
-  { node: n, settings, peerUrl }: Changes["repairConfig"],
+  { node, settings, peerUrl }: Changes["repairConfig"],
   options: EtcdOptions,
   seen: Observation,
 ) {
-  const [clients, peers] = [tlsFor(options, "clients"), tlsFor(options, "peers")];
+  const clients = tlsFor(options, "clients");
+  const peers = tlsFor(options, "peers");
   const usable = (use: string, ca: string, cert: string, key: string) =>
-    sh`etcd_tls_usable ${[options.unit, n.address, use, ca, cert, key]}`;
+    sh`etcd_tls_usable ${[options.unit, node.address, use, ca, cert, key]}`;
   const checks = [];
   if (clients !== undefined && "ETCD_CERT_FILE" in settings) {
     const { ca, cert, key, clientCert = cert, clientKey = key } = clients;
@@ -102,16 +107,16 @@ export function preflightTls(
   }
   if (peers !== undefined && ("ETCD_PEER_CERT_FILE" in settings || peerUrl !== undefined)) {
     const { peerCa = peers.ca, peerCert = peers.cert, peerKey = peers.key } = peers;
-    const switched = seen.members.flatMap((m) =>
-      m.node === n.name ? [] : m.peerUrls.filter((u) => !isPlain(u))
+    const switched = seen.members.flatMap((member) =>
+      member.node === node.name ? [] : member.peerUrls.filter((url) => !isPlain(url))
     );
     checks.push(usable("peer", peerCa, peerCert, peerKey));
     if (switched.length > 0) checks.push(sh`etcd_tls_calls ${[peerCa, peerCert, peerKey, ...switched]}`);
   }
   return given(options[TRANSITION] !== undefined && checks.length > 0 && checks, (all) => [
-    step(`check-tls:${n.name}`, run(all.reduce((before, one) => sh`${before} && ${one}`)), {
-      title: `check the certificates of ${n.name}, and its TLS connections to the other members`,
-      on: node(n),
+    step(`check-tls:${node.name}`, run(all.reduce((before, check) => sh`${before} && ${check}`)), {
+      title: `check the certificates of ${node.name}, and its TLS connections to the other members`,
+      on: onNode(node),
       effect: nothing,
       idempotent: true,
     }),
@@ -143,9 +148,12 @@ export function besideSelfSigned(
 }
 
 /** Reminds of the last phase, unless the config has decided. */
-export function plainClientsNotice(options: EtcdOptions, told: EtcdSettings | undefined): readonly Notice[] {
+export function plainClientsNotice(
+  options: EtcdOptions,
+  settings: EtcdSettings | undefined,
+): readonly Notice[] {
   const tls = tlsFor(options, "clients");
-  const urls = inEffect(told ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
+  const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value.split(",") ?? [];
   const hasBoth = urls.some((url) => isPlain(url) && urls.includes(url.replace("http:", "https:")));
   return tls === undefined || tls.plainClients !== undefined || !hasBoth ? [] : [{
     code: "certificate",

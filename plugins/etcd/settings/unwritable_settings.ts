@@ -41,13 +41,13 @@ function configured(change: Change, seen: Observation): readonly HostNode[] {
 export function untold(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   return allObjections(
     configured(change, seen).map((node): Refusal | undefined => {
-      const told = seen.nodes[node.name]?.settings;
-      if (told === undefined) return undefined;
+      const settings = seen.nodes[node.name]?.settings;
+      if (settings === undefined) return undefined;
       // With a signer, `apply` issues the certificates first.
       const isIssued = options.tls?.issue !== undefined && change.case !== "restore";
       const why = sharedName(node, options, seen) ??
         (isIssued ? undefined : withoutCertificate(node, seen)) ??
-        (change.case === "bootstrap" ? notNew(node, options, told) : undefined);
+        (change.case === "bootstrap" ? obstacleToBootstrap(node, options, settings) : undefined);
       if (why === undefined) return undefined;
       const { what, ...text } = why;
       return { rule: "node", ...text, reason: { kind: "unsupported", what, node: node.name } };
@@ -56,7 +56,7 @@ export function untold(options: EtcdOptions, change: Change, seen: Observation):
 }
 
 interface StartProblem extends Problem {
-  /** What stands between the file and etcd. */
+  /** What keeps the settings from taking effect. */
   readonly what: "certificate" | "configFile" | "flag" | "setting";
   readonly unblock: string;
   readonly preconditions: readonly [Precondition];
@@ -69,7 +69,7 @@ function sharedName(
   { nodes }: Observation,
 ): StartProblem | undefined {
   const own = memberName(name, options);
-  const other = Object.keys(nodes).find((one) => one !== name && memberName(one, options) === own);
+  const other = Object.keys(nodes).find((node) => node !== name && memberName(node, options) === own);
   return other === undefined ? undefined : {
     what: "setting",
     evidence: `the members on ${name} and ${other} would both be called ${own}`,
@@ -91,55 +91,81 @@ function withoutCertificate({ name }: HostNode, seen: Observation): StartProblem
   };
 }
 
-function notNew(node: HostNode, options: EtcdOptions, told: EtcdSettings): StartProblem | undefined {
-  const { unit, envFile } = options;
-  const file = configFileOf(told);
-  if (file !== undefined) {
-    return {
-      what: "configFile",
-      evidence: `${unit} on ${node.name} starts etcd with the config file ${file}, so etcd ignores ` +
-        `the variables in ${envFile}. Those variables tell etcd which cluster to start`,
-      unblock:
-        `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file setting from ${unit}`,
-      preconditions: [{ kind: "hostSetting", node: node.name, setting: "--config-file", value: null }],
-    };
-  }
-  const discovery = discoveryIn(told);
-  if (discovery !== undefined) {
-    return {
-      what: "setting",
-      evidence:
-        `etcd on ${node.name} finds its cluster by discovery (${discovery.name}), and would exit beside the list of ` +
-        "members that Quorate gives it",
-      unblock: `remove ${discovery.name} from ${
-        placeOf(discovery, told, options)
-      }: with that list, no discovery is needed`,
-      preconditions: [{ kind: "hostSetting", node: node.name, setting: discovery.name, value: null }],
-    };
-  }
+const obstacleToBootstrap = (
+  node: HostNode,
+  options: EtcdOptions,
+  settings: EtcdSettings,
+): StartProblem | undefined =>
+  usesConfigFile(node, options, settings) ?? usesDiscovery(node, options, settings) ??
+    conflictingFlag(node, options, settings);
+
+function usesConfigFile(
+  node: HostNode,
+  { unit, envFile }: EtcdOptions,
+  settings: EtcdSettings,
+): StartProblem | undefined {
+  const file = configFileOf(settings);
+  if (file === undefined) return undefined;
+  return {
+    what: "configFile",
+    evidence: `${unit} on ${node.name} starts etcd with the config file ${file}, so etcd ignores ` +
+      `the variables in ${envFile}. Those variables tell etcd which cluster to start`,
+    unblock:
+      `move the settings of ${file} into ${envFile} on ${node.name}, and remove the config file setting from ${unit}`,
+    preconditions: [{ kind: "hostSetting", node: node.name, setting: "--config-file", value: null }],
+  };
+}
+
+function usesDiscovery(
+  node: HostNode,
+  options: EtcdOptions,
+  settings: EtcdSettings,
+): StartProblem | undefined {
+  const discovery = discoveryIn(settings);
+  if (discovery === undefined) return undefined;
+  const place = placeOf(discovery, settings, options);
+  return {
+    what: "setting",
+    evidence:
+      `etcd on ${node.name} finds its cluster by discovery (${discovery.name}), and would exit beside the list of ` +
+      "members that Quorate gives it",
+    unblock: `remove ${discovery.name} from ${place}: with that list, no discovery is needed`,
+    preconditions: [{ kind: "hostSetting", node: node.name, setting: discovery.name, value: null }],
+  };
+}
+
+function conflictingFlag(
+  node: HostNode,
+  options: EtcdOptions,
+  settings: EtcdSettings,
+): StartProblem | undefined {
+  const { unit } = options;
   const wanted: Readonly<Record<string, string | undefined>> = {
     ETCD_NAME: memberName(node.name, options),
     ETCD_DATA_DIR: options.dataDir,
     ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrl(node, options),
-    // A flag stays as it is, and these change in the middle.
+    // These change during the bootstrap, so no value of a flag fits.
     ETCD_INITIAL_CLUSTER: undefined,
     ETCD_INITIAL_CLUSTER_STATE: undefined,
     ETCD_INITIAL_CLUSTER_TOKEN: undefined,
-    // What stands under env: is left to a flag: a member can begin without it.
+    // A flag may override `options.env`, because a member can start without those settings.
     ...ownSettings({ ...options, env: {} }, node),
   };
-  const clashes = Object.entries(wanted).filter(([key, value]) => (flagged(told, key) ?? value) !== value);
+  const clashes = Object.entries(wanted).filter(([key, value]) =>
+    (flagged(settings, key) ?? value) !== value
+  );
   const [first] = clashes;
   if (first === undefined) return undefined;
   const [key, value] = first;
-  const flags = clashes.map(([one]) => flagOf(one)).join(", ");
+  const flags = clashes.map(([name]) => flagOf(name)).join(", ");
   return {
     what: "flag",
     evidence:
-      `${unit} on ${node.name} passes ${flagOf(key)}=${flagged(told, key)} to etcd, but ${node.name} needs ` +
-      `${key}=${
-        value ?? "…"
-      } to start. Quorate cannot set that variable, because etcd exits when a setting is both a flag and a variable`,
+      `${unit} on ${node.name} passes ${flagOf(key)}=${
+        flagged(settings, key)
+      } to etcd, but ${node.name} needs ` +
+      `${key}=${value ?? "…"} to start. ` +
+      "Quorate cannot set that variable, because etcd exits when a setting is both a flag and a variable",
     unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,
     preconditions: [{ kind: "hostSetting", node: node.name, setting: flagOf(key), value: null }],
   };

@@ -11,9 +11,7 @@ export type { RaftService, RaftStatus } from "./src/playbook/short/spec.ts";
 // The standard playbook, and its steps.
 export { fullBackupTitles } from "./src/playbook/standard/backup.ts";
 export {
-  activateNewCluster,
   backupSource,
-  clearIntent,
   clearLatch,
   decommission,
   discardData,
@@ -29,14 +27,18 @@ export {
   prune,
   setAside,
   setRestAside,
+  waitSettled,
+} from "./src/playbook/standard/fence_latch_steps.ts";
+export {
+  activateNewCluster,
+  clearIntent,
   stageNode,
   startAlone,
   startExisting,
   startNew,
   startOwn,
-  waitSettled,
   writeIntent,
-} from "./src/playbook/standard/fence_latch_steps.ts";
+} from "./src/playbook/standard/start_steps.ts";
 export {
   bringFile,
   bringPackages,

@@ -111,11 +111,13 @@ certs_still_starting() {
 	[ $? = 75 ]
 }
 
+# FILE: keeps the present content of a staged file for an undo. An earlier copy stays, because its successor is not proven yet.
 certs_keep() {
 	[ -e "$1.quorate-next" ] && [ ! -e "$1.quorate-previous" ] || return 0
 	if [ -e "$1" ]; then ln -T -- "$1" "$1.quorate-previous"; else quorate_create "$1.quorate-previous" :; fi
 }
 
+# FILE: puts its staged content in place.
 certs_swap() {
 	[ ! -e "$1.quorate-next" ] || { mv -fT -- "$1.quorate-next" "$1" && quorate_sync "${1%/*}/" && rm -f -- "$1.quorate-key"; }
 }
@@ -140,10 +142,12 @@ certs_undo() {
 		quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
 }
 
+# The same, and fails the step.
 certs_take_back() {
 	certs_undo && quorate_fail "the previous files were put back"
 }
 
+# FILE: puts its previous content back, or deletes it if it is new.
 certs_restore() {
 	[ -e "$1.quorate-previous" ] || return 0
 	if [ ! -s "$1.quorate-previous" ]; then

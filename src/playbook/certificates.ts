@@ -15,7 +15,7 @@ import { type Acting, run, type Step, step } from "./dsl/step.ts";
 import type { Cases } from "./dsl/playbook.ts";
 import { restartStep } from "./standard/steps.ts";
 import type { Task } from "./dsl/task.ts";
-import { node } from "./dsl/where.ts";
+import { node as onNode } from "./dsl/where.ts";
 
 export const certificateShell: string = shell;
 
@@ -59,7 +59,7 @@ export const issueOption = {
 
 /** Each certificate file once. */
 export const leavesOf = ({ leaves }: Certificates): readonly Leaf[] =>
-  leaves.filter((leaf, at) => leaves.findIndex(({ cert }) => cert === leaf.cert) === at);
+  leaves.filter((leaf, index) => leaves.findIndex(({ cert }) => cert === leaf.cert) === index);
 
 export const bundlesOf = ({ leaves }: Certificates): readonly string[] => [
   ...new Set(leaves.map(({ ca }) => ca)),
@@ -77,14 +77,14 @@ export const filesOf = (certificates: Certificates): readonly string[] => [
 /** A step that writes TLS files or their marks on a node. It needs no quorum. */
 export const certificateStep = <const Id extends string>(
   id: Id,
-  n: HostNode,
+  node: HostNode,
   title: string,
   action: Acting,
 ): Step<Id> =>
   step(id, action, {
     title,
-    on: node(n),
-    effect: { does: "configures", node: n.name, join: "unchanged", certificates: true },
+    on: onNode(node),
+    effect: { does: "configures", node: node.name, join: "unchanged", certificates: true },
     idempotent: true,
     timeoutMs: 120_000,
   });
@@ -94,7 +94,7 @@ export const withFiles = (certificates: Certificates, service: string, unit: str
   sh`certs_with ${service} ${unit} ${filesOf(certificates)}`;
 
 export const inTurn = (commands: readonly Command[]): Command =>
-  commands.length === 0 ? sh`:` : commands.reduce((all, one) => sh`${all} && ${one}`);
+  commands.length === 0 ? sh`:` : commands.reduce((all, next) => sh`${all} && ${next}`);
 
 export const endpointOf = ({ address }: HostNode, port: number): string =>
   `${address.includes(":") ? `[${address}]` : address}:${port}`;
@@ -102,18 +102,15 @@ export const endpointOf = ({ address }: HostNode, port: number): string =>
 /** Connects to each TLS port of a node. */
 export const proofOf = ({ ports }: Certificates, node: HostNode): Command =>
   inTurn(
-    ports.map(({ port, presents: { cert, ca }, accepts, http }) =>
-      sh`certs_prove ${[
-        endpointOf(node, port),
-        cert,
-        ca,
-        accepts.cert,
-        accepts.key,
-        ...http ? ["http"] : [],
-      ]}`
-    ),
+    ports.map(({ port, presents, accepts, http }) => {
+      const words = [endpointOf(node, port), presents.cert, presents.ca, accepts.cert, accepts.key];
+      if (http) words.push("http");
+      return sh`certs_prove ${words}`;
+    }),
   );
 
+const MARK_LINES = "/^\\(restart\\|loaded\\|failed\\|former\\|rotation\\)=/p";
+/** A sed script that prints the name of each file, its certificates, and the word `key` for a private key. */
 const INVENTORY = [
   "1F",
   "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p",
@@ -124,9 +121,12 @@ const INVENTORY = [
 export function listFiles(certificates: Certificates, service: string, unit: string): Command {
   const folder = `/var/lib/quorate/${service}`;
   const files = withFiles(certificates, service, unit);
-  return sh`echo "pid=$pid"; sed -n -s -e ${INVENTORY} -e ${`/^\\(restart\\|loaded\\|failed\\|former\\|rotation\\)=/p`} -- ${folder}/certificates-* ${
-    filesOf(certificates)
-  } 2>/dev/null; [ ! -e ${`${folder}/certificates-restart`} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null; :`;
+  const paths = sh`${folder}/certificates-* ${filesOf(certificates)}`;
+  const printFiles = sh`sed -n -s -e ${INVENTORY} -e ${MARK_LINES} -- ${paths} 2>/dev/null`;
+  const restartMark = `${folder}/certificates-restart`;
+  const printRestart =
+    sh`[ ! -e ${restartMark} ] || { ${files} && certs_restarted && echo restarted=yes; } 2>/dev/null`;
+  return sh`echo "pid=$pid"; ${printFiles}; ${printRestart}; :`;
 }
 
 /** Its check lists the files of each node. It is due where files were replaced under a running process. */
@@ -138,37 +138,37 @@ export function certificateTask<O>(
 ): Task<O> {
   const files = withFiles(certificates, service, unit);
   const isRestarted = (output = ""): boolean => /^restarted=/m.test(output);
-  const prove = (n: HostNode): Step =>
-    step(`prove:${n.name}`, run(sh`${files} && ${proofOf(certificates, n)} && certs_loaded`), {
-      title: `test a new TLS connection to each port of ${n.name}`,
-      on: node(n),
-      effect: configures(n, "unchanged"),
+  const prove = (node: HostNode): Step =>
+    step(`prove:${node.name}`, run(sh`${files} && ${proofOf(certificates, node)} && certs_loaded`), {
+      title: `test a new TLS connection to each port of ${node.name}`,
+      on: onNode(node),
+      effect: configures(node, "unchanged"),
       idempotent: true,
     });
   return {
     name: CERTIFICATES,
     every: "1ms",
     check: () => listFiles(certificates, service, unit),
-    due: ({ output = "" }) =>
-      !/^restart=/m.test(output)
-        ? undefined
-        : isRestarted(output)
+    due({ output = "" }) {
+      if (!/^restart=/m.test(output)) return undefined;
+      return isRestarted(output)
         ? "its new TLS files have not been tested"
-        : "it has not loaded its new TLS files",
-    steps(f) {
-      const { node: n, seen } = f;
-      if (isRestarted(seen.nodes[n.name]?.tasks?.[CERTIFICATES])) return [prove(n)];
+        : "it has not loaded its new TLS files";
+    },
+    steps(facts) {
+      const { node, seen } = facts;
+      if (isRestarted(seen.nodes[node.name]?.tasks?.[CERTIFICATES])) return [prove(node)];
       const undo = {
-        command: sh`${files} && certs_undo && ${certificates.restart(n)} && certs_loaded`,
-        if: answers(sh`test -e ${`/var/lib/quorate/${service}/certificates-restart`}`, node(n)),
-        effect: restarts(n, { elects: true }),
+        command: sh`${files} && certs_undo && ${certificates.restart(node)} && certs_loaded`,
+        if: answers(sh`test -e ${`/var/lib/quorate/${service}/certificates-restart`}`, onNode(node)),
+        effect: restarts(node, { elects: true }),
       };
-      const restart = restartMember?.(f) ??
-        [{ ...restartStep(n, { service, unit }), action: run(certificates.restart(n)) }];
+      const restart = restartMember?.(facts) ??
+        [{ ...restartStep(node, { service, unit }), action: run(certificates.restart(node)) }];
       return [
-        ...restart.map((one) => one.effect.does === "restarts" ? { ...one, undo } : one),
-        waitSettled(`wait-rejoined:${n.name}`, [n], seen),
-        prove(n),
+        ...restart.map((part) => part.effect.does === "restarts" ? { ...part, undo } : part),
+        waitSettled(`wait-rejoined:${node.name}`, [node], seen),
+        prove(node),
       ];
     },
   };

@@ -9,6 +9,7 @@ import { preflightNodeOf, preflightOn } from "./dsl/effect.ts";
 import type { CaseContext, Facts } from "./dsl/playbook.ts";
 import { refuse, step } from "./dsl/step.ts";
 import * as nodeSteps from "./standard/fence_latch_steps.ts";
+import { activateNewCluster, clearIntent } from "./standard/start_steps.ts";
 import * as recovery from "./standard/recovery.ts";
 import type { NewCluster } from "./standard/recovery.ts";
 import type { PlanContext } from "./standard/steps.ts";
@@ -34,11 +35,11 @@ export const again = recovery.recoverySteps;
 /** @deprecated Use `prepareNewCluster`. */
 export const makeReady = recovery.prepareNewCluster;
 /** @deprecated Use `activateNewCluster`. */
-export const succeed = nodeSteps.activateNewCluster;
+export const succeed = activateNewCluster;
 /** @deprecated Use `decommission`. */
 export const putAway = nodeSteps.decommission;
 /** @deprecated Use `clearIntent`. */
-export const takeIntentAway = nodeSteps.clearIntent;
+export const takeIntentAway = clearIntent;
 /** @deprecated Use `clearLatch`. */
 export const leaveLatch = nodeSteps.clearLatch;
 /** @deprecated Use `nodesToLatch`. */

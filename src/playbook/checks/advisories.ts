@@ -55,8 +55,10 @@ export class KnownFaults {
 
   /** The first patch of the same minor version without these faults. */
   mendedIn(version: Version, faults = this.all): Version | undefined {
-    const fixes = faults.flatMap((a) => a.affected.map(([, fixed]) => fixed));
-    return versionsIn(fixes).filter((v) => minorOf(v) === minorOf(version)).toSorted(compareVersions).at(-1);
+    const fixes = faults.flatMap((fault) => fault.affected.map(([, fixed]) => fixed));
+    return versionsIn(fixes).filter((fix) => minorOf(fix) === minorOf(version)).toSorted(compareVersions).at(
+      -1,
+    );
   }
 
   /** Only the leader's version is reported, or each member would add the same line. */
@@ -70,20 +72,16 @@ export class KnownFaults {
   advice(text: string | undefined): string | undefined {
     const version = parseVersion(text);
     if (version === undefined) return undefined;
-    const [first, ...more] = this.of(version).filter((a) => a.how !== "listed");
-    const end = this.ended[`${version[0]}.${version[1]}`];
-    if (first === undefined && end === undefined) return undefined;
-    const fixed = end === undefined ? this.mendedIn(version) : undefined;
+    const [first, ...more] = this.of(version).filter((fault) => fault.how !== "listed");
+    const minor = `${version[0]}.${version[1]}`;
+    const endOfLife = this.ended[minor];
+    const reasons: string[] = [];
+    if (first !== undefined) reasons.push(`${this.service} ${versionText(version)} ${first.what}`);
+    if (more.length > 0) reasons.push(`${more.length} more known fault${more.length === 1 ? "" : "s"}`);
+    if (endOfLife !== undefined) reasons.push(`${this.service} ${minor} has had no fixes since ${endOfLife}`);
+    if (reasons.length === 0) return undefined;
+    const fixed = endOfLife === undefined ? this.mendedIn(version) : undefined;
     const next = fixed === undefined ? `${version[0]}.${version[1] + 1}` : versionText(fixed);
-    const others = more.length === 0
-      ? ""
-      : `; ${more.length} more known fault${more.length === 1 ? "" : "s"}`;
-    const faults = first === undefined
-      ? []
-      : [`${this.service} ${versionText(version)} ${first.what}${others}`];
-    const old = end === undefined
-      ? []
-      : [`${this.service} ${version[0]}.${version[1]} has had no fixes since ${end}`];
-    return `${[...faults, ...old].join("; ")}: upgrade to ${next}`;
+    return `${reasons.join("; ")}: upgrade to ${next}`;
   }
 }

@@ -20,18 +20,24 @@ const pathsOf = (certificates: Certificates): readonly string[] => [
   ...new Set([...leavesOf(certificates).map(({ cert }) => cert), ...bundlesOf(certificates)]),
 ];
 
-export function withExpiry(own: Checking, certificates: Certificates): Checking {
+function askOwnFiles(certificates: Certificates): string {
   // With a signer, the check of the certificate task prints the same.
-  const ask = certificates.issue !== undefined || certificates.leaves.length === 0
-    ? ""
-    : `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(certificates).map(quote).join(" ")}\n`;
-  const askOther = certificates.otherClient === undefined
-    ? ""
-    : `other=$(${renderCommand(certificates.otherClient, () => "''")})
-case $other in '' | ${pathsOf(certificates).map(quote).join(" | ")}) ;; *) ask client-expiry 0 sed -n -e ${
-      quote(PRINT)
-    } -- "$other" ;; esac
+  if (certificates.issue !== undefined || certificates.leaves.length === 0) return "";
+  return `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(certificates).map(quote).join(" ")}\n`;
+}
+
+function askOtherClient(certificates: Certificates): string {
+  if (certificates.otherClient === undefined) return "";
+  const printPath = renderCommand(certificates.otherClient, () => "''");
+  const ownPaths = pathsOf(certificates).map(quote).join(" | ");
+  return `other=$(${printPath})
+case $other in '' | ${ownPaths}) ;; *) ask client-expiry 0 sed -n -e ${quote(PRINT)} -- "$other" ;; esac
 `;
+}
+
+export function withExpiry(own: Checking, certificates: Certificates): Checking {
+  const ask = askOwnFiles(certificates);
+  const askOther = askOtherClient(certificates);
   return {
     check: (node, reads) => `${ask}${askOther}${askNearby(pathsOf(certificates))}${own.check(node, reads)}`,
     read(asks, node) {
@@ -61,29 +67,34 @@ function expiryNotices(asks: Asks, certificates: Certificates): readonly Notice[
   const files = filesIn(output, pathsOf(certificates));
   const other = otherClientIn(asks);
   const all = [...leavesOf(certificates).flatMap((leaf) => expiriesOf(leaf, files)), ...other];
-  const named = [...new Map(all.map((one) => [`${one.use} ${one.path} ${one.untilMs}`, one])).values()].map(
-    (one): Notice => {
-      const leftMs = one.untilMs - nowMs;
-      // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
-      const managed = certificates.issue !== undefined && !other.includes(one);
-      const isRenewed = managed && one.use !== "ca";
-      const state = leftMs < 0 ? "expired" : leftMs <= EXPIRY_WARNING_MS && !isRenewed ? "expiring" : "valid";
-      return {
-        code: "certificate",
-        certainty: "proven",
-        text: `${one.use === "ca" ? "the CA in " : ""}${one.path} ${
-          leftMs < 0 ? "expired on" : "is valid until"
-        } ${new Date(one.untilMs).toUTCString()}`,
-        ...state === "valid" && { minor: true },
-        expiry: { ...one, state, managed },
-      };
-    },
-  );
+  const distinct = new Map(all.map((file) => [`${file.use} ${file.path} ${file.untilMs}`, file]));
+  const isManaged = (file: Dated): boolean => certificates.issue !== undefined && !other.includes(file);
+  const named = [...distinct.values()].map((file) => expiryNotice(file, isManaged(file), nowMs));
   const cas = [...files.values()].flat();
   return [
     ...named,
     ...nearbyNotices(asks["nearby-expiry"]?.out ?? "", cas, nowMs, other.map(({ path }) => path)),
   ];
+}
+
+function stateOf({ untilMs, use }: Dated, managed: boolean, nowMs: number): Expiry["state"] {
+  if (untilMs < nowMs) return "expired";
+  // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
+  if (managed && use !== "ca") return "valid";
+  return untilMs - nowMs <= EXPIRY_WARNING_MS ? "expiring" : "valid";
+}
+
+function expiryNotice(file: Dated, managed: boolean, nowMs: number): Notice {
+  const state = stateOf(file, managed, nowMs);
+  const subject = file.use === "ca" ? `the CA in ${file.path}` : file.path;
+  const verb = state === "expired" ? "expired on" : "is valid until";
+  return {
+    code: "certificate",
+    certainty: "proven",
+    text: `${subject} ${verb} ${new Date(file.untilMs).toUTCString()}`,
+    ...state === "valid" && { minor: true },
+    expiry: { ...file, state, managed },
+  };
 }
 
 /**
@@ -100,21 +111,24 @@ export function expiredFileOn(
     return facts.notices.find(({ expiry }) => expiry?.state === "expired" && expiry.use !== "client")?.expiry
       ?.path;
   }
-  const loadedUntil = /^restarted=/m.test(output)
-    ? Infinity
-    : Number(/^restart=(.+)$/m.exec(output)?.[1] ?? Infinity);
   const files = filesIn(output, pathsOf(certificates));
-  return leavesOf(certificates).flatMap((leaf) => expiriesOf(leaf, files)).find(({ use, untilMs }) =>
-    use !== "client" && untilMs <= nowMs
-  )
-    ?.path ?? (loadedUntil <= nowMs ? "loaded before its files were replaced" : undefined);
+  const expiries = leavesOf(certificates).flatMap((leaf) => expiriesOf(leaf, files));
+  const expired = expiries.find(({ use, untilMs }) => use !== "client" && untilMs <= nowMs);
+  if (expired !== undefined) return expired.path;
+  if (/^restarted=/m.test(output)) return undefined;
+  // The mark of a pending restart says when the files that the process has loaded expire.
+  const loadedUntilMs = Number(/^restart=(.+)$/m.exec(output)?.[1] ?? Infinity);
+  return loadedUntilMs <= nowMs ? "loaded before its files were replaced" : undefined;
 }
 
 function filesIn(output: string, paths: readonly string[]): ReadonlyMap<string, readonly Fields[]> {
   const lines = output.split("\n");
-  const starts = lines.flatMap((line, at) => paths.includes(line) ? at : []);
+  const starts = lines.flatMap((line, index) => paths.includes(line) ? index : []);
   return new Map(
-    starts.map((at, n) => [lines[at] ?? "", fieldsIn(lines.slice(at, starts[n + 1]).join("\n"))]),
+    starts.map((
+      start,
+      index,
+    ) => [lines[start] ?? "", fieldsIn(lines.slice(start, starts[index + 1]).join("\n"))]),
   );
 }
 
@@ -136,15 +150,19 @@ function expiriesOf(
 ): readonly Dated[] {
   const [own, ...more] = files.get(cert) ?? [];
   const chain = own === undefined ? [] : [own];
-  for (const one of chain) {
-    const next = more.find((other) => !chain.includes(other) && namesIssuer(one, other));
+  for (const link of chain) {
+    const next = more.find((other) => !chain.includes(other) && namesIssuer(link, other));
     if (next !== undefined) chain.push(next);
   }
   const bundle = cert === ca ? more : files.get(ca) ?? [];
-  const issuers = bundle.filter((one) => chain.some((link) => namesIssuer(link, one)));
+  const issuers = bundle.filter((candidate) => chain.some((link) => namesIssuer(link, candidate)));
   const ends = (issuers.length > 0 ? issuers : bundle).map(({ until }) => until);
   return [
-    ...chain.map(({ until }, at): Dated => ({ path: cert, use: at === 0 ? use : "ca", untilMs: until })),
+    ...chain.map(({ until }, index): Dated => ({
+      path: cert,
+      use: index === 0 ? use : "ca",
+      untilMs: until,
+    })),
     ...ends.length === 0 ? [] : [{ path: ca, use: "ca", untilMs: Math.max(...ends) } as const],
   ];
 }

@@ -19,7 +19,9 @@ export function askNearby(own: readonly string[]): string {
   const folders = [...new Set(own.map((path) => path.slice(0, path.lastIndexOf("/") + 1)))];
   return `nearby_certificates() {
 	set --
-	for nearby in ${folders.flatMap((one) => [`${quote(one)}*.crt`, `${quote(one)}*.pem`]).join(" ")}; do
+	for nearby in ${
+    folders.flatMap((folder) => [`${quote(folder)}*.crt`, `${quote(folder)}*.pem`]).join(" ")
+  }; do
 		case $nearby in *key.pem) continue ;; esac
 		[ $# -lt ${MAX_FILES} ] && [ -f "$nearby" ] && [ ! -L "$nearby" ] || continue
 		${own.map((path) => `[ "$nearby" -ef ${quote(path)} ]`).join(" || ")} || set -- "$@" "$nearby"
@@ -54,13 +56,13 @@ export function nearbyNotices(
     ...within(nowMs, nowMs + EXPIRY_WARNING_MS, "expiring within 30 days"),
   ];
   const text = "Quorate does not renew the other certificates from the service's CA";
-  return [
-    due.length === 0 ? { code: "certificate", certainty: "proven", text, minor: true, nearby } : {
-      code: "certificate",
-      certainty: "proven",
-      text: `${text} (${due.join("; ")}). Replace each file that a client uses, and delete the rest. ` +
-        "With options.tls.issue, `quorate certs client` issues a new key and certificate",
-      nearby,
-    },
-  ];
+  if (due.length === 0) return [{ code: "certificate", certainty: "proven", text, minor: true, nearby }];
+  const advice = "Replace each file that a client uses, and delete the rest. " +
+    "With options.tls.issue, `quorate certs client` issues a new key and certificate";
+  return [{
+    code: "certificate",
+    certainty: "proven",
+    text: `${text} (${due.join("; ")}). ${advice}`,
+    nearby,
+  }];
 }

@@ -14,11 +14,10 @@ const ownerShell = terse(text);
 type Checking = Pick<Service, "check" | "read">;
 
 export function withOwner(own: Checking, { path, variable, listsMembers = false }: SettingsFile): Checking {
+  const askDefault = `quorate_check_owner ${quote(path)}`;
   const ask = variable === undefined
-    ? `quorate_check_owner ${quote(path)}`
-    : `if [ -n "\${${variable}-}" ]; then quorate_check_owner "$${variable}"; else quorate_check_owner ${
-      quote(path)
-    }; fi`;
+    ? askDefault
+    : `if [ -n "\${${variable}-}" ]; then quorate_check_owner "$${variable}"; else ${askDefault}; fi`;
   return {
     check: (node, reads) => `${ownerShell}\n${own.check(node, reads)}\n${ask}\n`,
     read(asks, node) {

@@ -15,9 +15,9 @@ export interface Peer {
   readonly settings: Settings;
 }
 
-export const peersOf = (n: HostNode, seen: Observation, nodes: readonly HostNode[]): readonly Peer[] =>
+export const peersOf = (joiner: HostNode, seen: Observation, nodes: readonly HostNode[]): readonly Peer[] =>
   voters(seen).flatMap((member) => {
-    const node = nodes.find(({ name }) => name === member.node && name !== n.name);
+    const node = nodes.find(({ name }) => name === member.node && name !== joiner.name);
     const settings = seen.nodes[node?.name ?? ""]?.settings;
     return member.health === "healthy" && node && settings ? [{ node, member, settings }] : [];
   });
@@ -46,7 +46,7 @@ export function sharedSettings(
 const SAME_NETWORK_BITS = 8;
 
 /**
- * The host on which `n` listens where `peer` listens on `host`: the same wildcard or loopback address, the node's own address in
+ * The host on which `node` listens where `peer` listens on `host`: the same wildcard or loopback address, the node's own address in
  * place of the peer's, or else the address of the host that is nearest to the peer's. Undefined if the host has none in that network.
  */
 export function hostLike(
@@ -60,8 +60,8 @@ export function hostLike(
   if ((ip ?? host) === (canonicalIp(peer.address) ?? peer.address)) return node.address;
   if (ip === undefined) return undefined;
   const { all = [], named = [] } = facts?.addresses ?? {};
-  const own = [...named, ...all.filter((one) => one === canonicalIp(node.address))];
+  const own = [...named, ...all.filter((address) => address === canonicalIp(node.address))];
   // The sort is stable, so the node's own address wins a tie.
-  return [...own, ...all].filter((one) => commonBits(one, ip) >= SAME_NETWORK_BITS)
+  return [...own, ...all].filter((address) => commonBits(address, ip) >= SAME_NETWORK_BITS)
     .sort((a, b) => commonBits(b, ip) - commonBits(a, ip))[0];
 }

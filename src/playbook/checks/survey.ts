@@ -20,8 +20,10 @@ export const askPorts = (
   silent: readonly HostNode[],
   ports: readonly number[],
 ): readonly string[] =>
-  silent.flatMap((n) =>
-    ports.map((port) => `ask ${quote(`host.${n.name}.${port}`)} 0 ${connects} ${quote(n.address)} ${port} &`)
+  silent.flatMap((node) =>
+    ports.map((port) =>
+      `ask ${quote(`host.${node.name}.${port}`)} 0 ${connects} ${quote(node.address)} ${port} &`
+    )
   );
 
 /** The exit statuses of the probes of one host. A missing answer is undefined. */
@@ -45,7 +47,7 @@ export const answeringHosts = (
     statusesOf(asks, name, ports).some((status) => status !== 1)
   );
 
-/** The same hosts, and which of them could only not be tested. */
+/** The same hosts. `untested` are those that count only because they could not be tested. */
 export function hostsProbed(
   asks: Asks,
   silent: readonly HostNode[],

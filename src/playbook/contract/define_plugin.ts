@@ -119,8 +119,8 @@ const needed: {
   readonly functions: readonly (keyof Described<unknown>)[];
 } = { texts: ["unit", "dataDir", "process"], functions: ["check", "read", "claims"] };
 
-/** Makes a plugin. Authors get this function through `src/released/plugin_hooks.ts`, which has an example. */
-export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
+/** What an author passes to `definePlugin`. `S` is the spec of the options, and `B` the type of the facts. */
+interface PluginDefinition<S extends OptionsSpec, B> {
   readonly name: string;
   readonly options: S;
   readonly playbook: Cases<B>;
@@ -132,7 +132,10 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
   defrag?(policy: DefragPolicy): readonly Task<B>[];
   /** Needs `readSnapshot`. */
   readonly backup?: BackupCommands<B>;
-}): Plugin => ({
+}
+
+/** Makes a plugin. Authors get this function through `src/released/plugin_hooks.ts`, which has an example. */
+export const definePlugin = <const S extends OptionsSpec, B>(plugin: PluginDefinition<S, B>): Plugin => ({
   name: plugin.name,
   options: plugin.options,
   playbook: plugin.playbook,
@@ -148,80 +151,116 @@ export const definePlugin = <const S extends OptionsSpec, B>(plugin: {
     },
   }),
   ...(plugin.backup && plugin.readSnapshot && { backup: true }),
-  bind({ name, options, nodes, version, defrag, backup, optionsOn }, playbook) {
-    if (!areOptionsOf(plugin.options, options)) {
-      throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
-    }
-    const { facts, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...flat } =
-      plugin
-        .describe({ name, options, nodes, version, optionsOn: typed(plugin.options, optionsOn) });
-    const own = {
-      ...flat,
-      ...membership,
-      ...configuration,
-      ...inspection,
-      ...upgrade,
-      ...readiness,
-      ...recovery,
-      ...runbook,
-    };
-    const given: Readonly<Record<string, unknown>> = { ...own };
-    const lacking = needed.texts.find((name) => typeof given[name] !== "string") ??
-      needed.functions.find((name) => typeof given[name] !== "function");
-    if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
-    const checking = own.settingsFile && withOwner(own, own.settingsFile);
-    const chosen: Cases<B> = playbook ?? plugin.playbook;
-    const managed = own.certificates?.issue && own.certificates;
-    const builtIn: readonly Task<B>[] = [
-      ...managed ? [certificateTask(managed, name, own.unit, chosen.restartMember)] : [],
-      ...(defrag && plugin.defrag?.(defrag)) ?? [],
-    ];
-    const cases = builtIn.length > 0 ? { ...chosen, tasks: [...builtIn, ...chosen.tasks ?? []] } : chosen;
-    const derived: Service["derived"] = (key, seen, desired) =>
-      own.derived?.(key, seen, desired) ?? clusterValue(key, seen);
-    return {
-      programs: [],
-      shell: "",
-      caughtUp: () => {
-        if (own.joinsAs === "voter") return "no";
-        throw new TypeError("describe() must return caughtUp, because a member is a learner");
-      },
-      askPeers: () => "",
-      ...(own.askPeers === undefined && { lacksAskPeers: true }),
-      readPeers: (_, members) => Object.fromEntries(members.map((m) => [m.id, "unknown"])),
-      drift: () => ({ settings: {} }),
-      forbids: () => undefined,
-      probeShell: () => undefined,
-      survey: undefined,
-      cannotRestore: undefined,
-      ...own,
-      ...(managed && { shell: `${own.shell ?? ""}\n${certificateShell}` }),
-      ...checking,
-      ...(own.certificates && withExpiry({ ...own, ...checking }, own.certificates)),
-      plugin: plugin.name,
-      name,
-      hosts: namesOf(nodes),
-      derived,
-      lateShell: (late, seen, desired) =>
-        own.lateShell?.(late, seen, desired) ??
-          `echo ${lateValue(late, seen, { derived }, desired) ?? `REPLACE-WITH-${lateName(late)}`}`,
-      tasks: (cases.tasks ?? []).map((task) => bindTask(task, { service: name, options: facts })),
-      ...(plugin.backup &&
-        { backupData: (source) => plugin.backup?.data(backupFacts({ ...source, options: facts })) }),
-      ...(plugin.backup?.cannotVerify && { cannotVerify: true }),
-      ...(plugin.backup?.readBack && {
-        backupReadBack: (source, revision) =>
-          plugin.backup?.readBack?.(backupFacts({ ...source, options: facts }), revision),
-      }),
-      steps(change, context) {
-        const rest = { ...context, service: name, options: facts };
-        return change.case === "task" && change.task === BACKUP && plugin.backup
-          ? backupSteps(plugin.backup, { ...change, ...rest }, backup, cases.backup)
-          : stepsOf(cases, change, rest);
-      },
-    };
-  },
+  bind: (to, playbook) => bind(plugin, to, playbook ?? plugin.playbook),
 });
+
+function bind<S extends OptionsSpec, B>(
+  plugin: PluginDefinition<S, B>,
+  to: Binding,
+  playbook: Cases<B>,
+): Service {
+  const { name, options, nodes, version, defrag, backup } = to;
+  if (!areOptionsOf(plugin.options, options)) {
+    throw new TypeError(`Cannot bind ${plugin.name} to ${name}: its options were not read by its own spec`);
+  }
+  const optionsOn = typed(plugin.options, to.optionsOn);
+  const description = plugin.describe({ name, options, nodes, version, optionsOn });
+  const { facts } = description;
+  const own = flatten(description);
+  requireCore({ ...own });
+
+  const ownerCheck = own.settingsFile && withOwner(own, own.settingsFile);
+  const managedCertificates = own.certificates?.issue && own.certificates;
+  const builtInTasks: Task<B>[] = [];
+  if (managedCertificates) {
+    builtInTasks.push(certificateTask(managedCertificates, name, own.unit, playbook.restartMember));
+  }
+  if (defrag) builtInTasks.push(...plugin.defrag?.(defrag) ?? []);
+  const tasks = [...builtInTasks, ...playbook.tasks ?? []];
+  const cases = builtInTasks.length > 0 ? { ...playbook, tasks } : playbook;
+  const derived: Service["derived"] = (key, seen, desired) =>
+    own.derived?.(key, seen, desired) ?? clusterValue(key, seen);
+
+  return {
+    ...defaultsFor(own),
+    ...own,
+    ...(managedCertificates && { shell: `${own.shell ?? ""}\n${certificateShell}` }),
+    ...ownerCheck,
+    ...(own.certificates && withExpiry({ ...own, ...ownerCheck }, own.certificates)),
+    plugin: plugin.name,
+    name,
+    hosts: namesOf(nodes),
+    derived,
+    lateShell: (late, seen, desired) =>
+      own.lateShell?.(late, seen, desired) ??
+        `echo ${lateValue(late, seen, { derived }, desired) ?? `REPLACE-WITH-${lateName(late)}`}`,
+    tasks: tasks.map((task) => bindTask(task, { service: name, options: facts })),
+    ...(plugin.backup && bindBackup(plugin.backup, facts)),
+    steps(change, context) {
+      const caseContext = { ...context, service: name, options: facts };
+      if (change.case === "task" && change.task === BACKUP && plugin.backup) {
+        return backupSteps(plugin.backup, { ...change, ...caseContext }, backup, cases.backup);
+      }
+      return stepsOf(cases, change, caseContext);
+    },
+  };
+}
+
+/** Moves the members of each capability up into the description. */
+function flatten(description: Described<unknown>) {
+  const { facts: _, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...core } =
+    description;
+  return {
+    ...core,
+    ...membership,
+    ...configuration,
+    ...inspection,
+    ...upgrade,
+    ...readiness,
+    ...recovery,
+    ...runbook,
+  };
+}
+
+function requireCore(fields: Readonly<Record<string, unknown>>): void {
+  const lacking = needed.texts.find((name) => typeof fields[name] !== "string") ??
+    needed.functions.find((name) => typeof fields[name] !== "function");
+  if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
+}
+
+/** What a service does where its plugin leaves a member out. */
+function defaultsFor({ joinsAs, askPeers }: ReturnType<typeof flatten>) {
+  return {
+    programs: [],
+    shell: "",
+    caughtUp: () => {
+      if (joinsAs === "voter") return "no";
+      throw new TypeError("describe() must return caughtUp, because a member is a learner");
+    },
+    askPeers: () => "",
+    ...(askPeers === undefined && { lacksAskPeers: true }),
+    readPeers: (_, members) => Object.fromEntries(members.map((member) => [member.id, "unknown"])),
+    drift: () => ({ settings: {} }),
+    forbids: () => undefined,
+    probeShell: () => undefined,
+    survey: undefined,
+    cannotRestore: undefined,
+  } satisfies Partial<Service>;
+}
+
+function bindBackup<B>(
+  commands: BackupCommands<B>,
+  options: B,
+): Pick<Service, "backupData" | "cannotVerify" | "backupReadBack"> {
+  return {
+    backupData: (source) => commands.data(backupFacts({ ...source, options })),
+    ...(commands.cannotVerify && { cannotVerify: true }),
+    ...(commands.readBack && {
+      backupReadBack: (source, revision) =>
+        commands.readBack?.(backupFacts({ ...source, options }), revision),
+    }),
+  };
+}
 
 const typed = <S extends OptionsSpec>(
   spec: S,
@@ -237,7 +276,7 @@ const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();
 
 /** All services of a config share one set. */
 function namesOf(nodes: readonly HostNode[]): ReadonlySet<string> {
-  const known = names.get(nodes) ?? new Set(nodes.map((n) => n.name));
+  const known = names.get(nodes) ?? new Set(nodes.map((node) => node.name));
   names.set(nodes, known);
   return known;
 }
@@ -247,8 +286,8 @@ function clusterValue(key: string, seen: Observation): string | undefined {
   if (seen.state !== "held") return undefined;
   if (key === "clusterId") return seen.clusterId;
   if (key !== "voters") return undefined;
-  return seen.members.flatMap((m) => m.role === "voter" && m.node !== undefined ? [m.node] : []).sort()
-    .join();
+  const voters = seen.members.filter((member) => member.role === "voter");
+  return voters.flatMap((member) => member.node ?? []).sort().join();
 }
 const lateName = (late: Late): string =>
   late.late === "derived" ? late.key : `id-of-${"node" in late.of ? late.of.node : late.of.member}`;

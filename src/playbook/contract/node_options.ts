@@ -33,7 +33,8 @@ export const optionsOn = (spec: OptionsSpec, { options, nodeOptions }: AllOption
 
 function merged(spec: OptionsSpec, common: Options, own: Options, node: string): Options {
   const valueOf = (name: string, value: OptionValue | undefined): OptionValue | undefined => {
-    const [option, group] = [spec[name], common[name]];
+    const option = spec[name];
+    const group = common[name];
     if (option?.kind === "group" && isOptions(group) && isOptions(value)) {
       return merged(option.options, group, value, node);
     }
@@ -59,10 +60,10 @@ export function commonOptions(
 ): { readonly options: WrittenOptions; readonly nodeOptions: Readonly<Record<string, WrittenOptions>> } {
   const options: Record<string, WrittenOptions[string]> = {};
   const nodeOptions: Record<string, WrittenOptions> = {};
-  const except = (node: string, key: string, value: WrittenOptions[string]): void => {
+  const addException = (node: string, key: string, value: WrittenOptions[string]): void => {
     nodeOptions[node] = { ...nodeOptions[node], [key]: value };
   };
-  for (const key of new Set(hosts.flatMap((h) => Object.keys(h.options)))) {
+  for (const key of new Set(hosts.flatMap((host) => Object.keys(host.options)))) {
     const found = hosts.flatMap(({ name, options: { [key]: value } }) =>
       value === undefined ? [] : [{ name, value }]
     );
@@ -72,16 +73,18 @@ export function commonOptions(
     if (groups.length > 0) {
       const inner = commonOptions(groups);
       options[key] = inner.options;
-      for (const [node, own] of Object.entries(inner.nodeOptions)) except(node, key, own);
+      for (const [node, own] of Object.entries(inner.nodeOptions)) addException(node, key, own);
       continue;
     }
-    const byValue = [...Map.groupBy(found, ({ value }) => value)].toSorted((a, b) =>
-      b[1].length - a[1].length
-    );
-    const pattern = byValue.length > 1 ? patternOf(found) : undefined;
-    if (found.length > 0) options[key] = pattern ?? byValue[0]?.[0];
+    const [mostFrequent, ...others] = [...Map.groupBy(found, ({ value }) => value).values()]
+      .toSorted((a, b) => b.length - a.length);
+    if (mostFrequent === undefined) continue;
+    const pattern = others.length > 0 ? patternOf(found) : undefined;
+    options[key] = pattern ?? mostFrequent[0]?.value;
     if (pattern !== undefined) continue;
-    for (const { name, value } of found) if (value !== options[key]) except(name, key, value);
+    for (const { name, value } of found) {
+      if (value !== options[key]) addException(name, key, value);
+    }
   }
   return { options, nodeOptions };
 }

@@ -133,7 +133,7 @@ export type SettingsAnswer =
   /** Why the service could not be asked. */
   | { readonly untested: string };
 
-/** What a member's own settings make of failures that have not happened. */
+/** How a member would behave after failures, according to its settings. */
 export interface Outlook {
   /** Without the start guard. Left out: it exits if the service has no `dataFiles`, and is unknown otherwise. */
   readonly emptyStart?: EmptyStart;

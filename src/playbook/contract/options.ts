@@ -73,12 +73,12 @@ interface Kinds {
 type ValueOf<O extends OptionSpec> = O extends { readonly kind: keyof Kinds } ? Kinds[O["kind"]]
   : O extends { readonly options: infer S extends OptionsSpec } ? OptionsOf<S>
   : never;
-type Sure = { readonly default: unknown } | { readonly required: true };
+type AlwaysPresent = { readonly default: unknown } | { readonly required: true };
 
 /** The type of the options that were parsed with the spec `S`. */
 export type OptionsOf<S extends OptionsSpec> =
-  & { readonly [K in keyof S as S[K] extends Sure ? K : never]: ValueOf<S[K]> }
-  & { readonly [K in keyof S as S[K] extends Sure ? never : K]?: ValueOf<S[K]> };
+  & { readonly [K in keyof S as S[K] extends AlwaysPresent ? K : never]: ValueOf<S[K]> }
+  & { readonly [K in keyof S as S[K] extends AlwaysPresent ? never : K]?: ValueOf<S[K]> };
 
 /** Options that were parsed with any spec. */
 export type Options = { readonly [name: string]: OptionValue | undefined };
@@ -92,24 +92,24 @@ export function areOptionsOf<S extends OptionsSpec>(spec: S, value: unknown): va
   if (typeof value !== "object" || value === null) return false;
   const given = new Map<string, unknown>(Object.entries(value));
   return Object.entries(spec).every(([name, option]) => {
-    const one = given.get(name);
-    if (one === undefined) return option.default === undefined && option.required !== true;
+    const field = given.get(name);
+    if (field === undefined) return option.default === undefined && option.required !== true;
     switch (option.kind) {
       case "string":
       case "path":
-        return typeof one === "string";
+        return typeof field === "string";
       case "integer":
       case "duration":
-        return typeof one === "number";
+        return typeof field === "number";
       case "boolean":
-        return typeof one === "boolean";
+        return typeof field === "boolean";
       case "list":
-        return Array.isArray(one) && one.every((text) => typeof text === "string");
+        return Array.isArray(field) && field.every((text) => typeof text === "string");
       case "map":
-        return typeof one === "object" && one !== null &&
-          Object.values(one).every((text) => typeof text === "string");
+        return typeof field === "object" && field !== null &&
+          Object.values(field).every((text) => typeof text === "string");
       case "group":
-        return areOptionsOf(option.options, one);
+        return areOptionsOf(option.options, field);
     }
   });
 }

@@ -6,27 +6,26 @@
  * @module
  */
 import type { Change } from "../../model/change.ts";
-import type { Observation } from "../../model/observation.ts";
 import { type AllOptions, differsByNode, optionsOn } from "./node_options.ts";
 import type { Options } from "./options.ts";
 import type { Binding, Plugin } from "./define_plugin.ts";
 import type { Cases } from "../dsl/playbook.ts";
 import type { Service } from "./plugin.ts";
-import { refuse, type Step, step } from "../dsl/step.ts";
 import type { ServiceTask } from "../dsl/task.ts";
+import { placedSteps, subjectNodeOf } from "./per_node_steps.ts";
 
-type On<T> = (node: string) => T;
+type ByNode<T> = (node: string) => T;
 
-function cached<T>(make: On<T>): On<T> {
+function cached<T>(make: ByNode<T>): ByNode<T> {
   const known = new Map<string, T>();
   return (node) => {
-    const one = known.get(node) ?? make(node);
-    known.set(node, one);
-    return one;
+    const value = known.get(node) ?? make(node);
+    known.set(node, value);
+    return value;
   };
 }
 
-function bindingOn(plugin: Plugin, to: Binding & AllOptions): On<Binding> {
+function bindingOn(plugin: Plugin, to: Binding & AllOptions): ByNode<Binding> {
   const on = cached((node): Options => optionsOn(plugin.options, to, node));
   return (node) => ({ ...to, options: on(node), optionsOn: on });
 }
@@ -36,17 +35,17 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
   if (!differsByNode(plugin.options, to)) return plugin.bind(to, playbook);
   const binding = bindingOn(plugin, to);
   const common = plugin.bind({ ...binding(""), options: to.options }, playbook);
-  const on = cached((node) => plugin.bind(binding(node), playbook));
-  const about = (change: Change): Service => {
-    const node = subjectOf(change);
-    return node === undefined ? common : on(node);
+  const serviceOn = cached((node) => plugin.bind(binding(node), playbook));
+  const serviceFor = (change: Change): Service => {
+    const node = subjectNodeOf(change);
+    return node === undefined ? common : serviceOn(node);
   };
   const { comparison, diagnostics, survey, ports, effective } = common;
   const load = survey?.load;
   return {
     ...common,
     placeOn(node) {
-      const own = on(node.name);
+      const own = serviceOn(node.name);
       const { unit, dataDir, logDir, dataFiles, programs, brings, certificates } = own;
       return {
         unit,
@@ -60,45 +59,49 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
         ...own.placeOn?.(node),
       };
     },
-    check: (node, reads) => on(node.name).check(node, reads),
-    read: (asks, node) => on(node.name).read(asks, node),
-    claims: (member, node) => on(node.name).claims(member, node),
-    askPeers: (members, from) => on(from.name).askPeers(members, from),
-    drift: (facts, node, member, seen) => on(node.name).drift(facts, node, member, seen),
-    forecast: (start) => on(start.node.name).forecast?.(start),
-    ...common.writes && { writes: (change, node, seen) => on(node.name).writes?.(change, node, seen) ?? {} },
-    leaderPorts: (node) => on(node.name).leaderPorts?.(node) ?? [],
-    ...effective && { effective: { ...effective, ask: (node) => on(node.name).effective?.ask(node) ?? "" } },
-    forbids: (change, seen) => about(change).forbids(change, seen),
-    ...common.backupData && { backupData: (source) => on(source.node.name).backupData?.(source) },
+    check: (node, reads) => serviceOn(node.name).check(node, reads),
+    read: (asks, node) => serviceOn(node.name).read(asks, node),
+    claims: (member, node) => serviceOn(node.name).claims(member, node),
+    askPeers: (members, from) => serviceOn(from.name).askPeers(members, from),
+    drift: (facts, node, member, seen) => serviceOn(node.name).drift(facts, node, member, seen),
+    forecast: (start) => serviceOn(start.node.name).forecast?.(start),
+    ...common.writes &&
+      { writes: (change, node, seen) => serviceOn(node.name).writes?.(change, node, seen) ?? {} },
+    leaderPorts: (node) => serviceOn(node.name).leaderPorts?.(node) ?? [],
+    ...effective &&
+      { effective: { ...effective, ask: (node) => serviceOn(node.name).effective?.ask(node) ?? "" } },
+    forbids: (change, seen) => serviceFor(change).forbids(change, seen),
+    ...common.backupData && { backupData: (source) => serviceOn(source.node.name).backupData?.(source) },
     ...common.backupReadBack &&
-      { backupReadBack: (source, revision) => on(source.node.name).backupReadBack?.(source, revision) },
-    ...common.newClient && { newClient: (node) => on(node.name).newClient?.(node) },
-    ...ports && { ports: (node) => on(node.name).ports?.(node) ?? [] },
+      {
+        backupReadBack: (source, revision) => serviceOn(source.node.name).backupReadBack?.(source, revision),
+      },
+    ...common.newClient && { newClient: (node) => serviceOn(node.name).newClient?.(node) },
+    ...ports && { ports: (node) => serviceOn(node.name).ports?.(node) ?? [] },
     ...comparison && {
       comparison: {
-        ask: (node, seen) => on(node.name).comparison?.ask(node, seen) ?? "",
-        read: (asks, node) => on(node.name).comparison?.read(asks, node) ?? [],
+        ask: (node, seen) => serviceOn(node.name).comparison?.ask(node, seen) ?? "",
+        read: (asks, node) => serviceOn(node.name).comparison?.read(asks, node) ?? [],
       },
     },
     ...diagnostics && {
-      diagnostics: { ...diagnostics, ask: (node) => on(node.name).diagnostics?.ask(node) ?? "" },
+      diagnostics: { ...diagnostics, ask: (node) => serviceOn(node.name).diagnostics?.ask(node) ?? "" },
     },
     survey: survey &&
       {
         ...survey,
-        ask: (node, silent, isConfirmed) => on(node.name).survey?.ask(node, silent, isConfirmed) ?? "",
+        ask: (node, silent, isConfirmed) => serviceOn(node.name).survey?.ask(node, silent, isConfirmed) ?? "",
         ...load && {
           load: {
             ...load,
-            command: (node, seen) => (on(node.name).survey?.load ?? load).command(node, seen),
+            command: (node, seen) => (serviceOn(node.name).survey?.load ?? load).command(node, seen),
           },
         },
       },
-    consequences: (source) => on(source.node.name).consequences?.(source) ?? {},
+    consequences: (source) => serviceOn(source.node.name).consequences?.(source) ?? {},
     tasks: (common.tasks ?? []).map((task): ServiceTask => {
       const own = (node: string): ServiceTask =>
-        on(node).tasks?.find(({ name }) => name === task.name) ?? task;
+        serviceOn(node).tasks?.find(({ name }) => name === task.name) ?? task;
       return {
         ...task,
         check: task.check && ((node) => own(node.name).check?.(node)),
@@ -107,79 +110,10 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
       };
     }),
     steps(change, context) {
-      const stepsOn = cached((node) => on(node).steps(change, context));
-      const subject = subjectOf(change);
+      const stepsOn = cached((node) => serviceOn(node).steps(change, context));
+      const subject = subjectNodeOf(change);
       const steps = subject === undefined ? common.steps(change, context) : stepsOn(subject);
-      return placedSteps(steps, stepsOn, possibleVoters(change, context.seen));
+      return placedSteps(steps, stepsOn, change, context.seen);
     },
   };
-}
-
-function subjectOf(change: Change): string | undefined {
-  if ("node" in change) return change.node?.name;
-  return "nodes" in change ? change.nodes[0]?.name : undefined;
-}
-
-interface Voter {
-  readonly node: string;
-  readonly id: string | undefined;
-}
-
-/** The nodes on which a step for any voter may run, the safest first: those that the change does not touch. */
-function possibleVoters(change: Change, seen: Observation): readonly Voter[] {
-  const subject = subjectOf(change);
-  const touched = "member" in change ? change.member.id : undefined;
-  const healthy = seen.members.flatMap(({ id, node, role, health }) =>
-    role === "voter" && health === "healthy" && node !== undefined && seen.nodes[node]?.reached
-      ? [{ id, node }]
-      : []
-  ).toSorted((a, b) => Number(a.id === touched) - Number(b.id === touched));
-  const joins = subject !== undefined && healthy.every(({ node }) => node !== subject);
-  return joins ? [...healthy, { node: subject, id: undefined }] : healthy;
-}
-
-/** Takes each step from the binding of the node on which it runs. A step for any voter is pinned to one if it differs between them. */
-function placedSteps(
-  steps: readonly Step[],
-  stepsOn: On<readonly Step[]>,
-  voters: readonly Voter[],
-): readonly Step[] {
-  const version = (of: Step, node: string): Step | undefined => stepsOn(node).find(({ id }) => id === of.id);
-  const place = (one: Step): Step | undefined => {
-    const { on } = one;
-    if (on.on === "management") return one;
-    if (on.on === "node") return version(one, on.node);
-    const able = voters.filter(({ id }) => on.on === "leader" || on.not === undefined || id !== on.not);
-    const versions = able.map(({ node }) => version(one, node));
-    const [first] = versions;
-    const node = able[0]?.node;
-    if (node === undefined) return one;
-    if (new Set(versions.map((each) => JSON.stringify(each))).size === 1) return first;
-    // The leader is only known when the step starts.
-    return on.on === "leader" ? undefined : first && { ...first, on: { on: "node", node } };
-  };
-  const withInput = (one: Step | undefined): Step | undefined => {
-    if (one?.action.do !== "run" || one.action.input?.on.on !== "node") return one;
-    const source = version(one, one.action.input.on.node)?.action;
-    return source?.do === "run" && source.input
-      ? { ...one, action: { ...one.action, input: source.input } }
-      : undefined;
-  };
-  const placed = steps.map((one) => withInput(place(one)));
-  const nodes = new Set(steps.flatMap(({ on }) => on.on === "node" ? on.node : []));
-  const unplaced = steps.find((_, at) => placed[at] === undefined) ??
-    [...nodes].flatMap((node) => stepsOn(node).filter(({ on }) => on.on === "node" && on.node === node))
-      .find(({ id }) => steps.every((one) => one.id !== id));
-  return unplaced === undefined ? placed.flatMap((one) => one ?? []) : [
-    step(
-      "refuse",
-      refuse({
-        rule: "playbook",
-        evidence: `the step ${unplaced.id} cannot be planned, because the options differ between the nodes`,
-        unblock:
-          "change the playbook to run that step on a specific node, or use the same options on all nodes",
-        reason: { kind: "wrongStep", step: unplaced.id },
-      }),
-    ),
-  ];
 }

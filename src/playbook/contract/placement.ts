@@ -12,4 +12,4 @@ export const placedOn = (service: Service, node: HostNode | undefined): Service 
 
 /** The same for a node that is known by its name. */
 export const placedAt = (service: Service, nodes: readonly HostNode[], name: string): Service =>
-  placedOn(service, nodes.find((n) => n.name === name));
+  placedOn(service, nodes.find((node) => node.name === name));

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Whom a fact or a late value is about: a node of the config, or a member by its id (a member may have no node). */
+/** What a fact or a late value is about: a node of the config, or a member by its id. A member may have no node. */
 export type Subject = { readonly node: string } | { readonly member: string };
 
 /**
@@ -43,8 +43,8 @@ export interface Command {
 }
 
 /**
- * A shell command (POSIX sh). Arguments are quoted when it is rendered; a command inside a command is spliced in as
- * it stands; a list becomes words with blanks between.
+ * A shell command (POSIX sh). Arguments are quoted when it is rendered. A nested command is inserted as it is, and a list becomes
+ * separate words.
  *
  * @example
  * ```ts
@@ -83,12 +83,12 @@ export const derived = <K extends string>(key: K): Late => ({ late: "derived", k
 
 /** All late values that a command reads. */
 export function latesOf(command: Command): readonly Late[] {
-  const of = (arg: Arg): readonly Late[] => {
+  const latesIn = (arg: Arg): readonly Late[] => {
     if (typeof arg === "string" || typeof arg === "number") return [];
     if ("late" in arg) return [arg];
-    if ("plain" in arg) return arg.with.flatMap(of);
-    if ("sh" in arg) return arg.args.flatMap(of);
-    return arg.flatMap(of);
+    if ("plain" in arg) return arg.with.flatMap(latesIn);
+    if ("sh" in arg) return arg.args.flatMap(latesIn);
+    return arg.flatMap(latesIn);
   };
-  return command.args.flatMap(of);
+  return command.args.flatMap(latesIn);
 }

@@ -53,7 +53,7 @@ export const effectTraits = (does: string): Traits | undefined =>
   Object.hasOwn(TRAITS, does) ? TRAITS[does as Effect["does"]] : undefined;
 const scopeOf = (effect: Effect): Traits["scope"] | undefined => effectTraits(effect.does)?.scope;
 
-/** Its start is all that gives it a vote. */
+/** The member becomes a voter through its start, without a promotion. */
 export const votesByItself = (
   effect: Effect,
 ): effect is Effect & { readonly does: "starts" } & { readonly votes: true } =>
@@ -111,15 +111,16 @@ export const quiet = (effect: Effect): boolean =>
 export const touchesVotes = (effect: Effect, seen: Observation): boolean =>
   changesMembership(effect) || interrupts(effect) || effect.does === "movesLeaderFrom" ||
   effect.does === "succeeds" ||
-  (effect.does === "fences" && (seen.state !== "held" || seen.members.some((m) => m.node === effect.node)));
+  (effect.does === "fences" &&
+    (seen.state !== "held" || seen.members.some((member) => member.node === effect.node)));
 
 /** May run on several nodes at once. */
 export const sideBySide = (effect: Effect): boolean =>
   effectTraits(effect.does)?.parallel === true && !votesByItself(effect);
 
-/** What is read from files of ours on a node. */
+/** The facts that are read from the files which Quorate writes on a node. */
 export type Written = "setting" | "enabled" | "fenced" | "latched" | "intended" | "markedStarted";
-/** Which of these an effect changes without being more than files: they have to be read anew before they are asked for. */
+/** The facts that this effect changes. They must be read again before a probe uses them. */
 export function writes(effect: Effect): readonly Written[] {
   switch (effect.does) {
     case "configures":

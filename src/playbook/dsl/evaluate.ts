@@ -1,5 +1,5 @@
 /**
- * Probes answered from one observation. Pure: what only a command on a node can tell comes in as an answer.
+ * Answers probes from one observation. It does no I/O, so the caller supplies the results of commands.
  *
  * @module
  */
@@ -54,23 +54,25 @@ export function evaluate(
     case "settled":
       return allTri([
         ...probe.well.flatMap((of) => [factOf("voter", of, seen), factOf("healthy", of, seen)]),
-        seen.state === "held" ? known(seen.members.some((m) => m.leader)) : "no",
-        // Who was well and is gone was removed; who is still recorded has to be well again.
-        ...probe.before.map((id) => memberById(seen, id)).map((m) => m === undefined ? "yes" : health(m)),
+        seen.state === "held" ? known(seen.members.some((member) => member.leader)) : "no",
+        // A member that was healthy must be healthy again, unless it was removed.
+        ...probe.before.flatMap((id) => memberById(seen, id) ?? []).map(health),
       ]);
     case "command":
       return answers.get(probe) ?? "unknown";
     case "not":
       return notTri(evaluate(probe.probe, seen, answers));
     case "all":
-      return allTri(probe.probes.map((p) => evaluate(p, seen, answers)));
+      return allTri(probe.probes.map((part) => evaluate(part, seen, answers)));
     case "any":
-      return anyTri(probe.probes.map((p) => evaluate(p, seen, answers)));
+      return anyTri(probe.probes.map((part) => evaluate(part, seen, answers)));
   }
 }
 
-const health = (member: Member): Tri =>
-  member.health === "healthy" ? "yes" : member.health === "unhealthy" ? "no" : "unknown";
+function health(member: Member): Tri {
+  if (member.health === "healthy") return "yes";
+  return member.health === "unhealthy" ? "no" : "unknown";
+}
 
 /** The facts that come from the service's record. The others come from the node. */
 const OF_MEMBER = {
@@ -85,43 +87,43 @@ const OF_MEMBER = {
 const isOfMember = (fact: FactName): fact is keyof typeof OF_MEMBER => Object.hasOwn(OF_MEMBER, fact);
 
 function factOf(fact: FactName, of: Subject, seen: Observation): Tri {
-  const m = "node" in of ? memberOn(seen, of.node) : memberById(seen, of.member);
-  const node = "node" in of ? of.node : m?.node;
-  if (!isOfMember(fact)) return node === undefined ? "unknown" : nodeFact(fact, node, m, seen);
-  // Without a quorum the record is evidence only (S2): nothing about members is proven, either way.
+  const member = "node" in of ? memberOn(seen, of.node) : memberById(seen, of.member);
+  const node = "node" in of ? of.node : member?.node;
+  if (!isOfMember(fact)) return node === undefined ? "unknown" : nodeFact(fact, node, member, seen);
+  // S2: without a quorum, the member list proves nothing.
   if (seen.state !== "held") return "unknown";
-  return m === undefined ? "no" : OF_MEMBER[fact](m);
+  return member === undefined ? "no" : OF_MEMBER[fact](member);
 }
 
 function nodeFact(
   fact: Exclude<FactName, keyof typeof OF_MEMBER>,
   node: string,
-  m: Member | undefined,
+  member: Member | undefined,
   seen: Observation,
 ): Tri {
-  const f = seen.nodes[node];
-  if (f === undefined || !f.reached) return "unknown";
+  const facts = seen.nodes[node];
+  if (facts === undefined || !facts.reached) return "unknown";
   switch (fact) {
     case "running":
-      return f.process;
+      return facts.process;
     case "up":
-      return f.process === "yes" && f.unit.active === "activating" ? "no" : f.process;
+      return facts.process === "yes" && facts.unit.active === "activating" ? "no" : facts.process;
     case "dataEmpty":
-      return f.data.state === "unknown" ? "unknown" : known(f.data.state === "empty");
+      return facts.data.state === "unknown" ? "unknown" : known(facts.data.state === "empty");
     case "dataBlank":
-      return f.data.state === "unknown" ? "unknown" : known(f.data.state === "blank");
+      return facts.data.state === "unknown" ? "unknown" : known(facts.data.state === "blank");
     case "dataPristine":
-      return f.data.state === "unknown" ? "unknown" : known(f.data.state === "pristine");
+      return facts.data.state === "unknown" ? "unknown" : known(facts.data.state === "pristine");
     case "latched":
-      if (f.latch === "unknown" || seen.clusterId === undefined) return "unknown";
-      return known(f.latch !== "none" && m !== undefined && latchHolds(f.latch, m, seen));
+      if (facts.latch === "unknown" || seen.clusterId === undefined) return "unknown";
+      return known(facts.latch !== "none" && member !== undefined && latchHolds(facts.latch, member, seen));
     case "intended":
-      return f.intent === "unknown" ? "unknown" : known(f.intent !== "none");
+      return facts.intent === "unknown" ? "unknown" : known(facts.intent !== "none");
     case "markedStarted":
-      return f.started === "unknown" ? "unknown" : known(f.started !== "none");
+      return facts.started === "unknown" ? "unknown" : known(facts.started !== "none");
     case "enabled":
-      return f.unit.enabled === "" ? "unknown" : known(f.unit.enabled.startsWith("enabled"));
+      return facts.unit.enabled === "" ? "unknown" : known(facts.unit.enabled.startsWith("enabled"));
     case "fenced":
-      return allTri([f.fenced, notTri(f.process)]);
+      return allTri([facts.fenced, notTri(facts.process)]);
   }
 }

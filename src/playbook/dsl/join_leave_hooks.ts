@@ -32,6 +32,14 @@ const NAMES: readonly string[] = ["beforeJoin", "afterJoin", "beforeLeave", "aft
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
 type Leaver = Pick<LeaveFacts<unknown>, "name" | "node">;
 
+/** The nodes that join and leave in one change. */
+interface Movement {
+  readonly joiners?: readonly HostNode[];
+  readonly leaver?: Leaver;
+  /** The leaver is no longer in the member list, so it is too late for `beforeLeave`. */
+  readonly isRemoved?: true;
+}
+
 /**
  * Adds steps to every join (`bootstrap`, `add`, `replace`, `repairWiped`, `recover`, `restore`) and to every leave (`remove`,
  * `replace`, and `afterLeave` of `retire`). Throws TypeError for an unknown hook.
@@ -53,41 +61,14 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
     throw new TypeError(`there is no hook ${unknown}; the hooks are ${NAMES.join(", ")}`);
   }
 
-  const hooked = <K extends Case>(
-    own: (facts: Facts<K, unknown>) => readonly Step[],
-    joiners: (facts: Facts<K, unknown>) => readonly HostNode[],
-    leaver: (facts: Facts<K, unknown>) => Leaver | undefined = () => undefined,
-    isMember = true,
-  ) =>
-  (facts: Facts<K, unknown>): readonly Step[] => {
-    const steps = own(facts);
-    if (steps[0]?.action.do === "refuse") return steps;
-    const gone = leaver(facts);
-    const join = (name: "beforeJoin" | "afterJoin"): readonly Step[] =>
-      joiners(facts).flatMap((node) => stepsOf(name, hooks[name], { ...facts, node }, node.name));
-    const leave = (name: "beforeLeave" | "afterLeave"): readonly Step[] =>
-      gone === undefined ? [] : stepsOf(name, hooks[name], { ...facts, ...gone }, gone.name);
-    const at = Math.max(
-      0,
-      steps.findIndex(({ effect }) => effect.does === "movesLeaderFrom" || effect.does === "removes"),
-    );
-    return [
-      ...join("beforeJoin"),
-      ...steps.slice(0, at),
-      ...(isMember ? leave("beforeLeave") : []),
-      ...steps.slice(at),
-      ...join("afterJoin"),
-      ...leave("afterLeave"),
-    ];
-  };
-  const one = (facts: { readonly node: HostNode }): readonly HostNode[] => [facts.node];
-  const leaving = (
-    node: HostNode | undefined,
-    member: { readonly name: string; readonly id: string },
-  ): Leaver => ({
-    name: node?.name ?? (member.name || member.id),
-    node,
-  });
+  function hooked<K extends Case>(
+    original: (facts: Facts<K, unknown>) => readonly Step[],
+    movementOf: (facts: Facts<K, unknown>) => Movement,
+  ) {
+    return (facts: Facts<K, unknown>): readonly Step[] =>
+      insertHooks(original(facts), hooks, facts, movementOf(facts));
+  }
+  const oneJoins = ({ node }: { readonly node: HostNode }): Movement => ({ joiners: [node] });
   const hookSteps: Cases<unknown>["hookSteps"] = (name, facts) => {
     const { node } = facts;
     const own = name === "afterLeave"
@@ -98,16 +79,53 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
   return Object.freeze({
     ...base,
     hookSteps,
-    bootstrap: hooked<"bootstrap">(base.bootstrap, (f) => f.nodes),
-    add: hooked<"add">(base.add, one),
-    repairWiped: hooked<"repairWiped">(base.repairWiped, one),
-    recover: hooked<"recover">(base.recover, one),
-    restore: hooked<"restore">(base.restore, one),
-    replace: hooked<"replace">(base.replace, one, (f) => leaving(f.oldNode, f.member)),
-    remove: hooked<"remove">(base.remove, () => [], (f) => leaving(f.node, f.member)),
+    bootstrap: hooked<"bootstrap">(base.bootstrap, ({ nodes }) => ({ joiners: nodes })),
+    add: hooked<"add">(base.add, oneJoins),
+    repairWiped: hooked<"repairWiped">(base.repairWiped, oneJoins),
+    recover: hooked<"recover">(base.recover, oneJoins),
+    restore: hooked<"restore">(base.restore, oneJoins),
+    replace: hooked<"replace">(
+      base.replace,
+      ({ node, oldNode, member }) => ({ joiners: [node], leaver: leaverOf(oldNode, member) }),
+    ),
+    remove: hooked<"remove">(base.remove, ({ node, member }) => ({ leaver: leaverOf(node, member) })),
     // It completes a removal that was interrupted, or whose host was down.
-    retire: hooked<"retire">(base.retire, () => [], (f) => ({ name: f.node.name, node: f.node }), false),
+    retire: hooked<"retire">(
+      base.retire,
+      ({ node }) => ({ leaver: { name: node.name, node }, isRemoved: true }),
+    ),
   });
+}
+
+function leaverOf(
+  node: HostNode | undefined,
+  member: { readonly name: string; readonly id: string },
+): Leaver {
+  return { name: node?.name ?? (member.name || member.id), node };
+}
+
+function insertHooks(
+  steps: readonly Step[],
+  hooks: Hooks<unknown>,
+  facts: CaseContext<unknown>,
+  { joiners = [], leaver, isRemoved }: Movement,
+): readonly Step[] {
+  if (steps[0]?.action.do === "refuse") return steps;
+  const join = (name: "beforeJoin" | "afterJoin"): readonly Step[] =>
+    joiners.flatMap((node) => stepsOf(name, hooks[name], { ...facts, node }, node.name));
+  const leave = (name: "beforeLeave" | "afterLeave"): readonly Step[] =>
+    leaver === undefined ? [] : stepsOf(name, hooks[name], { ...facts, ...leaver }, leaver.name);
+  const beginsLeave = ({ effect }: Step): boolean =>
+    effect.does === "movesLeaderFrom" || effect.does === "removes";
+  const leaveIndex = Math.max(0, steps.findIndex(beginsLeave));
+  return [
+    ...join("beforeJoin"),
+    ...steps.slice(0, leaveIndex),
+    ...isRemoved ? [] : leave("beforeLeave"),
+    ...steps.slice(leaveIndex),
+    ...join("afterJoin"),
+    ...leave("afterLeave"),
+  ];
 }
 
 /** The steps of one hook. It may have been written without a compiler. */
@@ -125,9 +143,9 @@ function stepsOf<F>(
   if (!Array.isArray(steps)) throw new TypeError(`the hook ${name}: ${noList(steps)}`);
   const after = (name === "afterJoin" || name === "afterLeave") &&
     { afterChange: true, hook: { hook: name, node } } as const;
-  return steps.map((one: Step) =>
-    typeof one?.id !== "string"
-      ? one
-      : { ...one, ...after, id: one.id.includes(":") ? one.id : `${one.id}:${node}` }
-  );
+  return steps.map((step: Step) => {
+    // The validation of the playbook reports a step without an id.
+    if (typeof step?.id !== "string") return step;
+    return { ...step, ...after, id: step.id.includes(":") ? step.id : `${step.id}:${node}` };
+  });
 }

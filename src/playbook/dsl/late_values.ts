@@ -17,19 +17,19 @@ export function resolveWhere(where: Where, seen: Observation): string | undefine
     case "node":
       return where.node;
     case "leader":
-      return able(seen).find((m) => m.leader)?.node;
+      return reachableVoters(seen).find((member) => member.leader)?.node;
     case "voter": {
-      const fit = able(seen).filter((m) => m.id !== where.not);
-      return (fit.find((m) => !m.leader) ?? fit[0])?.node;
+      const candidates = reachableVoters(seen).filter((member) => member.id !== where.not);
+      return (candidates.find((member) => !member.leader) ?? candidates[0])?.node;
     }
   }
 }
 
 /** Healthy voters whose node can be reached. */
-const able = (seen: Observation): readonly Member[] =>
-  seen.members.filter((m) =>
-    m.role === "voter" && m.health === "healthy" && m.node !== undefined &&
-    seen.nodes[m.node]?.reached === true
+const reachableVoters = (seen: Observation): readonly Member[] =>
+  seen.members.filter((member) =>
+    member.role === "voter" && member.health === "healthy" && member.node !== undefined &&
+    seen.nodes[member.node]?.reached === true
   );
 
 /** A late value as it is now; undefined while it does not exist. */

@@ -1,6 +1,5 @@
 /**
- * Errors for an author's file that gives something else than steps. The messages are whole sentences, and need no name
- * of an error before them.
+ * Errors for a playbook that returns something other than steps. The messages are printed without the name of the error.
  *
  * @module
  */
@@ -12,7 +11,7 @@ export class Malformed extends TypeError {
   }
 }
 
-/** An amendment that gives no list of steps. */
+/** An amendment that does not return a list of steps. */
 export class NoSteps extends TypeError {
   /** `id`: the step that is amended. */
   constructor(readonly id: string, what: string) {
@@ -20,14 +19,14 @@ export class NoSteps extends TypeError {
   }
 }
 
-/** Whether an async function gave this. Nobody waits for it any more, so its failure must not end the process. */
+/** Whether this is the result of an async function. Nothing awaits it, so its rejection is kept from ending the process. */
 export function isLate(given: unknown): boolean {
   if (!(given instanceof Promise)) return false;
   given.catch(() => {});
   return true;
 }
 
-/** Why this is no list of steps. */
+/** Explains why a function's result is not a list of steps. */
 export const noList = (given: unknown): string =>
   isLate(given)
     ? "the function is async, but must return its steps synchronously: remove async and await"

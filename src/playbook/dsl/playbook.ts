@@ -1,6 +1,6 @@
 /**
- * Playbooks: for each case a pure function from facts to steps; and `extend`, which changes single steps of single
- * cases and whose ids the compiler checks.
+ * A playbook has a pure function from facts to steps for each case. `extend` changes single steps of a playbook, and the compiler
+ * checks their ids.
  *
  * @module
  */
@@ -45,10 +45,10 @@ const entries: readonly Entry[] = [
   "backup",
 ];
 
-/** What a case may look at: its change, the observation, the config. Nothing else: no clock, no disk, no network. */
+/** The input of a case: its change, the observation and the config. It must not use the clock, the disk or the network. */
 export type Facts<K extends Entry, O> = Subjects[K] & CaseContext<O>;
 
-/** What every case may look at, whatever its change. */
+/** The part of that input which all cases have. */
 export interface CaseContext<O> extends StepContext {
   readonly service: string;
   readonly options: O;
@@ -67,12 +67,12 @@ export type Cases<O> =
     readonly hookSteps?: (hook: HookCall["hook"], facts: LeaveFacts<O>) => readonly Step[];
   };
 
-/** Whether a value has a function for every case; what these take and give is for the compiler to see. */
+/** Whether a value has a function for every required case. Only the compiler checks their signatures. */
 export function isCases(value: unknown): value is Cases<unknown> {
   if (typeof value !== "object" || value === null) return false;
-  const has = new Map<string, unknown>(Object.entries(value));
+  const fields = new Map<string, unknown>(Object.entries(value));
   return caseNames.every((name) =>
-    typeof has.get(name) === "function" || (has.get(name) === undefined && !neededCases.includes(name))
+    typeof fields.get(name) === "function" || (fields.get(name) === undefined && !neededCases.includes(name))
   );
 }
 
@@ -98,12 +98,18 @@ export function overrideIf<O, C extends Cases<O>>(
 
 /** `start:n4` is addressed by `start`: an amendment applies to that step on every node. */
 type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
-type IdOf<C> = C extends (...a: never[]) => readonly Step<infer I>[] ? Base<I> : never;
+type IdOf<C> = C extends (...args: never[]) => readonly Step<infer I>[] ? Base<I> : never;
 type IdIn<C, K extends Entry> =
   | (K extends keyof C ? IdOf<C[K]> : never)
   | (K extends keyof HostCases ? IdOf<typeof hostCases[K]> : never)
   | (K extends "backup" ? BackupStepId : never);
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
+/** The case `K` of the playbook `C`, with the step ids that `New` adds to it. */
+type ExtendedCase<C, K extends Entry, New> = CaseSteps<
+  K,
+  OptionsOf<C>,
+  IdIn<C, K> | (K extends keyof New ? New[K] & string : never)
+>;
 
 /** What an amendment adds: before, after, or in place of one step. */
 export interface Amendment<K extends Entry, O, Id extends string, New extends string> {
@@ -130,20 +136,8 @@ export function extend<
     >;
   },
 ):
-  & {
-    readonly [K in Exclude<Case, LaterCase>]: CaseSteps<
-      K,
-      OptionsOf<C>,
-      IdIn<C, K> | (K extends keyof New ? New[K] & string : never)
-    >;
-  }
-  & {
-    readonly [K in OptionalEntry]?: CaseSteps<
-      K,
-      OptionsOf<C>,
-      IdIn<C, K> | (K extends keyof New ? New[K] & string : never)
-    >;
-  };
+  & { readonly [K in Exclude<Case, LaterCase>]: ExtendedCase<C, K, New> }
+  & { readonly [K in OptionalEntry]?: ExtendedCase<C, K, New> };
 export function extend(
   base: Cases<unknown>,
   amend: { readonly [K in Entry]?: Amendment<K, unknown, string, string> },
@@ -152,15 +146,15 @@ export function extend(
     throw new TypeError("extend takes a playbook, and what changes in it: extend(playbook, { … })");
   }
   const amended = <K extends Entry>(kind: K, steps: CaseSteps<K, unknown>): CaseSteps<K, unknown> => {
-    const a: Amendment<K, unknown, string, string> | undefined = amend[kind];
-    if (a === undefined) return steps;
+    const amendment: Amendment<K, unknown, string, string> | undefined = amend[kind];
+    if (amendment === undefined) return steps;
     return (facts) =>
-      steps(facts).flatMap((own) => {
-        const id = baseId(own.id);
+      steps(facts).flatMap((original) => {
+        const id = baseId(original.id);
         return [
-          ...stepsAt(id, a.before?.[id], facts) ?? [],
-          ...stepsAt(id, a.replace?.[id], own, facts) ?? [own],
-          ...stepsAt(id, a.after?.[id], facts) ?? [],
+          ...stepsAt(id, amendment.before?.[id], facts) ?? [],
+          ...stepsAt(id, amendment.replace?.[id], original, facts) ?? [original],
+          ...stepsAt(id, amendment.after?.[id], facts) ?? [],
         ];
       });
   };
@@ -176,65 +170,70 @@ export function extend(
   return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
 }
 
-/** What an amendment gives, if anything: it may have been written without a compiler. */
+/** The steps of an amendment, if it returns any. It may have been written without a compiler, so its result is checked. */
 function stepsAt<A extends readonly unknown[]>(
   id: string,
-  amendment: ((...about: A) => readonly Step[]) | undefined,
-  ...about: A
+  amendment: ((...args: A) => readonly Step[]) | undefined,
+  ...args: A
 ): readonly Step[] | undefined {
   if (amendment === undefined) return undefined;
   if (typeof amendment !== "function") throw new NoSteps(id, "write a function: (f) => [step(…)]");
   const before = made.steps;
-  const steps = amendment(...about) ?? undefined;
+  const steps = amendment(...args) ?? undefined;
+  // A function that has made steps, but returns nothing, lacks its `return`.
   if (steps === undefined && made.steps === before) return undefined;
   if (!Array.isArray(steps)) throw new NoSteps(id, noList(steps));
   return steps;
 }
 
-const without = (kind: Case): readonly Step[] => [
-  step(
-    "refuse",
-    refuse({
-      rule: "playbook",
-      evidence: `the playbook has no case ${kind}, and ${
-        kind === "rebuild" ? "a member needs it" : "the config asks for another version"
-      }`,
-      unblock: `add the case ${kind} to the playbook, or ${
-        kind === "rebuild"
-          ? `${movingDataAside("its node")}: ${oneAtATime()}`
-          : "remove version: from the service"
-      }`,
-      reason: { kind: "stepForbids", step: kind },
-    }),
-  ),
-];
+/** A playbook may lack the cases for a rebuild and for a change of the version. */
+function refuseMissingCase(kind: Case): Step {
+  const isRebuild = kind === "rebuild";
+  const need = isRebuild ? "a member needs it" : "the config asks for another version";
+  const alternative = isRebuild
+    ? `${movingDataAside("its node")}: ${oneAtATime()}`
+    : "remove version: from the service";
+  const action = refuse({
+    rule: "playbook",
+    evidence: `the playbook has no case ${kind}, and ${need}`,
+    unblock: `add the case ${kind} to the playbook, or ${alternative}`,
+    reason: { kind: "stepForbids", step: kind },
+  });
+  return step("refuse", action);
+}
 
 /** The steps of one change. */
-export function stepsOf<O>(
-  cases: Cases<O>,
-  change: Change,
-  rest: CaseContext<O>,
-): readonly Step[] {
-  if (change.case === "task" && (change.requested?.do === "restart" || change.requested?.do === "stop")) {
-    return cases[`${change.requested.do}Member`]?.({ ...change, ...rest }) ?? [];
-  }
-  if (change.case === "task" && change.requested !== undefined) {
-    const { requested: work } = change;
-    const about = { node: change.node, ...rest };
-    if (work.do === "rebootHost") return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...about });
-    if (work.do === "runOnHost") return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...about });
-    if (work.do === "forget") return (cases.forget ?? hostCases.forget)({ ...work, ...about });
-    if (work.do === "hook") {
+export function stepsOf<O>(cases: Cases<O>, change: Change, context: CaseContext<O>): readonly Step[] {
+  if (change.case === "task") return stepsOfTask(cases, change, context);
+  const byName: { readonly [K in Case]?: CaseSteps<K, O> } = cases;
+  if (byName[change.case] === undefined) return [refuseMissingCase(change.case)];
+  const call = <K extends Case>(kind: K, subject: Subjects[K]) => byName[kind]?.({ ...subject, ...context });
+  return call(change.case, change) as readonly Step[];
+}
+
+/** The case `task` also carries an operator's requests, each of which has its own entry in the playbook. */
+function stepsOfTask<O>(cases: Cases<O>, change: Changes["task"], context: CaseContext<O>): readonly Step[] {
+  const { requested: work } = change;
+  const onHost = { node: change.node, ...context };
+  switch (work?.do) {
+    case "restart":
+    case "stop":
+      return cases[`${work.do}Member`]?.({ ...change, ...context }) ?? [];
+    case "rebootHost":
+      return (cases.rebootHost ?? hostCases.rebootHost)({ ...work, ...onHost });
+    case "runOnHost":
+      return (cases.runOnHost ?? hostCases.runOnHost)({ ...work, ...onHost });
+    case "forget":
+      return (cases.forget ?? hostCases.forget)({ ...work, ...onHost });
+    case "hook": {
       const node = change.node.name === work.name ? change.node : undefined;
-      return cases.hookSteps?.(work.hook, { ...rest, name: work.name, node }) ?? [];
+      return cases.hookSteps?.(work.hook, { ...context, name: work.name, node }) ?? [];
     }
-    if (work.do === "certificates") {
+    case "certificates": {
       const steps = work.steps as readonly CertificateStep[];
-      return (cases.certificates ?? hostCases.certificates)({ ...work, ...about, steps });
+      return (cases.certificates ?? hostCases.certificates)({ ...work, ...onHost, steps });
     }
+    default:
+      return taskSteps(cases, { ...change, ...context });
   }
-  if (change.case === "task") return taskSteps(cases, { ...change, ...rest });
-  const all: { readonly [K in Case]?: CaseSteps<K, O> } = cases;
-  const of = <K extends Case>(kind: K, about: Subjects[K]) => all[kind]?.({ ...about, ...rest });
-  return all[change.case] === undefined ? without(change.case) : of(change.case, change) as readonly Step[];
 }

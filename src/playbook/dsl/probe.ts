@@ -10,20 +10,20 @@ import { type Where, whereText } from "./where.ts";
 
 /** What can be asked about one subject. */
 export type FactName =
-  | "recorded" // the service's own record names it, by the node's proven identity or by id
-  | "started" // recorded, and it was started once (S25)
+  | "recorded" // it is in the member list, by the node's proven identity or by id
+  | "started" // it is in the member list, and has started at least once (S25)
   | "voter"
   | "learner"
   | "leader"
-  | "healthy" // both signals of S5
+  | "healthy" // as S5 defines it
   | "caughtUp" // a learner that is in sync in this observation
   | "running" // the unit is active and answers, or a process of the service is alive
-  | "up" // a process of the service is alive, and systemd does not wait for its unit to be up any more
-  | "dataEmpty" // proven: no data, at the place that was latched
-  | "dataBlank" // a member's ids, and nothing else: it was started on a disk that was wiped
+  | "up" // a process of the service is alive, and its unit has finished starting
+  | "dataEmpty" // the latched directory is proven to have no data
+  | "dataBlank" // the directory has only a member's ids, because the member was started on a wiped disk
   | "dataPristine" // a package's default that was never written to
   | "latched" // the node's latch names the member that it is now
-  | "intended" // the intent of an unfinished bootstrap lies on the node
+  | "intended" // the node has the intent of an unfinished bootstrap
   | "markedStarted" // the node was marked before its first start as `new`
   | "enabled"
   | "fenced"; // Quorate fenced it, and no process is left
@@ -37,7 +37,7 @@ export type Probe =
    * that is `untested`.
    */
   | { readonly ask: "quorum"; readonly writes?: true; readonly untested?: true }
-  /** Every `well` is a healthy voter, there is a leader, and none of `before` (ids) got worse, unless it is gone. */
+  /** All of `well` are healthy voters, and there is a leader. Each member whose id is in `before` is healthy, or was removed. */
   | { readonly ask: "settled"; readonly well: readonly Subject[]; readonly before: readonly string[] }
   /** Exit code 0 is yes, 1 is no, anything else (a time-out, a lost connection) is unknown. `text` says what yes means. */
   | { readonly ask: "command"; readonly command: Command; readonly on: Where; readonly text?: string }
@@ -80,16 +80,16 @@ export const majorityWorks = ({ testsWrites }: { readonly testsWrites?: true }):
   writes: true,
   ...!testsWrites && { untested: true },
 });
-export const setting = (n: { readonly name: string }, key: string, is: string): Probe => ({
+export const setting = (node: { readonly name: string }, key: string, is: string): Probe => ({
   ask: "setting",
-  node: n.name,
+  node: node.name,
   key,
   is,
 });
 export const settled = (
   well: readonly ({ readonly name: string } | Subject)[],
   before: readonly { readonly id: string }[] = [],
-): Probe => ({ ask: "settled", well: well.map(subject), before: before.map((m) => m.id) });
+): Probe => ({ ask: "settled", well: well.map(subject), before: before.map((member) => member.id) });
 export const answers = (command: Command, on: Where): Probe => ({ ask: "command", command, on });
 export const not = (probe: Probe): Probe => ({ ask: "not", probe });
 export const all = (...probes: readonly Probe[]): Probe => ({ ask: "all", probes });
@@ -106,23 +106,26 @@ export function probeText(probe: Probe, members: readonly NamedMember[] = []): s
     case "quorum":
       if (probe.untested) return "a majority is healthy";
       return probe.writes ? "a write commits" : "the quorum is held";
-    case "settled":
-      return probe.well.length === 0
-        ? "no other member became unhealthy"
-        : `${probe.well.map((s) => nameOf(s, members)).join(", ")} ${
-          probe.well.length === 1 ? "is" : "are"
-        } healthy, and no other member became unhealthy`;
+    case "settled": {
+      if (probe.well.length === 0) return "no other member became unhealthy";
+      const names = probe.well.map((awaited) => nameOf(awaited, members)).join(", ");
+      const verb = probe.well.length === 1 ? "is" : "are";
+      return `${names} ${verb} healthy, and no other member became unhealthy`;
+    }
     case "command": {
       if (probe.text !== undefined) return probe.text;
-      const command = renderCommand(probe.command, (l) => l.late === "derived" ? `<${l.key}>` : "<id>");
+      const command = renderCommand(
+        probe.command,
+        (late) => late.late === "derived" ? `<${late.key}>` : "<id>",
+      );
       return `\`${command}\` succeeds ${probe.on.on === "management" ? "" : "on "}${whereText(probe.on)}`;
     }
     case "not":
       return negatedText(probe.probe, members);
-    case "all":
-      return probe.probes.map((p) => p.ask === "any" && p.probes.length > 1 ? `(${text(p)})` : text(p)).join(
-        " and ",
-      );
+    case "all": {
+      const needsBrackets = (part: Probe): boolean => part.ask === "any" && part.probes.length > 1;
+      return probe.probes.map((part) => needsBrackets(part) ? `(${text(part)})` : text(part)).join(" and ");
+    }
     case "any":
       return probe.probes.map(text).join(" or ");
   }
@@ -134,7 +137,7 @@ interface NamedMember {
 }
 
 const nameOf = (of: Subject, members: readonly NamedMember[]): string =>
-  "node" in of ? of.node : members.find((m) => m.id === of.member)?.node ?? `member ${of.member}`;
+  "node" in of ? of.node : members.find((member) => member.id === of.member)?.node ?? `member ${of.member}`;
 
 function negatedText(probe: Probe, members: readonly NamedMember[]): string {
   switch (probe.ask) {

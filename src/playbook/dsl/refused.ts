@@ -8,7 +8,7 @@ import type { Asking } from "./step.ts";
 
 type Refuses = Extract<Asking, { readonly do: "refuse" }>;
 
-/** A step that gives only words has the precondition that the playbook allows the change. */
+/** A step without structured advice gets the precondition that the playbook allows the change. */
 export function refusalOf({ do: _do, why, ...rest }: Refuses): Refusal {
   const refusal = { ...rest, evidence: why };
   return hasAdvice(refusal)
@@ -16,6 +16,6 @@ export function refusalOf({ do: _do, why, ...rest }: Refuses): Refusal {
     : { ...rest, evidence: why, preconditions: [{ kind: "playbookAllows", place: "refuse" }] };
 }
 
-const hasAdvice = (r: Omit<Refusal, never>): r is Refusal =>
-  r.actionable === false || r.remedies !== undefined || r.preconditions !== undefined ||
-  r.reason !== undefined;
+const hasAdvice = (refusal: Omit<Refusal, never>): refusal is Refusal =>
+  refusal.actionable === false || refusal.remedies !== undefined || refusal.preconditions !== undefined ||
+  refusal.reason !== undefined;

@@ -21,16 +21,16 @@ export const quoteScript = (script: string): string =>
   /^[A-Za-z0-9_./:=@%+,-]+$/.test(script) ? script : `'${script.replaceAll("'", `'\\''`)}'`;
 
 /**
- * Shell text without comments and indents, for what is sent to each node with each look. No quoted text in it may have lines
- * that begin with `#` or a tab.
+ * Removes comments and indentation from shell text that is sent with every check. No quoted text in it may have lines that begin
+ * with `#` or a tab.
  */
 export const terse = (shell: string): string => shell.replace(/^\s*#.*\n/gm, "").replace(/^\t+/gm, "");
 
 /** Renders a command. `late` returns text that is already fit for a shell (quoted, or `"$(…)"`). */
 export function renderCommand(command: Command, late: LateText): string {
-  return command.sh.reduce((done, part, i) => {
-    const arg = command.args[i - 1];
-    return done + (i === 0 || arg === undefined ? "" : renderArg(arg, late)) + part;
+  return command.sh.reduce((rendered, part, index) => {
+    const arg = command.args[index - 1];
+    return rendered + (index === 0 || arg === undefined ? "" : renderArg(arg, late)) + part;
   }, "");
 }
 
@@ -40,14 +40,14 @@ function renderArg(arg: Arg, late: LateText): string {
   if ("late" in arg) return late(arg);
   if ("sh" in arg) return renderCommand(arg, late);
   if ("plain" in arg) return renderText(arg, late);
-  return arg.map((one) => renderArg(one, late)).join(" ");
+  return arg.map((word) => renderArg(word, late)).join(" ");
 }
 
 function renderText({ plain, with: pieces }: Text, late: LateText): string {
   const isConstant = pieces.every((piece) => typeof piece !== "object") &&
     !plain.some((part) => part.includes(SECRET_REFERENCE));
   if (isConstant) return quote(String.raw({ raw: plain }, ...pieces));
-  // Pieces side by side make one word: 'a='"$(…)"'b'
+  // Adjacent pieces make one word: 'a='"$(…)"'b'
   const raw = plain.map((part) => part === "" ? "" : quoteScript(part));
   return String.raw({ raw }, ...pieces.map((piece) => piece === undefined ? "" : renderArg(piece, late)));
 }

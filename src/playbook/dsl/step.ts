@@ -13,8 +13,8 @@ import type { Probe } from "./probe.ts";
 import { management, type Where } from "./where.ts";
 
 /**
- * Another command, whose output becomes the standard input of a step's own: it brings a key or a small file from one node
- * to another. The output is never shown, logged or kept; what is shown is the command.
+ * Another command, whose output becomes the standard input of the step's command. It copies a key or a small file between nodes.
+ * Its output is never shown, logged or stored.
  */
 export interface StepInput {
   readonly of: Command;
@@ -34,12 +34,12 @@ export type Acting =
     /** The command succeeds only after it has verified its fence, or that the data is set aside. That saves a check. */
     readonly proves?: true;
   }
-  /** Brings a file from the node to the management node, its hash verified. `kind` names the backup series. */
+  /** Downloads a file to the management node, and verifies its hash. `kind` names the backup series. */
   | { readonly do: "fetch"; readonly from: string; readonly kind: string }
-  /** Brings a file of the management node to the node, its hash (lower-case hex SHA-256) verified there. */
+  /** Uploads a file from the management node, and verifies its hash, a SHA-256 in lower-case hex. */
   | { readonly do: "put"; readonly from: string; readonly to: string; readonly sha256: string };
 
-/** Steps that only look. */
+/** Steps that change nothing: they wait, check a condition, or refuse. */
 export type Asking =
   | { readonly do: "wait"; readonly until: Probe }
   | {
@@ -60,14 +60,14 @@ export const runProven = (command: Command): Acting => ({ do: "run", command, pr
 export const fetch = (from: string, kind: string): Acting => ({ do: "fetch", from, kind });
 export const put = (from: string, to: string, sha256: string): Acting => ({ do: "put", from, to, sha256 });
 export const wait = (until: Probe): Asking => ({ do: "wait", until });
-/** Says no unless this holds; `actionable: false` where a person has nothing to do, so that nobody is alerted. */
+/** Refuses the change unless this condition holds. With `actionable: false`, an operator has nothing to do, and gets no alert. */
 export const must = (
   hold: Probe,
   why: string,
   unblock: string,
   options: { readonly actionable?: false } = {},
 ): Asking => ({ do: "must", hold, why, unblock, ...options });
-/** Says no: with a refusal that is there already, or by a rule and in words. */
+/** Refuses the change, with an existing refusal or with the parts of a new one. */
 export function refuse(refusal: Refusal): Asking;
 export function refuse(rule: RuleName, why: string, unblock: string): Asking;
 export function refuse(first: Refusal | RuleName, why = "", unblock = ""): Asking {
@@ -76,35 +76,35 @@ export function refuse(first: Refusal | RuleName, why = "", unblock = ""): Askin
   return { do: "refuse", ...rest, why: evidence };
 }
 
-export const isActing = (a: Acting | Asking): a is Acting =>
-  a.do === "run" || a.do === "fetch" || a.do === "put";
+export const isActing = (action: Acting | Asking): action is Acting =>
+  action.do === "run" || action.do === "fetch" || action.do === "put";
 
-/** A transfer in words, where a command would stand. */
-export const transferText = (a: Exclude<Acting, { readonly do: "run" }>): string =>
-  a.do === "fetch" ? `fetch ${a.from}` : `put ${a.from} as ${a.to}`;
+/** Describes a transfer, for the places that show a step's command. */
+export const transferText = (action: Exclude<Acting, { readonly do: "run" }>): string =>
+  action.do === "fetch" ? `fetch ${action.from}` : `put ${action.from} as ${action.to}`;
 
-/** A command with where its input comes from, as a shell would read it: that is a comment. */
+/** A command, with a shell comment that names the source of its input. */
 export const withInputText = (text: string, of: string, on: string): string =>
   `${text} # standard input: what \`${of}\` prints on ${on}`;
 
-/** Try again: every `everyMs`, for at most `forMs`; only when the output holds `when`, if that is given. */
+/** Repeats a failed command every `everyMs`, for at most `forMs`. */
 export interface Retry {
   readonly forMs: number;
   readonly everyMs: number;
-  /** A part of the output that says "not yet" (e.g. etcd's 5 s rule); anything else fails at once. */
+  /** Only an error with this text is retried, such as etcd's "unhealthy cluster". Left out: every error is. */
   readonly when?: string;
-  /** Waits as long for a quorum, too: its election may take longer than any step waits, some 10 s. */
+  /** Also waits that long for a quorum. Other steps wait about 10 s, and an election may take longer. */
   readonly unserved?: true;
 }
 
 export interface Common {
-  /** One line for a person. */
+  /** One line for plans and reports. */
   readonly title?: string;
-  /** Deadline in milliseconds, 60 s unless told. */
+  /** The time limit in milliseconds. Default: 60 s. */
   readonly timeoutMs?: number;
   /**
-   * Steps in a row that have lanes run side by side, those of one lane one after the other. A step without one waits for all
-   * before it.
+   * Consecutive steps in different lanes run in parallel, and those of one lane in order. A step without a lane waits for all
+   * earlier steps.
    */
   readonly lane?: string;
 }
@@ -115,9 +115,9 @@ export type Safe =
   & {
     readonly on: Where;
     readonly effect: Effect;
-    /** Asked of a fresh observation afterwards: the step has failed unless it holds. */
+    /** Checked after the command. The step fails unless this holds. */
     readonly verify?: Probe;
-    /** Run when a later step of the same change fails, if `undoIf` holds then (S13). */
+    /** Runs when a later step of the same change fails, provided that its condition `if` holds then (S13). */
     readonly undo?: { readonly command: Command; readonly if: Probe; readonly effect: Effect };
     readonly retry?: Retry;
   }
@@ -156,19 +156,19 @@ export interface Step<Id extends string = string> {
 }
 
 /**
- * Makes a step. Throws TypeError for one that changes something and does not say where, what, or why twice is safe.
+ * Makes a step. Throws TypeError if a step that changes something lacks its place, its effect or its guard.
  *
  * @example
  * ```ts
  * import assert from "node:assert/strict";
  * import { management, nothing, run, sh, step } from "quorate";
  *
- * const tell = step("tell-oncall", run(sh`notify ${"a member joined"}`), {
+ * const notify = step("tell-oncall", run(sh`notify ${"a member joined"}`), {
  *   on: management,
  *   effect: nothing,
  *   idempotent: true,
  * });
- * assert.deepEqual(JSON.parse(JSON.stringify(tell)), tell);
+ * assert.deepEqual(JSON.parse(JSON.stringify(notify)), notify);
  * ```
  */
 export function step<const Id extends string>(id: Id, action: Acting, options: Safe): Step<Id>;
@@ -186,8 +186,8 @@ export const given = <T, S extends Step>(
   steps: (value: T) => readonly S[],
 ): readonly S[] => (value === undefined || value === false ? [] : steps(value));
 
-/** What a step's id is without the node that it names: `start:n4` → `start`. */
+/** The id of a step without its node: `start:n4` → `start`. */
 export const baseId = (id: string): string => id.split(":", 1)[0] ?? id;
 
-/** One line for a person. */
+/** The title of a step, or else its id in words. */
 export const titleOf = (step: Step): string => step.title ?? step.id.replaceAll("-", " ").replace(":", " ");

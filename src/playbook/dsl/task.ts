@@ -119,25 +119,28 @@ export function withTasks<const C extends Cases<never>>(
   ...more: readonly Task<C extends Cases<infer O> ? O : never>[]
 ): C {
   const tasks = [...base.tasks ?? [], ...more];
-  for (const [at, task] of tasks.entries()) {
-    const { name, every, steps } = task;
-    const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
-    const wrong = unknown !== undefined
-      ? `it has the unknown field ${unknown}; the fields of a task are ${Object.keys(FIELDS).join(", ")}`
-      : typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)
-      ? "its name must consist of lower-case letters, digits and hyphens"
-      : tasks.findIndex((one) => one.name === name) !== at
-      ? "another task has the same name"
-      : ["backup", "compact", "defrag", "defrag-full", "disarm"].includes(name)
-      ? "a built-in task has that name"
-      : !millis(every)
-      ? 'it needs `every`, a duration such as "6h" or "7d"'
-      : typeof steps !== "function"
-      ? "it needs `steps`, a function"
-      : undefined;
-    if (wrong !== undefined) throw new TypeError(`Cannot add the task ${name}: ${wrong}`);
+  for (const [index, task] of tasks.entries()) {
+    const flaw = flawOfTask(task, tasks.slice(0, index));
+    if (flaw !== undefined) throw new TypeError(`Cannot add the task ${task.name}: ${flaw}`);
   }
   return Object.freeze({ ...base, tasks });
+}
+
+const BUILT_IN_TASKS = ["backup", "compact", "defrag", "defrag-full", "disarm"];
+
+function flawOfTask(task: Task<never>, earlier: readonly Task<never>[]): string | undefined {
+  const { name, every, steps } = task;
+  const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
+  if (unknown !== undefined) {
+    return `it has the unknown field ${unknown}; the fields of a task are ${Object.keys(FIELDS).join(", ")}`;
+  }
+  if (typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)) {
+    return "its name must consist of lower-case letters, digits and hyphens";
+  }
+  if (earlier.some((other) => other.name === name)) return "another task has the same name";
+  if (BUILT_IN_TASKS.includes(name)) return "a built-in task has that name";
+  if (!millis(every)) return 'it needs `every`, a duration such as "6h" or "7d"';
+  return typeof steps === "function" ? undefined : "it needs `steps`, a function";
 }
 
 export const bindTask = <O>(
@@ -157,9 +160,9 @@ export const bindTask = <O>(
     const why = task.due === undefined
       ? `it runs every ${task.every}`
       : task.due({ ...NO_HISTORY, ...facts, ...bound });
-    if (!why || typeof why === "string" || (typeof why === "object" && "evidence" in why)) {
-      return why || undefined;
-    }
+    if (!why) return undefined;
+    const isRefusal = typeof why === "object" && "evidence" in why;
+    if (typeof why === "string" || isRefusal) return why;
     throw new TypeError("`due` must synchronously return the reason as a string, or undefined");
   },
   steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
@@ -172,13 +175,13 @@ export const bindTask = <O>(
 export function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
   const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];
   if (!facts.disturbs) return own;
-  const electing = (one: Step): Step =>
-    cases.task === undefined && interrupts(one.effect)
-      ? { ...one, effect: { ...one.effect, elects: true } }
-      : one;
+  const withElection = (step: Step): Step =>
+    cases.task === undefined && interrupts(step.effect)
+      ? { ...step, effect: { ...step.effect, elects: true } }
+      : step;
   return [
     ...cases.task?.(facts) ?? [],
-    ...own.map(electing),
+    ...own.map(withElection),
     waitSettled("wait-all", [facts.node], facts.seen),
   ];
 }

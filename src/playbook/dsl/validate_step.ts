@@ -19,13 +19,14 @@ export function lacks(options: { readonly [K in keyof Safe]?: unknown }): string
   if (options.effect === undefined) {
     return "it has no effect: add effect: nothing, or what it changes, such as effect: restarts(n)";
   }
-  const guards = [options.unless, options.onlyIf, options.idempotent].filter((one) => one !== undefined);
+  const guards = [options.unless, options.onlyIf, options.idempotent].filter((guard) => guard !== undefined);
   if (guards.length === 0) return NO_GUARD;
   return guards.length > 1
     ? "it has more than one guard: use only one of the fields unless, onlyIf and idempotent"
     : undefined;
 }
 
+/** The required fields of each kind of action, place and probe. */
 const actions: Readonly<Record<(Acting | Asking)["do"], readonly string[]>> = {
   run: ["command"],
   fetch: ["from", "kind"],
@@ -55,88 +56,90 @@ type Fields = Readonly<Record<string, unknown>>;
 const fieldsOf = (value: unknown): Fields | undefined =>
   typeof value === "object" && value !== null && !Array.isArray(value) ? { ...value } : undefined;
 
-/** A value as an author wrote it. */
-const written = (value: unknown): string =>
-  typeof value === "string"
-    ? `the text "${value}"`
-    : typeof value === "function"
-    ? "a function"
-    : Array.isArray(value)
-    ? "a list"
-    : typeof value === "object" && value !== null
-    ? "an object"
-    : String(value);
+/** Undefined if the table has no such kind. */
+const requiredFields = (
+  table: Readonly<Record<string, readonly string[]>>,
+  kind: unknown,
+): readonly string[] | undefined =>
+  typeof kind === "string" && Object.hasOwn(table, kind) ? table[kind] : undefined;
+
+/** Names a wrong value for its author. */
+function describe(value: unknown): string {
+  if (typeof value === "string") return `the text "${value}"`;
+  if (typeof value === "function") return "a function";
+  if (Array.isArray(value)) return "a list";
+  return typeof value === "object" && value !== null ? "an object" : String(value);
+}
 
 /** What is wrong with a step, whatever made it; undefined if nothing is. */
 export function flawOf(step: unknown): string | undefined {
   const fields = fieldsOf(step);
-  if (fields === undefined) return `it is ${written(step)}, not a step: create steps with step(…)`;
+  if (fields === undefined) return `it is ${describe(step)}, not a step: create steps with step(…)`;
   const { id, action, on, effect, timeoutMs } = fields;
   if (typeof id !== "string" || !/^[^\s:]+(:[^\n]+)?$/.test(id)) return "its id must be a single word";
-  const act = fieldsOf(action);
-  const needed = Object.entries(actions).find(([word]) => word === act?.do)?.[1];
-  if (act === undefined || needed === undefined) {
-    return `its action is ${written(action)}: use run(…), fetch(…), put(…), wait(…), must(…) or refuse(…)`;
+  const actionFields = fieldsOf(action);
+  const needed = requiredFields(actions, actionFields?.do);
+  if (actionFields === undefined || needed === undefined) {
+    return `its action is ${describe(action)}: use run(…), fetch(…), put(…), wait(…), must(…) or refuse(…)`;
   }
-  const absent = needed.find((name) => act[name] === undefined);
-  if (absent !== undefined) return `its action ${act.do}(…) has no ${absent}`;
+  const absent = needed.find((name) => actionFields[name] === undefined);
+  if (absent !== undefined) return `its action ${actionFields.do}(…) has no ${absent}`;
   // 0: the time to join is over, or a plan does not wait.
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) return "timeoutMs must be a number of milliseconds";
-  if (act.do === "wait") return wrongProbe("wait(…)", act.until);
-  if (act.do === "must") return wrongProbe("must(…)", act.hold);
-  if (act.do === "refuse") return undefined;
-  if (act.alongside !== undefined && fieldsOf(effect)?.jointly === undefined) {
+  if (actionFields.do === "wait") return wrongProbe("wait(…)", actionFields.until);
+  if (actionFields.do === "must") return wrongProbe("must(…)", actionFields.hold);
+  if (actionFields.do === "refuse") return undefined;
+  if (actionFields.alongside !== undefined && fieldsOf(effect)?.jointly === undefined) {
     return "only the joint restart runs on several nodes: write one step for each node";
   }
-  const onlyFetches = fieldsOf(effect)?.does === "nothing" && fieldsOf(on)?.on !== "management" && !act.input;
-  if (fieldsOf(act.command)?.judged !== undefined && !onlyFetches) {
+  const onlyFetches = fieldsOf(effect)?.does === "nothing" && fieldsOf(on)?.on !== "management" &&
+    !actionFields.input;
+  if (fieldsOf(actionFields.command)?.judged !== undefined && !onlyFetches) {
     return "a judged command only fetches facts: run it on a node, without input, and with the effect nothing or preflightOn(n)";
   }
   return lacks(fields) ?? wrongPlace(on) ?? wrongEffect(effect) ?? wrongGuard(fields) ??
-    (act.do === "run" ? wrongCommand(act.command) : undefined);
+    (actionFields.do === "run" ? wrongCommand(actionFields.command) : undefined);
 }
 
 function wrongPlace(on: unknown): string | undefined {
   const where = fieldsOf(on);
-  const needed = Object.entries(places).find(([word]) => word === where?.on)?.[1];
-  if (where === undefined || needed === undefined) return `on is ${written(on)}: use ${WHERE}`;
+  const needed = requiredFields(places, where?.on);
+  if (where === undefined || needed === undefined) return `on is ${describe(on)}: use ${WHERE}`;
   return needed.some((name) => typeof where[name] !== "string")
     ? "node(…) takes a node, such as f.node"
     : undefined;
 }
 
 function wrongEffect(effect: unknown): string | undefined {
-  const does = fieldsOf(effect);
-  const needed = effectTraits(String(does?.does))?.fields;
-  if (does === undefined || needed === undefined) {
-    const isWord = typeof effect === "string" && effectTraits(effect) !== undefined;
-    return `its effect is ${written(effect)}: ${isWord ? "write it without quotes: " : ""}${EFFECTS}`;
+  const fields = fieldsOf(effect);
+  const needed = effectTraits(String(fields?.does))?.fields;
+  if (fields === undefined || needed === undefined) {
+    const isQuotedName = typeof effect === "string" && effectTraits(effect) !== undefined;
+    return `its effect is ${describe(effect)}: ${isQuotedName ? "write it without quotes: " : ""}${EFFECTS}`;
   }
-  const missing = needed.find((name) => does[name] === undefined);
+  const missing = needed.find((name) => fields[name] === undefined);
   if (missing === undefined) return undefined;
-  return missing === "member"
-    ? `its effect ${does.does}(…) takes a member, such as f.member; a node has no member id`
-    : missing === "node"
-    ? `its effect ${does.does}(…) takes a node, such as f.node`
-    : `its effect ${does.does} has no ${missing}`;
+  if (missing === "member") {
+    return `its effect ${fields.does}(…) takes a member, such as f.member; a node has no member id`;
+  }
+  if (missing === "node") return `its effect ${fields.does}(…) takes a node, such as f.node`;
+  return `its effect ${fields.does} has no ${missing}`;
 }
 
 function wrongGuard({ unless, onlyIf, idempotent, verify }: Fields): string | undefined {
   if (idempotent !== undefined && idempotent !== true) {
-    return `idempotent is ${written(idempotent)}: the only valid value is true`;
+    return `idempotent is ${describe(idempotent)}: the only valid value is true`;
   }
   return Object.entries({ unless, onlyIf, verify }).filter(([, probe]) => probe !== undefined)
     .map(([name, probe]) => wrongProbe(name, probe)).find((wrong) => wrong !== undefined);
 }
 
 function wrongProbe(where: string, probe: unknown): string | undefined {
-  const asked = fieldsOf(probe);
-  const needed = Object.entries(questions).find(([word]) => word === asked?.ask)?.[1];
-  return asked === undefined || needed === undefined || needed.some((name) => asked[name] === undefined)
-    ? `${where} takes a probe, such as healthy(f.node) or answers(sh\`…\`, node(f.node)), and got ${
-      written(probe)
-    }`
-    : undefined;
+  const fields = fieldsOf(probe) ?? {};
+  const isComplete = requiredFields(questions, fields.ask)?.every((name) => fields[name] !== undefined);
+  if (isComplete) return undefined;
+  const examples = "healthy(f.node) or answers(sh`…`, node(f.node))";
+  return `${where} takes a probe, such as ${examples}, and got ${describe(probe)}`;
 }
 
 /** A plain text would reach the shell without quotes, so it is no command. */
@@ -144,16 +147,16 @@ function wrongCommand(command: unknown): string | undefined {
   if (fieldsOf(command) !== undefined && Array.isArray(fieldsOf(command)?.sh)) return wrongArg(command);
   return typeof command === "string"
     ? `run(…) takes a command, not a text: write run(sh\`${command}\`)`
-    : `run(…) takes a command such as sh\`…\`, and got ${written(command)}`;
+    : `run(…) takes a command such as sh\`…\`, and got ${describe(command)}`;
 }
 
 /** A value in a command that cannot become a shell word. */
 function wrongArg(arg: unknown): string | undefined {
   if (typeof arg === "string" || typeof arg === "number") return undefined;
-  if (Array.isArray(arg)) return arg.map(wrongArg).find((one) => one !== undefined);
+  if (Array.isArray(arg)) return arg.map(wrongArg).find((flaw) => flaw !== undefined);
   const fields = fieldsOf(arg);
   if (fields !== undefined && "late" in fields) return undefined;
   if (fields !== undefined && Array.isArray(fields.sh)) return wrongArg(fields.args);
   if (fields !== undefined && Array.isArray(fields.plain)) return wrongArg(fields.with);
-  return `its command contains ${written(arg)}, which is neither a string nor a number`;
+  return `its command contains ${describe(arg)}, which is neither a string nor a number`;
 }

@@ -11,8 +11,8 @@ export type Where =
   | { readonly on: "leader" }
   | { readonly on: "management" };
 
-export const node = (n: { readonly name: string }): Where => ({ on: "node", node: n.name });
-/** Any healthy voter; `not` leaves out the member (its id) that is about to go. */
+export const node = (node: { readonly name: string }): Where => ({ on: "node", node: node.name });
+/** Any healthy voter. `not`: the id of a member that is about to leave. */
 export const anyVoter = (options: { readonly not?: string } = {}): Where => ({
   on: "voter",
   ...options,

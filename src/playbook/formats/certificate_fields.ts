@@ -5,6 +5,18 @@
  * @module
  */
 
+/** The context-specific DER tags of RFC 5280. */
+const TAG = { version: 0xa0, extensions: 0xa3, keyIdentifier: 0x80, dnsName: 0x82, ipAddress: 0x87 };
+/** The object identifiers 2.5.29.14, 17, 35 and 37, as whole DER elements. */
+const EXTENSION = {
+  subjectKeyId: "0603551d0e",
+  alternativeNames: "0603551d11",
+  authorityKeyId: "0603551d23",
+  extendedKeyUsage: "0603551d25",
+};
+/** The contents of 2.5.29.37.0, and of 1.3.6.1.5.5.7.3.1 and 2. */
+const USAGE = { any: "551d2500", serverAuth: "2b06010505070301", clientAuth: "2b06010505070302" };
+
 /** In milliseconds since 1970. */
 export interface Validity {
   readonly from: number;
@@ -32,24 +44,25 @@ export function validityOf(pem: string): Validity | undefined {
 /** The hosts that the first certificate in a PEM text names. Undefined if they include `host`, or if it cannot be parsed. */
 export function namesInsteadOf(pem: string, host: string): readonly string[] | undefined {
   const hosts = fieldsOf(blocksIn(pem)[0] ?? "")?.hosts;
-  const own = host.includes(":") ? shortIpv6(host) : host.toLowerCase();
-  return hosts?.some((one) => one === own || one === own.replace(/^[^.]+\./, "*.")) ? undefined : hosts;
+  const name = host.includes(":") ? shortIpv6(host) : host.toLowerCase();
+  const wildcard = name.replace(/^[^.]+\./, "*.");
+  return hosts?.includes(name) || hosts?.includes(wildcard) ? undefined : hosts;
 }
 
 const shortIpv6 = (address: string): string =>
   URL.parse(`http://[${address.replace(/%.*/, "")}]`)?.hostname.slice(1, -1) ?? address;
 
-/** An alternative name that is a dNSName [2] or an iPAddress [7]. */
+/** An alternative name, if it is a host name or an address. */
 function hostIn(name: Uint8Array): readonly string[] {
   const bytes = contentOf(name);
-  if (name[0] === 0x82) return [new TextDecoder().decode(bytes).toLowerCase()];
-  if (name[0] !== 0x87) return [];
+  if (name[0] === TAG.dnsName) return [new TextDecoder().decode(bytes).toLowerCase()];
+  if (name[0] !== TAG.ipAddress) return [];
   return [bytes.length === 4 ? bytes.join(".") : shortIpv6(bytes.toHex().replace(/.{4}(?!$)/g, "$&:"))];
 }
 
 /** The fields of each certificate in a PEM text that can be parsed. */
 export const fieldsIn = (pem: string): readonly Fields[] =>
-  blocksIn(pem).flatMap((one) => fieldsOf(one) ?? []);
+  blocksIn(pem).flatMap((block) => fieldsOf(block) ?? []);
 
 /** Whether a certificate names this CA as its issuer. The signature is not checked. */
 export const namesIssuer = ({ issuer, issuerKeyId }: Fields, { subject, keyId }: Fields): boolean =>
@@ -61,31 +74,33 @@ const blocksIn = (pem: string): readonly string[] =>
   );
 
 function fieldsOf(base64: string): Fields | undefined {
-  // Certificate, tbsCertificate: version [0], serial number, signature, issuer, validity, subject, key, extensions [3] (RFC 5280, 4.1).
-  const [, , issuer, validity, subject, ...rest] = partsOf(partsOf(fromBase64(base64))[0])
-    .filter((part) => part[0] !== 0xa0);
+  const [signedPart] = partsOf(fromBase64(base64));
+  // RFC 5280, 4.1. The version is optional.
+  const [_serial, _algorithm, issuer, validity, subject, ...rest] = partsOf(signedPart).filter((part) =>
+    part[0] !== TAG.version
+  );
   const [from, until] = partsOf(validity).map((time) => timeOf(new TextDecoder().decode(contentOf(time))));
   if (from === undefined || until === undefined || issuer === undefined || subject === undefined) {
     return undefined;
   }
-  const extensions = partsOf(partsOf(rest.find((part) => part[0] === 0xa3))[0]).map(partsOf);
+  const extensions = partsOf(partsOf(rest.find((part) => part[0] === TAG.extensions))[0]).map(partsOf);
   const valueOf = (oid: string) => partsOf(extensions.find(([id]) => id?.toHex() === oid)?.at(-1))[0];
   const hexOf = (element: Uint8Array | undefined) => element && contentOf(element).toHex();
-  // 2.5.29.37 lists usages under 1.3.6.1.5.5.7.3, or 2.5.29.37.0 for any. Without it, all are permitted.
-  const usages = partsOf(valueOf("0603551d25")).map(hexOf);
-  const isLimited = usages.length > 0 && !usages.includes("551d2500");
+  // Without this extension, all usages are permitted.
+  const usages = partsOf(valueOf(EXTENSION.extendedKeyUsage)).map(hexOf);
+  const isLimited = usages.length > 0 && !usages.includes(USAGE.any);
   return {
     lacks: (["serverAuth", "clientAuth"] as const)
-      .filter((_, at) => isLimited && !usages.includes(`2b0601050507030${at + 1}`)),
+      .filter((usage) => isLimited && !usages.includes(USAGE[usage])),
     from,
     until,
     subject: subject.toHex(),
     issuer: issuer.toHex(),
-    // 2.5.29.14 and 2.5.29.35
-    keyId: hexOf(valueOf("0603551d0e")),
-    issuerKeyId: hexOf(partsOf(valueOf("0603551d23")).find((part) => part[0] === 0x80)),
-    // 2.5.29.17
-    hosts: partsOf(valueOf("0603551d11")).flatMap(hostIn),
+    keyId: hexOf(valueOf(EXTENSION.subjectKeyId)),
+    issuerKeyId: hexOf(
+      partsOf(valueOf(EXTENSION.authorityKeyId)).find((part) => part[0] === TAG.keyIdentifier),
+    ),
+    hosts: partsOf(valueOf(EXTENSION.alternativeNames)).flatMap(hostIn),
   };
 }
 

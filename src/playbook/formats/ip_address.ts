@@ -7,14 +7,15 @@
 /** One spelling for each IP address, without brackets; undefined for a name. `/proc/net/if_inet6` has 32 hexadecimal digits. */
 export function canonicalIp(host: string): string | undefined {
   if (/^\d+(\.\d+){3}$/.test(host)) return host;
-  const six = /^[0-9a-f]{32}$/i.test(host)
-    ? host.replace(/(.{4})(?!$)/g, "$1:")
-    : host.replace(/^\[|\]$/g, "");
-  const short = six.includes(":") ? URL.parse(`http://[${six}]`)?.hostname.slice(1, -1) : undefined;
-  const mapped = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(short ?? "")?.slice(1).map((word) =>
-    parseInt(word, 16)
-  );
-  return mapped?.flatMap((word) => [word >> 8, word & 255]).join(".") ?? short;
+  const isKernelForm = /^[0-9a-f]{32}$/i.test(host);
+  const ipv6 = isKernelForm ? host.replace(/(.{4})(?!$)/g, "$1:") : host.replace(/^\[|\]$/g, "");
+  if (!ipv6.includes(":")) return undefined;
+  // The URL parser writes the shortest form.
+  const shortest = URL.parse(`http://[${ipv6}]`)?.hostname.slice(1, -1);
+  const mappedIpv4 = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(shortest ?? "");
+  if (mappedIpv4 === null) return shortest;
+  const words = mappedIpv4.slice(1).map((word) => parseInt(word, 16));
+  return words.flatMap((word) => [word >> 8, word & 255]).join(".");
 }
 
 /** An address as `/proc/net/tcp` and `tcp6` write it: words of 32 bits, each with its lowest byte first. */
@@ -43,8 +44,9 @@ function bitsOf(ip: string): string {
 
 /** The length of the prefix that two canonical addresses share; -1 if only one is IPv6. */
 export function commonBits(one: string, other: string): number {
-  const [a, b] = [bitsOf(one), bitsOf(other)];
-  if (a.length !== b.length) return -1;
-  const at = [...a].findIndex((bit, at) => bit !== b[at]);
-  return at < 0 ? a.length : at;
+  const bits = bitsOf(one);
+  const otherBits = bitsOf(other);
+  if (bits.length !== otherBits.length) return -1;
+  const firstDifference = [...bits].findIndex((bit, index) => bit !== otherBits[index]);
+  return firstDifference < 0 ? bits.length : firstDifference;
 }

@@ -11,8 +11,8 @@ export const unitWord = (text: string): string =>
 
 /** The value of `ExecStart=`. systemd expands `$NAME` in the arguments, but not in the path of the binary. */
 export const unitCommand = (words: readonly string[]): string =>
-  words.map((word, at) =>
-    /^[\w/.:=,*+@-]+$/.test(word) ? word : unitWord(at === 0 ? word : word.replaceAll("$", "$$$$"))
+  words.map((word, index) =>
+    /^[\w/.:=,*+@-]+$/.test(word) ? word : unitWord(index === 0 ? word : word.replaceAll("$", "$$$$"))
   ).join(" ");
 
 /**
@@ -20,4 +20,7 @@ export const unitCommand = (words: readonly string[]): string =>
  * and a space there would be dropped.
  */
 export const unitFilePath = (path: string): string =>
-  path.replaceAll(/[*?[\\]| $/g, (one) => one === "\\" ? "[\\\\]" : `[${one}]`).replaceAll("%", "%%");
+  path.replaceAll(/[*?[\\]| $/g, (character) => character === "\\" ? "[\\\\]" : `[${character}]`).replaceAll(
+    "%",
+    "%%",
+  );

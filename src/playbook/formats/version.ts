@@ -13,8 +13,9 @@ export function parseVersion(text: string | undefined): Version | undefined {
   return major === undefined ? undefined : [Number(major), Number(minor), Number(patch ?? 0)];
 }
 
-export const compareVersions = (a: Version, b: Version): number => a[0] - b[0] || a[1] - b[1] || a[2] - b[2];
-export const below = (a: Version, b: Version): boolean => compareVersions(a, b) < 0;
+export const compareVersions = (first: Version, second: Version): number =>
+  first[0] - second[0] || first[1] - second[1] || first[2] - second[2];
+export const below = (first: Version, second: Version): boolean => compareVersions(first, second) < 0;
 /** 3.6 as 306, so that consecutive minor versions differ by one. */
 export const minorOf = (version: Version): number => version[0] * 100 + version[1];
 export const versionText = (version: Version): string => version.join(".");

@@ -11,7 +11,7 @@ import type { Asks } from "../contract/plugin.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { nothing } from "../dsl/effect.ts";
 import { run, type Step, step } from "../dsl/step.ts";
-import { node as at } from "../dsl/where.ts";
+import { node as stepOn } from "../dsl/where.ts";
 import type { PlanContext } from "../standard/steps.ts";
 import type { Attributes, BaseOptions, ListedMember } from "./spec.ts";
 
@@ -73,7 +73,7 @@ export function saveAttributes(member: Member, { service, seen, desired }: Conte
   const lines = [`clusterId=${seen.clusterId}`, `attributes=${JSON.stringify(attributes)}`];
   return [step(`save-attributes:${node.name}`, run(sh`quorate_mark ${service} ${MARK} ${lines}`), {
     title: `save the attributes of ${node.name} for its join`,
-    on: at(node),
+    on: stepOn(node),
     effect: nothing,
     idempotent: true,
   })];

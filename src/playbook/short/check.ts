@@ -165,7 +165,7 @@ export function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   return known(learner.local === "yes" && learner.term === leader.term && isClose);
 }
 
-/** S4: the leader's word on a member counts first. Otherwise a closed port proves that it is down, and an open one nothing. */
+/** S4: the leader's report of a member decides. Without one, a closed port proves that it is down, and an open port proves nothing. */
 export function peerQuestions(
   spec: Spec,
   { options, nodes }: RaftFacts,

@@ -18,16 +18,13 @@ export function consequencesOf(seen: Observation): Consequences {
 
 /** In MongoDB 8.0, an empty host takes the member list of the first member that contacts it, also that of a non-voter. */
 function unfencedNonVoters({ members }: Observation): Objection | undefined {
-  const urls = members.filter(({ role, node }) => role === "observer" && node === undefined).flatMap((
-    { peerUrls },
-  ) => peerUrls);
+  const withoutNode = members.filter(({ role, node }) => role === "observer" && node === undefined);
+  const urls = withoutNode.flatMap(({ peerUrls }) => peerUrls);
   if (urls.length === 0) return undefined;
   return {
     rule: "S19",
-    evidence:
-      `a non-voter that is not fenced can draw emptied hosts back into the old cluster, and the config has no node for ${
-        urls.join(", ")
-      }`,
+    evidence: "a non-voter that is not fenced can draw emptied hosts back into the old cluster, " +
+      `and the config has no node for ${urls.join(", ")}`,
     unblock: "add each such host under `nodes:`, but not under `members:`, and repeat this command",
     reason: { kind: "unsupported", what: "observer" },
     preconditions: [{ kind: "configured", key: "nodes" }],

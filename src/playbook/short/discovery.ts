@@ -32,59 +32,72 @@ const dataDirOf = (asks: Asks, pid: string): string | undefined =>
   linesOf(asks[`data.${pid}`]?.out).toSorted((a, b) => b.length - a.length)[0];
 
 /** Another service may run the same binary. So a process counts only in the expected unit, or with the service's data open. */
-const ownProcesses = (spec: Spec, asks: Asks, wishes: Wishes): ReturnType<typeof processesOf> =>
+const ownProcesses = (spec: Spec, asks: Asks, given: Wishes): ReturnType<typeof processesOf> =>
   processesOf(asks).filter(({ pid, unit }) =>
-    unit === (wishes.unit ?? spec.unit) || dataDirOf(asks, pid) !== undefined
+    unit === (given.unit ?? spec.unit) || dataDirOf(asks, pid) !== undefined
   );
 
-function setupOn(spec: Spec, host: string, asks: Asks, wishes: Wishes): Setup {
-  const own = ownProcesses(spec, asks, wishes);
+function setupOn(spec: Spec, host: string, asks: Asks, given: Wishes): Setup {
+  const own = ownProcesses(spec, asks, given);
   if (own.length === 0) {
-    if (wishes.unit !== undefined || outputOf(asks["default-unit"])?.trim() === "loaded") return {};
+    if (given.unit !== undefined || outputOf(asks["default-unit"])?.trim() === "loaded") return {};
     const evidence =
       `no ${spec.process} runs on a directory with ${spec.data.file}, and there is no ${spec.unit}`;
     const unblock = "name its unit with --option unit=…, or the host of another member with --from";
     return { problem: obstacleOn(host)(evidence, unblock) };
   }
   // A unit may have several processes of one name, such as a monitor and its child.
-  const lines = [...Map.groupBy(own, ({ where, unit }) => `${where} ${unit}`)]
-    .map(([place, same]) => `${(same.find(({ pid }) => dataDirOf(asks, pid)) ?? same[0])?.pid} ${place}`);
+  const lines = [...Map.groupBy(own, ({ where, unit }) => `${where} ${unit}`)].map(([place, processes]) => {
+    const main = processes.find(({ pid }) => dataDirOf(asks, pid)) ?? processes[0];
+    return `${main?.pid} ${place}`;
+  });
   const sought = {
     called: spec.process,
     acceptsNoUnit: true,
     isUnit: (unit: string): boolean => new RegExp(UNIT_PATTERN).test(unit),
   };
-  const found = findProcess(host, { processes: { code: 0, out: lines.join("\n"), err: "" } }, sought, wishes);
+  const found = findProcess(host, { processes: { code: 0, out: lines.join("\n"), err: "" } }, sought, given);
   if ("kind" in found) return { problem: found };
   const dataDir = dataDirOf(asks, found.pid);
-  const address = linesOf(asks[`listeners.${found.pid}`]?.out).map((line) => line.split(" "))
-    .find(([at = "any", port]) =>
-      port === (wishes.port ?? String(spec.port)) && at !== "any" && !isNowhere(at)
-    )?.[0];
+  const address = listeningAddress(asks, found.pid, given.port ?? String(spec.port));
   const isDefault = dataDir !== undefined && dataDir === outputOf(asks["default-dir"])?.trim();
   const runner = found.unit === "-" ? { withoutUnit: { host, asks, pid: found.pid } } : { unit: found.unit };
   return { ...runner, dataDir: isDefault ? spec.data.dir : dataDir, address };
 }
 
-function read(spec: Spec, found: readonly FoundHost[], wishes: Wishes): Discovered {
+/** The address at which a process listens on this port, if that is one that other hosts can use. */
+function listeningAddress(asks: Asks, pid: string, port: string): string | undefined {
+  for (const line of linesOf(asks[`listeners.${pid}`]?.out)) {
+    const [address = "any", itsPort] = line.split(" ");
+    if (itsPort === port && address !== "any" && !isNowhere(address)) return address;
+  }
+  return undefined;
+}
+
+const differingOption = (name: string, values: string): SetupProblem => ({
+  kind: "stop",
+  evidence: `the members differ in options.${name}: ${values}`,
+  unblock: `make it the same on all members, or name one that works on all with --option ${name}=…`,
+});
+
+function read(spec: Spec, found: readonly FoundHost[], given: Wishes): Discovered {
   const hosts = found.map(({ name, asks, member }): Setup & { readonly name: string } => ({
     name,
-    ...asks && setupOn(spec, name, asks, wishes),
+    ...asks && setupOn(spec, name, asks, given),
     ...member && socketOf(member),
   }));
   const problems = hosts.flatMap(({ problem }) => problem ?? []);
   const defaults = { unit: spec.unit, dataDir: spec.data.dir, port: spec.port };
-  const options = (["unit", "dataDir", "port"] as const).filter((name) => wishes[name] === undefined).flatMap(
-    (name) => {
-      const value = sameOn(hosts, (host) => host[name], (values) =>
-        problems.push({
-          kind: "stop",
-          evidence: `the members differ in options.${name}: ${values}`,
-          unblock: `make it the same on all members, or name one that works on all with --option ${name}=…`,
-        }));
-      return value === undefined || value === defaults[name] ? [] : [[name, value] as const];
-    },
-  );
+  const options: [string, string | number][] = [];
+  for (const name of ["unit", "dataDir", "port"] as const) {
+    if (given[name] !== undefined) continue;
+    const value = sameOn(
+      hosts,
+      (host) => host[name],
+      (values) => problems.push(differingOption(name, values)),
+    );
+    if (value !== undefined && value !== defaults[name]) options.push([name, value]);
+  }
   const addresses = hosts.map(({ address }) => address);
   if (problems.length > 0) return { addresses, options: [], problems };
   const unit = hosts.flatMap((host) => host.unit ?? [])[0] ?? spec.unit;
@@ -101,5 +114,5 @@ export const discoveryOf = (spec: Spec): Discovery => ({
   runs: (asks) => ownProcesses(spec, asks, {}).length > 0,
   unread: "correct `status` or `parse` in the plugin, or pass the option that they need with --option",
   needsAnswer: true,
-  read: (found, wishes) => read(spec, found, wishes),
+  read: (found, given) => read(spec, found, given),
 });

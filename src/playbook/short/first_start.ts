@@ -8,8 +8,9 @@ import { memberOn } from "../../model/observation.ts";
 import { type Arg, type Command, derived, memberId, sh } from "../dsl/command.ts";
 import type { Probe } from "../dsl/probe.ts";
 import { run, type Step, step, wait } from "../dsl/step.ts";
-import { node as at } from "../dsl/where.ts";
-import { holdsItsData, startNew } from "../standard/fence_latch_steps.ts";
+import { node as stepOn } from "../dsl/where.ts";
+import { holdsItsData } from "../standard/fence_latch_steps.ts";
+import { startNew } from "../standard/start_steps.ts";
 import { configureNewStep, configureStep } from "../standard/membership_steps.ts";
 import type { AllOperations, ChangeOf, JoinCase } from "../standard/operations.ts";
 import { enableFormed, type PlanContext } from "../standard/steps.ts";
@@ -34,7 +35,7 @@ export function waitForFounder(spec: Spec, founder: HostNode, { options }: Conte
   const answers: Probe = {
     ask: "command",
     command: sh`raft_exec ${secondsFor("status", spec, options)} / ${question}`,
-    on: at(founder),
+    on: stepOn(founder),
     text: `${founder.name} answers \`${name}\` of the plugin within options.statusTimeout`,
   };
   return step("wait-founder", wait(answers), {
@@ -74,9 +75,8 @@ function inNewCluster(spec: Spec, node: HostNode, context: Context, token: strin
 
 function inRunningCluster(spec: Spec, { options, seen }: Context, change: ChangeOf<JoinCase>): FirstStart {
   // A dead or wiped member has been removed by the time that the node starts.
-  const removed = change.case === "repairWiped" || (change.case === "replace" && change.dead)
-    ? change.member
-    : undefined;
+  const replacesDeadMember = change.case === "replace" && change.dead;
+  const removed = change.case === "repairWiped" || replacesDeadMember ? change.member : undefined;
   const others = seen.members.filter(({ id, node }) => id !== removed?.id && node !== change.node.name);
   const start = spec.join({
     ...onNode(spec, change.node, options),
@@ -110,12 +110,16 @@ export function firstStartOperations(
   spec: Spec,
   standard: Pick<Operations, "start">,
 ): Pick<Operations, "configureNew" | "startNew" | "enable" | "configure" | "start"> {
-  const recordIds = (node: HostNode, { options }: Context, cluster: Arg, member: Arg): Command | undefined =>
-    recordsIds(spec)
-      ? sh`raft_record_ids ${options.dataDir} ${cluster} ${
-        spec.idOf?.(endpointOf(spec, node, options)) ?? member
-      }`
-      : undefined;
+  function recordIds(
+    node: HostNode,
+    { options }: Context,
+    cluster: Arg,
+    generatedId: Arg,
+  ): Command | undefined {
+    if (!recordsIds(spec)) return undefined;
+    const member = spec.idOf?.(endpointOf(spec, node, options)) ?? generatedId;
+    return sh`raft_record_ids ${options.dataDir} ${cluster} ${member}`;
+  }
   return {
     configureNew(node, context, { token }) {
       const settings = writeSettings(spec, inNewCluster(spec, node, context, token));

@@ -10,7 +10,7 @@ import { type Command, derived, memberId, sh } from "../dsl/command.ts";
 import { resolveWhere } from "../dsl/late_values.ts";
 import { all, healthy, member as memberWithId, running } from "../dsl/probe.ts";
 import { run, type Step } from "../dsl/step.ts";
-import { anyVoter, node as at } from "../dsl/where.ts";
+import { anyVoter, node as stepOn } from "../dsl/where.ts";
 import { holdsItsData, latch } from "../standard/fence_latch_steps.ts";
 import { promoteStep, registerStep, removeStep, transferSteps } from "../standard/membership_steps.ts";
 import { nextLeader } from "../standard/next_leader.ts";
@@ -93,7 +93,7 @@ function leaveSteps(spec: Spec, member: Member, { nodes, seen, options }: Contex
   return [{
     ...removeStep(member, command, { retry, title: `let member ${member.id} (${node.name}) leave` }),
     id: `leave:${node.name}`,
-    on: at(node),
+    on: stepOn(node),
     // The command removes whichever member runs there. The planned one may have failed or been replaced since.
     onlyIf: all(healthy(memberWithId(member.id)), running(node)),
   }];

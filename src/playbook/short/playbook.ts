@@ -51,9 +51,21 @@ function forFounderOnly(phases: Phases): Phases {
 const isBootstrap = (change: object): change is ChangeOf<"bootstrap"> =>
   "case" in change && change.case === "bootstrap";
 
-export function playbookOf(spec: Spec): Cases<RaftFacts> {
-  const operations = operationsOf(spec);
-  const phases = standardPhases<RaftFacts, Context, unknown>(operations);
+/** The phase `startNew` if the other members join the founder. In a resumed bootstrap, its quorum may need those that have joined. */
+function startFounderFirst(spec: Spec, phases: Phases): Phases["startNew"] {
+  return function startNew(change, context) {
+    const start = (nodes: typeof change.nodes) => phases.startNew({ ...change, nodes }, context);
+    const founder = change.nodes.find(({ name }) => name === founderOf(context)?.name);
+    const joiners = change.nodes.filter((node) =>
+      node !== founder && context.seen.nodes[node.name]?.started === "none"
+    );
+    if (spec.createsTogether || !founder || joiners.length === 0) return start(change.nodes);
+    const earlier = change.nodes.filter((node) => !joiners.includes(node));
+    return [...start(earlier), waitForFounder(spec, founder, context), ...start(joiners)];
+  };
+}
+
+function rebuildRow(spec: Spec, operations: Operations<RaftFacts, Context>, phases: Phases) {
   const latchIfMissing = (change: ChangeOf<"rebuild">, context: Context) => {
     const withIds = latchBeforeStop(spec, change.member, context);
     return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);
@@ -61,46 +73,40 @@ export function playbookOf(spec: Spec): Cases<RaftFacts> {
   /** No data is set aside for a repair that would be refused. */
   const mayRejoin = (_: ChangeOf<"rebuild">, context: Context) =>
     operations.snapshot(context).filter(({ action }) => action.do === "refuse");
-  /** In a resumed bootstrap, the founder may need the members that have joined it already for its quorum. */
-  const startNew = (change: ChangeOf<"bootstrap">, context: Context) => {
-    const founder = change.nodes.find(({ name }) => name === founderOf(context)?.name);
-    const joiners = change.nodes.filter((node) =>
-      node !== founder && context.seen.nodes[node.name]?.started === "none"
-    );
-    if (spec.createsTogether || !founder || joiners.length === 0) return phases.startNew(change, context);
-    return [
-      ...phases.startNew(
-        { ...change, nodes: change.nodes.filter((node) => !joiners.includes(node)) },
-        context,
-      ),
-      waitForFounder(spec, founder, context),
-      ...phases.startNew({ ...change, nodes: joiners }, context),
-    ];
-  };
+  const row = [phases.transfer, latchIfMissing, phases.fence, phases.setAside];
+  return spec.backup ? row : [mayRejoin, ...row];
+}
+
+/** The rows `recover` and `restore`, as far as the plugin has their commands. */
+function recoveryRows(spec: Spec, { layout }: Operations<RaftFacts, Context>) {
   const { upload, fenceAll: fenceNodes, prepareData, activate, startAlone } = recoveryPhases(
-    operations.layout,
+    layout,
     (change: ChangeOf<"recover" | "restore">, context: Context) => newCluster(spec, change, context),
   );
   const fenceAll = (change: ChangeOf<"recover" | "restore">, context: Context): readonly Step[] => [
     ...recordIdsBeforeFence(spec, change, context),
     ...fenceNodes(change, context),
   ];
-  const growsFromOne = spec.promote && !spec.createsTogether;
-  const ownPhases: Phases = growsFromOne ? forFounderOnly(phases) : { ...phases, startNew };
-  const { task, ...table } = standardTable(ownPhases, operations);
   const missing = missingFunctions(spec);
+  return {
+    ...missing.recover.length === 0 && { recover: [fenceAll, prepareData, activate, startAlone] },
+    ...missing.restore.length === 0 && { restore: [upload, fenceAll, prepareData, activate, startAlone] },
+  };
+}
+
+export function playbookOf(spec: Spec): Cases<RaftFacts> {
+  const operations = operationsOf(spec);
+  const phases = standardPhases<RaftFacts, Context, unknown>(operations);
+  const growsFromOne = spec.promote && !spec.createsTogether;
+  const ownPhases: Phases = growsFromOne
+    ? forFounderOnly(phases)
+    : { ...phases, startNew: startFounderFirst(spec, phases) };
+  const { task, ...table } = standardTable(ownPhases, operations);
   const derived: Cases<RaftFacts> = defineTable<RaftFacts, Context>({ operations })({
     ...table,
     ...operations.transfer && { task },
-    rebuild: [
-      ...spec.backup ? [] : [mayRejoin],
-      phases.transfer,
-      latchIfMissing,
-      phases.fence,
-      phases.setAside,
-    ],
-    ...missing.recover.length === 0 && { recover: [fenceAll, prepareData, activate, startAlone] },
-    ...missing.restore.length === 0 && { restore: [upload, fenceAll, prepareData, activate, startAlone] },
+    rebuild: rebuildRow(spec, operations, phases),
+    ...recoveryRows(spec, operations),
   });
   return { ...derived, ...spec.override?.playbook?.(derived) };
 }

@@ -12,7 +12,7 @@ import { nothing } from "../dsl/effect.ts";
 import { quote } from "../dsl/render.ts";
 import { given, refuse, run, type Step, step } from "../dsl/step.ts";
 import type { BackupCommands } from "../dsl/task.ts";
-import { node as at } from "../dsl/where.ts";
+import { node as stepOn } from "../dsl/where.ts";
 import type { AllOperations, ChangeOf } from "../standard/operations.ts";
 import {
   loadSnapshot,
@@ -79,9 +79,8 @@ function restoreArguments(spec: Spec, work: Work): Command {
   const { on } = work;
   const restore = script("restore", restoreCommand(spec, work));
   if (!spec.restoreServer) return sh`${restore}`;
-  return sh`${restore} ${
-    script("restoreServer", spec.restoreServer(on))
-  } ${on.address} ${on.options.dataDir}`;
+  const server = script("restoreServer", spec.restoreServer(on));
+  return sh`${restore} ${server} ${on.address} ${on.options.dataDir}`;
 }
 
 const testRestore = (spec: Spec, work: Work, file: string): Command =>
@@ -142,7 +141,7 @@ export function recordIdsBeforeFence(
       sh`raft_complete_ids ${options.dataDir} ${view.identity.clusterId} ${view.identity.memberId}`;
     return step(`record-ids:${node.name}`, run(command), {
       title: `record whose data ${node.name} has`,
-      on: at(node),
+      on: stepOn(node),
       effect: nothing,
       idempotent: true,
     });
@@ -177,9 +176,8 @@ export function newCluster(
   // The settings change last, because the former cluster needs its own if the recovery is given up.
   const common = { unit: [], start: inTurn(...writeSettings(spec, start), sh`quorate_start_own ${unit}`) };
   if (change.case === "recover") {
-    const copy = sh`raft_backup_offline ${work.dir} ${source} ${dataDir} ${
-      script("backupOffline", spec.backupOffline?.(work.on))
-    }`;
+    const backup = script("backupOffline", spec.backupOffline?.(work.on));
+    const copy = sh`raft_backup_offline ${work.dir} ${source} ${dataDir} ${backup}`;
     return {
       ...common,
       whose: change.memberId,

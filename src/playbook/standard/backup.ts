@@ -79,9 +79,8 @@ function standardSteps<O>(
     step(id, action, { title, on: node(facts.node), effect: nothing, idempotent: true, timeoutMs });
   const isVerified = verifies(settings, facts.seen, commands);
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
-  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${
-    isVerified ? 2 : 1
-  }`;
+  const copies = isVerified ? 2 : 1;
+  const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${copies}`;
   const isFollower = must(not(leader(member(facts.member.id))), `${name} has become the leader`, "try again");
   return [
     onSource(
@@ -120,9 +119,8 @@ export function backupSteps<O, F extends SourceFacts<O>>(
   amend: (facts: F & BackupSubject) => readonly Step[] = standardBackup,
 ): readonly Step[] {
   const steps = amend({ ...facts, steps: standardSteps(commands, backupFacts<O>(facts), settings) });
-  const unsafe = steps.find(({ effect, undo }) =>
-    [effect, undo?.effect].some((e) => e?.does && e.does !== "nothing")
-  );
+  const hasEffect = (does: string | undefined): boolean => Boolean(does) && does !== "nothing";
+  const unsafe = steps.find(({ effect, undo }) => hasEffect(effect?.does) || hasEffect(undo?.effect?.does));
   if (unsafe === undefined) return steps;
   throw new Malformed(
     unsafe.id,

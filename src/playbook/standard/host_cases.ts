@@ -8,7 +8,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { CertificateStepId, HostWork } from "../../model/request.ts";
 import { sh } from "../dsl/command.ts";
 import { run, type Step, step } from "../dsl/step.ts";
-import { node } from "../dsl/where.ts";
+import { node as onNode } from "../dsl/where.ts";
 
 export type CertificateStep = Step<CertificateStepId>;
 
@@ -22,21 +22,21 @@ export type HostCases = {
 
 export const hostCases = {
   /** The command does nothing once the host has another boot id, so any number of tries reboot it once. */
-  rebootHost: ({ node: n, boot }: HostCases["rebootHost"]) => [
-    step(`reboot:${n.name}`, run(sh`quorate_reboot ${boot}`), {
-      title: `reboot ${n.name}`,
-      on: node(n),
-      effect: { does: "maintains", node: n.name, reboots: true },
+  rebootHost: ({ node, boot }: HostCases["rebootHost"]) => [
+    step(`reboot:${node.name}`, run(sh`quorate_reboot ${boot}`), {
+      title: `reboot ${node.name}`,
+      on: onNode(node),
+      effect: { does: "maintains", node: node.name, reboots: true },
       idempotent: true,
       timeoutMs: 150_000,
     }),
   ],
 
-  runOnHost: ({ node: n, command, timeoutMs }: HostCases["runOnHost"]) => [
-    step(`command:${n.name}`, run(sh`exec sh -c ${command} </dev/null`), {
-      title: `run the operator's command on ${n.name}`,
-      on: node(n),
-      effect: { does: "maintains", node: n.name },
+  runOnHost: ({ node, command, timeoutMs }: HostCases["runOnHost"]) => [
+    step(`command:${node.name}`, run(sh`exec sh -c ${command} </dev/null`), {
+      title: `run the operator's command on ${node.name}`,
+      on: onNode(node),
+      effect: { does: "maintains", node: node.name },
       // The runner sends a step with this effect only once.
       idempotent: true,
       timeoutMs,
@@ -51,7 +51,7 @@ export const hostCases = {
       ),
       {
         title: `delete the latch of cluster ${change.cluster} on ${change.node.name}`,
-        on: node(change.node),
+        on: onNode(change.node),
         effect: { does: "forgets", node: change.node.name, cluster: change.cluster },
         idempotent: true,
         timeoutMs: 60_000,

@@ -12,7 +12,7 @@ import { eachInLane, waitSettled } from "./fence_latch_steps.ts";
 import { healthy } from "../dsl/probe.ts";
 import { put, run, step, wait } from "../dsl/step.ts";
 import { type Version, versionsIn } from "../formats/version.ts";
-import { node } from "../dsl/where.ts";
+import { node as onNode } from "../dsl/where.ts";
 
 /** The options that say where each version comes from. The keys are versions. */
 export interface ProgramSources {
@@ -58,17 +58,15 @@ export function sourceOf(
   if (command !== undefined) return { by: "command", command };
   const files = (archives[version] ?? "").split("\n").flatMap((line) => checksumLine(line) ?? []);
   const [file] = files;
-  return file === undefined
-    ? undefined
-    : /\.(?:deb|rpm)$/.test(file.path)
-    ? { by: "packages", files }
-    : { by: "archive", file };
+  if (file === undefined) return undefined;
+  return /\.(?:deb|rpm)$/.test(file.path) ? { by: "packages", files } : { by: "archive", file };
 }
 
 /** The files that a version comes from; none if a command installs it. */
 export function programFiles(sources: ProgramSources, version: string): readonly ProgramFile[] {
   const source = sourceOf(sources, version);
-  return source?.by === "archive" ? [source.file] : source?.by === "packages" ? source.files : [];
+  if (source?.by === "archive") return [source.file];
+  return source?.by === "packages" ? source.files : [];
 }
 
 /** Identifies a program by its version and its source, because two builds can have the same version. */
@@ -93,55 +91,52 @@ export const programFolder = ({ service, program }: Programmed, version: string)
   `/var/lib/quorate/${service}/${program}-${version}`;
 
 /** The argument HOW of `quorate_install`: a folder with packages, or a command. Undefined for a release archive. */
-export function howToInstall(of: Programmed, version: string): string | undefined {
-  const source = sourceOf(of.sources, version);
-  return source?.by === "packages"
-    ? programFolder(of, version)
-    : source?.by === "command"
-    ? source.command
-    : undefined;
+export function howToInstall(program: Programmed, version: string): string | undefined {
+  const source = sourceOf(program.sources, version);
+  if (source?.by === "packages") return programFolder(program, version);
+  return source?.by === "command" ? source.command : undefined;
 }
 
 /** Checks, before the first member changes, that each node has room in `folder` for a new version beside the present one. */
 export const roomFor = (nodes: readonly HostNode[], folder: string) =>
-  eachInLane(nodes, (n) => [
-    step(`room:${n.name}`, run(sh`quorate_room ${n.name} ${folder}`), {
-      title: `check that ${n.name} has room for another version`,
-      on: node(n),
-      effect: preflightOn(n),
+  eachInLane(nodes, (node) => [
+    step(`room:${node.name}`, run(sh`quorate_room ${node.name} ${folder}`), {
+      title: `check that ${node.name} has room for another version`,
+      on: onNode(node),
+      effect: preflightOn(node),
       idempotent: true,
     }),
   ]);
 
-/** Copies the packages of a version to a node. `which` is part of the step ids, so that one change can copy two versions. */
-export function bringPackages(node: HostNode, of: Programmed, version: string, which = "") {
-  const source = sourceOf(of.sources, version);
+/** Copies the packages of a version to a node. `idSuffix` is part of the step ids, so that one change can copy two versions. */
+export function bringPackages(node: HostNode, program: Programmed, version: string, idSuffix = "") {
+  const source = sourceOf(program.sources, version);
   return (source?.by === "packages" ? source.files : []).map((file, index) => {
     const name = file.path.slice(file.path.lastIndexOf("/") + 1);
-    const id = `bring:${node.name}${which}${index === 0 ? "" : `:${index + 1}`}` as const;
-    return bringFile(id, node, file, `${programFolder(of, version)}/${name}`, name);
+    const id = `bring:${node.name}${idSuffix}${index === 0 ? "" : `:${index + 1}`}` as const;
+    return bringFile(id, node, file, `${programFolder(program, version)}/${name}`, name);
   });
 }
 
 export const bringFile = <const Id extends string>(
   id: Id,
-  n: HostNode,
+  node: HostNode,
   file: ProgramFile,
   to: string,
   called: string,
 ) =>
   step(id, put(file.path, to, file.sha256), {
-    title: `copy ${called} to ${n.name} and verify its hash there`,
-    on: node(n),
+    title: `copy ${called} to ${node.name} and verify its hash there`,
+    on: onNode(node),
     effect: nothing,
     idempotent: true,
     timeoutMs: 600_000,
   });
 
 /**
- * Waits until a started member is healthy. If its new program hangs, systemd may still call the unit active, and then each run
- * would wait anew. So the time counts that the process has run, `ageSeconds`, which a check reads by `quorate_age` while the
- * former program can be put back. Undefined: the time of this run counts.
+ * Waits until a started member is healthy. If its new binary hangs, systemd may still report the unit as active, and each run
+ * would begin the wait again. So the wait counts from the start of the process. A check reads that `ageSeconds` with `quorate_age`
+ * while a rollback is possible. If it is undefined, the wait counts from now.
  */
 export function waitServed(
   node: HostNode,
@@ -150,10 +145,10 @@ export function waitServed(
   ageSeconds: string | undefined,
 ) {
   const age = Number(ageSeconds ?? NaN);
-  return seen.nodes[node.name]?.unit.active !== "active" || Number.isNaN(age)
-    ? waitSettled("wait-all", [node], seen)
-    : step("wait-all", wait(healthy(node)), {
-      title: `wait until ${node.name} serves with its current binary`,
-      timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
-    });
+  const isActive = seen.nodes[node.name]?.unit.active === "active";
+  if (!isActive || Number.isNaN(age)) return waitSettled("wait-all", [node], seen);
+  return step("wait-all", wait(healthy(node)), {
+    title: `wait until ${node.name} serves with its current binary`,
+    timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
+  });
 }

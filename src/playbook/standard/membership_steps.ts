@@ -24,22 +24,22 @@ import {
   voter,
 } from "../dsl/probe.ts";
 import { given, run, type Safe, type Step, step, wait } from "../dsl/step.ts";
-import { anyVoter, node } from "../dsl/where.ts";
+import { anyVoter, node as onNode } from "../dsl/where.ts";
 
 /** What a plugin may change of a standard step. */
 export type StepOptions = Pick<Safe, "title" | "retry" | "timeoutMs">;
 
 /** Writes the settings of a member of a new cluster. An enabled unit would start as `new` at boot, so it is disabled first. */
 export const configureNewStep = (
-  n: HostNode,
+  node: HostNode,
   { unit }: ServiceLayout,
   command: Command,
 ): Step<`configure-new:${string}`> =>
-  step(`configure-new:${n.name}`, run(sh`quorate_disable ${unit} && ${command}`), {
-    title: `configure ${n.name}`,
-    on: node(n),
-    effect: configures(n, "new"),
-    unless: markedStarted(n),
+  step(`configure-new:${node.name}`, run(sh`quorate_disable ${unit} && ${command}`), {
+    title: `configure ${node.name}`,
+    on: onNode(node),
+    effect: configures(node, "new"),
+    unless: markedStarted(node),
   });
 
 /** Adds a learner (S8). `undo` removes it again if the join fails while its process does not run (S13). */
@@ -62,19 +62,19 @@ export const registerStep = (
 
 /** Writes the settings of a joining node, and enables its unit. The marks of an interrupted bootstrap no longer apply. */
 export const configureStep = (
-  n: HostNode,
+  node: HostNode,
   { service, unit }: ServiceLayout,
   command: Command,
   options: StepOptions = {},
 ): Step<`configure:${string}`> =>
   step(
-    `configure:${n.name}`,
+    `configure:${node.name}`,
     run(sh`quorate_unmark ${service} intent started && ${command} && quorate_enable ${unit}`),
     {
-      title: `configure ${n.name} with the live member list`,
-      on: node(n),
-      effect: configures(n, "existing"),
-      unless: started(n),
+      title: `configure ${node.name} with the live member list`,
+      on: onNode(node),
+      effect: configures(node, "existing"),
+      unless: started(node),
       ...options,
     },
   );
@@ -103,34 +103,34 @@ export const promoteStep = (
 
 /** Transfers leadership if the member leads (S11). No steps if no other member could take over. */
 export const transferSteps = (
-  m: Member,
+  from: Member,
   seen: Observation,
   command: Command,
 ): readonly Step<`hand-over:${string}`>[] =>
   given(seen.quorum.healthy > 1, () => [
-    step(`hand-over:${m.node ?? m.id}`, run(command), {
-      title: `transfer leadership from ${m.node ?? m.id}`,
+    step(`hand-over:${from.node ?? from.id}`, run(command), {
+      title: `transfer leadership from ${from.node ?? from.id}`,
       // The other members may not be able to connect to the leader, and that may be why it has to go.
-      on: m.node !== undefined && seen.nodes[m.node]?.reached
-        ? node({ name: m.node })
-        : anyVoter({ not: m.id }),
-      effect: movesLeaderFrom(m),
-      onlyIf: leader(member(m.id)),
-      verify: not(leader(member(m.id))),
+      on: from.node !== undefined && seen.nodes[from.node]?.reached
+        ? onNode({ name: from.node })
+        : anyVoter({ not: from.id }),
+      effect: movesLeaderFrom(from),
+      onlyIf: leader(member(from.id)),
+      verify: not(leader(member(from.id))),
     }),
   ]);
 
 /** Removes a member, through another voter. `elects`: the service has no leadership transfer, so a leader may be removed. */
 export const removeStep = (
-  m: Member,
+  leaving: Member,
   command: Command,
   { elects, ...options }: StepOptions & { readonly elects?: true } = {},
 ): Step<`remove:${string}`> =>
-  step(`remove:${m.node ?? m.id}`, run(command), {
-    title: `remove member ${m.id}${m.node === undefined ? "" : ` (${m.node})`}`,
-    on: anyVoter({ not: m.id }),
-    effect: removes(m, elects && { elects }),
-    onlyIf: recorded(member(m.id)),
-    verify: not(recorded(member(m.id))),
+  step(`remove:${leaving.node ?? leaving.id}`, run(command), {
+    title: `remove member ${leaving.id}${leaving.node === undefined ? "" : ` (${leaving.node})`}`,
+    on: anyVoter({ not: leaving.id }),
+    effect: removes(leaving, elects && { elects }),
+    onlyIf: recorded(member(leaving.id)),
+    verify: not(recorded(member(leaving.id))),
     ...options,
   });

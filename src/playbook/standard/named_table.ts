@@ -5,19 +5,10 @@
  */
 import type { Plugin } from "../contract/define_plugin.ts";
 import { type Cases, isCases } from "../dsl/playbook.ts";
-import {
-  type AnyPhase,
-  type AnySpec,
-  caseOf,
-  type Phase,
-  rowOf,
-  type TableCase,
-  tableCases,
-} from "./table.ts";
+import { type AnySpec, caseOf, type Phase, rowOf, type TableCase, tableCases } from "./table.ts";
+import type { AnyPhase, Order } from "./table_steps.ts";
 
-/** Phases in order. Those of an inner list run in parallel. */
-type List<P> = readonly (P | readonly P[])[];
-export type Row<P> = List<P> | Readonly<Record<string, List<P>>>;
+export type Row<P> = Order<P> | Readonly<Record<string, Order<P>>>;
 
 /** Each entry is the name of one of the plugin's phases, or a phase of your own. */
 type NamedTable = { readonly [K in TableCase]?: Row<string | Phase<K>> };
@@ -32,19 +23,24 @@ export function namedRows(playbook: Cases<never>): {
 } {
   const phases = new Map<string, AnyPhase>();
   const rows = new Map<TableCase, Row<string>>();
+  /** Different phases with the same name get a number. */
   function nameOf(phase: AnyPhase, wanted = phase.name || "phase"): string {
     let name = wanted;
     for (let count = 2; (phases.get(name) ?? phase) !== phase; count++) name = `${wanted}${count}`;
     phases.set(name, phase);
     return name;
   }
-  const namesOf = (order: List<AnyPhase>): List<string> =>
+  const namesOf = (order: Order<AnyPhase>): Order<string> =>
     order.map((entry) => typeof entry === "function" ? nameOf(entry) : entry.map((phase) => nameOf(phase)));
   for (const kind of tableCases) {
     const steps = playbook[kind];
     if (steps === undefined) continue;
-    const lists = rowOf(steps)?.lists.map(({ variant, order }) => [variant, namesOf(order)] as const);
-    const byVariant = Object.fromEntries(lists ?? [["", [nameOf(steps, `${kind}Steps`)]]]);
+    const lists = rowOf(steps)?.lists;
+    if (lists === undefined) {
+      rows.set(kind, [nameOf(steps, `${kind}Steps`)]);
+      continue;
+    }
+    const byVariant = Object.fromEntries(lists.map(({ variant, order }) => [variant, namesOf(order)]));
     rows.set(kind, byVariant[""] ?? byVariant);
   }
   return { rows, phases };

@@ -11,26 +11,30 @@ const SLOW_MS = 200;
 /** A member has just started if it has run for less than this, and another has run for this much longer. */
 const JUST_STARTED_MS = 30_000;
 
-/**
- * The healthy voter that should lead next, for the derived value `heir`. Undefined if there is none.
- *
- * A slow follower delays no write, but a slow leader delays all. So a member whose check was slow comes last. Before it comes one
- * that has just started, because the fault that stopped it may return. Then one that stays is preferred, and then the most advanced.
- * Above all, a leader must be able to send large writes to the others (S28).
- */
+/** The healthy voter that should lead next, for the derived value `heir`. Undefined if there is none. */
 export function nextLeader(seen: Observation, desired: readonly HostNode[]): Member | undefined {
-  const able = seen.members.filter((m) => m.role === "voter" && m.health === "healthy" && !m.leader);
+  const candidates = seen.members.filter((member) =>
+    member.role === "voter" && member.health === "healthy" && !member.leader
+  );
   const factsOf = (member: Member) => member.node === undefined ? undefined : seen.nodes[member.node];
-  const all = (key: "checkMs" | "ageMs") => able.flatMap((m) => factsOf(m)?.activity?.[key] ?? []);
-  const slowMs = 2 * Math.min(...all("checkMs")) + SLOW_MS;
-  const youngMs = Math.min(JUST_STARTED_MS, Math.max(...all("ageMs")) - JUST_STARTED_MS);
-  const doubt = (member: Member): number => {
+  const measured = (key: "checkMs" | "ageMs") =>
+    candidates.flatMap((member) => factsOf(member)?.activity?.[key] ?? []);
+  const slowMs = 2 * Math.min(...measured("checkMs")) + SLOW_MS;
+  const youngMs = Math.min(JUST_STARTED_MS, Math.max(...measured("ageMs")) - JUST_STARTED_MS);
+
+  /** Each drawback outweighs all that follow it. */
+  function penalty(member: Member): number {
     const { checkMs = 0, ageMs = Infinity } = factsOf(member)?.activity ?? {};
-    const lossyPaths = seen.blocked?.filter((path) => path.onlyLarge && path.from === member.node).length ??
-      0;
-    return 8 * lossyPaths + 4 * Number(checkMs > slowMs) + 2 * Number(ageMs < youngMs) +
-      Number(!desired.some((n) => n.name === member.node));
-  };
-  const index = (member: Member): bigint => factsOf(member)?.view?.index ?? 0n;
-  return able.sort((a, b) => doubt(a) - doubt(b) || Number(index(b) - index(a)))[0];
+    // A leader must be able to send large writes to the others (S28).
+    const lossyPaths = (seen.blocked ?? []).filter((path) => path.onlyLarge && path.from === member.node);
+    // A slow follower delays no write, but a slow leader delays all.
+    const isSlow = checkMs > slowMs;
+    // The fault that has stopped the member may return.
+    const hasJustStarted = ageMs < youngMs;
+    const isLeaving = !desired.some((node) => node.name === member.node);
+    return 8 * lossyPaths.length + 4 * Number(isSlow) + 2 * Number(hasJustStarted) + Number(isLeaving);
+  }
+
+  const logIndex = (member: Member): bigint => factsOf(member)?.view?.index ?? 0n;
+  return candidates.sort((a, b) => penalty(a) - penalty(b) || Number(logIndex(b) - logIndex(a)))[0];
 }

@@ -29,9 +29,9 @@ export interface Upgrades {
    * `[["3.8", "3.9"]]`. Patches of one minor version always do.
    */
   readonly paths: readonly (readonly [from: string, to: string])[];
-  /** The earlier one also reads what the later one has written: an upgrade can be given up until its last member is upgraded. */
+  /** The earlier version reads what the later one has written, so an upgrade can be abandoned until its last member is upgraded. */
   readonly mayGiveUp?: true;
-  /** The earlier one cannot even start on what the later one has opened: the first restart of a member ends its way back. */
+  /** The earlier version cannot start on data that the later one has opened, so a member cannot be rolled back after its restart. */
   readonly noWayBack?: true;
   readonly sources: ProgramSources;
   /** For a plugin without upgrade marks in its `details`: the key of a node's settings that has the mark `failed`. */
@@ -51,10 +51,13 @@ interface Wanted {
   readonly to: Version | undefined;
 }
 
+/** Whether `version` is `prefix`, or one of its patch releases. */
+const belongsTo = (version: string, prefix: string): boolean => `${version}.`.startsWith(`${prefix}.`);
+
 function wantedOf(text: string, sources: ProgramSources): Wanted | undefined {
   const version = /^\d+\.\d+(?:\.\d+)?$/.test(text) ? parseVersion(text) : undefined;
   if (version === undefined) return undefined;
-  const fits = (version: Version): boolean => `${versionText(version)}.`.startsWith(`${text}.`);
+  const fits = (version: Version): boolean => belongsTo(versionText(version), text);
   const to = broughtVersions(sources).filter(fits).toSorted(compareVersions).at(-1);
   return { text, minor: minorOf(version), fits, to };
 }
@@ -76,34 +79,36 @@ function wantedOf(text: string, sources: ProgramSources): Wanted | undefined {
  * console.log(typeof next); // function
  * ```
  */
-export const upgradesBy = (
-  by: Upgrades,
-  nodes: readonly HostNode[],
-) =>
-(text: string, seen: Observation, mayGoBack = false): readonly Upgrade[] | Refusal => {
-  const wanted = wantedOf(text, by.sources);
-  if (wanted === undefined) {
-    const example = by.paths.at(-1)?.[1] ?? "1.2";
-    const evidence = `the config asks for ${by.called} ${text}, which is not a valid version`;
-    return no("version", evidence, `set \`version:\` to a version such as "${example}"`, text);
-  }
-  // Observers are not managed, and lie on no node that could tell their version.
-  const managed = seen.members.filter((m) => m.role !== "observer");
-  const steps = managed.flatMap((member): readonly (Upgrade | Refusal)[] => {
-    const version = parseVersion(runs(member, seen));
-    if (version !== undefined) {
-      return wanted.fits(version) ? [] : [upgradeOf(by, nodes, member, version, wanted, seen, mayGoBack)];
+export function upgradesBy(upgrades: Upgrades, nodes: readonly HostNode[]) {
+  return (text: string, seen: Observation, mayGoBack = false): readonly Upgrade[] | Refusal => {
+    const wanted = wantedOf(text, upgrades.sources);
+    if (wanted === undefined) {
+      const example = upgrades.paths.at(-1)?.[1] ?? "1.2";
+      const evidence = `the config asks for ${upgrades.called} ${text}, which is not a valid version`;
+      return unsupported("version", evidence, `set \`version:\` to a version such as "${example}"`, text);
     }
-    // An unhealthy member is left out: S26 refuses the upgrade anyway.
-    if (member.health !== "healthy") return [];
-    const evidence = `${memberText(member)} does not report its version of ${by.called}`;
-    const unblock = typeof by.ifSilent === "string" ? by.ifSilent : by.ifSilent(member);
-    return [no("versionUnknown", evidence, unblock, text, member.node)];
-  });
-  const due = steps.flatMap((step) => "rule" in step ? [] : [step]);
-  return steps.find((step) => "rule" in step) ??
-    due.map((step) => due.length === 1 && !step.down && !isPatch(step) ? { ...step, last: true } : step);
-};
+    const due: Upgrade[] = [];
+    // Quorate does not manage observers, and cannot read their versions.
+    for (const member of seen.members.filter(({ role }) => role !== "observer")) {
+      const result = upgradeOf(member, { upgrades, nodes, wanted, seen, mayGoBack });
+      if (result === undefined) continue;
+      if ("rule" in result) return result;
+      due.push(result);
+    }
+    const endsMinorUpgrade = (upgrade: Upgrade): boolean =>
+      due.length === 1 && !upgrade.down && !isPatch(upgrade);
+    return due.map((upgrade) => endsMinorUpgrade(upgrade) ? { ...upgrade, last: true } : upgrade);
+  };
+}
+
+interface UpgradeContext {
+  readonly upgrades: Upgrades;
+  readonly nodes: readonly HostNode[];
+  readonly wanted: Wanted;
+  readonly seen: Observation;
+  /** The policy permits a downgrade. */
+  readonly mayGoBack: boolean;
+}
 
 const marksOf: DetailsOf = (facts) => facts?.details ?? {};
 
@@ -113,96 +118,128 @@ const isPatch = ({ from, to }: Upgrade): boolean => {
 };
 
 /** In the projection of a plan, a member can be healthy before it has ever run: it will run what is installed. */
-function runs({ node = "", version }: Member, { nodes }: Observation): string | undefined {
+function versionOf({ node = "", version }: Member, { nodes }: Observation): string | undefined {
   const facts = nodes[node];
   return version ?? (facts?.view?.linearizable === "yes" ? undefined : facts?.installed);
 }
 
-function upgradeOf(
-  { called, paths, mayGiveUp, noWayBack, sources, failed, ifFailed }: Upgrades,
-  nodes: readonly HostNode[],
-  member: Member,
-  version: Version,
-  { text, minor, fits, to }: Wanted,
-  seen: Observation,
-  mayGoBack: boolean,
-): Upgrade | Refusal {
-  const node = nodes.find((n) => n.name === member.node);
+/** Undefined if the member needs no upgrade now. */
+function upgradeOf(member: Member, context: UpgradeContext): Upgrade | Refusal | undefined {
+  const { upgrades, nodes, wanted, seen } = context;
+  const version = parseVersion(versionOf(member, seen));
+  if (version === undefined) return unknownVersion(member, context);
+  if (wanted.fits(version)) return undefined;
+
   const from = versionText(version);
-  const has = member.version === undefined ? `has ${called} ${from} installed` : `runs ${called} ${from}`;
-  const refuse = (what: string, evidence: string, unblock: string, about = text): Refusal =>
-    no(what, evidence, unblock, about, member.node);
-  const down = minorOf(version) > minor || (to !== undefined && below(to, version));
-  // The upgrade is not over as long as another member runs that version.
-  const half = mayGiveUp === true && seen.members.some((m) => versionsIn([m.version]).some(fits));
-  if (down && !(half && mayGoBack)) {
-    return refuse(
-      "downgrade",
-      `${memberText(member)} ${has}, but the config asks for the older version ${text}`,
-      `set \`version:\` to "${version[0]}.${version[1]}" or remove it` +
-        (half
-          ? "; to abandon this upgrade, set `downgrade: true` under policy.upgrade"
-          : `: Quorate does not downgrade ${called}`),
-    );
-  }
-  const leads = ([first, last]: readonly [string, string]): boolean => {
-    const [earlier, later] = down ? [text, from] : [from, text];
-    return `${earlier}.`.startsWith(`${first}.`) && `${later}.`.startsWith(`${last}.`);
-  };
-  if (minorOf(version) !== minor && !paths.some(leads)) {
-    const near = paths.filter(([first]) => `${from}.`.startsWith(`${first}.`));
-    const first = near.map(([, to]) => to).findLast((to) => leadsTo(paths, to, text));
-    const known = (near.length > 0 ? near : paths).map((path) => `from ${path.join(" to ")}`).join(", ");
-    return refuse(
-      "path",
-      `Quorate cannot upgrade ${called} from ${from} to ${text}. Quorate can upgrade only ${known}, or to a later patch release`,
-      first === undefined
-        ? `set \`version:\` to another version, or upgrade the service by hand, ${oneAtATime()}`
-        : `set \`version:\` to "${first}" first`,
-    );
-  }
+  const isDowngrade = minorOf(version) > wanted.minor ||
+    (wanted.to !== undefined && below(wanted.to, version));
+  const forbidden = isDowngrade ? forbiddenDowngrade(member, version, context) : undefined;
+  if (forbidden !== undefined) return forbidden;
+  const [earlier, later] = isDowngrade ? [wanted.text, from] : [from, wanted.text];
+  const hasPath = upgrades.paths.some(([first, last]) => belongsTo(earlier, first) && belongsTo(later, last));
+  if (minorOf(version) !== wanted.minor && !hasPath) return noPath(member, from, context);
+
+  const node = nodes.find(({ name }) => name === member.node);
   if (node === undefined) {
-    const evidence = `${
-      memberText(member)
-    } is not on any node in the config, so it cannot be upgraded to ${text}`;
-    return refuse("memberElsewhere", evidence, "add its host under `nodes:`");
+    const name = memberText(member);
+    const evidence = `${name} is not on any node in the config, so it cannot be upgraded to ${wanted.text}`;
+    return unsupported("memberElsewhere", evidence, "add its host under `nodes:`", wanted.text, member.node);
   }
-  if (to === undefined) {
-    return refuse(
-      "noProgram",
-      `${node.name} needs ${called} ${text}, but the config does not say how to install that version`,
-      "list the packages of that version in options.archives, or set an install command in options.installCommands",
-    );
-  }
-  const next = versionText(to);
-  if (sourceOf(sources, from) === undefined) {
-    return refuse(
-      "noFormer",
-      `${node.name} ${has}, but the config does not say how to reinstall that version. Quorate needs it for a rollback if ${next} does not start`,
-      `add ${from} beside ${next} in options.archives or options.installCommands`,
-      from,
-    );
-  }
-  const tried = Object.values(seen.nodes).find((f) =>
-    (failed === undefined ? marksOf(f).failed : f.settings?.[failed]) === programId(sources, next)
-  );
-  const step = { member, node, from, to: next, ...(noWayBack === true ? { noWayBack } : {}) };
-  return tried === undefined ? down ? { ...step, down } : step : no(
-    "failedBefore",
-    `${called} ${next} did not work on ${tried.node}, but the previous version works`,
-    ifFailed(tried.node),
-    next,
-    tried.node,
-  );
+  if (wanted.to === undefined) return noSource(node, context);
+  const to = versionText(wanted.to);
+  const upgrade: Upgrade = {
+    member,
+    node,
+    from,
+    to,
+    ...upgrades.noWayBack === true && { noWayBack: true },
+    ...isDowngrade && { down: true },
+  };
+  return noSourceForRollback(upgrade, upgrades) ?? earlierFailure(to, context) ?? upgrade;
 }
 
-/** Whether upgrades lead from this minor version to that version, however many. */
-const leadsTo = (paths: Upgrades["paths"], minor: string, to: string): boolean =>
-  paths.some(([from, next]) =>
-    from === minor && (`${to}.`.startsWith(`${next}.`) || leadsTo(paths, next, to))
-  );
+function unknownVersion(member: Member, { upgrades, wanted }: UpgradeContext): Refusal | undefined {
+  // S26 refuses the upgrade anyway while a member is unhealthy.
+  if (member.health !== "healthy") return undefined;
+  const evidence = `${memberText(member)} does not report its version of ${upgrades.called}`;
+  const unblock = typeof upgrades.ifSilent === "string" ? upgrades.ifSilent : upgrades.ifSilent(member);
+  return unsupported("versionUnknown", evidence, unblock, wanted.text, member.node);
+}
 
-const no = (what: string, evidence: string, unblock: string, version: string, node?: string): Refusal => ({
+const versionPhrase = (member: Member, version: string, { called }: Upgrades): string =>
+  member.version === undefined ? `has ${called} ${version} installed` : `runs ${called} ${version}`;
+
+function forbiddenDowngrade(member: Member, version: Version, context: UpgradeContext): Refusal | undefined {
+  const { upgrades, wanted, seen, mayGoBack } = context;
+  const isUnfinished = seen.members.some((other) => versionsIn([other.version]).some(wanted.fits));
+  const canAbandon = upgrades.mayGiveUp === true && isUnfinished;
+  if (canAbandon && mayGoBack) return undefined;
+  const present = versionPhrase(member, versionText(version), upgrades);
+  const evidence = `${
+    memberText(member)
+  } ${present}, but the config asks for the older version ${wanted.text}`;
+  const alternative = canAbandon
+    ? "; to abandon this upgrade, set `downgrade: true` under policy.upgrade"
+    : `: Quorate does not downgrade ${upgrades.called}`;
+  const unblock = `set \`version:\` to "${version[0]}.${version[1]}" or remove it${alternative}`;
+  return unsupported("downgrade", evidence, unblock, wanted.text, member.node);
+}
+
+function noPath(member: Member, from: string, { upgrades, wanted }: UpgradeContext): Refusal {
+  const { called, paths } = upgrades;
+  const fromHere = paths.filter(([first]) => belongsTo(from, first));
+  const intermediate = fromHere.map(([, to]) => to).findLast((to) => leadsTo(paths, to, wanted.text));
+  const known = (fromHere.length > 0 ? fromHere : paths).map((path) => `from ${path.join(" to ")}`).join(
+    ", ",
+  );
+  const evidence = `Quorate cannot upgrade ${called} from ${from} to ${wanted.text}. ` +
+    `Quorate can upgrade only ${known}, or to a later patch release`;
+  const unblock = intermediate === undefined
+    ? `set \`version:\` to another version, or upgrade the service by hand, ${oneAtATime()}`
+    : `set \`version:\` to "${intermediate}" first`;
+  return unsupported("path", evidence, unblock, wanted.text, member.node);
+}
+
+function noSource({ name }: HostNode, { upgrades, wanted }: UpgradeContext): Refusal {
+  const evidence =
+    `${name} needs ${upgrades.called} ${wanted.text}, but the config does not say how to install that version`;
+  const unblock =
+    "list the packages of that version in options.archives, or set an install command in options.installCommands";
+  return unsupported("noProgram", evidence, unblock, wanted.text, name);
+}
+
+function noSourceForRollback({ member, node, from, to }: Upgrade, upgrades: Upgrades): Refusal | undefined {
+  if (sourceOf(upgrades.sources, from) !== undefined) return undefined;
+  const present = versionPhrase(member, from, upgrades);
+  const evidence = `${node.name} ${present}, but the config does not say how to reinstall that version. ` +
+    `Quorate needs it for a rollback if ${to} does not start`;
+  const unblock = `add ${from} beside ${to} in options.archives or options.installCommands`;
+  return unsupported("noFormer", evidence, unblock, from, node.name);
+}
+
+/** A build that was rolled back on one node is not tried on another. */
+function earlierFailure(version: string, { upgrades, seen }: UpgradeContext): Refusal | undefined {
+  const { called, sources, failed: settingKey, ifFailed } = upgrades;
+  const failedOn = Object.values(seen.nodes).find((facts) => {
+    const failedBuild = settingKey === undefined ? marksOf(facts).failed : facts.settings?.[settingKey];
+    return failedBuild === programId(sources, version);
+  })?.node;
+  if (failedOn === undefined) return undefined;
+  const evidence = `${called} ${version} did not work on ${failedOn}, but the previous version works`;
+  return unsupported("failedBefore", evidence, ifFailed(failedOn), version, failedOn);
+}
+
+/** Whether any number of upgrades leads from this minor version to that version. */
+const leadsTo = (paths: Upgrades["paths"], minor: string, to: string): boolean =>
+  paths.some(([from, next]) => from === minor && (belongsTo(to, next) || leadsTo(paths, next, to)));
+
+const unsupported = (
+  what: string,
+  evidence: string,
+  unblock: string,
+  version: string,
+  node?: string,
+): Refusal => ({
   rule: "S22",
   evidence,
   unblock,

@@ -10,16 +10,8 @@ import type { ServiceLayout } from "../contract/service_layout.ts";
 import { starts } from "../dsl/effect.ts";
 import type { CaseContext } from "../dsl/playbook.ts";
 import type { Step } from "../dsl/step.ts";
-import {
-  clearIntent,
-  clearLatch,
-  discardPackageData,
-  latch,
-  stageNode,
-  startExisting,
-  startNew,
-  startOwn,
-} from "./fence_latch_steps.ts";
+import { clearLatch, discardPackageData, latch } from "./fence_latch_steps.ts";
+import { clearIntent, stageNode, startExisting, startNew, startOwn } from "./start_steps.ts";
 import { waitInSync } from "./membership_steps.ts";
 import { enableFormed, type PlanContext, restartStep, stopStep } from "./steps.ts";
 
@@ -106,6 +98,12 @@ export type Operations<F, C extends PlanContext<unknown>> =
 
 const none = (): readonly never[] => [];
 
+/** What the first start of a joining node adds to the cluster. The rules check the quorum before a start only if it adds a voter. */
+function voteOfStart(isRegistered: boolean, isPromoted: boolean): { votes?: true; learns?: true } {
+  if (isRegistered) return {};
+  return isPromoted ? { learns: true } : { votes: true };
+}
+
 /** The operations that a plugin may leave out. */
 export function defaultOperations<C extends PlanContext<unknown>>(
   { layout, transfer, register, promote }: Pick<
@@ -114,12 +112,7 @@ export function defaultOperations<C extends PlanContext<unknown>>(
   >,
 ) {
   const election = transfer === undefined ? { elects: true } as const : {};
-  // The rules check the quorum before a start only if its effect says that it adds a voter.
-  const vote = register !== undefined
-    ? {}
-    : promote === undefined
-    ? { votes: true } as const
-    : { learns: true } as const;
+  const vote = voteOfStart(register !== undefined, promote !== undefined);
   return {
     preflight: none,
     stage: (node: HostNode, context: C, change: Change) => [

@@ -9,7 +9,7 @@ import type { OptionsSpec } from "../contract/options.ts";
 import type { Command } from "../dsl/command.ts";
 import { installs, nothing } from "../dsl/effect.ts";
 import { given, run, type Step, step } from "../dsl/step.ts";
-import { node } from "../dsl/where.ts";
+import { node as onNode } from "../dsl/where.ts";
 import { waitSettled } from "./fence_latch_steps.ts";
 import { bringPackages, howToInstall, type Programmed, roomFor } from "./install_source.ts";
 import type { PlanContext } from "./steps.ts";
@@ -71,33 +71,35 @@ export interface PackageUpgrade<Id extends string> {
 
 type VersionChange = Changes["upgrade" | "downgrade"];
 
-/** The phases of `upgrade` and `downgrade`, in their usual order. `own` supplies the service's steps. */
+/** The phases of `upgrade` and `downgrade`, in their usual order. `upgradeOf` supplies the service's steps. */
 export function upgradePhases<C extends PlanContext<unknown>, Id extends string>(
-  own: (change: VersionChange, context: C) => PackageUpgrade<Id>,
+  upgradeOf: (change: VersionChange, context: C) => PackageUpgrade<Id>,
 ) {
   return {
     /** Only before the first member. */
     prepareUpgrade: (change: VersionChange, context: C) => {
       const { seen, nodes } = context;
-      const isFirst = seen.members.every((m) => m.id === change.member.id || m.version !== change.to);
-      const hosts = nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
-      return given(isFirst, () => [...roomFor(hosts, "/usr"), ...own(change, context).snapshot]);
+      const isFirst = seen.members.every((member) =>
+        member.id === change.member.id || member.version !== change.to
+      );
+      const hosts = nodes.filter(({ name }) => seen.members.some((member) => member.node === name));
+      return given(isFirst, () => [...roomFor(hosts, "/usr"), ...upgradeOf(change, context).snapshot]);
     },
     /** The packages of the present version are copied too, for a rollback. */
     install: (change: VersionChange, context: C) => {
-      const { node: n, from, to } = change;
-      const { program, install } = own(change, context);
+      const { node, from, to } = change;
+      const { program, install } = upgradeOf(change, context);
       const { command, ...options } = install(
         howToInstall(program, to) ?? "",
         howToInstall(program, from) ?? "",
       );
       return [
-        ...bringPackages(n, program, to),
-        ...bringPackages(n, program, from, ":former"),
-        step(`install:${n.name}`, run(command), {
+        ...bringPackages(node, program, to),
+        ...bringPackages(node, program, from, ":former"),
+        step(`install:${node.name}`, run(command), {
           ...options,
-          on: node(n),
-          effect: installs(n, to),
+          on: onNode(node),
+          effect: installs(node, to),
           idempotent: true,
         }),
       ];
@@ -105,8 +107,8 @@ export function upgradePhases<C extends PlanContext<unknown>, Id extends string>
     switchVersion: (
       change: VersionChange,
       context: C,
-    ) => [own(change, context).restart, waitSettled("wait-all", [change.node], context.seen)],
-    endUpgrade: (change: VersionChange, context: C) => [own(change, context).end],
+    ) => [upgradeOf(change, context).restart, waitSettled("wait-all", [change.node], context.seen)],
+    endUpgrade: (change: VersionChange, context: C) => [upgradeOf(change, context).end],
   };
 }
 
@@ -114,12 +116,12 @@ export function upgradePhases<C extends PlanContext<unknown>, Id extends string>
 export function packageUpgrade<Id extends string>(
   change: VersionChange,
   context: PlanContext<unknown>,
-  own: PackageUpgrade<Id>,
+  upgrade: PackageUpgrade<Id>,
 ) {
-  const { prepareUpgrade, install, switchVersion, endUpgrade } = upgradePhases(() => own);
+  const { prepareUpgrade, install, switchVersion, endUpgrade } = upgradePhases(() => upgrade);
   return [prepareUpgrade, install, switchVersion, endUpgrade].flatMap((phase) => [...phase(change, context)]);
 }
 
 /** Ends the upgrade of a member that is healthy with its new version. From then on there is no rollback. */
-export const endUpgradeStep = (n: HostNode, command: Command, title: string): Step<`works:${string}`> =>
-  step(`works:${n.name}`, run(command), { title, on: node(n), effect: nothing, idempotent: true });
+export const endUpgradeStep = (node: HostNode, command: Command, title: string): Step<`works:${string}`> =>
+  step(`works:${node.name}`, run(command), { title, on: onNode(node), effect: nothing, idempotent: true });

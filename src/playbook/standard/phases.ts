@@ -20,8 +20,8 @@ import {
   setAsideToRebuild,
   setRestAside,
   waitSettled,
-  writeIntent,
 } from "./fence_latch_steps.ts";
+import { writeIntent } from "./start_steps.ts";
 import {
   type AllOperations,
   type ChangeOf,
@@ -71,144 +71,153 @@ function validate(operations: object, optional: readonly string[]): void {
 }
 
 type Membership = ChangeOf<JoinCase | "remove">;
+type Bootstrap = ChangeOf<"bootstrap">;
+type Join = ChangeOf<JoinCase>;
+type WipedRepair = ChangeOf<"repairWiped">;
+
+/** An interrupted bootstrap is resumed. No node is started as `new` twice (S1). */
+const neverStarted = ({ nodes }: Bootstrap, { seen }: PlanContext<unknown>): readonly HostNode[] =>
+  nodes.filter((node) => seen.nodes[node.name]?.started === "none");
+
+/** The member has lost its data, but its directory still has files. */
+const hasRemains = (node: HostNode, { seen }: PlanContext<unknown>): boolean =>
+  seen.nodes[node.name]?.data.state === "blank";
 
 function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
-  op: AllOperations<C, Ids>,
+  operations: AllOperations<C, Ids>,
   { layout, parallel, sharesProcess }: ServiceTraits<C>,
-  transfers: boolean,
+  transfersLeadership: boolean,
 ) {
-  const lane: typeof inLane = (name, steps) => parallel ? inLane(name, steps) : steps;
-  const each: typeof eachInLane = (nodes, steps) => nodes.flatMap((n) => lane(n.name, steps(n)));
-  const isBlank = (node: HostNode, context: C): boolean =>
-    context.seen.nodes[node.name]?.data.state === "blank";
+  const laneIfParallel: typeof inLane = (name, steps) => parallel ? inLane(name, steps) : steps;
+  const onEach: typeof eachInLane = (nodes, stepsOf) =>
+    nodes.flatMap((node) => laneIfParallel(node.name, stepsOf(node)));
 
-  /** An interrupted bootstrap is resumed. No node is started as `new` twice (S1). */
-  const fresh = (change: ChangeOf<"bootstrap">, context: C): readonly HostNode[] =>
-    change.nodes.filter((n) => context.seen.nodes[n.name]?.started === "none");
-
-  /** The only voter has no successor yet, so no transfer can be planned. The next change removes that member. */
-  const leaving = (change: Membership, context: C): Member | undefined =>
-    change.case === "add" ||
-      (change.case === "replace" && !change.dead && transfers && context.seen.quorum.voters === 1)
-      ? undefined
-      : change.member;
+  /** The member that this change removes, if any. */
+  function leavingMember(change: Membership, context: C): Member | undefined {
+    if (change.case === "add") return undefined;
+    const replacesLiveMember = change.case === "replace" && !change.dead;
+    const isOnlyVoter = context.seen.quorum.voters === 1;
+    // The only voter is the leader, and no other voter can take over yet. The next change removes it.
+    if (replacesLiveMember && isOnlyVoter && transfersLeadership) return undefined;
+    return change.member;
+  }
 
   return {
     // A new cluster.
-    writeIntent: (change: ChangeOf<"bootstrap">, context: C) =>
-      each(
-        fresh(change, context),
-        (n) => [writeIntent(n, context.desired, change.token, layout(context, n))],
+    writeIntent: (change: Bootstrap, context: C) =>
+      onEach(
+        neverStarted(change, context),
+        (node) => [writeIntent(node, context.desired, change.token, layout(context, node))],
       ),
-    configureNew: (change: ChangeOf<"bootstrap">, context: C) =>
-      each(fresh(change, context), (n) => op.configureNew(n, context, change)),
-    startNew: (change: ChangeOf<"bootstrap">, context: C) => [
-      ...fresh(change, context).flatMap((n) => op.startNew(n, context, change)),
-      ...change.nodes.filter((n) => !fresh(change, context).includes(n)).flatMap((n) =>
-        op.resume(n, context, change)
-      ),
-    ],
-    initialize: (change: ChangeOf<"bootstrap">, context: C) => op.initialize(context, change),
-    enable: (change: ChangeOf<"bootstrap">, context: C) => each(change.nodes, (n) => op.enable(n, context)),
-    clearIntent: (change: ChangeOf<"bootstrap">, context: C) =>
-      change.nodes.flatMap((n) => op.clearIntent(n, context)),
+    configureNew: (change: Bootstrap, context: C) =>
+      onEach(neverStarted(change, context), (node) => operations.configureNew(node, context, change)),
+    startNew: (change: Bootstrap, context: C) => {
+      const fresh = neverStarted(change, context);
+      const startedBefore = change.nodes.filter((node) => !fresh.includes(node));
+      return [
+        ...fresh.flatMap((node) => operations.startNew(node, context, change)),
+        ...startedBefore.flatMap((node) => operations.resume(node, context, change)),
+      ];
+    },
+    initialize: (change: Bootstrap, context: C) => operations.initialize(context, change),
+    enable: (change: Bootstrap, context: C) =>
+      onEach(change.nodes, (node) => operations.enable(node, context)),
+    clearIntent: (change: Bootstrap, context: C) =>
+      change.nodes.flatMap((node) => operations.clearIntent(node, context)),
 
     // A node joins. Everything that can fail without affecting the cluster comes first (S12, S18).
-    preflight: (change: ChangeOf<JoinCase>, context: C) => op.preflight(change.node, context, change),
+    preflight: (change: Join, context: C) => operations.preflight(change.node, context, change),
     snapshot: (change: Membership, context: C) =>
-      op.snapshot(context, change.case === "add" ? undefined : change.member),
+      operations.snapshot(context, change.case === "add" ? undefined : change.member),
     stage: (change: ChangeOf<JoinCase | "bootstrap">, context: C) =>
       change.case === "bootstrap"
-        ? eachInLane(fresh(change, context), (n) => op.stage(n, context, change))
-        : op.stage(change.node, context, change),
+        ? eachInLane(neverStarted(change, context), (node) => operations.stage(node, context, change))
+        : operations.stage(change.node, context, change),
     /** The node gets the data before it gets a vote (S8). */
-    join: (change: ChangeOf<JoinCase>, context: C) => [
-      ...op.register(change.node, context, change),
-      ...op.configure(change.node, context, change),
-      ...op.start(change.node, context, change),
-      ...op.catchUp(change.node, context, change),
+    join: (change: Join, context: C) => [
+      ...operations.register(change.node, context, change),
+      ...operations.configure(change.node, context, change),
+      ...operations.start(change.node, context, change),
+      ...operations.catchUp(change.node, context, change),
     ],
-    promote: (change: ChangeOf<JoinCase>, context: C) => op.promote(change.node, context, change),
-    waitJoined: (
-      change: ChangeOf<JoinCase>,
-      context: C,
-    ) => [waitSettled("wait-joined", [change.node], context.seen)],
+    promote: (change: Join, context: C) => operations.promote(change.node, context, change),
+    waitJoined: (change: Join, context: C) => [waitSettled("wait-joined", [change.node], context.seen)],
 
     // A member is removed from the list first, and is then kept from coming back (S11, S17).
-    leave: (change: ChangeOf<"remove" | "replace" | "repairWiped">, context: C) =>
-      given(
-        leaving(change, context),
-        (m) => [...change.case === "repairWiped" ? [] : op.transfer(m, context), ...op.remove(m, context)],
-      ),
+    leave: (change: ChangeOf<"remove" | "replace" | "repairWiped">, context: C) => {
+      const member = leavingMember(change, context);
+      if (member === undefined) return [];
+      // A wiped member does not run, so it cannot be the leader.
+      const transfer = change.case === "repairWiped" ? [] : operations.transfer(member, context);
+      return [...transfer, ...operations.remove(member, context)];
+    },
     decommission: (change: ChangeOf<"remove" | "replace">, context: C) => {
-      const at = change.case === "remove" ? change.node : change.oldNode;
-      const m = at && sharesProcess?.(at, context) ? undefined : leaving(change, context);
-      return given(
-        m && at && { m, at },
-        ({ m, at }) => decommission(at, m, context.seen, layout(context, at)),
-      );
+      const node = change.case === "remove" ? change.node : change.oldNode;
+      const member = leavingMember(change, context);
+      if (node === undefined || member === undefined) return [];
+      // A fence would also stop what shares the member's process, such as a Kafka broker.
+      if (sharesProcess?.(node, context)) return [];
+      return decommission(node, member, context.seen, layout(context, node));
     },
     /** The latches name the voters. Those are decided by now, so the latches need not wait until all are healthy. */
     settle: (change: Membership, context: C) => {
       const joined = change.case === "remove" ? [] : [change.node];
-      const left = leaving(change, context);
+      const left = leavingMember(change, context);
+      const toLatch = nodesToLatch(context.nodes, context.seen, joined, left);
       return [
-        ...lane("wait", [waitSettled("wait-all", joined, context.seen, left)]),
-        ...each(nodesToLatch(context.nodes, context.seen, joined, left), (n) => op.latch(n, context)),
+        ...laneIfParallel("wait", [waitSettled("wait-all", joined, context.seen, left)]),
+        ...onEach(toLatch, (node) => operations.latch(node, context)),
       ];
     },
 
-    // Data that is stale, lost or damaged. A blank member has remains of its data.
+    // Data that is stale, lost or damaged.
     fence: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: C) => {
       const { state, identity } = context.seen.nodes[change.node.name]?.data ?? {};
-      const isDefault = state === "pristine" && typeof identity === "object";
-      return [fence(change.node, layout(context, change.node), isDefault ? identity.memberId : undefined)];
+      const isPackageData = state === "pristine" && typeof identity === "object";
+      return [
+        fence(change.node, layout(context, change.node), isPackageData ? identity.memberId : undefined),
+      ];
     },
-    checkEmpty: (
-      change: ChangeOf<"repairWiped">,
-      context: C,
-    ) => [mustBeEmpty(change.node, isBlank(change.node, context))],
+    checkEmpty: ({ node }: WipedRepair, context: C) => [mustBeEmpty(node, hasRemains(node, context))],
     setAside: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: C) => {
-      const { node: n } = change;
-      const k = layout(context, n);
-      if (change.case === "rebuild") return [setAsideToRebuild(n, change.member, context.seen, k)];
-      if (change.case === "retire") {
-        return given(!change.impostor, () => [setAside(n, change.staleId ?? "none", k)]);
+      const { node } = change;
+      const nodeLayout = layout(context, node);
+      if (change.case === "rebuild") {
+        return [setAsideToRebuild(node, change.member, context.seen, nodeLayout)];
       }
-      return given(isBlank(n, context), () => [setAside(n, change.member.id, k)]);
+      if (change.case === "retire") {
+        return given(!change.impostor, () => [setAside(node, change.staleId ?? "none", nodeLayout)]);
+      }
+      return given(hasRemains(node, context), () => [setAside(node, change.member.id, nodeLayout)]);
     },
-    /** These three are for a wiped member that keeps its id. */
-    fenceRemains: (change: ChangeOf<"repairWiped">, context: C) =>
-      given(isBlank(change.node, context), () => [fence(change.node, layout(context, change.node))]),
-    setRemainsAside: (change: ChangeOf<"repairWiped">, context: C) =>
-      given(
-        isBlank(change.node, context),
-        () => [setRestAside(change.node, change.member, layout(context, change.node))],
-      ),
-    rejoin: (change: ChangeOf<"repairWiped">, context: C) => op.rejoin(change.node, context, change),
+
+    // A wiped member that keeps its id.
+    fenceRemains: ({ node }: WipedRepair, context: C) =>
+      given(hasRemains(node, context), () => [fence(node, layout(context, node))]),
+    setRemainsAside: ({ node, member }: WipedRepair, context: C) =>
+      given(hasRemains(node, context), () => [setRestAside(node, member, layout(context, node))]),
+    rejoin: (change: WipedRepair, context: C) => operations.rejoin(change.node, context, change),
+
     latchIfMissing: (change: ChangeOf<"rebuild">, context: C) =>
       latchBeforeRebuild(change.node, context.seen, layout(context, change.node)),
-    prune: (
-      change: ChangeOf<"prune">,
-      context: C,
-    ) => [prune(change.node, change.paths, layout(context, change.node))],
+    prune: ({ node, paths }: ChangeOf<"prune">, context: C) => [prune(node, paths, layout(context, node))],
 
     // A member with its own data.
-    start: (change: ChangeOf<"restart" | "repairCrashed">, context: C) =>
-      (change.case === "restart" ? change.nodes : [change.node]).flatMap((n) =>
-        op.resume(n, context, change)
-      ),
-    transfer: (f: Pick<Due, "member">, context: C) => op.transfer(f.member, context),
+    start: (change: ChangeOf<"restart" | "repairCrashed">, context: C) => {
+      const nodes = change.case === "restart" ? change.nodes : [change.node];
+      return nodes.flatMap((node) => operations.resume(node, context, change));
+    },
+    transfer: (due: Pick<Due, "member">, context: C) => operations.transfer(due.member, context),
     reconfigure: (change: ChangeOf<"repairConfig">, context: C) =>
-      op.reconfigure(change.node, context, change),
-    restart: (f: Pick<Due, "node">, context: C) => op.restart(f.node, context),
-    stop: (f: Pick<Due, "node">, context: C) => op.stop(f.node, context),
+      operations.reconfigure(change.node, context, change),
+    restart: (due: Pick<Due, "node">, context: C) => operations.restart(due.node, context),
+    stop: (due: Pick<Due, "node">, context: C) => operations.stop(due.node, context),
     latch: (change: ChangeOf<"bootstrap" | "repairConfig">, context: C) =>
       change.case === "bootstrap"
-        ? each(change.nodes, (n) => op.latch(n, context))
-        : given(holdsItsData(context.seen, change.member), () => op.latch(change.node, context)),
+        ? onEach(change.nodes, (node) => operations.latch(node, context))
+        : given(holdsItsData(context.seen, change.member), () => operations.latch(change.node, context)),
     waitQuorum: () => [waitQuorum()],
-    waitHealthy: (change: ChangeOf<"bootstrap"> | Pick<Due, "node">, context: C) => [
+    waitHealthy: (change: Bootstrap | Pick<Due, "node">, context: C) => [
       "node" in change ? waitSettled("wait-all", [change.node], context.seen) : waitFormed(change.nodes),
     ],
 

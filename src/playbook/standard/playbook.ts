@@ -13,7 +13,7 @@ type Context = PlanContext<unknown>;
 
 export function standardTable<Ids extends StepIds, C extends Context = Context>(
   phases: StandardPhases<C, Ids>,
-  own: Operations<never, C>,
+  operations: Operations<never, C>,
 ) {
   // deno-fmt-ignore
   const {
@@ -22,33 +22,33 @@ export function standardTable<Ids extends StepIds, C extends Context = Context>(
     setRemainsAside, settle, snapshot, stage, start, startNew, stop, transfer, waitHealthy, waitJoined,
     waitQuorum, writeIntent,
   } = phases;
-  const both = <A, B>(a: A, b: B): readonly (A | B | readonly (A | B)[])[] =>
-    own.parallel ? [[a, b]] : [a, b];
-  const prepare = [preflight, ...both(snapshot, stage)];
+  const together = <A, B>(first: A, second: B): readonly (A | B | readonly (A | B)[])[] =>
+    operations.parallel ? [[first, second]] : [first, second];
+  const prepare = [preflight, ...together(snapshot, stage)];
 
   // deno-fmt-ignore
   return {
     bootstrap: [stage, writeIntent, configureNew, startNew, waitHealthy, initialize, enable, latch, clearIntent],
     restart: [start, waitQuorum],
     add: [...prepare, join, promote, settle],
-    remove: [snapshot, leave, ...both(decommission, settle)],
+    remove: [snapshot, leave, ...together(decommission, settle)],
     replace: {
       // A dead member adds no fault tolerance, so it leaves before the new one gets a vote.
-      dead: own.removesDeadAfterSync
+      dead: operations.removesDeadAfterSync
         ? [...prepare, join, leave, decommission, promote, settle]
-        : [...prepare, leave, ...both(decommission, join), promote, settle],
+        : [...prepare, leave, ...together(decommission, join), promote, settle],
       // A healthy member keeps its vote until the new one has joined.
-      healthy: [...prepare, join, promote, waitJoined, leave, ...both(decommission, settle)],
+      healthy: [...prepare, join, promote, waitJoined, leave, ...together(decommission, settle)],
     },
     retire: [fence, setAside],
     repairCrashed: [start, waitHealthy],
-    repairWiped: own.rejoin
+    repairWiped: operations.rejoin
       ? [fenceRemains, checkEmpty, setRemainsAside, rejoin, settle]
       // The removal comes first, because a later run could not tell two entries of one node apart.
-      : [preflight, ...both(snapshot, fence), checkEmpty, leave, setAside, stage, join, promote, settle],
+      : [preflight, ...together(snapshot, fence), checkEmpty, leave, setAside, stage, join, promote, settle],
     rebuild: [transfer, latchIfMissing, fence, setAside],
     repairConfig: {
-      withRestart: own.reconfigure ? [transfer, reconfigure, waitHealthy, latch] : [latch],
+      withRestart: operations.reconfigure ? [transfer, reconfigure, waitHealthy, latch] : [latch],
       withoutRestart: [latch],
     },
     prune: [prune],

@@ -8,11 +8,12 @@ import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { type Command, sh } from "../dsl/command.ts";
 import { nothing } from "../dsl/effect.ts";
-import { activateNewCluster, fenceFor, startAlone } from "./fence_latch_steps.ts";
+import { fenceFor } from "./fence_latch_steps.ts";
+import { activateNewCluster, startAlone } from "./start_steps.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { given, put, run, type Step, step } from "../dsl/step.ts";
 import type { Asked } from "../contract/plugin.ts";
-import { node } from "../dsl/where.ts";
+import { node as onNode } from "../dsl/where.ts";
 import type { PlanContext } from "./steps.ts";
 
 /** How a plugin prepares and starts the first member of a recovered cluster. */
@@ -31,7 +32,7 @@ export interface NewCluster<Id extends string> {
 }
 
 /**
- * The phases of `recover` and `restore`, in their usual order. `own` supplies the service's steps. `B` is the change, and `C` the
+ * The phases of `recover` and `restore`, in their usual order. `newClusterOf` supplies the service's steps. `B` is the change, and `C` the
  * context.
  */
 export function recoveryPhases<
@@ -40,34 +41,32 @@ export function recoveryPhases<
   Id extends string,
 >(
   layout: (context: C, node: HostNode) => ServiceLayout,
-  own: (change: B, context: C) => NewCluster<Id>,
+  newClusterOf: (change: B, context: C) => NewCluster<Id>,
 ) {
   const isUpload = (step: Step): boolean => step.action.do === "put" || step.id.startsWith("load:");
   return {
     /** An upload and its load need room and time, and may fail: they come before anything is stopped. */
-    upload: (f: B, context: C) => given(!f.decided, () => own(f, context).steps.filter(isUpload)),
+    upload: (change: B, context: C) =>
+      given(!change.decided, () => newClusterOf(change, context).steps.filter(isUpload)),
     /** The other nodes are fenced first. */
-    fenceAll: (f: B, context: C) => {
-      const { node: n, others, decided } = f;
-      const { whose, unit } = own(f, context);
+    fenceAll: (change: B, context: C) => {
+      const { node, others, decided } = change;
+      const { whose, unit } = newClusterOf(change, context);
+      const packageDataId = whose === "pristine" ? pristineId(context.seen, node.name) : undefined;
       return [
-        ...others.map((other) => fenceFor(n, other, layout(context, other))),
+        ...others.map((other) => fenceFor(node, other, layout(context, other))),
         ...given(!decided, () => unit),
-        fenceFor(
-          n,
-          n,
-          layout(context, n),
-          whose === "pristine" ? pristineId(context.seen, n.name) : undefined,
-        ),
+        fenceFor(node, node, layout(context, node), packageDataId),
       ];
     },
-    prepareData: (f: B, context: C) =>
-      given(!f.decided, () => own(f, context).steps.filter((s) => !isUpload(s))),
-    activate: (
-      f: B,
-      context: C,
-    ) => [activateNewCluster(f.node, own(f, context).whose, f.former, layout(context, f.node))],
-    startAlone: (f: B, context: C) => startAlone(f.node, layout(context, f.node), own(f, context).start),
+    prepareData: (change: B, context: C) =>
+      given(!change.decided, () => newClusterOf(change, context).steps.filter((step) => !isUpload(step))),
+    activate: (change: B, context: C) => {
+      const { whose } = newClusterOf(change, context);
+      return [activateNewCluster(change.node, whose, change.former, layout(context, change.node))];
+    },
+    startAlone: (change: B, context: C) =>
+      startAlone(change.node, layout(context, change.node), newClusterOf(change, context).start),
   };
 }
 
@@ -79,17 +78,20 @@ export function recoverySteps<Id extends string>(
   change: Beginning,
   seen: Observation,
   layout: ServiceLayout | ((node: HostNode) => ServiceLayout),
-  own: NewCluster<Id>,
+  newCluster: NewCluster<Id>,
 ) {
-  const phases = recoveryPhases((_, n) => typeof layout === "function" ? layout(n) : layout, () => own);
+  const phases = recoveryPhases(
+    (_, node) => typeof layout === "function" ? layout(node) : layout,
+    () => newCluster,
+  );
   return [phases.upload, phases.fenceAll, phases.prepareData, phases.activate, phases.startAlone]
     .flatMap((phase) => [...phase(change, { seen })]);
 }
 
 /** The replay of a log, and the copy of the data before it. */
 const READY_MS = 3_600_000;
-const longStepOn = (n: HostNode) =>
-  ({ on: node(n), effect: nothing, idempotent: true, timeoutMs: READY_MS }) as const;
+const longStepOn = (node: HostNode) =>
+  ({ on: onNode(node), effect: nothing, idempotent: true, timeoutMs: READY_MS }) as const;
 
 /** Uploads the snapshot to the node that restores it. */
 export const putSnapshot = (node: HostNode, snapshot: KeptSnapshot, file: string) =>
@@ -111,15 +113,18 @@ export const loadSnapshot = (node: HostNode, command: Command) =>
  */
 export function prepareNewCluster(node: HostNode, command: Command, title: string, snapshot?: KeptSnapshot) {
   const { nowMs, highest = "0" } = snapshot ?? {};
-  const known = nowMs === undefined
+  const withVariables = nowMs === undefined
     ? command
     : sh`quorate_now=${Math.floor(nowMs / 1000)} quorate_highest=${highest} && ${command}`;
-  return step(`ready:${node.name}`, run(known), { title, ...longStepOn(node) });
+  return step(`ready:${node.name}`, run(withVariables), { title, ...longStepOn(node) });
 }
 
 /** Parses the output of `quorate_ready`, for {@linkcode Surveyed.ready}. */
-export const readyIn = (asked: Asked | undefined): string =>
-  asked?.code === 1 ? "none" : asked?.code === 0 && asked.out.split(" ")[0] || "unknown";
+export function readyIn(asked: Asked | undefined): string {
+  if (asked?.code === 1) return "none";
+  if (asked?.code !== 0) return "unknown";
+  return asked.out.split(" ")[0] || "unknown";
+}
 
 /** The member id of a package's default data. The fence records it, because the data is set aside under that id. */
 function pristineId(seen: Observation, node: string): string | undefined {

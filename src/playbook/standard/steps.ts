@@ -12,7 +12,7 @@ import { dataBlank, dataEmpty, quorumHeld, settled } from "../dsl/probe.ts";
 import { backupSource } from "./fence_latch_steps.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { fetch, given, must, run, step, wait } from "../dsl/step.ts";
-import { node } from "../dsl/where.ts";
+import { node as onNode } from "../dsl/where.ts";
 
 /** What a plugin's operations get: the observation, the plugin's options, and all hosts of the config. */
 export interface PlanContext<O> extends CaseContext<O> {
@@ -21,11 +21,11 @@ export interface PlanContext<O> extends CaseContext<O> {
 
 /** Makes the context from the facts of a case. */
 export const planContext = <O>(
-  f: CaseContext<Pick<PlanContext<O>, "nodes">>,
+  facts: CaseContext<Pick<PlanContext<O>, "nodes">>,
   options: O,
 ): PlanContext<O> => ({
-  ...f,
-  nodes: f.options.nodes,
+  ...facts,
+  nodes: facts.options.nodes,
   options,
 });
 
@@ -38,27 +38,30 @@ const SLOWEST_BYTES_PER_SECOND = 2_000_000;
  * file.
  */
 export function snapshotSteps(
-  s: PlanContext<unknown>,
+  context: PlanContext<unknown>,
   leaving: Member | undefined,
   name: string,
   take: (file: string, host: HostNode, from: Member) => { readonly title: string; readonly command: Command },
 ) {
-  const from = backupSource(s.seen, leaving);
-  const host = s.nodes.find((n) => n.name === from?.node);
-  return given(s.backup && from !== undefined && host !== undefined && { from, host }, ({ from, host }) => {
-    const file = `/var/lib/quorate/${s.service}/${name}`;
-    const { title, command } = take(file, host, from);
-    const bytes = s.seen.nodes[host.name]?.view?.database?.bytes ?? 0;
-    const timeoutMs = Math.max(LEAST_SNAPSHOT_MS, 1000 * Math.ceil(bytes / SLOWEST_BYTES_PER_SECOND));
-    const options = { on: node(host), effect: nothing, idempotent: true, timeoutMs } as const;
-    return [
-      step("snapshot", run(command), { title, ...options }),
-      step("fetch-snapshot", fetch(file, "snapshot"), {
-        title: "download the snapshot and verify its hash",
-        ...options,
-      }),
-    ];
-  });
+  const from = backupSource(context.seen, leaving);
+  const host = context.nodes.find((node) => node.name === from?.node);
+  return given(
+    context.backup && from !== undefined && host !== undefined && { from, host },
+    ({ from, host }) => {
+      const file = `/var/lib/quorate/${context.service}/${name}`;
+      const { title, command } = take(file, host, from);
+      const bytes = context.seen.nodes[host.name]?.view?.database?.bytes ?? 0;
+      const timeoutMs = Math.max(LEAST_SNAPSHOT_MS, 1000 * Math.ceil(bytes / SLOWEST_BYTES_PER_SECOND));
+      const options = { on: onNode(host), effect: nothing, idempotent: true, timeoutMs } as const;
+      return [
+        step("snapshot", run(command), { title, ...options }),
+        step("fetch-snapshot", fetch(file, "snapshot"), {
+          title: "download the snapshot and verify its hash",
+          ...options,
+        }),
+      ];
+    },
+  );
 }
 
 type Unit = Pick<ServiceLayout, "service" | "unit">;
@@ -66,21 +69,21 @@ type Unit = Pick<ServiceLayout, "service" | "unit">;
 type Electing = { readonly elects?: true };
 
 /** Restarts a running member. */
-export const restartStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
-  step(`restart:${n.name}`, run(sh`quorate_restart ${unit}`), {
-    title: `restart ${service} on ${n.name}`,
-    on: node(n),
-    effect: { does: "restarts", node: n.name, ...how },
+export const restartStep = (node: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`restart:${node.name}`, run(sh`quorate_restart ${unit}`), {
+    title: `restart ${service} on ${node.name}`,
+    on: onNode(node),
+    effect: { does: "restarts", node: node.name, ...how },
     idempotent: true,
     timeoutMs: 120_000,
   });
 
 /** Stops a running member for a while. */
-export const stopStep = (n: HostNode, { service, unit }: Unit, how: Electing = {}) =>
-  step(`stop:${n.name}`, run(sh`quorate_note_dependents ${service} ${unit} && sv_stop ${unit} 100`), {
-    title: `stop ${service} on ${n.name}`,
-    on: node(n),
-    effect: { does: "pauses", node: n.name, ...how },
+export const stopStep = (node: HostNode, { service, unit }: Unit, how: Electing = {}) =>
+  step(`stop:${node.name}`, run(sh`quorate_note_dependents ${service} ${unit} && sv_stop ${unit} 100`), {
+    title: `stop ${service} on ${node.name}`,
+    on: onNode(node),
+    effect: { does: "pauses", node: node.name, ...how },
     idempotent: true,
     timeoutMs: 120_000,
   });
@@ -97,15 +100,15 @@ export const waitFormed = (nodes: readonly HostNode[]) =>
  * again.
  */
 export const enableFormed = (
-  n: HostNode,
+  node: HostNode,
   layout: ServiceLayout,
   command = sh`quorate_enable ${layout.unit}`,
   note = "",
 ) =>
-  step(`existing:${n.name}`, run(command), {
-    title: `let ${layout.called ?? layout.process} start at boot on ${n.name}${note}`,
-    on: node(n),
-    effect: configures(n, "formed"),
+  step(`existing:${node.name}`, run(command), {
+    title: `let ${layout.called ?? layout.process} start at boot on ${node.name}${note}`,
+    on: onNode(node),
+    effect: configures(node, "formed"),
     idempotent: true,
   });
 

@@ -4,14 +4,11 @@
  * @module
  */
 import { type Case, caseNames, type LaterCase, neededCases } from "../../model/change.ts";
-import type { HostNode } from "../../model/node.ts";
 import type { Options } from "../contract/options.ts";
-import type { Effect } from "../dsl/effect.ts";
-import { noList } from "../dsl/malformed.ts";
 import { type CaseContext, type Cases, type CaseSteps, type Facts, overrideIf } from "../dsl/playbook.ts";
-import { refuse, type Step, step } from "../dsl/step.ts";
+import { type AnyPhase, type Order, stepsOfPhases, withCase } from "./table_steps.ts";
+import type { Step } from "../dsl/step.ts";
 import type { Task } from "../dsl/task.ts";
-import { inLane } from "./fence_latch_steps.ts";
 import type { Operations } from "./operations.ts";
 import type { PlanContext } from "./steps.ts";
 
@@ -29,9 +26,6 @@ export type Phase<K extends TableCase, F = unknown, C = PlanContext<unknown>> = 
   facts: PhaseFacts<K, F>,
   context: C,
 ) => readonly Step[];
-
-/** Phases in order. Those of an inner list run in parallel. */
-type Order<P> = readonly (P | readonly P[])[];
 
 /** The conditions of the variants of a case. The first that holds selects its variant. */
 type Variants<F, C> = {
@@ -80,13 +74,12 @@ export interface TableSpec<F, C extends PlanContext<unknown>, V> {
 }
 
 const standardVariants = {
-  replace: { dead: (f) => f.dead, healthy: (f) => !f.dead },
-  repairConfig: { withRestart: (f) => !f.latchOnly, withoutRestart: (f) => f.latchOnly },
+  replace: { dead: (change) => change.dead, healthy: (change) => !change.dead },
+  repairConfig: { withRestart: (change) => !change.latchOnly, withoutRestart: (change) => change.latchOnly },
 } satisfies Variants<unknown, unknown>;
 type WithStandard<V> = Omit<typeof standardVariants, keyof V> & V;
 
 type AnyContext = PlanContext<unknown>;
-export type AnyPhase = (facts: never, context: AnyContext) => readonly Step[];
 export type AnySpec = TableSpec<unknown, AnyContext, Variants<unknown, AnyContext>>;
 
 /** A list of a table. `variant` is empty if the case has only one list. */
@@ -124,7 +117,9 @@ export function defineTable(spec: AnySpec): unknown {
     }
     const missing = neededCases.filter((kind) => !rows[kind]);
     if (missing.length > 0) throw new TypeError(`the table lacks the case ${missing.join(", ")}`);
-    const cases = tableCases.filter((kind) => rows[kind]).map((k) => [k, caseOf(spec, k, rows[k])]);
+    const cases = tableCases.filter((kind) => rows[kind]).map((
+      kind,
+    ) => [kind, caseOf(spec, kind, rows[kind])]);
     return Object.freeze({ ...Object.fromEntries(cases), ...tasks === undefined ? {} : { tasks } });
   };
 }
@@ -134,7 +129,11 @@ export function caseOf(spec: AnySpec, kind: TableCase, row: unknown): TableList[
     { ...standardVariants, ...spec.variants }[kind] ?? {};
   const lists = listsIn(kind, row, Object.keys(conditions)).map(([variant, list]): TableList => {
     const order = orderIn(`${kind} ${variant}`.trim(), list);
-    return { variant, order, steps: (facts) => stepsOf(spec, kind, order, facts) };
+    const steps: TableList["steps"] = (facts) => {
+      if (spec.setUp?.fits(facts) === false) throw new TypeError(spec.setUp.otherwise);
+      return stepsOfPhases(spec.operations, kind, order, facts);
+    };
+    return { variant, order, steps };
   });
   const steps: TableList["steps"] = (facts) => {
     const list = lists.find(({ variant }) =>
@@ -146,9 +145,6 @@ export function caseOf(spec: AnySpec, kind: TableCase, row: unknown): TableList[
   origins.set(steps, { spec, lists, setUp: spec.setUp });
   return steps;
 }
-
-/** The facts of a case include its change. */
-const withCase = (facts: CaseContext<unknown>, kind: TableCase): never => ({ ...facts, case: kind }) as never;
 
 /** A table may be loaded without a compiler, so its form is checked here and in `orderIn`. */
 function listsIn(
@@ -166,85 +162,11 @@ function listsIn(
 
 function orderIn(name: string, list: unknown): Order<AnyPhase> {
   if (!Array.isArray(list)) throw new TypeError(`${name} must be a list of phases, such as [stage, join]`);
-  const at = list.flat().findIndex((phase) => typeof phase !== "function");
-  if (at < 0) return list;
+  const position = list.flat().findIndex((phase) => typeof phase !== "function") + 1;
+  if (position === 0) return list;
   throw new TypeError(
-    `entry ${
-      at + 1
-    } of ${name} is not a phase: use one of the plugin's phases, or a function (f) => [step(…)]`,
+    `entry ${position} of ${name} is not a phase: use one of the plugin's phases, or a function (f) => [step(…)]`,
   );
-}
-
-function stepsOf(
-  { operations, setUp }: AnySpec,
-  kind: TableCase,
-  order: Order<AnyPhase>,
-  facts: CaseContext<unknown>,
-): readonly Step[] {
-  if (setUp?.fits(facts) === false) throw new TypeError(setUp.otherwise);
-  const context = operations.context(facts);
-  const ofPhase = (phase: AnyPhase): readonly Step[] => {
-    const steps = explained(phase, kind, () => phase(withCase(facts, kind), context));
-    if (Array.isArray(steps)) return steps;
-    throw new TypeError(`the phase ${phase.name || "without a name"}: ${noList(steps)}`);
-  };
-  const steps: Step[] = [];
-  let followsGroup = false;
-  for (const one of order) {
-    const isGroup = typeof one !== "function";
-    const own = isGroup ? one.flatMap((phase, at) => inOwnLane(ofPhase(phase), at)) : ofPhase(one);
-    if (own.length === 0) continue;
-    // Consecutive steps with lanes run in parallel, which must not reach beyond the brackets.
-    const overlaps = (isGroup || followsGroup) && steps.at(-1)?.lane !== undefined &&
-      own[0]?.lane !== undefined;
-    steps.push(...overlaps ? own.map(({ lane: _, ...rest }) => rest) : own);
-    followsGroup = isGroup;
-  }
-  // Nothing is prepared for a change whose snapshot cannot be taken.
-  const noSnapshot = steps.find((one) => one?.id === "snapshot" && one.action?.do === "refuse");
-  if (noSnapshot !== undefined) return [noSnapshot];
-  // A recovery gives up the whole cluster, and has to fence every node.
-  const isRecovery = kind === "recover" || kind === "restore";
-  const shared = context.nodes.filter((n) => !isRecovery && operations.sharesProcess?.(n, context));
-  return sparing(shared, operations.transfer === undefined ? steps.map(withElection) : steps);
-}
-
-/** A phase in the wrong case lacks its facts. The error keeps its stack, which may point into the author's file. */
-function explained(phase: AnyPhase, kind: TableCase, steps: () => readonly Step[]): readonly Step[] {
-  try {
-    return steps();
-  } catch (error) {
-    if (error instanceof TypeError && phase.name !== "" && error.message.includes("of undefined")) {
-      error.message = `the phase ${phase.name} may not belong in ${kind}: ${error.message}`;
-    }
-    throw error;
-  }
-}
-
-/** A phase that already runs all its steps in lanes keeps them. */
-const inOwnLane = (steps: readonly Step[], at: number): readonly Step[] =>
-  steps.every((one) => one?.lane !== undefined) ? steps : inLane(`phase ${at + 1}`, steps);
-
-/** S11 would wait for ever for a transfer that the service does not have, and its leader could never be removed. */
-const withElection = (one: Step): Step =>
-  one?.effect?.does === "removes" ? { ...one, effect: { ...one.effect, elects: true } } : one;
-
-/** Refuses steps that fence a shared node or set its data aside, and drops an undo that would do so. */
-function sparing(shared: readonly HostNode[], steps: readonly Step[]): readonly Step[] {
-  if (shared.length === 0) return steps;
-  const victimOf = (e: Effect | undefined): HostNode | undefined =>
-    e?.does === "fences" || e?.does === "setsAside" ? shared.find((n) => n.name === e.node) : undefined;
-  const victim = steps.map(({ effect }) => victimOf(effect)).find((n) => n !== undefined);
-  if (victim === undefined) {
-    return steps.map((one) => {
-      const { undo, ...rest } = one;
-      return victimOf(undo?.effect) === undefined ? one : rest;
-    });
-  }
-  const why = `${victim.name} would have to be fenced, but its process also does other work`;
-  return [
-    step("refuse", refuse("playbook", why, `move that work off ${victim.name}, or replace the member`)),
-  ];
 }
 
 type FactsOf<P> = P extends Cases<infer F> ? F : never;

@@ -11,10 +11,9 @@ import { isAhead } from "./survivors.ts";
 
 /** The nodes whose logs go further than the chosen one. */
 export function nodesAhead({ node, survivors }: FromDisk): readonly string[] {
-  const own = survivors.find((one) => one.node.name === node.name);
-  return survivors.filter(({ log }) => own !== undefined && isAhead(log, own.log)).map((one) =>
-    one.node.name
-  );
+  const chosen = survivors.find((survivor) => survivor.node.name === node.name);
+  if (chosen === undefined) return [];
+  return survivors.filter(({ log }) => isAhead(log, chosen.log)).map((survivor) => survivor.node.name);
 }
 
 /**
@@ -23,14 +22,14 @@ export function nodesAhead({ node, survivors }: FromDisk): readonly string[] {
  * that the service has failed to load.
  */
 export function behindOf(
-  begins: FromDisk,
+  source: FromDisk,
   surveyed: Readonly<Record<string, Surveyed>>,
   unloaded: readonly string[] = [],
 ): Beginning["behind"] {
-  const { node, voters, survivors, later, diverged, damagedAhead } = begins;
-  const known = survivors.filter(({ gap }) => gap === undefined).map((one) => one.node.name);
+  const { node, voters, survivors, later, diverged, damagedAhead } = source;
+  const known = survivors.filter(({ gap }) => gap === undefined).map((survivor) => survivor.node.name);
   const unknown = voters.filter((voter) => !known.includes(voter) || unloaded.includes(voter));
-  const isNewest = !later && !diverged && !damagedAhead && nodesAhead(begins).length === 0;
+  const isNewest = !later && !diverged && !damagedAhead && nodesAhead(source).length === 0;
   const isComplete = isNewest && voters.length > 0 && unknown.length < quorumOf(voters.length, 0).needed;
   return isComplete ? undefined : { ageMs: Math.max(0, surveyed[node.name]?.ageMs ?? 0) };
 }

@@ -16,8 +16,6 @@ export function whySnapshotIsForeign(
   if (members === undefined || members.some((member) => nodes.some((node) => claims(member, node)))) {
     return undefined;
   }
-  const where = members.flatMap((member) => member.peerUrls).join(", ");
-  return `it is from a cluster of ${
-    where || "no members"
-  }, and none of these members is a node of ${service}`;
+  const urls = members.flatMap((member) => member.peerUrls).join(", ") || "no members";
+  return `it is from a cluster of ${urls}, and none of these members is a node of ${service}`;
 }

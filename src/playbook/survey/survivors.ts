@@ -40,23 +40,30 @@ export function survivorsOf(
   { former = [] }: Known = {},
 ): Survivors {
   const replacedIds = new Set([...formerClusters(seen.nodes), ...former]);
-  const all = target.nodes.flatMap((node): readonly Survivor[] => {
-    const facts = seen.nodes[node.name];
-    const { log, gap, caveat, replayable } = surveyed[node.name] ?? {};
-    if (
-      facts === undefined ||
-      !(holdsLog(facts, surveyed[node.name]) || (replayable && facts.data.state === "damaged"))
-    ) return [];
-    const { identity } = facts.data;
-    if (typeof identity === "string" || typeof log !== "object") return [];
-    return [{ node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) }];
-  }).sort((a, b) => byLog(a, b) || Number(isSuspect(seen, a)) - Number(isSuspect(seen, b)));
+  const bySuspicion = (first: Survivor, second: Survivor): number =>
+    Number(isSuspect(seen, first)) - Number(isSuspect(seen, second));
+  const all = target.nodes
+    .flatMap((node) => survivorOn(node, seen.nodes[node.name], surveyed[node.name]) ?? [])
+    .sort((a, b) => byLog(a, b) || bySuspicion(a, b));
   return {
     current: all.filter((survivor) => !replacedIds.has(survivor.clusterId)),
     replaced: all.filter((survivor) => replacedIds.has(survivor.clusterId)).sort((a, b) =>
       replacements(seen, b.clusterId) - replacements(seen, a.clusterId)
     ),
   };
+}
+
+function survivorOn(
+  node: HostNode,
+  facts: NodeFacts | undefined,
+  disk: Surveyed | undefined,
+): Survivor | undefined {
+  if (facts === undefined || disk === undefined) return undefined;
+  const { log, gap, caveat, replayable } = disk;
+  const { state, identity } = facts.data;
+  const isUsable = holdsLog(facts, disk) || (replayable && state === "damaged");
+  if (!isUsable || typeof identity === "string" || typeof log !== "object") return undefined;
+  return { node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) };
 }
 
 /** The surviving logs of a lost cluster whose ends the node checks have read, the most advanced first. */
@@ -86,13 +93,13 @@ export function isSuspect(seen: Observation, { node }: Survivor): boolean {
   return facts?.process === "no" && hasFailed(facts);
 }
 
-/** Whether the log `a` is more advanced than `b`. */
-export const isAhead = (a: LogEnd, b: LogEnd): boolean =>
-  a.term > b.term || (a.term === b.term && a.index > b.index);
+/** Whether the log `first` is more advanced than `second`. */
+export const isAhead = (first: LogEnd, second: LogEnd): boolean =>
+  first.term > second.term || (first.term === second.term && first.index > second.index);
 
 /** The most advanced first. */
-const byLog = ({ log: a }: Survivor, { log: b }: Survivor): number =>
-  Number(isAhead(b, a)) - Number(isAhead(a, b));
+const byLog = ({ log: first }: Survivor, { log: second }: Survivor): number =>
+  Number(isAhead(second, first)) - Number(isAhead(first, second));
 
 /** This node was fenced so that another node could start a new cluster, and no latch there shows whether it did. */
 export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {

@@ -18,6 +18,7 @@ import type { Probe } from "../../playbook/dsl/probe.ts";
 import { run, type Step } from "../../playbook/dsl/step.ts";
 import { anyVoter } from "../../playbook/dsl/where.ts";
 import * as shared from "../../playbook/standard/fence_latch_steps.ts";
+import * as starting from "../../playbook/standard/start_steps.ts";
 import type { Feature, Model } from "../model.ts";
 import type { Subject } from "../scenario.ts";
 import { defaultModel, urlOf } from "./model.ts";
@@ -161,7 +162,7 @@ function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command 
       return effect.tries === undefined ? undefined : sh`raft_preflight`;
     case "intends":
       return of((n) =>
-        shared.writeIntent(
+        starting.writeIntent(
           n,
           nodes.filter((x) => effect.intent.members.includes(x.name)),
           effect.intent.token,
@@ -178,17 +179,17 @@ function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command 
     case "starts":
       return of((node) =>
         effect.as === "itself"
-          ? shared.startOwn(node, seen, k)
+          ? starting.startOwn(node, seen, k)
           : effect.as === "new"
-          ? shared.startNew(node, k)
-          : shared.startExisting(node, k)
+          ? starting.startNew(node, k)
+          : starting.startExisting(node, k)
       );
     case "restarts":
       return sh`quorate_restart ${k.unit}`;
     case "fences":
       return of((n) => shared.fence(n, k));
     case "unfences":
-      return of((n) => shared.stageNode(n, k));
+      return of((n) => starting.stageNode(n, k));
     case "setsAside":
       return effect.rebuilds
         ? sh`quorate_set_aside ${k.dataDir} ${effect.whose} ${k.diskId} ${k.unit} ${k.process} unreadable`
@@ -204,7 +205,7 @@ function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command 
     case "succeeds": {
       const identity = seen.nodes[effect.node]?.data.identity;
       return of((n) =>
-        shared.activateNewCluster(
+        starting.activateNewCluster(
           n,
           typeof identity === "object" ? identity.memberId : "none",
           effect.former,
@@ -213,7 +214,7 @@ function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command 
       );
     }
     case "formed":
-      return of((n) => shared.clearIntent(n, k));
+      return of((n) => starting.clearIntent(n, k));
     case "registersLearner":
       return sh`raft_register ${effect.node}`;
     case "promotes":

@@ -196,6 +196,7 @@ Deno.test("every step of the built-in playbook can be amended: each is in some s
     "plugins/etcd/settings/first_start.ts",
     "src/playbook/standard/membership_steps.ts",
     "src/playbook/standard/fence_latch_steps.ts",
+    "src/playbook/standard/start_steps.ts",
     "src/playbook/standard/steps.ts",
   ];
   const source = files.map((name) => Deno.readTextFileSync(new URL(`../../../../${name}`, import.meta.url)))

@@ -168,15 +168,13 @@ export {
   type CaseSteps,
   extend,
   type Facts,
-  type Hooks,
   isCases,
-  type JoinFacts,
-  type LeaveFacts,
   overrideIf,
   playbook,
   stepsOf,
-  withHooks,
 } from "./src/playbook/dsl/playbook.ts";
+export { type Hooks, withHooks } from "./src/playbook/dsl/join_leave_hooks.ts";
+export type { JoinFacts, LeaveFacts } from "./src/playbook/dsl/case_context.ts";
 export {
   all,
   answers,
@@ -232,13 +230,8 @@ export {
   wait,
   withInputText,
 } from "./src/playbook/dsl/step.ts";
-export {
-  type BackupCommands,
-  type BackupFacts,
-  type Task,
-  type TaskFacts,
-  withTasks,
-} from "./src/playbook/dsl/task.ts";
+export type { BackupCommands, BackupFacts, Task, TaskFacts } from "./src/playbook/dsl/task.ts";
+export { withTasks } from "./src/playbook/dsl/with_tasks.ts";
 export { anyVoter, management, node, onLeader, type Where, whereText } from "./src/playbook/dsl/where.ts";
 
 // The plugin contract.

@@ -8,8 +8,7 @@ import type { Observation } from "../../model/observation.ts";
 import type { Emergency } from "../../model/readiness.ts";
 import type { Settings } from "../../model/settings.ts";
 import type { Command } from "../dsl/command.ts";
-import { placedOn } from "./placement.ts";
-import type { Asks, Service } from "./plugin.ts";
+import type { Asks } from "./asks.ts";
 
 /** For each occasion: what a test is given besides the node and the observation, and what it returns. */
 interface Occasions {
@@ -55,29 +54,41 @@ export type NodeTest =
   & { readonly name?: string }
   & ({ [When in Occasion]: TestAt<When> }[Occasion] | ({ readonly when: "settings" } & SettingsTest));
 
+/** The part of a service that has its tests. */
+interface TestedService {
+  readonly nodeTests?: readonly NodeTest[];
+  placeOn?(node: HostNode): Pick<TestedService, "nodeTests">;
+}
+
 /** The tests that apply to this node on this occasion, in the order of the list. */
 export function testsFor<When extends Occasion>(
-  service: Service,
+  service: TestedService,
   when: When,
   node: HostNode,
   seen: Observation,
   ...given: Occasions[When]["given"]
 ): readonly Occasions[When]["returns"][] {
-  const all: readonly { readonly when: string }[] = placedOn(service, node).nodeTests ?? [];
+  const all: readonly { readonly when: string }[] = service.placeOn?.(node).nodeTests ?? service.nodeTests ??
+    [];
   return all.filter((test): test is TestAt<When> => test.when === when)
     .map((test) => test.on(node, seen, ...given))
     .filter((built) => built !== undefined);
 }
 
 /** The tests of the config's free-form settings. */
-export const settingsTestsOf = ({ nodeTests = [] }: Service): readonly SettingsTest[] =>
+export const settingsTestsOf = ({ nodeTests = [] }: TestedService): readonly SettingsTest[] =>
   nodeTests.filter((test) => test.when === "settings");
 
 /** The id of the step for one of several tests of an occasion: `may-stop`, `may-stop-2` and so on. */
 export const numberedId = (id: string, index: number): string => index === 0 ? id : `${id}-${index + 1}`;
 
 /** Combines what all tests for `audit` say. Start faults add up; otherwise the later test wins. */
-export function outlookOn(service: Service, node: HostNode, seen: Observation, facts: NodeFacts): Outlook {
+export function outlookOn(
+  service: TestedService,
+  node: HostNode,
+  seen: Observation,
+  facts: NodeFacts,
+): Outlook {
   const all = testsFor(service, "audit", node, seen, facts);
   return Object.assign({}, ...all, { startFaults: all.flatMap(({ startFaults = [] }) => startFaults) });
 }

@@ -42,17 +42,12 @@ export type * from "./capabilities/runbook.ts";
 export type * from "./capabilities/upgrade.ts";
 export type { Need, SettingsAnswer, SettingsTest } from "./node_tests.ts";
 import type { NodeTest } from "./node_tests.ts";
+import type { Asked, Asks } from "./asks.ts";
+import type { StepContext } from "../dsl/case_context.ts";
 import type { Supervisor } from "./supervisor.ts";
 import type { ServiceTask } from "../dsl/task.ts";
 
-/** The answer of one command that a check ran on a node; output decoded as UTF-8, at most 256 KiB of it. */
-export interface Asked {
-  readonly code: number | "timedOut";
-  readonly out: string;
-  readonly err: string;
-}
-/** All answers of a check, by the name that the check gave them. */
-export type Asks = Readonly<Record<string, Asked>>;
+export type { Asked, Asks, StepContext };
 
 /** What a plugin parses from the answers of a check. */
 export interface NodeReading {
@@ -235,13 +230,4 @@ export interface ServiceCore {
   readonly tasks?: readonly ServiceTask[];
   /** The steps of a change. */
   steps(change: Change, context: StepContext): readonly Step[];
-}
-
-export interface StepContext {
-  readonly seen: Observation;
-  readonly desired: readonly HostNode[];
-  /** False when the config asks for no snapshots (S18). */
-  readonly backup: boolean;
-  /** The remaining time for a join, in milliseconds (S8). */
-  readonly joinTimeoutMs: number;
 }

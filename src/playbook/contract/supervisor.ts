@@ -5,7 +5,7 @@
  * @module
  */
 import type { UnitFacts } from "../../model/node.ts";
-import type { Asks } from "./plugin.ts";
+import type { Asks } from "./asks.ts";
 
 /** The answers of `sv_check`, decoded. */
 export interface UnitReading {

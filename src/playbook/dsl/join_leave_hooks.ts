@@ -6,14 +6,9 @@
 import type { Case } from "../../model/change.ts";
 import type { HostNode } from "../../model/node.ts";
 import { noList } from "./malformed.ts";
-import type { CaseContext, Cases, Facts } from "./playbook.ts";
+import type { CaseContext, JoinFacts, LeaveFacts } from "./case_context.ts";
+import type { Cases, Facts } from "./playbook.ts";
 import type { Step } from "./step.ts";
-
-/** The node that becomes a member. */
-export type JoinFacts<O> = CaseContext<O> & { readonly node: HostNode };
-
-/** The member that leaves. `node` is undefined if its host is not in the config; the host may also be dead. */
-export type LeaveFacts<O> = CaseContext<O> & { readonly name: string; readonly node: HostNode | undefined };
 
 /** Each hook returns steps for one node. A step id without a colon gets `:NODE` appended. */
 export interface Hooks<O> {

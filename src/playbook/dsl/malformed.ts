@@ -34,3 +34,20 @@ export const noList = (given: unknown): string =>
 
 /** How many steps were made so far: a function that makes some and returns nothing lacks its `return`. */
 export const made = { steps: 0 };
+
+const NO_GUARD =
+  "it has no guard: a step that changes something must be safe to run twice. Add one of these fields: unless, onlyIf or idempotent: true";
+export const WHERE = "node(n), anyVoter(), onLeader or management";
+
+/** What a step that changes something lacks: where it runs, what it does, and its guard. */
+export function lacks(options: Readonly<Record<string, unknown>>): string | undefined {
+  if (options.on === undefined) return `it does not say where it runs: add on: ${WHERE}`;
+  if (options.effect === undefined) {
+    return "it has no effect: add effect: nothing, or what it changes, such as effect: restarts(n)";
+  }
+  const guards = [options.unless, options.onlyIf, options.idempotent].filter((guard) => guard !== undefined);
+  if (guards.length === 0) return NO_GUARD;
+  return guards.length > 1
+    ? "it has more than one guard: use only one of the fields unless, onlyIf and idempotent"
+    : undefined;
+}

@@ -15,15 +15,16 @@ import {
   neededCases,
 } from "../../model/change.ts";
 import type { HookCall } from "../../model/failed_hook.ts";
-import type { LeaveFacts } from "./join_leave_hooks.ts";
+import type { CaseContext, LeaveFacts } from "./case_context.ts";
+import { interrupts } from "./effect_traits.ts";
+import { waitSettled } from "../standard/fence_latch_steps.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
-import type { StepContext } from "../contract/plugin.ts";
 import { type BackupStepId, type BackupSubject, standardBackup } from "../standard/backup.ts";
 import { type CertificateStep, type HostCases, hostCases } from "../standard/host_cases.ts";
-import { type Task, taskSteps } from "./task.ts";
+import type { Task } from "./task.ts";
 import { baseId, refuse, type Step, step } from "./step.ts";
 
-export { type Hooks, type JoinFacts, type LeaveFacts, withHooks } from "./join_leave_hooks.ts";
+export type { CaseContext };
 
 /** How a running member is restarted, or stopped for a while: at an operator's request, or for new certificates. */
 interface MemberCases {
@@ -47,12 +48,6 @@ const entries: readonly Entry[] = [
 
 /** The input of a case: its change, the observation and the config. It must not use the clock, the disk or the network. */
 export type Facts<K extends Entry, O> = Subjects[K] & CaseContext<O>;
-
-/** The part of that input which all cases have. */
-export interface CaseContext<O> extends StepContext {
-  readonly service: string;
-  readonly options: O;
-}
 
 export type CaseSteps<K extends Entry, O, Id extends string = string> = (
   facts: Facts<K, O>,
@@ -236,4 +231,22 @@ function stepsOfTask<O>(cases: Cases<O>, change: Changes["task"], context: CaseC
     default:
       return taskSteps(cases, { ...change, ...context });
   }
+}
+
+/**
+ * All steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
+ * without that case elects another leader automatically.
+ */
+function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
+  const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];
+  if (!facts.disturbs) return own;
+  const withElection = (step: Step): Step =>
+    cases.task === undefined && interrupts(step.effect)
+      ? { ...step, effect: { ...step.effect, elects: true } }
+      : step;
+  return [
+    ...cases.task?.(facts) ?? [],
+    ...own.map(withElection),
+    waitSettled("wait-all", [facts.node], facts.seen),
+  ];
 }

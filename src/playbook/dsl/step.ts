@@ -7,8 +7,7 @@ import type { HookCall } from "../../model/failed_hook.ts";
 import type { Refusal, RuleName } from "../../model/refusal.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
-import { lacks } from "./validate_step.ts";
-import { made, Malformed } from "./malformed.ts";
+import { lacks, made, Malformed } from "./malformed.ts";
 import type { Probe } from "./probe.ts";
 import { management, type Where } from "./where.ts";
 
@@ -174,7 +173,7 @@ export interface Step<Id extends string = string> {
 export function step<const Id extends string>(id: Id, action: Acting, options: Safe): Step<Id>;
 export function step<const Id extends string>(id: Id, action: Asking, options?: Common): Step<Id>;
 export function step(id: string, action: Acting | Asking, options: Common = {}): Step {
-  const lacking = isActing(action) ? lacks(options) : undefined;
+  const lacking = isActing(action) ? lacks({ ...options }) : undefined;
   if (lacking !== undefined) throw new Malformed(id, lacking);
   made.steps++;
   return Object.freeze({ id, action, on: management, effect: nothing, timeoutMs: 60_000, ...options });

@@ -10,11 +10,8 @@ import type { HostNode, NodeFacts } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Command } from "./command.ts";
-import { interrupts } from "./effect_traits.ts";
-import type { Cases, Facts } from "./playbook.ts";
-import type { StepContext } from "../contract/plugin.ts";
+import type { CaseContext, StepContext } from "./case_context.ts";
 import { renderCommand } from "./render.ts";
-import { waitSettled } from "../standard/fence_latch_steps.ts";
 import type { Step } from "./step.ts";
 
 /** What a task knows of one healthy member when it decides whether it is due there. */
@@ -54,7 +51,7 @@ export interface Task<O> extends TaskTraits {
   check?(on: Pick<TaskFacts<O>, "service" | "options" | "node">): Command;
   /** Why it is due on this member; undefined if it is not. Left out: it is due whenever `every` has passed. */
   due?(facts: TaskFacts<O>): string | Refusal | undefined;
-  steps(facts: Facts<"task", O>): readonly Step[];
+  steps(facts: Changes["task"] & CaseContext<O>): readonly Step[];
 }
 
 type History = Pick<TaskFacts<never>, "completedMs" | "isPlanned">;
@@ -71,17 +68,6 @@ export interface ServiceTask extends TaskTraits {
   /** The task's own steps. */
   steps(due: Due, context: StepContext): readonly Step[];
 }
-
-const FIELDS: Readonly<Record<keyof Task<never>, true>> = {
-  name: true,
-  every: true,
-  check: true,
-  due: true,
-  steps: true,
-  once: true,
-  cures: true,
-  requestedMs: true,
-};
 
 /** What the commands of a backup know. They run on `node`, and may use the empty directory `dir`. */
 export interface BackupFacts<O>
@@ -113,36 +99,6 @@ export interface BackupCommands<O> {
   readBack?(facts: BackupFacts<O>, revision: string): Command;
 }
 
-/** A playbook with more tasks. Throws TypeError for a task whose name or interval is wrong. */
-export function withTasks<const C extends Cases<never>>(
-  base: C,
-  ...more: readonly Task<C extends Cases<infer O> ? O : never>[]
-): C {
-  const tasks = [...base.tasks ?? [], ...more];
-  for (const [index, task] of tasks.entries()) {
-    const flaw = flawOfTask(task, tasks.slice(0, index));
-    if (flaw !== undefined) throw new TypeError(`Cannot add the task ${task.name}: ${flaw}`);
-  }
-  return Object.freeze({ ...base, tasks });
-}
-
-const BUILT_IN_TASKS = ["backup", "compact", "defrag", "defrag-full", "disarm"];
-
-function flawOfTask(task: Task<never>, earlier: readonly Task<never>[]): string | undefined {
-  const { name, every, steps } = task;
-  const unknown = Object.keys(task).find((key) => !Object.hasOwn(FIELDS, key));
-  if (unknown !== undefined) {
-    return `it has the unknown field ${unknown}; the fields of a task are ${Object.keys(FIELDS).join(", ")}`;
-  }
-  if (typeof name !== "string" || !/^[a-z][a-z0-9-]*$/.test(name)) {
-    return "its name must consist of lower-case letters, digits and hyphens";
-  }
-  if (earlier.some((other) => other.name === name)) return "another task has the same name";
-  if (BUILT_IN_TASKS.includes(name)) return "a built-in task has that name";
-  if (!millis(every)) return 'it needs `every`, a duration such as "6h" or "7d"';
-  return typeof steps === "function" ? undefined : "it needs `steps`, a function";
-}
-
 export const bindTask = <O>(
   task: Task<O>,
   bound: { readonly service: string; readonly options: O },
@@ -167,21 +123,3 @@ export const bindTask = <O>(
   },
   steps: (due, context) => task.steps({ ...due, ...context, ...bound, task: task.name, disturbs: false }),
 });
-
-/**
- * All steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
- * without that case elects another leader automatically.
- */
-export function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
-  const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];
-  if (!facts.disturbs) return own;
-  const withElection = (step: Step): Step =>
-    cases.task === undefined && interrupts(step.effect)
-      ? { ...step, effect: { ...step.effect, elects: true } }
-      : step;
-  return [
-    ...cases.task?.(facts) ?? [],
-    ...own.map(withElection),
-    waitSettled("wait-all", [facts.node], facts.seen),
-  ];
-}

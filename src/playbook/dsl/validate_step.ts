@@ -4,27 +4,12 @@
  * @module
  */
 import { effectTraits } from "./effect_traits.ts";
+import { lacks, WHERE } from "./malformed.ts";
 import type { Probe } from "./probe.ts";
-import type { Acting, Asking, Safe } from "./step.ts";
+import type { Acting, Asking } from "./step.ts";
 import type { Where } from "./where.ts";
 
-const NO_GUARD =
-  "it has no guard: a step that changes something must be safe to run twice. Add one of these fields: unless, onlyIf or idempotent: true";
-const WHERE = "node(n), anyVoter(), onLeader or management";
 const EFFECTS = "nothing, starts(n, …), restarts(n), configures(n, …), removes(m), …";
-
-/** What a step that changes something lacks: where it runs, what it does, and its guard. */
-export function lacks(options: { readonly [K in keyof Safe]?: unknown }): string | undefined {
-  if (options.on === undefined) return `it does not say where it runs: add on: ${WHERE}`;
-  if (options.effect === undefined) {
-    return "it has no effect: add effect: nothing, or what it changes, such as effect: restarts(n)";
-  }
-  const guards = [options.unless, options.onlyIf, options.idempotent].filter((guard) => guard !== undefined);
-  if (guards.length === 0) return NO_GUARD;
-  return guards.length > 1
-    ? "it has more than one guard: use only one of the fields unless, onlyIf and idempotent"
-    : undefined;
-}
 
 /** The required fields of each kind of action, place and probe. */
 const actions: Readonly<Record<(Acting | Asking)["do"], readonly string[]>> = {

@@ -2,7 +2,7 @@ import type { Change } from "../../../model/change.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Member, Observation } from "../../../model/observation.ts";
 import type { Settings } from "../../../model/settings.ts";
-import type { Asks } from "../plugin.ts";
+import type { Asks } from "../asks.ts";
 import type { SettingsTest } from "../node_tests.ts";
 
 /** Keeps the settings of members in line with the config. */

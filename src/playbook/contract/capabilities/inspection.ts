@@ -4,7 +4,7 @@ import type { ElectionTraits } from "../../../model/stability.ts";
 import type { Position } from "../../../model/position.ts";
 import type { Tri } from "../../../model/tri.ts";
 import type { Command } from "../../dsl/command.ts";
-import type { Asked, Asks } from "../plugin.ts";
+import type { Asked, Asks } from "../asks.ts";
 import type { DamageTests } from "../node_tests.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */

@@ -2,7 +2,7 @@ import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from 
 import type { Member, Observation } from "../../../model/observation.ts";
 import type { Tri } from "../../../model/tri.ts";
 import type { Command } from "../../dsl/command.ts";
-import type { Asks } from "../plugin.ts";
+import type { Asks } from "../asks.ts";
 import type { Version } from "../../formats/version.ts";
 
 /** How members join, and what the members know about each other. */

@@ -1,6 +1,6 @@
 import type { HostNode, LogEnd, NodeFacts, RecordedMember } from "../../../model/node.ts";
 import type { Objection } from "../../../model/refusal.ts";
-import type { Asks } from "../plugin.ts";
+import type { Asks } from "../asks.ts";
 import type { SnapshotSight } from "../snapshot.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { Tri } from "../../../model/tri.ts";

@@ -1,0 +1,28 @@
+/**
+ * What the cases, tasks and hooks of a playbook get besides their change.
+ *
+ * @module
+ */
+import type { HostNode } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+
+export interface StepContext {
+  readonly seen: Observation;
+  readonly desired: readonly HostNode[];
+  /** False when the config asks for no snapshots (S18). */
+  readonly backup: boolean;
+  /** The remaining time for a join, in milliseconds (S8). */
+  readonly joinTimeoutMs: number;
+}
+
+/** The same with the service. `O` is the type of the plugin's facts. */
+export interface CaseContext<O> extends StepContext {
+  readonly service: string;
+  readonly options: O;
+}
+
+/** The node that becomes a member. */
+export type JoinFacts<O> = CaseContext<O> & { readonly node: HostNode };
+
+/** The member that leaves. `node` is undefined if its host is not in the config; the host may also be dead. */
+export type LeaveFacts<O> = CaseContext<O> & { readonly name: string; readonly node: HostNode | undefined };

@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import { Etcd3 } from "etcd3";
-import { createRequest, inSession, multiRequest } from "../zookeeper_wire.ts";
+import { createRequest, GET_DATA, inSession, int, multiRequest, text } from "../zookeeper_wire.ts";
 import { LEASE_SECONDS, VALUES_PER_MEGABYTE, ZNODE_BYTES } from "./sizes.ts";
 
 /** etcd permits 128 operations in a transaction. */
@@ -46,10 +46,24 @@ async function grantLeases(address: string, from: number, to: number): Promise<v
 async function createZnodes(address: string, from: number, to: number): Promise<void> {
   for (const [parent, ...children] of batches(from, to, ZNODES_PER_PARENT)) {
     const paths = [`/many-${parent}`, ...children.map((child) => `/many-${parent}/${child}`)];
-    const creations = paths.map((path) => createRequest(path, randomBytes(ZNODE_BYTES)));
-    const answer = await inSession(address, WRITE_MS, multiRequest(creations));
-    if (!answer.includes(`/many-${parent}`)) throw new Error(`ZooKeeper has not created /many-${parent}`);
+    const data = randomBytes(ZNODE_BYTES);
+    const creations = paths.map((path, index) =>
+      createRequest(path, index === 0 ? data : randomBytes(ZNODE_BYTES))
+    );
+    await commit(address, multiRequest(creations), `/many-${parent}`, data);
   }
+}
+
+/** A busy server may drop the connection. The transaction is repeated until its znode `path` has this data. */
+async function commit(address: string, transaction: Uint8Array[], path: string, data: Buffer): Promise<void> {
+  const read = [int(GET_DATA), text(path), Uint8Array.of(0)];
+  const deadline = Date.now() + WRITE_MS;
+  while (Date.now() < deadline) {
+    const answer = await inSession(address, WRITE_MS, transaction, read).catch(() => "");
+    if (answer.includes(data.toString("latin1"))) return;
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+  throw new Error(`ZooKeeper has not created ${path}`);
 }
 
 const fillers = new Map([["values", putValues], ["leases", grantLeases], ["znodes", createZnodes]]);

@@ -25,7 +25,8 @@ furtherTest("a wiped member gets no vote while it rejects the connections of a v
     const refusal = new RegExp(`S28 .*${voter} cannot reach ${wiped} at .*, peer port 2380 \\(refused\\)`);
     assert.match((await site.apply(config, 5)).err, refusal);
     site.forget();
-    assert.match((await site.apply(config, 3)).err, refusal);
+    // The next run writes the latches of the two voters, and refuses again.
+    assert.match((await site.apply(config, 5)).err, refusal);
     assert.equal((await site.members(voter)).filter(({ learner }) => learner).length, 1);
     await firewall("-F INPUT");
     await site.reaches(config, ...THREE);

@@ -347,6 +347,17 @@ zk_is_unwritten() (
 	[ ! -e "$1/version-2/snapshot.0" ] || [ "$(wc -c <"$1/version-2/snapshot.0")" -le 1024 ]
 )
 
+# DIR: prints the ids of a package's unused server. Other data without ids fails with 4.
+zk_data_without_ids() {
+	if zk_is_unwritten "$1" "${quorate_log_dir:-$1}"; then echo standalone 0 pristine; return; fi
+	if [ -e "$1/version-2/currentEpoch" ]; then
+		echo "there is data in $1, and no myid"
+	else
+		echo "the data in $1 has no server id, like that of a standalone server: stop any such server before you move its data"
+	fi >&2
+	return 4
+}
+
 # DIR: what is written beside the data there. $zk_given is a name and server ids: their data has that name until one is written.
 zk_written_id() {
 	zk_ensemble='' zk_myid=''
@@ -358,13 +369,8 @@ zk_written_id() {
 	*" ${zk_myid:-none} "*) zk_is_latched "$1" || zk_ensemble=${zk_given%% *} ;;
 	esac
 	if [ -z "$zk_ensemble$zk_myid" ] && ! zk_is_latched "$1"; then
-		if zk_is_unwritten "$1" "${quorate_log_dir:-$1}"; then echo standalone 0 pristine; return; fi
-		if [ -e "$1/version-2/currentEpoch" ]; then
-			echo "there is data in $1, and no myid"
-		else
-			echo "the data in $1 has no server id, like that of a standalone server: stop any such server before you move its data"
-		fi >&2
-		return 4
+		zk_data_without_ids "$1"
+		return
 	elif [ -z "$zk_ensemble" ]; then
 		echo "the file quorate-ensemble in $1 is missing or damaged, so the ensemble of the data is unknown" >&2
 		zk_is_latched "$1" || return 4

@@ -39,6 +39,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   // The server is stopped, or does not serve.
   "zk_check_elsewhere",
   "zk_check_failure",
+  "zk_data_without_ids",
   "zk_epochs",
   "zk_file_age",
   "zk_is_loopback_name",

@@ -42,16 +42,16 @@ export async function passAccepting(
         const { dir, warn } = manager.settings;
         for (const error of await alertAccepted(run.config?.alerts, about, dir)) warn(error);
       }
-      return await work({ ...run, accepted }, (h) => {
-        if (h.event === "refused") objections.set(name, h.refusals.filter(hasRisk));
+      return await work({ ...run, accepted }, (happening) => {
+        if (happening.event === "refused") objections.set(name, happening.refusals.filter(hasRisk));
         // The next pass would set the new data aside again.
         if (
-          h.event === "changeDone" && request?.do === "rebuild" && isCase(h.case) &&
-          caseTraits(h.case).renewsData
+          happening.event === "changeDone" && request?.do === "rebuild" && isCase(happening.case) &&
+          caseTraits(happening.case).renewsData
         ) {
           request = undefined;
         }
-        emit(h);
+        emit(happening);
       });
     }, { ...pass, request });
     if (pass.stop.aborted) return code;

@@ -69,12 +69,12 @@ async function invalidRecipients({ name, policy }: ServiceConfig): Promise<reado
   });
 }
 
-function* tlsMistakes(service: ServiceConfig, c: Certificates | undefined): Generator<Finding> {
-  if (c === undefined) return;
+function* tlsMistakes(service: ServiceConfig, certificates: Certificates | undefined): Generator<Finding> {
+  if (certificates === undefined) return;
   const place = tlsOf(service);
-  const { issue } = c;
+  const { issue } = certificates;
   if (issue === undefined) {
-    const shared = c.leaves.find(({ key }) => bundlesOf(c).includes(key));
+    const shared = certificates.leaves.find(({ key }) => bundlesOf(certificates).includes(key));
     if (shared === undefined) return;
     const said = {
       message: `${shared.key} is named as both a private key and the trusted CAs`,
@@ -82,7 +82,7 @@ function* tlsMistakes(service: ServiceConfig, c: Certificates | undefined): Gene
     };
     return yield { severity: "warning", place, on: "key", said };
   }
-  const wrong = wrongOptions(c, issue);
+  const wrong = wrongOptions(certificates, issue);
   if (wrong !== undefined) {
     const said = { message: `no certificate can be issued: ${wrong.evidence}`, hint: wrong.unblock };
     yield { place: [...place, "issue"], on: "key", said };

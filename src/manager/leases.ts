@@ -38,7 +38,7 @@ export function leasesOf(config: Config, holder: string, clock: Clock): ConfigLe
 
 /** Where the lock's etcd listens. */
 export function endpointsOf(config: Config, { etcd }: LockSettings): readonly string[] {
-  if (typeof etcd !== "string") return etcd.map(normal);
+  if (typeof etcd !== "string") return etcd.map(canonicalUrl);
   const service = config.services.find((s) => s.name === etcd);
   return service === undefined ? [] : urlsOf(service);
 }
@@ -49,20 +49,22 @@ const urlsOf = (service: ServiceConfig): readonly string[] =>
 
 // The options were validated by etcd's spec.
 const urlOf = (service: ServiceConfig, node: HostNode): string =>
-  normal(clientUrl(node, optionsOn(service.plugin.options, service, node.name) as Options & EtcdOptions));
+  canonicalUrl(
+    clientUrl(node, optionsOn(service.plugin.options, service, node.name) as Options & EtcdOptions),
+  );
 
 /** Whether one of these endpoints is a member of the service, by its host name or its address, with or without TLS. */
 function isOwn(service: ServiceConfig, endpoints: readonly string[]): boolean {
-  const place = (url: string): string => url.replace(/^\w+:/, "");
-  const asked = new Set(endpoints.map(place));
+  const withoutScheme = (url: string): string => url.replace(/^\w+:/, "");
+  const ofLock = new Set(endpoints.map(withoutScheme));
   return service.plugin.name === "etcd" &&
     service.members.some((n) =>
-      [n, { ...n, address: n.host }].some((one) => asked.has(place(urlOf(service, one))))
+      [n, { ...n, address: n.host }].some((one) => ofLock.has(withoutScheme(urlOf(service, one))))
     );
 }
 
 /** The canonical form of an endpoint. */
-function normal(url: string): string {
+function canonicalUrl(url: string): string {
   const { protocol, hostname, port } = new URL(url);
   // `URL` omits the default port of a scheme.
   return `${protocol}//${hostname}:${port || (/:\d+\/?$/.exec(url)?.[0].replace(/\D/g, "") ?? "2379")}`;

@@ -57,18 +57,20 @@ export class Manager {
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const forJobs: JobPass = { ...this.settings, clock, stop };
-    const whole = jobs.filter((job) => !isCommand || job.followsCommands)
+    const withJobs = jobs.filter((job) => !isCommand || job.followsCommands)
       .reduce((all, job) => job.afterRun?.(all, forJobs) ?? all, work);
-    const noting: Work = (run, emit) =>
-      whole(run, (h) => {
-        if (h.event === "observed") {
-          const isHeld = h.state === "held";
+    const notingHealth: Work = (run, emit) =>
+      withJobs(run, (happening) => {
+        if (happening.event === "observed") {
+          const isHeld = happening.state === "held";
           serving[isHeld ? "add" : "delete"](run.service.name);
-          healthy[isHeld && h.quorum.healthy === h.quorum.voters ? "add" : "delete"](run.service.name);
+          healthy[isHeld && happening.quorum.healthy === happening.quorum.voters ? "add" : "delete"](
+            run.service.name,
+          );
         }
-        emit(h);
+        emit(happening);
       });
-    const code = await this.#round(runs, noting, pass, configs);
+    const code = await this.#round(runs, notingHealth, pass, configs);
     if (isCommand) return code;
     const rounds: Rounds = {
       stop,
@@ -117,7 +119,7 @@ export class Manager {
       ? undefined
       : (await import("../alerts/notifier.ts")).signals(configs, options);
     const recording = recordingHosts(work, dir, clock.wall(), warn);
-    const checked = notifier === undefined
+    const fullWork = notifier === undefined
       ? recording
       : (await import("./report_protections.ts")).withProtections(recording, dir, notifier.onProtections);
 
@@ -150,7 +152,7 @@ export class Manager {
         return exitCodeOf.unfinished;
       }
       try {
-        return await checked({ ...withoutPlannedJobs(log.run), id }, emit);
+        return await fullWork({ ...withoutPlannedJobs(log.run), id }, emit);
       } catch (error) {
         const why = error instanceof StateError ? error.message : `a defect: ${messageOf(error)}`;
         emit({ event: "runEnded", outcome: "failed", changed: 0, ms: 0, why });

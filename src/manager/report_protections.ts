@@ -24,10 +24,10 @@ export function withProtections(
     let isInSync = false;
     const onObserved = (one: Observation): void => void (seen = one);
     const { name } = run.service;
-    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (h) => {
-      if (h.event === "observed") isInSync = h.case === "steady";
-      if (h.event === "refused") isInSync ||= awaitsApproval(h.refusals);
-      emit(h);
+    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, (happening) => {
+      if (happening.event === "observed") isInSync = happening.case === "steady";
+      if (happening.event === "refused") isInSync ||= awaitsApproval(happening.refusals);
+      emit(happening);
     });
     // Only a run that finds its service in sync keeps these results current.
     const readiness = isInSync ? readReadiness(dir, name) : undefined;

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { Policy } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
 import { isExclusive, type Request } from "./request.ts";
 
@@ -24,12 +23,18 @@ export const workKinds = [
 ] as const;
 export type WorkKind = typeof workKinds[number];
 
+interface Permissions {
+  readonly allow?: readonly WorkKind[];
+}
+
 /** Without `policy.allow`, every kind is permitted. */
-export const allows = ({ allow }: Pick<Policy, "allow">, kind: WorkKind): boolean =>
-  allow?.includes(kind) ?? true;
+export const allows = ({ allow }: Permissions, kind: WorkKind): boolean => allow?.includes(kind) ?? true;
 
 /** The policy of a run for which an operator has approved these kinds too. */
-export const approving = (policy: Policy, kinds: readonly WorkKind[] = workKinds): Policy =>
+export const approving = <Policy extends Permissions>(
+  policy: Policy,
+  kinds: readonly WorkKind[] = workKinds,
+): Policy =>
   policy.allow === undefined ? policy : { ...policy, allow: [...new Set([...policy.allow, ...kinds])] };
 
 /** A request approves its own kinds of work for its run, on any node. */

@@ -5,7 +5,7 @@
  */
 import { hostAndPort } from "./endpoint.ts";
 import type { Problem } from "./problem.ts";
-import type { Member } from "./observation.ts";
+import type { Member } from "./member.ts";
 import { type Quorum, quorumOf } from "./quorum.ts";
 
 /** A TCP connection from one node to a port of another. */

@@ -9,44 +9,18 @@ import type { DefragPolicy } from "./defrag_thresholds.ts";
 import type { DrillPolicy } from "./drill.ts";
 import type { Maintenance } from "./maintenance.ts";
 import type { BlockedPath, Path } from "./network.ts";
-import type { HostNode, Latch, NodeFacts, Notice, WriteFault } from "./node.ts";
+import type { HostNode, Latch, NodeFacts, Notice } from "./node.ts";
 import type { PositionRecord, Rollback } from "./position.ts";
-import type { Stall, Unproven } from "./proof.ts";
+import type { Stall } from "./proof.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
 import type { SettingsRecord, WrittenSetting } from "./settings.ts";
 import type { Counters, Stability } from "./stability.ts";
-import type { Tri } from "./tri.ts";
 import type { ClientRecord } from "./clients.ts";
+import type { Member } from "./member.ts";
 
-/** An entry of the member list, with its node and its health. */
-export interface Member {
-  /** The service's own id, as text: etcd ids are 64-bit. */
-  readonly id: string;
-  readonly name: string;
-  /** Its node in the config, if that is proven (S3). */
-  readonly node: string | undefined;
-  readonly role: "voter" | "learner" | "observer";
-  readonly peerUrls: readonly string[];
-  readonly clientUrls: readonly string[];
-  readonly leader: boolean;
-  /** S5: `healthy` needs both signals. `unknown`: neither its node nor a peer could report its state (S4). */
-  readonly health: "healthy" | "unhealthy" | "unknown";
-  /** A learner that is in sync in this very observation. */
-  readonly caughtUp: Tri;
-  readonly version: string | undefined;
-  /** S27: its data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may lead. */
-  readonly diverged?: true;
-  /** S5: it cannot acknowledge a write. It counts as unhealthy, although it runs and votes, and may lead. */
-  readonly writeFault?: WriteFault;
-  /** S5: it is a healthy voter as far as is known, but its own node has not proven that. The margin is counted without it. */
-  readonly unproven?: Unproven;
-  /** Its health is unknown, and the plugin has no `askPeers` with which the other members could be asked (S4). */
-  readonly needsAskPeers?: true;
-  /** Its node is in maintenance. It counts as unhealthy, although it may run and vote. */
-  readonly maintenance?: true;
-}
+export type { Member };
 
 export interface Observation {
   readonly service: string;

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { RuleName } from "./refusal.ts";
+import type { RuleName } from "./rule_name.ts";
 
 /** `applies`: the objection, for the manual; `mayHappen`: what the operator reads before the confirmation. */
 export const riskTexts = {

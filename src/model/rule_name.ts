@@ -1,0 +1,48 @@
+/**
+ * The safety rules, and other sources of refusals. `masked`: an operator has stopped the unit. `node`, `state`: a node or
+ * the state directory is unusable. `config`, `playbook`, `plugin`: that file has an error. `alarm`: the service refuses
+ * writes. `reach`: no host answers this manager.
+ */
+export const ruleNames = [
+  "S1",
+  "S2",
+  "S3",
+  "S4",
+  "S5",
+  "S6",
+  "S7",
+  "S8",
+  "S9",
+  "S10",
+  "S11",
+  "S12",
+  "S13",
+  "S14",
+  "S15",
+  "S16",
+  "S17",
+  "S18",
+  "S19",
+  "S20",
+  "S21",
+  "S22",
+  "S23",
+  "S24",
+  "S25",
+  "S26",
+  "S27",
+  "S28",
+  "S29",
+  "S30",
+  "S31",
+  "S32",
+  "masked",
+  "node",
+  "alarm",
+  "reach",
+  "state",
+  "config",
+  "playbook",
+  "plugin",
+] as const;
+export type RuleName = typeof ruleNames[number];

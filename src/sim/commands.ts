@@ -49,7 +49,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       words.forEach((x) => host.files.delete(x));
       return ok;
     },
-    // What another node hands out only matters to models that know it.
+    // Input from another node matters only to the models that implement it.
     quorate_given: () => ok,
     quorate_stage: () => stage(host),
     quorate_can_return: async () => {
@@ -150,7 +150,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       host.unit.enabled = false;
       host.stoppedByPerson = undefined;
       await world.time.sleep(world.random.int(20, 200));
-      // Of all that fences, only a join that is taken back may meet a start that is its own.
+      // Only the fence that undoes a join may stop a process that the same run has started.
       if (by.case === "add" && world.cluster.notifies) judge.abortsStart(world, host, by);
       stop(world, host, "fencing");
       if (host.marks.delete("first")) host.marks.set("guard", new Map());
@@ -223,7 +223,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
   };
 }
 
-/** Makes a node ready: a unit is there, its fence is lifted. */
+/** Prepares a node: creates its unit, and removes its fence. */
 export const stage = (host: Host): Said => host.unit.loaded ? unfence(host) : failed("there is no unit here");
 
 /** The start guard replaces the variables of a first start. Both are kept like marks. */
@@ -256,7 +256,7 @@ export async function preflight(world: World, host: Host): Promise<Said> {
   return host.broken === undefined ? ok : failed(`quorate-refuses\n${host.broken}\ncorrect that`);
 }
 
-/** The first start as `new`, marked before it. */
+/** Writes the mark `started`, and starts a member of a new cluster. */
 export async function startNew(world: World, host: Host): Promise<Said> {
   const { called } = world.cluster;
   if (!host.marks.has("intent")) return failed("the intent of the bootstrap is gone");
@@ -296,13 +296,13 @@ function putAside(world: World, host: Host, disk: Disk): void {
   erase(volume);
 }
 
-/** S14 as an invariant: who has data of a cluster aside never loses the newest of it. */
+/** S14 as an invariant: a host never loses the newest data that it has set aside for a cluster. */
 function prune(world: World, host: Host, paths: readonly string[]): Said {
   const { volume } = host;
-  const left = volume.aside.filter((a) => !paths.includes(a.path));
-  for (const { path, at, disk } of volume.aside.filter((a) => paths.includes(a.path))) {
+  const left = volume.aside.filter((one) => !paths.includes(one.path));
+  for (const { path, at, disk } of volume.aside.filter((one) => paths.includes(one.path))) {
     world.tell(host.name, `deletes ${path}`);
-    if (!left.some((b) => b.disk.clusterId === disk.clusterId && b.at > at)) {
+    if (!left.some((other) => other.disk.clusterId === disk.clusterId && other.at > at)) {
       world.violate("the newest data of a cluster stays", `${host.name} deletes ${path}`);
     }
   }
@@ -310,7 +310,7 @@ function prune(world: World, host: Host, paths: readonly string[]): Said {
   return ok;
 }
 
-/** A command that nobody knows here: its declared effect is taken at its word. */
+/** An unknown command has the effect that its step declares. */
 async function declared(world: World, host: Host, by: RunHistory, effect: Effect | undefined): Promise<Said> {
   const of = effect !== undefined && "node" in effect ? world.host(effect.node) : host;
   switch (effect?.does) {

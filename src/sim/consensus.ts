@@ -6,7 +6,7 @@
 import type { Cluster } from "./model.ts";
 import { emptyLog, type Peer } from "./peer.ts";
 
-/** A protocol that is due so often at one moment would never let time pass. */
+/** The limit on rounds at one moment. Without it, a faulty protocol would stop the time. */
 const MOST_REPEATS = 1_000;
 
 /** What every protocol asks of the world, and reports to it. */
@@ -19,7 +19,7 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
 
   constructor(readonly medium: M) {}
 
-  /** Lets everything happen that was due before now. */
+  /** Runs the rounds that are overdue. */
   catchUp(): void {
     for (let repeats = 0; this.due <= this.medium.world.time.now;) {
       const { due } = this;
@@ -31,7 +31,7 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
   change(happen: () => void): void {
     this.catchUp();
     const { now } = this.medium.world.time;
-    for (const p of this.peers) if (p.hearing) p.heard = now;
+    for (const peer of this.peers) if (peer.hearing) peer.heard = now;
     happen();
     this.stir(now);
   }
@@ -39,8 +39,8 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
   /** A write through a leader: true when it is committed. */
   abstract propose(leader: P): boolean;
 
-  protected linked(a: Peer, b: Peer): boolean {
-    return this.medium.linked(a.host, b.host);
+  protected linked(one: Peer, other: Peer): boolean {
+    return this.medium.linked(one.host, other.host);
   }
   /** Runs the protocol until nothing more happens at this moment, and sets `due`. */
   protected abstract stir(now: number): void;
@@ -48,16 +48,16 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
 
 /** Raft and Zab: a leader without a majority steps down, and a voter that hears no leader stands for election. */
 export abstract class Elections<P extends Peer, M extends BaseMedium> extends Consensus<P, M> {
-  /** How long a silent leader is followed, and a leader without a majority goes on. */
+  /** How long a follower waits for a silent leader, and how long a leader stays without a majority. */
   protected abstract readonly timeoutMs: number;
   protected abstract mayStand(peer: P): boolean;
 
-  protected stepDown(p: P, now: number): void {
-    p.leads = false;
-    p.leader = undefined;
-    p.lostSince = undefined;
-    p.heard = now;
-    p.patience = this.timeoutMs + this.medium.world.random.int(0, 1_000);
+  protected stepDown(peer: P, now: number): void {
+    peer.leads = false;
+    peer.leader = undefined;
+    peer.lostSince = undefined;
+    peer.heard = now;
+    peer.patience = this.timeoutMs + this.medium.world.random.int(0, 1_000);
   }
 
   /** For a leader without a majority: true when it has stepped down. */
@@ -70,18 +70,20 @@ export abstract class Elections<P extends Peer, M extends BaseMedium> extends Co
   }
 
   /** A follower without data is still fetching the leader's. */
-  protected fetches(p: P, now: number): boolean {
-    return p.disk.log === emptyLog && now < (p.fetchedAt ??= now + p.fetchMs);
+  protected fetches(peer: P, now: number): boolean {
+    return peer.disk.log === emptyLog && now < (peer.fetchedAt ??= now + peer.fetchMs);
   }
 
   protected nextDue(now: number): number {
     let due = Infinity;
-    for (const p of this.peers) {
-      if (p.listensAt > now) due = Math.min(due, p.listensAt);
-      else if (!this.medium.world.awake(p.host)) continue;
-      else if (p.leads && p.lostSince !== undefined) due = Math.min(due, p.lostSince + this.timeoutMs);
-      else if (!p.leads && !p.hearing && this.mayStand(p)) due = Math.min(due, p.heard + p.patience);
-      else if (p.hearing && p.disk.log === emptyLog) due = Math.min(due, p.fetchedAt ?? Infinity);
+    for (const peer of this.peers) {
+      if (peer.listensAt > now) due = Math.min(due, peer.listensAt);
+      else if (!this.medium.world.awake(peer.host)) continue;
+      else if (peer.leads && peer.lostSince !== undefined) {
+        due = Math.min(due, peer.lostSince + this.timeoutMs);
+      } else if (!peer.leads && !peer.hearing && this.mayStand(peer)) {
+        due = Math.min(due, peer.heard + peer.patience);
+      } else if (peer.hearing && peer.disk.log === emptyLog) due = Math.min(due, peer.fetchedAt ?? Infinity);
     }
     return Math.max(due, now);
   }

@@ -1,6 +1,6 @@
 /**
- * A simulated management host: the outside of the engine, with bad luck. Answers get lost before, during and after
- * what was asked for; connections end; and the manager itself may die between any two of its own moves.
+ * A simulated management host, which gives the engine its outside world, with faults. Connections fail before, during and
+ * after commands, and the manager may be killed between any two of its actions.
  *
  * @module
  */
@@ -35,14 +35,14 @@ const lucks = {
   twice: "a command is run twice",
 } as const;
 
-/** A management host: what it keeps lives longer than any process on it. */
+/** A management host. Its stored state outlives its processes. */
 export class Manager {
   memory: Memory = { attempts: {} };
   clockMs = 1_700_000_000_000;
   busy = false;
   /** Its newest verified snapshot, by the true time and by its own clock. */
   stored: { readonly at: number; readonly wallMs: number } | undefined;
-  /** How many of its runs failed at each change since all was last well. */
+  /** The failed runs for each change since the cluster was last healthy. */
   readonly failed = new Map<string, number>();
   constructor(readonly name: string) {}
 }
@@ -53,9 +53,9 @@ export class Run {
   dead = false;
   #moves = 0;
   readonly #sessions = new Set<SimSession>();
-  /** In so many of 1000 commands the answer gets lost. */
+  /** The number of lost replies in 1000 commands. */
   lossPerMille = 0;
-  /** It is killed at its so-manieth move. */
+  /** The number of the action at which it is killed. */
   diesAt = Infinity;
 
   constructor(
@@ -64,7 +64,7 @@ export class Run {
     readonly random: Random,
     readonly id: string,
     target: Target,
-    /** Whether this run's config, or what is recorded or was left there, gives it a reason to act on a host. */
+    /** Whether the run may act on a host: because of its config, the member list, or the remains of a member there. */
     readonly mayTouch: (host: Host) => boolean,
   ) {
     this.history = new RunHistory(`${manager.name}:${id}`, target);
@@ -96,14 +96,14 @@ export class Run {
     if (line !== undefined) this.world.tell(this.manager.name, line);
   }
 
-  /** Each answer that the run waits for is a place where it may die; a dead process waits for ever. */
+  /** A run may be killed whenever it waits for a reply. A killed run never continues. */
   async move<T>(answer: Promise<T>): Promise<T> {
     const value = await answer;
     if (++this.#moves === this.diesAt && !this.dead) this.kill();
     return this.dead ? await new Promise<never>(() => {}) : value;
   }
 
-  /** The way to a host or back, waiting out what TCP waits out; false when the connection is given up. */
+  /** Waits for a packet to or from a host, with TCP's retransmissions. False if the connection times out. */
   async way(from: string, to: string, patienceMs: number): Promise<boolean> {
     const { world } = this;
     for (const until = world.time.now + patienceMs; !world.open(from, to) || !world.responds(to);) {
@@ -219,7 +219,7 @@ export class Run {
       peers: (_service, members, from) =>
         this.move((async () => {
           await world.time.sleep(this.random.int(20, 80));
-          const asked = from.filter((n) => world.linked(manager.name, n.name));
+          const asked = from.filter((node) => world.linked(manager.name, node.name));
           const said = peersOf(world, members, asked);
           if (Object.values(said).includes("no")) await world.time.sleep(3_000);
           return said;
@@ -237,7 +237,7 @@ export class Run {
     await world.time.sleep(this.random.int(30, 90));
     const facts = factsOf(world, host);
     this.history.checkedAt = world.time.now;
-    // Without a majority the question waits to its deadline.
+    // Without a majority, the query times out.
     if (facts.view?.linearizable === "unknown" && facts.view.local !== "no") await world.time.sleep(2_000);
     const lost = this.#unlucky();
     if (lost) world.count("the answer to a look is lost");
@@ -268,11 +268,11 @@ export class Run {
   async #paths(query: PathQuery): Promise<PathResult> {
     const { world } = this;
     await world.time.sleep(this.random.int(50, 300));
-    const asked = [...new Set(query.paths.map((p) => p.from))].filter((from) => this.#isAnswered(from));
+    const asked = [...new Set(query.paths.map((peer) => peer.from))].filter((from) => this.#isAnswered(from));
     const first = pathsIn(world, query, asked);
     if (first.blocked.length === 0) return first;
     await world.time.sleep(6_000);
-    return { ...first, blocked: first.blocked.filter((p) => !world.connects(p.from, p.to)) };
+    return { ...first, blocked: first.blocked.filter((peer) => !world.connects(peer.from, peer.to)) };
   }
 
   async #survey(node: HostNode, silent: readonly HostNode[]): Promise<Surveyed | undefined> {

@@ -1,7 +1,7 @@
 /**
- * What has to be known of a service to simulate it: how its members start, elect a leader and change who they are, what
- * its programs do on a host, and what a node check sees of it. All else (hosts, units, disks, the network, managers, bad
- * luck, and who judges) is the same for every service.
+ * The interface of a simulated service: how its members start, elect a leader and change the member list, what its
+ * commands do, and what a node check reports. Hosts, units, disks, the network, managers, faults and invariants are the
+ * same for every service.
  *
  * @module
  */
@@ -21,11 +21,11 @@ export type Feature = "preflight" | "ports" | "comparison" | "rebuild" | "recove
 
 /** A service that can be simulated. */
 export interface Model {
-  /** Versions that behave differently: chance picks one for each schedule. */
+  /** The versions that behave differently. Each schedule picks one at random. */
   readonly versions: readonly string[];
   /** Values that `version:` may get while managers work; left out: none. */
   readonly wanted?: readonly string[];
-  /** As the record writes them. */
+  /** The URLs as the member list has them. */
   readonly peerUrl: (node: HostNode) => string;
   readonly clientUrl: (node: HostNode) => string;
   /** With fewer members the service stops for a moment when another one joins, so the change is refused. @default 1 */
@@ -34,16 +34,16 @@ export interface Model {
   readonly lacks?: readonly Feature[];
   /** The service has no quirk that makes a step fail, so a change that keeps failing after the faults is a bug of the playbook. */
   readonly isIdeal?: true;
-  /** Its members in a world, of which there are none at first. */
+  /** Creates the cluster of a world, without members. */
   members(world: World, version: string): Cluster;
 }
 
 /** The commands of a host, by name: each takes its own words, its name first. */
 export type Commands = Readonly<Record<string, Program>>;
 
-/** The members of a service in one world: those that run, and what of them lies on disks. */
+/** The members of a service in one world: their processes and their disks. */
 export abstract class Cluster<P extends Peer = Peer> {
-  /** As messages call it. */
+  /** The name of the service in messages. */
   abstract readonly called: string;
   /** Its unit is up once it serves (`Type=notify`), not as soon as a process is there. */
   abstract readonly notifies: boolean;
@@ -51,7 +51,7 @@ export abstract class Cluster<P extends Peer = Peer> {
   readonly namesMembers?: true;
   /** A learner is listed only because it runs, and for a moment afterwards. */
   readonly listsRunningLearners?: boolean;
-  /** Leadership is handed over by a command, before a leader is touched (S11). */
+  /** A command transfers leadership before the leader is stopped (S11). */
   abstract readonly handsOver: boolean;
   /** A member that has lost its data starts again with its old id, and empty. */
   abstract readonly returnsEmpty: boolean;
@@ -64,7 +64,7 @@ export abstract class Cluster<P extends Peer = Peer> {
 
   constructor(readonly world: World) {}
 
-  /** The version of the program that lies on a host: the next start runs it. */
+  /** The version that is installed on a host, which the next start runs. */
   installed(host: Host): string {
     return this.programs.on(host.name);
   }
@@ -84,17 +84,17 @@ export abstract class Cluster<P extends Peer = Peer> {
     return this.consensus.peers;
   }
   on(host: Host): P | undefined {
-    return [...this.peers].find((p) => p.host === host.name);
+    return [...this.peers].find((peer) => peer.host === host.name);
   }
-  /** Lets all happen that was due before now. */
+  /** Runs the rounds of the protocol that are overdue. */
   catchUp(): void {
     this.consensus.catchUp();
   }
-  /** Something in the world changes now. */
+  /** Makes a change of the world, and lets the protocol react. */
   change(happen: () => void): void {
     this.consensus.change(happen);
   }
-  /** Who leads this peer and still has a majority, as far as the peer can hear it. */
+  /** The leader of this peer, if the peer reaches it and it has a majority. */
   leaderOf(peer: P): P | undefined {
     return this.consensus.leaderOf(peer);
   }
@@ -104,17 +104,17 @@ export abstract class Cluster<P extends Peer = Peer> {
     return still !== undefined && this.consensus.propose(still);
   }
   /** Both directions between two hosts are open, and both are awake. */
-  linked(a: string, b: string): boolean {
-    return this.world.linked(a, b);
+  linked(one: string, other: string): boolean {
+    return this.world.linked(one, other);
   }
   elected(peer: P): void {
     this.world.elected(peer);
   }
   /** How long its supervisor waits before it restarts a process that has exited. Left out: a second. */
   restartDelayMs?(host: Host): number;
-  /** The data that a process finds or makes when it starts, which lies in the volume from then on; or why it exits. */
+  /** The data that a starting process finds or creates in the host's volume, or the error with which it exits. */
   abstract open(host: Host): Disk | string;
-  /** A process on this data, from within `change`. */
+  /** Creates a process for this data. Called inside `change`. */
   run(host: Host, disk: Disk): P {
     const peer = this.launch(host, disk);
     this.programs.starts(peer);
@@ -122,30 +122,30 @@ export abstract class Cluster<P extends Peer = Peer> {
     return peer;
   }
   protected abstract launch(host: Host, disk: Disk): P;
-  /** It is gone, from within `change`. */
+  /** Removes a process. Called inside `change`. */
   gone(peer: P): void {
     this.consensus.peers.delete(peer);
   }
-  /** The cluster that a host would make or join by its settings, if nothing of any lies there. */
+  /** The cluster that the settings of an empty host would form or join. */
   abstract realmTold(host: Host): string;
-  /** The disk tells that it has the ids of a member, and nothing else. */
+  /** The disk has the ids of a member, but no data. */
   abstract blank(disk: Disk): boolean;
-  /** What starts on a host has no data, and a vote all the same. */
+  /** A process on this host would vote although it has no data. */
   abstract votesEmpty(host: Host): boolean;
-  /** Whose votes a host's process counts once it is started, where its files say that and not its history. */
+  /** The voters of a host's next process, if they come from its config files instead of its log. */
   goesBy?(host: Host): readonly RecordedMember[];
   /** The member list that `recover` reads on a host with this data. */
   abstract stored(host: Host, disk: Disk): readonly RecordedMember[];
   /** It has run once, so its vote can count. */
   abstract started(member: RecordedMember): boolean;
 
-  // ---- what is seen and done on a host -----------------------------------------------------------------------------
+  // ---- checks and commands -----------------------------------------------------------------------------
 
-  /** What the process on a host says; a host without one is not asked. */
+  /** What the process on a host reports. Only called for a host that has one. */
   abstract view(host: Host): ServiceView;
   abstract settings(host: Host): Readonly<Record<string, string>>;
   abstract details(host: Host): PluginDetails;
-  /** Whose data lies there, as far as a check can tell; undefined where it cannot. */
+  /** The owner of the host's data; undefined if a check cannot read it. */
   identity(host: Host, _view?: ServiceView): Identity | undefined {
     return host.volume.disk;
   }
@@ -162,9 +162,9 @@ export abstract class Cluster<P extends Peer = Peer> {
   /** Its own programs and shell functions; `by`: the run that calls them. */
   abstract commands(host: Host, by: RunHistory): Commands;
 
-  // ---- other hands -------------------------------------------------------------------------------------------------
+  // ---- manual changes -------------------------------------------------------------------------------------------------
 
-  /** A person builds one by hand, never seen by a manager. */
+  /** An operator builds a cluster that no manager has seen. */
   abstract form(nodes: readonly HostNode[]): void;
   /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
   advised?(host: Host, command: string): (() => void) | undefined;
@@ -172,7 +172,7 @@ export abstract class Cluster<P extends Peer = Peer> {
   manualTask?(refusal: Refusal): ManualTask | undefined;
   /** A person edits its settings on a host; false where there is nothing to edit. */
   abstract edit(host: Host): boolean;
-  /** A person changes the members, or who leads; `mayLose`: what this host holds is not needed. */
+  /** An operator changes the members or the leader. `mayLose`: the data of this host is not needed. */
   abstract changeByHand(host: Host, mayLose: () => boolean): Promise<void>;
 }
 

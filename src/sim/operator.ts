@@ -132,13 +132,17 @@ export class Operator {
     if (remedy.do === "removeMember") return !remedy.replace || config.spare() !== undefined;
     // `--retry` only saves the wait for the next try, and helps only after a precondition was met.
     if (remedy.do === "quorate" && remedy.args.includes("--retry")) return false;
-    const isKnown = remedy.do === "quorate"
-      ? simulatedCommands.includes(remedy.args[0] ?? "")
-      : remedy.do === "set"
-      ? config.setting(remedy.key, remedy.value) !== undefined
-      : remedy.do !== "run" || world.cluster.advised?.(world.host(remedy.node), remedy.command) !== undefined;
+    const isKnown = this.#isSimulated(remedy);
     if (!isKnown) world.count(`advice is not simulated: ${nameOf(remedy)}`);
     return isKnown;
+  }
+
+  #isSimulated(remedy: Remedy): boolean {
+    const { world, config } = this;
+    if (remedy.do === "quorate") return simulatedCommands.includes(remedy.args[0] ?? "");
+    if (remedy.do === "set") return config.setting(remedy.key, remedy.value) !== undefined;
+    if (remedy.do !== "run") return true;
+    return world.cluster.advised?.(world.host(remedy.node), remedy.command) !== undefined;
   }
 
   async #carryOut(
@@ -303,37 +307,41 @@ export class Operator {
   #installation({ reason }: Refusal): ManualTask | undefined {
     const { world } = this;
     const { programs } = world.cluster;
-    const h = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
-    if (h === undefined || !this.#isMember(this.#leaving) || this.#isMember(h.name)) return undefined;
-    const suits = (version: string): boolean => world.cluster.unsuited?.(h, version) === undefined;
+    const host = reason?.kind === "unsupported" ? world.hosts.get(reason.node ?? "") : undefined;
+    if (host === undefined || !this.#isMember(this.#leaving) || this.#isMember(host.name)) return undefined;
+    const suits = (version: string): boolean => world.cluster.unsuited?.(host, version) === undefined;
     const version = [...world.hosts.values()].flatMap(({ name, peer }) =>
       peer && this.#isMember(name) ? programs.of(peer) : []
     ).find(suits);
-    if (version === undefined || suits(programs.on(h.name))) return undefined;
-    return { name: "installs the version of the members", work: () => programs.install(h.name, version) };
+    if (version === undefined || suits(programs.on(host.name))) return undefined;
+    return { name: "installs the version of the members", work: () => programs.install(host.name, version) };
   }
 
   #isMember(node: string | undefined): boolean {
     return node !== undefined &&
-      this.world.record()?.some((m) => this.world.nodeOf(m)?.name === node) === true;
+      this.world.record()?.some((member) => this.world.nodeOf(member)?.name === node) === true;
   }
 
   /** S27 without a majority: all members are stopped, and the service starts again from the one with the right data. */
   async #chooseData(): Promise<void> {
     const { world } = this;
     const record = world.record() ?? [];
-    const members = [...world.hosts.values()].filter((h) => record.some((m) => m.id === h.peer?.id));
+    const members = [...world.hosts.values()].filter((host) =>
+      record.some((member) => member.id === host.peer?.id)
+    );
     const gaps = (host: Host): number => host.own.disk?.gaps?.length ?? 0;
-    const [best] = members.filter((h) => world.isCopy(h)).sort((a, b) => gaps(a) - gaps(b));
+    const [best] = members.filter((host) => world.isCopy(host)).sort((one, other) => gaps(one) - gaps(other));
     if (best === undefined) return;
     world.tell("operator", `stops and disables all members; ${best.name} has the right data`);
     for (
-      const h of [...world.hosts.values()].filter((h) =>
-        record.some((m) => m.id === h.own.disk?.memberId || world.nodeOf(m)?.name === h.name)
+      const host of [...world.hosts.values()].filter((host) =>
+        record.some((member) =>
+          member.id === host.own.disk?.memberId || world.nodeOf(member)?.name === host.name
+        )
       )
     ) {
-      world.end(h, "success");
-      h.unit.enabled = false;
+      world.end(host, "success");
+      host.unit.enabled = false;
     }
     const remedies = [quorate("recover", "SERVICE", "--from", best.name)] as const;
     await this.#follow([{ rule: "S27", evidence: "no majority", unblock: "recover", remedies }], []);
@@ -380,10 +388,10 @@ export class Operator {
       closedSince,
     ]);
     return JSON.stringify([
-      config.desired.map((n) => n.name),
+      config.desired.map((node) => node.name),
       config.policy,
       config.version,
-      world.record()?.map((m) => m.id),
+      world.record()?.map((member) => member.id),
       hosts,
     ]);
   }
@@ -398,9 +406,7 @@ const verdictOf = ({ outcome, refusals }: Result): string =>
 const textOf = (refusals: readonly Refusal[]): string =>
   refusals.map((r) => `${r.rule} ${r.evidence}`).join("; ");
 
-const nameOf = (remedy: Remedy): string =>
-  remedy.do === "quorate"
-    ? remedy.args[0] ?? remedy.do
-    : remedy.do === "set"
-    ? `set ${remedy.key}`
-    : remedy.do;
+function nameOf(remedy: Remedy): string {
+  if (remedy.do === "quorate") return remedy.args[0] ?? remedy.do;
+  return remedy.do === "set" ? `set ${remedy.key}` : remedy.do;
+}

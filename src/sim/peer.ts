@@ -1,6 +1,6 @@
 /**
- * A member of a service: its log, its disk, its running process. Logs are alike in all services: entries in an order that
- * terms (ZooKeeper: epochs) and indexes give, the newest of which names the members.
+ * A simulated member: its log, its disk and its process. Every service has the same kind of log: entries are ordered by
+ * term (ZooKeeper: epoch) and index, and the newest one has the member list.
  *
  * @module
  */
@@ -51,18 +51,18 @@ export interface Damage {
 
 /** What a member has written to its disk. */
 export interface Disk {
-  /** Empty where nobody has written down of which cluster it is. */
+  /** Empty if no file names its cluster. */
   clusterId: string;
   readonly memberId: string;
   /**
-   * Whose history it is: members of one realm can know each other, whatever their ids say; a package's default has the
-   * same ids on every host.
+   * Identifies its history. Members of one realm can communicate. Ids are not enough for that, because a package's default
+   * has the same ids on every host.
    */
   realm: string;
   term: number;
   log: Entry;
   commit: Entry;
-  /** Settings that come with it, in force from its first start on. */
+  /** Settings that are stored with the data, and apply from its first start. */
   brings?: ReadonlyMap<string, string> | undefined;
   /** Log and data were on two disks, and one of these is lost. */
   readonly torn?: true;
@@ -92,7 +92,7 @@ export class Peer {
   heard: number;
   lostSince: number | undefined;
   fetchedAt: number | undefined;
-  /** Who has told it, since it leads, how far their logs go. */
+  /** The followers that have reported the end of their logs to this leader. */
   readonly followers = new Set<string>();
   /** It has heard of a leader once: systemd calls it active then. */
   ready = false;
@@ -102,9 +102,9 @@ export class Peer {
   constructor(
     readonly host: string,
     readonly disk: Disk,
-    /** From then on it listens. */
+    /** The time from which it accepts connections. */
     readonly listensAt: number,
-    /** A joiner that has nothing yet has fetched the leader's data by then, once it hears it. */
+    /** The time at which an empty member has fetched the data, if it reaches the leader. */
     readonly fetchMs: number,
     public patience: number,
   ) {
@@ -127,11 +127,11 @@ export class Peer {
 }
 
 export const votersOf = (config: readonly RecordedMember[]): readonly RecordedMember[] =>
-  config.filter((m) => m.role === "voter");
+  config.filter((member) => member.role === "voter");
 export const isVoter = (config: readonly RecordedMember[], id: string): boolean =>
-  config.some((m) => m.id === id && m.role === "voter");
+  config.some((member) => member.id === id && member.role === "voter");
 export const majority = (config: readonly RecordedMember[], of: readonly Peer[]): boolean =>
-  of.filter((p) => isVoter(config, p.id)).length > votersOf(config).length / 2;
+  of.filter((peer) => isVoter(config, peer.id)).length > votersOf(config).length / 2;
 /** One log goes on where the other ends. */
-export const newer = (a: Entry, b: Entry): boolean =>
-  a.term > b.term || (a.term === b.term && a.index > b.index);
+export const newer = (one: Entry, other: Entry): boolean =>
+  one.term > other.term || (one.term === other.term && one.index > other.index);

@@ -1,5 +1,5 @@
 /**
- * Chance by seed (sfc32: Chris Doty-Humphrey, PractRand).
+ * Seeded random numbers (sfc32: Chris Doty-Humphrey, PractRand).
  *
  * @module
  */
@@ -27,7 +27,7 @@ export class Random {
   int(low: number, high: number): number {
     return low + this.#next() % (high - low + 1);
   }
-  /** True in so many of 100 cases. */
+  /** True with this probability, in percent. */
   percent(chance: number): boolean {
     return this.int(0, 9_999) < chance * 100;
   }
@@ -44,7 +44,7 @@ export class Random {
     while (text.length < digits) text += this.#next().toString(16).padStart(8, "0");
     return text.slice(0, digits);
   }
-  /** A source of its own: what it gives does not change what this one gives next. */
+  /** An independent generator: its draws do not affect this one. */
   fork(): Random {
     return new Random(this.#next());
   }

@@ -5,14 +5,14 @@
  */
 import type { World } from "./world.ts";
 
-/** Who leads, once all has happened that is due by now. */
+/** The leaders, after all due events. */
 export function leadersIn(world: World): string {
   world.record();
   return world.leaders().map(({ id }) => id).join();
 }
 
-/** Whose data lies on each host, once all has happened that is due by now. */
+/** The owner of the data on each host, after all due events. */
 export function dataIn(world: World): string {
   world.record();
-  return [...world.hosts.values()].map((h) => h.own.disk?.memberId).join();
+  return [...world.hosts.values()].map((host) => host.own.disk?.memberId).join();
 }

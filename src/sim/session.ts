@@ -24,7 +24,7 @@ export const unreachable = (node: string, detail: string): Extract<Reply, { kind
   trouble: { code: "unreachable", detail, unblock: `make ${node} reachable over SSH` },
 });
 const GONE_MS = 20_000;
-/** An agent on a node lets its lock go when nothing is heard of its manager for so long. */
+/** The agent on a node releases its lock after this time without contact with its manager. */
 const PATIENCE_MS = 45_000;
 
 type RunOptions = Parameters<Session["run"]>[1];
@@ -42,7 +42,7 @@ export class SimSession implements Session {
     this.holder = run_.history.who;
   }
 
-  /** The manager knows nothing more of it; the agent on the node lets go once its script has ended and it has noticed. */
+  /** The manager has lost the session. The agent releases the lock when it has noticed that, and its script has ended. */
   abandon(): void {
     if (!this.held) return;
     this.held = false;
@@ -87,7 +87,7 @@ export class SimSession implements Session {
     if (this.hasLock && this.host.lock !== this) return lost();
     const late = time.now > notAfter;
     let end = late ? undefined : await this.#execute(script, time.now + timeoutMs, about, luck === "during");
-    // Told twice what was asked once: each step has to bear that.
+    // The command runs twice, which every step must tolerate.
     if (luck === "twice" && !late) {
       end = await this.#execute(script, time.now + timeoutMs, about, false, true);
     } else if (luck !== undefined) return lost();
@@ -96,7 +96,7 @@ export class SimSession implements Session {
     return end;
   }
 
-  /** It goes on when its manager is gone: the agent waits for it, holding the lock. */
+  /** A script continues without its manager, and the agent holds the lock until it ends. */
   async #execute(
     script: string,
     deadline: number,

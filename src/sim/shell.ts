@@ -4,7 +4,7 @@
  *
  * @module
  */
-/** What a command came to. */
+/** The result of a command. */
 export interface Said {
   readonly code: number;
   readonly out?: string;
@@ -14,7 +14,7 @@ export interface Said {
 export const ok: Said = { code: 0 };
 export const failed = (err: string, code = 1): Said => ({ code, err });
 
-/** One command: its words, and the variables that stand before it. */
+/** One command: its words, and the variable assignments before it. */
 export type Program = (words: readonly string[], env: ReadonlyMap<string, string>) => Said | Promise<Said>;
 
 const FUNCTION = /^[a-z_][a-z0-9_]*\(\) [{(]\n[\s\S]*?^[)}]$/gm;
@@ -25,9 +25,9 @@ class Exit {
   constructor(readonly said: Said) {}
 }
 
-/** Runs a script; stops where `stop` says so between two commands. */
+/** Runs a script. `stop` can end it between two commands. */
 export async function runShell(script: string, program: Program, stop: () => boolean): Promise<Said> {
-  const tokens = [...script.replace(FUNCTION, "").trim().matchAll(TOKEN)].map((m) => m[1] ?? "");
+  const tokens = [...script.replace(FUNCTION, "").trim().matchAll(TOKEN)].map((member) => member[1] ?? "");
   const exported = new Map<string, string>();
   let at = 0;
   let out = "";

@@ -1,11 +1,11 @@
 /**
- * What a run tells, as lines of a trace.
+ * Writes the events of a run as lines of a trace.
  *
  * @module
  */
 import type { Happening } from "../model/event.ts";
 
-/** One line, or none where it is no news. */
+/** The line of an event, unless the trace omits it. */
 export const told = (happening: Happening): string | undefined => {
   switch (happening.event) {
     case "changeStarted":

@@ -1,5 +1,5 @@
 /**
- * What many schedules came to, added up.
+ * Sums up the results of many schedules.
  *
  * @module
  */
@@ -12,7 +12,7 @@ export interface Tally {
   readonly schedules: number;
   readonly changes: number;
   readonly writes: number;
-  /** Kinds of faults, of which so many happened. */
+  /** The number of faults of each kind. */
   readonly faults: Counts;
   /** How runs ended. */
   readonly ends: Counts;
@@ -32,24 +32,24 @@ export const noTally: Tally = {
   outcomes: {},
 };
 
-const sum = (a: Counts, b: Counts): Counts => {
-  const all: Record<string, number> = { ...a };
-  for (const [key, count] of Object.entries(b)) all[key] = (all[key] ?? 0) + count;
+const sum = (one: Counts, other: Counts): Counts => {
+  const all: Record<string, number> = { ...one };
+  for (const [key, count] of Object.entries(other)) all[key] = (all[key] ?? 0) + count;
   return all;
 };
 
-/** Both together. */
-export const together = (a: Tally, b: Tally): Tally => ({
-  schedules: a.schedules + b.schedules,
-  changes: a.changes + b.changes,
-  writes: a.writes + b.writes,
-  faults: sum(a.faults, b.faults),
-  ends: sum(a.ends, b.ends),
-  rules: sum(a.rules, b.rules),
-  outcomes: sum(a.outcomes, b.outcomes),
+/** The sum of two tallies. */
+export const together = (one: Tally, other: Tally): Tally => ({
+  schedules: one.schedules + other.schedules,
+  changes: one.changes + other.changes,
+  writes: one.writes + other.writes,
+  faults: sum(one.faults, other.faults),
+  ends: sum(one.ends, other.ends),
+  rules: sum(one.rules, other.rules),
+  outcomes: sum(one.outcomes, other.outcomes),
 });
 
-/** One schedule. */
+/** The tally of one schedule. */
 export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: Schedule): Tally => ({
   schedules: 1,
   changes,
@@ -63,7 +63,9 @@ export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: Sched
 /** The whole as rows of a table: headings have no count. */
 export function rowsOf(tally: Tally): readonly { readonly count?: number; readonly what: string }[] {
   const part = (what: string, counts: Counts) => {
-    const rows = Object.entries(counts).sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1));
+    const rows = Object.entries(counts).sort((one, other) =>
+      other[1] - one[1] || (one[0] < other[0] ? -1 : 1)
+    );
     return rows.length === 0 ? [] : [{ what }, ...rows.map(([what, count]) => ({ count, what }))];
   };
   return [

@@ -1,6 +1,6 @@
 /**
- * Virtual time: what waits is resolved by a queue of moments, so that minutes pass in milliseconds and the same seed
- * gives the same order, always.
+ * Virtual time. A queue of scheduled events resolves all waits, so minutes pass in milliseconds, and a seed always gives
+ * the same order.
  *
  * @module
  */
@@ -10,15 +10,15 @@ const drained = (): Promise<void> => new Promise((resolve) => setImmediate(resol
 
 export class Time {
   now = 0;
-  /** The next moment is the last. */
+  /** Sorted with the next event last. */
   readonly #queue: { readonly at: number; readonly happen: () => void }[] = [];
-  /** A promise was resolved, and whoever waits for it has not gone on yet. */
+  /** A promise was resolved, and its continuation has not run yet. */
   #woken = false;
 
-  /** Lets something happen in `ms` from now; things of the same moment happen in the order in which they were asked for. */
+  /** Schedules an event in `ms`. Events with the same time run in the order in which they were scheduled. */
   after(ms: number, happen: () => void): void {
     const at = this.now + Math.max(0, ms);
-    this.#queue.splice(this.#queue.findLastIndex((m) => m.at > at) + 1, 0, { at, happen });
+    this.#queue.splice(this.#queue.findLastIndex((member) => member.at > at) + 1, 0, { at, happen });
   }
 
   sleep(ms: number): Promise<void> {
@@ -30,12 +30,12 @@ export class Time {
     );
   }
 
-  /** Whoever lets something happen that resolves a promise says so: only then time waits for what follows from it. */
+  /** An event that resolves a promise calls this, so that time stands still until the continuations have run. */
   wakes(): void {
     this.#woken = true;
   }
 
-  /** Lets time pass until `over` says so; false when that has not come by `until`. */
+  /** Advances the time until `over` is true. Returns false if `until` is reached first. */
   async pass(over: () => boolean, until: number): Promise<boolean> {
     this.#woken = true;
     for (;;) {
@@ -54,5 +54,8 @@ export class Time {
   }
 }
 
-/** So old is what a manager may have judged by: an observation, the way to the node, the time until which it may start. */
+/**
+ * The greatest age of the facts behind a command: the observation, the way to the node, and the time in which the command
+ * may start.
+ */
 export const NOTICE_MS = 15_000;

@@ -1,6 +1,6 @@
 /**
- * Ceph's monitors, simulated: a monitor starts on a store that somebody has made before, joins by that start alone, and ends
- * itself once it is removed.
+ * Simulates Ceph's monitors. A monitor needs a store that was created before, joins by starting, and exits when it is
+ * removed.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 import { wantedOf } from "../programs.ts";
 import { addressesOf, type CephMonOptions, monitorOn } from "../../../plugins/ceph-mon/options.ts";
 
-/** So long the others may not talk to a monitor whose host was a member until then. */
+/** For this long, the others may ignore a new monitor on the host of a removed one. */
 const RECENTLY_MS = 60_000;
 /** A join takes an election. */
 const JOIN_MS = 5_000;
@@ -53,7 +53,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
   readonly ran = new Set<string>();
   readonly removedAt = new Map<string, number>();
   readonly #ignoredUntil = new Map<string, number>();
-  /** The run that did something on a host last, and when; none where a person did. */
+  /** By host: the run that last sent a command there, and the time. */
   readonly lastBy = new Map<string, { readonly by: RunHistory; readonly at: number }>();
   /** The map that a host was given for a store of its own. */
   readonly handed = new Map<string, MonMap>();
@@ -77,7 +77,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
     return this.programs.unsuited(host, program);
   }
 
-  // ---- what monitors ask, and tell -----------------------------------------------------------------------------------
+  // ---- callbacks of the protocol -----------------------------------------------------------------------------------
 
   override elected(mon: Mon): void {
     judgeElection(this, mon);
@@ -100,13 +100,13 @@ export class Ceph extends Cluster<Mon> implements Medium {
     const { joined, map, memberId } = storeOf(disk);
     return !joined || !names(map, memberId);
   }
-  /** A monitor that was made anew, and that the others count all the same. */
+  /** A monitor has a new, empty store, and the others still count it. */
   votesEmpty({ volume: { disk } }: Host): boolean {
     if (disk === undefined || storeOf(disk).joined) return false;
     const maps = [...this.world.hosts.values()].flatMap(({ own }) =>
       own.disk === undefined || !storeOf(own.disk).joined ? [] : [storeOf(own.disk).map]
     );
-    const [newest] = maps.sort((a, b) => b.epoch - a.epoch);
+    const [newest] = maps.sort((one, other) => other.epoch - one.epoch);
     // Of two monitors both are needed, and the other one has all that counts.
     return newest !== undefined && newest.members.length > 2 && names(newest, disk.memberId);
   }
@@ -148,7 +148,7 @@ export class Ceph extends Cluster<Mon> implements Medium {
     return this.seeds.get(marks.get("seed")?.get("map") ?? "");
   }
 
-  // ---- what is seen and done on a host -----------------------------------------------------------------------------
+  // ---- checks and commands -----------------------------------------------------------------------------
 
   view(host: Host): ServiceView {
     return viewOf(this, host);

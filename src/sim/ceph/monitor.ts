@@ -11,7 +11,7 @@ export interface Reign {
   readonly leader: Mon;
   /** All of them have to accept a write. */
   readonly members: readonly Mon[];
-  /** Until then only the leader knows that the last write counts. */
+  /** Until this time, only the leader knows that the last write is committed. */
   tellsAt: number;
 }
 
@@ -22,7 +22,7 @@ export class Mon extends Peer {
   reign: Reign | undefined;
   /** An election that it wins, with so many monitors. */
   stands: { readonly with: number; readonly until: number } | undefined;
-  /** It has asked nobody yet, so that any list of a quorum is better than its own. */
+  /** It has contacted no monitor yet, so it accepts the monmap of any quorum. */
   seeded: boolean;
 
   constructor(
@@ -30,7 +30,7 @@ export class Mon extends Peer {
     readonly store: Store,
     listensAt: number,
     fetchMs: number,
-    /** From then on the others talk to it: never if its release is too old. */
+    /** The time from which the others answer it; never if its release is too old. */
     readonly heededAt: number,
   ) {
     super(host, store, listensAt, fetchMs, 0);
@@ -41,7 +41,7 @@ export class Mon extends Peer {
     return this.map.members;
   }
   get rank(): number {
-    return this.map.members.findIndex((m) => m.id === this.id);
+    return this.map.members.findIndex((member) => member.id === this.id);
   }
 }
 
@@ -49,11 +49,11 @@ export class Mon extends Peer {
 export function takesFrom(mon: Mon, other: Mon): boolean {
   const isNewer = other.map.epoch > mon.map.epoch;
   const isOutside = other.reign === undefined;
-  // Who is in a quorum hears of newer lists from those that call an election.
+  // A monitor in a quorum learns of a newer monmap from one that calls an election.
   if (mon.reign !== undefined) {
     return isNewer && isOutside && names(mon.map, other.id) && names(other.map, mon.id);
   }
-  // The only one of its list asks nobody.
+  // The only monitor of a monmap contacts no other.
   if (mon.members.length === 1 && mon.rank === 0) return false;
   const areInTouch = names(mon.map, other.id) || (isOutside && names(other.map, mon.id));
   return areInTouch && other.store.joined && (isNewer || mon.seeded);

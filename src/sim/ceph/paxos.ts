@@ -1,10 +1,8 @@
 /**
- * Ceph's monitors among themselves, as far as they can feel each other. Monitors without a quorum look for one. They take the
- * newest list of monitors that they hear of, copy the data if they are far behind, and elect the one of the lowest rank. A write
- * counts once the whole present quorum has accepted it, so it waits while one of them is silent. The leader knows first that it
- * counts. What is unreachable, frozen or dead takes no part. Messages are not modelled.
- *
- * Left out: a monitor that reaches some of the quorum and not the leader calls elections again and again.
+ * A model of Ceph's Paxos. Monitors without a quorum accept the newest monmap, copy the data if they are far behind, and
+ * elect the lowest rank. A write commits when the whole quorum has accepted it, so one silent member blocks it. The leader
+ * learns of a commit first. Unreachable, frozen and dead monitors take no part. Messages are not modelled, and neither are
+ * the repeated elections of a monitor that reaches only some of the quorum.
  *
  * @module
  */
@@ -15,26 +13,26 @@ import { isSame, next } from "./store.ts";
 import { type BaseMedium, Consensus } from "../consensus.ts";
 import { judgeDifference } from "./invariants.ts";
 
-/** What monitors ask of the world, and tell it. */
+/** What the protocol needs from the simulated service. */
 export interface Medium extends BaseMedium {
   /** The list does not name it any more. */
   expelled(mon: Mon): void;
 }
 
-/** So long the leader waits for a silent member of its quorum. */
+/** How long the leader waits for a silent member of its quorum. */
 const SILENT_MS = 10_000;
-/** `mon_election_timeout`: so long an election waits for a monitor of the list that does not answer. */
+/** `mon_election_timeout`: how long an election waits for a silent monitor. */
 const ELECTION_MS = 5_000;
-/** `paxos_max_join_drift`: who is further behind copies first. */
+/** `paxos_max_join_drift`: a monitor that is further behind copies the data before it joins. */
 const DRIFT = 10;
-/** Who is further behind than the others' history reaches is emptied first. In Ceph these are 500 writes or more. */
+/** A monitor that is further behind than this empties its store first. In Ceph, the limit is at least 500 writes. */
 const HISTORY = 40;
 
 export class Paxos extends Consensus<Mon, Medium> {
-  /** Who leads this monitor's quorum, if all of the quorum answer. */
+  /** The leader of this monitor's quorum, if the whole quorum answers. */
   leaderOf(peer: Peer): Mon | undefined {
     this.catchUp();
-    const mon = [...this.peers].find((m) => m === peer);
+    const mon = [...this.peers].find((member) => member === peer);
     const leader = mon?.reign?.leader;
     return leader !== undefined && leader.lostSince === undefined &&
         (leader === mon || this.linked(leader, peer))
@@ -42,7 +40,7 @@ export class Paxos extends Consensus<Mon, Medium> {
       : undefined;
   }
 
-  /** A write through a leader, or another list of monitors: true when it counts. */
+  /** Proposes a write or a new monmap. True if it is committed. */
   propose(leader: Mon, members?: readonly RecordedMember[]): boolean {
     const before = leader.store.commit;
     this.change(() => this.#offer(leader, members));
@@ -52,8 +50,8 @@ export class Paxos extends Consensus<Mon, Medium> {
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.peers].filter((m) =>
-        m.listensAt <= now && medium.world.awake(m.host) && m.heededAt <= now
+      const up = [...this.peers].filter((member) =>
+        member.listensAt <= now && medium.world.awake(member.host) && member.heededAt <= now
       );
       if (
         !this.#hold(up, now) && !this.#hear(up) && !this.#expel(up) && !this.#join(up, now) &&
@@ -66,14 +64,16 @@ export class Paxos extends Consensus<Mon, Medium> {
   // ---- a quorum that is held ---------------------------------------------------------------------------------------
 
   get #reigns(): ReadonlySet<Reign> {
-    return new Set([...this.peers].flatMap((m) => m.reign ?? []));
+    return new Set([...this.peers].flatMap((member) => member.reign ?? []));
   }
 
   /** True when a quorum has ended. */
   #hold(up: readonly Mon[], now: number): boolean {
     for (const reign of this.#reigns) {
       const { leader, members } = reign;
-      if (members.some((m) => !up.includes(m) || (m !== leader && !this.linked(m, leader)))) {
+      if (
+        members.some((member) => !up.includes(member) || (member !== leader && !this.linked(member, leader)))
+      ) {
         leader.lostSince ??= now;
         if (now < leader.lostSince + SILENT_MS) continue;
         this.#end(reign);
@@ -83,7 +83,7 @@ export class Paxos extends Consensus<Mon, Medium> {
       const { store } = leader;
       if (store.log !== store.commit) {
         const isNewList = store.log.config !== store.commit.config;
-        for (const m of members) m.store.log = store.log;
+        for (const member of members) member.store.log = store.log;
         store.commit = store.log;
         reign.tellsAt = now + this.medium.world.random.int(5, 120);
         if (isNewList) {
@@ -93,37 +93,37 @@ export class Paxos extends Consensus<Mon, Medium> {
         }
       }
       if (now < reign.tellsAt) continue;
-      for (const m of members) m.store.commit = store.commit;
+      for (const member of members) member.store.commit = store.commit;
       reign.tellsAt = Infinity;
     }
     return false;
   }
 
   #end({ members }: Reign): void {
-    for (const m of members) {
-      m.reign =
-        m.leader =
-        m.stands =
-        m.lostSince =
+    for (const member of members) {
+      member.reign =
+        member.leader =
+        member.stands =
+        member.lostSince =
           undefined;
-      m.leads = m.hearing = false;
+      member.leads = member.hearing = false;
     }
   }
 
-  /** Those who can accept it do so. They hear of it after they were told that the write before it counts. */
+  /** Each reachable member commits the previous write, and then accepts this one. */
   #offer({ reign, store, map }: Mon, members = map.members): void {
     if (reign === undefined || store.log !== store.commit) return;
     const entry = { term: store.term, index: store.log.index + 1, prev: store.log, config: members };
-    for (const m of reign.members) {
-      if (m.store !== store && !(this.peers.has(m) && this.linked(m, reign.leader))) continue;
-      m.store.commit = store.commit;
-      m.store.log = entry;
+    for (const member of reign.members) {
+      if (member.store !== store && !(this.peers.has(member) && this.linked(member, reign.leader))) continue;
+      member.store.commit = store.commit;
+      member.store.log = entry;
     }
   }
 
   // ---- monitors that look for a quorum -------------------------------------------------------------------------------
 
-  /** Lists of monitors spread; true when somebody has taken another one. */
+  /** Spreads newer monmaps. True if a monitor has accepted one. */
   #hear(up: readonly Mon[]): boolean {
     for (const mon of up) {
       const from = up.find((other) =>
@@ -139,9 +139,9 @@ export class Paxos extends Consensus<Mon, Medium> {
     return false;
   }
 
-  /** A monitor that was a member and is not in its list any more ends itself; true when one has. */
+  /** A former member that is not in its own monmap exits. True if one has. */
   #expel(up: readonly Mon[]): boolean {
-    const mon = up.find((m) => m.store.joined && m.rank < 0);
+    const mon = up.find((member) => member.store.joined && member.rank < 0);
     if (mon === undefined) return false;
     if (mon.reign !== undefined) this.#end(mon.reign);
     // If it has accepted its removal, it knows of it at its next start.
@@ -184,7 +184,7 @@ export class Paxos extends Consensus<Mon, Medium> {
 
   /** As its own first map names it. */
   #self(mon: Mon): RecordedMember {
-    const self = mon.store.map.members.find((m) => m.id === mon.id);
+    const self = mon.store.map.members.find((member) => member.id === mon.id);
     if (self === undefined) throw new TypeError(`Cannot find the address of ${mon.id}`);
     return self;
   }
@@ -209,10 +209,11 @@ export class Paxos extends Consensus<Mon, Medium> {
 
   // ---- elections -----------------------------------------------------------------------------------------------------
 
-  /** True when somebody has won. */
+  /** True if a monitor has won an election. */
   #elect(up: readonly Mon[], now: number): boolean {
-    const free = up.filter((m) =>
-      m.reign === undefined && m.rank >= 0 && !m.store.copying && m.fetchedAt === undefined
+    const free = up.filter((member) =>
+      member.reign === undefined && member.rank >= 0 && !member.store.copying &&
+      member.fetchedAt === undefined
     );
     for (const mon of this.peers) {
       const near = free.filter((o) => o === mon || (isSame(o.map, mon.map) && this.linked(o, mon)));
@@ -232,36 +233,40 @@ export class Paxos extends Consensus<Mon, Medium> {
     return false;
   }
 
-  /** The quorum agrees on what was committed, and on what some of them had accepted before: one monitor alone forgets that. */
+  /** A new quorum commits what any of its members had accepted. A single monitor drops such a write. */
   #win(leader: Mon, members: readonly Mon[]): void {
-    const newest = members.reduce((a, b) => b.store.commit.index > a.store.commit.index ? b : a);
+    const newest = members.reduce((one, other) =>
+      other.store.commit.index > one.store.commit.index ? other : one
+    );
     const { commit } = newest.store;
-    const other = members.find((m) => !holds(commit, m.store.commit));
+    const other = members.find((member) => !holds(commit, member.store.commit));
     if (other !== undefined) judgeDifference(this.medium.world, newest, other);
     const accepted = members.length === 1
       ? undefined
-      : members.map((m) => m.store.log).filter((e) => e.prev === commit).sort((a, b) => b.term - a.term)[0];
+      : members.map((member) => member.store.log).filter((e) => e.prev === commit).sort((one, other) =>
+        other.term - one.term
+      )[0];
     const last = accepted ?? commit;
     const isNewList = accepted !== undefined && accepted.config !== commit.config &&
       accepted.config !== leader.members;
     const map = isNewList ? next(leader.map, accepted.config) : leader.map;
-    const term = Math.max(...members.map((m) => m.store.term)) + 1;
+    const term = Math.max(...members.map((member) => member.store.term)) + 1;
     // The cluster's log says who leads.
     const entry = { term, index: last.index + 1, prev: last, config: map.members };
     const reign: Reign | undefined = isNewList ? undefined : { leader, members, tellsAt: Infinity };
-    for (const m of members) {
-      const { store } = m;
+    for (const member of members) {
+      const { store } = member;
       store.term = term;
       if (store.commit === emptyLog) store.gaps = newest.store.gaps;
       store.log = store.commit = isNewList ? last : entry;
-      store.map = m.map = map;
+      store.map = member.map = map;
       store.joined = true;
-      m.seeded = false;
-      m.stands = undefined;
-      m.reign = reign;
+      member.seeded = false;
+      member.stands = undefined;
+      member.reign = reign;
       if (reign === undefined) continue;
-      m.ready = m.hearing = true;
-      m.leader = leader.id;
+      member.ready = member.hearing = true;
+      member.leader = leader.id;
     }
     if (reign === undefined) return;
     leader.leads = true;
@@ -269,7 +274,9 @@ export class Paxos extends Consensus<Mon, Medium> {
   }
 
   #nextDue(now: number): number {
-    const moments = [...this.peers].flatMap((m) => [m.listensAt, m.stands?.until, m.fetchedAt, m.heededAt]);
+    const moments = [...this.peers].flatMap((
+      member,
+    ) => [member.listensAt, member.stands?.until, member.fetchedAt, member.heededAt]);
     for (const { leader, tellsAt } of this.#reigns) {
       moments.push(leader.lostSince === undefined ? tellsAt : leader.lostSince + SILENT_MS);
     }

@@ -22,15 +22,17 @@ export class Releases extends Programs {
   /** The lowest release that may join: it rises once all monitors of the list run a later one. */
   get least(): number {
     const mons = [...this.ceph.peers];
-    const leader = mons.find((m) => m.leads && m.reign !== undefined);
+    const leader = mons.find((member) => member.leads && member.reign !== undefined);
     const all =
-      leader?.members.map((one) => mons.find((m) => m.id === one.id && m.reign?.leader === leader)) ?? [];
-    const run = all.map((m) => m === undefined ? 0 : releaseOf(this.of(m)));
+      leader?.members.map((one) =>
+        mons.find((member) => member.id === one.id && member.reign?.leader === leader)
+      ) ?? [];
+    const run = all.map((member) => member === undefined ? 0 : releaseOf(this.of(member)));
     if (run.length > 0) this.#least = Math.max(this.#least, Math.min(...run));
     return this.#least;
   }
 
-  /** Why a version cannot run on what lies on this host. `last`: where nothing lies there, it is to follow this one. */
+  /** Why a version cannot run on this host's store. `last`: the version to compare with if the host has no store. */
   cannotRead({ volume: { disk } }: Host, version: string, last = version): string | undefined {
     if (disk !== undefined) last = this.lastOn(disk) ?? last;
     const [from, to] = [releaseOf(last), releaseOf(version)];
@@ -40,7 +42,7 @@ export class Releases extends Programs {
 
   unsuited(host: Host, version: string): string | undefined {
     // An empty node that is not a member may skip releases.
-    const isMember = this.ceph.world.record()?.some((m) => m.id === host.name) !== false;
+    const isMember = this.ceph.world.record()?.some((member) => member.id === host.name) !== false;
     return this.cannotRead(host, version, isMember ? this.on(host.name) : version) ??
       (releaseOf(version) < this.least ? `the monitors take none older than ${this.least}` : undefined);
   }

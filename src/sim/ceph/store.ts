@@ -17,13 +17,14 @@ export interface MonMap {
   readonly members: readonly RecordedMember[];
 }
 
-/** The fsid, and which monitors of that storage cluster these are. */
+/** The cluster id: the fsid, and the creation time of the monmap. */
 export const clusterOf = ({ fsid, created }: MonMap): string => `${fsid}T${created}`;
 
-export const names = (map: MonMap, id: string): boolean => map.members.some((m) => m.id === id);
+export const names = (map: MonMap, id: string): boolean => map.members.some((member) => member.id === id);
 
 /** The same change may have been finished by two leaders. */
-export const isSame = (a: MonMap, b: MonMap): boolean => a.epoch === b.epoch && a.members === b.members;
+export const isSame = (one: MonMap, other: MonMap): boolean =>
+  one.epoch === other.epoch && one.members === other.members;
 
 /** The map after a change. */
 export const next = (map: MonMap, members: readonly RecordedMember[]): MonMap => ({
@@ -44,15 +45,15 @@ export class Store implements Disk {
   /** It was emptied for a copy of another monitor's data, which is not whole yet. */
   copying = false;
 
-  /** Its copy of the others' data was told its own address. */
+  /** Its own address was added to the copied monmap. */
   listed = false;
 
   constructor(readonly memberId: string, public map: MonMap) {}
 
-  /** Once it has copied the data it goes by the list in that, and without itself in there it finds no address. */
+  /** After the copy it uses the copied monmap. If that does not list it, it finds no address. */
   get knowsItself(): boolean {
     return this.joined || this.listed || this.commit === emptyLog ||
-      this.commit.config.some((m) => m.id === this.memberId);
+      this.commit.config.some((member) => member.id === this.memberId);
   }
 
   /** A store that was emptied for a copy has kept its list of monitors. */

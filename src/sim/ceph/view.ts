@@ -28,15 +28,16 @@ export function viewOf(ceph: Ceph, host: Host): ServiceView {
   const mon = ceph.on(host);
   if (mon === undefined || mon.listensAt > ceph.world.time.now) return silent;
   const leader = ceph.leaderOf(mon);
-  // For 10 s it takes a quorum for whole that is not: a command through the cluster hangs then.
-  const believes = mon.reign !== undefined;
+  // A monitor notices a lost quorum only after 10 s. Until then, a command to the cluster hangs.
+  const reportsQuorum = mon.reign !== undefined;
+  const failedRead = reportsQuorum ? "unknown" : "no";
   const { memberId, term, commit } = mon.store;
   return {
     ...silent,
     identity: { clusterId: clusterOf(mon.map), memberId },
-    linearizable: leader !== undefined ? "yes" : believes ? "unknown" : "no",
-    local: believes ? "yes" : "no",
-    leaderless: believes ? "no" : "yes",
+    linearizable: leader !== undefined ? "yes" : failedRead,
+    local: reportsQuorum ? "yes" : "no",
+    leaderless: reportsQuorum ? "no" : "yes",
     members: leader === undefined ? mon.members : leader.members,
     leaderId: mon.leader,
     role: mon.rank >= 0 ? "voter" : undefined,

@@ -1,6 +1,6 @@
 /**
- * etcd, simulated: members that start as `new` or `existing`, as their settings say, and change who they are by
- * `etcdctl`.
+ * Simulates etcd. A member starts as `new` or `existing`, according to its settings, and `etcdctl` changes the member
+ * list.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export class Etcd extends RaftCluster {
   readonly upgraded = new Set<string>();
   readonly programs: EtcdPrograms;
 
-  /** `version`: of all hosts at first. */
+  /** `version`: the initial version on all hosts. */
   constructor(world: World, version: string, readonly passwords: boolean) {
     super(world);
     this.upgrade = world.random.pick(upgrades[version] ?? []);
@@ -47,11 +47,14 @@ export class Etcd extends RaftCluster {
     if (leader === undefined) return undefined;
     const { disk } = host.volume;
     // A founder that formed an empty cluster has the same member id there.
-    const own = disk?.realm === leader.disk.realm && leader.members.some((m) => m.id === disk.memberId)
-      ? disk
-      : undefined;
-    const others = [...this.peers].filter((p) => p.host !== host.name && p.disk.realm === leader.disk.realm)
-      .map((p) => this.programs.of(p));
+    const own =
+      disk?.realm === leader.disk.realm && leader.members.some((member) => member.id === disk.memberId)
+        ? disk
+        : undefined;
+    const others = [...this.peers].filter((peer) =>
+      peer.host !== host.name && peer.disk.realm === leader.disk.realm
+    )
+      .map((peer) => this.programs.of(peer));
     if (own === undefined ? tooOld(next, others) : this.programs.unfit(own.realm, next)) return TOO_OLD;
     if (own === undefined && others.some((version) => minorOf(next) > minorOf(version) + 1)) {
       return "etcd does not support a member that is two minor versions ahead";
@@ -69,20 +72,22 @@ export class Etcd extends RaftCluster {
     return this.programs.lastOn(disk) ?? this.#oldest(disk.realm);
   }
   #oldest(realm: string): string {
-    const all = [...this.peers].filter((p) => p.disk.realm === realm).map((p) => this.programs.of(p));
-    return all.toSorted((a, b) => minorOf(a) - minorOf(b))[0] ?? this.programs.first;
+    const all = [...this.peers].filter((peer) => peer.disk.realm === realm).map((peer) =>
+      this.programs.of(peer)
+    );
+    return all.toSorted((one, other) => minorOf(one) - minorOf(other))[0] ?? this.programs.first;
   }
   /** The leader learns the version of each voter. Called for each write, and for each read of the cluster version. */
   agree(leader: Peer): void {
     const voters = votersOf(leader.electorate);
-    const up = [...this.peers].filter((p) =>
-      p.disk.realm === leader.disk.realm && p.ready && voters.some((m) => m.id === p.id) &&
-      (p === leader || this.world.linked(p.host, leader.host))
+    const up = [...this.peers].filter((peer) =>
+      peer.disk.realm === leader.disk.realm && peer.ready && voters.some((member) => member.id === peer.id) &&
+      (peer === leader || this.world.linked(peer.host, leader.host))
     );
     if (up.length === voters.length) this.programs.agree(leader.disk.realm, up);
   }
 
-  // ---- what Raft asks ----------------------------------------------------------------------------------------------
+  // ---- callbacks of the protocol ----------------------------------------------------------------------------------------------
 
   override nameOf(name: string): Pick<RecordedMember, "name" | "clientUrls"> {
     const host = this.world.host(name);
@@ -107,7 +112,8 @@ export class Etcd extends RaftCluster {
     if (!found.pristine && this.programs.unfit(found.realm, this.installed(host))) return TOO_OLD;
     const ends = found.pristine ? undefined : endsOn(this.installed(host), this.#served(found), found.log);
     if (ends !== undefined) return ends;
-    // A leader that knows how far its log went tells it to commit that; another one takes its vote, and it knows nothing.
+    // A leader that remembers the member's log sends it a commit index beyond its end. Any other leader counts its vote,
+    // although it has no data.
     const knows = (peer: Peer) =>
       peer.leads && peer.disk.realm === found.realm && peer.followers.has(found.memberId) &&
       this.world.linked(host.name, peer.host);
@@ -125,24 +131,26 @@ export class Etcd extends RaftCluster {
     if (own === undefined || urls.length === 0) return packageDefault(host);
     if (!urls.includes(own)) return "couldn't find local name in the initial cluster configuration";
     const { world } = this;
-    const others = [...this.peers].filter((p) =>
-      p.host !== host.name && !p.disk.pristine && p.listensAt <= world.time.now &&
-      world.connects(host.name, p.host) &&
-      urls.includes(world.model.peerUrl(world.host(p.host).node))
+    const others = [...this.peers].filter((peer) =>
+      peer.host !== host.name && !peer.disk.pristine && peer.listensAt <= world.time.now &&
+      world.connects(host.name, peer.host) &&
+      urls.includes(world.model.peerUrl(world.host(peer.host).node))
     );
     if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
       const isDowngrading = (peer: Peer): boolean => this.programs.goesBackTo(peer.disk.realm) !== undefined;
       // The leader ends a finished downgrade within seconds, also if nobody writes.
-      for (const leader of others.filter((p) => p.reigns && isDowngrading(p))) this.agree(leader);
+      for (const leader of others.filter((peer) => peer.reigns && isDowngrading(peer))) this.agree(leader);
       if (others.some(isDowngrading)) return TOO_OLD;
-      return tooOld(this.installed(host), others.map((p) => this.programs.of(p)))
+      return tooOld(this.installed(host), others.map((peer) => this.programs.of(peer)))
         ? TOO_OLD
         : join(urls, own, others);
     }
     const members = initialMembers(env);
     const realm = realmOf(members);
-    const memberId = members.find((m) => m.peerUrls.includes(own))?.id ?? "";
-    const known = others.find((p) => p.disk.realm === realm)?.members.find((m) => m.id === memberId);
+    const memberId = members.find((member) => member.peerUrls.includes(own))?.id ?? "";
+    const known = others.find((peer) => peer.disk.realm === realm)?.members.find((member) =>
+      member.id === memberId
+    );
     if (known !== undefined && known.name !== "") return `member ${memberId} has already been bootstrapped`;
     return this.founderDisk(members, memberId);
   }
@@ -152,12 +160,12 @@ export class Etcd extends RaftCluster {
     return realmOf(initialMembers(host.env));
   }
 
-  // ---- what is seen and done on a host -----------------------------------------------------------------------------
+  // ---- checks and commands -----------------------------------------------------------------------------
 
   view(host: Host): ServiceView {
     return viewOf(this, host.peer);
   }
-  /** Those in effect: what the file says now is for the next start. */
+  /** The settings of the running process. An edit of the file applies only at the next start. */
   settings({ process, env, told }: Host): Readonly<Record<string, string>> {
     if (!process || told === undefined) return Object.fromEntries(env);
     return Object.fromEntries([...env].flatMap(([key, value]) => {
@@ -190,11 +198,11 @@ export class Etcd extends RaftCluster {
 }
 
 function join(urls: readonly string[], own: string, others: readonly Peer[]): Disk | string {
-  const remote = others.find((p) => p.members.length > 0);
+  const remote = others.find((peer) => peer.members.length > 0);
   if (remote === undefined) return "cannot fetch cluster info from peer urls";
-  const theirs = remote.members.flatMap((m) => m.peerUrls);
+  const theirs = remote.members.flatMap((member) => member.peerUrls);
   if (theirs.length !== urls.length) return "error validating peerURLs: member count is unequal";
-  const me = remote.members.find((m) => m.peerUrls.includes(own));
+  const me = remote.members.find((member) => member.peerUrls.includes(own));
   if (me === undefined || !theirs.every((u) => urls.includes(u))) {
     return "error validating peerURLs: unmatched";
   }
@@ -209,8 +217,8 @@ function packageDefault(host: Host): Disk {
 
 type Env = ReadonlyMap<string, string>;
 const initialUrls = (env: Env): readonly string[] =>
-  (env.get("ETCD_INITIAL_CLUSTER") ?? "").split(",").filter((p) => p !== "")
-    .map((p) => p.slice(p.indexOf("=") + 1));
+  (env.get("ETCD_INITIAL_CLUSTER") ?? "").split(",").filter((peer) => peer !== "")
+    .map((peer) => peer.slice(peer.indexOf("=") + 1));
 const initialMembers = (env: Env): readonly RecordedMember[] =>
   initialUrls(env).map((url) =>
     newVoter(idOf(`${url} ${env.get("ETCD_INITIAL_CLUSTER_TOKEN") ?? "etcd-cluster"}`), url)

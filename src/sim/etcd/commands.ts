@@ -1,5 +1,5 @@
 /**
- * What etcd's playbook runs on a host besides what every playbook does.
+ * Simulates the commands of the etcd plugin.
  *
  * @module
  */
@@ -15,16 +15,16 @@ import { successorOf } from "../raft/cluster.ts";
 
 /** `etcdctl`, and the functions of the plugin's shell text. */
 export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
-  const { world: w } = etcd;
-  const soon = delayed(w);
+  const { world } = etcd;
+  const soon = delayed(world);
   const putBack = async (program: string): Promise<Said> => {
     if (!etcd.programs.putBack(host.name)) return failed("there is no former program");
-    const said = heldNow(host) ?? await systemctl(w, host, ["restart"]);
+    const said = heldNow(host) ?? await systemctl(world, host, ["restart"]);
     if (said.code === 0) etcd.programs.failed.set(host.name, program);
     return said;
   };
   const install = soon(async ([, , , , version = ""]) => {
-    await w.time.sleep(w.random.int(200, 3_000));
+    await world.time.sleep(world.random.int(200, 3_000));
     etcd.programs.exchange(host.name, version);
     return ok;
   });
@@ -36,10 +36,10 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
       return await etcdctl(etcd, host.name, endpoints, verbs, by);
     },
     etcd_backup: ([, , , file = ""]) =>
-      etcdctl(etcd, host.name, [w.model.clientUrl(host.node)], ["snapshot", "save", file], by),
+      etcdctl(etcd, host.name, [world.model.clientUrl(host.node)], ["snapshot", "save", file], by),
     etcd_unit: soon(() => loadUnit(host)),
     etcd_stage: soon(() => stage(host)),
-    etcd_try: () => preflight(w, host),
+    etcd_try: () => preflight(world, host),
     etcd_set_keys: ([, , , ...lines]) => {
       if (pairs(lines).has("ETCD_NAME")) host.marks.delete("first");
       return setKeys(host, lines);
@@ -58,9 +58,9 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
     etcd_put_back: soon(([, , , program = ""]) => putBack(program)),
     etcd_put_back_unless_up: soon(async ([, , , program = ""]) => {
       while (
-        host.process && !host.peer?.ready && host.restarts === 0 && w.time.now - host.startedAt < 15_000
+        host.process && !host.peer?.ready && host.restarts === 0 && world.time.now - host.startedAt < 15_000
       ) {
-        await w.time.sleep(500);
+        await world.time.sleep(500);
       }
       return host.peer?.ready ? ok : await putBack(program);
     }),
@@ -80,8 +80,8 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
     etcd_check_data: soon(() => ok),
     // A simulated learner never waits for the publish timeout.
     etcd_start_learner: ([, unit = ""], env) =>
-      programs(w, host, by, undefined)(["quorate_start", unit], env),
-    etcd_start_new: soon(() => startNew(w, host)),
+      programs(world, host, by, undefined)(["quorate_start", unit], env),
+    etcd_start_new: soon(() => startNew(world, host)),
     // It prints no position, so the result of the survey stays.
     etcd_load: soon(() =>
       host.volume.disk !== undefined && host.volume.disk.damage === undefined
@@ -90,7 +90,7 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
     ),
     etcd_rehearse: soon(async () => {
       if (host.volume.disk === undefined) return failed("there is no data");
-      await w.time.sleep(w.random.int(500, 20_000));
+      await world.time.sleep(world.random.int(500, 20_000));
       return host.volume.disk?.damage === undefined
         ? ok
         : failed("etcd does not start on a copy of the data");
@@ -100,7 +100,7 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
       const disk = host.volume.disk;
       if (disk === undefined) return failed("there is no data");
       host.next = undefined;
-      await w.time.sleep(w.random.int(500, 20_000));
+      await world.time.sleep(world.random.int(500, 20_000));
       if (disk.damage !== undefined) return failed("etcd does not start on a copy of the data");
       host.next = { ...successorOf(disk.log, url, token), gaps: disk.gaps };
       etcd.programs.writes(host.name, host.next);
@@ -110,7 +110,7 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
       const kept = host.files.get(file);
       if (kept === undefined) return failed("open: no such file or directory");
       host.next = undefined;
-      await w.time.sleep(w.random.int(500, 5_000));
+      await world.time.sleep(world.random.int(500, 5_000));
       host.next = successorOf(kept, url, token);
       return ok;
     }),

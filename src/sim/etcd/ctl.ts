@@ -1,6 +1,6 @@
 /**
- * What `etcdctl` does in the simulated fleet, with the quirks that were measured: strict
- * reconfiguration looks at connections, so a member that is silently cut off counts as well for a while.
+ * Simulates `etcdctl`, with its measured quirks. The strict reconfiguration check uses connections, so a partitioned
+ * member counts as healthy for a while.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { addsBesideDead, followersPromote, minorOf, silentMs } from "./versions.
 const failed = (err: string): Said => ({ code: 1, err: `Error: ${err}` });
 const HEALTHY_FOR_MS = 5_000;
 
-/** Runs one etcdctl command on a host; nobody's `by` is another hand's. */
+/** Runs one etcdctl command on a host. `by` is undefined for an operator. */
 export async function etcdctl(
   etcd: Etcd,
   from: string,
@@ -23,34 +23,34 @@ export async function etcdctl(
   words: readonly string[],
   by: RunHistory | undefined,
 ): Promise<Said> {
-  const { world: w, consensus: raft } = etcd;
-  await w.time.sleep(w.random.int(10, 30));
+  const { world, consensus: raft } = etcd;
+  await world.time.sleep(world.random.int(10, 30));
   // During the move to TLS, one port serves both schemes.
   const isAsked = (url: string): boolean =>
     endpoints.some((one) => one.split("//")[1] === url.split("//")[1]);
-  const peers = [...raft.peers].filter((p) =>
-    isAsked(w.model.clientUrl(w.host(p.host).node)) && p.listensAt <= w.time.now &&
-    w.connects(from, p.host) && !p.disk.pristine
+  const peers = [...raft.peers].filter((peer) =>
+    isAsked(world.model.clientUrl(world.host(peer.host).node)) && peer.listensAt <= world.time.now &&
+    world.connects(from, peer.host) && !peer.disk.pristine
   );
   const peer = peers[0];
   if (peer === undefined) {
-    await w.time.sleep(5_000);
+    await world.time.sleep(5_000);
     return failed("context deadline exceeded");
   }
   const [verb = "", noun = ""] = words;
   if (verb === "snapshot") {
-    w.host(from).files.set(words[2] ?? "", peer.disk.commit);
+    world.host(from).files.set(words[2] ?? "", peer.disk.commit);
     return { code: 0 };
   }
   const leader = raft.leaderOf(peer);
   if (leader === undefined) {
-    // A leader that has lost its majority still takes what it is told, and may make it true much later.
+    // A leader without a majority still accepts the request, and may commit it much later.
     if (peer.leads && verb === "member") change(etcd, peer, peer, words, by);
-    await w.time.sleep(w.random.int(2_000, 7_000));
+    await world.time.sleep(world.random.int(2_000, 7_000));
     return failed("etcdserver: request timed out");
   }
   if (noun === "promote" && etcd.passwords && peer !== leader && !followersPromote(etcd.programs.of(peer))) {
-    await w.time.sleep(7_000);
+    await world.time.sleep(7_000);
     return failed("etcdserver: request timed out");
   }
   if (verb === "member" && noun !== "list") return change(etcd, peer, leader, words, by);
@@ -76,7 +76,7 @@ export async function etcdctl(
 }
 
 const named = (config: readonly RecordedMember[]): number =>
-  config.filter((m) => m.role === "voter" && m.name !== "").length;
+  config.filter((member) => member.role === "voter" && member.name !== "").length;
 
 /** `member add`, `remove`, `promote`, `update`. */
 function change(
@@ -86,31 +86,34 @@ function change(
   words: readonly string[],
   by: RunHistory | undefined,
 ): Said {
-  const { world: w } = etcd;
+  const { world } = etcd;
   const config = leader.members;
   const [, verb = "", subject = ""] = words;
   const flag = (name: string) => words.find((x) => x.startsWith(`--${name}=`))?.slice(name.length + 3);
   const urls = (flag("peer-urls") ?? "").split(",");
-  const own = config.find((m) => m.id === subject);
+  const own = config.find((member) => member.id === subject);
   if (verb !== "add" && own === undefined) return failed("etcdserver: member not found");
-  const refusal = verb === "add"
-    ? mayAdd(etcd, peer, config, urls, words.includes("--learner"))
-    : verb === "remove" && own?.role === "voter"
-    ? mayRemove(etcd, peer, config, own)
-    : verb === "promote"
-    ? mayPromote(etcd, leader, own)
-    : undefined;
+  let refusal: string | undefined;
+  if (verb === "add") refusal = mayAdd(etcd, peer, config, urls, words.includes("--learner"));
+  if (verb === "remove" && own?.role === "voter") refusal = mayRemove(etcd, peer, config, own);
+  if (verb === "promote") refusal = mayPromote(etcd, leader, own);
   if (refusal !== undefined) return failed(`etcdserver: ${refusal}`);
   const role = words.includes("--learner") ? "learner" as const : "voter" as const;
-  const added = { id: w.random.hex(16).replace(/^0/, "b"), name: "", role, peerUrls: urls, clientUrls: [] };
-  if (verb === "add" && by !== undefined) w.registered.add(added.id);
-  const next = verb === "add"
-    ? [...config, added]
-    : verb === "remove"
-    ? config.filter((m) => m.id !== subject)
-    : config.map((m) =>
-      m.id !== subject ? m : verb === "promote" ? { ...m, role: "voter" as const } : { ...m, peerUrls: urls }
-    );
+  const added = {
+    id: world.random.hex(16).replace(/^0/, "b"),
+    name: "",
+    role,
+    peerUrls: urls,
+    clientUrls: [],
+  };
+  if (verb === "add" && by !== undefined) world.registered.add(added.id);
+  const changedList = (): typeof config => {
+    if (verb === "add") return [...config, added];
+    if (verb === "remove") return config.filter(({ id }) => id !== subject);
+    const update = verb === "promote" ? { role: "voter" as const } : { peerUrls: urls };
+    return config.map((member) => member.id === subject ? { ...member, ...update } : member);
+  };
+  const next = changedList();
   const what = `member ${verb} ${verb === "add" ? urls.join() : subject}`;
   // An update to the same URLs is no change.
   const isChange = verb !== "update" || own?.peerUrls.join() !== urls.join();
@@ -128,14 +131,14 @@ function change(
 /** The response as `-w json` prints it: ids are bare 64-bit numbers. */
 function answer({ disk, id }: Peer, members: readonly RecordedMember[]): string {
   const whole = (hex: string) => BigInt(`0x${hex}`);
-  const texts = members.map((m) => {
+  const texts = members.map((member) => {
     const rest = {
-      name: m.name,
-      peerURLs: m.peerUrls,
-      ...(m.clientUrls.length === 0 ? {} : { clientURLs: m.clientUrls }),
-      ...(m.role === "learner" ? { isLearner: true } : {}),
+      name: member.name,
+      peerURLs: member.peerUrls,
+      ...(member.clientUrls.length === 0 ? {} : { clientURLs: member.clientUrls }),
+      ...(member.role === "learner" ? { isLearner: true } : {}),
     };
-    return `{"ID":${whole(m.id)},${JSON.stringify(rest).slice(1)}`;
+    return `{"ID":${whole(member.id)},${JSON.stringify(rest).slice(1)}`;
   });
   const header = `{"cluster_id":${whole(disk.clusterId)},"member_id":${whole(id)},"raft_term":${disk.term}}`;
   return `{"header":${header},"members":[${texts.join()}]}`;
@@ -165,13 +168,17 @@ function mayAdd(
   ) {
     return "re-configuration failed due to not enough started members";
   }
-  const active = voters.filter((m) => connected(etcd, peer, m.id)).length;
+  const active = voters.filter((member) => connected(etcd, peer, member.id)).length;
   const needed = addsBesideDead(etcd.programs.of(peer))
     ? quorumOf(voters.length + 1, 0).needed
     : voters.length;
   if (voters.length > 1 && active < needed) return "unhealthy cluster";
-  if (config.some((m) => m.peerUrls.some((u) => urls.includes(u)))) return "Peer URLs already exists";
-  if (learner && config.some((m) => m.role === "learner")) return "too many learner members in cluster";
+  if (config.some((member) => member.peerUrls.some((u) => urls.includes(u)))) {
+    return "Peer URLs already exists";
+  }
+  if (learner && config.some((member) => member.role === "learner")) {
+    return "too many learner members in cluster";
+  }
   return undefined;
 }
 
@@ -181,13 +188,13 @@ function mayRemove(
   config: readonly RecordedMember[],
   own: RecordedMember,
 ): string | undefined {
-  const others = votersOf(config).filter((m) => m.id !== own.id);
+  const others = votersOf(config).filter((member) => member.id !== own.id);
   const { needed } = quorumOf(others.length, 0);
   if (others.length === 0 || named(others) < needed) {
     return "re-configuration failed due to not enough started members";
   }
   if (connectedSince(etcd, peer, own.id) === undefined) return undefined;
-  const active = votersOf(config).filter((m) => connected(etcd, peer, m.id)).length;
+  const active = votersOf(config).filter((member) => connected(etcd, peer, member.id)).length;
   return active - 1 < needed ? "unhealthy cluster" : undefined;
 }
 

@@ -12,8 +12,8 @@ import { versions } from "./versions.ts";
 
 /** etcd with these options. A file of credentials means that authentication is on. */
 export const modelFor = (options: EtcdOptions, on: (node: string) => EtcdOptions): Model => ({
-  peerUrl: (n) => peerUrl(n, on(n.name)),
-  clientUrl: (n) => clientUrl(n, on(n.name)),
+  peerUrl: (node) => peerUrl(node, on(node.name)),
+  clientUrl: (node) => clientUrl(node, on(node.name)),
   versions,
   wanted: wantedOf(options.manifest === undefined ? options.archives : undefined),
   members: (world, version) =>

@@ -38,7 +38,7 @@ export class EtcdInPods extends Etcd {
   /** `seals`: the config lets Quorate edit the manifests of existing members. */
   constructor(world: World, version: string, passwords: boolean, readonly seals: boolean) {
     super(world, version, passwords);
-    for (const h of world.hosts.values()) h.unit.restart = "always";
+    for (const host of world.hosts.values()) host.unit.restart = "always";
   }
 
   override restartDelayMs({ restarts }: Host): number {
@@ -49,10 +49,10 @@ export class EtcdInPods extends Etcd {
   override form(nodes: readonly HostNode[]): void {
     super.form(nodes);
     this.#first = { host: nodes[0]?.name ?? "" };
-    for (const h of this.world.hosts.values()) {
-      const at = nodes.indexOf(h.node);
-      if (at > 0) this.#write(h, "existing", nodes.slice(0, at + 1));
-      else if (at === 0 || this.world.random.percent(95)) this.#write(h, "new");
+    for (const host of this.world.hosts.values()) {
+      const at = nodes.indexOf(host.node);
+      if (at > 0) this.#write(host, "existing", nodes.slice(0, at + 1));
+      else if (at === 0 || this.world.random.percent(95)) this.#write(host, "new");
     }
   }
 
@@ -62,7 +62,7 @@ export class EtcdInPods extends Etcd {
       STATE,
       state,
     )
-      .set(CLUSTER, members.map((n) => `${n.name}=${peerUrl(n)}`).join());
+      .set(CLUSTER, members.map((node) => `${node.name}=${peerUrl(node)}`).join());
   }
 
   #isSealed({ env }: Host): boolean {
@@ -71,11 +71,8 @@ export class EtcdInPods extends Etcd {
 
   #obstacle(host: Host): string | undefined {
     if (host.env.size === 0) return "there is no manifest";
-    return this.#noKubelet.has(host)
-      ? "the kubelet does not run"
-      : this.#stray.has(host)
-      ? "there is a stray manifest"
-      : undefined;
+    if (this.#noKubelet.has(host)) return "the kubelet does not run";
+    return this.#stray.has(host) ? "there is a stray manifest" : undefined;
   }
 
   override unsuited(host: Host, next?: string): string | undefined {
@@ -102,17 +99,17 @@ export class EtcdInPods extends Etcd {
 
   /** Under a latch it has the latch's ids, as `etcd_pod_disk_id` prints them. */
   #emptyCluster(host: Host): Disk {
-    const { world: w } = this;
+    const { world } = this;
     const latch = host.marks.get("latch");
     const own = host.name === this.#first?.host ? this.#first.ids : undefined;
     const clusterId = latch?.get("clusterId") ?? own?.clusterId ?? idOf(`cluster ${host.name}`);
     const member = newVoter(
       latch?.get("memberId") ?? own?.memberId ?? idOf(`member ${host.name}`),
-      w.model.peerUrl(host.node),
+      world.model.peerUrl(host.node),
     );
     const log = { term: 1, index: 1, prev: undefined, config: [member] };
     const disk = { ...diskWith(log, clusterId, member.id, `empty on ${host.name}`), pristine: true };
-    w.fault(
+    world.fault(
       host.name,
       "starts an empty cluster",
       `the kubelet starts an empty cluster${latch ? "" : " without a latch"}`,
@@ -120,10 +117,10 @@ export class EtcdInPods extends Etcd {
     // Quorate only reports one that no latch contradicts, and an operator removes it.
     const { volume } = host;
     if (latch === undefined) {
-      later(w, 5_000, 90_000, () => {
+      later(world, 5_000, 90_000, () => {
         if (volume.disk !== disk) return;
-        w.tell("hand", `deletes the empty cluster on ${host.name}`);
-        if (host.volume === volume) w.end(host, "exit-code");
+        world.tell("hand", `deletes the empty cluster on ${host.name}`);
+        if (host.volume === volume) world.end(host, "exit-code");
         if (host.env.size > 0) this.#write(host, "existing");
         erase(volume);
       });
@@ -180,8 +177,8 @@ export class EtcdInPods extends Etcd {
   }
 
   override commands(host: Host, by: RunHistory): Commands {
-    const { world: w } = this;
-    const soon = delayed(w);
+    const { world } = this;
+    const soon = delayed(world);
     const cannotStart = () => this.#obstacle(host) && failed(this.#obstacle(host) ?? "") || undefined;
     return {
       ...super.commands(host, by),
@@ -194,7 +191,7 @@ export class EtcdInPods extends Etcd {
       }),
       etcd_pod_configure: soon(async ([, members = ""]) => {
         if (host.env.get(CLUSTER) === members && host.env.get(STATE) === "existing") return ok;
-        const said = cannotStart() ?? await systemctl(w, host, ["stop"]);
+        const said = cannotStart() ?? await systemctl(world, host, ["stop"]);
         if (said.code === 0) host.env.set(CLUSTER, members).set(STATE, "existing");
         return said;
       }),
@@ -204,22 +201,22 @@ export class EtcdInPods extends Etcd {
         if (no !== undefined) return no;
         this.#write(host, "existing");
         host.restarts = 0;
-        return await systemctl(w, host, [isDone ? "start" : "restart"]);
+        return await systemctl(world, host, [isDone ? "start" : "restart"]);
       }),
     };
   }
 
   override edit(host: Host): boolean {
-    const { world: w } = this;
+    const { world } = this;
     const during = (hosts: Set<Host>, what: string, highMs: number): boolean => {
       if (hosts.has(host)) return false;
-      w.fault(host.name, what, `a host ${what}`);
+      world.fault(host.name, what, `a host ${what}`);
       hosts.add(host);
-      later(w, 2_000, highMs, () => hosts.delete(host));
+      later(world, 2_000, highMs, () => hosts.delete(host));
       return true;
     };
-    if (w.random.percent(15)) return during(this.#stray, "has a stray manifest", 90_000);
-    if (w.random.percent(15)) return during(this.#noKubelet, "has no kubelet", 90_000);
+    if (world.random.percent(15)) return during(this.#stray, "has a stray manifest", 90_000);
+    if (world.random.percent(15)) return during(this.#noKubelet, "has no kubelet", 90_000);
     if (
       !host.peer?.ready || !host.marks.has("latch") ||
       !during(this.#kubeadm, "is upgraded by kubeadm", 15_000)
@@ -227,17 +224,19 @@ export class EtcdInPods extends Etcd {
       return false;
     }
     this.#write(host, "new");
-    if (!w.random.percent(60) || !wipe(w, host)) w.end(host, "signal");
+    if (!world.random.percent(60) || !wipe(world, host)) world.end(host, "signal");
     return true;
   }
 
   override leftUndone(isSteady: boolean): string | undefined {
     const hosts = [...this.world.hosts.values()];
     const voters = votersOf(this.world.record() ?? []);
-    const empty = hosts.find((h) =>
-      this.isImpostor(h) && h.unit.enabled && h.marks.get("latch")?.get("voters")?.includes(",")
+    const empty = hosts.find((host) =>
+      this.isImpostor(host) && host.unit.enabled && host.marks.get("latch")?.get("voters")?.includes(",")
     );
-    const unsealed = hosts.find((h) => voters.some((m) => m.id === h.peer?.id) && !this.#isSealed(h));
+    const unsealed = hosts.find((host) =>
+      voters.some((member) => member.id === host.peer?.id) && !this.#isSealed(host)
+    );
     if (empty !== undefined) return `an empty cluster is left running on ${empty.name}`;
     return isSteady && this.seals && voters.length >= 3 && unsealed !== undefined
       ? `${unsealed.name} is not sealed`

@@ -1,6 +1,6 @@
 /**
- * What differs between the versions of etcd for whoever keeps its members: from etcd's source, changelogs and upgrade guides,
- * and from what was tried on hosts; nothing here is what the plugin believes.
+ * The differences between etcd's versions that affect membership. They come from etcd's source, changelogs and upgrade
+ * guides, and from tests on hosts, not from the plugin.
  *
  * @module
  */
@@ -11,7 +11,7 @@ export const versions: readonly string[] = ["3.4.45", "3.5.12", "3.5.33", "3.6.1
 
 export interface Upgrade {
   readonly to: string;
-  /** What a person installs in the end, where that one does not start. */
+  /** The version that an operator installs if another one does not start. */
   readonly instead?: string;
 }
 /** What people install over a version, on one node after the other. */
@@ -25,10 +25,10 @@ export const upgrades: Readonly<Record<string, readonly Upgrade[]>> = {
 export const minorOf = (version: string): number => Number(version.split(".")[1]);
 const patchOf = (version: string): number => Number(version.split(".")[2]);
 
-export const isNewer = (a: string, b: string): boolean =>
-  minorOf(a) > minorOf(b) || (minorOf(a) === minorOf(b) && patchOf(a) > patchOf(b));
+export const isNewer = (one: string, other: string): boolean =>
+  minorOf(one) > minorOf(other) || (minorOf(one) === minorOf(other) && patchOf(one) > patchOf(other));
 
-/** It has what came with these releases, one for each minor version that got it, the newest last. */
+/** Whether a version has a change. The list has the first release with it of each minor version, the newest last. */
 function has(version: string, ...since: readonly string[]): boolean {
   const own = since.find((s) => minorOf(s) === minorOf(version));
   return own === undefined
@@ -46,8 +46,8 @@ export const addsBesideDead = (version: string): boolean => has(version, "3.5.30
 export const followersPromote = (version: string): boolean => has(version, "3.5.28", "3.6.6");
 
 /**
- * Why a program ends on the data of a cluster that ran `former` until then, or undefined. Such a cluster of 3.6 had come from
- * 3.5 within its last 10,000 writes.
+ * Why a version exits on the data of a cluster that ran `former`. A cluster of 3.6 is assumed to have run 3.5 within its
+ * last 10,000 writes.
  */
 export function endsOn(program: string, former: string, log: Entry): string | undefined {
   // 3.5.1 to 3.5.19 do not write promotions where 3.6 looks for them (#19557, #20793).
@@ -55,30 +55,30 @@ export function endsOn(program: string, former: string, log: Entry): string | un
   if (has(program, "3.7.0") && !has(program, "3.7.4") && !has(former, "3.7.0")) {
     return "panic: unmarshal should never fail";
   }
-  // It looks for the member that it promotes among those of the end (#20340).
+  // It looks up a promoted member in the final member list (#20340).
   return has(program, "3.6.0") && !has(program, "3.6.4") && lostPromoted(log)
     ? "panic: invalid memory address or nil pointer dereference"
     : undefined;
 }
 
-/** A member was promoted in this log, and is none any more. */
+/** The log has the promotion of a member that has left since. */
 function lostPromoted({ prev, config }: Entry): boolean {
-  const left = new Set(config.map((m) => m.id));
+  const left = new Set(config.map((member) => member.id));
   for (let [next, entry] = [config, prev]; entry !== undefined; [next, entry] = [entry.config, entry.prev]) {
     const was = entry.config;
     if (was === next) continue;
-    const promoted = next.filter((m) =>
-      m.role === "voter" && was.some((w) => w.id === m.id && w.role === "learner")
+    const promoted = next.filter((member) =>
+      member.role === "voter" && was.some((world) => world.id === member.id && world.role === "learner")
     );
-    if (promoted.some((m) => !left.has(m.id))) return true;
+    if (promoted.some((member) => !left.has(member.id))) return true;
   }
   return false;
 }
 
-/** It is older than what the cluster has agreed on, which is the oldest version of its members: then it does not join. */
+/** A version cannot join if it is older than the cluster version, which is that of the oldest member. */
 export const tooOld = (program: string, members: readonly string[]): boolean =>
-  members.length > 0 && members.every((m) => minorOf(m) > minorOf(program));
+  members.length > 0 && members.every((member) => minorOf(member) > minorOf(program));
 
 /** With authentication on: both write changes of users, and read each other's in different ways. */
 export const usersDiffer = (program: string, members: readonly string[]): boolean =>
-  minorOf(program) === 5 && members.some((m) => minorOf(m) === 4);
+  minorOf(program) === 5 && members.some((member) => minorOf(member) === 4);

@@ -57,11 +57,13 @@ export abstract class RaftCluster extends Cluster implements Medium {
     const { disk } = peer;
     const leader = this.leaderOf(peer);
     const follows = peer.leads || peer.hearing || this.world.time.now - peer.heard < 1_000;
+    const readTimesOut = leader === undefined && follows;
+    const readOfVoter = readTimesOut ? "unknown" : known(leader !== undefined);
     const role = isVoter(peer.members, peer.id) && disk.log !== emptyLog ? "voter" : "learner";
     return {
       ...noAnswer,
       identity: { clusterId: disk.clusterId, memberId: disk.memberId },
-      linearizable: role === "learner" ? "no" : leader !== undefined ? "yes" : follows ? "unknown" : "no",
+      linearizable: role === "learner" ? "no" : readOfVoter,
       local: known(follows),
       members: peer.members,
       leaderId: follows ? peer.leader : undefined,
@@ -81,24 +83,24 @@ export abstract class RaftCluster extends Cluster implements Medium {
     what: string,
     by: RunHistory | undefined,
   ): boolean {
-    const { world: w } = this;
-    next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
-    const names = next.map((m) => `${m.name || "?"}${m.role === "learner" ? "*" : ""}`);
-    w.tell(leader.host, `${what}: ${names.join(" ")}`);
-    if (by !== undefined) judgeMemberChange(w, by, what, leader, leader.members, next);
+    const { world } = this;
+    next.forEach((member) => member.peerUrls.forEach((url) => world.recorded.add(url)));
+    const names = next.map((member) => `${member.name || "?"}${member.role === "learner" ? "*" : ""}`);
+    world.tell(leader.host, `${what}: ${names.join(" ")}`);
+    if (by !== undefined) judgeMemberChange(world, by, what, leader, leader.members, next);
     return this.consensus.propose(leader, next);
   }
 
   /** The process of a member, if it has the leader's whole log and can reach the leader. */
   inSync(leader: Peer, id: string | undefined): Peer | undefined {
-    const peer = [...this.peers].find((p) => p.id === id && p.disk.realm === leader.disk.realm);
+    const peer = [...this.peers].find((peer) => peer.id === id && peer.disk.realm === leader.disk.realm);
     return peer?.disk.log === leader.disk.log && this.linked(peer.host, leader.host) ? peer : undefined;
   }
 }
 
 /** The id of the cluster that these members found. */
 export const realmOf = (founders: readonly RecordedMember[]): string =>
-  idOf(founders.map((m) => m.id).sort().join());
+  idOf(founders.map((member) => member.id).sort().join());
 
 /** A voter that has not published its name yet. */
 export function newVoter(id: string, url: string): RecordedMember {

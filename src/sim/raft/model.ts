@@ -79,11 +79,11 @@ class DefaultRaft extends RaftCluster {
     const isOwn = (member: RecordedMember): boolean =>
       this.world.nodeOf(member) === host.node && !this.started(member);
     const founders = this.#founders(host);
-    const founder = founders.find((m) => this.world.nodeOf(m) === host.node);
+    const founder = founders.find((member) => this.world.nodeOf(member) === host.node);
     if (founder !== undefined) return this.founderDisk(founders, founder.id);
     const leader = this.#leaderFrom(host);
     if (leader === undefined) return "no leader answers";
-    const former = leader.members.find((m) => this.world.nodeOf(m) === host.node);
+    const former = leader.members.find((member) => this.world.nodeOf(member) === host.node);
     if (as === "same" && former !== undefined) return copyOf(leader, former.id);
     if (as === "voter" && !leader.members.some(isOwn)) return this.#joinAsVoter(host, leader);
     if (as === "learner" && !leader.members.some(isOwn)) this.#joinAsLearner(host, leader);
@@ -108,14 +108,21 @@ class DefaultRaft extends RaftCluster {
   /** No command has registered this learner, so it leaves the list when its process exits. */
   #joinAsLearner(host: Host, leader: Peer): void {
     const learner = this.#newLearner(host);
-    const others = leader.members.filter((m) => m.role !== "learner" || this.world.nodeOf(m) !== host.node);
+    const others = leader.members.filter((member) =>
+      member.role !== "learner" || this.world.nodeOf(member) !== host.node
+    );
     this.reconfigure(leader, [...others, learner], `${host.name} joins`, undefined);
     const check = (): void => {
       const [now] = this.world.leaders();
-      const own = now?.members.find((m) => m.id === learner.id);
+      const own = now?.members.find((member) => member.id === learner.id);
       if (now !== undefined && own?.role !== "learner") return;
       if (now !== undefined && host.peer?.id !== learner.id) {
-        this.reconfigure(now, now.members.filter((m) => m !== own), `${host.name} is gone`, undefined);
+        this.reconfigure(
+          now,
+          now.members.filter((member) => member !== own),
+          `${host.name} is gone`,
+          undefined,
+        );
       }
       this.world.time.after(1_000, check);
     };
@@ -138,8 +145,8 @@ class DefaultRaft extends RaftCluster {
   }
   /** The leader that a client on this host reaches through any member. */
   #leaderFrom(host: Host): Peer | undefined {
-    return [...this.peers].filter((p) => this.world.connects(host.name, p.host))
-      .map((p) => this.leaderOf(p)).find((leader) => leader !== undefined);
+    return [...this.peers].filter((peer) => this.world.connects(host.name, peer.host))
+      .map((peer) => this.leaderOf(peer)).find((leader) => leader !== undefined);
   }
 
   view({ peer }: Host): ServiceView {
@@ -160,25 +167,25 @@ class DefaultRaft extends RaftCluster {
 
   /** The commands that `declared_effects.ts` puts in the place of the plugin's own. */
   commands(host: Host, by: RunHistory | undefined): Commands {
-    const { world: w } = this;
+    const { world } = this;
     const viaLeader = (act: (leader: Peer, ...args: string[]) => Said): Program => async ([, ...args]) => {
-      await w.time.sleep(w.random.int(10, 30));
+      await world.time.sleep(world.random.int(10, 30));
       const leader = this.#leaderFrom(host);
       if (leader !== undefined) return act(leader, ...args);
-      await w.time.sleep(5_000);
+      await world.time.sleep(5_000);
       return TIMEOUT;
     };
     // A leader that removes itself commits that, and then steps down.
     const change = (leader: Peer, what: string, next: readonly RecordedMember[]): Said =>
       this.reconfigure(leader, next, what, by) || leader.members === next ? ok : TIMEOUT;
     const remove = (leader: Peer, id?: string): Said =>
-      leader.members.some((m) => m.id === id)
-        ? change(leader, `remove ${id}`, leader.members.filter((m) => m.id !== id))
+      leader.members.some((member) => member.id === id)
+        ? change(leader, `remove ${id}`, leader.members.filter((member) => member.id !== id))
         : ok;
     const learnerOn = ({ members }: Peer, name: string): RecordedMember | undefined =>
-      members.find((m) => m.role === "learner" && w.nodeOf(m)?.name === name);
+      members.find((member) => member.role === "learner" && world.nodeOf(member)?.name === name);
     return {
-      raft_preflight: () => preflight(w, host),
+      raft_preflight: () => preflight(world, host),
       raft_install: ([, version = ""]) => {
         this.programs.install(host.name, version);
         return ok;
@@ -191,15 +198,19 @@ class DefaultRaft extends RaftCluster {
       },
       raft_register: viaLeader((leader, name) => {
         if (learnerOn(leader, name) !== undefined) return ok;
-        if (leader.members.some((m) => m.role === "learner")) return failed("another learner is joining");
-        const added = this.#newLearner(w.host(name));
-        if (by !== undefined) w.registered.add(added.id);
+        if (leader.members.some((member) => member.role === "learner")) {
+          return failed("another learner is joining");
+        }
+        const added = this.#newLearner(world.host(name));
+        if (by !== undefined) world.registered.add(added.id);
         return change(leader, `register ${name}`, [...leader.members, added]);
       }),
       raft_promote: viaLeader((leader, name) => {
         const learner = learnerOn(leader, name);
         if (learner === undefined) return failed(`${name} is not a learner`);
-        const next = leader.members.map((m): RecordedMember => m === learner ? { ...m, role: "voter" } : m);
+        const next = leader.members.map((member): RecordedMember =>
+          member === learner ? { ...member, role: "voter" } : member
+        );
         return change(leader, `promote ${name}`, next);
       }),
       raft_unregister: viaLeader((leader, name) => remove(leader, learnerOn(leader, name)?.id)),
@@ -208,9 +219,9 @@ class DefaultRaft extends RaftCluster {
         if (leader.id !== from) return ok;
         // The effect names no successor. The voters take turns, so that `move-leader NODE` always reaches its node.
         const all = votersOf(leader.members);
-        const at = all.findIndex((m) => m.id === from);
-        const others = [...all.slice(at), ...all.slice(0, at)].filter((m) => m.id !== from);
-        const [heir] = others.flatMap((m) => this.inSync(leader, m.id) ?? []);
+        const at = all.findIndex((member) => member.id === from);
+        const others = [...all.slice(at), ...all.slice(0, at)].filter((member) => member.id !== from);
+        const [heir] = others.flatMap((member) => this.inSync(leader, member.id) ?? []);
         if (heir === undefined) return failed("no other voter is in sync");
         this.consensus.handOver(leader, heir);
         return ok;
@@ -219,38 +230,38 @@ class DefaultRaft extends RaftCluster {
         const { disk } = host.volume;
         // An earlier try has prepared the data, or has put it in place.
         if (host.next !== undefined || (disk !== undefined && !former.includes(disk.clusterId))) return ok;
-        const log = w.restored ?? (disk?.damage === undefined ? disk?.log : undefined);
+        const log = world.restored ?? (disk?.damage === undefined ? disk?.log : undefined);
         if (log === undefined) return failed("there is no usable data");
-        host.next = { ...successorOf(log, urlOf(host.node), w.random.hex(16)), gaps: disk?.gaps };
+        host.next = { ...successorOf(log, urlOf(host.node), world.random.hex(16)), gaps: disk?.gaps };
         return ok;
       },
     };
   }
 
   form(nodes: readonly HostNode[]): void {
-    for (const h of nodes.map((n) => this.world.host(n.name))) {
-      h.volume.files.set(FIRST_START, ["new", "by-hand", ...nodes.map((n) => n.name)].join(" "));
-      h.unit.enabled = true;
-      this.world.start(h);
+    for (const host of nodes.map((node) => this.world.host(node.name))) {
+      host.volume.files.set(FIRST_START, ["new", "by-hand", ...nodes.map((node) => node.name)].join(" "));
+      host.unit.enabled = true;
+      this.world.start(host);
     }
   }
   edit(): boolean {
     return false;
   }
   async changeByHand(host: Host, mayLose: () => boolean): Promise<void> {
-    const { world: w } = this;
-    const record = w.record();
-    const [leader] = w.leaders();
-    const own = record?.find((m) => w.nodeOf(m) === host.node);
+    const { world } = this;
+    const record = world.record();
+    const [leader] = world.leaders();
+    const own = record?.find((member) => world.nodeOf(member) === host.node);
     if (!record || !leader || (!own && !this.#registers)) return;
     const mayLeave = own?.role === "learner" ||
       (votersOf(record).length > 2 && own?.id !== leader.id && mayLose());
-    const [verb, subject] = own === undefined
-      ? ["register", host.name]
-      : mayLeave
-      ? ["remove", own.id]
-      : ["transfer", leader.id];
-    w.fault("hand", `${verb} ${subject}`, `another hand: ${verb}`);
-    await this.commands(w.host(leader.host), undefined)[`raft_${verb}`]?.([verb, subject], new Map());
+    const chooseCommand = (): readonly [string, string] => {
+      if (own === undefined) return ["register", host.name];
+      return mayLeave ? ["remove", own.id] : ["transfer", leader.id];
+    };
+    const [verb, subject] = chooseCommand();
+    world.fault("hand", `${verb} ${subject}`, `another hand: ${verb}`);
+    await this.commands(world.host(leader.host), undefined)[`raft_${verb}`]?.([verb, subject], new Map());
   }
 }

@@ -29,13 +29,12 @@ export class Raft extends Elections<Peer, Medium> {
   /** The leader of this peer's cluster, if it has a majority and the peer can hear it. */
   leaderOf(peer: Peer): Peer | undefined {
     this.catchUp();
-    return peer.leads
-      ? peer.lostSince === undefined ? peer : undefined
-      : peer.hearing
-      ? [...this.peers].find((p) =>
-        p.leads && p.id === peer.leader && p.disk.realm === peer.disk.realm && this.linked(p, peer)
-      )
-      : undefined;
+    if (peer.leads) return peer.lostSince === undefined ? peer : undefined;
+    if (!peer.hearing) return undefined;
+    return [...this.peers].find((other) =>
+      other.leads && other.id === peer.leader && other.disk.realm === peer.disk.realm &&
+      this.linked(other, peer)
+    );
   }
 
   /** Appends to a leader's log: true when a majority holds it, false when that is not known yet. */
@@ -54,11 +53,11 @@ export class Raft extends Elections<Peer, Medium> {
   handOver(leader: Peer, heir: Peer): void {
     this.change(() => {
       this.stepDown(leader, this.medium.world.time.now);
-      for (const p of this.peers) {
-        if (p.disk.realm !== leader.disk.realm) continue;
-        p.hearing = false;
-        p.heard = this.medium.world.time.now - (p === heir ? 3 : 1) * ELECTION_MS;
-        p.patience = p === heir ? 0 : 2 * ELECTION_MS;
+      for (const peer of this.peers) {
+        if (peer.disk.realm !== leader.disk.realm) continue;
+        peer.hearing = false;
+        peer.heard = this.medium.world.time.now - (peer === heir ? 3 : 1) * ELECTION_MS;
+        peer.patience = peer === heir ? 0 : 2 * ELECTION_MS;
       }
     });
   }
@@ -75,11 +74,11 @@ export class Raft extends Elections<Peer, Medium> {
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.peers].filter((p) => p.listensAt <= now && medium.world.awake(p.host));
-      for (const p of this.peers) p.hearing = false;
-      const leaders = up.filter((p) => p.leads).sort((a, b) => b.disk.term - a.disk.term);
-      if (leaders.some((l) => this.#lead(l, up, now))) continue;
-      const candidate = up.find((p) => !p.leads && !p.hearing && now >= p.heard + p.patience);
+      const up = [...this.peers].filter((peer) => peer.listensAt <= now && medium.world.awake(peer.host));
+      for (const peer of this.peers) peer.hearing = false;
+      const leaders = up.filter((peer) => peer.leads).sort((one, other) => other.disk.term - one.disk.term);
+      if (leaders.some((candidate) => this.#lead(candidate, up, now))) continue;
+      const candidate = up.find((peer) => !peer.leads && !peer.hearing && now >= peer.heard + peer.patience);
       if (candidate === undefined) break;
       if (!this.#stand(candidate, up, now)) {
         candidate.patience = now - candidate.heard + medium.world.random.int(300, 900);
@@ -93,35 +92,43 @@ export class Raft extends Elections<Peer, Medium> {
   #lead(leader: Peer, up: readonly Peer[], now: number): boolean {
     const { disk } = leader;
     if (!leader.leads) return false;
-    const group = up.filter((p) => p === leader || (p.disk.realm === disk.realm && this.linked(p, leader)));
-    if (group.some((p) => p.disk.term > disk.term && disk.log.config.some((m) => m.id === p.id))) {
+    const group = up.filter((peer) =>
+      peer === leader || (peer.disk.realm === disk.realm && this.linked(peer, leader))
+    );
+    if (
+      group.some((peer) =>
+        peer.disk.term > disk.term && disk.log.config.some((member) => member.id === peer.id)
+      )
+    ) {
       this.stepDown(leader, now);
       return true;
     }
     const config = disk.commit.config;
     if (!majority(config, group)) return this.givesUp(leader, now);
     leader.lostSince = undefined;
-    for (const p of group) {
+    for (const peer of group) {
       // A leaving member still gets the entry that removes it, because its vote counts for that entry.
-      if (p === leader || ![...disk.log.config, ...config].some((m) => m.id === p.id)) continue;
-      if (p.leads) this.stepDown(p, now);
-      p.disk.term = disk.term;
-      p.leader = leader.id;
-      p.hearing = true;
-      if (p.cannotLog || this.fetches(p, now)) continue;
-      if (p.disk.log === emptyLog) p.disk.gaps = disk.gaps;
-      p.disk.log = disk.log;
-      leader.followers.add(p.id);
+      if (peer === leader || ![...disk.log.config, ...config].some((member) => member.id === peer.id)) {
+        continue;
+      }
+      if (peer.leads) this.stepDown(peer, now);
+      peer.disk.term = disk.term;
+      peer.leader = leader.id;
+      peer.hearing = true;
+      if (peer.cannotLog || this.fetches(peer, now)) continue;
+      if (peer.disk.log === emptyLog) peer.disk.gaps = disk.gaps;
+      peer.disk.log = disk.log;
+      leader.followers.add(peer.id);
     }
     leader.hearing = true;
     leader.leader = leader.id;
-    const holders = group.filter((p) => p.disk.log === disk.log);
+    const holders = group.filter((peer) => peer.disk.log === disk.log);
     if (!majority(config, holders)) return false;
-    for (const p of holders) {
-      p.disk.commit = disk.log;
-      p.ready = true;
+    for (const peer of holders) {
+      peer.disk.commit = disk.log;
+      peer.ready = true;
     }
-    const expelled = group.find((p) => !disk.log.config.some((m) => m.id === p.id));
+    const expelled = group.find((peer) => !disk.log.config.some((member) => member.id === peer.id));
     if (expelled !== undefined && this.medium.exitsWhenRemoved) {
       this.peers.delete(expelled);
       this.medium.world.expel(expelled, `member ${expelled.id}`);
@@ -135,12 +142,13 @@ export class Raft extends Elections<Peer, Medium> {
   /** A running member publishes its name through the log. From then on it counts as started. */
   #publish(leader: Peer, group: readonly Peer[]): boolean {
     const { disk } = leader;
-    const nameless = group.find((p) =>
-      p.disk.log === disk.log && disk.commit.config.some((m) => m.id === p.id && m.name === "")
+    const nameless = group.find((peer) =>
+      peer.disk.log === disk.log &&
+      disk.commit.config.some((member) => member.id === peer.id && member.name === "")
     );
     if (nameless === undefined) return false;
-    const config = disk.commit.config.map((m) =>
-      m.id === nameless.id ? { ...m, ...this.medium.nameOf(nameless.host) } : m
+    const config = disk.commit.config.map((member) =>
+      member.id === nameless.id ? { ...member, ...this.medium.nameOf(nameless.host) } : member
     );
     disk.log = following(disk.log, disk.term, config);
     return true;
@@ -149,42 +157,45 @@ export class Raft extends Elections<Peer, Medium> {
   /** Pre-vote and vote in one: a voter votes for a candidate that is not behind it, unless it hears a leader. */
   #stand(peer: Peer, up: readonly Peer[], now: number): boolean {
     if (!this.mayStand(peer)) return false;
-    const voters = up.filter((q) =>
-      q !== peer && q.disk.realm === peer.disk.realm && isVoter(peer.members, q.id) && this.linked(peer, q)
+    const voters = up.filter((other) =>
+      other !== peer && other.disk.realm === peer.disk.realm && isVoter(peer.members, other.id) &&
+      this.linked(peer, other)
     );
-    const granted = voters.filter((q) =>
-      !q.hearing && (q.leads ? q.lostSince !== undefined : now - q.heard >= ELECTION_MS) &&
-      !newer(q.disk.log, peer.disk.log) && (q.disk.log === emptyLog || q.members.some((m) =>
-        m.id === peer.id
+    const granted = voters.filter((other) =>
+      !other.hearing && (other.leads ? other.lostSince !== undefined : now - other.heard >= ELECTION_MS) &&
+      !newer(other.disk.log, peer.disk.log) && (other.disk.log === emptyLog || other.members.some((member) =>
+        member.id === peer.id
       ))
     );
     if (granted.length + 1 <= votersOf(peer.members).length / 2) return false;
-    const term = Math.max(peer.disk.term, ...voters.map((q) => q.disk.term)) + 1;
+    const term = Math.max(peer.disk.term, ...voters.map((other) => other.disk.term)) + 1;
     const { disk } = peer;
     disk.term = term;
     disk.log = following(disk.log, term);
     peer.leads = true;
     peer.followers.clear();
     peer.lostSince = undefined;
-    for (const q of granted) if (q.leads) this.stepDown(q, now);
+    for (const other of granted) if (other.leads) this.stepDown(other, now);
     this.medium.elected(peer);
     return true;
   }
 
   #meet(now: number): void {
-    for (const p of this.peers) {
-      for (const m of p.members) {
-        if (m.id === p.id) continue;
-        const other = [...this.peers].find((q) => q.id === m.id && q.disk.realm === p.disk.realm);
-        const contact = p.contacts.get(m.id);
-        if (other !== undefined && other.listensAt <= now && this.linked(p, other)) {
-          if (contact === undefined) p.contacts.set(m.id, { since: now, silent: undefined });
+    for (const peer of this.peers) {
+      for (const member of peer.members) {
+        if (member.id === peer.id) continue;
+        const other = [...this.peers].find((other) =>
+          other.id === member.id && other.disk.realm === peer.disk.realm
+        );
+        const contact = peer.contacts.get(member.id);
+        if (other !== undefined && other.listensAt <= now && this.linked(peer, other)) {
+          if (contact === undefined) peer.contacts.set(member.id, { since: now, silent: undefined });
           else contact.silent = undefined;
         } else if (other !== undefined) {
           if (contact !== undefined) contact.silent ??= now;
-        } else p.contacts.delete(m.id);
+        } else peer.contacts.delete(member.id);
       }
-      if (p.hearing) p.patience = Math.max(ELECTION_MS, Math.min(p.patience, 2 * ELECTION_MS));
+      if (peer.hearing) peer.patience = Math.max(ELECTION_MS, Math.min(peer.patience, 2 * ELECTION_MS));
     }
   }
 }

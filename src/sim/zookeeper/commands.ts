@@ -1,6 +1,5 @@
 /**
- * What ZooKeeper's playbook runs on a host besides what every playbook does: the functions of the plugin's shell text, as
- * transitions. They reach the ensemble through the host's own server.
+ * Simulates the shell functions of the ZooKeeper plugin. They reach the ensemble through the host's own server.
  *
  * @module
  */
@@ -19,34 +18,33 @@ import { type List, zxidOf } from "./zab.ts";
 import { session } from "./view.ts";
 
 const TRIES = 60;
-/** `zk_ready`: so many ids and epochs may have been given that the disk has never heard of. */
+/** `zk_ready` skips this many ids and epochs, which the lost servers may have used. */
 const IDS_LEFT_OUT = 10;
 const EPOCHS_LEFT_OUT = 1_000;
 
 export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands {
-  const { world: w, consensus: zab } = zk;
-  const pause = (low: number, high: number) => w.time.sleep(w.random.int(low, high));
-  const soon = delayed(w);
+  const { world, consensus: zab } = zk;
+  const pause = (low: number, high: number) => world.time.sleep(world.random.int(low, high));
+  const soon = delayed(world);
   const leader = () => session(zk, host)?.leader;
-  /** `zk_record`: a session of its own. */
+  /** `zk_record`: reads the list in a new session. */
   const record = async (): Promise<List | undefined> => {
     await pause(20, 80);
     return leader()?.list;
   };
-  /** `zk_role`: read again and again; undefined where it cannot be read. */
+  /** `zk_role`: reads the list with retries; undefined if that fails. */
   const role = async (id: string): Promise<"participant" | "observer" | "" | undefined> => {
     for (let tries = 0; tries < TRIES && host.up; tries++) {
       const list = await record();
-      const found = list?.find((m) => m.id === id);
-      if (list !== undefined) {
-        return found === undefined ? "" : found.role === "voter" ? "participant" : "observer";
-      }
-      await w.time.sleep(250);
+      const found = list?.find((member) => member.id === id);
+      if (found !== undefined) return found.role === "voter" ? "participant" : "observer";
+      if (list !== undefined) return "";
+      await world.time.sleep(250);
     }
     return undefined;
   };
   const reconfig = (wish: Wish) => reconfigure(zk, host, wish, by);
-  /** `set` and `create` of /quorate, through whoever leads. */
+  /** `set` and `create` of /quorate, through the leader. */
   const note = async (text: string): Promise<boolean> => {
     await pause(200, 600);
     const to = leader();
@@ -112,7 +110,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       host.marks.delete("restart");
       return stage(host);
     }),
-    zk_try: () => preflight(w, host),
+    zk_try: () => preflight(world, host),
     zk_can_tls: () => ok,
     zk_has_netty: () => ok,
     zk_defaults: soon(([, , ...lines]) => {
@@ -126,7 +124,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     zk_configure: configure,
     zk_configure_static: async (...args) => {
       const said = await configure(...args);
-      if (said.code === 0 && w.record() !== undefined) judgeWrittenList(zk, host);
+      if (said.code === 0 && world.record() !== undefined) judgeWrittenList(zk, host);
       return said;
     },
     zk_start: soon(async () => {
@@ -136,7 +134,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       const lost = lacksLog(host);
       if (lost !== undefined) return lost;
       host.unit.enabled = true;
-      return await systemctl(w, host, ["start"]);
+      return await systemctl(world, host, ["start"]);
     }),
     zk_ready_disk: soon(async ([, , , , , , , , spec = "", token = "", known = "0", ...lines]) => {
       if (host.process) return failed("the unit is not stopped");
@@ -161,7 +159,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     ),
     zk_start_new: soon(async () => {
       host.volume.files.set("initialize", "");
-      const said = await startNew(w, host);
+      const said = await startNew(world, host);
       if (said.code !== 0) host.volume.files.delete("initialize");
       return said;
     }),
@@ -185,7 +183,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       zk.back.set(host.name, program);
       await pause(200, 3_000);
       zk.programs.install(host.name, former);
-      const said = lacksLog(host) ?? heldNow(host) ?? await systemctl(w, host, ["restart"]);
+      const said = lacksLog(host) ?? heldNow(host) ?? await systemctl(world, host, ["restart"]);
       if (said.code === 0) over(former);
       return said;
     }),
@@ -212,7 +210,8 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     zk_name_static: ([, ensemble = ""]) => {
       const list = leader()?.list ?? [];
       return name(
-        [`0|${ensemble}`, Math.max(...list.map((m) => Number(m.id))), ...list.map(writeServer)].join(" "),
+        [`0|${ensemble}`, Math.max(...list.map((member) => Number(member.id))), ...list.map(writeServer)]
+          .join(" "),
       );
     },
     zk_adopt: async ([, ensemble = "", highest = ""]) =>
@@ -241,7 +240,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
           said = await reconfig({ version: made, add });
           if (await role(id) === "participant") return ok;
           if (said.err?.includes("is not valid")) break;
-          await w.time.sleep(500);
+          await world.time.sleep(500);
         }
       }
       return await role(id) === "participant" ? ok : { ...said, code: 1 };
@@ -258,7 +257,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
   };
 }
 
-/** All of a history, as that of an ensemble of one server, under an id that no former one knows. */
+/** Turns a history into the data of a single-server ensemble, with an id that no former server knows. */
 function successorOf(
   log: Entry,
   term: number,

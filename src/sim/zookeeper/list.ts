@@ -6,10 +6,10 @@
 import type { RecordedMember } from "../../model/node.ts";
 import type { List } from "./zab.ts";
 
-/** Where the list of servers stands among a host's settings: in a file of its own, beside zoo.cfg. */
+/** The key in a host's settings that stands for the file with the list of servers. */
 export const SERVERS = "zoo.cfg.dynamic";
 
-/** `server.3=10.0.0.3:2888:3888:participant;0.0.0.0:2181`; an observer votes for nothing: a learner to everybody here. */
+/** `server.3=10.0.0.3:2888:3888:participant;0.0.0.0:2181`. The simulator treats an observer as a learner. */
 export function readServer(text: string): RecordedMember | undefined {
   // A line has no client port if that port takes only TLS.
   const [, id = "", address = "", role, port = "2181"] =
@@ -47,7 +47,7 @@ interface Note {
   readonly version: number;
 }
 
-/** As an entry of the history has it, with its version before it. */
+/** The form in a log entry, which begins with the version. */
 export function readNote(note: string | undefined): Note | undefined {
   const [, version = "0", name, highest = "", list = ""] =
     /^(?:(\d+)\|)?(\S+) (\d+)((?: server\.\S+)*)$/.exec(note ?? "") ?? [];
@@ -57,5 +57,5 @@ export function readNote(note: string | undefined): Note | undefined {
 
 /** The voters of a list as a check compares them. */
 export const voterText = (list: List): string =>
-  list.filter((m) => m.role === "voter").sort((a, b) => Number(a.id) - Number(b.id))
-    .map((m) => `${m.id}=${m.peerUrls[0]}`).join(" ");
+  list.filter((member) => member.role === "voter").sort((one, other) => Number(one.id) - Number(other.id))
+    .map((member) => `${member.id}=${member.peerUrls[0]}`).join(" ");

@@ -23,14 +23,16 @@ export const lacksLog = ({ volume }: Host): Said | undefined =>
     ? failed("there is no log any more: the next run repairs this server")
     : undefined;
 
-/** `zk_depose`: the server is stopped until another one leads; whether one does. */
+/** `zk_depose`: stops the server until another one leads. Returns whether one does. */
 async function depose(zk: ZooKeeper, host: Host, own: Server, forMs: number): Promise<boolean> {
-  const { world: w } = zk;
-  await systemctl(w, host, ["stop"]);
+  const { world } = zk;
+  await systemctl(world, host, ["stop"]);
   const led = () =>
-    [...zk.peers].some((s) => s.reigns && isVoter(own.list, s.id) && w.linked(host.name, s.host));
-  for (const until = w.time.now + forMs; w.time.now < until && !led() && host.up;) {
-    await w.time.sleep(250);
+    [...zk.peers].some((server) =>
+      server.reigns && isVoter(own.list, server.id) && world.linked(host.name, server.host)
+    );
+  for (const until = world.time.now + forMs; world.time.now < until && !led() && host.up;) {
+    await world.time.sleep(250);
     zk.catchUp();
   }
   return led();
@@ -59,17 +61,17 @@ interface Reach {
 }
 
 export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: Reach): Commands {
-  const { world: w } = zk;
+  const { world } = zk;
   return {
     zk_near: () => ok,
     zk_servers: async ([, , servers = ""]) => {
-      await w.time.sleep(w.random.int(2, 15));
+      await world.time.sleep(world.random.int(2, 15));
       host.env.set(SERVERS, servers.split(" ").join("\n"));
       judgeWrittenList(zk, host);
       return ok;
     },
     zk_note: async ([, version = "", text = ""]) => {
-      await w.time.sleep(w.random.int(200, 700));
+      await world.time.sleep(world.random.int(200, 700));
       const to = reach.leader();
       const said = to === undefined
         ? failed("KeeperErrorCode = ConnectionLoss")
@@ -78,7 +80,7 @@ export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: R
       return reach.leader()?.disk.commit.note?.endsWith(`|${text}`) ? ok : { ...said, code: 1 };
     },
     zk_reload: async ([, , , id = "", servers = ""]) => {
-      await w.time.sleep(w.random.int(50, 300));
+      await world.time.sleep(world.random.int(50, 300));
       if (!host.process) return failed("the unit was stopped meanwhile");
       const own = zk.on(host);
       const stop = own === undefined || zk.leaderOf(own) === undefined
@@ -87,7 +89,7 @@ export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: R
       return stop === undefined ? await restart(zk, host, true) : failed(`${stop}: not yet spared`);
     },
     zk_renew: async () => {
-      await w.time.sleep(w.random.int(50, 300));
+      await world.time.sleep(world.random.int(50, 300));
       if (!host.process) return failed("the unit was stopped meanwhile");
       const own = zk.on(host);
       if (own === undefined || voterText(own.list) !== voterText(readList(host.env.get(SERVERS) ?? ""))) {
@@ -97,13 +99,13 @@ export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: R
       return ok;
     },
     zk_anew: async ([, , , seconds = "0"]) => {
-      await w.time.sleep(1_000 * Number(seconds) + w.random.int(2, 15));
+      await world.time.sleep(1_000 * Number(seconds) + world.random.int(2, 15));
       zk.catchUp();
       const own = zk.on(host);
       return own !== undefined && zk.leaderOf(own) !== undefined ? ok : await restart(zk, host, false);
     },
     zk_yield: async () => {
-      await w.time.sleep(w.random.int(20, 80));
+      await world.time.sleep(world.random.int(20, 80));
       const own = zk.on(host);
       if (own === undefined || !own.reigns) return ok;
       const stop = notSpared(zk, own, own.id, own.list);
@@ -111,36 +113,40 @@ export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: R
       const lost = lacksLog(host);
       if (lost !== undefined) return lost;
       const other = await depose(zk, host, own, 15_000);
-      const up = await systemctl(w, host, ["start"]);
+      const up = await systemctl(world, host, ["start"]);
       return up.code !== 0 || other ? up : failed("no other server came to lead");
     },
   };
 }
 
-/** Others serve, by sessions that this host can open, and hold the new list without it, and each of them its own. */
+/** Whether the other servers that this host reaches are a majority of the new list, and of each list in use. */
 function notSpared(zk: ZooKeeper, own: Server, id: string, next: List): string | undefined {
   const serves = (server: Server) =>
     server !== own && server.id !== id && zk.world.linked(own.host, server.host) &&
     zk.leaderOf(server) !== undefined;
-  const up = [...zk.peers].filter((s) =>
-    serves(s) && isVoter(s.list, s.id) &&
-    [...own.list, ...next].some((m) => m.id === s.id && m.peerUrls.includes(zk.addressOf(s.host)))
+  const up = [...zk.peers].filter((server) =>
+    serves(server) && isVoter(server.list, server.id) &&
+    [...own.list, ...next].some((member) =>
+      member.id === server.id && member.peerUrls.includes(zk.addressOf(server.host))
+    )
   );
-  const leaver = up.find((s) => s.reigns && !isVoter(next, s.id));
+  const leaver = up.find((server) => server.reigns && !isVoter(next, server.id));
   if (leaver !== undefined) return `server ${leaver.id} leads and is no member any more`;
-  const held = (list: List) => 2 * up.filter((s) => isVoter(list, s.id)).length > votersOf(list).length;
-  const stay = up.filter((s) => next.some((m) => m.id === s.id));
-  return held(next) && stay.every((s) => held(s.list))
+  const held = (list: List) =>
+    2 * up.filter((server) => isVoter(list, server.id)).length > votersOf(list).length;
+  const stay = up.filter((server) => next.some((member) => member.id === server.id));
+  return held(next) && stay.every((server) => held(server.list))
     ? undefined
-    : `only ${up.map((s) => s.id).join(" ")} serve without it`;
+    : `only ${up.map((server) => server.id).join(" ")} serve without it`;
 }
 
-/** It leads, and of those that elect another when it restarts one counts other servers. */
+/** The server leads, and one of those that would elect its successor has another list. */
 function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
-  const ids = (list: List) => votersOf(list).map((m) => m.id).sort().join();
-  const other = [...zk.peers].find((s) =>
-    s !== own && zk.world.linked(own.host, s.host) && zk.leaderOf(s) !== undefined && isVoter(next, s.id) &&
-    ids(s.list) !== ids(next)
+  const ids = (list: List) => votersOf(list).map((member) => member.id).sort().join();
+  const other = [...zk.peers].find((server) =>
+    server !== own && zk.world.linked(own.host, server.host) && zk.leaderOf(server) !== undefined &&
+    isVoter(next, server.id) &&
+    ids(server.list) !== ids(next)
   );
   return own.reigns && other !== undefined
     ? `server ${own.id} leads, and server ${other.id} counts other servers`
@@ -149,7 +155,7 @@ function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
 
 /** `set -v` of /quorate. */
 function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: RunHistory): Said {
-  const { world: w, consensus: zab } = zk;
+  const { world, consensus: zab } = zk;
   const was = readNote(leader.disk.log.note);
   if (was !== undefined && String(was.version) !== version) {
     return failed("version No is not valid : /quorate");
@@ -157,14 +163,14 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
   const before = was?.list ?? leader.list;
   const next = readNote(text)?.list ?? before;
   const what = `/quorate: ${voterText(next)}`;
-  w.tell(leader.host, what);
-  next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
-  const come = next.find((m) => before.every((b) => b.id !== m.id));
+  world.tell(leader.host, what);
+  next.forEach((member) => member.peerUrls.forEach((url) => world.recorded.add(url)));
+  const come = next.find((member) => before.every((other) => other.id !== member.id));
   if (come !== undefined) {
-    w.registered.add(come.id);
+    world.registered.add(come.id);
     judgeId(zk, leader, come.id, come.peerUrls[0]);
   }
-  judgeMemberChange(w, by, what, leader, before, next);
+  judgeMemberChange(world, by, what, leader, before, next);
   // The registration of a learner gives no server another list. `judgeWrittenList` judges the list that the learner gets.
   if (voterText(before) !== voterText(next)) judgeLists(zk, what, before, next);
   const done = zab.propose(leader, { note: `${(was?.version ?? -1) + 1}|${text}` });
@@ -177,21 +183,21 @@ export function judgeWrittenList(zk: ZooKeeper, host: Host): void {
   judgeLists(zk, `${host.name} gets ${voterText(list)}`, list, list);
 }
 
-/** Any majorities of two lists that somebody works with share a server; who is fenced is in none. */
+/** Any majorities of two lists in use must share a server. A fenced server is in no majority. */
 function judgeLists(zk: ZooKeeper, what: string, before: List, next: List): void {
-  const gone = (m: List[number]) =>
-    [...zk.world.hosts.values()].some((h) =>
-      m.peerUrls.includes(zk.addressOf(h.name)) && h.fence && !h.process
+  const gone = (member: List[number]) =>
+    [...zk.world.hosts.values()].some((host) =>
+      member.peerUrls.includes(zk.addressOf(host.name)) && host.fence && !host.process
     );
-  for (const s of zk.peers) {
-    // Who is in nobody's list is followed by nobody.
-    if (!isVoter(before, s.id) || !isVoter(next, s.id)) continue;
-    const [one, other] = [votersOf(s.list), votersOf(next)];
-    const able = new Set([...one, ...other].filter((m) => !gone(m)).map((m) => m.id));
+  for (const server of zk.peers) {
+    // No server follows one that its list lacks.
+    if (!isVoter(before, server.id) || !isVoter(next, server.id)) continue;
+    const [one, other] = [votersOf(server.list), votersOf(next)];
+    const able = new Set([...one, ...other].filter((member) => !gone(member)).map((member) => member.id));
     if (Math.floor(one.length / 2) + Math.floor(other.length / 2) + 2 <= able.size) {
       zk.world.violate(
         "lists of servers share a quorum",
-        `${what}, and ${s.host} works with ${voterText(s.list)}`,
+        `${what}, and ${server.host} works with ${voterText(server.list)}`,
       );
     }
   }

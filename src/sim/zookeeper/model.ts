@@ -1,6 +1,6 @@
 /**
- * ZooKeeper, simulated: servers that are who `myid` says, start from the list of servers beside zoo.cfg, and change it
- * as a whole by a reconfiguration. Nothing but that list and the data tells an ensemble from another.
+ * Simulates ZooKeeper. A server gets its id from `myid`, and its list from the file beside zoo.cfg; a reconfiguration
+ * replaces that list. Only the list and the data distinguish two ensembles.
  *
  * @module
  */
@@ -27,8 +27,8 @@ import {
 
 /** ZooKeeper with these options. */
 export const modelFor = (options: ZooKeeperOptions, on: (node: string) => ZooKeeperOptions): Model => ({
-  peerUrl: (n) => peerAddress(n, on(n.name)),
-  clientUrl: (n) => clientAddress(n, on(n.name)),
+  peerUrl: (node) => peerAddress(node, on(node.name)),
+  clientUrl: (node) => clientAddress(node, on(node.name)),
   versions: ["3.8.0", "3.9.3"],
   wanted: wantedOf(options.archives),
   ...(isStatic(options) ? { fewest: 3 } : {}),
@@ -55,7 +55,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
   /** Ids and addresses of servers that were in sync once. */
   readonly #ran = new Set<string>();
 
-  /** Who changed the list last, and when; nobody is another hand. */
+  /** The run that last changed the list, and the time. No run: an operator did. */
   changed: { readonly at: number; readonly by: RunHistory | undefined } = { at: -Infinity, by: undefined };
 
   constructor(
@@ -74,10 +74,10 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     if (fixed) this.goesBy = ({ env }) => readList(env.get(SERVERS) ?? "");
   }
 
-  // ---- what the servers ask, and tell ------------------------------------------------------------------------------
+  // ---- callbacks of the protocol ------------------------------------------------------------------------------
 
-  override linked(a: string, b: string): boolean {
-    return this.world.linked(a, b) && this.#reaches(a, b) && this.#reaches(b, a);
+  override linked(one: string, other: string): boolean {
+    return this.world.linked(one, other) && this.#reaches(one, other) && this.#reaches(other, one);
   }
   /** Whether the TLS settings allow a connection: those that both processes were started with. */
   #reaches(from: string, to: string): boolean {
@@ -114,7 +114,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     return this.allowPause && this.fixed &&
       voterText(this.on(host)?.list ?? []) !== voterText(this.stored(host));
   }
-  /** Who has never been in sync may be named in a list all the same. */
+  /** A list may name a server that has never been in sync. */
   started({ id, peerUrls }: RecordedMember): boolean {
     return this.#ran.has(`${id} ${peerUrls[0]}`);
   }
@@ -134,7 +134,7 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
     // It was read when the process began, however long that has loaded since.
     if ((host.told ?? env).get("dataDir") === undefined) return "zoo.cfg is missing, or names no dataDir";
     if (myid === undefined) return "myid file is missing";
-    if (!readList(env.get(SERVERS) ?? "").some((m) => m.id === myid)) {
+    if (!readList(env.get(SERVERS) ?? "").some((member) => member.id === myid)) {
       return `My id ${myid} not in the peer list`;
     }
     const votes = this.votesEmpty(host);
@@ -162,17 +162,17 @@ export class ZooKeeper extends Cluster<Server> implements Medium {
       host.volume.disk === disk,
     );
   }
-  /** What Quorate writes beside the data; one that was built by hand is told by its first servers. */
+  /** The name beside the data. An ensemble that was built by hand is identified by its first servers. */
   realmTold({ volume: { files } }: Host): string {
     return files.get("quorate-ensemble") ?? files.get("built by hand") ?? "";
   }
 
-  // ---- what is seen and done on a host -----------------------------------------------------------------------------
+  // ---- checks and commands -----------------------------------------------------------------------------
 
   view(host: Host): ServiceView {
     return viewOf(this, host);
   }
-  /** Of an ensemble that others built no name lies beside the data; the running server tells it, or else the options. */
+  /** An adopted ensemble has no name beside its data. It comes from the running server, or else from the options. */
   override identity({ name, marks, volume: { disk } }: Host, view?: ServiceView): Identity | undefined {
     if (disk?.clusterId !== "") return disk;
     const { memberId } = disk;

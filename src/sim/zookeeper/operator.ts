@@ -1,5 +1,5 @@
 /**
- * What people do with ZooKeeper: build an ensemble by hand, change its servers without telling anybody.
+ * An operator who builds a ZooKeeper ensemble, or changes its servers, without Quorate.
  *
  * @module
  */
@@ -15,22 +15,22 @@ import { reconfigure, type Wish } from "./reconfig.ts";
 const lineOf = ({ world: { model } }: ZooKeeper, node: HostNode, id: string, role: "voter" | "learner") =>
   writeServer({ id, name: "", role, peerUrls: [model.peerUrl(node)], clientUrls: [model.clientUrl(node)] });
 
-/** With settings of its own, never seen by a manager; and named soon, unless the manager's config has a name for it. */
+/** Builds an ensemble with its own settings. The operator names it soon, unless the config has a name for it. */
 export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
   const { world } = zk;
-  const servers = nodes.map((n, i) => lineOf(zk, n, `${i + 1}`, "voter")).join("\n");
+  const servers = nodes.map((node, i) => lineOf(zk, node, `${i + 1}`, "voter")).join("\n");
   const name = idOf(servers);
   nodes.forEach((node, index) => {
-    const h = world.host(node.name);
-    h.env.set("dataDir", world.dataDir);
-    h.env.set("reconfigEnabled", zk.fixed ? "false" : "true");
-    h.env.set("standaloneEnabled", "false");
-    h.env.set("tickTime", "2000");
-    h.env.set(SERVERS, servers);
-    h.volume.files.set("myid", `${index + 1}`);
-    h.volume.files.set("built by hand", name);
-    h.unit.enabled = true;
-    world.start(h);
+    const host = world.host(node.name);
+    host.env.set("dataDir", world.dataDir);
+    host.env.set("reconfigEnabled", zk.fixed ? "false" : "true");
+    host.env.set("standaloneEnabled", "false");
+    host.env.set("tickTime", "2000");
+    host.env.set(SERVERS, servers);
+    host.volume.files.set("myid", `${index + 1}`);
+    host.volume.files.set("built by hand", name);
+    host.unit.enabled = true;
+    world.start(host);
   });
   const named = (): void => {
     zk.catchUp();
@@ -44,31 +44,31 @@ export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
 
 /** Somebody changes the members without telling anybody. */
 export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boolean): Promise<void> {
-  const { world: w } = zk;
-  // Files are not changed behind a manager's back here.
+  const { world } = zk;
+  // Manual edits of a static list are not simulated.
   if (zk.fixed) return;
-  const record = w.record();
-  const leader = w.leaders()[0];
+  const record = world.record();
+  const leader = world.leaders()[0];
   if (record === undefined || leader === undefined) return;
   const hand = async (what: string, wish: Wish) => {
-    w.fault("hand", `${what} ${wish.add ?? wish.remove}`, `another hand: ${what}`);
-    await reconfigure(zk, w.host(leader.host), wish, undefined);
+    world.fault("hand", `${what} ${wish.add ?? wish.remove}`, `another hand: ${what}`);
+    await reconfigure(zk, world.host(leader.host), wish, undefined);
   };
-  const own = record.find((m) => m.peerUrls.includes(w.model.peerUrl(host.node)));
-  const voters = record.filter((m) => m.role === "voter");
+  const own = record.find((member) => member.peerUrls.includes(world.model.peerUrl(host.node)));
+  const voters = record.filter((member) => member.role === "voter");
   if (own === undefined) {
-    // A server that was removed runs on: nobody would name it anew before it is stopped.
+    // A removed server keeps running. An operator would stop it before adding it again.
     if (host.process) return;
-    // Who gives an id a second time, while data of the first one is left, has two servers of one id.
-    const given = [...w.hosts.values()].flatMap(({ own: { disk } }) => disk?.memberId ?? []);
-    const id = `${Math.max(0, ...[...record.map((m) => m.id), ...given].map(Number)) + 1}`;
-    // Somebody who does not know of observers adds a voter that does not run: while all are well that costs no quorum.
-    const asVoter = voters.length > 2 && w.random.percent(40);
+    // To reuse an id whose data still exists would create two servers with one id.
+    const given = [...world.hosts.values()].flatMap(({ own: { disk } }) => disk?.memberId ?? []);
+    const id = `${Math.max(0, ...[...record.map((member) => member.id), ...given].map(Number)) + 1}`;
+    // The operator adds a stopped voter instead of an observer. That keeps the quorum while all others are healthy.
+    const asVoter = voters.length > 2 && world.random.percent(40);
     await hand(`adds ${asVoter ? "a participant" : "an observer"}`, {
       add: lineOf(zk, host.node, id, asVoter ? "voter" : "learner"),
     });
   } else if (own.role !== "voter") {
-    if (w.random.percent(50)) {
+    if (world.random.percent(50)) {
       await hand("promotes an observer", { add: lineOf(zk, host.node, own.id, "voter") });
     } else await hand("removes an observer", { remove: own.id });
   } else if (!zk.started(own) || (voters.length > 2 && mayLose())) {
@@ -78,21 +78,21 @@ export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boo
 
 /** Follows the advice to finish an interrupted change of a static list, with the hosts and the lines in its text. */
 export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | undefined {
-  const { world: w } = zk;
+  const { world } = zk;
   const [stopped, restarted] =
     /Stop and disable ZooKeeper on (.+?)\. On (.+?), leave exactly these voters/.exec(advice)
-      ?.slice(1).map((names) => names.split(", ").map((name) => w.host(name))) ?? [];
+      ?.slice(1).map((names) => names.split(", ").map((name) => world.host(name))) ?? [];
   const lines = advice.match(/server\.\d+=[^`]+/g);
   if (stopped === undefined || restarted === undefined || lines === null) return undefined;
   const work = async (): Promise<void> => {
-    for (const h of stopped) {
-      w.end(h, "success");
-      h.unit.enabled = false;
+    for (const host of stopped) {
+      world.end(host, "success");
+      host.unit.enabled = false;
     }
-    for (const h of restarted) {
-      h.env.set(SERVERS, lines.join("\n"));
-      w.end(h, "signal");
-      await w.settle(20_000);
+    for (const host of restarted) {
+      host.env.set(SERVERS, lines.join("\n"));
+      world.end(host, "signal");
+      await world.settle(20_000);
     }
   };
   return { name: "finishes a change of the list", work };
@@ -101,16 +101,18 @@ export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | und
 /** Follows the advice to remove an observer that does not run, and so keeps Quorate from naming the ensemble. */
 export function removalOfObserver(zk: ZooKeeper, { reason }: Refusal): ManualTask | undefined {
   if (zk.fixed || reason?.kind !== "unsupported" || reason.what !== "unnamed") return undefined;
-  const { world: w } = zk;
-  const [leader] = w.leaders();
-  const stopped = reason.nodes?.filter((name) => w.hosts.get(name)?.process === false) ?? [];
-  const observer = w.record()?.find((m) => m.role !== "voter" && stopped.includes(w.nodeOf(m)?.name ?? ""));
+  const { world } = zk;
+  const [leader] = world.leaders();
+  const stopped = reason.nodes?.filter((name) => world.hosts.get(name)?.process === false) ?? [];
+  const observer = world.record()?.find((member) =>
+    member.role !== "voter" && stopped.includes(world.nodeOf(member)?.name ?? "")
+  );
   return leader && observer && {
     name: "removes an observer",
     work: () =>
       Promise.all([
-        reconfigure(zk, w.host(leader.host), { remove: observer.id }, undefined),
-        w.settle(20_000),
+        reconfigure(zk, world.host(leader.host), { remove: observer.id }, undefined),
+        world.settle(20_000),
       ]),
   };
 }

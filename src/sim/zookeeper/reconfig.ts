@@ -21,31 +21,31 @@ export interface Wish {
   readonly remove?: string;
 }
 
-/** Through the server on a host; nobody's `by` is another hand's. It tells the version of the list that it has made. */
+/** Reconfigures through the server on a host, and prints the new version of the list. `by` is undefined for an operator. */
 export async function reconfigure(
   zk: ZooKeeper,
   host: Host,
   wish: Wish,
   by: RunHistory | undefined,
 ): Promise<Said> {
-  const { world: w } = zk;
-  await w.time.sleep(w.random.int(200, 700));
+  const { world } = zk;
+  await world.time.sleep(world.random.int(200, 700));
   const server = zk.on(host);
   const leader = server === undefined ? undefined : zk.leaderOf(server);
   if (server === undefined || leader === undefined) {
-    // A leader that has lost its majority still takes what it is told, and may make it true much later.
+    // A leader without a majority still accepts the request, and may commit it much later.
     if (server?.leads && server.established) propose(zk, server, wish, by);
-    await w.time.sleep(w.random.int(3_000, 10_000));
+    await world.time.sleep(world.random.int(3_000, 10_000));
     return failed("KeeperErrorCode = ConnectionLoss");
   }
   const said = propose(zk, leader, wish, by);
-  await w.time.sleep(w.random.int(20, 100));
+  await world.time.sleep(world.random.int(20, 100));
   return said;
 }
 
 /** PrepRequestProcessor, OpCode.reconfig. */
 function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | undefined): Said {
-  const { world: w, consensus: zab } = zk;
+  const { world, consensus: zab } = zk;
   const { list } = leader;
   if (zab.changing(leader)) return failed("Another reconfiguration is in progress");
   if (
@@ -55,48 +55,50 @@ function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | und
   }
   const added = wish.add === undefined ? undefined : readServer(wish.add);
   if (wish.add !== undefined && added === undefined) return failed("Arguments are not valid");
-  const left = list.filter((m) => m.id !== wish.remove && m.id !== added?.id);
-  if (left.some((m) => m.peerUrls[0] === added?.peerUrls[0])) return failed("Arguments are not valid");
+  const left = list.filter((member) => member.id !== wish.remove && member.id !== added?.id);
+  if (left.some((member) => member.peerUrls[0] === added?.peerUrls[0])) {
+    return failed("Arguments are not valid");
+  }
   const next = added === undefined ? left : [...left, added];
-  if (!next.some((m) => m.role === "voter")) return failed("Arguments are not valid");
+  if (!next.some((member) => member.role === "voter")) return failed("Arguments are not valid");
   if (!zab.inSync(leader, next)) {
     return failed(
       "No quorum of new config is connected and up-to-date with the leader of last commmitted config",
     );
   }
   const what = `reconfig ${wish.remove === undefined ? `-add ${wish.add}` : `-remove ${wish.remove}`}`;
-  w.tell(leader.host, `${what}: ${told(next)}`);
-  next.forEach((m) => m.peerUrls.forEach((url) => w.recorded.add(url)));
-  const comes = added !== undefined && list.every((m) => m.id !== added.id);
-  if (comes && by !== undefined) w.registered.add(added.id);
+  world.tell(leader.host, `${what}: ${told(next)}`);
+  next.forEach((member) => member.peerUrls.forEach((url) => world.recorded.add(url)));
+  const comes = added !== undefined && list.every((member) => member.id !== added.id);
+  if (comes && by !== undefined) world.registered.add(added.id);
   if (by !== undefined) {
     if (zk.changed.by !== by && zk.changed.at > by.checkedAt) {
-      w.violate("the list is changed only as it was seen", `${what}, and another has changed it since`);
+      world.violate("the list is changed only as it was seen", `${what}, and another has changed it since`);
     }
     if (comes) judgeId(zk, leader, added.id, added.peerUrls[0]);
-    judgeMemberChange(w, by, what, leader, list, next);
+    judgeMemberChange(world, by, what, leader, list, next);
   }
-  zk.changed = { at: w.time.now, by };
+  zk.changed = { at: world.time.now, by };
   const done = zab.propose(leader, { list: next });
-  // Who led is no voter any more: its connections are closed before it has answered.
+  // The leader is no longer a voter, so it closes its connections before it answers.
   return done && leader.leads
     ? { code: 0, out: zab.versionOf(next).toString(16) }
     : failed("KeeperErrorCode = ConnectionLoss");
 }
 
 const told = (list: List): string =>
-  list.map((m) => `${writeServer(m).split(":")[0]}${m.role === "voter" ? "" : "*"}`).join(" ");
+  list.map((member) => `${writeServer(member).split(":")[0]}${member.role === "voter" ? "" : "*"}`).join(" ");
 
 /** Data of a former server, under the id of a new one, would vote twice. */
 export function judgeId(
-  { world: w }: ZooKeeper,
+  { world }: ZooKeeper,
   leader: Server,
   id: string,
   address: string | undefined,
 ): void {
-  const other = [...w.hosts.values()].find((host) =>
+  const other = [...world.hosts.values()].find((host) =>
     host.own.disk?.memberId === id && host.own.disk.realm === leader.disk.realm &&
-    w.model.peerUrl(host.node) !== address
+    world.model.peerUrl(host.node) !== address
   );
-  if (other !== undefined) w.violate("an id is given once", `${other.name} holds data of server ${id}`);
+  if (other !== undefined) world.violate("an id is given once", `${other.name} holds data of server ${id}`);
 }

@@ -15,7 +15,7 @@ import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 
 const silent: ServiceView = { ...noAnswer, trouble: "ZooKeeper does not listen yet" };
 
-/** The server on a host, if it serves, and the leader that it serves by. */
+/** The server on a host and its leader, if it serves. */
 export function session(zk: ZooKeeper, host: Host): Record<"server" | "leader", Server> | undefined {
   const server = zk.on(host);
   const leader = server === undefined || server.listensAt > zk.world.time.now
@@ -27,7 +27,7 @@ export function session(zk: ZooKeeper, host: Host): Record<"server" | "leader", 
 /** `/quorate`, which a playbook has written. */
 const noteOf = ({ disk }: Server) => readNote(disk.commit.note);
 
-/** The name that it is to get, as long as it never had one: neither in `/quorate`, nor on this host. */
+/** The name from the options, while neither `/quorate` nor this host has one. */
 function nameToGet(
   { options: { ensemble } }: ZooKeeper,
   { marks }: Host,
@@ -45,7 +45,7 @@ function nameToGet(
 function fingerprintsOf({ world }: ZooKeeper, { host, disk }: Server): readonly Fingerprint[] {
   const [at, is] = [`zxid ${zxidOf(disk.commit)}`, `${countOf(disk)} znodes`];
   if (disk.commit.index % 2 === 1) return [{ at, is, approximate: true }];
-  const turn = world.nodes.findIndex((n) => n.name === host);
+  const turn = world.nodes.findIndex((node) => node.name === host);
   return [turn, turn + 1].map((session) => ({ at: `${at}+${session}`, is }));
 }
 
@@ -59,7 +59,7 @@ export function viewOf(zk: ZooKeeper, host: Host): ServiceView {
   if (at === undefined && (!server.ready || !follows)) {
     return { ...silent, linearizable: "no", leaderless: "yes", trouble: "ZooKeeper finds no majority" };
   }
-  const observes = server.list.some((m) => m.id === server.id && m.role !== "voter");
+  const observes = server.list.some((member) => member.id === server.id && member.role !== "voter");
   const zxid = BigInt(zxidOf(server.disk.commit));
   const common = {
     ...silent,
@@ -70,14 +70,16 @@ export function viewOf(zk: ZooKeeper, host: Host): ServiceView {
     index: zxid,
     version: zk.programs.of(server),
   } as const;
-  // It still takes somebody for its leader, or itself: who opens a session waits.
+  // It has not noticed the loss of the quorum yet, so a new session hangs.
   if (at === undefined) return { ...common, trouble: "no session could be opened in time" };
   const note = noteOf(server);
   const clusterId = note?.name ?? (server.disk.clusterId || (nameToGet(zk, host, server) ?? ""));
-  // Whom it follows it knows by the record; that it leads it knows itself.
+  // A follower needs the list to name its leader.
   const listed = (at.leader === server ? at.leader.list : server.members)
-    .find((m) => m.id === at.leader.id && m.role === "voter");
-  const leader = zk.fixed ? listed : at.leader.list.find((m) => m.id === at.leader.id && m.role === "voter");
+    .find((member) => member.id === at.leader.id && member.role === "voter");
+  const leader = zk.fixed
+    ? listed
+    : at.leader.list.find((member) => member.id === at.leader.id && member.role === "voter");
   return {
     ...common,
     identity: clusterId === "" ? undefined : { clusterId, memberId: server.id },
@@ -113,7 +115,7 @@ function isUpgraded(zk: ZooKeeper, host: Host): boolean {
     zk.programs.of(server) !== zk.programs.former(host.name);
 }
 
-/** What a static ensemble's server works with, and its files and `/quorate` say. */
+/** The lists of a static server: the running one, and those in its files and in `/quorate`. */
 function listsOf({ env }: Host, server: Server | undefined): ZooKeeperDetails {
   const written = readList(env.get(SERVERS) ?? "");
   const note = server && noteOf(server);

@@ -1,10 +1,8 @@
 /**
- * ZooKeeper's atomic broadcast, as far as servers of an ensemble can feel it: leaders that are elected by those who find
- * no leader, each by the newest list of servers that it has itself; histories that a new leader brings to all who follow
- * it; entries that count once a majority holds them, of the old list and of the new one while a list is changed. What is
- * unreachable, frozen or dead takes no part. Messages are not modelled: whoever follows a leader has what the leader has.
- *
- * Left out: `zoo.cfg.dynamic.next` of a server that has lost its data.
+ * A model of ZooKeeper's atomic broadcast. Servers without a leader elect one, each with its own newest list. A new leader
+ * copies its history to its followers. An entry commits on a majority, and during a reconfiguration on majorities of both
+ * lists. Unreachable, frozen and dead servers take no part. Messages are not modelled: a follower has its leader's log.
+ * Also left out: `zoo.cfg.dynamic.next` of a server that has lost its data.
  *
  * @module
  */
@@ -14,9 +12,9 @@ import { type BaseMedium, Elections } from "../consensus.ts";
 
 export type List = readonly RecordedMember[];
 
-/** What an ensemble asks of the world, and tells it. */
+/** What the protocol needs from the simulated service. */
 export interface Medium extends BaseMedium {
-  /** The list that a server has been told, which it keeps beside its configuration, not with its data. */
+  /** The list that a server has received. It is stored beside the config, not with the data. */
   listed(server: Server): void;
   /** It has all that its leader has, for the first time since it was started. */
   synced(server: Server): void;
@@ -28,7 +26,7 @@ export interface Medium extends BaseMedium {
 
 /** How long a silent leader is followed, or a leader without a majority goes on. */
 export const SILENT_MS = 2_000;
-/** `syncLimit` ticks: so long a follower that says nothing counts as in sync with its leader. */
+/** `syncLimit` ticks: a silent follower counts as in sync for this long. */
 const SYNC_MS = 10_000;
 
 /** A running server. */
@@ -43,16 +41,16 @@ export class Server extends Peer {
     listensAt: number,
     fetchMs: number,
     patience: number,
-    /** The newest list in force that it has heard of; where lists are fixed, the one that it was started with. */
+    /** The newest committed list that it knows. A static server keeps the list that it started with. */
     public list: List,
-    /** What its ensemble has written down as its list, where it does that: by the history that it has. */
+    /** The list in `/quorate`, according to this server's history. */
     readonly recorded: (own: Server) => List | undefined,
     /** It had data when it was started, or may make an empty database of its own. */
     readonly made: boolean,
   ) {
     super(host, disk, listensAt, fetchMs, patience);
   }
-  /** FastLeaderElection leaves out whoever says that it has nothing at all. */
+  /** FastLeaderElection ignores a server that reports no database. */
   get votes(): boolean {
     return this.made || this.disk.log !== emptyLog;
   }
@@ -72,7 +70,7 @@ export class Zab extends Elections<Server, Medium> {
   /** The transaction that brought a list; a list that was only ever in a file has none. */
   readonly #versions = new WeakMap<List, number>();
 
-  /** `fixed`: each server goes by the list that it was started with, and none travels. */
+  /** `fixed`: the lists are static, so the servers do not exchange them. */
   constructor(medium: Medium, readonly fixed = false) {
     super(medium);
   }
@@ -86,12 +84,13 @@ export class Zab extends Elections<Server, Medium> {
     return list;
   }
 
-  /** Who leads this server, and still has a majority, as far as it can hear it. */
+  /** The leader of this server, if the server reaches it and it has a majority. */
   leaderOf(peer: Peer): Server | undefined {
     this.catchUp();
-    const s = [...this.peers].find((x) => x === peer);
-    const leader = s?.leads ? s : s?.hearing ? s.follows : undefined;
-    return leader?.reigns && (leader === s || s?.disk.log === leader.disk.log) ? leader : undefined;
+    const server = [...this.peers].find((other) => other === peer);
+    if (server === undefined || !(server.leads || server.hearing)) return undefined;
+    const leader = server.leads ? server : server.follows;
+    return leader?.reigns && server.disk.log === leader.disk.log ? leader : undefined;
   }
 
   /** Appends to a leader's history: true when a majority holds it. */
@@ -113,10 +112,12 @@ export class Zab extends Elections<Server, Medium> {
   /** Leader.isQuorumSynced: a majority of these voters follows and is in sync; observers do not count, silent ones do. */
   inSync(leader: Server, list: List): boolean {
     const { now } = this.medium.world.time;
-    const observes = (server: Server) => leader.list.some((m) => m.id === server.id && m.role !== "voter");
-    const able = [...this.peers].filter((s) =>
-      s === leader || (s.follows === leader && !observes(s) && s.disk.log === leader.disk.log &&
-        (this.linked(s, leader) || now - s.heard < SYNC_MS))
+    const observes = (server: Server) =>
+      leader.list.some((member) => member.id === server.id && member.role !== "voter");
+    const able = [...this.peers].filter((server) =>
+      server === leader ||
+      (server.follows === leader && !observes(server) && server.disk.log === leader.disk.log &&
+        (this.linked(server, leader) || now - server.heard < SYNC_MS))
     );
     return majority(list, able);
   }
@@ -129,7 +130,7 @@ export class Zab extends Elections<Server, Medium> {
   }
   /** A static server that its own list makes an observer neither votes nor acknowledges, whatever other lists say. */
   #holdsMajority(list: List, servers: readonly Server[]): boolean {
-    return majority(list, this.fixed ? servers.filter((s) => isVoter(s.list, s.id)) : servers);
+    return majority(list, this.fixed ? servers.filter((server) => isVoter(server.list, server.id)) : servers);
   }
   #counts(server: Server, id: string): boolean {
     return this.#views(server).some((list) => isVoter(list, id));
@@ -137,7 +138,9 @@ export class Zab extends Elections<Server, Medium> {
   /** A leader is reached at the address that one's own list has for it. */
   #reaches(server: Server, leader: Server): boolean {
     return !this.fixed ||
-      server.list.some((m) => m.id === leader.id && m.peerUrls.includes(this.medium.addressOf(leader.host)));
+      server.list.some((member) =>
+        member.id === leader.id && member.peerUrls.includes(this.medium.addressOf(leader.host))
+      );
   }
   #takes(server: Server, list: List): void {
     if (this.fixed || this.versionOf(list) <= this.versionOf(server.list)) return;
@@ -148,14 +151,20 @@ export class Zab extends Elections<Server, Medium> {
   protected stir(now: number): void {
     const { medium } = this;
     for (;;) {
-      const up = [...this.peers].filter((s) => s.listensAt <= now && medium.world.awake(s.host));
-      for (const s of this.peers) s.hearing = false;
-      const leaders = up.filter((s) => s.leads).sort((a, b) => b.disk.term - a.disk.term);
+      const up = [...this.peers].filter((server) =>
+        server.listensAt <= now && medium.world.awake(server.host)
+      );
+      for (const server of this.peers) server.hearing = false;
+      const leaders = up.filter((server) => server.leads).sort((one, other) =>
+        other.disk.term - one.disk.term
+      );
       this.#gossip(up, now);
-      for (const s of up) if (!s.leads) s.follows = this.#leaderFor(s, leaders) ?? s.follows;
-      if (leaders.some((l) => this.#lead(l, up, now))) continue;
-      const candidate = up.find((s) =>
-        !s.leads && !s.hearing && now >= s.heard + s.patience && this.mayStand(s)
+      for (const server of up) {
+        if (!server.leads) server.follows = this.#leaderFor(server, leaders) ?? server.follows;
+      }
+      if (leaders.some((candidate) => this.#lead(candidate, up, now))) continue;
+      const candidate = up.find((server) =>
+        !server.leads && !server.hearing && now >= server.heard + server.patience && this.mayStand(server)
       );
       if (candidate === undefined) break;
       if (!this.#stand(candidate, up, now)) {
@@ -171,62 +180,67 @@ export class Zab extends Elections<Server, Medium> {
    * that it has accepted (Learner.registerWithLeader).
    */
   #leaderFor(server: Server, leaders: readonly Server[]): Server | undefined {
-    const near = leaders.filter((l) => this.linked(server, l));
-    return near.find((l) => l === server.follows) ??
-      near.find((l) =>
-        this.#counts(server, l.id) && this.#reaches(server, l) && l.disk.term >= server.disk.term &&
-        this.#holdsMajority(server.list, [...this.peers].filter((q) => q === l || q.follows === l))
+    const near = leaders.filter((candidate) => this.linked(server, candidate));
+    return near.find((candidate) => candidate === server.follows) ??
+      near.find((candidate) =>
+        this.#counts(server, candidate.id) && this.#reaches(server, candidate) &&
+        candidate.disk.term >= server.disk.term &&
+        this.#holdsMajority(
+          server.list,
+          [...this.peers].filter((other) => other === candidate || other.follows === candidate),
+        )
       );
   }
 
-  /** Who looks for a leader hears of newer lists from those that it asks, and from those that ask it. */
+  /** During an election, newer lists spread in both directions. */
   #gossip(up: readonly Server[], now: number): void {
     if (this.fixed) return;
-    const looking = up.filter((s) => !s.leads && now - s.heard >= SILENT_MS / 2);
+    const looking = up.filter((server) => !server.leads && now - server.heard >= SILENT_MS / 2);
     for (let heard = true; heard;) {
       heard = false;
-      for (const s of looking) {
-        const told = up.filter((q) =>
-          q !== s && this.linked(s, q) && (this.#counts(s, q.id) || this.#counts(q, s.id)) &&
-          this.versionOf(q.list) > this.versionOf(s.list)
+      for (const server of looking) {
+        const told = up.filter((other) =>
+          other !== server && this.linked(server, other) &&
+          (this.#counts(server, other.id) || this.#counts(other, server.id)) &&
+          this.versionOf(other.list) > this.versionOf(server.list)
         );
-        for (const q of told) this.#takes(s, q.list);
+        for (const other of told) this.#takes(server, other.list);
         heard ||= told.length > 0;
       }
     }
   }
 
-  /** One round of a leader; true when the world is to be looked at anew. */
+  /** One round of a leader; true if another round is needed. */
   #lead(leader: Server, up: readonly Server[], now: number): boolean {
     const { disk } = leader;
-    const group = up.filter((s) =>
-      s === leader || (!s.leads && s.follows === leader && this.linked(s, leader))
+    const group = up.filter((server) =>
+      server === leader || (!server.leads && server.follows === leader && this.linked(server, leader))
     );
     const views = this.#views(leader);
     if (!views.every((list) => this.#holdsMajority(list, group))) return this.givesUp(leader, now);
     leader.lostSince = undefined;
-    for (const s of group) {
-      s.hearing = true;
-      s.leader = leader.id;
+    for (const server of group) {
+      server.hearing = true;
+      server.leader = leader.id;
       // How long it looked for a leader before says nothing about the next time.
-      s.patience = Math.min(s.patience, SILENT_MS + 1_000);
-      if (s === leader) continue;
-      s.disk.term = disk.term;
-      if (s.cannotLog || this.fetches(s, now)) continue;
-      if (s.disk.realm !== disk.realm) {
-        if (s.disk.log !== emptyLog) this.medium.overwritten(s, leader);
-        s.disk.realm = disk.realm;
+      server.patience = Math.min(server.patience, SILENT_MS + 1_000);
+      if (server === leader) continue;
+      server.disk.term = disk.term;
+      if (server.cannotLog || this.fetches(server, now)) continue;
+      if (server.disk.realm !== disk.realm) {
+        if (server.disk.log !== emptyLog) this.medium.overwritten(server, leader);
+        server.disk.realm = disk.realm;
       }
-      if (s.disk.log === emptyLog) s.disk.gaps = disk.gaps;
-      s.disk.log = disk.log;
+      if (server.disk.log === emptyLog) server.disk.gaps = disk.gaps;
+      server.disk.log = disk.log;
     }
-    const holders = group.filter((s) => s.disk.log === disk.log);
+    const holders = group.filter((server) => server.disk.log === disk.log);
     if (!views.every((list) => this.#holdsMajority(list, holders))) return false;
-    for (const s of holders) {
-      s.disk.commit = disk.log;
-      if (!s.ready) this.medium.synced(s);
-      s.ready = true;
-      this.#takes(s, disk.log.config);
+    for (const server of holders) {
+      server.disk.commit = disk.log;
+      if (!server.ready) this.medium.synced(server);
+      server.ready = true;
+      this.#takes(server, disk.log.config);
     }
     if (!leader.established) {
       leader.established = true;
@@ -237,29 +251,36 @@ export class Zab extends Elections<Server, Medium> {
     return true;
   }
 
-  /** The list that is in force now does not name the leader as a voter: those of it who are in sync elect another. */
+  /** The committed list no longer has the leader as a voter, so its synchronized voters elect another. */
   #giveWay(leader: Server, holders: readonly Server[], now: number): void {
     this.stepDown(leader, now);
-    const heir = holders.find((s) => isVoter(s.list, s.id));
-    for (const s of holders) {
-      if (s === leader) continue;
-      s.hearing = false;
-      s.follows = undefined;
-      s.heard = now - SILENT_MS;
-      s.patience = SILENT_MS + this.medium.world.random.int(200, 900) + (s === heir ? 0 : 1_000);
+    const heir = holders.find((server) => isVoter(server.list, server.id));
+    for (const server of holders) {
+      if (server === leader) continue;
+      server.hearing = false;
+      server.follows = undefined;
+      server.heard = now - SILENT_MS;
+      server.patience = SILENT_MS + this.medium.world.random.int(200, 900) + (server === heir ? 0 : 1_000);
     }
   }
 
   /** FastLeaderElection: votes go to the newest history, then to the highest id, among those whom the voter's list knows. */
   #stand(server: Server, up: readonly Server[], now: number): boolean {
-    const looking = up.filter((q) =>
-      q === server || (!q.leads && !q.hearing && q.votes && now - q.heard >= SILENT_MS / 2)
+    const looking = up.filter((other) =>
+      other === server ||
+      (!other.leads && !other.hearing && other.votes && now - other.heard >= SILENT_MS / 2)
     );
-    const near = (a: Server) =>
-      looking.filter((b) => b === a || (this.linked(a, b) && this.#counts(a, b.id) && this.#counts(b, a.id)));
-    const votesFor = (a: Server) =>
-      near(a).filter((b) => isVoter(b.list, b.id)).reduce((best, b) => better(b, best) ? b : best, server);
-    const supporters = near(server).filter((q) => votesFor(q) === server);
+    const near = (one: Server) =>
+      looking.filter((other) =>
+        other === one ||
+        (this.linked(one, other) && this.#counts(one, other.id) && this.#counts(other, one.id))
+      );
+    const votesFor = (one: Server) =>
+      near(one).filter((other) => isVoter(other.list, other.id)).reduce(
+        (best, other) => better(other, best) ? other : best,
+        server,
+      );
+    const supporters = near(server).filter((other) => votesFor(other) === server);
     if (
       votesFor(server) !== server ||
       !this.#views(server).every((list) => this.#holdsMajority(list, supporters))
@@ -267,7 +288,7 @@ export class Zab extends Elections<Server, Medium> {
       return false;
     }
     const { disk } = server;
-    disk.term = Math.max(...supporters.map((q) => q.disk.term)) + 1;
+    disk.term = Math.max(...supporters.map((other) => other.disk.term)) + 1;
     const newest = !this.fixed && this.versionOf(disk.log.config) > this.versionOf(server.list);
     const list = newest ? disk.log.config : server.list;
     disk.log = following(disk.log, disk.term, list);
@@ -276,10 +297,10 @@ export class Zab extends Elections<Server, Medium> {
     server.established = false;
     server.lostSince = undefined;
     server.follows = undefined;
-    for (const q of supporters) {
-      if (q === server || !this.#reaches(q, server)) continue;
-      q.follows = server;
-      q.disk.term = disk.term;
+    for (const other of supporters) {
+      if (other === server || !this.#reaches(other, server)) continue;
+      other.follows = server;
+      other.disk.term = disk.term;
     }
     return true;
   }
@@ -292,5 +313,6 @@ export class Zab extends Elections<Server, Medium> {
 /** A transaction's id: its epoch, and its place. */
 export const zxidOf = (entry: Entry): number => entry.term * 2 ** 32 + entry.index;
 
-const better = (a: Server, b: Server): boolean =>
-  newer(a.disk.log, b.disk.log) || (!newer(b.disk.log, a.disk.log) && Number(a.id) > Number(b.id));
+const better = (one: Server, other: Server): boolean =>
+  newer(one.disk.log, other.disk.log) ||
+  (!newer(other.disk.log, one.disk.log) && Number(one.id) > Number(other.id));

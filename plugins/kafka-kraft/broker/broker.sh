@@ -34,7 +34,9 @@ kafka_topic_disks() {
 	grep -qs 'process\.roles.*broker' -- "$1" || return 0
 	for kafka_key in log.dir log.dirs; do
 		sed -nE "s/^\s*${kafka_key}[[:space:]=:]+//p" -- "$1"
-	done | tail -n 1 | tr , '\n' | while read -r kafka_topics; do
+		# The last line may lack its line break.
+		echo
+	done | grep . | tail -n 1 | tr , '\n' | while read -r kafka_topics; do
 		[ -n "$kafka_topics" ] || continue
 		quorate_place_of "$kafka_topics" || exit
 		[ -e "$kafka_topics/meta.properties" ] || echo unused=yes

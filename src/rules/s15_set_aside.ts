@@ -63,6 +63,8 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return undefined;
   }
   if (originalOf(seen, node) !== undefined) return undefined;
+  // An id that is a name may be in use again in the cluster that has replaced this one.
+  if (wasReplaced && seen.state === "held" && clusterId !== seen.clusterId) return undefined;
   if (seen.members.some((member) => member.id === memberId)) {
     const stays = refuse(
       { kind: "currentData", node, member: memberId },

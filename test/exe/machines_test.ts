@@ -97,6 +97,12 @@ furtherTest(
       await reach(`${successor} replaces the destroyed ${old}`, members);
     }
 
+    await lab.boot("n3");
+    const fenced = Object.keys(sites).map((service) => `test -e /var/lib/quorate/${service}/fenced`).join(
+      " && ",
+    );
+    await lab.must("n3", `until ${fenced}; do sleep 3; done`, { timeoutMs: 360_000 });
+
     await onEach(async (site) => {
       await site.mustBe(...members);
       const kept = await site.noted("n6");

@@ -36,8 +36,7 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     evidence: `the data of member ${id} is not found on ${node}: ${
       volatile?.what ?? data.why ?? byRoster?.why ?? "it may be wiped, or its disk may not be mounted"
     }`,
-    unblock: identityFault(facts)?.cure ?? byRoster?.unblock ??
-      `mount the right disk on ${node}, or correct the path of its data`,
+    unblock: identityFault(facts)?.cure ?? byRoster?.unblock ?? usualAdvice(facts),
     reason: { kind: "dataMissing", node, member: id },
   } as const;
   if (volatile !== undefined) {
@@ -57,11 +56,6 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
       "the data was restored by hand, or the member was started on an empty disk";
     return { ...refusal, evidence };
   }
-  // Without a mark, the member may have failed at its very first start, before it created any data.
-  if (data.state === "empty" && facts.latch === "none" && byRoster === undefined && ownErrorOf(facts)) {
-    const fix = `fix what made ${node} fail (see \`quorate explain ${node}\`)`;
-    return { ...refusal, unblock: `${fix}. If the member has ever run, first ${refusal.unblock}` };
-  }
   if (data.state !== "present") return refusal;
 
   const holds = dataOwner(facts);
@@ -69,6 +63,15 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
     ? `${node} should hold the data of member ${id}, but holds data that cannot be read`
     : `${node} should hold the data of member ${id}, but holds that of member ${holds}`;
   return { ...refusal, evidence, reason: { kind: "wrongData", node, member: id, holds } };
+}
+
+function usualAdvice(facts: NodeFacts): string {
+  const { node, data, latch } = facts;
+  const mount = `mount the right disk on ${node}, or correct the path of its data`;
+  // Without a latch, the member may have failed at its very first start, before it stored anything.
+  const mayBeFirstStart = latch === "none" && (data.state === "empty" || data.state === "blank");
+  if (!mayBeFirstStart || ownErrorOf(facts) === undefined) return mount;
+  return `fix what made ${node} fail (see \`quorate explain ${node}\`). If the member has ever run, first ${mount}`;
 }
 
 /** The id of the member whose intact data the node has. */

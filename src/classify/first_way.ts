@@ -70,11 +70,27 @@ export function withFirstWay(
     ...found,
   ];
   // The rules know only the hosts of the config, so they may permit a new cluster while other hosts serve.
-  if (ways[0] !== undefined) {
-    return areMembersGuessed && ways[0].loses !== null ? [WIDER_SEARCH, ...ways] : ways;
+  const [first, ...others] = ways;
+  if (first !== undefined) {
+    return areMembersGuessed && first.loses !== null ? [...withSearch(input, first), ...others] : ways;
   }
   const problem = problems.find(needsOperator);
   if (problem === undefined) return [];
   const text = noSafeAction(nodesOf(problem)[0] ?? input.target.desired[0]?.name ?? "NODE");
   return [{ rung: "correct", text, instruction: text, preconditions: [], remedies: [], loses: UNKNOWN_LOSS }];
+}
+
+/** The advice to fix a member's error stays first, but a start on empty data could also create a second cluster. */
+function withSearch({ seen }: Input, way: Way): readonly Way[] {
+  const toFix = way.preconditions.flatMap((condition) =>
+    condition.kind === "serviceWorks" ? condition.node ?? [] : []
+  );
+  const fixesError = (way.rung === "start" || way.rung === "correct") && failedAmong(seen, toFix).length > 0;
+  if (!fixesError) return [WIDER_SEARCH, way];
+  const caution = "if no other host serves this cluster,";
+  return [{
+    ...way,
+    text: `${caution} ${way.text}`,
+    instruction: `${caution} ${way.instruction ?? way.text}`,
+  }, WIDER_SEARCH];
 }

@@ -154,7 +154,8 @@ function withoutLostHosts({ seen }: Input, { byHand }: ManualEffect, { rule }: R
 /** The advice that lifts the objection. Undefined if that needs a forbidden stop too, or the very fix that it holds back. */
 function whatComesFirst(input: Input, problem: Problem, objection: Refusal): string | undefined {
   if (objection.reason?.kind === "restartStopsAll") {
-    return "first add members, or choose a time when clients can wait";
+    const canAddMembers = input.target.policy.readOnly === undefined && !problem.effect?.byHand;
+    return `first ${canAddMembers ? "add members, or " : ""}choose a time when clients can wait`;
   }
   const effect = effectOf(objection);
   if (effect !== undefined) {

@@ -128,11 +128,14 @@ function diagnosisOf(
   // A node that has not joined yet has no data, and that explains nothing.
   const isExpected = ({ about }: Ranked): boolean =>
     seen.nodes[node]?.latch === "none" && about?.value === MISSING && about.name.startsWith(host.dataDir);
+  const members = run.target.desired.map(({ name }) => name);
+  const runningOthers = members.filter((name) => name !== node && seen.nodes[name]?.process === "yes");
   const ofHost = [
     ...differencesOf({
       own,
       peers: states,
       isOutage: unhealthyPeers.length > 0,
+      isMajorityRunning: 2 * runningOthers.length > members.length,
       healthy,
       errors: errors.join("\n"),
       nowMs: host.nowMs,
@@ -140,7 +143,6 @@ function diagnosisOf(
     ...changesOf(host, peers, healthy?.atMs),
     ...laterEditsOf(host),
   ].filter((one) => !isExpected(one));
-  const members = run.target.desired.map(({ name }) => name);
   const differs = withNamedFiles(withVersions(ofHost, node, members, seen), host, errors);
   const { changedSinceExit } = host.facts;
   const lead = changedSinceExit === undefined

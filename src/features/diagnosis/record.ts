@@ -43,8 +43,14 @@ export function varyingFacts(
   dataDir: string,
 ): readonly string[] {
   const formerValues = new Map(before?.facts.map((fact) => [factKey(fact), fact.value]));
-  const isSetByService = ({ topic, name, source = name }: Fact): boolean =>
-    topic === "process" || source.startsWith(`${dataDir}/`);
+  const configured = new Set(
+    current.facts.filter(({ topic }) => topic !== "process").map(({ name }) => name),
+  );
+  const isSetByService = ({ topic, name, source = name }: Fact): boolean => {
+    if (topic !== "process") return source.startsWith(`${dataDir}/`);
+    // A start script may compute a flag or a variable. The names of limits begin in lower case.
+    return !/^[a-z]/.test(name) && !configured.has(name);
+  };
   const hasVaried = (fact: Fact): boolean =>
     before?.varying?.includes(factKey(fact)) ||
     (formerValues.get(factKey(fact)) ?? fact.value) !== fact.value;

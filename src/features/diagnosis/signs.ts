@@ -13,6 +13,8 @@ export interface Comparison {
   readonly peers: readonly HostState[];
   /** The peers are not healthy either, so what they have in common with this host proves nothing. */
   readonly isOutage?: boolean;
+  /** Enough other members run to form a quorum without this host. */
+  readonly isMajorityRunning?: boolean;
   readonly healthy?: HealthyState | undefined;
   /** The member's own errors. A difference that they name ranks higher. */
   readonly errors: string;
@@ -112,7 +114,7 @@ export function isWorthReporting(
 
 /** Whether healthy members have such a difference too, or members are unhealthy without it. */
 export function isInconclusive(
-  { healthy, isOutage }: Comparison,
+  { healthy, isOutage, isMajorityRunning = false }: Comparison,
   { about, own, peers }: Sides,
   signs: Signs,
 ): boolean {
@@ -122,9 +124,10 @@ export function isInconclusive(
   if (healthy?.varying?.includes(factKey(about))) return true;
   // Each member writes its own data files, so two peers agree on their content only by chance.
   if (about.topic === "content" && about.isIndividual) return true;
-  // The peers fail in the same way without this difference, which may even be the correction.
+  if (!isOutage || !signs.isOnlyOutlier) return false;
+  // The peers fail without this difference, which may even be the correction. But a running minority may only lack this host's vote.
   const runs = ({ host }: Side): boolean => host.startedMs !== undefined;
-  return isOutage === true && signs.isOnlyOutlier && peers.every((peer) => runs(peer) === runs(own));
+  return runs(own) ? isMajorityRunning : !peers.some(runs);
 }
 
 /** An edit that a process has not read yet proves nothing. */

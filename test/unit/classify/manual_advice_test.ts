@@ -160,11 +160,27 @@ Deno.test("assess() advises to fix the error of a first start, unless another me
     unit: { ...unit, active: "failed" },
     data: { ...data, state: "blank" },
   } as const;
-  const next = (dataOfFirst: typeof data): string => {
+  const next = (dataOfFirst: typeof data, areMembersGuessed = false): string => {
     const nodes = { n1: { ...failed, data: dataOfFirst }, n2: failed, n3: failed };
     const state = input(three, cluster(three, THREE, { state: "lost", nodes }));
-    return assess({ ...state, memory: { attempts: {} } }).ways[0]?.text ?? "";
+    return assess({ ...state, memory: { attempts: {} } }, { areMembersGuessed }).ways[0]?.text ?? "";
   };
   assert.match(next(failed.data), /^fix what made n1, n2, n3 fail .*start the service there/);
+  assert.match(next(failed.data, true), /^if no other host serves this cluster, fix what/);
   assert.doesNotMatch(next(data), /start the service there/);
 });
+
+for (const state of ["empty", "blank"] as const) {
+  Deno.test(`assess() advises to fix the error of an unlatched member whose data is ${state}`, () => {
+    const { data, unit } = healthy.seen.nodes.n3 ?? assert.fail();
+    const n3 = {
+      ...down,
+      latch: "none",
+      lastError: "bad flag",
+      unit: { ...unit, active: "failed" },
+      data: { ...data, state },
+    } as const;
+    const { ways } = assess(input(three, cluster(three, THREE, { members, nodes: { n3 } })));
+    assert.match(ways[0]?.text ?? "", /^fix what made n3 fail .*If the member has ever run, first mount/);
+  });
+}

@@ -50,8 +50,9 @@ Deno.test("a changed setting is no suspect once a healthy peer has started with 
 });
 
 Deno.test("a difference from peers that fail in the same way is no suspect", () => {
-  const outage = { isOutage: true, peers: two(setting("1")) };
+  const outage = { isOutage: true, isMajorityRunning: true, peers: two(setting("1")) };
   assert.equal(isSuspect(setting("2"), outage), false);
+  assert.equal(isSuspect(setting("2"), { ...outage, isMajorityRunning: false }), true);
   assert.equal(
     isSuspect(setting("2"), { ...outage, own: { ...state(setting("2")), startedMs: undefined } }),
     true,

@@ -1,11 +1,11 @@
-# Reads etcd's database without etcd, and raises its revision. snapshot.ts describes the format of the file (bbolt).
+# Reads etcd's database without etcd, and raises its revision. bbolt.ts describes the format of the file.
 
 # DIR: prints the members, one JSON object a line. A search for these would also find removed members in free pages.
 etcd_disk_members() {
 	etcd_database_bucket "$1/member/snap/db" members
 }
 
-# FILE [TRIES]: prints the member if this database lists one member, and none was ever removed from it. 1: it has known others. 2: unknown.
+# FILE [TRIES]: prints the member if this database lists one member, and none was ever removed from it. 1: it has had other members. 2: unknown.
 # A running etcd reuses pages during the read. Another member shows in the text itself, but the absence of one counts only if
 # nothing was committed meanwhile.
 etcd_was_always_alone() (

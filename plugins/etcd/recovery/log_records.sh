@@ -1,7 +1,7 @@
 # Appends records to the log in a copy of etcd's data. survey.sh describes the format. The bytes are computed here, not by the manager:
 # they depend on the end of a copy that this same command makes, and a runbook has to work without Quorate.
 
-# DIR: marks the whole log as committed. A member hears that an entry is committed with the next one at the earliest, and stores that
+# DIR: marks the whole log as committed. A member learns of a commit only with a later message, and stores that
 # later still. With --force-new-cluster, etcd drops the rest, although the lost members may have acknowledged it.
 etcd_commit_all() {
 	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }

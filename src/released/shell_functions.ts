@@ -28,6 +28,7 @@ const KAFKA_TOOLS = "use Kafka's own tools, such as kafka-topics.sh or kafka-met
 
 /** The functions that were removed without a successor, each with the advice of `quorate check`. */
 export const removedFunctions: ReadonlyMap<string, string> = new Map([
+  ["ceph_is_same", "compare `sv_value UNIT MainPID` with its earlier value"],
   ["etcd_end_lease", LEASES],
   ["etcd_end_leases", LEASES],
   ["kafka_ask_broker", KAFKA_TOOLS],

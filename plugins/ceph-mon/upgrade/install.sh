@@ -1,47 +1,26 @@
 # Installs another version of Ceph while the monitor keeps running; see steps.ts.
-#
-# The mark `former` exists until the upgrade is complete. Its line version= is the previous version.
 
-# SERVICE ID VERSION HOW FROM HOWFROM PROGRAM: installs VERSION by HOW, and lets it serve a copy of the store. If it cannot, HOWFROM
-# installs the present version FROM again, and PROGRAM is remembered. Nothing of this restarts the monitor.
+# SERVICE ID VERSION HOW FROM HOWFROM PROGRAM: begins an upgrade, in which VERSION must serve a copy of the store.
 ceph_install() (
-	service=$1 id=$2 version=$3 from=$5 unit=ceph-mon@$2.service code=0
-	quorate_installed "$unit" || exit
-	pid=$(sv_value "$unit" MainPID) && quorate_mark "$service" former "version=$from" || exit
-	[ "$(ceph_installed)" = "$version" ] || {
-		why=$(quorate_install "$unit" /etc/ceph/ceph.conf "$4" 2>&1)
-		code=$?
-	}
-	ceph_is_same || exit
-	is=$(ceph_installed)
-	if [ "$code" = 0 ] && [ "$is" = "$version" ]; then
-		why=$(ceph_serves_copy "$id" 2>&1)
-		case $? in
-		0) exit ;;
-		1) quorate_mark "$service" failed "program=$7" ;;
-		esac
-	elif [ "$code" = 0 ]; then
-		why="Ceph ${is:-unknown} is installed, not $version, after its installation"
-	fi
-	# A monitor that has crashed meanwhile was started with the new version, and its store is converted.
-	ceph_is_same && quorate_install "$unit" /etc/ceph/ceph.conf "$6" && [ "$(ceph_installed)" = "$from" ] && ceph_upgraded "$service"
-	quorate_fail "$why"
+	service=$1 id=$2 version=$3 how=$4 from=$5 how_from=$6 program=$7
+	quorate_begin_upgrade "$service" Ceph "ceph-mon@$id.service" /etc/ceph/ceph.conf ceph_installed '' \
+		"$version" "$how" "$from" "$how_from" ceph_test_release "$service" "$id" "$program"
 )
+
+# SERVICE ID PROGRAM: fails unless the installed release serves a copy of the store. Only a proven failure of PROGRAM is recorded.
+ceph_test_release() {
+	ceph_serves_copy "$2" && return
+	[ $? != 1 ] || quorate_mark "$1" failed "program=$3"
+	return 1
+}
 
 ceph_installed() {
 	ceph-mon --version 2>/dev/null | sed -nE 's/^ceph version ([0-9.]+).*/\1/p'
 }
 
-# The process is still the one that ran before the installation; shares the variables of ceph_install.
-ceph_is_same() {
-	[ "$(sv_value "$unit" MainPID)" = "$pid" ] ||
-		quorate_fail "$unit ended or was restarted during the installation of Ceph $version, which only Quorate may do: correct the" \
-			"packages' scripts, or the command"
-}
-
 # SERVICE: the monitor runs what is installed. Deletes what its upgrade has left.
 ceph_upgraded() {
-	quorate_unmark "$1" former && rm -rf -- "/var/lib/quorate/$1"/ceph-[0-9]*
+	quorate_clear_upgrade "$1" Ceph
 }
 
 # ID: the installed version serves a copy of the monitor's store, alone and on localhost. 1: it cannot; 2: that could not be tried.

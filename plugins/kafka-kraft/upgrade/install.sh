@@ -16,29 +16,21 @@ kafka_alone() (
 )
 
 # UNIT HOME FILE VERSION HOW: installs VERSION unless it is there, without a restart.
-kafka_install() (
-	quorate_installed "$1" || exit
-	[ "$(kafka_installed "$2")" != "$4" ] || exit 0
-	[ -n "$5" ] || { quorate_refuse "the config does not say how to install Kafka $4" "add it to options.archives or options.installCommands"; exit; }
-	pid=$(sv_value "$1" MainPID) && quorate_install "$1" "$3" "$5" || exit
-	[ "$(sv_value "$1" MainPID)" = "$pid" ] || { quorate_fail "$1 exited or restarted during the installation of Kafka $4"; exit; }
-	found=$(kafka_installed "$2")
-	[ "$found" = "$4" ] || quorate_fail "after the installation of Kafka $4, $2/libs has ${found:-no release}"
-)
+kafka_install() {
+	quorate_ensure_version Kafka "$1" "$3" kafka_installed "$2" "$4" "$5"
+}
 
 # SERVICE UNIT HOME FILE VERSION HOW FROM HOWFROM: begins an upgrade. If the installation fails, FROM is installed again.
 kafka_upgrade() {
 	[ -n "$(kafka_installed "$3")" ] || { quorate_refuse "$3/libs has no release of Apache Kafka" "upgrade this installation by hand"; return; }
-	kafka_alone "$2" "$3" && quorate_mark "$1" former "version=$7" || return
-	kafka_install "$2" "$3" "$4" "$5" "$6" && return
-	kafka_end_upgrade "$1" "$2" "$3" "$4" "$7" "$8"
-	return 1
+	kafka_alone "$2" "$3" && quorate_begin_upgrade "$1" Kafka "$2" "$4" kafka_installed "$3" "$5" "$6" "$7" "$8"
 }
 
 # SERVICE UNIT HOME FILE VERSION HOW: ends an upgrade with VERSION installed, and deletes the packages.
-kafka_end_upgrade() {
-	kafka_install "$2" "$3" "$4" "$5" "$6" && quorate_unmark "$1" former && rm -rf -- "/var/lib/quorate/$1"/kafka-[0-9]*
-}
+kafka_end_upgrade() (
+	pid=$(sv_value "$2" MainPID) && kafka_install "$2" "$3" "$4" "$5" "$6" || exit
+	quorate_has_same_process Kafka "$2" "$pid" "$5" && quorate_clear_upgrade "$1" Kafka
+)
 
 # SERVICE UNIT HOME FILE VERSION HOW PROGRAM: restarts the controller with the former VERSION, and records that PROGRAM did not work.
 kafka_roll_back() (

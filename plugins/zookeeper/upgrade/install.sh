@@ -6,27 +6,21 @@
 # SERVICE UNIT CLASSPATH VERSION CONFIG HOW FROM HOWFROM: installs VERSION by HOW, without a restart. A running server keeps its
 # jars. HOWFROM installs the present version FROM again.
 zk_install() (
-	service=$1 unit=$2 jars=$3 version=$4 config=$5 from=$7 back=$8
+	service=$1 unit=$2 jars=$3 version=$4 config=$5 how=$6 from=$7 how_from=$8
 	quorate_installed "$unit" || exit
 	pid=$(sv_value "$unit" MainPID) && zk_alone "$unit" "$jars" || exit
 	process=$(zk_process "$pid")
 	# Once a run that was broken off has installed VERSION, the class path may lead to another folder than this process has.
 	grep -qsxF "process=$process" "/var/lib/quorate/$service/former" || zk_takes "$unit" "$pid" "$jars" || exit
 	quorate_mark "$service" former "version=$from" "process=$process" || exit
-	[ "$(zk_installed "$jars")" != "$version" ] || exit 0
-	why=$(quorate_install "$unit" "$config" "$6" 2>&1)
-	code=$?
-	[ "$(sv_value "$unit" MainPID)" = "$pid" ] || {
-		quorate_fail "the installation of ZooKeeper $version ended or restarted $unit, which only Quorate may do: correct the package's scripts, or the command"
-		exit
-	}
-	is=$(zk_installed "$jars")
-	[ "$code" != 0 ] || [ "$is" != "$version" ] || exit 0
-	[ "$code" != 0 ] || why="ZooKeeper in $jars is $is, not $version, after its installation"
-	[ "$code" != 0 ] || [ -n "$is" ] || why="after the installation of ZooKeeper $version there is no jar of it in $jars: let options.classPath name it without a version, as /opt/zookeeper/lib/* does"
-	quorate_install "$unit" "$config" "$back" && quorate_unmark "$service" former
-	quorate_fail "$why"
+	quorate_begin_upgrade "$service" ZooKeeper "$unit" "$config" zk_require_installed "$jars" "$version" "$how" "$from" "$how_from"
 )
+
+# CLASSPATH: prints the installed version, or fails with the likely reason why there is none.
+zk_require_installed() {
+	zk_installed "$1" ||
+		quorate_fail "ZooKeeper was installed, but there is no jar of it in $1: let options.classPath name it without a version, as /opt/zookeeper/lib/* does"
+}
 
 # UNIT CLASSPATH: fails if another server on this node uses the same jar. Its next start would upgrade it unwatched.
 zk_alone() {
@@ -83,10 +77,8 @@ zk_settle() (
 		# A crash since then has started the other version, whose data VERSION may not be able to read.
 		pid=$(sv_value "$unit" MainPID) && runs=$(zk_runs "$3")
 		[ "$runs" = "$version" ] || { quorate_fail "the server runs ZooKeeper ${runs:-of an unknown version}, not $version any more: the next run looks again"; exit; }
-		zk_install_again "$unit" "$6" "$7" "$version" || exit
-		is=$(zk_installed "$jars")
-		[ "$is" = "$version" ] || { quorate_fail "ZooKeeper in $jars is ${is:-unknown}, not $version, after its installation"; exit; }
-		[ "$(sv_value "$unit" MainPID)" = "$pid" ] || { quorate_fail "$unit restarted during the installation: the next run looks again"; exit; }
+		quorate_ensure_version ZooKeeper "$unit" "$6" zk_require_installed "$jars" "$version" "$7" || exit
+		quorate_has_same_process ZooKeeper "$unit" "$pid" "$version" || exit
 	}
 	zk_over "$1" "$version"
 )
@@ -99,15 +91,7 @@ zk_runs() (
 
 # UNIT CONFIG HOW VERSION
 zk_install_again() {
-	case $3 in
-	'' | /var/lib/quorate/*)
-		[ -d "$3" ] || {
-			quorate_fail "the config does not say how to install ZooKeeper $4 again: name it in options.archives or options.installCommands"
-			return
-		}
-		;;
-	esac
-	quorate_install "$1" "$2" "$3"
+	quorate_install_version ZooKeeper "$1" "$2" "$4" "$3"
 }
 
 # SERVICE VERSION: with VERSION the server runs well. Deletes all that its upgrade has left.
@@ -117,7 +101,7 @@ zk_over() {
 	else
 		zk_program=$(zk_upgrade_of "$1" program)
 		[ -z "$zk_program" ] || quorate_mark "$1" failed "program=$zk_program"
-	fi && quorate_unmark "$1" former && rm -rf -- "/var/lib/quorate/$1"/zookeeper-[0-9]*
+	fi && quorate_clear_upgrade "$1" ZooKeeper
 }
 
 # SERVICE KEY: prints what the mark of the upgrade says.

@@ -104,3 +104,71 @@ quorate_install_ends() {
 		systemctl daemon-reload
 	end
 }
+
+# The functions below change the version of a service. Their arguments:
+#
+# - NAME is the product, such as ZooKeeper. UNIT, FILE and HOW are those of quorate_install.
+# - READER is a function, and `READER PLACE` prints the installed version.
+#
+# The mark `former` has the previous version, from before the installation until the upgrade has ended.
+
+# SERVICE NAME UNIT FILE READER PLACE VERSION HOW FROM HOWFROM [TEST…]: installs VERSION without a restart, and runs the command TEST.
+# If either fails, HOWFROM installs the running version FROM again.
+quorate_begin_upgrade() (
+	service=$1 name=$2 unit=$3 file=$4 reader=$5 place=$6 version=$7 how=$8 from=$9 how_from=${10}
+	shift 10
+	quorate_installed "$unit" && pid=$(sv_value "$unit" MainPID) || exit
+	# The plugin may have written the mark, with further lines.
+	grep -qsxF "version=$from" "/var/lib/quorate/$service/former" || quorate_mark "$service" former "version=$from" || exit
+	if error=$(quorate_ensure_version "$name" "$unit" "$file" "$reader" "$place" "$version" "$how" 2>&1); then
+		quorate_has_same_process "$name" "$unit" "$pid" "$version" || exit
+		if [ $# = 0 ] || error=$("$@" 2>&1); then exit 0; fi
+	fi
+	# After a restart, the new version may have converted the data, so it stays installed.
+	# Otherwise FROM is installed even if READER still reports it: a failed installation may have replaced some files.
+	quorate_has_same_process "$name" "$unit" "$pid" "$version" &&
+		quorate_install_version "$name" "$unit" "$file" "$from" "$how_from" &&
+		quorate_verify_version "$name" "$reader" "$place" "$from" &&
+		quorate_has_same_process "$name" "$unit" "$pid" "$from" &&
+		quorate_clear_upgrade "$service" "$name"
+	quorate_fail "$error"
+)
+
+# NAME UNIT FILE READER PLACE VERSION HOW: installs VERSION unless it is installed, and verifies the result.
+quorate_ensure_version() (
+	name=$1 unit=$2 file=$3 reader=$4 place=$5 version=$6 how=$7
+	quorate_installed "$unit" || exit
+	if [ "$("$reader" "$place" 2>/dev/null)" = "$version" ]; then exit 0; fi
+	quorate_install_version "$name" "$unit" "$file" "$version" "$how" && quorate_verify_version "$name" "$reader" "$place" "$version"
+)
+
+# NAME UNIT FILE VERSION HOW: installs VERSION. HOW is empty, or a missing folder, if the config no longer has that version.
+quorate_install_version() (
+	name=$1 unit=$2 file=$3 version=$4 how=$5
+	case $how in
+	'' | /var/lib/quorate/*-"$version")
+		[ -d "$how" ] ||
+			quorate_fail "the config does not say how to install $name $version again: name it in options.archives or options.installCommands" || exit
+		;;
+	esac
+	quorate_install "$unit" "$file" "$how"
+)
+
+# NAME READER PLACE VERSION: fails unless VERSION is installed.
+quorate_verify_version() (
+	name=$1 reader=$2 place=$3 version=$4
+	found=$("$reader" "$place")
+	[ "$found" = "$version" ] || quorate_fail "after the installation of $name $version, ${place:-the node} has ${found:-no release}"
+)
+
+# NAME UNIT PID VERSION: fails unless PID, from before the installation of VERSION, is still the unit's process.
+quorate_has_same_process() {
+	[ "$(sv_value "$2" MainPID)" = "$3" ] ||
+		quorate_fail "$2 exited or was restarted during the installation of $1 $4, which only Quorate may do: unless it crashed," \
+			"correct the packages' scripts, or the command"
+}
+
+# SERVICE NAME: deletes the mark of an upgrade, and the packages that were copied to the node.
+quorate_clear_upgrade() {
+	quorate_unmark "$1" former && rm -rf -- "/var/lib/quorate/$1/$(printf %s "$2" | tr '[:upper:]' '[:lower:]')"-[0-9]*
+}

@@ -92,7 +92,10 @@ Deno.test("a server that has crashed into its new version since it was looked at
   assert.deepEqual([node.list("lib"), marks(node)], [["zookeeper-3.9.6.jar"], "former"]);
   // It crashes while the version that it ran is installed again.
   const crashes = node.how("3.8.0").replace(/'$/, ` && : >${node.path("crashed")}'`);
-  assert.match((await node.settle("3.8.0", crashes)).err, /zk\.service restarted during the installation/);
+  assert.match(
+    (await node.settle("3.8.0", crashes)).err,
+    /zk\.service exited or was restarted during the installation/,
+  );
   assert.equal(marks(node), "former", "the next run sees which version runs");
 });
 

@@ -4,7 +4,7 @@
  * - `deno task upgrades` plays all parts with three members of etcd. `--hosts 5` and `--tls` play them with five, and with TLS.
  * - `--only way,back` plays some of them; {@linkcode parts} says what each part is. `killed` takes longest: `--each 4` kills at
  *   every fourth step, `--seed 2` at other moments of it.
- * - `--service zookeeper` and `--service static` upgrade ZooKeeper from 3.8 to 3.9, `--service ceph-mon` monitors from 16.2 to 18.2.
+ * - `--service zookeeper` and `--service static` upgrade ZooKeeper from 3.8 to 3.10, `--service ceph-mon` monitors from 16.2 to 18.2.
  *
  * @module
  */

@@ -42,7 +42,7 @@ function takeLock(path: string, timeoutMs: number): string {
   return `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf "${hello}${create}" >&3; head -c 65 <&3 >/dev/null'`;
 }
 
-for (const version of ["3.8", "3.9"] as const) {
+for (const version of ["3.8", "3.9", "3.10"] as const) {
   furtherTest(
     `ZooKeeper ${version}: a recovery loads an older snapshot, and ends expired sessions`,
     async () => {

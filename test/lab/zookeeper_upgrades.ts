@@ -1,20 +1,21 @@
 /**
  * ZooKeeper 3.8 to 3.9 on real hosts under a client that writes, by packages. Then a version that does not start, after which the
- * former one has to run again. `deno task upgrades --service zookeeper` plays it, `--service static` with static ensembles.
+ * former one has to run again. Then 3.10, after one server has returned from it.
+ * `deno task upgrades --service zookeeper` plays it, `--service static` with static ensembles.
  *
  * @module
  */
 import assert from "node:assert/strict";
 import { cached, debianPackages, laterZooKeeper, repacked, until } from "../../lab/mod.ts";
 import { ZooKeeperDriver } from "../drivers/zookeeper.ts";
+import { setup } from "../../lab/setup.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const ELECTIONS = 7;
 const JARS = "usr/share/java";
 /** Puts the jars of a later Debian in place of a package's own. */
-const later = `if [ -e ${JARS}/zookeeper.jar ]; then rm ${JARS}/zookeeper*; cp -P ${
-  cached("zookeeper-3.9")
-}/* ${JARS}/; fi`;
+const later = (layer: string): string =>
+  `if [ -e ${JARS}/zookeeper.jar ]; then rm ${JARS}/zookeeper*; cp -RP ${cached(layer)}/* ${JARS}/; fi`;
 /** Jars that have the name of a version, and no classes. */
 const broken = `if [ -e ${JARS}/zookeeper.jar ]; then
   rm ${JARS}/zookeeper*; echo none >${JARS}/zookeeper-3.9.99.jar; ln -s zookeeper-3.9.99.jar ${JARS}/zookeeper.jar
@@ -26,9 +27,11 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   const { dir } = site.lab;
   const from = `${dir}/debian`;
   await laterZooKeeper("3.9")?.provide();
+  await setup("3.4", "3.10");
   const archives = {
     "3.8.0": await debianPackages(from, "zookeeper", "libzookeeper-java"),
-    "3.9.6": await repacked(from, `${dir}/next`, "3.9.6", later),
+    "3.9.6": await repacked(from, `${dir}/next`, "3.9.6", later("zookeeper-3.9")),
+    "3.10.0": await repacked(from, `${dir}/newest`, "3.10.0", later("zookeeper-3.10.0")),
     "3.9.99": await repacked(from, `${dir}/bad`, "3.9.99", broken),
   };
   const config = (version?: string, policy = {}) =>
@@ -102,4 +105,17 @@ export async function zookeeperUpgrades(membership: "dynamic" | "static"): Promi
   const again = await site.apply(config("3.9.99"), 3);
   assert.match(again.err, /ZooKeeper 3\.9\.99 did not work on n\d/);
   console.log("one server could not start 3.9.99, and runs 3.9.6 again");
+
+  await using lastWriter = await driver.writer(20);
+  await lastWriter.goesOn("before 3.10");
+  await site.killApplyAt(config("3.10"), /"event":"stepDone"[^\n]*"works:n\d/, 300_000);
+  assert.ok((await versions()).includes("3.10.0"));
+  await lastWriter.goesOn("with two versions");
+  await applied(config("3.9.6", { upgrade: { downgrade: true } }));
+  assert.deepEqual(await versions(), all("3.9.6"));
+  await applied(config("3.10"));
+  assert.deepEqual(await versions(), all("3.10.0"));
+  await lastWriter.goesOn("on 3.10");
+  const result = await lastWriter.judged(["n1"]);
+  console.log(`3 servers run 3.10.0: ${result.acknowledged} writes acknowledged, none lost`);
 }

@@ -6,7 +6,10 @@
  */
 import type { Change, Observation, Refusal } from "quorate";
 
-const VERIFIED: readonly string[] = ["3.8", "3.9"];
+const VERIFIED: readonly string[] = ["3.8", "3.9", "3.10"];
+
+const verifiedText = (conjunction: "and" | "or"): string =>
+  `${VERIFIED.slice(0, -1).join(", ")} ${conjunction} ${VERIFIED.at(-1)}`;
 
 /** Refuses `recover` on another release (S22). A recovery that was already decided is finished. */
 export function unverifiedForbids(change: Change, seen: Observation): Refusal | undefined {
@@ -17,10 +20,9 @@ export function unverifiedForbids(change: Change, seen: Observation): Refusal | 
   return {
     rule: "S22",
     evidence: `${node} has ZooKeeper ${version}, but the recover command is verified only for ${
-      VERIFIED.join(" and ")
+      verifiedText("and")
     }`,
-    unblock:
-      `install ZooKeeper ${VERIFIED.join(" or ")} on the members and run the command again. To stay on ` +
+    unblock: `install ZooKeeper ${verifiedText("or")} on the members and run the command again. To stay on ` +
       `${version}, see "Other releases" in docs/zookeeper.md`,
     reason: { kind: "unsupported", what: "unproven", node, version },
     preconditions: [{ kind: "installed", version: VERIFIED.at(-1) }],

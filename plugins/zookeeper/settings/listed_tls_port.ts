@@ -34,6 +34,7 @@ export function listedTlsPortForbids(
     rule: "S22",
     evidence: `${node}: ${LISTED_TLS_PORT.evidence}`,
     unblock: LISTED_TLS_PORT.unblock,
+    effect: { does: "restarts" },
     reason: { kind: "unsupported", what: "tlsPortInList", node },
     preconditions: [{ kind: "changedByHand", what: "tlsPortInList", node }],
   };

@@ -28,13 +28,14 @@ const PURGE_INTERVAL = "autopurge.purgeInterval";
 export const purgesLogs = (settings: Readonly<Record<string, string>>): boolean =>
   Number.parseInt(settings[PURGE_INTERVAL] ?? "0") > 0;
 
-/** Refuses a value with which one of these versions does not start. Without versions, it refuses what none accepts. */
+/** Refuses a value with which one of these versions does not start. Before a node check, it refuses what none accepts. */
 export function numbersForbid(
   { settings }: ZooKeeperOptions,
-  versions: readonly string[] = [],
+  versions?: readonly string[],
 ): Refusal | undefined {
   // Since 3.10, the purge interval may have a unit.
-  const acceptsUnit = !versions.some((version) => /^3\.\d\./.test(version));
+  const acceptsUnit = versions === undefined ||
+    (versions.length > 0 && !versions.some((version) => /^3\.\d\./.test(version)));
   const isValid = (key: string, value: string): boolean =>
     isInt(value) || (acceptsUnit && key === PURGE_INTERVAL && /^\d{1,9}(ms|MS|[smhdSMHD])$/.test(value));
   const wrong = Object.entries(settings).find(([key, value]) => UNITS.has(key) && !isValid(key, value));

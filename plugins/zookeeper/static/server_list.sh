@@ -208,6 +208,8 @@ zk_name_static() {
 zk_server() {
 	zk_id=${1#server.}
 	zk_id=${zk_id%%=*} zk_host=${1#*=} zk_client=$zk_port
+	# A TLS port may follow a second semicolon.
+	case $zk_host in *\;*\;*) zk_host=${zk_host%;*} && zk_host=${zk_host%;} ;; esac
 	case $zk_host in *\;*) zk_client=${zk_host##*[;:]} zk_host=${zk_host%%;*} ;; esac
 	case $zk_host in *:observer) return 1 ;; esac
 	zk_host=${zk_host%%|*}

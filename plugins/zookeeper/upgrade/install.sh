@@ -3,7 +3,7 @@
 # The mark `former` exists from before the installation until the server has been healthy. version=: the previous version.
 # process=: the process that still runs it. program=: the version that did not start, once the rollback has begun.
 
-# SERVICE UNIT CLASSPATH VERSION CONFIG HOW FROM HOWFROM: installs VERSION by HOW, without a restart. A running server keeps its
+# SERVICE UNIT CLASSPATH VERSION CONFIG HOW FROM HOWFROM [JAVA]: installs VERSION by HOW, without a restart. A running server keeps its
 # jars. HOWFROM installs the present version FROM again.
 zk_install() (
 	service=$1 unit=$2 jars=$3 version=$4 config=$5 how=$6 from=$7 how_from=$8
@@ -13,7 +13,21 @@ zk_install() (
 	# Once a run that was broken off has installed VERSION, the class path may lead to another folder than this process has.
 	grep -qsxF "process=$process" "/var/lib/quorate/$service/former" || zk_takes "$unit" "$pid" "$jars" || exit
 	quorate_mark "$service" former "version=$from" "process=$process" || exit
-	quorate_begin_upgrade "$service" ZooKeeper "$unit" "$config" zk_require_installed "$jars" "$version" "$how" "$from" "$how_from"
+	quorate_begin_upgrade "$service" ZooKeeper "$unit" "$config" zk_require_installed "$jars" "$version" "$how" "$from" "$how_from" \
+		${9:+zk_java_is_new_enough "$9" "$jars"}
+)
+
+# JAVA CLASSPATH: fails if the installed jars need a newer Java. Other errors prove nothing: the unit may have more flags and jars.
+# Reads: quorate_become.
+# shellcheck disable=SC2086
+zk_java_is_new_enough() (
+	zk_java_user "$1" "$2"
+	cd / || exit
+	case $(timeout 30 $quorate_become "$1" -Xmx32m --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) in
+	*UnsupportedClassVersion*)
+		quorate_fail "$1 is too old for this ZooKeeper: install a newer Java (17 for ZooKeeper 3.10), and use it in the unit and in options.java"
+		;;
+	esac
 )
 
 # CLASSPATH: prints the installed version, or fails with the likely reason why there is none.

@@ -47,7 +47,7 @@ const howToReinstall = (context: Context, version: string): string =>
 /** The service's own steps of an upgrade. */
 export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context: Context) {
   const { node, member, from, to } = change;
-  const { unit, classPath, config } = context.options;
+  const { unit, classPath, config, java } = context.options;
   const impact = member.leader ? "the leader: writes stall for one election" : "a follower: writes go on";
   const warning = change.last ? ` (the last server: Quorate does not go back to ${from} after this)` : "";
   return {
@@ -56,7 +56,7 @@ export function serverUpgrade(change: Changes["upgrade" | "downgrade"], context:
     install: (how: string, howFormer: string) => ({
       title: `install ZooKeeper ${to} on ${node.name}, without a restart`,
       command:
-        sh`zk_install ${context.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer}`,
+        sh`zk_install ${context.service} ${unit} ${classPath} ${to} ${config} ${how} ${from} ${howFormer} ${java}`,
       timeoutMs: 900_000,
     }),
     restart: {

@@ -97,6 +97,9 @@ export const dynamicZooKeeper: Adapter = {
   },
 };
 
+const newest = adapter("dynamic", "3.10");
+export const newestZooKeeper: Adapter = { ...dynamicZooKeeper, name: newest.name, up: newest.up };
+
 const plain = adapter("static", "3.9");
 export const staticZooKeeper: Adapter = {
   ...plain,

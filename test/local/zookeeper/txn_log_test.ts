@@ -186,8 +186,9 @@ Deno.test("recover is refused on a release on which it has not been verified", (
   assert.ok(change.case === "recover");
   const rule = (installed: string) =>
     unverifiedForbids(change, withNode(seen, change.node.name, { installed }))?.rule;
-  assert.deepEqual(["3.7.2", "3.8.0", "3.9.6", "3.10.0", "3.80.1"].map(rule), [
+  assert.deepEqual(["3.7.2", "3.8.0", "3.9.6", "3.10.0", "3.11.0", "3.80.1"].map(rule), [
     "S22",
+    undefined,
     undefined,
     undefined,
     "S22",

@@ -28,11 +28,11 @@ class Node extends Host {
   how(version: string): string {
     return `'cd ${this.path("lib")} && rm -f zookeeper-*.jar && : >zookeeper-${version}.jar'`;
   }
-  install(): Promise<Ran> {
+  install(java = ""): Promise<Ran> {
     return this.run(
       `zk_install kv zk.service ${this.path("lib")}/* 3.9.6 none ${this.how("3.9.6")} 3.8.0 ${
         this.how("3.8.0")
-      }`
+      } ${java}`
         .replace("/*", "/'*'"),
     );
   }
@@ -195,4 +195,13 @@ Deno.test("jars that another server uses as well are not replaced", async () => 
     await other.stdin.close();
     await other.status;
   }
+});
+
+Deno.test("zk_install reverts a release for which Java is too old, and does not record it as failed", async () => {
+  await using node = new Node();
+  node.program("old-java", "echo java.lang.UnsupportedClassVersionError >&2; exit 1\n");
+  const { code, err } = await node.install("old-java");
+  assert.equal(code, 1);
+  assert.match(err, /old-java is too old/);
+  assert.deepEqual([node.list("lib"), marks(node), node.calls()], [["zookeeper-3.8.0.jar"], "", []]);
 });

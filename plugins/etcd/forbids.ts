@@ -19,62 +19,73 @@ import { wouldMove } from "./settings/data_dir_moved.ts";
 import { untold } from "./settings/unwritable_settings.ts";
 import { notWhole } from "./settings/nested_data.ts";
 import type { Bound } from "./context.ts";
-import { broughtBy, hasNone, versionForBootstrap, versionForJoin } from "./upgrade/version_to_install.ts";
+import {
+  lacksEtcd,
+  versionForBootstrap,
+  versionForJoin,
+  versionInstalledBy,
+} from "./upgrade/version_to_install.ts";
 import { cancelForbids } from "./upgrade/cancel.ts";
 import { etcdForbids, startOf } from "./versions/rules.ts";
 import { unreadableCrl } from "./versions/crl.ts";
 import { unverifiedRecovery } from "./recovery/verified_releases.ts";
-import { wouldEnd } from "./versions/rejected_settings.ts";
+import { rejectedSettingsForbid } from "./versions/rejected_settings.ts";
 import { besideSelfSigned } from "./settings/tls_transition.ts";
 
-/** What a service with these options asks before each change. */
+/** All of etcd's objections to a change. Those about a start are judged with the version that the change installs. */
 export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, seen: Observation) => {
   const { etcd: options } = bound;
-  const version = broughtBy(options, change, seen);
-  const then = version === undefined ? seen : withProgram(seen, startOf(change)?.node, version);
-  const withVersion = (no: Refusal | undefined): Refusal | undefined =>
-    version === undefined || no?.reason?.kind !== "unsupported"
-      ? no
-      : Object.assign({}, no, { reason: { ...no.reason, version } });
+  const version = versionInstalledBy(options, change, seen);
+  const afterInstall = version === undefined ? seen : withInstalled(seen, startOf(change)?.node, version);
+  const withVersion = (refusal: Refusal | undefined): Refusal | undefined =>
+    version === undefined || refusal?.reason?.kind !== "unsupported"
+      ? refusal
+      : Object.assign({}, refusal, { reason: { ...refusal.reason, version } });
   return allObjections([
     cancelForbids(bound, change, seen),
-    withoutProgram(bound, change, seen),
+    missingEtcdForbids(bound, change, seen),
     unverifiedRecovery(change, seen),
     staleSettings(options, change, seen),
     movesToMissingAddress(change, seen),
     besideSelfSigned(options, change, seen),
     ...[
-      notWhole(options, change, then),
-      etcdForbids(change, then),
-      wouldEnd(options, change, then),
-      unreadableCrl(change, then),
-      unreadableLearner(options, change, then),
-      wouldLeave(options, change, then),
-      wouldMove(options, change, then),
-      untold(options, change, then),
+      notWhole(options, change, afterInstall),
+      etcdForbids(change, afterInstall),
+      rejectedSettingsForbid(options, change, afterInstall),
+      unreadableCrl(change, afterInstall),
+      unreadableLearner(options, change, afterInstall),
+      wouldLeave(options, change, afterInstall),
+      wouldMove(options, change, afterInstall),
+      untold(options, change, afterInstall),
     ].map(withVersion),
   ]);
 };
 
 /** A node without etcd, for which the config has no version that fits. */
-function withoutProgram(bound: Bound, change: Change, seen: Observation): Refusal | undefined {
-  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
-  const bare = change.case === "bootstrap"
-    ? change.nodes.find((n) => hasNone(n, seen) && versionForBootstrap(bound, n, seen) === undefined)
-    : joins && hasNone(change.node, seen) && versionForJoin(bound.etcd, change.node, seen) === undefined
-    ? change.node
-    : undefined;
-  return bare && {
+function missingEtcdForbids(bound: Bound, change: Change, seen: Observation): Refusal | undefined {
+  const node = nodeWithoutEtcd(bound, change, seen);
+  return node && {
     rule: "node",
     evidence:
-      `${bare.name} has no etcd, and options.archives has no version that is compatible with the other members`,
-    unblock: `install the members' version of etcd on ${bare.name}, or add that version to options.archives`,
-    reason: { kind: "lacksPrograms", node: bare.name, programs: [bound.etcd.binary] },
+      `${node.name} has no etcd, and options.archives has no version that is compatible with the other members`,
+    unblock: `install the members' version of etcd on ${node.name}, or add that version to options.archives`,
+    reason: { kind: "lacksPrograms", node: node.name, programs: [bound.etcd.binary] },
   };
 }
 
+function nodeWithoutEtcd(bound: Bound, change: Change, seen: Observation): HostNode | undefined {
+  if (change.case === "bootstrap") {
+    return change.nodes.find((node) =>
+      lacksEtcd(node, seen) && versionForBootstrap(bound, node, seen) === undefined
+    );
+  }
+  const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped";
+  if (!joins || !lacksEtcd(change.node, seen)) return undefined;
+  return versionForJoin(bound.etcd, change.node, seen) === undefined ? change.node : undefined;
+}
+
 /** The observation, with the version that will be installed on `node` when the change starts etcd. */
-const withProgram = (seen: Observation, node: HostNode | undefined, installed: string): Observation => {
+const withInstalled = (seen: Observation, node: HostNode | undefined, installed: string): Observation => {
   const facts = seen.nodes[node?.name ?? ""];
   return facts === undefined
     ? seen

@@ -6,14 +6,14 @@
 import { diskIdShell } from "./check/disk_identity.ts";
 import check from "./check/check.sh" with { type: "text" };
 import damageTests from "./check/damage_tests.sh" with { type: "text" };
-import once from "./settings/join_wrapper.sh" with { type: "text" };
-import told from "./settings/sources.sh" with { type: "text" };
-import known from "./preflight/known_obstacles.sh" with { type: "text" };
+import joinWrapper from "./settings/join_wrapper.sh" with { type: "text" };
+import sources from "./settings/sources.sh" with { type: "text" };
+import knownObstacles from "./preflight/known_obstacles.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
-import programs from "./upgrade/install.sh" with { type: "text" };
+import install from "./upgrade/install.sh" with { type: "text" };
 import survey from "./recovery/survey.sh" with { type: "text" };
-import again from "./recovery/recovery.sh" with { type: "text" };
+import recovery from "./recovery/recovery.sh" with { type: "text" };
 import clients from "./recovery/clients.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
 import leases from "./recovery/leases.sh" with { type: "text" };
@@ -24,5 +24,25 @@ import steps from "./steps.sh" with { type: "text" };
 import tools from "./tools.sh" with { type: "text" };
 import tls from "./settings/tls_transition.sh" with { type: "text" };
 
-export const etcdShell: string =
-  `${check}\n${diskIdShell}\n${told}\n${once}\n${known}\n${preflight}\n${restartPreflight}\n${steps}\n${learner}\n${survey}\n${again}\n${clients}\n${load}\n${leases}\n${logRecords}\n${revision}\n${programs}\n${tls}\n${tools}\n${damageTests}`;
+export const etcdShell: string = [
+  check,
+  diskIdShell,
+  sources,
+  joinWrapper,
+  knownObstacles,
+  preflight,
+  restartPreflight,
+  steps,
+  learner,
+  survey,
+  recovery,
+  clients,
+  load,
+  leases,
+  logRecords,
+  revision,
+  install,
+  tls,
+  tools,
+  damageTests,
+].join("\n");

@@ -24,7 +24,7 @@ import { weighedForbids } from "./settings/weights.ts";
 import { listedTlsPortForbids } from "./settings/listed_tls_port.ts";
 import { numbersForbid } from "./settings/numbers.ts";
 import { switchedAtOnce } from "./settings/tls_sasl_switch.ts";
-import { loggedOut, nobodyMay } from "./super_user.ts";
+import { failedLoginForbids, missingSuperUserForbids } from "./super_user.ts";
 import { beforeItsName, isUnnamed } from "./adopt/ensemble_name.ts";
 import { idsAreWritten, noId, plannedHighestId } from "./server_ids.ts";
 
@@ -114,7 +114,9 @@ function serversForbid(
       }],
     };
   }
-  const loginRefusal = goesThroughServers(options, change, seen) ? loggedOut(change, seen) : undefined;
+  const loginRefusal = goesThroughServers(options, change, seen)
+    ? failedLoginForbids(change, seen)
+    : undefined;
   if (loginRefusal !== undefined) return loginRefusal;
   const nameRefusal = plannedHighestId(options, seen) === undefined
     ? beforeItsName(change, seen, options.goneServers)
@@ -156,7 +158,7 @@ function serversForbid(
   if (isStatic(options) && seen.state === "held" && !idsAreWritten(seen)) return noId(options, seen);
   if (isStatic(options)) return staticForbids(options, nodes, change, seen);
   const joinRefusal = change.case === "replace" ? behindAnotherJoin(change.node, seen) : undefined;
-  return joinRefusal ?? reconfigDisabled(seen) ?? nobodyMay(options, change, seen);
+  return joinRefusal ?? reconfigDisabled(seen) ?? missingSuperUserForbids(options, change, seen);
 }
 
 function reconfigDisabled(seen: Observation): Refusal | undefined {

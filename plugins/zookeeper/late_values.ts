@@ -11,7 +11,7 @@ import {
   canVacate,
   hasRecordedList,
   idsIn,
-  ledBy,
+  listOfLeader,
   runningLists,
   vacated,
 } from "./static/server_list.ts";
@@ -110,7 +110,7 @@ function leadersListFor(
   seen: Observation,
   options: ZooKeeperOptions,
 ): string | undefined {
-  const list = ledBy(seen) ?? "";
+  const list = listOfLeader(seen) ?? "";
   const ids = idsIn(list);
   if (ids.length === 0) return undefined;
   const recorded = seen.members.flatMap((member) => {

@@ -28,13 +28,14 @@ import { isStatic, serverSpec } from "./options.ts";
 import { wildcardIn } from "./settings/wildcard_address.ts";
 import { takesOver } from "./static/server_list.ts";
 
-const [version, ensemble] = [derived("version"), derived("clusterId")];
+const version = derived("version");
+const ensemble = derived("clusterId");
 
 /** Another reconfiguration came first. The retry uses the new version. */
-const overtaken = { forMs: 30_000, everyMs: 300, when: "is not valid" };
+const onVersionConflict = { forMs: 30_000, everyMs: 300, when: "is not valid" };
 
 /** `next` is the key of the late value that a static ensemble records; see late_values.ts. */
-const change = (context: Context, next: string, reconfig: Command): Command =>
+const membershipCommand = (context: Context, next: string, reconfig: Command): Command =>
   through(
     context,
     isStatic(context.options) ? sh`zk_note ${version} ${derived(next)}` : sh`${reconfig} ${version}`,
@@ -52,17 +53,17 @@ export function register(
   const add = sh`zk_register ${ensemble} ${derived("nextId")} ${
     serverSpec(node, "observer", context.options)
   }`;
-  const undo = change(
+  const undo = membershipCommand(
     context,
     `leaving:${node.name}`,
     sh`zk_remove ${ensemble} ${memberId({ node: node.name })}`,
   );
   return registerStep(
     node,
-    change(context, `registering:${node.name}${id === undefined ? "" : `:${id}`}`, add),
+    membershipCommand(context, `registering:${node.name}${id === undefined ? "" : `:${id}`}`, add),
     {
       title: `register ${node.name} as an observer`,
-      retry: overtaken,
+      retry: onVersionConflict,
       undo: id === undefined ? undo : undefined,
     },
   );
@@ -73,18 +74,22 @@ export function promote(node: HostNode, context: Context) {
   const reconfig = sh`zk_promote ${memberId({ node: node.name })} ${
     serverSpec(node, "participant", context.options)
   }`;
-  return promoteStep(node, change(context, `promoting:${node.name}`, reconfig), {
+  return promoteStep(node, membershipCommand(context, `promoting:${node.name}`, reconfig), {
     retry: { forMs: 30_000, everyMs: 500 },
   });
 }
 
 /** A leader is removed like any other server: the reconfiguration names its successor (S11). */
 export const remove = (member: Member, context: Context) =>
-  removeStep(member, change(context, `removing:${member.id}`, sh`zk_remove ${ensemble} ${member.id}`), {
-    title: `remove server ${member.id}${member.node === undefined ? "" : ` (${member.node})`}`,
-    elects: true,
-    retry: overtaken,
-  });
+  removeStep(
+    member,
+    membershipCommand(context, `removing:${member.id}`, sh`zk_remove ${ensemble} ${member.id}`),
+    {
+      title: `remove server ${member.id}${member.node === undefined ? "" : ` (${member.node})`}`,
+      elects: true,
+      retry: onVersionConflict,
+    },
+  );
 
 /** Before the members of a dynamic ensemble change, addresses replace the wildcards in its list (settings/wildcard_address.ts). */
 export const replaceWildcards = (context: Context) =>
@@ -94,7 +99,7 @@ export const replaceWildcards = (context: Context) =>
       on: anyVoter(),
       effect: nothing,
       idempotent: true,
-      retry: overtaken,
+      retry: onVersionConflict,
     }),
     waitSettled("wait-replaced", [], context.seen),
   ]);

@@ -29,21 +29,21 @@ export const snapshot = (context: Context, leaving?: Member) =>
   }));
 
 /** Starts a server on its own data. After a recovery, that data brings its list of servers. */
-export const startCommand = ({ options: o }: Context): Command =>
-  sh`zk_start ${o.unit} ${o.dataDir} ${o.config}`;
+export const startCommand = ({ options }: Context): Command =>
+  sh`zk_start ${options.unit} ${options.dataDir} ${options.config}`;
 
 export const startOwn = (node: HostNode, context: Context) =>
   q.startOwn(node, context.seen, layout(context), startCommand(context));
 
 /** A leader stays down until the others have elected another. A static server first checks that the others can spare it. */
-export const restart = (n: HostNode, context: Context) =>
-  isStatic(context.options) ? reload(`restart:${n.name}`, n, context) : step(
-    `restart:${n.name}`,
-    run(sh`zk_restart ${context.service} ${context.options.unit} ${clientAddress(n, context.options)}`),
+export const restart = (host: HostNode, context: Context) =>
+  isStatic(context.options) ? reload(`restart:${host.name}`, host, context) : step(
+    `restart:${host.name}`,
+    run(sh`zk_restart ${context.service} ${context.options.unit} ${clientAddress(host, context.options)}`),
     {
-      title: `restart ZooKeeper on ${n.name}`,
-      on: node(n),
-      effect: restarts(n, { elects: true }),
+      title: `restart ZooKeeper on ${host.name}`,
+      on: node(host),
+      effect: restarts(host, { elects: true }),
       timeoutMs: 90_000,
       idempotent: true,
     },
@@ -51,13 +51,16 @@ export const restart = (n: HostNode, context: Context) =>
 
 /** In an adopted ensemble, its name is written beside the data first. */
 export function latch(node: HostNode, context: Context) {
-  const name = sh`zk_named ${context.options.dataDir} ${derived("clusterId")} ${
+  const writeName = sh`zk_named ${context.options.dataDir} ${derived("clusterId")} ${
     memberId({ node: node.name })
   }`;
-  const own = q.latch(node, layout(context), [...q.formerClusters(context.seen.nodes)]);
+  const latchStep = q.latch(node, layout(context), [...q.formerClusters(context.seen.nodes)]);
   return [
-    own.action.do === "run"
-      ? { ...own, action: run(sh`${name} && ${own.action.command}${endFirstStart(context)}`) }
-      : own,
+    latchStep.action.do === "run"
+      ? {
+        ...latchStep,
+        action: run(sh`${writeName} && ${latchStep.action.command}${endFirstStart(context)}`),
+      }
+      : latchStep,
   ];
 }

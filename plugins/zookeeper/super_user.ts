@@ -10,7 +10,7 @@ import { restartsByHand } from "./restart_advice.ts";
 import { detailsOf } from "./details.ts";
 
 /** Refuses a change while the login fails on a node, because it would stop halfway. A leaving server is not needed. */
-export function loggedOut(change: Change, seen: Observation): Refusal | undefined {
+export function failedLoginForbids(change: Change, seen: Observation): Refusal | undefined {
   const leaving = change.case === "remove" ? change.member.node : undefined;
   const failing = Object.values(seen.nodes).filter((facts) =>
     facts.node !== leaving && detailsOf(facts).loginError !== undefined
@@ -27,7 +27,11 @@ export function loggedOut(change: Change, seen: Observation): Refusal | undefine
 }
 
 /** Refuses a change if a node that may run it has no credentials for a reconfiguration, because it would stop halfway. */
-export function nobodyMay(options: ZooKeeperOptions, change: Change, seen: Observation): Refusal | undefined {
+export function missingSuperUserForbids(
+  options: ZooKeeperOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
   const leaving = change.case === "remove" ? change.member.id : undefined;
   const withoutSuperUser = voters(seen).filter((m) => m.health === "healthy" && m.id !== leaving)
     .flatMap((m) => m.node ?? [])

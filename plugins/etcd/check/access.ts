@@ -6,7 +6,7 @@
 import type { Asks, Tri } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 
-const set = (option: string): string => `set options.${option} (with --from: --option ${option}=/PATH)`;
+const setAdvice = (option: string): string => `set options.${option} (with --from: --option ${option}=/PATH)`;
 
 export const LOGIN_ERROR = /user name is empty|authentication failed|invalid auth token|permission denied/;
 
@@ -22,12 +22,12 @@ export function toQueryOf(
   // A user may lack the right to read the key, and the read still counts.
   if (failed === get && failed.err.includes("permission denied")) return undefined;
   if (failed.code === 126 || failed.code === 127) {
-    return `install etcdctl, or ${set("toolsDir")} to its folder`;
+    return `install etcdctl, or ${setAdvice("toolsDir")} to its folder`;
   }
   if (LOGIN_ERROR.test(failed.err) || (ctlEnv !== undefined && failed.err.includes(ctlEnv))) {
     const login = "put ETCDCTL_USER=NAME:PASSWORD of a user with the role root into";
     return ctlEnv === undefined
-      ? `${login} a file on each host, and ${set("ctlEnv")} to that file`
+      ? `${login} a file on each host, and ${setAdvice("ctlEnv")} to that file`
       : `${login} ${ctlEnv} on each host`;
   }
   if (failed !== status) return undefined;
@@ -35,7 +35,7 @@ export function toQueryOf(
     return "make options.tls match the member's client URLs, as `quorate init --from HOST` does";
   }
   if (/x509: |tls: |open \S+: (no such file|permission denied)/.test(failed.err)) {
-    return `${set("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
+    return `${setAdvice("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
       "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
   }
   // The port has a listener, and the kernel accepts connections even for a member that hangs.
@@ -43,7 +43,8 @@ export function toQueryOf(
     return "let the host's firewall accept its own connections to the client port";
   }
   // A member that hangs may still serve its metrics, but then etcdctl runs into its deadline.
-  return leaderless === "no" && failed.code !== "timedOut" && !/deadline|timed out|learner/i.test(failed.err)
+  const mayHang = failed.code === "timedOut" || /deadline|timed out|learner/i.test(failed.err);
+  return leaderless === "no" && !mayHang
     ? "make `etcdctl endpoint status` work on the host with the credentials in options.tls and options.ctlEnv"
     : undefined;
 }

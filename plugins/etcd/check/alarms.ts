@@ -1,5 +1,5 @@
 /**
- * Alarms of etcd: while one is raised, all members refuse writes, and etcd itself never takes it back.
+ * etcd's alarms. While one is raised, all members refuse writes, and etcd never clears it automatically.
  *
  * Source: etcd's operations guide, "Space quota" and "Data corruption"; `server/etcdserver/apply` (`applierV3Capped`,
  * `applierV3Corrupt`). Changes of members go through all the same.
@@ -24,12 +24,12 @@ const raisedIn = (status: JsonObject | undefined): readonly Raised[] =>
     return name === undefined ? [] : [{ name, member: member && BigInt(member).toString(16) }];
   });
 
-/** The names of the alarms that a status tells. */
+/** The names of the alarms in a status. */
 export const alarmsOf = (status: JsonObject | undefined): readonly string[] => [
   ...new Set(raisedIn(status).map(({ name }) => name)),
 ];
 
-/** One notice for each alarm, with what a person types on this node to end it. */
+/** One notice for each alarm, with the commands that clear it. */
 export function alarmNotices(
   status: JsonObject | undefined,
   node: HostNode,
@@ -38,14 +38,14 @@ export function alarmNotices(
 ): readonly Notice[] {
   const raised = raisedIn(status);
   return alarmsOf(status).map((name) => {
-    const members = raised.flatMap((one) => one.name === name ? one.member ?? [] : []);
+    const members = raised.flatMap((alarm) => alarm.name === name ? alarm.member ?? [] : []);
     const by = members.length === 0 ? "" : ` by member ${members.join(", ")}`;
     const meaning = name === "NOSPACE" ? "its database is full, so " : "";
     return {
       code: "alarm",
       certainty: "proven",
       text: `etcd refuses every write: ${meaning}the alarm ${name} is raised${by}`,
-      alarm: { name, ...cureOf(name, node, options, service) },
+      alarm: { name, ...adviceFor(name, node, options, service) },
     };
   });
 }
@@ -54,10 +54,10 @@ export function alarmNotices(
  * With passwords `--cluster` fails for some members ("invalid auth token"): etcdctl logs in at one of them, and the others may not
  * know of it yet (seen on 3.5.30).
  */
-const atEach = (command: string): string =>
+const onEachMember = (command: string): string =>
   `for at in $(ctl member list | awk -F ', ' '{ sub(/,.*/, "", $5); print $5 }'); do ${command}; done; at=`;
 
-function cureOf(
+function adviceFor(
   name: string,
   node: HostNode,
   options: EtcdOptions,
@@ -73,7 +73,7 @@ function cureOf(
       const script = [
         ctl,
         `ctl compact "$(ctl endpoint status -w json | grep -o '"revision":[0-9]*' | cut -d : -f 2)"`,
-        atEach("ctl defrag --command-timeout=5m || break"),
+        onEachMember("ctl defrag --command-timeout=5m || break"),
         "ctl alarm disarm",
       ].join("\n");
       const unblock = [
@@ -89,7 +89,7 @@ function cureOf(
         unblock: [
           `find the member whose data differs, as root on ${node.name}:`,
           ctl,
-          atEach("ctl endpoint hashkv"),
+          onEachMember("ctl endpoint hashkv"),
           `if a majority has the same hash, run \`quorate rebuild ${service} NODE\` for each member with a different hash, one at a time; then:`,
           "ctl alarm disarm",
         ].join("\n"),

@@ -9,7 +9,7 @@ import { certificates } from "./check.ts";
 import type { EtcdOptions } from "../options.ts";
 
 /** When each certificate is valid, against the node's clock, in milliseconds since 1970. */
-interface Read {
+interface CertificateFile {
   readonly file: string;
   readonly now: number;
   /** Undefined where the file has no certificate that can be read. */
@@ -29,7 +29,7 @@ function certificateTexts(asks: Asks, options: EtcdOptions): ReadonlyMap<string,
   return found;
 }
 
-function readCertificates(asks: Asks, options: EtcdOptions): readonly Read[] {
+function readCertificates(asks: Asks, options: EtcdOptions): readonly CertificateFile[] {
   if (asks.certificates === undefined || asks.time === undefined) return [];
   const found = certificateTexts(asks, options);
   const now = Number(asks.time.out);
@@ -40,19 +40,19 @@ function readCertificates(asks: Asks, options: EtcdOptions): readonly Read[] {
 export const certificateNotices = (asks: Asks, options: EtcdOptions): readonly Notice[] =>
   readCertificates(asks, options)
     .filter(({ now, valid }) => valid === undefined || valid.from > now)
-    .map((read) => ({
+    .map((certificate) => ({
       code: "certificate",
       certainty: "proven",
-      text: invalid(read) ?? `${read.file} cannot be read`,
+      text: whyInvalid(certificate) ?? `${certificate.file} cannot be read`,
     }));
 
 /** The certificates that etcd and its clients refuse by the node's clock: etcdctl would only say that time ran out. */
 export function invalidCertificates(asks: Asks, options: EtcdOptions): string | undefined {
-  const all = readCertificates(asks, options).flatMap((read) => invalid(read) ?? []);
-  return all.length === 0 ? undefined : all.join(", ");
+  const reasons = readCertificates(asks, options).flatMap((certificate) => whyInvalid(certificate) ?? []);
+  return reasons.length === 0 ? undefined : reasons.join(", ");
 }
 
-function invalid({ file, now, valid }: Read): string | undefined {
+function whyInvalid({ file, now, valid }: CertificateFile): string | undefined {
   if (valid === undefined) return undefined;
   if (valid.until < now) return `${file} expired on ${dateText(valid.until)}`;
   return valid.from > now

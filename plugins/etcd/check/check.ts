@@ -1,9 +1,9 @@
 /**
  * etcd's part of the node check, and the questions to healthy members about others (S4).
  *
- * It asks a member for its status, a linearizable read, and only then the member list, because etcd before 3.5 answers a
- * member list from local state (S2): all at once over HTTP (gateway.ts), and where that is not enough by etcdctl. Where no
- * process lives it asks nobody.
+ * The check asks a member for its status, then for a linearizable read, and only then for the member list: before
+ * 3.5, etcd answers that from local state (S2). It uses HTTP (gateway.ts), and etcdctl if that is not enough. It
+ * asks nothing if no process runs.
  *
  * @module
  */
@@ -15,7 +15,7 @@ import { toolsPath } from "../tools_dir.ts";
 
 /** Shell text of etcd's part of the check on a node. `version` is that of the config. */
 export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", call = "etcd_look"): string {
-  const look = [
+  const checkArguments = [
     node.address,
     options.clientPort,
     clientUrl(node, options),
@@ -31,9 +31,11 @@ export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", ca
   const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(options.env)].flatMap((
     key,
   ) => [key, flagOf(key)]).join("|");
-  const turnsOn = options.configureMembers && tlsFor(options, "clients") !== undefined;
+  const enablesTls = options.configureMembers && tlsFor(options, "clients") !== undefined;
   return `${askingShell(options)}
-${turnsOn ? "etcd_turns_on=yes " : ""}${call} ${look.map((word) => quote(String(word))).join(" ")}
+${enablesTls ? "etcd_turns_on=yes " : ""}${call} ${
+    checkArguments.map((word) => quote(String(word))).join(" ")
+  }
 [ -n "$etcd_urls" ] || look_unconfigured=yes
 etcd_check_later ${quote(options.envFile)}
 quorate_mask_answers ${quote(compared)} env.out told.out next.out later-files.out
@@ -64,7 +66,7 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
   ...version === undefined ? ["etcd_told_unit"] : [],
 ];
 
-/** Only the certificates: a key may lie in the same file. */
+/** Prints only the certificates, because the same file may contain a key. */
 function askCertificates(options: EtcdOptions): string {
   const files = certificates(options).map(quote).join(" ");
   const pem = "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
@@ -90,19 +92,19 @@ export function etcdAskPeers(
   members: readonly RecordedMember[],
   from: HostNode,
 ): string {
-  const asks = members.filter((m) => m.clientUrls.length > 0).map((m) => {
-    const urls = quote(m.clientUrls.join(","));
-    const question = m.role === "voter"
+  const asks = members.filter((m) => m.clientUrls.length > 0).map((member) => {
+    const urls = quote(member.clientUrls.join(","));
+    const question = member.role === "voter"
       ? `etcd_ctl ${urls} 2 get quorate --keys-only -w json`
       : `etcd_far_learner ${urls} ${quote(clientUrl(from, options))} 2`;
-    return `ask ${quote(`peer.${m.id}`)} 0 ${question} &`;
+    return `ask ${quote(`peer.${member.id}`)} 0 ${question} &`;
   });
   return asks.length === 0 ? "" : `${askingShell(options)}\n${asks.join("\n")}\nwait\n`;
 }
 
 const gateway = `etcd_talk=${quote(terse(gatewayShell))}\n`;
 
-/** What shell text needs that calls the functions of check.sh, e.g. `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
+/** The definitions that the functions of check.sh need, such as `etcd_ctl ENDPOINTS SECONDS ARGUMENT…`. */
 export const askingShell = (options: EtcdOptions): string =>
   `${toolsPath(options)}${credentials(options)}\n${peerCredentials(options)}\n${gateway}`;
 
@@ -117,7 +119,7 @@ function peerCredentials(options: EtcdOptions): string {
   return `etcd_peer_credentials() {\n${files}\n}`;
 }
 
-/** Credentials: what the options name, then the node's own file, which never leaves it. */
+/** Loads the credentials from the options, and then from the node's own file, which never leaves the node. */
 function credentials(options: EtcdOptions): string {
   const { ctlEnv } = options;
   const tls = tlsFor(options, "clients");

@@ -52,21 +52,21 @@ const TRUNCATED = /^\[signal SIGBUS: bus error code=0x2\b/;
 /** The last fatal line of etcd; undefined if there is none. */
 export function etcdFatalLine(log: string): FatalLine | undefined {
   const lines = log.split("\n").map((line) => line.slice(0, 4096).trimEnd());
-  const all = lines.flatMap((line, index) => {
+  const fatalLines = lines.flatMap((line, index) => {
     if (TRUNCATED.test(line)) {
       return { line: "bus error (SIGBUS): the database file is truncated", damaged: true };
     }
-    const found = messageOf(line);
+    const message = messageOf(line);
     // A panic repeats the message of the log line before it, without the error.
-    const logged = line.startsWith("panic: ") &&
+    const isRepeated = line.startsWith("panic: ") &&
       lines.slice(Math.max(0, index - 3), index).map(messageOf).some((before) =>
-        found !== undefined && before?.startsWith(found)
+        message !== undefined && before?.startsWith(message)
       );
-    return found === undefined || logged ? [] : judged(found);
+    return message === undefined || isRepeated ? [] : asFatalLine(message);
   });
-  const reason = all.findLast(({ line }) => !line.endsWith("server is stopping"));
+  const reason = fatalLines.findLast(({ line }) => !line.endsWith("server is stopping"));
   if (reason !== undefined) return reason;
-  return all.length > 0 ? reasonForShutdown(lines) : bareDamage(lines);
+  return fatalLines.length > 0 ? reasonForShutdown(lines) : damageWithoutLevel(lines);
 }
 
 /** A server that stops itself logs the reason as an error or a warning. Its only fatal line says that its listeners have failed. */
@@ -78,7 +78,7 @@ function reasonForShutdown(lines: readonly string[]): FatalLine | undefined {
   return entry && { line: entry.message, damaged: false };
 }
 
-const judged = (line: string): FatalLine => ({
+const asFatalLine = (line: string): FatalLine => ({
   line,
   damaged: isDamage(line),
   ...acknowledgedIn(line) !== "0" && { lostWrites: true },
@@ -94,9 +94,9 @@ export const failsTest = (errors: string): boolean => new RegExp(FAILED_TEST.joi
 const OF_SYSTEMD = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/;
 
 /** etcd 3.4 writes to the journal without a level, so only its last line can be known to be the fatal one. */
-function bareDamage(lines: readonly string[]): FatalLine | undefined {
-  const line = lines.findLast((one) => one !== "" && !OF_SYSTEMD.test(one)) ?? "";
-  return entryOf(line).level === "" && isDamage(line) ? judged(line) : undefined;
+function damageWithoutLevel(lines: readonly string[]): FatalLine | undefined {
+  const line = lines.findLast((text) => text !== "" && !OF_SYSTEMD.test(text)) ?? "";
+  return entryOf(line).level === "" && isDamage(line) ? asFatalLine(line) : undefined;
 }
 
 /** Lines below the level "fatal" after which etcd exits. */

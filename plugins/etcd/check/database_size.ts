@@ -7,17 +7,20 @@ import type { NodeReading, Notice, ServiceView } from "quorate";
 import { inEffect } from "../settings/effective.ts";
 import { type JsonObject, wholeOf } from "./json.ts";
 
-/** 3.6 reports its quota; before, it is the setting's, or 2 GiB where that is none or 0. A negative one is no quota. */
+/**
+ * 3.6 reports its quota. Before, it comes from the setting, where 0 means the default of 2 GiB. A negative quota
+ * is unlimited.
+ */
 export function databaseOf(
   status: JsonObject | undefined,
   settings: NodeReading["settings"],
 ): Pick<ServiceView, "database"> {
   const size = wholeOf(status?.dbSize);
   if (size === undefined) return {};
-  const set = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
+  const configured = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
   const quota = status?.dbSizeQuota !== undefined
     ? wholeOf(status.dbSizeQuota) ?? 0n
-    : BigInt(/^-?\d+$/.exec(set ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
+    : BigInt(/^-?\d+$/.exec(configured ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
   return { database: { bytes: Number(size), ...(quota > 0n ? { quotaBytes: Number(quota) } : {}) } };
 }
 

@@ -2,13 +2,13 @@
  * Checks a healthy member through etcd's HTTP gateway. The client port also takes JSON over plain HTTP/1, so one bash
  * process on the node replaces three runs of etcdctl.
  *
- * It asks for the member's own status, makes it write one log entry, then asks for a linearizable read, and only then for the member list, over one
- * connection, on which etcd answers one request after the other. What etcd lists is what this member knows; after its
- * linearizable read that is at least what a majority knew when the read began (S2).
+ * Over one connection, which keeps the order, it asks for the member's status, a write to the log, a linearizable
+ * read, and the member list. After that read, the list is at least as new as a majority's was when the read began
+ * (S2).
  *
- * The short way only ever proves health: every answer has to be whole, and of the very member whose ids lie on the node's
- * disk, and that member has to have a leader, or to be a learner. In each other case nothing of it is used, and etcdctl is
- * asked instead. TLS is openssl's, because curl costs three times its start.
+ * The gateway can only prove health. Every answer must be complete, and come from the member whose ids are on the
+ * node's disk. That member must have a leader, or be a learner. Otherwise the answers are discarded, and etcdctl
+ * is used. TLS uses openssl, because curl takes three times as long to start.
  *
  * @module
  */
@@ -32,7 +32,7 @@ export function withGateway(asks: Asks): Asks {
 }
 const answer = (out: string): Asked => ({ code: 0, out, err: "" });
 
-/** Why a healthy member had to be asked by etcdctl: nothing is wrong, but each look costs its node more. */
+/** Reports why a healthy member was queried with etcdctl. Nothing is wrong, but each check costs the node more. */
 export function gatewayNotices({ gateway }: Asks, view: ServiceView | undefined): readonly Notice[] {
   if (gateway === undefined || gateway.code === 0 || view?.linearizable !== "yes") return [];
   const why = gateway.code === "timedOut" ? "no answer in time" : gateway.err.trim().split("\n").at(-1);

@@ -7,14 +7,15 @@
 import { type Asked, type Identity, outputOf, type RecordedMember } from "quorate";
 import { idOf, type Json, listOf, objectOf, parseJson, textOf, textsOf } from "./json.ts";
 
-/** Whose answer this is, and of which cluster. */
+/** The ids of the answering member and of its cluster. */
 export function identityOf(header: Json | undefined): Identity | undefined {
   const { cluster_id, member_id } = objectOf(header);
-  const [clusterId, memberId] = [idOf(cluster_id), idOf(member_id)];
+  const clusterId = idOf(cluster_id);
+  const memberId = idOf(member_id);
   return clusterId === undefined || memberId === undefined ? undefined : { clusterId, memberId };
 }
 
-/** A list counts whole or not at all: one member that cannot be read must not look like one that is not there. */
+/** All members, or undefined: an unreadable member must not be mistaken for a missing one. */
 export function membersIn(json: string, clusterId?: string): readonly RecordedMember[] | undefined {
   const list = objectOf(parseJson(json));
   const cluster = identityOf(list.header)?.clusterId;
@@ -28,8 +29,8 @@ function allOrNone(listed: readonly Json[]): readonly RecordedMember[] | undefin
 }
 
 /**
- * The members after a promotion: etcdctl prints its answer only as text, which names nobody but who votes from then on. etcd
- * answers when the promotion is committed.
+ * The members after a promotion. For that, etcdctl prints only the id of the new voter, once the promotion is
+ * committed.
  */
 export function promotedIn(
   text: string,
@@ -42,16 +43,16 @@ export function promotedIn(
 }
 
 function readMember(json: Json | undefined): RecordedMember | undefined {
-  const m = objectOf(json);
-  const id = idOf(m.ID);
-  const peerUrls = textsOf(m.peerURLs);
+  const entry = objectOf(json);
+  const id = idOf(entry.ID);
+  const peerUrls = textsOf(entry.peerURLs);
   if (id === undefined || peerUrls.length === 0) return undefined;
   return {
     id,
-    name: textOf(m.name) ?? "",
-    role: m.isLearner === true ? "learner" : "voter",
+    name: textOf(entry.name) ?? "",
+    role: entry.isLearner === true ? "learner" : "voter",
     peerUrls,
-    clientUrls: textsOf(m.clientURLs),
+    clientUrls: textsOf(entry.clientURLs),
   };
 }
 

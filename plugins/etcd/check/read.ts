@@ -33,7 +33,7 @@ import {
   wholeOf,
 } from "./json.ts";
 import { etcdNotices } from "./warnings.ts";
-import { type EtcdOptions, peerUrl, scheme } from "../options.ts";
+import { type EtcdOptions, peerUrl } from "../options.ts";
 import { identityOf, membersIn, storedMembers } from "./member_list.ts";
 import { inEffect } from "../settings/effective.ts";
 import type { EtcdSettings } from "../settings/sources.ts";
@@ -43,9 +43,10 @@ import { versionSaid } from "../versions/version.ts";
 import { readDetails, readTold } from "./read_settings.ts";
 import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
-import { lacksLogin, LOGIN_ERROR, toQueryOf } from "./access.ts";
+import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
 import { committedPosition } from "./position.ts";
+import { otherScheme, troubleOf } from "./query_errors.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -56,15 +57,15 @@ export function readEtcd(
 ): NodeReading {
   const asks = withGateway(given);
   const status = readStatus(asks.status);
-  const told = readTold(asks, options);
+  const configured = readTold(asks, options);
   const disk = readDisk(asks.disk);
   const stored = storedMembers(asks.recorded);
   const own = stored?.find((m) => typeof disk === "object" && m.id === disk.memberId);
-  const stale = readStale(asks, told ?? {}, node, own);
+  const stale = readStale(asks, configured ?? {}, node, own);
   const revision = wholeOf(objectOf(status?.header).revision);
-  const settings = told && { ...told, ...staleKeys(asks, stale) };
+  const settings = configured && { ...configured, ...staleKeys(asks, stale) };
   const space = readSpace(status, settings);
-  const details = told && { ...readDetails(asks, options), revision, space };
+  const details = configured && { ...readDetails(asks, options), revision, space };
   const view = viewOf(asks, status, node, options, settings);
   const installed = versionSaid(outputOf(asks.version)) ?? textOf(status?.version);
   return {
@@ -99,11 +100,11 @@ export function readEtcd(
 
 /** A node that has never run has no setting yet. */
 const logInUse = (
-  told: EtcdSettings,
+  configured: EtcdSettings,
   view: ServiceView | undefined,
   options: EtcdOptions,
 ): string | undefined =>
-  inEffect(told, "ETCD_WAL_DIR")?.value ??
+  inEffect(configured, "ETCD_WAL_DIR")?.value ??
     (view?.identity !== undefined && view.pristine === "no" ? `${options.dataDir}/member/wal` : undefined);
 
 const isLocal = (url: string): boolean =>
@@ -117,8 +118,8 @@ function readStatus(asked: Asked | undefined): JsonObject | undefined {
 }
 
 /**
- * No process, no view, unless another's holds its ports. A process that does not answer has one that says nothing but
- * what was said instead.
+ * The member's own view. Undefined if no process runs and its ports are free. If the process does not answer, the
+ * view has only the error.
  */
 function viewOf(
   asks: Asks,
@@ -134,6 +135,7 @@ function viewOf(
   const revision = wholeOf(objectOf(status?.header).revision);
   const leaderless = leaderlessOf(asks, status);
   const toQuery = toQueryOf(asks, options, leaderless, otherScheme(settings, options) !== undefined);
+  const role = status?.isLearner === true ? "learner" : "voter";
   return {
     identity,
     leaderless,
@@ -145,7 +147,7 @@ function viewOf(
     local: localOf(asks, status),
     members,
     leaderId: idOf(status?.leader),
-    role: status === undefined ? undefined : status.isLearner === true ? "learner" : "voter",
+    role: status === undefined ? undefined : role,
     term: wholeOf(status?.raftTerm),
     index: wholeOf(status?.raftAppliedIndex),
     ...linearizable === "yes" && { committed: committedPosition(asks, status) },
@@ -171,16 +173,15 @@ function indexAfterWrite({ later, written }: Asks, status: JsonObject | undefine
 }
 
 /**
- * S5, first signal. A read that the member let through to the end counts even where the user may not read the key:
- * etcd asks that only after a majority has confirmed the read. A time-out proves nothing (S24), except that the
- * second signal then says that there is no leader.
+ * The first signal of S5. A read also counts if the user may not read the key, because etcd checks that only after
+ * a majority has confirmed the read. A timeout of the client proves nothing (S24).
  */
 function linearizableOf(asked: Asked | undefined, own: Identity, status: JsonObject | undefined): Tri {
   if (status?.isLearner === true) return "no";
   if (asked === undefined) return "unknown";
   if (asked.code === 0) {
-    const by = identityOf(objectOf(parseJson(asked.out)).header);
-    return by?.memberId === own.memberId && by.clusterId === own.clusterId ? "yes" : "unknown";
+    const answering = identityOf(objectOf(parseJson(asked.out)).header);
+    return answering?.memberId === own.memberId && answering.clusterId === own.clusterId ? "yes" : "unknown";
   }
   if (asked.err.includes("etcdserver: permission denied")) return "yes";
   return /etcdserver: (no leader|request timed out|leader changed|not capable|server stopped)/.test(asked.err)
@@ -195,11 +196,14 @@ function localOf(asks: Asks, status: JsonObject | undefined): Tri {
       ? "yes"
       : "no";
   }
-  // Nothing listens at the port where the process was told to listen.
+  // Nothing listens on the configured port.
   return asks.port?.code === 1 ? "no" : "unknown";
 }
 
-/** S1: one member, localhost URLs only, nothing ever written. A cluster of ours that is meant to be local is none. */
+/**
+ * Whether this is a package's default cluster (S1): one member, only localhost URLs that are not the config's, and
+ * no writes.
+ */
 function pristineOf(
   members: readonly RecordedMember[] | undefined,
   revision: bigint | undefined,
@@ -214,61 +218,6 @@ function pristineOf(
   return linearizable === "yes" ? "yes" : "unknown";
 }
 
-/** A config with TLS for a cluster without, or the other way: etcdctl would only say that time ran out. */
-function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): string | undefined {
-  const urls = inEffect(settings ?? {}, "ETCD_LISTEN_CLIENT_URLS")?.value;
-  const wanted = scheme(options);
-  if (!urls || urls.split(",").some((url) => url.trim().startsWith(`${wanted}:`))) return undefined;
-  return wanted === "https"
-    ? "it serves clients over http, but the config has options.tls. Quorate can turn TLS on only if it manages etcd's URLs in options.envFile"
-    : "it serves clients over https, but the config has no options.tls";
-}
-
-/** What was said instead of the first answer that is missing, in one line. */
-function troubleOf(asks: Asks, { ctlEnv, clientPort, peerPort, tls }: EtcdOptions): string | undefined {
-  if (asks.port === undefined) {
-    return `a process outside this service listens on port ${clientPort} or ${peerPort}`;
-  }
-  if (asks.port.code === 1) return "etcd does not listen yet";
-  const failed = [asks.status, asks.get, asks.members].find((a) => a !== undefined && a.code !== 0);
-  if (failed === undefined) return undefined;
-  if (failed.code === "timedOut") return "etcdctl did not answer in time";
-  if (failed.code === 127) return "etcdctl was not found";
-  const unsafe = tls && tlsTrouble(failed.err, tls.clientCert ?? tls.cert);
-  if (unsafe !== undefined) return unsafe;
-  const said = failed.err.split("\n").filter((line) => line.trim() !== "");
-  // etcdctl logs each try as a line of JSON; what it came to in the end is plain.
-  const last = said.findLast((line) => !line.startsWith("{")) ?? said.at(-1) ?? "etcdctl failed";
-  const why = last.replace(/^Error: /, "").slice(0, 300);
-  if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
-    return `${why}: before versions 3.5.32 and 3.6.12, etcd reports its status only to a user with the role root`;
-  }
-  if (failed.err.includes("not supported for learner") && asks.gateway !== undefined) {
-    const overHttp = asks.gateway.err.trim().split("\n").at(-1);
-    const cause = asks.gateway.code === "timedOut" ? "no answer in time" : overHttp;
-    return `the learner accepts no login, and its status could not be read over HTTP: ${cause}`;
-  }
-  if (ctlEnv !== undefined && failed.err.includes("invalid user ID or password")) {
-    return `etcd does not accept the user and the password in ${ctlEnv}`;
-  }
-  const rejection = LOGIN_ERROR.exec(failed.err)?.[0];
-  // A file that etcdctl may not read has the same words as a missing right.
-  if (rejection === undefined || /open \S+: permission denied/.test(why)) return why;
-  const lack = ctlEnv === undefined
-    ? "options.ctlEnv is not set"
-    : `${ctlEnv} must be a file with ETCDCTL_USER`;
-  return `authentication is on ("${rejection}"), and ${lack}`;
-}
-
-/** Why no TLS connection comes about: etcdctl says it in its log only, and ends with a time-out. */
-function tlsTrouble(err: string, clientCert: string): string | undefined {
-  if (/remote error: tls|client preface|server preface/.test(err)) {
-    return `etcd closes the TLS connection: it may not trust ${clientCert}. etcd reads a new CA only at startup`;
-  }
-  const why = /authentication handshake failed: ([^\n]*?)\\*"/.exec(err)?.[1];
-  return why === undefined ? undefined : `no TLS connection to etcd: ${why.slice(0, 300)}`;
-}
-
 // ---- the disk and the files of the node --------------------------------------------------------------------------
 
 function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
@@ -280,11 +229,9 @@ function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 
-// ---- what others say of a member ---------------------------------------------------------------------------------
-
 /**
- * S4: "yes" only from the member itself, by its id; "no" when it does not answer a member that can be asked; unknown
- * when the question failed for a reason of its own (credentials, certificates, no etcdctl).
+ * Whether each member answers a healthy one (S4). "yes" needs an answer with the member's own id. If the query
+ * failed on the asking side, for its credentials or a missing etcdctl, the result is unknown.
  */
 export function readPeers(asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> {
   return Object.fromEntries(members.map((m) => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
@@ -296,8 +243,9 @@ function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
     if (asked.err.includes("etcdserver: permission denied")) return "yes";
     const silent =
       /deadline exceeded|connection refused|no route to host|no leader|request timed out|i\/o timeout|reset by peer/;
-    const own = /x509|tls: |certificate|authentication handshake|user name is empty|auth token|cannot read/;
-    return silent.test(asked.err) && !own.test(asked.err) ? "no" : "unknown";
+    const askersFault =
+      /x509|tls: |certificate|authentication handshake|user name is empty|auth token|cannot read/;
+    return silent.test(asked.err) && !askersFault.test(asked.err) ? "no" : "unknown";
   }
   if (member.role === "voter") {
     return identityOf(objectOf(parseJson(asked.out)).header)?.memberId === member.id ? "yes" : "unknown";

@@ -14,13 +14,15 @@ import { assignmentsIn, isUnread } from "./read_settings.ts";
 
 export function unreadFileNotices(
   asks: Asks,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   node: HostNode,
   options: EtcdOptions,
 ): readonly Notice[] {
-  if (configFileOf(told) !== undefined || !isUnread(outputOf(asks.unit) ?? "", options.envFile)) return [];
+  if (configFileOf(settings) !== undefined || !isUnread(outputOf(asks.unit) ?? "", options.envFile)) {
+    return [];
+  }
   if (asks.told?.code !== 0) return [];
-  const keys = lacking(new Map(assignmentsIn(asks.told)), node, options);
+  const keys = missingKeys(new Map(assignmentsIn(asks.told)), node, options);
   return keys.length === 0 ? [] : [{
     code: "unit",
     certainty: "probable",
@@ -30,7 +32,7 @@ export function unreadFileNotices(
 }
 
 /** `given` has the flags and variables that etcd gets. A flag overrides the file anyway, and warnings.ts reports that. */
-function lacking(
+function missingKeys(
   given: ReadonlyMap<string, string>,
   node: HostNode,
   options: EtcdOptions,
@@ -40,7 +42,7 @@ function lacking(
   return Object.entries(ownSettings(options, node)).filter(([key, wanted]) => {
     const names = [key, otherName(key) ?? key];
     if (names.some((name) => given.has(flagOf(name)))) return false;
-    const value = names.map((name) => given.get(name)).find((one) => one !== undefined);
+    const value = names.map((name) => given.get(name)).find((found) => found !== undefined);
     if (value === undefined) return !isDefault(wanted);
     // Hosts may name other addresses, so of a list of URLs only TLS counts.
     return key.endsWith("_URLS")

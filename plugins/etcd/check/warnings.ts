@@ -3,7 +3,15 @@
  *
  * @module
  */
-import { compareVersions, minorOf, type Notice, parseVersion, type ServiceView, versionText } from "quorate";
+import {
+  compareVersions,
+  minorOf,
+  type Notice,
+  parseVersion,
+  type ServiceView,
+  type Version,
+  versionText,
+} from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import { type EtcdOptions, tlsFor } from "../options.ts";
 import { aloneBy } from "../settings/force_new_cluster.ts";
@@ -26,35 +34,39 @@ import { ignoredBy, rejectedBy } from "../versions/settings.ts";
 export const etcdNotices = (
   view: ServiceView | undefined,
   installed: string | undefined,
-  told: EtcdSettings | undefined,
+  settings: EtcdSettings | undefined,
   options: EtcdOptions,
   former?: string,
 ): readonly Notice[] => [
   ...etcdFaults.notices(view),
-  ...exchangeNotices(view?.version, installed),
-  ...formerNotices(view, installed, former),
-  ...(told === undefined ? [] : settingNotices(installed ?? view?.version, told, options)),
+  ...pendingVersionNotices(view?.version, installed),
+  ...rollbackNotices(view, installed, former),
+  ...(settings === undefined ? [] : settingNotices(installed ?? view?.version, settings, options)),
 ];
 
-function exchangeNotices(runs: string | undefined, installed: string | undefined): readonly Notice[] {
-  const [now, next] = [parseVersion(runs), parseVersion(installed)];
+function effectOfNextStart(running: Version, installed: Version): string {
+  if (minorOf(running) === minorOf(installed)) return "runs it";
+  if (minorOf(running) < minorOf(installed)) return "is an upgrade of this member";
+  return "is a downgrade, which etcd refuses unless the downgrade was enabled first";
+}
+
+function pendingVersionNotices(runs: string | undefined, installed: string | undefined): readonly Notice[] {
+  const now = parseVersion(runs);
+  const next = parseVersion(installed);
   if (now === undefined || next === undefined || compareVersions(now, next) === 0) return [];
-  const what = minorOf(now) === minorOf(next)
-    ? "runs it"
-    : minorOf(now) < minorOf(next)
-    ? "is an upgrade of this member"
-    : "is a downgrade, which etcd refuses unless the downgrade was enabled first";
+  const effect = effectOfNextStart(now, next);
   const both = `etcd ${versionText(now)} is running, but ${versionText(next)} is installed`;
-  return [{ code: "version", certainty: "proven", text: `${both}: the next start ${what}` }];
+  return [{ code: "version", certainty: "proven", text: `${both}: the next start ${effect}` }];
 }
 
 /** A member that was upgraded and is not healthy. */
-function formerNotices(
+function rollbackNotices(
   view: ServiceView | undefined,
   installed: string | undefined,
   former: string | undefined,
 ): readonly Notice[] {
-  const [now, old] = [parseVersion(installed), parseVersion(former)];
+  const now = parseVersion(installed);
+  const old = parseVersion(former);
   if (view === undefined || view.linearizable === "yes") return [];
   if (now === undefined || old === undefined || compareVersions(now, old) <= 0) return [];
   return [{
@@ -69,23 +81,23 @@ function formerNotices(
 /** Why the next start of `program` would fail or do harm. */
 export function startFaults(
   program: string | undefined,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   options: EtcdOptions,
 ): readonly string[] {
   const { unit, envFile } = options;
   const version = parseVersion(program);
-  const alone = aloneBy(told, options);
-  const moves = movesBy(told, options);
-  const ends = version === undefined ? [] : rejectedBy(version, told);
+  const forced = aloneBy(settings, options);
+  const mismatch = movesBy(settings, options);
+  const rejected = version === undefined ? [] : rejectedBy(version, settings);
   return [
-    alone &&
-    `at its next start etcd would remove all other members and serve alone: remove ${alone.setting} from ${alone.file}`,
-    moves === undefined ? undefined : `at its next start etcd would not find its data: ${moves}`,
-    ...shadowed(told).map((key) =>
-      `etcd will not start again: ${passes(unit, told, key)}, and ${envFile} sets ${key}; ` +
+    forced &&
+    `at its next start etcd would remove all other members and serve alone: remove ${forced.setting} from ${forced.file}`,
+    mismatch === undefined ? undefined : `at its next start etcd would not find its data: ${mismatch}`,
+    ...shadowed(settings).map((key) =>
+      `etcd will not start again: ${flagText(unit, settings, key)}, and ${envFile} sets ${key}; ` +
       `remove ${key} from ${envFile}`
     ),
-    ...ends.map(({ setting, evidence, unblock }) =>
+    ...rejected.map(({ setting, evidence, unblock }) =>
       `etcd will not start again with ${setting}: ${evidence}; ${unblock}`
     ),
   ].filter((text) => text !== undefined);
@@ -93,22 +105,22 @@ export function startFaults(
 
 function settingNotices(
   program: string | undefined,
-  told: EtcdSettings,
+  settings: EtcdSettings,
   options: EtcdOptions,
 ): readonly Notice[] {
   const version = parseVersion(program);
-  const layout = layoutProblem(told, options);
-  const ignored = version === undefined ? [] : ignoredBy(version, told).map((one) => one.setting);
+  const layout = layoutProblem(settings, options);
+  const ignored = version === undefined ? [] : ignoredBy(version, settings).map((problem) => problem.setting);
   const texts = [
-    ...startFaults(program, told, options),
+    ...startFaults(program, settings, options),
     layout && `this member cannot be removed: ${layout.evidence}; ${layout.unblock}`,
-    ...crlWarnings(program, told),
+    ...crlWarnings(program, settings),
     ignored.length === 0 ? undefined : `etcd ${program} ignores ${ignored.join(", ")}`,
-    ...overriddenByLaterFile(told, options),
-    ...unwantedClientCa(told, options),
+    ...overriddenByLaterFile(settings, options),
+    ...unwantedClientCa(settings, options),
     ...overriddenCa(options),
   ];
-  const needRestart = [...overriddenByFlag(told, options), ...plainPeersByFlag(told, options)];
+  const needRestart = [...overriddenByFlag(settings, options), ...plainPeersByFlag(settings, options)];
   return [
     ...texts.filter((text) => text !== undefined).map((text): Notice => ({
       code: "unit",
@@ -124,12 +136,13 @@ function settingNotices(
   ];
 }
 
-const passes = (unit: string, told: EtcdSettings, key: string): string =>
-  `${unit} passes ${flagOf(key)}=${flagged(told, key)}`;
+const flagText = (unit: string, settings: EtcdSettings, key: string): string =>
+  `${unit} passes ${flagOf(key)}=${flagged(settings, key)}`;
 
 /** `init --from` may write this variable into the config, where it outlives a later change of `options.tls`. */
 function overriddenCa(options: EtcdOptions): readonly string[] {
-  const [tls, file] = [tlsFor(options, "clients"), options.env.ETCD_TRUSTED_CA_FILE];
+  const tls = tlsFor(options, "clients");
+  const file = options.env.ETCD_TRUSTED_CA_FILE;
   if (tls === undefined || file === undefined || file === tls.ca) return [];
   if (file === "none" && !tls.clientCertAuth) return [];
   return [
@@ -139,8 +152,8 @@ function overriddenCa(options: EtcdOptions): readonly string[] {
 }
 
 /** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */
-function plainPeersByFlag(told: EtcdSettings, options: EtcdOptions): readonly string[] {
-  const urls = flagged(told, "ETCD_LISTEN_PEER_URLS");
+function plainPeersByFlag(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
+  const urls = flagged(settings, "ETCD_LISTEN_PEER_URLS");
   return !options.configureMembers || tlsFor(options, "peers") === undefined || !urls?.startsWith("http:")
     ? []
     : [
@@ -150,9 +163,9 @@ function plainPeersByFlag(told: EtcdSettings, options: EtcdOptions): readonly st
 }
 
 /** The settings of the config that have no effect. Of a list of URLs only the scheme counts, because hosts may name other addresses. */
-function overriddenByLaterFile(told: EtcdSettings, options: EtcdOptions): readonly string[] {
-  if (!options.configureMembers || configFileOf(told) !== undefined) return [];
-  const later = (key: string): string | undefined => told[IN_LATER_FILE + key];
+function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
+  if (!options.configureMembers || configFileOf(settings) !== undefined) return [];
+  const later = (key: string): string | undefined => settings[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
     tlsFor(options, side) !== undefined && later(key)?.includes("https:") === false;
   const keys = [
@@ -166,25 +179,27 @@ function overriddenByLaterFile(told: EtcdSettings, options: EtcdOptions): readon
   );
 }
 
-/** Where the config is not what a member does, and Quorate leaves it so. */
-function overriddenByFlag(told: EtcdSettings, options: EtcdOptions): readonly string[] {
+/** The settings of the config that a flag overrides. Quorate edits no flags. */
+function overriddenByFlag(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
   const { configureMembers, env, unit } = options;
-  if (!configureMembers || configFileOf(told) !== undefined) return [];
-  const overridden = Object.entries(env).filter(([key, wanted]) => (flagged(told, key) ?? wanted) !== wanted);
+  if (!configureMembers || configFileOf(settings) !== undefined) return [];
+  const overridden = Object.entries(env).filter(([key, wanted]) =>
+    (flagged(settings, key) ?? wanted) !== wanted
+  );
   return overridden.map(([key, wanted]) =>
-    `${passes(unit, told, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
+    `${flagText(unit, settings, key)}, but the config asks for ${wanted}: remove the flag from the unit ` +
     `and from the files that the unit reads. Then restart etcd (${ONE_AT_A_TIME}). The next run sets the matching ETCD_* variable`
   );
 }
 
 function unwantedClientCa(
-  told: EtcdSettings,
+  settings: EtcdSettings,
   { configureMembers, env, tls }: EtcdOptions,
 ): readonly string[] {
-  if (!configureMembers || configFileOf(told) !== undefined) return [];
-  const asks = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
-    (told.ETCD_TRUSTED_CA_FILE ?? "") !== "";
-  return !asks ? [] : [
+  if (!configureMembers || configFileOf(settings) !== undefined) return [];
+  const requiresCertificates = tls?.clientCertAuth === false && env.ETCD_TRUSTED_CA_FILE === undefined &&
+    (settings.ETCD_TRUSTED_CA_FILE ?? "") !== "";
+  return !requiresCertificates ? [] : [
     "ETCD_TRUSTED_CA_FILE is set, so clients need a certificate although the config says clientCertAuth: false. To accept clients without a certificate, set " +
     "ETCD_TRUSTED_CA_FILE: none under options.env. `quorate apply` then restarts the members one at a time",
   ];

@@ -16,15 +16,15 @@ import obstacles from "./obstacles.sh" with { type: "text" };
 import overrides from "./overrides.sh" with { type: "text" };
 import probe from "./probe.sh" with { type: "text" };
 
-type Describe<B> = (to: Binding<EtcdOptions>) => Described<B>;
+type Describe<B> = (binding: Binding<EtcdOptions>) => Described<B>;
 
 /** Extends the plugin's description by the option `container`. */
-export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (to) => {
-  const { container, unit, binary: own, archives, installCommands, tls } = to.options;
-  if (!container) return describe(to);
-  const binary = inImage(unit, own);
-  return inContainer(describe({ ...to, options: { ...to.options, binary } }), {
-    tools: ["etcdctl", "etcdutl"].map((name) => own.replace(/[^/]*$/, name)),
+export const orInContainer = <B>(describe: Describe<B>): Describe<B> => (binding) => {
+  const { container, unit, binary: binaryInImage, archives, installCommands, tls } = binding.options;
+  if (!container) return describe(binding);
+  const binary = inImage(unit, binaryInImage);
+  return inContainer(describe({ ...binding, options: { ...binding.options, binary } }), {
+    tools: ["etcdctl", "etcdutl"].map((name) => binaryInImage.replace(/[^/]*$/, name)),
     overrides: `${overrides}\n${obstacles}`,
     afterCheck: "container_translate env.out\netcd_container_obstacle >>container.out",
     provided: ["etcdctl", binary],

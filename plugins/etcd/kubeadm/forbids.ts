@@ -44,25 +44,25 @@ export const NO_UPGRADE: Refusal = unsupported(
 );
 
 export function podForbids(options: EtcdOptions, change: Change, seen: Observation): Objection | undefined {
-  const onEach = (nodes: readonly HostNode[], why: typeof cannotStart) =>
-    allObjections(nodes.map((n) => why(n, seen, options)));
+  const onEach = (nodes: readonly HostNode[], objection: typeof cannotStart) =>
+    allObjections(nodes.map((n) => objection(n, seen, options)));
   if (change.case === "upgrade" || change.case === "downgrade") return NO_UPGRADE;
   const busy = kubeadmRuns(seen);
   if (busy !== undefined) return busy;
   if (change.case === "bootstrap") return NO_BOOTSTRAP;
-  // Without a quorum every member that can start is worth it.
+  // Without a quorum, every member that can start helps.
   if (change.case === "restart") {
     return change.nodes.some((n) => !cannotStart(n, seen, options))
       ? undefined
       : onEach(change.nodes, cannotStart);
   }
   const start = startOf(change);
-  const starts = change.case === "recover" || change.case === "restore" || change.case === "rebuild"
+  const startedNode = change.case === "recover" || change.case === "restore" || change.case === "rebuild"
     ? change.node
     : start?.node;
   return allObjections([
     onEach(stoppedBy(change), cannotStop),
-    starts && cannotStart(starts, seen, options),
+    startedNode && cannotStart(startedNode, seen, options),
     start?.how === "join" ? cannotJoin(start.node, seen, options) : undefined,
     unverifiedRecovery(change, seen),
   ]) ?? etcdForbids(change, seen);
@@ -99,7 +99,7 @@ function stoppedBy(change: Change): readonly HostNode[] {
 }
 
 /** All nodes share one supervisor, which finds the process by the common data directory. */
-const ownDirectory = (node: string, own: EtcdOptions, common: EtcdOptions): Refusal | undefined =>
+const dataDirForbids = (node: string, own: EtcdOptions, common: EtcdOptions): Refusal | undefined =>
   own.dataDir === common.dataDir && own.walDir === undefined ? undefined : unsupported(
     "options",
     node,
@@ -110,10 +110,10 @@ const ownDirectory = (node: string, own: EtcdOptions, common: EtcdOptions): Refu
 /** The part of these refusals that follows from the options alone. */
 export function unsupportedForPods({ options, nodes, optionsOn }: Binding<EtcdOptions>): Refusal | undefined {
   if (options.manifest === undefined) return undefined;
-  const on = optionsOn ?? (() => options);
-  return nodes.values().map(({ name }) => ownDirectory(name, on(name), on(""))).find((one) =>
-    one !== undefined
-  );
+  const optionsOf = optionsOn ?? (() => options);
+  return nodes.values().map(({ name }) => dataDirForbids(name, optionsOf(name), optionsOf(""))).find((
+    refusal,
+  ) => refusal !== undefined);
 }
 
 function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOptions): Refusal | undefined {
@@ -126,8 +126,8 @@ function cannotStop({ name }: HostNode, { nodes }: Observation, options: EtcdOpt
       `move that file out of the kubelet's manifest folder on ${name}`,
     );
   }
-  const on = options[ON_NODE] ?? (() => options);
-  const own = ownDirectory(name, on(name), on(""));
+  const optionsOf = options[ON_NODE] ?? (() => options);
+  const own = dataDirForbids(name, optionsOf(name), optionsOf(""));
   if (own !== undefined) return own;
   const flaw = manifest && flawOf(manifest, options.dataDir);
   return flaw === undefined ? undefined : unsupported(
@@ -144,8 +144,8 @@ export function cannotStart(node: HostNode, seen: Observation, options: EtcdOpti
   const facts = seen.nodes[name];
   const pod = podOf(facts);
   const path = options.manifest ?? "";
-  const stuck = cannotStop(node, seen, options);
-  if (pod === undefined || stuck !== undefined) return stuck;
+  const stopRefusal = cannotStop(node, seen, options);
+  if (pod === undefined || stopRefusal !== undefined) return stopRefusal;
   // `kubeadm join` needs a cluster that serves.
   if (pod.manifest === undefined && seen.state !== "held") {
     const fix = `on ${name}, move its manifest to ${

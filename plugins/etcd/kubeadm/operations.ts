@@ -43,22 +43,30 @@ const RESTART_MS = 180_000;
 /** A pod counts as started before etcd listens, so a join whose time is nearly over still waits this long. */
 const LISTEN_MS = 30_000;
 
-function preflight(n: HostNode, { seen, options: o }: Context, change: ChangeOf<JoinCase>) {
-  const peers = seen.members.flatMap((m) =>
-    m.role === "voter" && m.health === "healthy" && m.node !== n.name ? m.peerUrls : []
+function preflight(host: HostNode, { seen, options }: Context, change: ChangeOf<JoinCase>) {
+  const peers = seen.members.flatMap((member) =>
+    member.role === "voter" && member.health === "healthy" && member.node !== host.name ? member.peerUrls : []
   );
-  const { tls } = o;
+  const { tls } = options;
   const files = tls === undefined
     ? []
     : [tls.cert, tls.peerCert ?? tls.cert, tls.peerKey ?? tls.key, tls.peerCa ?? tls.ca];
-  const words = [o.unit, o.dataDir, n.name, peerUrl(n, o), clientUrl(n, o), peers.join(","), ...files];
+  const words = [
+    options.unit,
+    options.dataDir,
+    host.name,
+    peerUrl(host, options),
+    clientUrl(host, options),
+    peers.join(","),
+    ...files,
+  ];
   return given(peers.length > 0, () => [
-    step(`try:${n.name}`, run(sh`etcd_pod_try ${words}`), {
-      title: `check the kubelet, the certificates and the network of ${n.name}`,
-      on: node(n),
-      effect: preflightOn(n),
+    step(`try:${host.name}`, run(sh`etcd_pod_try ${words}`), {
+      title: `check the kubelet, the certificates and the network of ${host.name}`,
+      on: node(host),
+      effect: preflightOn(host),
       // The former member of a wiped node is still recorded.
-      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(n) }),
+      ...(change.case === "repairWiped" ? { idempotent: true } : { unless: recorded(host) }),
     }),
   ]);
 }
@@ -75,15 +83,15 @@ const stage = (node: HostNode, context: Context) => [
   },
 ];
 
-const configure = (n: HostNode, context: Context) => [
+const configure = (host: HostNode, context: Context) => [
   step(
-    `configure:${n.name}`,
+    `configure:${host.name}`,
     run(sh`etcd_pod_configure ${derived("initialCluster")} && quorate_enable ${context.options.unit}`),
     {
-      title: `write the live member list into the manifest on ${n.name}`,
-      on: node(n),
-      effect: configures(n, "existing"),
-      unless: started(n),
+      title: `write the live member list into the manifest on ${host.name}`,
+      on: node(host),
+      effect: configures(host, "existing"),
+      unless: started(host),
       timeoutMs: RESTART_MS,
     },
   ),
@@ -121,20 +129,20 @@ function resume(
 /** The seal is the only setting that Quorate keeps in a manifest. */
 const reconfigure = (node: HostNode, context: Context) => [seal(`restart:${node.name}`, node, context)];
 
-const seal = (id: string, n: HostNode, { options }: Context) =>
+const seal = (id: string, host: HostNode, { options }: Context) =>
   step(id, run(sh`etcd_pod_seal ${options.unit}`), {
-    title: `seal the manifest on ${n.name} so that etcd exits on an empty disk; this restarts etcd`,
-    on: node(n),
-    effect: effect("restarts", n),
+    title: `seal the manifest on ${host.name} so that etcd exits on an empty disk; this restarts etcd`,
+    on: node(host),
+    effect: effect("restarts", host),
     idempotent: true,
     timeoutMs: RESTART_MS,
   });
 
-const canBump = (n: HostNode) =>
-  step(`tools:${n.name}`, run(sh`etcd_pod_can_bump`), {
+const canBump = (host: HostNode) =>
+  step(`tools:${host.name}`, run(sh`etcd_pod_can_bump`), {
     title:
-      `copy etcd's binaries out of its image on ${n.name}, and check that they can raise the revision of restored data`,
-    on: node(n),
+      `copy etcd's binaries out of its image on ${host.name}, and check that they can raise the revision of restored data`,
+    on: node(host),
     effect: nothing,
     idempotent: true,
     timeoutMs: RESTART_MS,
@@ -176,7 +184,7 @@ export const kubeadmPhases = {
 export const kubeadmTable = q.defineTable({
   operations,
   setUp: {
-    fits: (f) => f.options.etcd.manifest !== undefined,
+    fits: (facts) => facts.options.etcd.manifest !== undefined,
     otherwise:
       "this playbook is for etcd in static pods, but the service has no `options.manifest`: start from `quorate playbook etcd`",
     sampleOptions: { manifest: "/etc/kubernetes/manifests/etcd.yaml" },

@@ -23,24 +23,24 @@ import manifestShell from "./manifest.sh" with { type: "text" };
 import { isSealed } from "./manifest.ts";
 import { podOf, readPodMember } from "./reading.ts";
 
-type Describe = (to: Binding<EtcdOptions>) => Described<Bound>;
+type Describe = (binding: Binding<EtcdOptions>) => Described<Bound>;
 
 /** Uses `describe` as it is, unless the options name a manifest. */
-export const orStaticPod = (describe: Describe): Describe => (to) => {
-  const { name, options: { manifest, dataDir } } = to;
-  if (manifest === undefined) return describe(to);
+export const orStaticPod = (describe: Describe): Describe => (binding) => {
+  const { name, options: { manifest, dataDir } } = binding;
+  if (manifest === undefined) return describe(binding);
   const binary = `${podBinaries(name)}/etcd`;
   const options = {
-    ...to.options,
+    ...binding.options,
     unit: manifest.slice(manifest.lastIndexOf("/") + 1),
     user: "root",
     binary,
   };
-  const { brings: _, ...usual } = describe({ ...to, options });
+  const { brings: _, ...underSystemd } = describe({ ...binding, options });
   const survey = etcdSurvey(options);
   const binaries = ["etcd", "etcdctl", "etcdutl"];
   return {
-    ...usual,
+    ...underSystemd,
     supervisor: staticPod({
       service: name,
       manifest,
@@ -50,17 +50,16 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
       binaries,
     }),
     programs: [],
-    shell: [usual.shell, checkShell, manifestShell].join("\n"),
-    // A temporary instance, and a restore, need the binaries of the current image.
-    prelude: (command, isReadOnly) =>
+    shell: [underSystemd.shell, checkShell, manifestShell].join("\n"),
+    prelude: (command, isReadOnly) => {
       // A readiness check must not write among the marks.
-      isReadOnly
-        ? 'pod_check_tools || { quorate_fail "$pod_why"; exit; }\n'
-        : command.includes(binary) || /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command)
-        ? "pod_copy_tools || exit\n"
-        : /\betcdctl\b/.test(command)
-        ? "pod_tools || exit\n"
-        : "",
+      if (isReadOnly) return 'pod_check_tools || { quorate_fail "$pod_why"; exit; }\n';
+      // A temporary instance, and a restore, need the binaries of the current image.
+      const needsCurrentImage = command.includes(binary) ||
+        /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command);
+      if (needsCurrentImage) return "pod_copy_tools || exit\n";
+      return /\betcdctl\b/.test(command) ? "pod_tools || exit\n" : "";
+    },
     check: (node) => etcdCheck(options, node, "", "etcd_pod_look"),
     read: (asks, node) => readPodMember(asks, node, options, name),
     forbids: (change, seen) => podForbids(options, change, seen),
@@ -69,10 +68,10 @@ export const orStaticPod = (describe: Describe): Describe => (to) => {
       writes: () => ({}),
       effective: etcdEffective,
     },
-    nodeTests: (usual.nodeTests ?? []).filter(({ when }) => when !== "settings"),
+    nodeTests: (underSystemd.nodeTests ?? []).filter(({ when }) => when !== "settings"),
     upgrade: { upgrades: () => NO_UPGRADE },
     recovery: {
-      ...usual.recovery,
+      ...underSystemd.recovery,
       survey: {
         ...survey,
         load: etcdLoad(name, options),

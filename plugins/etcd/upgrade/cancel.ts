@@ -26,17 +26,21 @@ import {
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import type { Bound, Context } from "../context.ts";
-import { again } from "./install.ts";
+import { reinstallArguments } from "./install.ts";
 import { detailsOf } from "../details.ts";
 import { cancellation } from "./refusals.ts";
 
 /** Installs the version that the member runs again. */
-export function takeBack(host: HostNode, context: Context) {
+export function reinstallRunningVersion(host: HostNode, context: Context) {
   const { installed } = context.seen.nodes[host.name] ?? {};
   return given(detailsOf(context.seen.nodes[host.name]).former, (former) => [
     step(
       `take-back:${host.name}`,
-      run(sh`etcd_give_up ${context.options.unit} ${context.options.binary} ${again(context, former)}`),
+      run(
+        sh`etcd_give_up ${context.options.unit} ${context.options.binary} ${
+          reinstallArguments(context, former)
+        }`,
+      ),
       {
         title:
           `reinstall etcd ${former}, the running version, on ${host.name}, so that the next start does not use ${installed}`,
@@ -63,7 +67,7 @@ export function cancelDowngrade(context: Context, upgradedNext?: HostNode) {
     node.name !== upgradedNext?.name && hasPendingVersion(node, context)
   );
   return [
-    ...toReinstall.flatMap((n) => takeBack(n, context)),
+    ...toReinstall.flatMap((n) => reinstallRunningVersion(n, context)),
     // A downgrade ends automatically some seconds after its last member. Then there is nothing to cancel.
     step(
       `cancel:${runner.name}`,

@@ -26,7 +26,7 @@ import {
 import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl, ownEndpoint } from "../etcdctl.ts";
 import type { Context } from "../context.ts";
-import { called, minorIn } from "./next_version.ts";
+import { minorIn, minorText } from "./next_version.ts";
 
 /** Enables the downgrade to `minor`, and waits until all members have converted their data. */
 export function enableDowngrade(
@@ -34,8 +34,8 @@ export function enableDowngrade(
   { node: host, seen }: Facts<"downgrade", unknown>,
   context: Context,
 ) {
-  const to = called(minor);
-  const format = `${called(minor)}.0`;
+  const to = minorText(minor);
+  const format = `${minorText(minor)}.0`;
   const ctl = etcdctl(context.options, endpoints(context));
   const nodes = context.nodes.filter(({ name }) => seen.members.some((m) => m.node === name));
   // etcdctl before 3.6 has no `downgrade`, and may already be installed on the first node. Prefer a member's node

@@ -29,8 +29,8 @@ import {
   versionText,
 } from "quorate";
 import type { Context } from "../context.ts";
-import { later, wantedOf } from "./next_version.ts";
-import { brought } from "./path.ts";
+import { laterStages, wantedOf } from "./next_version.ts";
+import { newestAvailable } from "./path.ts";
 import { detailsOf } from "../details.ts";
 
 const programsOf = ({ service, options }: Context): Programmed => ({
@@ -86,7 +86,7 @@ export const installVersion = (host: HostNode, version: string, context: Context
  * If an operator has installed the version, checks that the unit starts that binary. Otherwise a restart would
  * change nothing.
  */
-export const startsIt = (host: HostNode, version: string, { seen, options }: Context) => {
+export const checkUnitStartsBinary = (host: HostNode, version: string, { seen, options }: Context) => {
   const facts = seen.nodes[host.name];
   const { unit, dataDir, binary } = options;
   const isInstalledByOperator = facts?.installed === version && detailsOf(facts).former === undefined;
@@ -101,7 +101,7 @@ export const startsIt = (host: HostNode, version: string, { seen, options }: Con
 };
 
 /** The last arguments of `etcd_put_back`: the file with etcd's settings, and how to install the former version again. */
-export function again(context: Context, version: string): readonly string[] {
+export function reinstallArguments(context: Context, version: string): readonly string[] {
   const how = howToInstall(programsOf(context), version);
   return how === undefined ? [] : [context.options.envFile, how];
 }
@@ -110,11 +110,11 @@ export function again(context: Context, version: string): readonly string[] {
  * Verifies the archives of all versions after `next`, up to `wanted`, so that a damaged one does not stop the
  * upgrade halfway. The files of `next` are verified when they are copied.
  */
-export function wholeWay(next: string, wanted: string | undefined, { options }: Context) {
+export function verifyLaterArchives(next: string, wanted: string | undefined, { options }: Context) {
   const from = parseVersion(next);
   const to = wantedOf(wanted ?? "");
   if (from === undefined || to === undefined) return [];
-  const versions = later({ minor: minorOf(from) }, to).map((stage) => brought(options, stage))
+  const versions = laterStages({ minor: minorOf(from) }, to).map((stage) => newestAvailable(options, stage))
     .filter((v) => v !== undefined);
   const files = versions.flatMap((v) => programFiles(options, versionText(v)));
   const checksums = files.map(({ sha256, path }) => `${sha256}  ${path}`);

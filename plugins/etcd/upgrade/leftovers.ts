@@ -5,9 +5,9 @@
  */
 import { given, type HostNode, type Member, type NodeFacts, type Observation } from "quorate";
 import type { Context } from "../context.ts";
-import { takeBack } from "./cancel.ts";
-import { clean, works } from "./steps.ts";
-import { isLike } from "./rollback.ts";
+import { reinstallRunningVersion } from "./cancel.ts";
+import { deleteFormerBinary, recordUpgradeSuccess } from "./steps.ts";
+import { runsFormerVersion } from "./rollback.ts";
 import { detailsOf } from "../details.ts";
 
 /** The drift key for the leftovers of an upgrade. Its value says what is to be done. */
@@ -35,7 +35,7 @@ export function leftover(
   if (age !== undefined) return { [FORMER]: RECORD_SUCCESS };
   const isOver = seen.members.every((member) =>
     member.health === "healthy" && member.version !== undefined &&
-    (member.node === node || !isLike(member.version, former, version))
+    (member.node === node || !runsFormerVersion(member.version, former, version))
   );
   return isOver ? { [FORMER]: DELETE_FORMER } : {};
 }
@@ -45,11 +45,11 @@ export function removeLeftovers(node: HostNode, context: Context, drift: string 
   const { installed } = context.seen.nodes[node.name] ?? {};
   switch (drift) {
     case REINSTALL_FORMER:
-      return takeBack(node, context);
+      return reinstallRunningVersion(node, context);
     case RECORD_SUCCESS:
-      return given(installed, (version) => [works(node, version, context)]);
+      return given(installed, (version) => [recordUpgradeSuccess(node, version, context)]);
     case DELETE_FORMER:
-      return [clean(node, context)];
+      return [deleteFormerBinary(node, context)];
     default:
       return [];
   }

@@ -8,13 +8,13 @@ import { below, compareVersions, minorOf, parseVersion, type Version, versionTex
 import { patchBefore } from "../versions/rules.ts";
 
 /** The version in the config. `3.6` means any 3.6.x; `exact` is undefined then. */
-export interface Wanted {
+export interface WantedVersion {
   readonly text: string;
   readonly minor: number;
   readonly exact: Version | undefined;
 }
 
-export function wantedOf(text: string): Wanted | undefined {
+export function wantedOf(text: string): WantedVersion | undefined {
   const [, minor, patch] = /^3\.(\d+)(?:\.(\d+))?$/.exec(text) ?? [];
   return minor === undefined ? undefined : {
     text,
@@ -24,14 +24,14 @@ export function wantedOf(text: string): Wanted | undefined {
 }
 
 /** The versions that are acceptable: of minor version `minor`, and exactly `exact` or at least `least` if that is set. */
-export interface Programs {
+export interface VersionRange {
   readonly minor: number;
   readonly exact?: Version | undefined;
   readonly least?: Version | undefined;
 }
 
 /** The next versions that all members need. `due`: whether a member with this version still has to be changed. */
-export interface Stage extends Programs {
+export interface UpgradeStage extends VersionRange {
   readonly due: (version: Version) => boolean;
   /** A downgrade: the members that are due run later versions. */
   readonly down?: true;
@@ -43,7 +43,7 @@ export interface Stage extends Programs {
  */
 const PATCH_BEFORE_DOWNGRADE: Readonly<Record<number, Version>> = { 306: [3, 6, 5], 307: [3, 7, 2] };
 
-export function stageOf(running: readonly Version[], wanted: Wanted): Stage {
+export function stageOf(running: readonly Version[], wanted: WantedVersion): UpgradeStage {
   const minors = [...running.map(minorOf), wanted.minor];
   const lowest = Math.min(...minors);
   const highest = Math.max(...minors);
@@ -73,20 +73,23 @@ function patchStage(
   running: readonly Version[],
   minor: number,
   least: Version | undefined,
-): Stage | undefined {
+): UpgradeStage | undefined {
   const lacksPatch = (version: Version): boolean =>
     minorOf(version) === minor && least !== undefined && below(version, least);
   return running.some(lacksPatch) ? { minor, least, due: lacksPatch } : undefined;
 }
 
 /** The acceptable versions of a minor version on the way. Before the last one, the patch must allow the next change. */
-function rangeFor(minor: number, { minor: last, exact }: Wanted): Programs {
+function rangeFor(minor: number, { minor: last, exact }: WantedVersion): VersionRange {
   if (minor === last) return { minor, exact };
   return { minor, least: minor < last ? patchBefore[minor + 1] : PATCH_BEFORE_DOWNGRADE[minor] };
 }
 
 /** The stages after this one. A node has only one version installed, so the config must say where the later ones come from. */
-export function later({ minor }: Pick<Stage, "minor">, wanted: Wanted): readonly Programs[] {
+export function laterStages(
+  { minor }: Pick<UpgradeStage, "minor">,
+  wanted: WantedVersion,
+): readonly VersionRange[] {
   const direction = Math.sign(wanted.minor - minor);
   return Array.from(
     { length: Math.abs(wanted.minor - minor) },
@@ -94,7 +97,7 @@ export function later({ minor }: Pick<Stage, "minor">, wanted: Wanted): readonly
   );
 }
 
-export const fits = (version: Version, { minor, exact, least }: Programs): boolean =>
+export const fits = (version: Version, { minor, exact, least }: VersionRange): boolean =>
   minorOf(version) === minor && (exact === undefined || compareVersions(version, exact) === 0) &&
   (least === undefined || !below(version, least));
 
@@ -104,10 +107,10 @@ export const minorIn = (version: string | undefined): number | undefined => {
 };
 
 /** Minor versions are numbers such as 306, which is written "3.6". */
-export const called = (minor: number): string => `3.${minor - 300}`;
+export const minorText = (minor: number): string => `3.${minor - 300}`;
 
-export function nameOf({ minor, exact, least }: Programs): string {
+export function rangeText({ minor, exact, least }: VersionRange): string {
   if (exact !== undefined) return versionText(exact);
-  if (least !== undefined) return `${versionText(least)} or a later ${called(minor)}`;
-  return called(minor);
+  if (least !== undefined) return `${versionText(least)} or a later ${minorText(minor)}`;
+  return minorText(minor);
 }

@@ -22,7 +22,14 @@ import {
 } from "quorate";
 import type { EtcdOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
-import { fits, later, type Programs, type Stage, stageOf, wantedOf } from "./next_version.ts";
+import {
+  fits,
+  laterStages,
+  stageOf,
+  type UpgradeStage,
+  type VersionRange,
+  wantedOf,
+} from "./next_version.ts";
 import {
   cancellation,
   downgradeForbids,
@@ -67,7 +74,7 @@ export function upgradesOf(
   if (firstDue === undefined && downgradeTarget !== undefined && minorIn(downgradeTarget) < wanted.minor) {
     return downgradeUnfinished(downgradeTarget, wanted, cancellation(options, nodes, seen));
   }
-  const missing = later(stage, wanted).find((range) => brought(options, range) === undefined);
+  const missing = laterStages(stage, wanted).find((range) => newestAvailable(options, range) === undefined);
   const outcomes = running.filter(({ version }) => stage.due(version)).map(({ member, version }) => {
     const node = nodes.find((n) => n.name === member.node);
     if (node === undefined) return notInConfig(member, wanted);
@@ -101,16 +108,16 @@ const willRun = ({ node = "", health }: Member, { nodes }: Observation): string 
   health === "healthy" ? nodes[node]?.installed : undefined;
 
 /** The newest version in this range for which the config has a source. */
-export const brought = (options: EtcdOptions, programs: Programs): Version | undefined =>
+export const newestAvailable = (options: EtcdOptions, programs: VersionRange): Version | undefined =>
   broughtVersions(options).filter((v) => fits(v, programs)).toSorted(compareVersions).at(-1);
 
 /** The newest acceptable version that is already installed on the node, or that the config has a source for. */
 const nextVersionOn = (
   options: EtcdOptions,
   installed: string | undefined,
-  stage: Stage,
+  stage: UpgradeStage,
 ): Version | undefined =>
-  [versionsIn([installed]).find((v) => fits(v, stage)), brought(options, stage)]
+  [versionsIn([installed]).find((v) => fits(v, stage)), newestAvailable(options, stage)]
     .filter((v) => v !== undefined).toSorted(compareVersions).at(-1);
 
 /** Whether the package manager could install the former version again: see install.ts. */

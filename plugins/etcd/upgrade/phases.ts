@@ -9,11 +9,24 @@ import { clearForceNewCluster } from "../settings/force_new_cluster.ts";
 import { snapshot } from "../shared_steps.ts";
 import { cancelDowngrade } from "./cancel.ts";
 import { enableDowngrade } from "./downgrade.ts";
-import { copyVersion, installVersion, startsIt, wholeWay } from "./install.ts";
+import { checkUnitStartsBinary, copyVersion, installVersion, verifyLaterArchives } from "./install.ts";
 import { minorIn } from "./next_version.ts";
 import { renameOn } from "./renamed_variables.ts";
-import { agreement, cleaned, isThere, lastOne, restarted, room, works, yielded } from "./steps.ts";
-import { readable, readAsVoters, written } from "./v2_store_and_learners.ts";
+import {
+  checkDiskSpace,
+  deleteFormerBinaries,
+  hasReachedVersion,
+  lastMemberWarning,
+  recordUpgradeSuccess,
+  restartWithNewVersion,
+  transferBeforeUpgrade,
+  waitForClusterVersion,
+} from "./steps.ts";
+import {
+  checkDataForUpgrade,
+  rewriteVotersForUpgrade,
+  writeKeyBeforeUpgrade,
+} from "./v2_store_and_learners.ts";
 
 type Upgrade = PhaseFacts<"upgrade", Bound>;
 type Downgrade = PhaseFacts<"downgrade", Bound>;
@@ -28,7 +41,7 @@ function earlierMinor({ from, to }: VersionChange): number | undefined {
 /** For each other member, whether it already runs the new version. */
 const othersDone = (change: VersionChange): readonly boolean[] =>
   change.seen.members.filter((m) => m.id !== change.member.id).map(({ version }) => {
-    if (change.case === "upgrade") return isThere(version, change.from, change.to);
+    if (change.case === "upgrade") return hasReachedVersion(version, change.from, change.to);
     const minor = earlierMinor(change);
     return version === change.to || (minor !== undefined && minorIn(version) === minor);
   });
@@ -38,18 +51,19 @@ const isLast = (change: VersionChange): boolean =>
 const isInstalled = ({ seen, node, to }: VersionChange): boolean => seen.nodes[node.name]?.installed === to;
 
 export const upgradePhases = {
-  checkUnit: (change: VersionChange, context: Context) => startsIt(change.node, change.to, context),
+  checkUnit: (change: VersionChange, context: Context) =>
+    checkUnitStartsBinary(change.node, change.to, context),
   cancelDowngrade: (change: Upgrade, context: Context) => cancelDowngrade(context, change.node),
   checkFiles: (change: VersionChange, context: Context) =>
     given(isFirst(change) && !isInstalled(change) && sourceOf(context.options, change.to), () => [
-      ...given(change.case === "upgrade", () => wholeWay(change.to, context.version, context)),
-      ...room(context),
+      ...given(change.case === "upgrade", () => verifyLaterArchives(change.to, context.version, context)),
+      ...checkDiskSpace(context),
     ]),
   // An operator may have upgraded the first member, so each later member is checked too.
   checkData: (change: Upgrade, context: Context) =>
     isFirst(change)
-      ? [...readable(change, context), ...written(change, context)]
-      : readable(change, { ...context, nodes: [change.node] }),
+      ? [...checkDataForUpgrade(change, context), ...writeKeyBeforeUpgrade(change, context)]
+      : checkDataForUpgrade(change, { ...context, nodes: [change.node] }),
   snapshotOnce: (change: VersionChange, context: Context) => given(isFirst(change), () => snapshot(context)),
   copy: (change: VersionChange, context: Context) =>
     given(!isInstalled(change), () => copyVersion(change.node, change.to, context, change.from)),
@@ -59,22 +73,22 @@ export const upgradePhases = {
   install: (change: VersionChange, context: Context) =>
     given(!isInstalled(change), () => installVersion(change.node, change.to, context, change.from)),
   prepareCluster: (change: Upgrade, context: Context) => [
-    ...given(isFirst(change), () => agreement(change, context)),
-    ...readAsVoters(change, context),
+    ...given(isFirst(change), () => waitForClusterVersion(change, context)),
+    ...rewriteVotersForUpgrade(change, context),
   ],
   adaptSettings: (change: VersionChange, context: Context) => [
     ...renameOn(change.node, change.to, context),
     ...clearForceNewCluster(change.node, context.seen, context.options),
   ],
   switchVersion: (change: VersionChange, context: Context) => [
-    ...yielded(change.member, context),
-    restarted(
+    ...transferBeforeUpgrade(change.member, context),
+    restartWithNewVersion(
       change,
       context,
-      change.case === "upgrade" && isLast(change) ? lastOne(change.from, change.to) : "",
+      change.case === "upgrade" && isLast(change) ? lastMemberWarning(change.from, change.to) : "",
     ),
     waitSettled("wait-all", [change.node], context.seen),
   ],
   endUpgrade: (change: VersionChange, context: Context) =>
-    isLast(change) ? cleaned(context) : [works(change.node, change.to, context)],
+    isLast(change) ? deleteFormerBinaries(context) : [recordUpgradeSuccess(change.node, change.to, context)],
 };

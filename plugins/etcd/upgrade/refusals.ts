@@ -20,7 +20,13 @@ import {
 import type { EtcdOptions } from "../options.ts";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import { detailsOf } from "../details.ts";
-import { called, nameOf, type Programs, type Stage, type Wanted } from "./next_version.ts";
+import {
+  minorText,
+  rangeText,
+  type UpgradeStage,
+  type VersionRange,
+  type WantedVersion,
+} from "./next_version.ts";
 
 export interface RunningMember {
   readonly member: Member;
@@ -38,7 +44,7 @@ export const noSuchVersion = (version: string): Refusal => ({
 /** A downgrade needs a permission, because the config may just be old. */
 export const downgradeForbids = (
   { member, version }: RunningMember,
-  { text, minor }: Wanted,
+  { text, minor }: WantedVersion,
   isPermitted: boolean,
 ): Refusal | undefined =>
   isPermitted && minor >= 305 ? undefined : {
@@ -46,20 +52,20 @@ export const downgradeForbids = (
     evidence: `${memberText(member)} runs etcd ${
       versionText(version)
     }, but the config asks for the older version ${text}`,
-    unblock: `set \`version:\` to "${called(minorOf(version))}"` +
+    unblock: `set \`version:\` to "${minorText(minorOf(version))}"` +
       (minor < 305
         ? " or remove `version:`, because etcd cannot be downgraded to 3.4"
         : ", or allow the downgrade with `downgrade: true` under policy.upgrade"),
     reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
     remedies: [
-      { do: "set", key: "version", value: called(minorOf(version)) },
+      { do: "set", key: "version", value: minorText(minorOf(version)) },
       ...(minor < 305 ? [] : [{ do: "set", key: "policy.upgrade.downgrade", value: true } as const]),
     ],
   };
 
 export const downgradeUnfinished = (
   to: string,
-  { text }: Wanted,
+  { text }: WantedVersion,
   cancel: ReturnType<typeof cancellation>,
 ): Refusal => ({
   rule: "S22",
@@ -77,7 +83,7 @@ export const versionUnknown = (member: Member): Refusal => ({
   preconditions: [{ kind: "serviceWorks", node: member.node, member: member.id }],
 });
 
-export const notInConfig = (member: Member, { text }: Wanted): Refusal => ({
+export const notInConfig = (member: Member, { text }: WantedVersion): Refusal => ({
   rule: "S22",
   evidence: `${memberText(member)} is not on any node in the config, so it cannot be upgraded to ${text}`,
   unblock: "add its host under `nodes:`",
@@ -87,18 +93,18 @@ export const notInConfig = (member: Member, { text }: Wanted): Refusal => ({
 
 export const nextVersionMissing = (
   { name }: HostNode,
-  stage: Stage,
+  stage: UpgradeStage,
   installed: string | undefined,
 ): Refusal => ({
   rule: "S22",
   evidence: `${name} has etcd ${installed ?? "of an unknown version"} installed, but needs ${
-    nameOf(stage)
+    rangeText(stage)
   } next`,
   unblock: `list an archive of ${
-    nameOf(stage)
+    rangeText(stage)
   } in options.archives, or install that version on ${name} without a restart of etcd`,
-  reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(stage) },
-  preconditions: [{ kind: "installed", node: name, version: nameOf(stage) }],
+  reason: { kind: "unsupported", what: "noProgram", node: name, version: rangeText(stage) },
+  preconditions: [{ kind: "installed", node: name, version: rangeText(stage) }],
 });
 
 export const failedBefore = (node: string, version: string, { binary }: EtcdOptions): Refusal => ({
@@ -123,18 +129,18 @@ export const formerVersionMissing = ({ name }: HostNode, from: string, to: strin
 
 export const laterVersionMissing = (
   { name }: HostNode,
-  missing: Programs,
-  { text }: Wanted,
-  { down }: Stage,
+  missing: VersionRange,
+  { text }: WantedVersion,
+  { down }: UpgradeStage,
 ): Refusal => ({
   rule: "S22",
   evidence: `${down ? "a downgrade" : "an upgrade"} to etcd ${text} also needs ${
-    nameOf(missing)
+    rangeText(missing)
   }, which is missing from options.archives`,
   unblock: `add an archive of that version to options.archives, or set \`version:\` to ${
     down ? "a later" : "an earlier"
   } version first`,
-  reason: { kind: "unsupported", what: "noProgram", node: name, version: nameOf(missing) },
+  reason: { kind: "unsupported", what: "noProgram", node: name, version: rangeText(missing) },
   preconditions: [{ kind: "configured", key: "options.archives" }],
 });
 

@@ -22,7 +22,7 @@ import {
 } from "quorate";
 import { endpoints, etcdctl } from "../etcdctl.ts";
 import type { Context } from "../context.ts";
-import { again } from "./install.ts";
+import { reinstallArguments } from "./install.ts";
 import { detailsOf } from "../details.ts";
 
 /**
@@ -33,12 +33,14 @@ export function rollbackInLaterRun(node: HostNode, context: Context, putBack?: C
   const { installed } = context.seen.nodes[node.name] ?? {};
   const { former: from, age } = detailsOf(context.seen.nodes[node.name]);
   if (from === undefined || installed === undefined) return {};
-  const isUnderWay = versionsBeside(node, context.seen).some((v) => isLike(versionText(v), from, installed));
+  const isUnderWay = versionsBeside(node, context.seen).some((v) =>
+    runsFormerVersion(versionText(v), from, installed)
+  );
   return age !== undefined || isUnderWay ? rollback(node, context, from, installed, putBack) : {};
 }
 
 /** Whether a member with `version` has not yet made the change from `from` to `to`. */
-export function isLike(version: string, from: string, to: string): boolean {
+export function runsFormerVersion(version: string, from: string, to: string): boolean {
   const [runs, former, next] = [version, from, to].map(parseVersion);
   if (runs === undefined || former === undefined || next === undefined) return version === from;
   return minorOf(former) === minorOf(next) ? version === from : minorOf(runs) === minorOf(former);
@@ -81,7 +83,7 @@ export function rollback(
     undo: {
       command: sh`${versionCheck}${putBack} ${options.unit} ${options.binary} ${
         programId(options, versionText(next))
-      } ${again(context, versionText(former))}`,
+      } ${reinstallArguments(context, versionText(former))}`,
       if: not(healthy(node)),
       effect: effect("restarts", node),
     },

@@ -37,7 +37,7 @@ import { detailsOf } from "../details.ts";
 import { rollback, rollbackInLaterRun } from "./rollback.ts";
 
 /** Only the leader's restart would stall writes, so it transfers leadership first. */
-export const yielded = (member: Member, context: Context) =>
+export const transferBeforeUpgrade = (member: Member, context: Context) =>
   transfer(member, context).map((transferStep) =>
     Object.freeze({
       ...transferStep,
@@ -46,7 +46,7 @@ export const yielded = (member: Member, context: Context) =>
   );
 
 /** Restarts a member with the program that is installed by then. The former program is put back if it does not get healthy. */
-export function restarted(
+export function restartWithNewVersion(
   { node: host, from, to, seen }: Facts<"upgrade", unknown>,
   context: Context,
   note = "",
@@ -64,23 +64,23 @@ export function restarted(
 }
 
 /** Checks that the nodes of all members have room for another version. */
-export const room = ({ nodes, seen, options }: Context) =>
+export const checkDiskSpace = ({ nodes, seen, options }: Context) =>
   roomFor(
     nodes.filter(({ name }) => seen.members.some((m) => m.node === name)),
     options.binary.slice(0, options.binary.lastIndexOf("/")),
   );
 
 /** Deletes the former binary on all members, after the last one is upgraded. */
-export const cleaned = (context: Context) =>
+export const deleteFormerBinaries = (context: Context) =>
   eachInLane(
     context.nodes.filter(({ name }) =>
       context.seen.nodes[name]?.reached && context.seen.members.some((m) => m.node === name)
     ),
-    (host) => [clean(host, context)],
+    (host) => [deleteFormerBinary(host, context)],
   );
 
 /** Whether a member runs `to` or a later version. If `to` is another minor version than `from`, any patch of it counts. */
-export const isThere = (version: string | undefined, from: string, to: string): boolean => {
+export const hasReachedVersion = (version: string | undefined, from: string, to: string): boolean => {
   const runs = parseVersion(version);
   const former = parseVersion(from);
   const wanted = parseVersion(to);
@@ -91,7 +91,7 @@ export const isThere = (version: string | undefined, from: string, to: string): 
 };
 
 /** From now on, an unhealthy member is no reason to put its former program back. */
-export const works = (host: HostNode, version: string, { options }: Context) =>
+export const recordUpgradeSuccess = (host: HostNode, version: string, { options }: Context) =>
   step(`works:${host.name}`, run(sh`etcd_works ${options.binary}`), {
     title: `record that etcd ${version} works on ${host.name}`,
     on: node(host),
@@ -99,7 +99,7 @@ export const works = (host: HostNode, version: string, { options }: Context) =>
     idempotent: true,
   });
 
-export const clean = (host: HostNode, { service, options }: Context) =>
+export const deleteFormerBinary = (host: HostNode, { service, options }: Context) =>
   step(`clean:${host.name}`, run(sh`etcd_clean ${service} ${options.binary}`), {
     title: `delete the previous etcd binary on ${host.name}`,
     on: node(host),
@@ -116,11 +116,11 @@ export const install = (
   given(version, (toInstall) => [
     ...copyVersion(node, toInstall, context),
     ...installVersion(node, toInstall, context),
-    clean(node, context),
+    deleteFormerBinary(node, context),
   ]);
 
 /** What the title adds if etcd cannot go back after this restart. */
-export function lastOne(from: string, to: string): string {
+export function lastMemberWarning(from: string, to: string): string {
   const former = parseVersion(from);
   const next = parseVersion(to);
   return former === undefined || next === undefined || minorOf(former) === minorOf(next)
@@ -136,7 +136,10 @@ export function lastOne(from: string, to: string): string {
  * A cluster can only be downgraded to the minor version before its own. So `etcdctl downgrade validate` with that version
  * succeeds once the cluster version is the expected one. etcdctl has this command since 3.6, which is installed by then.
  */
-export const agreement = ({ node: host, from, to }: Facts<"upgrade", unknown>, context: Context) => {
+export const waitForClusterVersion = (
+  { node: host, from, to }: Facts<"upgrade", unknown>,
+  context: Context,
+) => {
   const next = parseVersion(to);
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
@@ -166,7 +169,7 @@ export function startOrRollBack(node: HostNode, context: Context) {
   return [
     Object.freeze({ ...startOwn(node, context.seen, layout(context)), ...rollbackInLaterRun(node, context) }),
     waitServed(node, context.seen, context.joinTimeoutMs, age),
-    ...given(age && facts?.installed, (version) => [works(node, version, context)]),
+    ...given(age && facts?.installed, (version) => [recordUpgradeSuccess(node, version, context)]),
   ];
 }
 

@@ -23,11 +23,11 @@ import { versionForJoin } from "./version_to_install.ts";
 import { minorIn } from "./next_version.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
-export const readable = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
+export const checkDataForUpgrade = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
   given(isTo306(from, to), () => checkEachMember(context));
 
 /** Keeps 3.6 from mistaking voters for learners; see {@linkcode rewriteVoters}. */
-export const readAsVoters = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
+export const rewriteVotersForUpgrade = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
   given(isTo306(from, to), () => rewriteVoters(context));
 
 const isTo306 = (from: string | undefined, to: string | undefined): boolean =>
@@ -96,7 +96,10 @@ function rewriteVoters(context: Context) {
  * member tells all others that they were removed, and they exit (seen with 3.4.23, 3.5.33, 3.6.17;
  * CleanupZombieMembersIfNeeded in 3.5).
  */
-export const written = ({ node: host, from, to }: Facts<"upgrade", unknown>, context: Context) =>
+export const writeKeyBeforeUpgrade = (
+  { node: host, from, to }: Facts<"upgrade", unknown>,
+  context: Context,
+) =>
   given(minorIn(from) === 304 && minorIn(to) === 305, () => {
     const ctl = etcdctl(context.options, endpoints(context));
     return [

@@ -21,7 +21,11 @@ import { detailsOf } from "../details.ts";
 import { startOf } from "../versions/rules.ts";
 
 /** Undefined if nothing is installed: the present program fits, or no archive has one that does. */
-export function broughtBy(options: EtcdOptions, change: Change, seen: Observation): string | undefined {
+export function versionInstalledBy(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): string | undefined {
   if (change.case === "upgrade" || change.case === "downgrade") return change.to;
   const start = startOf(change);
   return start?.how === "join" ? versionForJoin(options, start.node, seen) : undefined;
@@ -36,7 +40,7 @@ export function versionForJoin(options: EtcdOptions, node: HostNode, seen: Obser
   if (oldest === undefined || newest === undefined) return undefined;
   const installed = parseVersion(seen.nodes[node.name]?.installed);
   const fits = installed === undefined
-    ? !hasNone(node, seen)
+    ? !lacksEtcd(node, seen)
     : minorOf(installed) >= minorOf(oldest) && minorOf(installed) <= minorOf(newest) + 1;
   return fits ? undefined : closestAvailable(options, oldest);
 }
@@ -56,7 +60,7 @@ export function versionForBootstrap(
   node: HostNode,
   seen: Observation,
 ): string | undefined {
-  if (!hasNone(node, seen)) return undefined;
+  if (!lacksEtcd(node, seen)) return undefined;
   const [other] = versionsIn(Object.values(seen.nodes).map((f) => f.installed)).toSorted(compareVersions);
   if (other !== undefined) return closestAvailable(etcd, other);
   const wanted = broughtVersions(etcd).filter((v) => `${versionText(v)}.`.startsWith(`${version ?? 3}.`));
@@ -64,7 +68,7 @@ export function versionForBootstrap(
   return newest && versionText(newest);
 }
 
-export const hasNone = ({ name }: HostNode, { nodes }: Observation): boolean =>
+export const lacksEtcd = ({ name }: HostNode, { nodes }: Observation): boolean =>
   detailsOf(nodes[name]).noProgram !== undefined;
 
 /** This version if the config has it, else the newest available patch of its minor version. */

@@ -20,7 +20,11 @@ import { startOf } from "./rules.ts";
 import { ignoredBy, named, rejectedBy } from "./settings.ts";
 
 /** Refuses a setting with which etcd would exit, before any member is changed. */
-export function wouldEnd(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+export function rejectedSettingsForbid(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
   const start = startOf(change);
   const facts = start === undefined ? undefined : seen.nodes[start.node.name];
   const version = parseVersion(facts?.installed);

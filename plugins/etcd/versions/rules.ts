@@ -23,7 +23,7 @@ import {
   versionText,
 } from "quorate";
 import { etcdFaults } from "./advisories.ts";
-import { besideSilent } from "./unhealthy_cluster.ts";
+import { silentVoterForbids } from "./unhealthy_cluster.ts";
 import { detailsOf } from "../details.ts";
 
 /** A start of etcd on a node, beside members that run. */
@@ -165,7 +165,7 @@ const changesMembers = (change: Change): boolean =>
 export function etcdForbids(change: Change, seen: Observation): Refusal | undefined {
   return learnerForbidsUpdate(change, seen) ?? versionMixForbids(change, seen) ??
     knownFaultForbids(change, seen) ??
-    besideSilent(change, seen);
+    silentVoterForbids(change, seen);
 }
 
 const running = (seen: Observation): readonly Version[] => versionsIn(seen.members.map((m) => m.version));

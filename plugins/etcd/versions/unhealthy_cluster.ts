@@ -23,7 +23,7 @@ import {
 const MAJORITY_SUFFICES_SINCE: Readonly<Record<number, Version>> = { 305: [3, 5, 30], 306: [3, 6, 11] };
 
 /** Refuses a join that etcd would reject because a voter does not answer. */
-export function besideSilent(change: Change, seen: Observation): Refusal | undefined {
+export function silentVoterForbids(change: Change, seen: Observation): Refusal | undefined {
   const remaining = votersAtRegistration(change, seen);
   const silent = remaining?.find((m) => isSilent(m, seen));
   if (remaining === undefined || silent === undefined) return undefined;

@@ -23,14 +23,14 @@ function leaderlessOf(asks: Asks): Tri {
 export const otherPortIn = (asks: Asks): string | undefined =>
   asks["other-srvr"] && /:(\d+) /.exec(outputOf(asks["other-endpoint"]) ?? "")?.[1];
 
-const set = (option: string, value: string): string =>
+const setAdvice = (option: string, value: string): string =>
   `set options.${option} to ${value} (with --from: --option ${option}=${value})`;
 
 /** Undefined if the server answers, or may hang. */
 function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): string | undefined {
   const { srvr, read } = asks;
   const port = otherPortIn(asks);
-  if (port !== undefined) return set("clientPort", port);
+  if (port !== undefined) return setAdvice("clientPort", port);
   if (srvr === undefined || srvr.code === "timedOut") return undefined;
   if (srvr.code === 126 || srvr.code === 127) return `install ${clientTls ? "openssl" : "bash"}`;
   if (srvr.out.includes("not in the whitelist")) return `add srvr to 4lw.commands.whitelist in ${config}`;
@@ -38,10 +38,9 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
     return `put a login that the servers accept into the Client section of ${clientSasl}`;
   }
   const settings = outputOf(asks.config) ?? "";
-  if (
-    read !== undefined && read.code !== "timedOut" && clientSasl === undefined && NEEDS_LOGIN.test(settings)
-  ) {
-    return `write a JAAS file with a Client section on each host, and ${set("clientSasl", "/PATH")}`;
+  const hasAnswered = read !== undefined && read.code !== "timedOut";
+  if (hasAnswered && clientSasl === undefined && NEEDS_LOGIN.test(settings)) {
+    return `write a JAAS file with a Client section on each host, and ${setAdvice("clientSasl", "/PATH")}`;
   }
   if (leaderlessOf(asks) !== "unknown") return undefined;
   // The port has a listener, and the kernel accepts connections even for a server that hangs.
@@ -53,7 +52,7 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
       "the server's CA, and a certificate that the server accepts";
   }
   return /^\s*secureClientPort\b/m.test(settings)
-    ? `if options.clientPort is the server's secureClientPort, ${set("clientTls", "true")}`
+    ? `if options.clientPort is the server's secureClientPort, ${setAdvice("clientTls", "true")}`
     : undefined;
 }
 

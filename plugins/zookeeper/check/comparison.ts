@@ -79,9 +79,10 @@ export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
 export const zookeeperComparison = (options: ZooKeeperOptions): Comparison => ({
   ask(node, seen) {
     const others = voters(seen).filter((m) => m.health === "healthy" && m.node !== node.name)
-      .flatMap((m) => m.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
+      .flatMap((member) => member.clientUrls.slice(0, 1).filter((url) => hostAndPort(url) !== undefined));
     const host = detailsOf(seen.nodes[node.name]).wildcard === undefined ? node.address : "localhost";
-    const [since, writes] = [newestZxid(seen), DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL];
+    const since = newestZxid(seen);
+    const writes = DIGEST_INTERVAL - newestZxid(seen) % DIGEST_INTERVAL;
     const own = options.clientPortBound ? `"$(zk_listener ${options.clientPort})"` : quote(host);
     const words = [own, ...[options.clientPort, writes, ...others].map((word) => quote(String(word)))];
     return `ask since 0 echo ${since}\nzk_compare ${words.join(" ")}\n`;

@@ -46,22 +46,24 @@ const BAD_SNAPSHOT =
 /** Finds the cause of the last failed start in the end of a log. */
 export function fatalLine(log: string): FatalLine | undefined {
   const lines = lastStart(log.split("\n").map((line) => line.trimEnd()));
-  const at = lines.findLastIndex((line) => FATAL.test(line));
+  const lastFatal = lines.findLastIndex((line) => FATAL.test(line));
   // ZooKeeper repeats some of these lines on standard error, without the exception.
-  const from = lines.findIndex((line) => FATAL.test(line));
+  const firstFatal = lines.findIndex((line) => FATAL.test(line));
   const causes = lines.flatMap((line, index) => {
     const [, name, message] = EXCEPTION.exec(line) ?? [];
     return name === undefined ? [] : [{ index, text: message ?? name }];
   });
   // A long stack trace may have pushed the fatal line out of the excerpt.
-  if (at < 0 && !lines.some((line) => EXIT.test(line))) return undefined;
+  if (lastFatal < 0 && !lines.some((line) => EXIT.test(line))) return undefined;
   // Exceptions before the fatal line are mostly harmless, such as that of an admin server without Jetty.
-  const before = at < 0
-    ? causes
-    : causes.filter(({ text }) => /listener/.test(lines[at] ?? "") && UNBOUND.test(text));
-  const cause = (at < 0 ? undefined : causes.findLast(({ index }) => index > from)) ?? before.at(-1);
+  if (lastFatal < 0 && causes.length === 0) return undefined;
+  const isListenerError = /listener/.test(lines[lastFatal] ?? "");
+  const bindError = isListenerError ? causes.findLast(({ text }) => UNBOUND.test(text)) : undefined;
+  const cause = lastFatal < 0
+    ? causes.at(-1)
+    : causes.findLast(({ index }) => index > firstFatal) ?? bindError;
   if (cause === undefined) {
-    return at < 0 ? undefined : { line: withoutPrefix(lines.slice(at, at + 2)), damaged: false };
+    return { line: withoutPrefix(lines.slice(lastFatal, lastFatal + 2)), damaged: false };
   }
   if (!NO_SNAPSHOT.test(cause.text)) return { line: printable(cause.text), damaged: DAMAGE.test(cause.text) };
   const reasons = causes.filter(({ index }) => SKIPPED.test(lines[index - 1] ?? "")).map(({ text }) => text);
@@ -74,8 +76,8 @@ export function fatalLine(log: string): FatalLine | undefined {
 /** A log file holds many starts. Each one that fails ends with {@linkcode EXIT}, and each one begins with its config. */
 function lastStart(lines: readonly string[]): readonly string[] {
   const end = lines.findLastIndex((line) => line !== "" && !/^\S+\.service: |^Failed to start /.test(line));
-  const before = lines.findLastIndex((line, at) =>
-    (at < end && EXIT.test(line)) || line.includes("Reading configuration from")
+  const before = lines.findLastIndex((line, index) =>
+    (index < end && EXIT.test(line)) || line.includes("Reading configuration from")
   );
   return lines.slice(before + 1);
 }

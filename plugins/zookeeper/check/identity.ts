@@ -9,14 +9,14 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { type Name, readName } from "./member_list.ts";
 import type { Session } from "./session.ts";
 
-/** The name of an ensemble; `given`: by the options, for it has none yet. */
+/** The name of an ensemble. `given`: it comes from the options, because `/quorate` does not exist yet. */
 export interface Named extends Name {
   readonly given: boolean;
 }
 
 /**
- * `/quorate` names the ensemble. Where others built it there is none, and beside the data and in the latch neither: only
- * then it goes by the name that the options would give it. A server that has ever been told a name lacks its /quorate.
+ * The ensemble's name, from `/quorate`. The name in the options counts only for an adopted server that has none in
+ * `/quorate`, beside its data, or in a latch. If it ever had a name, it has lost `/quorate`.
  */
 export function nameOf(
   asks: Asks,
@@ -29,15 +29,15 @@ export function nameOf(
     return name && { ...name, given };
   };
   if (typeof session?.own === "object") return read(session.own.text, false);
-  const never = session?.own === "none" && isUnnamed(asks, written) && isAbsent(asks.latch) &&
+  const wasNeverNamed = session?.own === "none" && isUnnamed(asks, written) && isAbsent(asks.latch) &&
     isAbsent(asks.intent) && outputOf(asks.config) !== undefined;
-  return never ? read(options.ensemble ?? "", true) : undefined;
+  return wasNeverNamed ? read(options.ensemble ?? "", true) : undefined;
 }
 
 const isAbsent = (asked: Asked | undefined): boolean =>
   asked?.code === 1 && asked.err.trimEnd().endsWith(": No such file or directory");
 
-/** One that is being formed has no name yet, and goes by what was written beside its data. */
+/** During a bootstrap, `/quorate` does not exist yet, so the name beside the data counts. */
 export function identityOf(
   session: Session,
   written: NodeReading["disk"],
@@ -51,9 +51,9 @@ export function identityOf(
 }
 
 /**
- * It serves, and lacks what its ensemble has had since it was formed: its leader sent it the latest changes only. Up to
- * 3.8.0 at least, a leader that has been an observer takes its window of changes to begin at 0, where an empty server is
- * (`Observer` makes requests that have no zxid). Whoever promoted such a server, or let it lead, would lose the rest.
+ * Whether a server serves without `/quorate`, because its leader sent only the latest changes. Up to 3.8.0 at
+ * least, a leader that was once an observer assumes that these begin at zxid 0, where an empty server is
+ * (`Observer` makes requests without a zxid). If such a server became the leader, all earlier data would be lost.
  */
 export const lacksHistory = (
   asks: Asks,
@@ -63,7 +63,7 @@ export const lacksHistory = (
   session?.own === "none" && (typeof written === "object" || asks.latch?.code === 0) &&
   asks.intent?.code !== 0;
 
-/** `zk_disk_id`. */
+/** Reads the answer of `zk_disk_id`. */
 export function writtenDisk(asks: Asks): NodeReading["disk"] {
   if (asks.disk?.code === 1) return "none";
   const [, clusterId, memberId] = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/.exec(outputOf(asks.disk) ?? "") ??
@@ -77,16 +77,24 @@ export function writtenDisk(asks: Asks): NodeReading["disk"] {
 const isUnnamed = (asks: Asks, written: NodeReading["disk"]): boolean =>
   written === "unknown" && (asks.disk?.code === 3 || asks.disk?.code === 4);
 
-/** Where no name is beside the data, the running server or `options.unnamedData` says of which ensemble it is, and myid who it is. */
-export const readDisk = (
+/**
+ * The identity of the data. Without a name beside it, the running server or `options.unnamedData` supplies the
+ * ensemble.
+ */
+export function readDisk(
   asks: Asks,
   session: Session | undefined,
   written: NodeReading["disk"],
   name: Named | undefined,
-): NodeReading["disk"] =>
-  isUnnamed(asks, written) && name !== undefined && session !== undefined &&
-    outputOf(asks.myid)?.trim() === session.server
-    ? { clusterId: name.ensemble, memberId: session.server }
-    : isUnnamed(asks, written) && session === undefined && !asks["given-disk"]?.out.includes("blank")
-    ? writtenDisk({ ...asks["given-disk"] && { disk: asks["given-disk"] } })
-    : written;
+): NodeReading["disk"] {
+  if (!isUnnamed(asks, written)) return written;
+  if (session !== undefined) {
+    const isServersData = outputOf(asks.myid)?.trim() === session.server;
+    return name !== undefined && isServersData
+      ? { clusterId: name.ensemble, memberId: session.server }
+      : written;
+  }
+  const given = asks["given-disk"];
+  if (given === undefined || given.out.includes("blank")) return written;
+  return writtenDisk({ disk: given });
+}

@@ -8,7 +8,6 @@ import {
   type Asked,
   type Asks,
   type HostNode,
-  type Identity,
   type NodeReading,
   type Notice,
   outputOf,
@@ -37,6 +36,8 @@ import { readSession, type Session } from "./session.ts";
 import { votesIn, weighing } from "../settings/weights.ts";
 import type { ZooKeeperDetails } from "../details.ts";
 import { accessOf, otherPortIn } from "./access.ts";
+import { hasStoppedServing, isNotServing, modeOf, versionOf, zxidOf } from "./srvr.ts";
+import { lastLine, troubleOf } from "./query_errors.ts";
 
 type Settings = NodeReading["settings"];
 
@@ -52,9 +53,9 @@ export function readZooKeeper(
   const name = nameOf(asks, session, written, options);
   const disk = readDisk(asks, session, written, name);
   const settings = readSettings(asks.config);
-  // See readLists: what a leader has of a static list may be old.
+  // In a static ensemble, the leader's /zookeeper/config may be outdated; see readLists.
   const isOld = isStatic(options) && /^Mode: leader/m.test(outputOf(asks.srvr) ?? "");
-  const running = toldList(asks) ??
+  const running = runningList(asks) ??
     (typeof session?.config === "object" && !isOld ? session.config.text : "");
   const counts = weighing(running);
   const isHost = (address: string) => nodes.some((n) => peerAddress(n, options) === address);
@@ -95,15 +96,15 @@ export function readZooKeeper(
       listed: listed && String(Math.max(...listed.map((m) => Number(m.id)))),
       ...upgradeMarksIn(asks),
     } satisfies ZooKeeperDetails,
-    installed: onDisk(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
+    installed: installedVersion(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
     notices: [
       ...zookeeperFaults.notices(view),
-      ...exchanged(asks, options),
-      ...noticesOf(name),
+      ...pendingVersionNotices(asks, options),
+      ...usedIdsNotices(name),
       ...standaloneNotices(asks, options),
       ...idNotices(asks, options, node, modeOf(asks.srvr) !== undefined || isStandalone(asks)),
-      ...silent(asks.srvr) ? slowSyncNotices(asks, settings) : [],
-      ...loggedOut(asks),
+      ...isNotServing(asks.srvr) ? slowSyncNotices(asks, settings) : [],
+      ...loginNotices(asks),
       ...logElsewhere(asks, options),
     ],
   };
@@ -138,14 +139,14 @@ function ensembleOf(
   return ensemble && members && { ...ensemble, members };
 }
 
-/** What a server works with, as `conf` says it. */
-const toldList = ({ conf }: Asks): string | undefined =>
+/** The list that the server runs with, from its answer to `conf`. */
+const runningList = ({ conf }: Asks): string | undefined =>
   /^membership: *\n([^]*)$/m.exec(outputOf(conf) ?? "")?.[1];
 
 /**
- * The lists of a static ensemble. What it works with a server tells only by `conf`, which has to be let through. Its
- * `/zookeeper/config` says the same on 3.8.0, unless it leads and was started from a snapshot of another list's time: that
- * is good enough to look at, not to change by.
+ * The lists of a static ensemble. A server reports its running list only through `conf`, which must be
+ * whitelisted. On 3.8.0, `/zookeeper/config` has the same list, except on a leader that started from an older
+ * snapshot. So that znode is enough for a status, but not for a change.
  */
 function readLists(
   asks: Asks,
@@ -159,12 +160,12 @@ function readLists(
   const own = typeof session?.own === "object" ? session.own : undefined;
   const record = read(own === undefined ? [] : readName(own.text)?.servers ?? []);
   const servers = (lines: readonly string[]) => addressing(asks, node, record)(read(lines));
-  const told = toldList(asks);
-  const running = told === undefined ? undefined : servers(told.split("\n"));
+  const reported = runningList(asks);
+  const running = reported === undefined ? undefined : servers(reported.split("\n"));
   const written = servers(Object.entries(settings ?? {}).map((pair) => pair.join("=")));
-  const said = typeof session?.config === "object" ? servers(session.config.text.split("\n")) : undefined;
+  const answer = typeof session?.config === "object" ? servers(session.config.text.split("\n")) : undefined;
   return {
-    members: session === undefined ? undefined : record ?? running ?? said,
+    members: session === undefined ? undefined : record ?? running ?? answer,
     version: String(own?.version ?? 0),
     details: {
       servers: record && listText(record),
@@ -175,8 +176,8 @@ function readLists(
 }
 
 /**
- * No process, no view, unless another's holds its ports. A process that does not answer has one that says nothing but
- * what was said instead.
+ * The server's own view. Undefined if no process runs and its ports are free. If the process does not answer, the
+ * view has only the error.
  */
 function viewOf(
   asks: Asks,
@@ -191,33 +192,28 @@ function viewOf(
   const mode = modeOf(asks.srvr);
   const identity = session === undefined ? undefined : identityOf(session, written, name);
   const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
-  const lacks = lacksHistory(asks, session, written);
-  const isLocal = provesNoQuorum(settings, options);
+  const isIncomplete = lacksHistory(asks, session, written);
+  const hasLocalSessions = provesNoQuorum(settings, options);
   // A local session gets no zxid.
   const fingerprints = session === undefined || sessionsAreLocal(settings)
     ? []
     : fingerprintsOf(outputOf(asks.srvr) ?? "", session);
-  // What it lacks of the tree it may lack of the lists, too.
-  const members = lacks ? undefined : ensemble?.members;
+  // With incomplete data, its list of members may be incomplete too.
+  const members = isIncomplete ? undefined : ensemble?.members;
+  const followed = mode === "follower" ? leaderOf(asks, members) : undefined;
+  const role = mode === "observer" ? "learner" : "voter";
+  const sessionTrouble = hasLocalSessions
+    ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change}`
+    : troubleOf(asks, session, ensemble, identity, options);
   return {
     identity,
-    // The session was a write: a majority has taken part in it, and it was answered only then.
-    linearizable: session !== undefined
-      ? gaveOver(asks) || isLocal ? "unknown" : "yes"
-      : silent(asks.srvr)
-      ? "no"
-      : "unknown",
-    local: lacks ? "no" : localOf(asks),
+    linearizable: linearizableOf(asks, session, hasLocalSessions),
+    local: isIncomplete ? "no" : localOf(asks),
     ...accessOf(asks, options),
     members,
-    // After a write to its log has failed, a server of 3.8.0 can go on answering without its `SyncThread`.
-    durable: asks.logs?.code === 0 ? "yes" : identity && asks.logs?.code === 1 && !isLocal ? "no" : "unknown",
-    leaderId: mode === "leader"
-      ? identity?.memberId
-      : mode === "follower"
-      ? leaderOf(asks, members)
-      : undefined,
-    role: mode === undefined ? undefined : mode === "observer" ? "learner" : "voter",
+    durable: durableOf(asks, identity !== undefined && !hasLocalSessions),
+    leaderId: mode === "leader" ? identity?.memberId : followed,
+    role: mode === undefined ? undefined : role,
     // The upper half of a zxid is the epoch of its leader.
     term: zxid === undefined ? undefined : zxid >> 32n,
     index: zxid,
@@ -226,25 +222,36 @@ function viewOf(
     version: versionOf(asks.srvr),
     alarms: [],
     pristine: "no",
-    trouble: lacks
+    trouble: isIncomplete
       ? "it serves without the znode /quorate. Run `get /quorate` on the other servers. If they have the znode, this server did not " +
         "get all data from the leader: run `quorate rebuild SERVICE NODE` for this server. If no server has the znode, it " +
         'was deleted. In that case, leave the data in place, and create the znode again as "NAME HIGHEST-ID", with the NAME from the file ' +
         "quorate-ensemble beside the data"
-      : isLocal
-      ? `localSessionsEnabled is set: ${LOCAL.evidence}: ${LOCAL.change}`
-      : troubleOf(asks, session, ensemble, identity, options),
+      : sessionTrouble,
   };
+}
+
+/** Opening a session is a write, which is answered only after a majority has stored it. */
+function linearizableOf(asks: Asks, session: Session | undefined, hasLocalSessions: boolean): Tri {
+  if (session === undefined) return isNotServing(asks.srvr) ? "no" : "unknown";
+  return hasStoppedServing(asks) || hasLocalSessions ? "unknown" : "yes";
+}
+
+/** After a write to its log has failed, a server of 3.8.0 can keep answering without its `SyncThread`. */
+function durableOf({ logs }: Asks, hasWritten: boolean): Tri {
+  if (logs?.code === 0) return "yes";
+  return hasWritten && logs?.code === 1 ? "no" : "unknown";
 }
 
 function localOf(asks: Asks): Tri {
   const { srvr, port } = asks;
   if (otherPortIn(asks) !== undefined) return "unknown";
-  if (silent(srvr)) return "no";
-  return modeOf(srvr) !== undefined ? "yes" : port?.code === 1 ? "no" : "unknown";
+  if (isNotServing(srvr)) return "no";
+  if (modeOf(srvr) !== undefined) return "yes";
+  return port?.code === 1 ? "no" : "unknown";
 }
 
-/** Sessions that only the server knows that they were opened at: a majority has no part in them. */
+/** Why local sessions prove no quorum, and the setting that helps. */
 export const LOCAL = {
   evidence:
     "with local sessions, a server opens sessions without the leader, so a session does not prove that there is a quorum",
@@ -257,75 +264,16 @@ export const sessionsAreLocal = (settings: Settings): boolean => isTrue(settings
 export const provesNoQuorum = (settings: Settings, options: ZooKeeperOptions): boolean =>
   sessionsAreLocal(settings) && !sessionsAreLocal(options.settings);
 
-const MODE = /^Mode: (leader|follower|observer)$/m;
-const modeOf = (asked: Asked | undefined): string | undefined => MODE.exec(outputOf(asked) ?? "")?.[1];
-const versionOf = (asked: Asked | undefined): string | undefined =>
-  /^Zookeeper version: (\d+\.\d+\.\d+)/m.exec(outputOf(asked) ?? "")?.[1];
-const zxidOf = (asked: Asked | undefined): bigint | undefined => {
-  const hex = /^Zxid: (0x[0-9a-f]{1,16})$/m.exec(outputOf(asked) ?? "")?.[1];
-  return hex === undefined ? undefined : BigInt(hex);
-};
-/** It answers, and serves nobody: it finds no majority. */
-const silent = (asked: Asked | undefined): boolean =>
-  outputOf(asked)?.includes("is not currently serving requests") === true;
-
-/** It served when it was asked first, and did not any more when it was asked with which list it works. */
-const gaveOver = ({ conf }: Asks): boolean =>
-  conf !== undefined && (outputOf(conf) === undefined || silent(conf));
-
 /** A follower does not say whom it follows, but it has one connection to a quorum port. */
 function leaderOf(asks: Asks, members: readonly RecordedMember[] | undefined): string | undefined {
-  const to = (outputOf(asks.follows) ?? "").split("\n").map(readKernelAddress).filter((a) => a !== undefined);
-  const found = (members ?? []).filter((m) =>
-    m.role === "voter" && m.peerUrls.some((url) => to.includes(hostIn(url)))
+  const connectedTo = (outputOf(asks.follows) ?? "").split("\n").map(readKernelAddress).filter((a) =>
+    a !== undefined
+  );
+  const found = (members ?? []).filter((member) =>
+    member.role === "voter" && member.peerUrls.some((url) => connectedTo.includes(hostIn(url)))
   );
   return found.length === 1 ? found[0]?.id : undefined;
 }
-
-function troubleOf(
-  asks: Asks,
-  session: Session | undefined,
-  ensemble: Ensemble | undefined,
-  identity: Identity | undefined,
-  { clientPort, quorumPort, electionPort }: ZooKeeperOptions,
-): string | undefined {
-  if (asks.port === undefined) {
-    return `a process outside this service listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
-  }
-  const otherPort = otherPortIn(asks);
-  if (otherPort !== undefined) return `ZooKeeper listens on port ${otherPort}, not on ${clientPort}`;
-  if (asks.port.code === 1) return "ZooKeeper does not listen yet";
-  if (silent(asks.srvr)) return "ZooKeeper finds no majority";
-  if (isStandalone(asks)) return "ZooKeeper runs as a standalone server, which is no member of an ensemble";
-  const said = asks.srvr?.out.trim() ?? "";
-  if (said.includes("not in the whitelist")) {
-    return "the four-letter command 'srvr' is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
-  }
-  const tlsError = /:SSL routines:\w*:([^:\n]+)/.exec(asks.srvr?.err ?? "")?.[1];
-  if (modeOf(asks.srvr) === undefined) {
-    if (tlsError !== undefined) return `no TLS connection to ZooKeeper: ${tlsError}`;
-    return asks.srvr?.code === "timedOut"
-      ? "ZooKeeper did not answer in time"
-      : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || said.slice(0, 200) || "no answer"}`;
-  }
-  if (session === undefined) {
-    if (asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
-    return asks.read?.code === "timedOut"
-      ? "no session could be opened in time"
-      : `no session could be opened: ${lastLine(asks.read?.err) || "the server closed it"}`;
-  }
-  if (gaveOver(asks)) return "ZooKeeper stopped serving while it was asked";
-  if (ensemble === undefined) {
-    return "/zookeeper/config is not readable by all clients: give that znode the ACL world:anyone:r";
-  }
-  if (identity !== undefined) return undefined;
-  const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
-  return session.own === "none"
-    ? `the ensemble has no name yet: set options.ensemble to "NAME ${highest}", as \`quorate init --from HOST\` does. NAME is ` +
-      "letters and digits that no other ensemble has. The next apply stores it in /quorate"
-    : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
-}
-const lastLine = (text: string | undefined): string => text?.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
 
 // ---- the disk and the files of the node --------------------------------------------------------------------------
 
@@ -335,23 +283,24 @@ function readSettings(asked: Asked | undefined): Settings {
   return asked !== undefined && /: No such file or directory\s*$/.test(asked.err) ? {} : undefined;
 }
 
-/** Ids go up to 255: who has used them up should know before a join fails. */
-const noticesOf = (name: Named | undefined): readonly Notice[] =>
+/** Ids end at 255, so this warns before a join fails. */
+const usedIdsNotices = (name: Named | undefined): readonly Notice[] =>
   name === undefined || name.highest < 240
     ? []
     : [{ code: "alarm", certainty: "proven", text: `${name.highest} of 255 server ids have been used` }];
 
-/** A server that the others say is healthy needs nothing; the next change through it would fail. */
-const loggedOut = ({ read }: Asks): readonly Notice[] =>
+/** The server may be healthy, but the next change through it would fail. */
+const loginNotices = ({ read }: Asks): readonly Notice[] =>
   read?.code === NO_LOGIN ? [{ code: "tool", certainty: "proven", text: lastLine(read.err) }] : [];
 
 /** The version that the next start runs. Unknown where a unit that Quorate did not write may have its jars elsewhere. */
-const onDisk = (asks: Asks, { configureMembers }: ZooKeeperOptions): string | undefined =>
+const installedVersion = (asks: Asks, { configureMembers }: ZooKeeperOptions): string | undefined =>
   configureMembers || asks.former !== undefined ? jarIn(asks) : undefined;
 
 /** Another version was installed, and the server still runs the former one. */
-function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
-  const [runs, next] = [versionOf(asks.srvr), onDisk(asks, options)];
+function pendingVersionNotices(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
+  const runs = versionOf(asks.srvr);
+  const next = installedVersion(asks, options);
   return runs === undefined || next === undefined || runs === next ? [] : [{
     code: "version",
     certainty: "proven",
@@ -359,7 +308,7 @@ function exchanged(asks: Asks, options: ZooKeeperOptions): readonly Notice[] {
   }];
 }
 
-/** Nobody moves the log of a server that serves; who has named a directory for it should know. */
+/** Quorate does not move the log of a running server, so it reports a mismatch with `options.dataLogDir`. */
 function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly Notice[] {
   const used = outputOf(asks.used)?.trim();
   if (used === undefined || dataLogDir === undefined) return [];
@@ -376,11 +325,13 @@ function logElsewhere(asks: Asks, { dataLogDir }: ZooKeeperOptions): readonly No
 // ---- what others say of a member ---------------------------------------------------------------------------------
 
 /**
- * S4: "yes" only from the member itself, by its id; "no" when nothing answers at its address, or what does serves nobody;
- * unknown when the question failed for a reason of its own.
+ * Whether each server answers a healthy one (S4). "yes" needs a session with the server's own id. "no" means that
+ * nothing answers or serves at its address. If the query failed on the asking side, the result is unknown.
  */
 export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
-  Object.fromEntries(members.map((m): [string, Tri] => [m.id, peerOf(asks[`peer.${m.id}`], m)]));
+  Object.fromEntries(
+    members.map((member): [string, Tri] => [member.id, peerOf(asks[`peer.${member.id}`], member)]),
+  );
 
 function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
   if (asked === undefined) return "unknown";
@@ -391,6 +342,6 @@ function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
   // The server closes a session at once while it finds no majority.
   if (asked.out === "") return "no";
   const session = readSession(asked.out);
-  // Whether one without /quorate serves all that the ensemble holds is for its own node to say (`lacksHistory`).
+  // Without /quorate, only the check of its own node can show whether its data is complete (`lacksHistory`).
   return session?.server === member.id && session.own !== "none" ? "yes" : "unknown";
 }

@@ -66,41 +66,40 @@ export function memberNeeds(service: string, options: ZooKeeperOptions): TestOn<
 
 /** The needs of a node that joins. The rules report a missing Java. */
 export function joinNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
-  const join = (id: string, test: Command): Need => ({
+  const joinNeed = (id: string, test: Command): Need => ({
     ...need(id, ["replace", "repair"], test),
     atBootstrap: true,
   });
   const files = (id: string, option: string, path: string | undefined): readonly Need[] =>
     path === undefined
       ? []
-      : [join(id, sh`quorate_needs_files ${`copy ${path} (options.${option}) from a member`} ${path}`)];
+      : [joinNeed(id, sh`quorate_needs_files ${`copy ${path} (options.${option}) from a member`} ${path}`)];
   // A unit that Quorate writes starts ZooKeeper from the options. Any other may have a class path of its own.
-  const isBare = facts?.unit.load === "not-found";
+  const hasNoUnit = facts?.unit.load === "not-found";
   const agents = agentsIn(options);
   const loads = sh`zk_needs_loading ${options.java} ${options.classPath}`;
+  const jars = hasNoUnit ? joinNeed("jars", loads) : need("jars", ["replace"], loads);
   const settings = { ...facts?.settings, ...options.settings };
   const stores = options.container || options.tls?.issue !== undefined || !usesTls(settings)
     ? []
     : ["keyStore", "trustStore"].flatMap((store) => settings[`ssl.quorum.${store}.location`] ?? [])
       .filter((path) => path.startsWith("/"));
   return [
-    join("start", sh`zk_needs_start ${[options.clientPort, options.quorumPort, options.electionPort]}`),
+    joinNeed("start", sh`zk_needs_start ${[options.clientPort, options.quorumPort, options.electionPort]}`),
     ...options.container ? [] : [
-      join("installed", sh`zk_needs_jar ${options.classPath}`),
-      join("data-dir", sh`quorate_needs_data_dir ${options.user} version-2`),
+      joinNeed("installed", sh`zk_needs_jar ${options.classPath}`),
+      joinNeed("data-dir", sh`quorate_needs_data_dir ${options.user} version-2`),
     ],
-    ...facts?.missing.includes(options.java)
-      ? []
-      : [isBare ? join("jars", loads) : need("jars", ["replace"], loads)],
-    ...isBare && (options.clientTls || usesTls(options.settings))
-      ? [join("netty", sh`zk_needs_netty ${options.classPath}`)]
+    ...facts?.missing.includes(options.java) ? [] : [jars],
+    ...hasNoUnit && (options.clientTls || usesTls(options.settings))
+      ? [joinNeed("netty", sh`zk_needs_netty ${options.classPath}`)]
       : [],
-    ...isBare && agents.length > 0 ? [join("agents", sh`zk_needs_agents ${agents}`)] : [],
+    ...hasNoUnit && agents.length > 0 ? [joinNeed("agents", sh`zk_needs_agents ${agents}`)] : [],
     ...files("auth", "auth", options.auth),
     ...files("login", "clientSasl", options.clientSasl),
     ...stores.length === 0
       ? []
-      : [join("certificates", sh`quorate_needs_files ${NO_STORES} ${[...new Set(stores)]}`)],
+      : [joinNeed("certificates", sh`quorate_needs_files ${NO_STORES} ${[...new Set(stores)]}`)],
   ];
 }
 

@@ -1,5 +1,5 @@
 /**
- * What the settings of a ZooKeeper server make of failures that have not happened.
+ * Predicts from a server's settings how it would react to failures, for `audit`.
  *
  * @module
  */
@@ -17,16 +17,29 @@ export function zookeeperOutlook(options: ZooKeeperOptions, { settings }: NodeFa
   return {
     usesTls: tls,
     unflushed: value("forceSync") === "no" ? "forceSync=no" : undefined,
-    emptyStart: options.dataLogDir !== undefined && !isOff("datadir.autocreate")
-      ? {
-        does: "votes",
-        why:
-          `after the loss of ${options.dataLogDir} it starts from its snapshots: datadir.autocreate=false is not set`,
-      }
-      : isOff("db.autocreate")
-      ? { does: "exits", why: "with db.autocreate=false an empty server has no vote" }
-      : options.container
-      ? { does: "unknown", why: "an image may write myid at each start, and db.autocreate=false is not set" }
-      : { does: "exits", why: "it exits without myid; if a tool puts myid back, it votes without its data" },
+    emptyStart: emptyStart(options, isOff),
   };
+}
+
+function emptyStart(
+  options: ZooKeeperOptions,
+  isOff: (key: string) => boolean,
+): NonNullable<Outlook["emptyStart"]> {
+  if (options.dataLogDir !== undefined && !isOff("datadir.autocreate")) {
+    return {
+      does: "votes",
+      why:
+        `after the loss of ${options.dataLogDir} it starts from its snapshots: datadir.autocreate=false is not set`,
+    };
+  }
+  if (isOff("db.autocreate")) {
+    return { does: "exits", why: "with db.autocreate=false an empty server has no vote" };
+  }
+  if (options.container) {
+    return {
+      does: "unknown",
+      why: "an image may write myid at each start, and db.autocreate=false is not set",
+    };
+  }
+  return { does: "exits", why: "it exits without myid; if a tool puts myid back, it votes without its data" };
 }

@@ -1,8 +1,8 @@
 /**
  * Steps that start a new ensemble from one disk or from a snapshot (S19).
  *
- * ZooKeeper has no cluster id: a server is kept out of an ensemble by its id and by nothing else. So the one that begins
- * again has a new one (`zk_ready` has the argument), and the ensemble another name in `/quorate`.
+ * ZooKeeper has no cluster id, so only server ids keep the old and the new ensemble apart. The first server
+ * therefore gets a new id (see `zk_ready`), and the ensemble a new name in `/quorate`.
  *
  * @module
  */
@@ -27,34 +27,34 @@ import { keepingExpiring, placeSettings, settingWords } from "../settings/first_
 import { detailsOf } from "../details.ts";
 import { loadCommand } from "./load.ts";
 
-/** What `zk_ready` takes. */
-const readyWords = (
+/** The arguments of `zk_ready`. */
+const readyArguments = (
   node: HostNode,
   token: string,
   context: Context,
   settings: Readonly<Record<string, string>>,
 ): Command => {
-  const o = context.options;
+  const options = context.options;
   // A dynamic list has the port and its address, and ZooKeeper does not start with only the address in zoo.cfg.
-  const bound = isStatic(o) || o.clientTls ? boundSettings(node, o) : {};
-  return sh`${context.service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.jvm} ${
-    serverSpec(node, "participant", o)
-  } ${token} ${highestKnown(context)} ${settingWords({ ...placeSettings(o), ...bound, ...settings })}`;
+  const bound = isStatic(options) || options.clientTls ? boundSettings(node, options) : {};
+  return sh`${context.service} ${options.unit} ${options.dataDir} ${options.config} ${options.java} ${options.classPath} ${options.jvm} ${
+    serverSpec(node, "participant", options)
+  } ${token} ${highestKnown(context)} ${settingWords({ ...placeSettings(options), ...bound, ...settings })}`;
 };
 
 /**
- * A static ensemble grows only if its servers tell their list by `conf`. To allow that later would take a restart, for which
- * the only server cannot be spared.
+ * A static ensemble can grow only if its servers report their list through `conf`. Allowing that later would need
+ * a restart, for which the only server cannot be spared.
  */
 function settingsOn(node: HostNode, { options, seen }: Context): Readonly<Record<string, string>> {
-  const o = keepingExpiring(options, seen);
-  const words = isStatic(o)
-    ? { [WORDS]: withConf([seen.nodes[node.name]?.settings?.[WORDS] ?? wordsByFlag(o) ?? "hash"]) }
+  const withTtl = keepingExpiring(options, seen);
+  const words = isStatic(withTtl)
+    ? { [WORDS]: withConf([seen.nodes[node.name]?.settings?.[WORDS] ?? wordsByFlag(withTtl) ?? "hash"]) }
     : {};
-  return { ...words, ...ownSettings(o) };
+  return { ...words, ...ownSettings(withTtl) };
 }
 
-/** The server that begins again lets the ensemble's super user in, as every other does. */
+/** The first server of the new ensemble accepts the same super user as the others. */
 const superUser = (context: Context): Command =>
   context.options.auth === undefined
     ? superWord(context)
@@ -73,57 +73,53 @@ export const newEnsemble = (change: ChangeOf<"recover" | "restore">, context: Co
 });
 
 function fromDisk(change: Changes["recover"], context: Context) {
-  const { node: n, token, loadedEnd } = change;
+  const { node, token, loadedEnd } = change;
   const confirmed = loadedEnd === undefined ? sh`` : sh`zk_confirmed=${`${loadedEnd.index}`} && `;
   return [
     prepareNewCluster(
-      n,
+      node,
       sh`${ageWord(change)}${confirmed}${superUser(context)} && zk_ready_disk ${
-        readyWords(n, token, context, settingsOn(n, context))
+        readyArguments(node, token, context, settingsOn(node, context))
       }`,
-      `replay a copy of the data of ${n.name}, and build a new ensemble from that copy in a separate directory`,
+      `replay a copy of the data of ${node.name}, and build a new ensemble from that copy in a separate directory`,
     ),
   ];
 }
 
 function fromSnapshot(change: Changes["restore"], context: Context) {
-  const { node: n, token, snapshot } = change;
-  const o = context.options;
+  const { node, token, snapshot } = change;
+  const options = context.options;
   const file = `/var/lib/quorate/${context.service}/restore.tgz`;
-  // A host that never was a member has no zoo.cfg yet; that of one that was stays as it is.
-  const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(context.seen.nodes[n.name]);
-  const fresh = Object.values({ ...context.seen.nodes[n.name]?.settings, ...details }).every((v) =>
-    v === undefined
-  );
-  const words = readyWords(
-    n,
+  // A host that never was a member has no zoo.cfg yet. A former member keeps its own.
+  const { noConfig: _none, unusable: _unusable, ...details } = detailsOf(context.seen.nodes[node.name]);
+  const known = Object.values({ ...context.seen.nodes[node.name]?.settings, ...details });
+  const isNewHost = known.every((value) => value === undefined);
+  const words = readyArguments(
+    node,
     token,
     context,
-    fresh ? firstSettings(keepingExpiring(o, context.seen)) : settingsOn(n, context),
+    isNewHost ? firstSettings(keepingExpiring(options, context.seen)) : settingsOn(node, context),
   );
   return [
-    putSnapshot(n, snapshot, file),
-    loadSnapshot(n, loadCommand(context.service, o, file)),
+    putSnapshot(node, snapshot, file),
+    loadSnapshot(node, loadCommand(context.service, options, file)),
     prepareNewCluster(
-      n,
+      node,
       sh`${ageWord(change)}${superUser(context)} && zk_ready_snapshot ${file} ${words}`,
-      `restore the snapshot into a new directory beside the data directory of ${n.name}`,
+      `restore the snapshot into a new directory beside the data directory of ${node.name}`,
       snapshot,
     ),
   ];
 }
 
-/** The highest id that anything in sight bears or names; the data itself knows those that were given. */
+/** The highest id in any node's data, latch or list. The recovered data adds the one in `/quorate`. */
 function highestKnown({ seen }: Context): number {
-  const borne = Object.values(seen.nodes).flatMap((change) => [
-    ...[change.view?.identity, change.latch, change.data.identity, ...change.aside].flatMap((i) =>
-      i === undefined || typeof i === "string" ? [] : [i.memberId]
-    ),
-    ...[detailsOf(change).running, detailsOf(change).written].flatMap((list) => idsIn(list ?? "")),
-    detailsOf(change).listed ?? "",
-  ]);
-  return Math.max(
-    0,
-    ...[...borne, ...seen.members.map((m) => m.id)].filter((id) => /^\d+$/.test(id)).map(Number),
-  );
+  const onNodes = Object.values(seen.nodes).flatMap((facts) => {
+    const identities = [facts.view?.identity, facts.latch, facts.data.identity, ...facts.aside];
+    const ownIds = identities.flatMap((identity) => typeof identity === "object" ? identity.memberId : []);
+    const { running = "", written = "", listed = "" } = detailsOf(facts);
+    return [...ownIds, ...idsIn(running), ...idsIn(written), listed];
+  });
+  const ids = [...onNodes, ...seen.members.map((m) => m.id)];
+  return Math.max(0, ...ids.filter((id) => /^\d+$/.test(id)).map(Number));
 }

@@ -46,7 +46,7 @@ export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostN
   };
 };
 
-/** A history is newer by its epoch, then by its last transaction: so does an election judge (FastLeaderElection). */
+/** Logs are ordered by epoch, then by their last transaction, as in an election (FastLeaderElection). */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revision"> {
   const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (epoch === undefined || zxid === undefined) return noLogEnd(asked);
@@ -66,7 +66,8 @@ function ageOf(asked: Asked | undefined): Pick<Surveyed, "ageMs"> {
 function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
   const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined || later === undefined) return undefined;
-  const [index, term] = [BigInt(last), BigInt(last) >> 32n];
+  const index = BigInt(last);
+  const term = BigInt(last) >> 32n;
   return {
     log: { term, index, called: `epoch ${term}, zxid 0x${index.toString(16)}` },
     gap:

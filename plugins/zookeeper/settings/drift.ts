@@ -1,5 +1,5 @@
 /**
- * The keys of zoo.cfg that Quorate keeps, and what of them differs on a node.
+ * The keys of zoo.cfg that Quorate maintains, and their drift on a node.
  *
  * @module
  */
@@ -7,26 +7,30 @@ import type { Drift, HostNode, Member, NodeFacts, Observation } from "quorate";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { flagValue } from "./java_flags.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
-import { atThisMoment } from "./quorum_tls.ts";
+import { optionsForTlsRound } from "./quorum_tls.ts";
 import { listText, RESTART, SERVERS } from "../static/server_list.ts";
 import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
-/** What a server that is configured anew has in zoo.cfg, whatever was there before. */
+/** A dynamic list has the client port, unless that uses TLS. Otherwise the port is in zoo.cfg. */
+function clientPortSettings(options: ZooKeeperOptions): Readonly<Record<string, string>> {
+  const port = String(options.clientPort);
+  if (options.clientTls) {
+    return {
+      secureClientPort: port,
+      serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
+    };
+  }
+  return isStatic(options) ? { clientPort: port } : {};
+}
+
+/** The settings that a newly configured server gets, whatever its zoo.cfg had before. */
 export const ownSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> => ({
   reconfigEnabled: String(!isStatic(options)),
-  // Where the list is in zoo.cfg, so is the port; one that takes only TLS always is.
-  ...(options.clientTls
-    ? {
-      secureClientPort: String(options.clientPort),
-      serverCnxnFactory: "org.apache.zookeeper.server.NettyServerCnxnFactory",
-    }
-    : isStatic(options)
-    ? { clientPort: String(options.clientPort) }
-    : {}),
-  // A server that once stood alone would serve without a quorum, and cannot be joined.
+  ...clientPortSettings(options),
+  // A standalone server would serve without a quorum, and no other could join it.
   standaloneEnabled: "false",
-  // A server without data has no vote before a leader has brought it up to date, however it came to be started: a voter
-  // that was wiped could elect itself together with one that is behind. Only a bootstrap lets one vote, by a file.
+  // With this, an empty server has no vote until a leader has synchronized it. Otherwise a wiped voter and a lagging
+  // one could elect a leader. Only a bootstrap overrides it, with the file `initialize`.
   "db.autocreate": "false",
   ...options.settings,
   ...amendedSettings(options),
@@ -55,7 +59,7 @@ export const SAMPLE: Readonly<Record<string, string>> = { tickTime: "2000", init
 export const wordsByFlag = ({ jvm }: ZooKeeperOptions): string | undefined =>
   flagValue(jvm.split(" "), WORDS);
 
-/** What it has where zoo.cfg says nothing else: a member that has lost its data keeps what a person wrote there. */
+/** Written only if zoo.cfg lacks them, so that a repaired member keeps an operator's values. */
 export const defaultSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries({
@@ -65,18 +69,17 @@ export const defaultSettings = (options: ZooKeeperOptions): Readonly<Record<stri
     }).filter(([key]) => options.settings[key] === undefined),
   );
 
-/** All of a server that has no zoo.cfg. */
+/** All settings of a server that has no zoo.cfg. */
 export const firstSettings = (options: ZooKeeperOptions): Readonly<Record<string, string>> => ({
   ...defaultSettings(options),
   ...ownSettings(options),
 });
 
 /**
- * What differs. The server reads zoo.cfg when it starts and writes it itself when members change, so neither the file nor
- * its age tells what is in effect: a mark that is taken away after the restart does.
+ * The drift of a server. ZooKeeper reads zoo.cfg at its start, and rewrites it when members change. So neither the
+ * file nor its age shows what is in effect. A mark does, which the restart removes.
  *
- * Of the rest of zoo.cfg nothing is compared: an ensemble that others built is not switched over to anything else by a
- * restart that nobody asked for.
+ * Only the keys of `options.settings` are compared, so that an adopted ensemble gets no unrequested restart.
  */
 export function zookeeperDrift(
   options: ZooKeeperOptions,
@@ -84,26 +87,28 @@ export function zookeeperDrift(
   seen: Pick<Observation, "members" | "nodes">,
   list = listText(seen.members),
 ): Drift {
-  const there = facts.settings;
-  if (there === undefined) return { settings: {} };
+  const present = facts.settings;
+  if (present === undefined) return { settings: {} };
   const servers = isStatic(options) ? serversDrift(detailsOf(facts), seen, list) : {};
-  // While one goes by another list than the rest, who has left is counted, and who stays cannot be latched.
+  // While one server has an older list, it counts former members, and the latches cannot be updated.
   const shared = servers[SERVERS] === undefined
     ? {}
     : { shared: true, found: { [SERVERS]: otherList(detailsOf(facts), list) } } as const;
   if (!options.configureMembers) return { settings: servers, ...shared };
-  const due = detailsOf(facts).restartDue;
+  const isRestartDue = detailsOf(facts).restartDue;
   const amended = amendedSettings(options);
-  const differs = Object.entries(atThisMoment(options, facts, seen).settings)
-    .filter(([key, value]) => due || (there[key] !== value && there[key] !== (amended[key] ?? value)))
+  const differs = Object.entries(optionsForTlsRound(options, facts, seen).settings)
+    .filter(([key, value]) =>
+      isRestartDue || (present[key] !== value && present[key] !== (amended[key] ?? value))
+    )
     .map(([key, value]) => [key, amended[key] ?? value] as const);
-  const restart = due && differs.length === 0 ? { [RESTART]: "due" } : {};
+  const restart = isRestartDue && differs.length === 0 ? { [RESTART]: "due" } : {};
   return { ...shared, settings: { ...servers, ...restart, ...Object.fromEntries(differs) } };
 }
 
 /**
- * The server that runs on this node is recorded at the address of another one, as where two gave the same id at once. A
- * static ensemble's list is on its way then, and has its own rules.
+ * Whether this node's server is recorded at another node's address, as after two managers assigned the same id. In
+ * a static ensemble that means an unfinished change of the list, which has its own rules.
  */
 export const isElsewhere = (
   options: ZooKeeperOptions,
@@ -112,23 +117,23 @@ export const isElsewhere = (
   member: Pick<Member, "peerUrls">,
 ): boolean =>
   !isStatic(options) &&
-  nodes.some((n) => n.name !== node.name && member.peerUrls.includes(peerAddress(n, options)));
+  nodes.some((host) => host.name !== node.name && member.peerUrls.includes(peerAddress(host, options)));
 
 /**
- * A change of the list has not come to this server yet, or its zoo.cfg would have it start with another list. Nothing is
- * known to differ where `/quorate` has no list, and the servers' own ones are the record; nor where a plan looks ahead.
+ * The drift of a server that runs with another list, or would start with one. There is none if `/quorate` has no
+ * list, or if a plan predicts the members.
  */
 function serversDrift(
-  there: ZooKeeperDetails,
+  present: ZooKeeperDetails,
   { members, nodes }: Pick<Observation, "members" | "nodes">,
   list: string,
 ): Readonly<Record<string, string>> {
   const recorded = listText(members);
   if (Object.values(nodes).every((f) => detailsOf(f).servers !== recorded)) return {};
-  // One that serves nothing does not tell with which list.
-  const running = there.running ?? (there.restartDue === undefined ? list : undefined);
-  return running === list && (there.written ?? list) === list ? {} : { [SERVERS]: list };
+  // A server that does not serve does not report its list.
+  const running = present.running ?? (present.restartDue === undefined ? list : undefined);
+  return running === list && (present.written ?? list) === list ? {} : { [SERVERS]: list };
 }
 
 const otherList = ({ written, running }: ZooKeeperDetails, list: string): string =>
-  [written, running].find((one) => one !== undefined && one !== list) ?? "";
+  [written, running].find((found) => found !== undefined && found !== list) ?? "";

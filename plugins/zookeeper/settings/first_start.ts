@@ -10,7 +10,7 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { isTrue } from "../check/member_list.ts";
 import { RESTART, SERVERS } from "../static/server_list.ts";
 
-/** What of a drift is a key of zoo.cfg. */
+/** The part of a drift that consists of keys of zoo.cfg. */
 export const keysOf = (
   { [SERVERS]: _list, [RESTART]: _due, ...keys }: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> => keys;
@@ -30,29 +30,29 @@ export const ownWords = (options: ZooKeeperOptions) =>
   settingWords({ ...placeSettings(options), ...ownSettings(options) });
 
 /**
- * Leaders send whole snapshots: what they take for the latest changes may lack the rest where they once were observers
- * (`lacksHistory` in check/identity.ts), and every new server begins as one.
+ * Makes leaders send whole snapshots. A leader that was once an observer may otherwise send incomplete data
+ * (`lacksHistory` in check/identity.ts), and every new server begins as an observer.
  */
 export const FORCE_SNAPSHOTS = "-Dzookeeper.forceSnapshotSync=true";
 /**
- * In an election a server says its vote again after so many milliseconds, if the others did not count it. That happens if it notices
- * first that the leader is gone, and mostly if they have just been restarted. ZooKeeper's 200 ms make every second such election
- * half as long again.
+ * A server repeats its vote after this many milliseconds if the others have not counted it. That happens if it is
+ * the first to notice the loss of the leader, mostly after restarts. ZooKeeper's 200 ms make every second such
+ * election 50 % longer.
  */
 const REPEAT_VOTES = "-Dzookeeper.fastleader.minNotificationInterval=50";
 /** Allows the digests that the servers' data is compared by. A whitelist in `jvm` or in zoo.cfg overrides it. */
 const ALLOW_HASH = "-Dzookeeper.4lw.commands.whitelist=srvr,hash";
-/** The flags of Java that each unit of ours has. */
+/** The Java flags of each unit that Quorate writes. */
 export const OWN_FLAGS: readonly string[] = [FORCE_SNAPSHOTS, REPEAT_VOTES, ALLOW_HASH];
 
-/** `digestAlg`, where it is set in zoo.cfg or by a flag of Java, and another than the default. */
+/** `digestAlg` from zoo.cfg or a Java flag, unless it is the default. */
 export function digestOf({ settings, jvm }: ZooKeeperOptions): string | undefined {
   const key = "DigestAuthenticationProvider.digestAlg";
   const algorithm = settings[key] ?? flagValue(jvm.split(" "), key);
   return algorithm === "SHA1" ? undefined : algorithm;
 }
 
-/** Znodes may expire here, by the options or by what some server has. */
+/** Whether znodes with a TTL are enabled, in the options or on any server. */
 const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observation, "nodes">): boolean =>
   [settings, ...Object.values(nodes).map((f) => f.settings)].some((s) => isTrue(s?.extendedTypesEnabled)) ||
   isTrue(flagValue(jvm.split(" "), "extendedTypesEnabled"));
@@ -61,7 +61,10 @@ const mayExpire = ({ settings, jvm }: ZooKeeperOptions, { nodes }: Pick<Observat
 export const lastId = (options: ZooKeeperOptions, seen: Pick<Observation, "nodes">): number =>
   mayExpire(options, seen) ? 254 : 255;
 
-/** For a server that joins or begins again: one that does not know of znodes that expire deletes them as soon as it leads. */
+/**
+ * Enables znodes with a TTL on a new server if the others have them. Otherwise it would delete them as soon as it
+ * leads.
+ */
 export const keepingExpiring = (
   options: ZooKeeperOptions,
   seen: Pick<Observation, "nodes">,
@@ -71,8 +74,8 @@ export const keepingExpiring = (
     : options;
 
 /**
- * Debian's package has no unit. Java ends with 143 when it is told to stop; any other exit code is not restarted: that is
- * for `repairCrashed` to judge.
+ * Debian's package has no unit. Java exits with 143 on SIGTERM. After any other exit code, `repairCrashed` decides
+ * about the restart.
  */
 export const unitFile = (options: ZooKeeperOptions, service: string): string =>
   `[Unit]

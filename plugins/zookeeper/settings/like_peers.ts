@@ -1,5 +1,5 @@
 /**
- * What the other servers state about the zoo.cfg of a server that joins: where it listens, and what it has lost with its file.
+ * Derives settings for a joining server from its peers: where it listens, and what it has lost with its zoo.cfg.
  *
  * @module
  */
@@ -24,8 +24,8 @@ const LISTENERS = ["admin.enableServer", "admin.serverPort"];
 
 /** The options, with `clientPortBound` if every healthy server has a bound client port. */
 export function boundAsFound(options: ZooKeeperOptions, seen: Observation): ZooKeeperOptions {
-  const bound = voters(seen).filter((m) => m.health === "healthy").map((m) => {
-    const facts = seen.nodes[m.node ?? ""];
+  const bound = voters(seen).filter((m) => m.health === "healthy").map((member) => {
+    const facts = seen.nodes[member.node ?? ""];
     const address = facts?.settings?.clientPortAddress;
     return detailsOf(facts).boundInList ?? (address !== undefined && !isWildcard(address));
   });
@@ -41,22 +41,28 @@ export function returnsWithItsFile(node: HostNode, seen: Observation): boolean {
 }
 
 /** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so only the config can bring it. */
-export function settingsLikePeers(n: HostNode, seen: Observation, nodes: readonly HostNode[]): Settings {
-  if (returnsWithItsFile(n, seen)) return {};
-  const peers = peersOf(n, seen, nodes);
+export function settingsLikePeers(
+  joining: HostNode,
+  seen: Observation,
+  nodes: readonly HostNode[],
+): Settings {
+  if (returnsWithItsFile(joining, seen)) return {};
+  const peers = peersOf(joining, seen, nodes);
   const [first] = peers;
   if (first === undefined) return {};
-  const isFree = (key: string): boolean =>
+  const mayCopy = (key: string): boolean =>
     new RegExp(zookeeperOptions.settings.keys).test(key) && !/ssl|secure|unification/i.test(key);
-  const shared = memberOn(seen, n.name)?.role === "voter" ? sharedSettings(peers, isFree) : {};
-  const onAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
-  const listeners = LISTENERS.filter((key) =>
-    peers.every(({ settings }) => settings[key] === first.settings[key])
-  )
-    .map((key) => [key, first.settings[key] ?? ""] as const);
-  const addresses = ADDRESSES.filter(onAll).map((key) => {
+  const shared = memberOn(seen, joining.name)?.role === "voter" ? sharedSettings(peers, mayCopy) : {};
+  const isSetOnAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
+  const isEqualOnAll = (key: string): boolean =>
+    peers.every(({ settings }) => settings[key] === first.settings[key]);
+  const listeners = LISTENERS.filter(isEqualOnAll).map((key) => [key, first.settings[key] ?? ""] as const);
+  const addresses = ADDRESSES.filter(isSetOnAll).map((key) => {
     const { node, settings } = peers.find((peer) => !isWildcard(peer.settings[key])) ?? first;
-    return [key, hostLike(settings[key] ?? "", node, n, seen.nodes[n.name]) ?? "127.0.0.1"] as const;
+    return [
+      key,
+      hostLike(settings[key] ?? "", node, joining, seen.nodes[joining.name]) ?? "127.0.0.1",
+    ] as const;
   });
   const all = [...Object.entries(shared), ...listeners, ...addresses];
   return Object.fromEntries(all.filter(([, value]) => value !== "" && PLAIN.test(value)));

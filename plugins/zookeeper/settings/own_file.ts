@@ -30,46 +30,46 @@ export function toWrite(
   options: ZooKeeperOptions,
   wanted: Settings,
 ): Settings {
-  const there = ownFile(node, seen, options);
-  if (there === undefined) return wanted;
+  const present = ownFile(node, seen, options);
+  if (present === undefined) return wanted;
   const isNeeded = (key: string, value: string): boolean => {
-    const now = there[key];
+    const current = present[key];
     switch (key) {
       case NO_VOTE:
         return false;
       // The start guard covers the log, too.
       case "datadir.autocreate":
-        return now !== undefined && now !== value;
+        return current !== undefined && current !== value;
       case "reconfigEnabled":
-        return isTrue(now);
+        return isTrue(current);
       // ZooKeeper reads it only beside a list with one voter.
       case "standaloneEnabled":
-        return now !== value && voters(seen).length < 2;
+        return current !== value && voters(seen).length < 2;
       case "clientPort":
-        return now === undefined
-          ? !Object.values(there).some((line) =>
-            line.startsWith(peerAddress(node, options)) && line.includes(";")
-          )
-          : now !== value;
+        if (current !== undefined) return current !== value;
+        // The server's own line may have the port.
+        return !Object.values(present).some((line) =>
+          line.startsWith(peerAddress(node, options)) && line.includes(";")
+        );
       case "dataDir":
       case "dataLogDir":
-        return now?.replace(/\/+$/, "") !== value;
+        return current?.replace(/\/+$/, "") !== value;
       default:
-        return now !== value && (now === undefined || now !== options.settings[key]);
+        return current !== value && (current === undefined || current !== options.settings[key]);
     }
   };
   return Object.fromEntries(Object.entries(wanted).filter(([key, value]) => isNeeded(key, value)));
 }
 
 /** Comes before `myid` is written, without which no server starts. */
-export function withoutVote(node: HostNode, { seen, options: o }: Context): Command {
-  const there = ownFile(node, seen, o);
-  const value = ownSettings(o)[NO_VOTE];
-  return there === undefined || there[NO_VOTE] === value
+export function withoutVote(node: HostNode, { seen, options }: Context): Command {
+  const present = ownFile(node, seen, options);
+  const value = ownSettings(options)[NO_VOTE];
+  return present === undefined || present[NO_VOTE] === value
     ? sh``
-    : sh`zk_first_start ${o.unit} ${o.config} ${`${NO_VOTE}=${value}`} && `;
+    : sh`zk_first_start ${options.unit} ${options.config} ${`${NO_VOTE}=${value}`} && `;
 }
 
 /** Follows the latch, which installs the start guard. */
-export const endFirstStart = ({ options: o }: Context): Command =>
-  isStatic(o) ? sh` && zk_end_first_start ${o.unit} ${o.config}` : sh``;
+export const endFirstStart = ({ options }: Context): Command =>
+  isStatic(options) ? sh` && zk_end_first_start ${options.unit} ${options.config}` : sh``;

@@ -36,7 +36,7 @@ const settingsOf = (seen: Seen): readonly (Server | undefined)[] =>
   seen.members.filter((m) => m.role === "voter").map((m) => settingsOn(m, seen));
 
 /** The options with the settings that a server should have next; `own`: the facts of its node. */
-export function atThisMoment(
+export function optionsForTlsRound(
   options: ZooKeeperOptions,
   own: Pick<NodeFacts, "settings" | "details">,
   seen: Seen,

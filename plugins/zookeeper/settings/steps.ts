@@ -38,16 +38,17 @@ const hasNoConfig = (node: HostNode, { seen }: Context): boolean =>
  * lists, so a wrong one would otherwise stay in zoo.cfg after the operator has deleted it.
  */
 export function takeBack(node: HostNode, context: Context, settings: Settings): Pick<Step, "undo"> {
-  const { latch, settings: there } = context.seen.nodes[node.name] ?? {};
+  const { latch, settings: present } = context.seen.nodes[node.name] ?? {};
   // Without a latch, zoo.cfg may be that of a package, and lack the settings that protect the ensemble.
-  if (typeof latch !== "object" || there === undefined || hasNoConfig(node, context)) return {};
+  if (typeof latch !== "object" || present === undefined || hasNoConfig(node, context)) return {};
   // Some of these keep a server without data from voting.
   const own = { ...ownSettings({ ...context.options, settings: {} }), ...NO_NEW_FOLDERS };
   const former = Object.entries(settings).flatMap(([key, value]) => {
-    const old = there[key];
+    const old = present[key];
     if (!(key in context.options.settings) || key in own || old === value) return [];
+    if (old === undefined) return [key];
     // The journal records the command, so it must not hold a password.
-    return old === undefined ? [key] : PLAIN.test(old) && !mayBeSecret(key, old) ? [`${key}=${old}`] : [];
+    return PLAIN.test(old) && !mayBeSecret(key, old) ? [`${key}=${old}`] : [];
   });
   return former.length === 0 ? {} : {
     undo: {
@@ -59,13 +60,13 @@ export function takeBack(node: HostNode, context: Context, settings: Settings): 
 }
 
 /** For a member that has lost its data or its files. */
-export const configureAgain = (n: HostNode, context: Context) =>
-  step(`configure:${n.name}`, run(configureRecorded(n, context)), {
-    title: `configure ${n.name} with its old id and the live list of servers`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
-    unless: running(n),
-    ...takeBack(n, context, context.options.settings),
+export const configureAgain = (host: HostNode, context: Context) =>
+  step(`configure:${host.name}`, run(configureRecorded(host, context)), {
+    title: `configure ${host.name} with its old id and the live list of servers`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
+    unless: running(host),
+    ...takeBack(host, context, context.options.settings),
   });
 
 /** A host that has lost its system disk gets the files of a new one. Its data shows which member it is. */
@@ -76,11 +77,10 @@ export const restoreLostFiles = (node: HostNode, context: Context) =>
 
 /** Writes settings into zoo.cfg. A lost file is written whole, because no server would start with these keys alone. */
 export function setKeys(node: HostNode, context: Context, settings: Settings, list?: Late): Command {
-  const o = context.options;
-  const stores = STORES.flatMap((key) => o.settings[key] ?? []);
-  const set = sh`${
-    usesTls(settings) ? sh`zk_can_tls ${o.unit} ${stores} && ` : sh``
-  }zk_set ${context.service} ${o.config}`;
+  const options = context.options;
+  const stores = STORES.flatMap((key) => options.settings[key] ?? []);
+  const checkTls = usesTls(settings) ? sh`zk_can_tls ${options.unit} ${stores} && ` : sh``;
+  const set = sh`${checkTls}zk_set ${context.service} ${options.config}`;
   return hasNoConfig(node, context)
     ? sh`${set} && ${configureRecorded(node, context, list)}`
     : sh`${set} ${settingWords(settings)}`;
@@ -90,23 +90,23 @@ export function setKeys(node: HostNode, context: Context, settings: Settings, li
 export function zookeeperWrites(
   change: Change,
   node: HostNode,
-  c: Pick<Context, "seen" | "nodes" | "options">,
+  context: Pick<Context, "seen" | "nodes" | "options">,
 ): Settings {
-  const facts = c.seen.nodes[node.name];
+  const facts = context.seen.nodes[node.name];
   if (change.case === "repairConfig") return change.latchOnly ? {} : keysOf(change.settings);
   if (change.case === "repairCrashed" && !detailsOf(facts).noConfig) return {};
-  const { own, defaults } = keysToJoin(node, c);
+  const { own, defaults } = keysToJoin(node, context);
   return {
     ...Object.fromEntries(Object.entries(defaults).filter(([key]) => facts?.settings?.[key] === undefined)),
     ...own,
   };
 }
 
-export const writeSettings = (n: HostNode, context: Context, settings: Settings) =>
-  step(`configure:${n.name}`, run(setKeys(n, context, settings)), {
-    title: `set ${Object.keys(keysOf(settings)).join(", ") || "nothing"} on ${n.name}`,
-    on: node(n),
-    effect: configures(n, "unchanged"),
+export const writeSettings = (host: HostNode, context: Context, settings: Settings) =>
+  step(`configure:${host.name}`, run(setKeys(host, context, settings)), {
+    title: `set ${Object.keys(keysOf(settings)).join(", ") || "nothing"} on ${host.name}`,
+    on: node(host),
+    effect: configures(host, "unchanged"),
     idempotent: true,
-    ...takeBack(n, context, settings),
+    ...takeBack(host, context, settings),
   });

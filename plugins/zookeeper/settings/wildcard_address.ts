@@ -37,7 +37,7 @@ export const hostOf = (member: Pick<RecordedMember, "peerUrls"> | undefined): st
 export const hasWildcard = (member: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(member));
 
 /** The same server with this host in place of a wildcard. */
-export function at<M extends RecordedMember>(member: M, host: string | undefined): M {
+export function atHost<M extends RecordedMember>(member: M, host: string | undefined): M {
   const withHost = (url: string): string =>
     host !== undefined && isWildcard(hostIn(url))
       ? url.replace(/^(\[[^\]]+\]|[^:]+)/, () => bracketed(plainHost(host)))
@@ -73,7 +73,7 @@ export function addressing(
     const hosts = hostsIn([record, ...listsOfOthers(asks)]);
     return hosts.find((host) => !isWildcard(host)) ?? hosts[0] ?? node?.address;
   };
-  return (list) => list?.map((m) => hasWildcard(m) ? at(m, addressOf(m.id)) : m);
+  return (list) => list?.map((m) => hasWildcard(m) ? atHost(m, addressOf(m.id)) : m);
 }
 
 /** The answers of `zk_ask_others`. */
@@ -120,9 +120,9 @@ export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]):
   seen.members.map((member) => {
     const address = nodes.find((n) => n.name === member.node)?.address;
     if (address === undefined || detailsOf(seen.nodes[member.node ?? ""]).wildcard === undefined) {
-      return at(member, address);
+      return atHost(member, address);
     }
-    return at(
+    return atHost(
       { ...member, peerUrls: member.peerUrls.map((url) => url.replace(/^(\[[^\]]+\]|[^:]+)/, "0.0.0.0")) },
       address,
     );

@@ -23,9 +23,9 @@ import {
   growsAgain,
   hasTheList,
   idsIn,
+  knownLists,
   runningLists,
   shareQuorum,
-  toldLists,
   withholdsList,
 } from "./server_list.ts";
 
@@ -85,7 +85,7 @@ export function finishByHand(
   const isAccountedFor = (member: Member): boolean => {
     const facts = seen.nodes[member.node ?? ""];
     return facts?.reached === true &&
-      (member.diverged === true || toldLists(seen).has(member.id) ||
+      (member.diverged === true || knownLists(seen).has(member.id) ||
         (facts.process === "no" && hasTheList(seen, member) === "yes"));
   };
   const recorded = new Set(allVoters.map((m) => m.id));

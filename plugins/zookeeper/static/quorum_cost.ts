@@ -13,12 +13,12 @@ import {
   growsAgain,
   hasRecordedList,
   idsIn,
+  knownLists,
   listText,
   mayUseOlderList,
   restartRank,
   shareQuorum,
   strayLeader,
-  toldLists,
   voting,
 } from "./server_list.ts";
 import { detailsOf } from "../details.ts";
@@ -84,7 +84,7 @@ export function costs(
 
 /** The list that each voter uses, by its id. An unknown list counts as the recorded one. */
 function listsInUse(seen: Observation): Map<string, Ids> {
-  const lists = toldLists(seen);
+  const lists = knownLists(seen);
   return new Map(
     voters(seen).map(({ id }) => {
       const list = lists.get(id);
@@ -100,7 +100,7 @@ function listsInUse(seen: Observation): Map<string, Ids> {
  */
 export function apartOnceTaken(seen: Observation): Refusal | undefined {
   const recorded = voterIds(seen);
-  const written = voters(seen).filter((m) => toldLists(seen).has(m.id))
+  const written = voters(seen).filter((m) => knownLists(seen).has(m.id))
     .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).written ?? []);
   const lists = [...listsInUse(seen).values(), ...written.map((list): Ids => new Set(idsIn(list)))];
   const other = lists.some((list) => idsText(list) === idsText(recorded))
@@ -191,7 +191,7 @@ function unknownLeaderForbids(seen: Observation): Refusal | undefined {
 /** Refuses to stop this server if another one would then lack a majority of its own list (S6). */
 export function missed(seen: Observation, id: string): Refusal | undefined {
   const up = without(voting(seen), id);
-  const lists = [...toldLists(seen)].filter(([other]) => up.has(other)).map(([, list]): Ids =>
+  const lists = [...knownLists(seen)].filter(([other]) => up.has(other)).map(([, list]): Ids =>
     new Set(idsIn(list))
   );
   const withoutMajority = lists.find((list) => list.has(id) && !isMajority(list, up));

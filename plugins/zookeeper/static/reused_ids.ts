@@ -12,12 +12,12 @@ import {
   hasRecordedList,
   idsIn,
   isCounted,
-  ledBy,
+  knownLists,
+  listOfLeader,
   mayUseOlderList,
   runningLists,
   serving,
   takesOver,
-  toldLists,
   voting,
 } from "./server_list.ts";
 
@@ -26,7 +26,7 @@ import {
  * lists in use. The leader's list is in use already, so it adds no new majority.
  */
 export function mayReuseId(seen: Observation): boolean {
-  const isUnknown = toldLists(seen).size === 0 && hasRecordedList(seen);
+  const isUnknown = knownLists(seen).size === 0 && hasRecordedList(seen);
   return seen.members.some((member) =>
     member.role === "learner" && (isUnknown || isCounted(seen, member.id))
   );
@@ -41,7 +41,7 @@ export const needsLeadersList = (node: HostNode, seen: Observation): boolean =>
  */
 export function joinsWithLeadersList(node: HostNode, { seen, nodes, options }: Context): boolean {
   const id = takesOver(node, seen, nodes, options);
-  if (id === undefined || !idsIn(ledBy(seen) ?? "").includes(id)) return false;
+  if (id === undefined || !idsIn(listOfLeader(seen) ?? "").includes(id)) return false;
   const others = voters(seen).filter((m) => m.id !== id);
   const isMajority = (ids: ReadonlySet<string>): boolean =>
     quorumOf(others.length + 1, others.filter((m) => ids.has(m.id)).length).margin >= 0;
@@ -62,7 +62,7 @@ export function joinsWithOlderList(node: HostNode, context: Context): boolean {
 
 /** Refuses the repair of a node that needs the leader's list while that list is unknown. */
 export function lacksLeadersList(node: HostNode, seen: Observation): Refusal | undefined {
-  if (!needsLeadersList(node, seen) || ledBy(seen) !== undefined) return undefined;
+  if (!needsLeadersList(node, seen) || listOfLeader(seen) !== undefined) return undefined;
   return {
     rule: "S24",
     evidence:

@@ -65,7 +65,7 @@ const isCurrent = (facts: NodeFacts, seen: Observation): boolean =>
  * as for the later changes of a plan, it is the recorded list.
  */
 export function runningLists(seen: Observation): readonly string[] {
-  const lists = toldLists(seen);
+  const lists = knownLists(seen);
   return lists.size === 0 ? [listText(seen.members)] : [...new Set(lists.values())];
 }
 /**
@@ -86,7 +86,7 @@ export const growsAgain = (seen: Observation): boolean =>
  */
 export function listToJoin(seen: Observation, member: Member): string {
   const recorded = listText(seen.members);
-  const leadersList = member.health === "healthy" ? undefined : ledBy(seen);
+  const leadersList = member.health === "healthy" ? undefined : listOfLeader(seen);
   if (leadersList === undefined) return recorded;
   if (formerLeader(seen) !== undefined) return leadersList;
   const ids = idsIn(recorded);
@@ -96,14 +96,14 @@ export function listToJoin(seen: Observation, member: Member): string {
   return quorumOf(ids.length, ids.filter((id) => up.has(id)).length).margin < 0 ? leadersList : recorded;
 }
 /** The list that the leader uses, even if it is no longer a member. */
-export function ledBy(seen: Observation): string | undefined {
+export function listOfLeader(seen: Observation): string | undefined {
   const former = seen.nodes[formerLeader(seen) ?? ""];
   if (former !== undefined) return isCurrent(former, seen) ? listOf(former) : undefined;
-  return toldLists(seen).get(seen.members.find((m) => m.leader)?.id ?? "");
+  return knownLists(seen).get(seen.members.find((m) => m.leader)?.id ?? "");
 }
 
 /** The known list of each voter, by its id. */
-export const toldLists = (seen: Observation): ReadonlyMap<string, string> =>
+export const knownLists = (seen: Observation): ReadonlyMap<string, string> =>
   new Map(
     voters(seen).flatMap((member) => {
       const facts = member.node === undefined ? undefined : seen.nodes[member.node];
@@ -168,7 +168,7 @@ export const serving = (seen: Observation): ReadonlySet<string> =>
 
 /** A recorded voter that is no voter in its own list (`listToJoin`). It serves clients, but counts toward no majority. */
 function runsAsObserver(seen: Observation, id: string): boolean {
-  const list = toldLists(seen).get(id);
+  const list = knownLists(seen).get(id);
   return list !== undefined && !idsIn(list).includes(id);
 }
 

@@ -1,6 +1,6 @@
 /** When etcd adds a member although another one is silent. */
 import assert from "node:assert/strict";
-import { besideSilent } from "../../../plugins/etcd/versions/unhealthy_cluster.ts";
+import { silentVoterForbids } from "../../../plugins/etcd/versions/unhealthy_cluster.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
@@ -24,7 +24,7 @@ const seen = (all: readonly Member[]): Observation => ({
   nodes: {},
   conflicts: [],
 });
-const told = (all: readonly Member[], change: Change) => besideSilent(change, seen(all))?.reason;
+const told = (all: readonly Member[], change: Change) => silentVoterForbids(change, seen(all))?.reason;
 const silent = { kind: "unsupported", what: "silentVoter", member: "id-n1" };
 
 Deno.test("of three members one is silent: no version of etcd adds a fourth", () => {
@@ -58,7 +58,7 @@ Deno.test("a member that a person keeps stopped is silent, too; one that was wip
   const on = (state: "present" | "empty", more: Partial<NodeFacts> = { process: "no" }) => {
     const sample = sampleNode("n1");
     const n1: NodeFacts = { ...sample, reached: true, data: { ...sample.data, state }, ...more };
-    return besideSilent(change, { ...seen(all), nodes: { n1 } })?.reason;
+    return silentVoterForbids(change, { ...seen(all), nodes: { n1 } })?.reason;
   };
   assert.deepEqual(on("present"), silent);
   assert.equal(on("empty"), undefined);

@@ -1,6 +1,6 @@
 /** Lists of servers where nobody can be spared: an ensemble that begins again, and a server that its own list keeps away. */
 import assert from "node:assert/strict";
-import { ledBy, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
+import { listOfLeader, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { latesOf } from "../../../src/playbook/dsl/command.ts";
@@ -67,7 +67,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
     detail(seenOf([1, 2, 3, 4]), "n1", { running: list(1, 2, 3), written: list(1, 2, 3) }),
   );
   const service = zookeeper.bind({ name: "kv", options, nodes });
-  assert.equal(ledBy(half), list(1, 2, 3));
+  assert.equal(listOfLeader(half), list(1, 2, 3));
   assert.equal(listToJoin(half, memberOf(half, 3)), list(1, 2, 3));
   assert.equal(listToJoin(half, memberOf(half, 4)), list(1, 2, 3));
   assert.match(

@@ -1,0 +1,59 @@
+/**
+ * Explains why a running server did not answer the node check.
+ *
+ * @module
+ */
+import type { Asks, Identity } from "quorate";
+import { isStandalone } from "./standalone.ts";
+import { NO_LOGIN } from "./sasl_login.ts";
+import type { ZooKeeperOptions } from "../options.ts";
+import type { Ensemble } from "./member_list.ts";
+import type { Session } from "./session.ts";
+import { otherPortIn } from "./access.ts";
+import { hasStoppedServing, isNotServing, modeOf } from "./srvr.ts";
+
+export function troubleOf(
+  asks: Asks,
+  session: Session | undefined,
+  ensemble: Ensemble | undefined,
+  identity: Identity | undefined,
+  { clientPort, quorumPort, electionPort }: ZooKeeperOptions,
+): string | undefined {
+  if (asks.port === undefined) {
+    return `a process outside this service listens on port ${clientPort}, ${quorumPort} or ${electionPort}`;
+  }
+  const otherPort = otherPortIn(asks);
+  if (otherPort !== undefined) return `ZooKeeper listens on port ${otherPort}, not on ${clientPort}`;
+  if (asks.port.code === 1) return "ZooKeeper does not listen yet";
+  if (isNotServing(asks.srvr)) return "ZooKeeper finds no majority";
+  if (isStandalone(asks)) return "ZooKeeper runs as a standalone server, which is no member of an ensemble";
+  const answer = asks.srvr?.out.trim() ?? "";
+  if (answer.includes("not in the whitelist")) {
+    return "the four-letter command 'srvr' is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
+  }
+  const tlsError = /:SSL routines:\w*:([^:\n]+)/.exec(asks.srvr?.err ?? "")?.[1];
+  if (modeOf(asks.srvr) === undefined) {
+    if (tlsError !== undefined) return `no TLS connection to ZooKeeper: ${tlsError}`;
+    return asks.srvr?.code === "timedOut"
+      ? "ZooKeeper did not answer in time"
+      : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || answer.slice(0, 200) || "no answer"}`;
+  }
+  if (session === undefined) {
+    if (asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
+    return asks.read?.code === "timedOut"
+      ? "no session could be opened in time"
+      : `no session could be opened: ${lastLine(asks.read?.err) || "the server closed it"}`;
+  }
+  if (hasStoppedServing(asks)) return "ZooKeeper stopped serving while it was asked";
+  if (ensemble === undefined) {
+    return "/zookeeper/config is not readable by all clients: give that znode the ACL world:anyone:r";
+  }
+  if (identity !== undefined) return undefined;
+  const highest = Math.max(...ensemble.members.map((m) => Number(m.id)));
+  return session.own === "none"
+    ? `the ensemble has no name yet: set options.ensemble to "NAME ${highest}", as \`quorate init --from HOST\` does. NAME is ` +
+      "letters and digits that no other ensemble has. The next apply stores it in /quorate"
+    : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
+}
+export const lastLine = (text: string | undefined): string =>
+  text?.trim().split("\n").at(-1)?.slice(0, 200) ?? "";

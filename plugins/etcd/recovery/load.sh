@@ -42,7 +42,7 @@ etcd_needs_room() {
 	quorate_runner_room "$1" $(($2 + 125000))
 }
 
-# DIR COPY [KIB]: copies the data if there is room for it and KIB more, without the .snap files that would keep etcd from replaying its log.
+# DIR COPY [KIB]: copies the data if there is room for it and KIB more, without the files that would keep etcd from replaying its log.
 etcd_copy_for_replay() {
 	etcd_find_log "$1" &&
 		etcd_needs_room "$2" $(($(quorate_used_kib "$1"/member/snap/db "$1"/member/snap/*.snap* "$etcd_wal"/*.wal) + ${3:-0})) || return
@@ -51,4 +51,12 @@ etcd_copy_for_replay() {
 	*) quorate_fail "cannot copy the data: ${why##*: }; a recovery needs room for two copies of it"; return ;;
 	esac
 	for etcd_file in $(quorate_log_dir='' && etcd_snaps_ahead "$2" 2>/dev/null); do rm -- "$2/member/snap/$etcd_file" || return; done
+	if etcd_must_rebuild_database "$1"; then rm -- "$2/member/snap/db"; fi
 }
+
+# DIR: succeeds if the database is damaged, and the log can replace it. A running etcd locks the file.
+etcd_must_rebuild_database() (
+	database=$1/member/snap/db
+	etcd_has_whole_log "$1" && etcd_database_revision "$database" >/dev/null && flock -s -w 1 9 9<"$database" && etcd_restorer || exit
+	etcd_test_database 600 "$database" 2>&1 | grep -qE '^(Error.*integrity check failed|panic|\[signal)'
+) 2>/dev/null

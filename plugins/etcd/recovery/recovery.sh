@@ -50,7 +50,14 @@ etcd_make_ready() (
 	etcd_restorer && etcd_next_empty || exit
 	etcd_copy_for_replay "$dir" "$copy" "$(quorate_used_kib "$dir/member/snap/db")" &&
 		(quorate_log_dir='' && etcd_commit_all "$copy") || exit
+	damaged_revision=''
+	[ -e "$copy/member/snap/db" ] || damaged_revision=$(etcd_database_revision "$dir/member/snap/db" 2>/dev/null)
 	etcd_replay_without_expired "$1" "$copy" "$3" || exit
+	# An operator may have copied a database into this member, or deleted its .snap files.
+	if [ -n "$damaged_revision" ] && ! [ "$(etcd_database_revision "$copy/member/snap/db")" -ge "$damaged_revision" ]; then
+		quorate_fail "the log lacks writes of the damaged database, which has revision $damaged_revision: use \`quorate restore\`"
+		exit
+	fi
 	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
 )
 

@@ -137,6 +137,14 @@ etcd_snaps_ahead() (
 	[ $((0x$first)) -le "$start" ] && echo "$ahead"
 )
 
+# DIR: succeeds if the log has every write since the cluster was created. A restore and a leader's snapshot bring data that is
+# in no log, and both leave a .snap file.
+etcd_has_whole_log() (
+	etcd_find_log "$1"
+	set -- "$1"/member/snap/*.snap*
+	[ ! -e "$1" ] && [ -e "$etcd_wal/0000000000000000-0000000000000000.wal" ]
+)
+
 # DIR: prints the seconds since the last write to the log, and to the database.
 etcd_data_ages() (
 	etcd_find_log "$1"

@@ -33,6 +33,7 @@ export const etcdSurvey = (options: EtcdOptions): Survey => ({
       toolsPath(options),
       'ask log 0 etcd_log_survey "$dir" &',
       'ask ahead 0 etcd_snaps_ahead "$dir" &',
+      'ask whole 0 etcd_has_whole_log "$dir" &',
       'ask ages 0 etcd_data_ages "$dir" &',
       'ask v2 0 etcd_has_v2_keys "$dir" &',
       'ask members 0 etcd_disk_members "$dir" &',
@@ -47,7 +48,7 @@ export const etcdSurvey = (options: EtcdOptions): Survey => ({
     ...logOf(asks.log),
     ...membersOf(asks),
     ...databaseOf(asks),
-    ...isReplayable(asks) && { replayable: true, caveat: REPLAYED },
+    ...isReplayable(asks) && { replayable: true, caveat: replayCaveat(asks) },
     ...ageOf(asks),
     details: { v2Keys: outputOf(asks.v2)?.trim() },
     ready: readyIn(asks.ready),
@@ -71,11 +72,19 @@ export function v2KeysIn({ details = {} }: Surveyed): Tri {
   return found === "yes" || found === "no" ? found : "unknown";
 }
 
-const REPLAYED =
-  "the database on this disk is older than its newest .snap file. etcd rebuilds a copy of the database from the log";
+const isDatabaseDamaged = (asks: Asks): boolean => failsTest(asks.errors?.out ?? "");
 
-const isReplayable = (asks: Asks): boolean =>
-  asks.ahead?.code === 0 && !failsTest(asks.errors?.out ?? "") && logOf(asks.log).gap === undefined;
+function replayCaveat(asks: Asks): string {
+  const fault = isDatabaseDamaged(asks) ? "damaged" : "older than its newest .snap file";
+  return `the database on this disk is ${fault}. etcd rebuilds a copy of the database from the log`;
+}
+
+function isReplayable(asks: Asks): boolean {
+  if (logOf(asks.log).gap !== undefined) return false;
+  if (!isDatabaseDamaged(asks)) return asks.ahead?.code === 0;
+  // The replay has to reach the revision of the damaged database.
+  return asks.whole?.code === 0 && asks.revision?.code === 0;
+}
 
 /** Each write changes both files, and votes change only the log. A database that has lost writes says nothing about their time. */
 function ageOf(asks: Asks): Pick<Surveyed, "ageMs"> {

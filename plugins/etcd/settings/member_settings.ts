@@ -63,6 +63,8 @@ export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: Clus
 /** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
 export function nameToJoin(n: HostNode, cluster: Cluster): string {
   const { seen, options } = cluster;
+  // The list of a new cluster has the names of the config.
+  if (seen.members.length === 0) return memberName(n.name, options);
   const own = memberOn(seen, n.name);
   const told = seen.nodes[n.name]?.settings ?? {};
   const name = own?.name || (hasOwnSettings(n, told, cluster) && inEffect(told, "ETCD_NAME")?.value) || "";

@@ -61,3 +61,10 @@ export function advertisingAdvice(
     `To advertise ${own}, set advertised.listeners=${value} in ${options.config}, which needs a restart`;
   return [{ code: "network", certainty: "proven", text, effect: { does: "restarts" } }];
 }
+
+/** The endpoint of the controller on `target` in the static voters of `source`. */
+export function listedEndpoints(source: NodeFacts, target: NodeFacts): readonly string[] {
+  const prefix = `${target.settings?.["node.id"]}@`;
+  const voters = listIn(source.settings?.["controller.quorum.voters"]);
+  return voters.filter((voter) => voter.startsWith(prefix)).map((voter) => voter.slice(prefix.length));
+}

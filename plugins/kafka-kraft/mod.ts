@@ -4,6 +4,7 @@
  * @module
  */
 import { definePlugin, type Observation, sh, voters } from "quorate";
+import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
 import brokerShell from "./broker/broker.sh" with { type: "text" };
@@ -143,6 +144,7 @@ export const kafkaKraft = definePlugin({
         lacksPreVote: (version) => version.startsWith("3."),
       },
       ports: () => [{ port: options.port, use: "peer" }],
+      listedAt: listedEndpoints,
       judge: judgeReplicas,
     },
     configuration: {

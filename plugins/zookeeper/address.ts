@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { NodeFacts } from "quorate";
 
 /** A host in one spelling: names in lower case, IPv6 addresses in their short form, and those that stand for IPv4 as that. */
 export function plainHost(host: string): string {
@@ -35,4 +36,14 @@ export function javaHost(host: string): string {
   const [before = "", after] = plain.split("::").map((part) => part === "" ? [] : part.split(":"));
   if (!plain.includes(":") || after === undefined || typeof before === "string") return plain;
   return [...before, ...Array<string>(8 - before.length - after.length).fill("0"), ...after].join(":");
+}
+
+/** The addresses of the server on `target` in the zoo.cfg of `source`. Its line is `HOST:PORT:PORT|…[:ROLE][;CLIENT]`. */
+export function listedAddresses(
+  source: NodeFacts,
+  { data: { identity } }: NodeFacts,
+): readonly string[] | undefined {
+  if (typeof identity === "string") return undefined;
+  return source.settings?.[`server.${identity.memberId}`]?.replace(/(:(participant|observer))?(;.*)?$/, "")
+    .split("|");
 }

@@ -11,6 +11,7 @@ import {
   type ServiceView,
   type Tri,
 } from "quorate";
+import { listedAddresses } from "./address.ts";
 import { adoptZooKeeper } from "./adopt/adopt.ts";
 import { zookeeperCertificates } from "./certs/files.ts";
 import { givenName, rareFunctions, zookeeperAskPeers, zookeeperCheck } from "./check/check.ts";
@@ -187,6 +188,7 @@ export const zookeeper = definePlugin({
         { port: options.electionPort, use: "peer" },
         { port: options.clientPort, use: "client" },
       ],
+      listedAt: listedAddresses,
       comparison: zookeeperComparison(options),
       fatalLine,
       logSearch,

@@ -145,6 +145,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     newIds: () => undefined,
     judge: () => ({ is: "failed", why: "the plugin threw" }),
     forbids: () => undefined,
+    listedAt: () => undefined,
     derived: () => undefined,
     admitsOlder: () => "unknown",
     caughtUp: () => "unknown",

@@ -6,7 +6,7 @@
 import { endpointIn } from "../../model/endpoint.ts";
 import type { BlockedPath, Path } from "../../model/network.ts";
 import type { HostNode, Notice } from "../../model/node.ts";
-import { type Member, type Observation, voters } from "../../model/observation.ts";
+import { type Member, memberOn, type Observation, voters } from "../../model/observation.ts";
 import type { TestedPath } from "../../model/path_matrix.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { PathResult } from "./port_probe.ts";
@@ -57,6 +57,37 @@ function portsOf(
       use: own.find((one) => one.port === port)?.use ?? "peer",
       configured: node.address,
     }))
+  );
+}
+
+/** A running member that is not in a quorum connects to the addresses in its own list, which may differ from all others. */
+export function atListedAddresses(
+  service: Pick<Service, "listedAt">,
+  seen: Observation,
+  paths: readonly Path[],
+): readonly Path[] {
+  return [...Map.groupBy(paths, ({ from, to }) => `${from} ${to}`).values()].flatMap((ofPair) => {
+    const listed = ofPair.slice(0, 1).flatMap((path) => listedPaths(service, seen, path));
+    return listed.every((path) => ofPair.some((usual) => isSamePath(usual, path))) ? ofPair : listed;
+  });
+}
+
+function listedPaths(
+  service: Pick<Service, "listedAt">,
+  seen: Observation,
+  { from, to }: Path,
+): readonly Path[] {
+  const source = seen.nodes[from];
+  const target = seen.nodes[to];
+  if (source?.process !== "yes" || target === undefined || memberOn(seen, from)?.health === "healthy") {
+    return [];
+  }
+  const { identity } = target.data;
+  const memberId = memberOn(seen, to)?.id ?? (typeof identity === "object" ? identity.memberId : undefined);
+  const list = source.view?.members ?? source.storedMembers;
+  const urls = list?.find(({ id }) => id === memberId)?.peerUrls ?? service.listedAt?.(source, target) ?? [];
+  return urls.flatMap((url) => endpointIn(url) ?? []).flatMap(({ host, ports }) =>
+    ports.map((port): Path => ({ from, to, address: host, port, use: "peer" }))
   );
 }
 

@@ -8,7 +8,7 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { PathCell, PathMatrix, TestedPath } from "../../model/path_matrix.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
-import { declaredOrRecordedPaths, isSamePath, resultsOf } from "./network_paths.ts";
+import { atListedAddresses, declaredOrRecordedPaths, isSamePath, resultsOf } from "./network_paths.ts";
 import { type ProbedPair, testPackets } from "./packet_probe.ts";
 
 /**
@@ -26,12 +26,12 @@ export async function measurePaths(
     return target.desired.some(({ name }) => name === node.name) ? [{ node }] : [];
   });
   if (ends.length < 2) return undefined;
-  const paths = declaredOrRecordedPaths(service, ends);
+  const paths = atListedAddresses(service, seen, declaredOrRecordedPaths(service, ends));
   const pairs = ends.flatMap(({ node: from }) =>
     ends.map(({ node: to }) => ({
       from: from.name,
       to: to.name,
-      address: addressOf(to.name, paths, known) ?? to.address,
+      address: addressOf(from.name, to.name, paths, known) ?? to.address,
     }))
   );
   const isAsked = ({ from }: Pick<Path, "from">): boolean => seen.nodes[from]?.reached === true;
@@ -57,8 +57,17 @@ export async function measurePaths(
 }
 
 /** Of a member's recorded hosts, the first one that is known to be reached, or else the first. */
-const addressOf = (node: string, paths: readonly Path[], known: readonly TestedPath[]): string | undefined =>
-  [...known.filter(({ state }) => state === "open"), ...paths].find(({ to }) => to === node)?.address;
+function addressOf(
+  from: string,
+  to: string,
+  paths: readonly Path[],
+  known: readonly TestedPath[],
+): string | undefined {
+  const used = paths.filter((path) => path.to === to && (path.from === from || from === to));
+  const isReached = ({ address }: Path): boolean =>
+    known.some((path) => path.to === to && path.address === address && path.state === "open");
+  return (used.find(isReached) ?? used[0])?.address;
+}
 
 /**
  * What the other nodes resolve a name to, if this node's answer is wrong. `own` are the addresses of the target's host. If no node

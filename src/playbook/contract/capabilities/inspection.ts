@@ -1,4 +1,4 @@
-import type { Fingerprint, HostNode, Notice } from "../../../model/node.ts";
+import type { Fingerprint, HostNode, NodeFacts, Notice } from "../../../model/node.ts";
 import type { Observation } from "../../../model/observation.ts";
 import type { ElectionTraits } from "../../../model/stability.ts";
 import type { Position } from "../../../model/position.ts";
@@ -11,6 +11,8 @@ import type { DamageTests } from "../node_tests.ts";
 export interface InspectionCapability {
   /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
   ports?(node: HostNode): readonly ServicePort[];
+  /** Where the settings of `source` list the member on `target`, as `HOST:PORT`. Asked if `source` has no member list. */
+  listedAt?(source: NodeFacts, target: NodeFacts): readonly string[] | undefined;
   /** Makes the count of elections more exact (S30). */
   readonly elections?: ElectionTraits;
   /**

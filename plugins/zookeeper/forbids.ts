@@ -119,7 +119,7 @@ function serversForbid(
     : undefined;
   if (loginRefusal !== undefined) return loginRefusal;
   const nameRefusal = plannedHighestId(options, seen) === undefined
-    ? beforeItsName(change, seen, options.goneServers)
+    ? beforeItsName(change, seen, options)
     : undefined;
   if (nameRefusal !== undefined) return nameRefusal;
   const unsupported = allObjections([

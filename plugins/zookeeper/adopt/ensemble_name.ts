@@ -30,18 +30,22 @@ import { isStatic, type ZooKeeperOptions } from "../options.ts";
 export function beforeItsName(
   change: Change,
   seen: Observation,
-  gone: ZooKeeperOptions["goneServers"],
+  { goneServers: gone, unnamedData }: ZooKeeperOptions,
 ): Refusal | undefined {
   if (!isUnnamed(seen)) return undefined;
   const serves = (member: Member): boolean =>
     (member.health === "healthy" || member.diverged === true) && member.node !== undefined &&
     seen.nodes[member.node]?.view?.identity?.memberId === member.id;
-  // A stopped server brings no other ensemble's data along if it has none, or if `options.unnamedData` accounts for it. Its
+  // A server that is out brings no other ensemble's data along if it has none, or if `options.unnamedData` accounts for it. Its
   // latch would prove that the ensemble had a name, and so that the serving ones have lost its history.
-  const isAccounted = ({ id, node = "" }: Member): boolean => {
-    const { process, data, latch } = seen.nodes[node] ?? {};
-    return process === "no" && latch === "none" &&
-      (data?.state === "empty" || (typeof data?.identity === "object" && data.identity.memberId === id));
+  const isAccounted = ({ id, health, node = "" }: Member): boolean => {
+    const { process, view, data, latch } = seen.nodes[node] ?? {};
+    if (latch !== "none") return false;
+    const hasOwnData = typeof data?.identity === "object" && data.identity.memberId === id;
+    if (process === "no") return hasOwnData || data?.state === "empty";
+    const isStuck = process === "yes" && health === "unhealthy" && view?.local !== "yes" &&
+      view?.leaderless !== "no";
+    return isStuck && hasOwnData && unnamedData?.[node] === id;
   };
   // A silent host may have the only real data, so only an operator can give it up. `init` never writes `goneServers`.
   const isSilent = ({ health, node = "" }: Member): boolean =>
@@ -59,6 +63,10 @@ export function beforeItsName(
     seen.nodes[node]?.notices.flatMap(({ cure }) => cure === undefined ? [] : `on ${node}: ${cure}. Then `) ??
       []
   );
+  const running = away.find(({ node = "" }) => seen.nodes[node]?.process === "yes")?.node;
+  const toServe = running === undefined
+    ? `start ZooKeeper on each server that is not serving. ${ONLY_ON_OWN_DATA}`
+    : `ZooKeeper runs on ${running}: find out with \`quorate explain ${running}\` why it does not serve`;
   const latches = change.case === "repairConfig" && change.latchOnly;
   if (latches && away.length === 0) return undefined;
   return {
@@ -68,9 +76,7 @@ export function beforeItsName(
       (away.length === 0 ? "" : `; not known to be serving: ${away.map((m) => m.node ?? m.name).join(", ")}`),
     unblock: away.length === 0
       ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
-      : `${
-        cures.join("")
-      }start ZooKeeper on each server that is not serving. ${ONLY_ON_OWN_DATA}. ${ifGone}. Then apply`,
+      : `${cures.join("")}${toServe}. ${ifGone}. Then apply`,
     reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
     ...(away.length === 0
       ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }

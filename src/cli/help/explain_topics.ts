@@ -56,7 +56,10 @@ export function keyText(name: string): readonly Line[] | undefined {
   const found = keys().filter(({ path }) => matchesPath(name.split("."), path.split(".")));
   if (found.length === 0) return undefined;
   return found.flatMap(({ path, plugin, value, default: usual, about }, index): readonly Line[] => {
-    const below = keys().filter((one) => one.path.startsWith(`${path}.`) && one.plugin === plugin);
+    const listsAllPlugins = path === "services.NAME.options";
+    const below = keys().filter((one) =>
+      one.path.startsWith(`${path}.`) && (listsAllPlugins || one.plugin === plugin)
+    );
     const kind = [value, usual === "" || usual === "needed" ? usual : `default ${usual}`].filter((t) =>
       t !== ""
     );
@@ -68,7 +71,11 @@ export function keyText(name: string): readonly Line[] | undefined {
       ]],
       ...wrap(about, COLUMNS - 2).map((line): Line => ["  ", line]),
       ...(below.length === 0 ? [] : [blank]),
-      ...definitions(below.map((one) => [one.path.slice(path.length + 1), one.about])).map((
+      ...definitions(
+        below.map((
+          one,
+        ) => [one.path.slice(path.length + 1), listsAllPlugins ? `${one.plugin}: ${one.about}` : one.about]),
+      ).map((
         line,
       ): Line => [line]),
     ];

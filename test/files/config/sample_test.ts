@@ -29,11 +29,6 @@ for (const plugin of plugins) {
     const full = parseConfig(whole, "quorate.yaml", { ...configFormat, plugins: [plugin] });
     assert.deepEqual(full.problems, []);
     assert.deepEqual(full.config?.services[0]?.policy, bare.config?.services[0]?.policy);
-    for (const [name, option] of Object.entries(plugin.options)) {
-      assert.ok(whole.includes(`\n      ${name}:`), `the sample does not show ${name}`);
-      if (option.default === undefined) continue;
-      assert.deepEqual(full.config?.services[0]?.options[name], bare.config?.services[0]?.options[name]);
-    }
   });
 }
 

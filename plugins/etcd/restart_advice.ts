@@ -11,7 +11,3 @@ export const ONE_AT_A_TIME = oneAtATime("quorate status");
 /** etcdctl as an operator has to call it on the hosts. */
 export const etcdctlIn = ({ toolsDir }: Wishes): string =>
   toolsDir === undefined ? "etcdctl" : `${toolsDir}/etcdctl`;
-
-/** Like `ONE_AT_A_TIME`, before `init --from` has written a config. */
-export const oneAtATimeByHand = (wishes: Wishes): string =>
-  oneAtATime(`${etcdctlIn(wishes)} endpoint health --cluster`);

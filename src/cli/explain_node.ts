@@ -6,7 +6,7 @@
 import { measurePaths } from "../engine/facts/path_matrix.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
-import { adopt, type Adopting } from "../features/adopt/adopt.ts";
+import { adopt } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
 import { ratesOf, withRates } from "../features/diagnosis/slow.ts";
 import { EXPLAIN_LIMIT_MS } from "../features/diagnosis/time_limit.ts";
@@ -14,7 +14,8 @@ import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
 import { compose } from "../manager/compose.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
-import type { ServicePlan } from "../model/plan.ts";
+import { withCaution } from "../model/manual_work.ts";
+import { remarkLines } from "../features/adopt/report.ts";
 import { diagnosisText } from "../report/diagnosis_text.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { pathMatrixText } from "../report/path_matrix.ts";
@@ -22,7 +23,7 @@ import { ratesText } from "../report/rates_text.ts";
 import { type Cli, errorLine, EXIT, printDocument, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { selectServices } from "./config.ts";
 import { firstAnswers } from "./first_answers.ts";
-import { connectionsOf, type FromFlags, refusalCodes, remarkLines, searchOf } from "./from_hosts.ts";
+import { connectionsOf, type FromFlags, refusalCodes, searchOf } from "./from_hosts.ts";
 
 type NodeFlags = FromFlags & { readonly output: string };
 
@@ -60,27 +61,19 @@ export async function explainNode(
   );
 }
 
-/** A cluster that cannot be adopted, as without a quorum, is explained with the last config that was tried for it. */
+/** A cluster that cannot be adopted is explained with a provisional config. */
 export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Promise<number> {
   await using connections = connectionsOf(cli, flags);
   await using hosts = withoutCache(connections.fleet);
   const search = await searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
-  const tried: ServicePlan[] = [];
-  const plan: Adopting["plan"] = async (text) => {
-    const result = await search.outside.plan(text);
-    if ("seen" in result) tried.unshift(result);
-    return result;
-  };
-  const found = await adopt(
-    { ...search.outside, plan, readiness: () => Promise.resolve(undefined) },
-    search.from,
-    search.wishes,
-  );
-  for (const one of found.kind === "config" ? [found.plan] : tried) {
-    const { run } = search.checked(one);
+  const outside = { ...search.outside, readiness: () => Promise.resolve(undefined) };
+  const found = await adopt(outside, search.from, search.wishes);
+  const plan = found.kind === "config" ? found.plan : found.provisional?.plan;
+  if (plan !== undefined) {
+    const { run } = search.checked(plan);
     const node = nodeIn(run, name);
     if (node !== undefined) {
-      return await report(cli, flags, [await explanationOf(run, one.seen, node, undefined)]);
+      return await report(cli, flags, [await explanationOf(run, plan.seen, node, undefined)]);
     }
   }
   if (found.kind === "config") {
@@ -90,7 +83,7 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
   }
   say(cli, flags, [
     errorLine(`the cluster of ${name} was not found; pass a host whose member runs as --from`),
-    ...found.remarks.flatMap(remarkLines),
+    ...found.remarks.map(withCaution).flatMap(remarkLines),
   ]);
   return refusalCodes[found.kind];
 }

@@ -10,7 +10,7 @@ import { type Connections, connections } from "../features/adopt/connections.ts"
 import { type Named, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
-import { checkReadOnly } from "../engine/read_only_check.ts";
+import { checkReadOnly, inputOf } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
@@ -21,9 +21,7 @@ import type { Wishes } from "../playbook/contract/adopt.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
 import { discoveryOf } from "../released/adoption.ts";
-import { obstacleScreen } from "../features/adopt/report.ts";
-import { screenOptions } from "./screen_options.ts";
-import type { Line } from "../report/lines.ts";
+import type { Input } from "../classify/input.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, EXIT, type GlobalFlags, stateDir, UsageError, viaSsh } from "./cli.ts";
@@ -39,6 +37,7 @@ export type FromFlags = GlobalFlags & {
 interface Checked {
   readonly run: Composition;
   readonly checked: CheckResult;
+  readonly input: Input;
   readonly readiness?: Readiness | undefined;
 }
 
@@ -60,7 +59,7 @@ interface SearchOptions {
 }
 
 /** What `adopt` needs, and the checks that it has made. */
-interface Search {
+export interface Search {
   readonly outside: Adopting;
   readonly from: readonly From[];
   readonly wishes: Wishes;
@@ -119,7 +118,7 @@ export async function searchOf(
       outside: { ...own.outside, store, fleet: shared, ask, checks: nodeChecks(shared, clock), onSlowHosts },
     };
     const checked = await checkReadOnly(run);
-    checks.set(checked.seen, { run, checked });
+    checks.set(checked.seen, { run, checked, input: inputOf(run, checked.seen, checked.memory, false) });
     return planService(run.service, run.target, checked);
   };
   const readiness: Adopting["readiness"] = async (_text, seen) => {
@@ -187,13 +186,3 @@ function readOption(text: string): readonly [name: string, value: string] {
   if (name === undefined) throw new UsageError(`cannot read --option ${text}: write NAME=VALUE`);
   return [name, value];
 }
-
-export { remarkLines } from "../features/adopt/report.ts";
-
-/** The first screen of a cluster that cannot be adopted, for standard error. */
-export const refusedScreen = (
-  cli: Cli,
-  flags: GlobalFlags & FromFlags,
-  refused: Refused,
-  command = `quorate audit ${searchFlags(flags)}`,
-): readonly Line[] => obstacleScreen(refused, { ...screenOptions(flags, cli.err), command });

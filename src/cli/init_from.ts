@@ -6,9 +6,9 @@
 import { adopt, type Adoption, type From, onlyLatches } from "../features/adopt/adopt.ts";
 import { beyondLatches, firstApplyText } from "../features/adopt/first_apply.ts";
 import { namesakes } from "../features/adopt/names.ts";
-import { readinessNotes } from "../features/adopt/notes.ts";
+import { checkNotes } from "../features/adopt/notes.ts";
 import { remarkLines } from "../features/adopt/report.ts";
-import { ONLY_SETTINGS } from "../features/adopt/unconfirmed.ts";
+import { assessRemark } from "../classify/before_adoption.ts";
 import { examine } from "../features/audit/examine.ts";
 import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
 import { subjectOf } from "../model/change.ts";
@@ -21,8 +21,10 @@ import { blank, type Line } from "../report/lines.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, errorLine, EXIT, Exit, isVerbose, say } from "./cli.ts";
 import { configFlag, exists, type InitFlags, THERE, writeNew } from "./commands/init.ts";
-import { connectionsOf, readFrom, refusalCodes, refusedScreen, searchFlags, searchOf } from "./from_hosts.ts";
+import { connectionsOf, readFrom, refusalCodes, searchFlags, searchOf } from "./from_hosts.ts";
 import { exitCode } from "./plan_output.ts";
+import { addService, cannotAdd } from "./init_add.ts";
+import { refusedScreen } from "./refused_adoption.ts";
 import { screenOptions } from "./screen_options.ts";
 import { Interview, requireAnswers } from "./unattended/interview.ts";
 import { askAll } from "./unattended/questions.ts";
@@ -33,35 +35,37 @@ const READ_ONLY =
 
 export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string): Promise<number> {
   await using connections = connectionsOf(cli, flags);
-  const { outside, from, wishes, checked, named } = await searchOf(cli, flags, {
-    fleet: connections.fleet,
-    file,
-    remembers: true,
-  });
+  const search = await searchOf(cli, flags, { fleet: connections.fleet, file, remembers: true });
+  const { outside, from, wishes, checked, named } = search;
   // The search can take a minute, so this error comes first.
-  if (file !== "-" && await exists(cli, file)) {
-    throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}`);
+  if (!flags.add && file !== "-" && await exists(cli, file)) {
+    throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}, or extend it with --add`);
   }
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);
   if (adoption.kind !== "config") {
     // An audit tests new credentials too, and needs none of the answers of an unattended setup.
-    const again = flags.unattended ? undefined : `quorate init ${searchFlags(flags)} ${quote(file)}`;
-    say(cli, flags, [errorLine("no config was written"), ...refusedScreen(cli, flags, adoption, again)]);
+    const again = flags.unattended
+      ? undefined
+      : `quorate init ${searchFlags(flags)}${flags.add ? " --add" : ""} ${quote(file)}`;
+    say(cli, flags, [
+      errorLine("no config was written"),
+      ...await refusedScreen(cli, flags, search, adoption, again),
+    ]);
     return refusalCodes[adoption.kind];
   }
-  const { run, checked: result } = checked(adoption.plan);
+  const { run, input, checked: result } = checked(adoption.plan);
   const known = (await run.outside.store.readMemory()).clusterId;
   const { adopted, closing } = flags.unattended
     ? await unattended(new Interview(cli, flags, adoption.text, file, named), adoption, from)
-    : await plain(cli, file, adoption);
+    : await plain(cli, flags, file, adoption);
   const { plan, doubts } = adopted;
   const code = onlyLatches(plan) ? EXIT.ok : exitCode([{ ...plan, changes: beyondLatches(plan) }], true);
   if (flags.quiet && onlyLatches(plan)) return code;
 
   // An earlier config may have stored a snapshot.
   const snapshot = await newestSnapshot(run);
-  const areMembersGuessed = plan.seen.state !== "held" && doubts.includes(ONLY_SETTINGS);
+  const { areMembersGuessed = false } = adopted;
   const assessed = await examine(run, result, {
     areMembersGuessed,
     snapshot,
@@ -84,8 +88,10 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
       widerSearch: areMembersGuessed ? initAgain(flags, file) : undefined,
     }),
     blank,
-    [writtenText(adopted, file)],
-    ...[...adopted.remarks.filter(isShown), ...namesakes(plan, known)].flatMap(remarkLines),
+    [flags.add ? `${file} now also has the service ${plan.name}` : writtenText(adopted, file)],
+    ...[...adopted.remarks.filter(isShown), ...namesakes(plan, known)].flatMap((remark) =>
+      remarkLines(assessRemark(input, remark))
+    ),
     ...hidden === 0
       ? []
       : [[`\`quorate audit ${searchFlags(flags)} -v\` shows ${count(hidden, "more note")} on this config`]],
@@ -115,8 +121,10 @@ interface Written {
   readonly closing: readonly Line[];
 }
 
-async function plain(cli: Cli, file: string, adopted: Adopted): Promise<Written> {
-  await writeNew(cli, file, adopted.text);
+async function plain(cli: Cli, flags: InitFlags, file: string, adopted: Adopted): Promise<Written> {
+  // A timer may apply the existing config before anybody has reviewed the addition.
+  if (flags.add && !onlyLatches(adopted.plan)) throw cannotAdd(file, firstApplyText(adopted.plan));
+  await (flags.add ? addService(cli, flags, file, adopted.text) : writeNew(cli, file, adopted.text));
   const once = adopted.unseen.length === 0 || adopted.unconfirmed !== undefined
     ? ""
     : ` once ${adopted.unseen.join(", ")} can be reached`;
@@ -154,8 +162,8 @@ async function unattended(
   const { config, text } = interview.config();
   const plan = await outside.plan(text);
   if ("kind" in plan) throw new TypeError("Cannot plan with a config that was valid");
-  const readiness = readinessNotes(await outside.readiness(text, plan.seen))
-    .filter(({ evidence }) => adoption.remarks.every((earlier) => earlier.evidence !== evidence));
+  const readiness = await outside.readiness(text, plan.seen);
+  const earlierNotes = adoption.remarks.filter((remark) => !adoption.checkNotes?.includes(remark));
   const created = await writeFiles(interview, key);
   // The operator has just asked for these tasks, so they do not count against the adoption.
   const tasks = plan.changes.filter(({ change }) => change.case === "task");
@@ -165,7 +173,7 @@ async function unattended(
       ...adoption,
       text,
       plan: { ...plan, changes },
-      remarks: [...adoption.remarks, ...readiness, ...notes],
+      remarks: [...earlierNotes, ...checkNotes(plan, readiness), ...notes],
     },
     closing: [
       ...tasks.length === 0

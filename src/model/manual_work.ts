@@ -35,3 +35,13 @@ export const ONLY_ON_OWN_DATA =
 /** S15, S17: advice to take the data of these nodes away. It is renamed, and nothing starts in its place. */
 export const movingDataAside = (nodes: string): string =>
   `stop the service on ${nodes}, keep it stopped, and move all its data aside`;
+
+/** For advice that no rule can judge, because the cluster has not been observed. */
+export function withCaution<
+  Advised extends { readonly unblock: string; readonly effect?: ManualEffect | undefined },
+>(
+  problem: Advised,
+): Advised {
+  if (problem.effect === undefined) return problem;
+  return { ...problem, unblock: `${problem.unblock}. Work on ${oneAtATime()}` };
+}

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { withCaution } from "../model/manual_work.ts";
 import {
   findProcess,
   forCluster,
@@ -22,10 +23,10 @@ export const problemOfRemark = ({ kind, what, now }: Remark): SetupProblem => ({
   unblock: now,
 });
 
-const remarkOf = ({ kind, host, evidence, unblock }: SetupProblem): Remark => ({
+const remarkOf = ({ kind, host, evidence, unblock, effect }: SetupProblem): Remark => ({
   kind,
   what: host === undefined ? evidence : `${host}: ${evidence}`,
-  now: unblock,
+  now: withCaution({ unblock, effect }).unblock,
 });
 
 /** The `adopt` of a plugin that finds existing clusters with this discovery. */
@@ -38,7 +39,8 @@ export function adoptWith(discovery: Discovery): Adopt {
     },
     read(found, wishes, yaml) {
       const { problems, ...config } = discovery.read(found, wishes, yaml);
-      return { ...config, remarks: forCluster(problems).map(remarkOf) };
+      const options = problems.some(({ kind }) => kind === "stop") ? [] : config.options;
+      return { ...config, options, remarks: forCluster(problems).map(remarkOf) };
     },
   };
   originals.set(adopt, discovery);

@@ -42,9 +42,10 @@ function commandsOf(service: string, way: Way, invocation: Invocation): readonly
 }
 
 /** Without a config, `explain` finds the cluster as `audit` has, and a restart needs `init` first. */
-function withSearch(text: string, { search }: Invocation): string {
+export function withSearch(text: string, { search }: Invocation): string {
   if (search === undefined) return text;
   return text.replaceAll(/`(quorate explain (?!S\d)[^\s`]+)`/g, (_, command) => `\`${command} ${search}\``)
+    .replaceAll("`quorate status` shows", () => `\`quorate audit ${search}\` shows`)
     .replace(/(?<=with )(?=`quorate (maintain|restart) )/, () => `\`quorate init ${search}\`, then `);
 }
 

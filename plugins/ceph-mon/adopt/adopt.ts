@@ -14,7 +14,6 @@ import {
   type FoundHost,
   linesOf,
   obstacleOn,
-  oneAtATime,
   type Problem,
   processesOf,
   quote,
@@ -59,7 +58,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     const seen = host.asks === undefined ? undefined : monitorAt(host, wishes);
     if (seen !== undefined && "kind" in seen) stops.push(seen);
     const status = seen === undefined || "kind" in seen ? undefined : seen;
-    const id = host.member?.id ?? status?.name;
+    const id = host.member?.id ?? status?.name ?? nameInUnit(host, wishes);
     const own = host.member ?? status?.members.find((m) => m.id === status.name);
     return { name: host.name, id, addresses: own?.peerUrls ?? [], listed: status?.members ?? [] };
   });
@@ -71,7 +70,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
       ...found.flatMap(({ asks }, i) => asks === undefined || hosts[i]?.listed.length ? [] : monHostIn(asks)),
     ]),
   ];
-  if (stops.length > 0 || found.every((h) => h.asks === undefined)) {
+  if (found.every((h) => h.asks === undefined)) {
     return { addresses, options: [], problems: stops, peers };
   }
   const ids = hosts.flatMap((h) => h.id === undefined || h.id === h.name ? [] : [[h.name, h.id] as const]);
@@ -87,9 +86,16 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   return {
     addresses,
     options: [told],
-    problems: [...withoutOwnUnit("ceph-mon", found.flatMap(unitlessOn)), ...found.flatMap(strangersOn)],
+    problems: stops.length > 0
+      ? stops
+      : [...withoutOwnUnit("ceph-mon", found.flatMap(unitlessOn)), ...found.flatMap(strangersOn)],
     peers,
   };
+}
+
+function nameInUnit({ name, asks = {} }: FoundHost, wishes: Wishes): string | undefined {
+  const found = findProcess(name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  return "kind" in found ? undefined : UNIT.exec(found.unit)?.[1];
 }
 
 /** The monitor of a host on which no unit runs one. Without `-f`, it would detach from its new unit. */
@@ -156,10 +162,14 @@ function monitorAt(host: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" 
     otherClusterName(asks[`started.${one.pid}`]) ?? otherSocket(asks, name),
   ].filter((found) => found !== undefined);
   if (obstacles.length > 0) {
-    return stop(
-      obstacles.map(({ evidence }) => evidence).join(". Also, "),
-      obstacles.map(({ unblock }) => unblock).join(". Also, "),
-    );
+    return {
+      comesFirst: true,
+      effect: obstacles.find(({ effect }) => effect)?.effect,
+      ...stop(
+        obstacles.map(({ evidence }) => evidence).join(". Also, "),
+        obstacles.map(({ unblock }) => unblock).join(". Also, "),
+      ),
+    };
   }
   const stopped = asks[`elsewhere.${one.pid}`];
   const [data] = linesOf((stopped ?? asks.elsewhere)?.out);
@@ -179,22 +189,28 @@ function monitorAt(host: FoundHost, wishes: Wishes): Pick<MonitorStatus, "name" 
   }
   if (isLoginRefused(asks.login)) {
     // A monitor reads the file only when it starts. One that has found the others already has a key that they accept.
-    return stop(
-      `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
-      status?.state === "probing"
-        ? `write the current key into that file: ${
-          keyCommand(dataDir)
-        }. Then restart the monitor, which is outside the quorum: \`systemctl restart ${one.unit}\``
-        : `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
-    );
+    return {
+      comesFirst: true,
+      ...stop(
+        `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
+        status?.state === "probing"
+          ? `write the current key into that file: ${
+            keyCommand(dataDir)
+          }. Then restart the monitor, which is outside the quorum: \`systemctl restart ${one.unit}\``
+          : `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
+      ),
+    };
   }
   // 142: the alarm has ended the wait for a monitor that hangs.
   if (stopped !== undefined || asks.status?.code === 142) return { name, members: [] };
   const error = asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked";
-  return status ?? stop(
-    `its admin socket gave an incomplete answer: ${error}`,
-    "check that /run/ceph exists and that perl is installed. If the socket was deleted, a restart of the monitor creates it again",
-  );
+  return status ?? {
+    effect: { does: "restarts" },
+    ...stop(
+      `its admin socket gave an incomplete answer: ${error}`,
+      "check that /run/ceph exists and that perl is installed. If the socket was deleted, a restart of the monitor creates it again",
+    ),
+  };
 }
 
 /** The name is part of every path of the monitor. */
@@ -210,8 +226,7 @@ function otherSocket(asks: Asks, id: string): Problem | undefined {
   const [path] = linesOf(asks.socket?.out);
   return asks["other-status"]?.code !== 0 ? undefined : {
     evidence: `the monitor's admin socket is ${path}, but Quorate expects /run/ceph/ceph-mon.${id}.asok`,
-    unblock: `remove the setting admin_socket or run_dir of the monitors, and restart them, ${
-      oneAtATime("ceph -s")
-    }`,
+    unblock: "remove the setting admin_socket or run_dir of the monitors, which needs a restart",
+    effect: { does: "restarts" },
   };
 }

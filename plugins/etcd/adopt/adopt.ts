@@ -12,6 +12,7 @@ import {
   isNowhere,
   launchVariables,
   mayBeSecret,
+  obstacleOn,
   type RecordedMember,
   sameOn,
   type SetupProblem,
@@ -21,7 +22,7 @@ import {
 } from "quorate";
 import text from "./probe.sh" with { type: "text" };
 import { launch } from "../launch.ts";
-import { etcdctlIn, oneAtATimeByHand } from "../restart_advice.ts";
+import { etcdctlIn } from "../restart_advice.ts";
 import { etcdDrift, startsEmpty } from "../settings/drift.ts";
 import { findEtcd, type Found, type Running } from "./discovery.ts";
 import { type EtcdOptions, peerUrl } from "../options.ts";
@@ -67,7 +68,7 @@ function read(
   const addresses = hosts.map((h) => h.peer?.host);
   const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
   const first = running[0]?.etcd;
-  if (first === undefined || stops.length > 0) {
+  if (first === undefined) {
     return { addresses, options: [], problems: stops, ...peersOf(hosts) };
   }
 
@@ -86,13 +87,13 @@ function read(
   const exceptions = tls.ways.map((way) =>
     Object.fromEntries(hosts.map(({ name }) => [name, { ...nodeOptions[name], ...way.nodeOptions[name] }]))
   );
-  const problems = [
+  const problems = stops.length > 0 ? stops : [
     ...same.problems,
     ...withoutOwnUnit("etcd", running.flatMap(({ etcd }) => etcd.unitless ?? [])),
     ...tls.problems,
     ...extra.problems,
     ...notesOf(running),
-    ...wishes.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running, wishes) : [],
+    ...wishes.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running) : [],
     ...differs,
   ];
   const standalone = hosts.filter(isStandalone).map(({ name }) => name);
@@ -114,7 +115,7 @@ const noEtcdctl = (host: string): SetupProblem => ({
 });
 
 /** The readiness checks judge only the installed version, and this obstacle may come with an upgrade. */
-function withoutGateway(hosts: readonly Running[], wishes: Wishes): readonly SetupProblem[] {
+function withoutGateway(hosts: readonly Running[]): readonly SetupProblem[] {
   const names = hosts.filter(({ etcd: { settings } }) =>
     !isOn(settings.ETCD_ENABLE_GRPC_GATEWAY ?? "true") && !isOn(settings.ETCD_CLIENT_CERT_AUTH)
   ).map(({ name }) => name);
@@ -123,7 +124,8 @@ function withoutGateway(hosts: readonly Running[], wishes: Wishes): readonly Set
     evidence:
       `${names.join(", ")}: on etcd 3.6 or later, Quorate could not repair a wiped or damaged member. ` +
       "With password authentication, a learner reports its status only over HTTP",
-    unblock: `remove enable-grpc-gateway from etcd's settings, and restart etcd, ${oneAtATimeByHand(wishes)}`,
+    unblock: "remove enable-grpc-gateway from etcd's settings, which needs a restart",
+    effect: { does: "restarts", nodes: names },
   }];
 }
 
@@ -164,9 +166,16 @@ function clientUrlOf(advertised: readonly string[], listening: readonly string[]
 
 /** The hosts of the initial cluster. A member without a quorum lists no members, so only its settings say whom else to ask. */
 function peersOf(hosts: readonly Placed[]): Pick<Discovered, "peers"> {
-  const listed = hosts.flatMap((h) => h.etcd?.settings.ETCD_INITIAL_CLUSTER?.split(",") ?? []);
-  const byName = Map.groupBy(listed, (entry) => entry.slice(0, entry.indexOf("=")));
-  const urls = [...byName].map(([name, entries]) => best(entries.map((one) => one.slice(name.length + 1))));
+  const urls = hosts.flatMap(({ etcd }) => {
+    const { ETCD_INITIAL_CLUSTER = "", ETCD_INITIAL_ADVERTISE_PEER_URLS: own, ETCD_NAME } = etcd?.settings ??
+      {};
+    const entries = ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.split("="));
+    // One name may have several URLs. But if this member does not advertise one of its own, hosts share the name.
+    const isClone = ([name, url = ""]: readonly string[]): boolean =>
+      name === ETCD_NAME && own?.includes(url) === false;
+    const byMember = Map.groupBy(entries, (entry) => isClone(entry) ? entry : entry[0]);
+    return [...byMember.values()].map((same) => best(same.map(([, url = ""]) => url)));
+  });
   const peers = new Set(urls.flatMap((url) => url?.host ?? []));
   return peers.size > 1 ? { peers: [...peers] } : {};
 }
@@ -187,52 +196,62 @@ function best(urls: readonly string[]): Url | undefined {
 /** As a config takes them. */
 const isHost = /^[A-Za-z0-9_:]/;
 
+/** The paths and URLs of one member that no config can describe. */
+function obstaclesOf(host: Placed, isOnlyMember: boolean, wishes: Wishes): readonly SetupProblem[] {
+  const { etcd, member, peer, client } = host;
+  if (etcd === undefined && member === undefined) return [];
+  const stop = obstacleOn(host.name);
+  const problems: SetupProblem[] = [];
+  if (etcd !== undefined && (etcd.dataDir ?? wishes.dataDir) === undefined) {
+    problems.push(stop("its data directory is unknown", "name it: --option dataDir=/PATH"));
+  }
+  if (etcd !== undefined && client === undefined) {
+    const fix = "add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), which needs a restart";
+    problems.push({
+      ...stop("etcd has no http or https client URL with a host and a port", fix),
+      effect: { does: "restarts" },
+    });
+  }
+  if (peer === undefined) {
+    const where = member === undefined
+      ? "ETCD_INITIAL_ADVERTISE_PEER_URLS"
+      : `\`${etcdctlIn(wishes)} member list\``;
+    problems.push(
+      stop("its peer URL could not be read", `see ${where}; an http or https URL with a port is needed`),
+    );
+  } else if (isNowhere(peer.host) && member !== undefined) {
+    const url = `${peer.scheme}://ADDRESS:${peer.port}`;
+    problems.push({
+      // The fix needs a member that serves, and the repair of one that is down needs a config.
+      kind: isOnlyMember && etcd?.isSilent ? "note" : "stop",
+      host: host.name,
+      evidence: `its peer URL names ${peer.host}, so no other host could ever join`,
+      unblock:
+        `keep the data. Set ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address, and restart etcd. ` +
+        `Once it serves, run \`${
+          etcdctlIn(wishes)
+        } member update ${member.id} --peer-urls=${url}\`, and run init again`,
+      effect: { does: "restarts" },
+    });
+  }
+  return [...problems, ...unsupportedLog(host)];
+}
+
 /** The schemes of the members, and what keeps one config from describing them. */
 function sameOf(hosts: readonly Placed[], wishes: Wishes) {
-  const problems: SetupProblem[] = [];
-  const stopOn = (host: string, evidence: string, unblock: string) =>
-    problems.push({ kind: "stop", host, evidence, unblock });
-  const stop = (evidence: string, unblock: string) => problems.push({ kind: "stop", evidence, unblock });
-  for (const h of hosts) {
-    if (h.etcd !== undefined && h.etcd.dataDir === undefined && wishes.dataDir === undefined) {
-      stopOn(h.name, "its data directory is unknown", "name it: --option dataDir=/PATH");
-    }
-    if (h.etcd === undefined && h.member === undefined) continue;
-    if (h.etcd !== undefined && h.client === undefined) {
-      stopOn(
-        h.name,
-        "etcd has no http or https client URL with a host and a port",
-        `add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), and restart etcd ${
-          oneAtATimeByHand(wishes)
-        }`,
-      );
-    }
-    if (h.peer === undefined) {
-      stopOn(
-        h.name,
-        "its peer URL could not be read",
-        `see \`${etcdctlIn(wishes)} member list\`; an http or https URL with a port is needed`,
-      );
-    } else if (isNowhere(h.peer.host) && h.member !== undefined) {
-      const url = `${h.peer.scheme}://ADDRESS:${h.peer.port}`;
-      stopOn(
-        h.name,
-        `its peer URL names ${h.peer.host}, so no other host could ever join`,
-        `keep the data. Set ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address, and restart etcd. ` +
-          `Then run \`${
-            etcdctlIn(wishes)
-          } member update ${h.member.id} --peer-urls=${url}\`, and run init again. ` +
-          "A cluster of one does not serve during the restart; in a larger one, do this " +
-          oneAtATimeByHand(wishes),
-      );
-    }
-    problems.push(...unsupportedLog(h, wishes));
-  }
+  const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, wishes));
+  const unblock = "finish the change to TLS first, which needs restarts";
   const scheme = (of: (host: Placed) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,
       of,
-      (found) => stop(`${evidence}: ${found}`, `finish the change to TLS first, ${oneAtATimeByHand(wishes)}`),
+      (found) =>
+        problems.push({
+          kind: "stop",
+          evidence: `${evidence}: ${found}`,
+          unblock,
+          effect: { does: "restarts" },
+        }),
     ) ?? "http";
   const schemes = {
     peers: scheme((h) => h.peer?.scheme, "some peers use https, others http"),

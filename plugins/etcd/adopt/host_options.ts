@@ -3,16 +3,8 @@
  *
  * @module
  */
-import {
-  commonOptions,
-  type FoundHost,
-  isPath,
-  type SetupProblem,
-  type Wishes,
-  type WrittenOptions,
-} from "quorate";
+import { commonOptions, type FoundHost, isPath, type SetupProblem, type WrittenOptions } from "quorate";
 import { etcdOptions } from "../options_spec.ts";
-import { oneAtATimeByHand } from "../restart_advice.ts";
 import type { Found } from "./discovery.ts";
 import type { Scheme } from "./tls.ts";
 
@@ -55,16 +47,15 @@ const isSeparate = (log: string, { etcd }: Placed): boolean =>
   isPath(log) && !`${log}/`.startsWith(`${etcd?.dataDir}/`) && !`${etcd?.dataDir}/`.startsWith(`${log}/`);
 
 /** Quorate renames the data and the log one after the other, so neither may contain the other. */
-export function unsupportedLog(host: Placed, wishes: Wishes): readonly SetupProblem[] {
+export function unsupportedLog(host: Placed): readonly SetupProblem[] {
   const log = logOf(host);
   return log === undefined || isSeparate(log, host) ? [] : [{
     kind: "readOnly",
     evidence:
       `the write-ahead log directory of ${host.name} (${log}) is a relative path, or overlaps the data directory`,
     unblock:
-      `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd. Do this ${
-        oneAtATimeByHand(wishes)
-      }`,
+      `to let Quorate make changes, stop etcd, and move the log to ${host.etcd?.dataDir}/member/wal. Then remove the wal-dir setting, and start etcd`,
+    effect: { does: "restarts", nodes: [host.name] },
   }];
 }
 

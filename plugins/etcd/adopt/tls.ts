@@ -4,7 +4,6 @@
  * @module
  */
 import { commonOptions, isPath, type SetupProblem, type Wishes, type WrittenOptions } from "quorate";
-import { oneAtATimeByHand } from "../restart_advice.ts";
 import { isOn } from "../settings/sources.ts";
 import type { Running } from "./discovery.ts";
 import type { EtcdTls } from "../options.ts";
@@ -78,7 +77,8 @@ export function tlsOf(
   if (cert === undefined || key === undefined) {
     return stop(
       "the members use https, but not all of them specify their certificate and key with absolute paths",
-      `set these paths on all members, and restart them ${oneAtATimeByHand(wishes)}`,
+      "set these paths on all members, which needs restarts",
+      { does: "restarts" },
     );
   }
   if (ca === undefined) {
@@ -126,8 +126,8 @@ export function tlsOf(
   };
 }
 
-function stop(evidence: string, unblock: string): Tls {
-  return { on: () => undefined, env: {}, ways: [], problems: [{ kind: "stop", evidence, unblock }] };
+function stop(evidence: string, unblock: string, effect?: SetupProblem["effect"]): Tls {
+  return { on: () => undefined, env: {}, ways: [], problems: [{ kind: "stop", evidence, unblock, effect }] };
 }
 
 const same = (values: readonly (string | undefined)[]): string | undefined =>

@@ -131,10 +131,13 @@ function obstaclesOn(
   const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
     (unseen && `its ${unseen} does not name a file that is mounted from the same path on the host`);
   if (flaw === undefined) return [];
-  const problem = stop(
-    `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
-    "correct the manifest. That restarts etcd, so edit one node at a time, and only while all other members are healthy",
-  );
+  const problem: SetupProblem = {
+    ...stop(
+      `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
+      "correct the manifest, which restarts etcd",
+    ),
+    effect: { does: "restarts" },
+  };
   // Quorate can still ask the member if it finds the process and the certificates.
   const isReadable = unseen === undefined && isPath(flags["--data-dir"]) && !("--config-file" in flags);
   return [isReadable ? { ...problem, kind: "readOnly" } : problem];

@@ -11,7 +11,7 @@ import { settingsIn } from "../check/settings.ts";
 import { launch } from "../launch.ts";
 import { nodeIdIn } from "../options.ts";
 import { kafkaKraftOptions as spec } from "../options_spec.ts";
-import { AUTO_JOIN_FIX, hasAutoJoin } from "./auto_join.ts";
+import { DISABLE_AUTO_JOIN, hasAutoJoin } from "./auto_join.ts";
 import installationShell from "./installation.sh" with { type: "text" };
 import probeShell from "./probe.sh" with { type: "text" };
 import { emptyStart, formatIn } from "./start.ts";
@@ -67,21 +67,22 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
       "save it as text with Unix line endings",
     );
   }
+  const stops: SetupProblem[] = [];
   if (!q.isPath(home)) {
-    return stop("Kafka's tools were not found beside its jars", "pass --option home=FOLDER");
+    stops.push(stop("Kafka's tools were not found beside its jars", "pass --option home=FOLDER"));
   }
   const dataDir = metadataDirIn(settings)?.replace(/\/$/, "");
   if (!q.isPath(dataDir)) {
-    return stop(
+    stops.push(stop(
       `${config} has no absolute path in log.dirs`,
       "write the full path there; Kafka needs no restart",
-    );
+    ));
   }
   if (asks["stops-all"] !== undefined && parseInt(q.outputOf(asks.servers) ?? "") > 1) {
-    return stop(
+    stops.push(stop(
       `${running.unit} runs kafka-server-stop, which also stops the other Kafka process on that host`,
       "delete ExecStop= from that unit, and run `systemctl daemon-reload`; systemd sends the same signal",
-    );
+    ));
   }
   const [listener = "CONTROLLER"] = listIn(settings["controller.listener.names"]?.toUpperCase());
   const urlIn = (key: string) =>
@@ -95,7 +96,7 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
   ];
   const port = Number(own.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? wishes.port);
   if (Number.isNaN(port)) {
-    return stop(`${config} has no port for the listener ${listener}`, "pass --option port=PORT");
+    stops.push(stop(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
   }
   const user = line("user")?.match(spec.user.pattern)?.[0];
   const { does, why } = emptyStart(formatIn(asks), voters.length > 0);
@@ -107,8 +108,17 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
   });
   const hasUnit = running.unit !== "-";
   return {
+    stops,
     withoutUnit: hasUnit ? undefined : { host: name, asks: all, pid: running.pid },
-    options: { unit: hasUnit ? running.unit : undefined, config, dataDir, home, user, listener, port },
+    options: {
+      unit: hasUnit ? running.unit : undefined,
+      config,
+      dataDir: [dataDir].find(q.isPath),
+      home: [home].find(q.isPath),
+      user,
+      listener,
+      port: port || undefined,
+    },
     id,
     // Kafka advertises the host's name for a listener without a host.
     address: own.map(hostIn).find((host) => host !== undefined && !q.isNowhere(host)) ?? line("hostname"),
@@ -118,7 +128,12 @@ function controllerOn(name: string, all: Asks, wishes: Wishes) {
     notes: [
       ...does === "exits" ? [] : [note(why, FORMAT_FIX)],
       ...hasAutoJoin(settings)
-        ? [note(`${config} enables auto-join, so Quorate cannot remove this member`, AUTO_JOIN_FIX)]
+        ? [
+          {
+            ...note(`${config} enables auto-join, so Quorate cannot remove this member`, DISABLE_AUTO_JOIN),
+            effect: { does: "restarts" },
+          } as const,
+        ]
         : [],
     ],
   };
@@ -138,7 +153,7 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const stops: SetupProblem[] = [];
   const hosts = found.map(({ name, asks, member }) => {
     const seen = asks && controllerOn(name, asks, wishes);
-    if (seen !== undefined && "kind" in seen) stops.push(seen);
+    if (seen !== undefined) stops.push(..."kind" in seen ? [seen] : seen.stops);
     const own = seen === undefined || "kind" in seen ? undefined : seen;
     const id = member === undefined ? own?.id : nodeIdIn(member.id);
     return { ...own, name, id, address: hostIn(member?.peerUrls[0]) ?? own?.address };
@@ -162,11 +177,13 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     "Kafka",
     hosts.flatMap(({ withoutUnit }) => withoutUnit ? { ...withoutUnit, unit } : []),
   );
-  const isKnown = stops.length === 0 && hosts.some((h) => h.options !== undefined);
+  const isKnown = hosts.some((h) => h.options !== undefined);
   return {
     addresses: hosts.map((h) => h.address),
     options: isKnown ? [{ ...Object.fromEntries(options), ids: Object.fromEntries(ids) }] : [],
-    problems: isKnown ? [...limits, ...hosts.flatMap((h) => h.notes ?? []), noBackups(home)] : stops,
+    problems: isKnown && stops.length === 0
+      ? [...limits, ...hosts.flatMap((h) => h.notes ?? []), noBackups(home)]
+      : stops,
     peers: [...new Set(hosts.flatMap((h) => h.peers ?? []))],
   };
 }

@@ -16,7 +16,8 @@ import { anyVoter, given, node, nothing, preflightOn, run, sh, step } from "quor
 import { nodeIdIn } from "../options.ts";
 
 const KEY = "controller.quorum.auto.join.enable";
-export const AUTO_JOIN_FIX = `set ${KEY}=false there, and restart that controller: ${oneAtATime()}`;
+export const DISABLE_AUTO_JOIN = `set ${KEY}=false there, which needs a restart`;
+const AUTO_JOIN_FIX = `set ${KEY}=false there, and restart that controller: ${oneAtATime()}`;
 
 export const hasAutoJoin = (settings: Readonly<Record<string, string>> | undefined): boolean =>
   settings?.[KEY]?.toLowerCase() === "true";
@@ -30,7 +31,7 @@ export function forbidsRemoval(change: Change, seen: Observation, config: string
   return node === undefined || !hasAutoJoin(seen.nodes[node]?.settings) ? undefined : {
     rule: "S22",
     evidence: `${config} on ${node} enables auto-join, so that controller would undo its removal`,
-    unblock: `set ${KEY}=false there, which needs a restart`,
+    unblock: DISABLE_AUTO_JOIN,
     effect: { does: "restarts", nodes: [node] },
     reason: { kind: "unsupported", what: "autoJoin", node },
     preconditions: [{

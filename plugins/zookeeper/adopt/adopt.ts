@@ -10,6 +10,7 @@ import {
   type Discovered,
   type FoundHost,
   isNowhere,
+  isPath,
   launchVariables,
   mayBeSecret,
   type RecordedMember,
@@ -27,7 +28,6 @@ import { checkShell } from "../check/check.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { notesOf } from "./notes.ts";
 import { isWildcard } from "../address.ts";
-import { type Voters, withRestarts } from "../restart_advice.ts";
 import {
   addressesIn,
   boundTo,
@@ -48,7 +48,7 @@ import { sessionsAreLocal } from "../check/read.ts";
 import { loginShell } from "../check/sasl_login.ts";
 import { OWN_FLAGS } from "../settings/first_start.ts";
 import { zookeeperOptions } from "../options_spec.ts";
-import { isEnsemble, limitsOf } from "./unsupported.ts";
+import { isEnsemble, limitsOf, withRestart } from "./unsupported.ts";
 
 export const adoptZooKeeper: Adopt = adoptWith({
   probe: launchVariables({ process: "java", launch }, stopped) +
@@ -103,8 +103,9 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     list.flatMap((line) => [...addressesIn({ list: [line] }).values()])
   );
   const peers = [...new Set(listed.flatMap((host) => host ?? []))];
-  const voters = votersOf(hosts, lists);
-  const limits = limitsOn(hosts, voters, wishes);
+  const limits = hosts.flatMap(({ name, zk }) =>
+    zk === undefined ? [] : limitsOf(zk, wishes, running).map((limit) => ({ ...limit, host: name }))
+  );
   const stops = [
     ...read.flatMap((zk) => zk !== undefined && "kind" in zk ? [zk] : []),
     ...limits.filter(({ kind }) => kind === "stop"),
@@ -113,11 +114,11 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
   const standalone = isEnsemble(running)
     ? []
     : hosts.filter(({ zk }) => zk !== undefined).map(({ name }) => name);
-  if (first === undefined || stops.length > 0) {
+  if (first === undefined) {
     return { addresses, peers, standalone, options: [], problems: stops };
   }
 
-  const same = sameOf(hosts, first, voters, wishes);
+  const same = sameOf(hosts, first, wishes);
   const own = commonOptions(hosts.map((h) => ({ name: h.name, options: ownOptions(h) })));
   const extra = extraOf(running, wishes);
   const name = nameFor(hosts, found);
@@ -135,21 +136,21 @@ function read(found: readonly FoundHost[], wishes: Wishes): Discovered {
     ...(name === undefined ? {} : { ensemble: name, ...unnamedData(hosts) }),
     ...(Object.keys(extra.settings).length === 0 ? {} : { settings: extra.settings }),
   };
-  const problems = [
+  const problems = stops.length > 0 ? stops : [
     ...withoutOwnUnit("ZooKeeper", running.flatMap((zk) => zk.unitless ?? [])),
     ...limits,
     ...same.problems,
     ...extra.problems,
-    ...notesOf(hosts, name, voters, wishes),
+    ...notesOf(hosts, name, wishes),
   ];
-  return { addresses, peers, options: [told], nodeOptions: [own.nodeOptions], problems };
+  return { addresses, peers, standalone, options: [told], nodeOptions: [own.nodeOptions], problems };
 }
 
 /** The options that may differ between hosts. */
 const ownOptions = ({ zk, peer, clientPort }: Placed): WrittenOptions => ({
   unit: zk?.unit,
-  dataDir: zk?.settings.dataDir,
-  dataLogDir: zk && ownLogDir(zk),
+  dataDir: [zk?.settings.dataDir].find(isPath),
+  dataLogDir: [zk && ownLogDir(zk)].find(isPath),
   config: zk?.config,
   clientPort,
   quorumPort: peer?.quorumPort,
@@ -162,35 +163,8 @@ const ownOptions = ({ zk, peer, clientPort }: Placed): WrittenOptions => ({
 /** Where the files of one server say that the voters are: `addressesIn`. */
 type List = ReadonlyMap<string, string | undefined>;
 
-/** These hosts, and the other voters that any list names. One is confirmed if a session was opened at it, which takes a quorum. */
-function votersOf(hosts: readonly Placed[], lists: readonly List[]): Voters {
-  const ids = hosts.map((h) => h.member?.id ?? h.zk?.listedId ?? String(Number(h.zk?.myid)));
-  const unchecked = [...new Set(lists.flatMap((list) => [...list.keys()]))].filter((id) => !ids.includes(id));
-  const all = [
-    ...hosts.map(({ name, zk }) => ({ name, serves: zk?.session !== undefined })),
-    ...unchecked.map((id) => ({ name: listedAt(id, lists) ?? `server ${id}`, serves: false })),
-  ];
-  return { all: all.map((v) => v.name), unconfirmed: all.filter((v) => !v.serves).map((v) => v.name) };
-}
-
 const listedAt = (id: string, lists: readonly List[]): string | undefined =>
   lists.flatMap((list) => list.get(id) ?? [])[0];
-
-/** The limits of all servers. Servers that need the same change get one order of restarts. */
-function limitsOn(hosts: readonly Placed[], voters: Voters, wishes: Wishes): readonly SetupProblem[] {
-  const all = hosts.flatMap(({ zk }) => zk ?? []);
-  const limits = hosts.flatMap(({ name, zk }) =>
-    zk === undefined ? [] : limitsOf(zk, wishes, all).map((limit) => ({ ...limit, host: name }))
-  );
-  return limits.map(({ restarts, ...problem }) => {
-    const sharing = limits.filter(({ unblock }) => unblock === problem.unblock).map(({ host }) => host);
-    // A stopped server has no turn to wait for.
-    const isRunning = hosts.some(({ name, zk }) => sharing.includes(name) && !zk?.isStopped);
-    return restarts && isRunning
-      ? { ...problem, unblock: withRestarts(problem.unblock, voters, sharing) }
-      : problem;
-  });
-}
 
 const ifSet = (options: WrittenOptions, ...names: readonly string[]): WrittenOptions =>
   Object.fromEntries(names.flatMap((name) => options[name] === undefined ? [] : [[name, options[name]]]));
@@ -240,18 +214,20 @@ const isPort = (text: string | undefined): boolean => Number(text) >= 1 && Numbe
 // ---- what one set of options has to say of all ---------------------------------------------------------------------
 
 /** What must be the same on all hosts, because the options say it once; and what of it is not. */
-function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: Wishes) {
+function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
   const problems: SetupProblem[] = [];
   const stopOn = (host: string, evidence: string, unblock: string) =>
     problems.push({ kind: "stop", host, evidence, unblock });
-  const stop = (evidence: string, unblock: string) => problems.push({ kind: "stop", evidence, unblock });
-  const one = (of: (host: Placed) => string | undefined, evidence: string, unblock: string) =>
-    sameOn(hosts, of, (told) => stop(`${evidence}: ${told}`, unblock));
+  const one = (
+    of: (host: Placed) => string | undefined,
+    evidence: string,
+    fix: Pick<SetupProblem, "unblock" | "effect">,
+  ) => sameOn(hosts, of, (told) => problems.push({ kind: "stop", evidence: `${evidence}: ${told}`, ...fix }));
   const onAllOrNone = (
     has: (zk: Found) => boolean,
     evidence: string,
     change = "set it on all of them or on none",
-  ) => one(({ zk }) => zk && String(has(zk)), evidence, withRestarts(change, voters));
+  ) => one(({ zk }) => zk && String(has(zk)), evidence, withRestart(change));
   for (const h of hosts.filter(({ zk, member }) => zk !== undefined || member !== undefined)) {
     if (h.peer === undefined) {
       stopOn(
@@ -260,11 +236,13 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
         "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
       );
     } else if (isNowhere(h.peer.host) && !isWildcard(h.peer.host)) {
-      stopOn(
-        h.name,
-        `its own server.N line has the address ${h.peer.host}, which no other host can reach`,
-        withRestarts("write the IP address of the host in that line", voters, [h.name]),
-      );
+      problems.push({
+        kind: "stop",
+        host: h.name,
+        comesFirst: true,
+        evidence: `its own server.N line has the address ${h.peer.host}, which no other host can reach`,
+        ...withRestart("write the IP address of the host in that line"),
+      });
     }
     if (h.zk !== undefined && h.peer !== undefined && (h.clientPort ?? wishes.clientPort) === undefined) {
       stopOn(h.name, "its client port is unknown", "name it: --option clientPort=PORT");
@@ -273,9 +251,11 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
       stopOn(h.name, "its Java class path is unknown", "name it: --option classPath=/PATH/lib/*");
     }
   }
-  const link = (option: string, path = "/PATH") =>
-    `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
-    `that the host uses, then add --option ${option}=${path}`;
+  const link = (option: string, path = "/PATH") => ({
+    unblock:
+      `options.${option} must be the same path on all servers: on each other host, make ${path} a symbolic link to the path ` +
+      `that the host uses, then add --option ${option}=${path}`,
+  });
   const readOnlyUnless = (
     of: (host: Placed) => string | number | undefined,
     evidence: string,
@@ -288,7 +268,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
         problems.push({
           kind: "readOnly",
           evidence: `${evidence}: ${told}`,
-          unblock: withRestarts(change, voters),
+          ...withRestart(change),
         }),
     );
   readOnlyUnless(
@@ -308,7 +288,7 @@ function sameOf(hosts: readonly Placed[], first: Found, voters: Voters, wishes: 
   one(
     ({ zk }) => zk && (ownLogDir(zk) === undefined ? "no" : "yes"),
     "only some servers have a dataLogDir",
-    withRestarts("move the logs of the others into a dataLogDir, too, as docs/zookeeper.md says", voters),
+    withRestart("move the logs of the others into a dataLogDir, too, as docs/zookeeper.md says"),
   );
   onAllOrNone((zk) => sessionsAreLocal(zk.settings), "localSessionsEnabled differs");
   onAllOrNone(

@@ -4,24 +4,23 @@
  * @module
  */
 import { CHANGING_MEMBERS, type SetupProblem, type Wishes } from "quorate";
-import { giveRights, withConf, WORDS } from "../manual_advice.ts";
+import { withConf, WORDS } from "../manual_advice.ts";
 import { SAMPLE } from "../settings/drift.ts";
 import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./discovery.ts";
 import { isTrue } from "../check/member_list.ts";
-import { type Voters, withRestarts } from "../restart_advice.ts";
 import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
 
 const OPTIONAL = { actionable: false } as const;
+const RESTARTS = { effect: { does: "restarts" } } as const;
 
 /** Limits of a config that keeps these servers, and what can be done about each. */
 export function notesOf(
   hosts: readonly { readonly name: string; readonly zk: Found | undefined }[],
   name: string | undefined,
-  voters: Voters,
   wishes: Wishes,
 ): readonly SetupProblem[] {
   const notes: SetupProblem[] = [];
-  const note = (evidence: string, unblock: string, more?: typeof OPTIONAL) =>
+  const note = (evidence: string, unblock: string, more?: Partial<SetupProblem>) =>
     notes.push({ kind: "note", evidence, unblock, ...more });
   const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
   const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
@@ -58,11 +57,10 @@ export function notesOf(
       `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
         "changes the list in those files, and restarts the servers one at a time",
       wildcards === ""
-        ? "to change members without restarts, set reconfigEnabled=true " +
-          "on one server at a time. Then run init again"
+        ? "to change members without restarts, set reconfigEnabled=true, which needs a restart. Then run init again"
         : `leave reconfigEnabled off while ${wildcards} use a wildcard address in their own server.N lines. ` +
           "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
-      OPTIONAL,
+      { ...OPTIONAL, ...wildcards === "" && RESTARTS },
     );
     noteOn(
       (zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""),
@@ -110,7 +108,9 @@ export function notesOf(
   if (lacksRights && running.some((h) => needsLogin(h.zk))) {
     note(
       "Quorate's ZooKeeper user is not allowed to add or remove members. The first apply does not need this permission",
-      giveRights(voters),
+      "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host, and set options.auth to its path. " +
+        "Or set superUser to the name of Quorate's user in zoo.cfg, which needs a restart",
+      RESTARTS,
     );
   } else if (lacksRights && running.every((h) => h.zk.superUser === "anybody")) {
     note(
@@ -123,13 +123,14 @@ export function notesOf(
       ? "a super user may change the members, but Quorate cannot read that user's password"
       : "no user may change the members, because no server has a super user (superDigest)";
     const first = !superUser
-      ? `${withRestarts("give each server a superDigest in its unit", voters)}. Then `
+      ? "give each server a superDigest in its unit, which needs a restart. Then "
       : "";
     note(
       `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
       first +
         "put `digest super:PASSWORD` into a file that only root can read, on every current and future " +
         "member. Pass the file with --option auth=/PATH. The first apply works without this file",
+      superUser ? {} : RESTARTS,
     );
   }
   noteOn(
@@ -175,11 +176,8 @@ export function notesOf(
     note(
       `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
         "of 3.8.0 affects leaders that originally joined as observers. With Quorate, all servers join as observers",
-      withRestarts(
-        "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS)",
-        voters,
-        whole.split(", "),
-      ),
+      "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS), which needs a restart",
+      { ...RESTARTS, nodes: whole.split(", ") },
     );
   }
   if (those((zk) => zk.settings.tickTime === undefined) !== "") {

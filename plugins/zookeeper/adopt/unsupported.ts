@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isPath, oneAtATime, type SetupProblem, type Wishes } from "quorate";
+import { isPath, type SetupProblem, type Wishes } from "quorate";
 import {
   boundTo,
   type Found,
@@ -20,38 +20,34 @@ import { idMismatch } from "../check/myid.ts";
 import { rejoinSafely, standaloneRisk } from "../check/standalone.ts";
 import { hostIn, plainHost } from "../address.ts";
 
-/** Why a server cannot be taken over as it is, and the change that helps. */
-interface Limit extends SetupProblem {
-  /** The change takes effect with a restart of the server, and `unblock` does not say so. */
-  readonly restarts: boolean;
-}
+/** Advice for a change that takes effect with a restart. */
+export const withRestart = (change: string): Pick<SetupProblem, "unblock" | "effect"> => ({
+  unblock: `${change}. That needs a restart`,
+  effect: { does: "restarts" },
+});
 
-const stop = (evidence: string, unblock: string): Limit => ({
+const stop = (evidence: string, change: string): SetupProblem => ({
   kind: "stop",
   evidence,
-  unblock,
-  restarts: true,
+  ...withRestart(change),
 });
-const readOnly = (evidence: string, unblock: string): Limit => ({
-  ...stop(evidence, unblock),
+const readOnly = (evidence: string, change: string): SetupProblem => ({
+  ...stop(evidence, change),
   kind: "readOnly",
 });
-const noRestart = (evidence: string, unblock: string): Limit => ({
-  ...stop(evidence, unblock),
-  restarts: false,
-});
+const noRestart = (evidence: string, unblock: string): SetupProblem => ({ kind: "stop", evidence, unblock });
 
 /** Whether any of these servers is configured as the member of an ensemble. */
 export const isEnsemble = (all: readonly Found[]): boolean =>
   all.some(({ list, runsStandalone }) => list.length > (runsStandalone ? 1 : 0));
 
 /** The limits of one server. `all` are the servers that were found. */
-export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): readonly Limit[] {
+export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): readonly SetupProblem[] {
   const { settings: s, list, myid, logOpen } = zk;
   const inEnsemble = isEnsemble(all);
   // The other limits are read from the server's own line.
   const misplaced = inEnsemble ? outsideOfList(zk, all) : undefined;
-  if (misplaced !== undefined) return [misplaced];
+  if (misplaced !== undefined) return [{ ...misplaced, comesFirst: true }];
   const own = ownLine(zk);
   if (hasTlsPort(own ?? "")) return [noRestart(LISTED_TLS_PORT.evidence, LISTED_TLS_PORT.unblock)];
   const client = own?.split(";")[1];
@@ -60,7 +56,7 @@ export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): read
   const dataDir = s.dataDir ?? "";
   const logs = ownLogDir(zk) ?? trimmed(dataDir);
   const isNested = isInside(logs, dataDir) || isInside(dataDir, logs);
-  const found: Limit[] = [];
+  const found: SetupProblem[] = [];
   if (!isPath(dataDir)) {
     found.push(noRestart(
       `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
@@ -79,7 +75,7 @@ export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): read
   } else if (isNested) {
     found.push(readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
-      `stop the server, move the inner directory out of the outer one, correct dataDir and dataLogDir in zoo.cfg, and start it. Do this ${oneAtATime()}`,
+      "while the server is stopped, move the inner directory out of the outer one, and correct dataDir and dataLogDir in zoo.cfg",
     ));
   }
   if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {
@@ -147,7 +143,7 @@ export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): read
 }
 
 /** A server that does not run as the member that the ensemble has on its host. */
-function outsideOfList(zk: Found, all: readonly Found[]): Limit | undefined {
+function outsideOfList(zk: Found, all: readonly Found[]): SetupProblem | undefined {
   const { config, list, listedId: listed, myid, settings: { dataDir } } = zk;
   const lines = list.filter((line) => line.startsWith("server."));
   if (zk.runsStandalone) {
@@ -165,16 +161,17 @@ function outsideOfList(zk: Found, all: readonly Found[]): Limit | undefined {
   if (listed === undefined || listed === found || !isPath(dataDir) || isPlaced) return undefined;
   const { text, cure } = idMismatch({ dataDir: trimmed(dataDir), found, listed });
   const mayOutvote = !zk.hasEpochs && all.some((one) => one.hasEpochs || one.session !== undefined);
-  return noRestart(
+  const problem = noRestart(
     text,
     mayOutvote
       ? `${cure}. It has no data of the ensemble, and could outvote the others: start it only while they have a quorum`
       : `${cure}, and ${zk.isStopped ? "start" : "restart"} ZooKeeper there`,
   );
+  return zk.isStopped ? problem : { ...problem, effect: { does: "restarts" } };
 }
 
 /** Why Quorate could not log in as clients have to, and what to do. */
-function lockedOut(zk: Found, { clientSasl }: Wishes): Limit | undefined {
+function lockedOut(zk: Found, { clientSasl }: Wishes): SetupProblem | undefined {
   const byHand =
     "protect znodes by their ACLs instead, and remove sessionRequireClientSASLAuth and enforce.auth.enabled";
   if (zk.logins.length === 0) return undefined;
@@ -209,7 +206,7 @@ const hasPlainKey = ({ settings: s }: Found): boolean =>
   (s["ssl.keyStore.password"] ?? s["ssl.keyStore.passwordPath"]) === undefined;
 
 /** With a longer list the server would serve nothing until others run, and two empty ones could elect a leader without it. */
-const standalone = ({ settings, config, list }: Found): Limit => ({
+const standalone = ({ settings, config, list }: Found): SetupProblem => ({
   kind: "stop",
   evidence: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,
   unblock:
@@ -221,7 +218,6 @@ const standalone = ({ settings, config, list }: Found): Limit => ({
     }. List no other server, because servers without data could outvote this one. Let the server's user write to that ` +
     'file and its folder, and make a super user, also in the units of future members (docs/zookeeper.md, "A super user"). Restart ZooKeeper once; clients wait a few ' +
     "seconds. Then run init again with --option auth=/etc/zookeeper/super",
-  restarts: false,
 });
 
 const isInside = (inner: string, outer: string): boolean => inner.startsWith(`${trimmed(outer)}/`);

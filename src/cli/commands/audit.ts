@@ -6,7 +6,8 @@
 import { adopt } from "../../features/adopt/adopt.ts";
 import { auditOf, withPresentState } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
-import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
+import { assessRemark } from "../../classify/before_adoption.ts";
+import { remarkLines } from "../../features/adopt/report.ts";
 import { examine } from "../../features/audit/examine.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
@@ -23,15 +24,8 @@ import { command } from "../command.ts";
 import { loadFiles, selectServices, withBroken } from "../config.ts";
 import { anyText, output, services } from "../flags.ts";
 import { firstAnswers } from "../first_answers.ts";
-import {
-  connectionsOf,
-  type FromFlags,
-  refusalCodes,
-  refusedScreen,
-  remarkLines,
-  searchFlags,
-  searchOf,
-} from "../from_hosts.ts";
+import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
+import { refusedScreen } from "../refused_adoption.ts";
 import { defaultFile } from "./init.ts";
 import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
@@ -98,10 +92,10 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   const search = await searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
   const found = await adopt(search.outside, search.from, search.wishes);
   if (found.kind !== "config") {
-    say(cli, flags, refusedScreen(cli, flags, found));
+    say(cli, flags, await refusedScreen(cli, flags, search, found));
     return refusalCodes[found.kind];
   }
-  const { run, checked, readiness } = search.checked(found.plan);
+  const { run, checked, input, readiness } = search.checked(found.plan);
   const situation = {
     run,
     checked,
@@ -111,7 +105,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   };
   const from = searchFlags(flags);
   const selected = cli.env["QUORATE_CONFIG"];
-  const areMembersGuessed = checked.seen.state !== "held" && found.doubts.includes(ONLY_SETTINGS);
+  const { areMembersGuessed = false } = found;
   const invocation: Invocation = {
     search: from,
     // If the selected config exists, `init` writes quorate.yaml instead, and the next command must use that file.
@@ -135,7 +129,13 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   const remarks = isVerbose(flags)
     ? found.remarks
     : found.remarks.filter((remark) => found.doubts.includes(remark));
-  if (remarks.length > 0) say(cli, flags, remarks.flatMap(remarkLines));
+  if (remarks.length > 0) {
+    say(
+      cli,
+      flags,
+      remarks.flatMap((remark) => remarkLines(assessRemark(input, remark))),
+    );
+  }
   return auditExitCode(audits);
 }
 

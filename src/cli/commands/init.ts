@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import { candidates } from "../../config/find_file.ts";
 import { sampleConfig } from "../../config/init_template.ts";
 import { type Cli, EXIT, Exit, type GlobalFlags, say, UsageError } from "../cli.ts";
@@ -12,12 +12,14 @@ import { nearest } from "../../model/did_you_mean.ts";
 import { anyText, oneArgument, toggle } from "../flags.ts";
 import { writeAll } from "../../state/atomic_write.ts";
 import { messageOf } from "../../state/state_error.ts";
+import { configToExtend } from "../init_add.ts";
 import { loadPluginFile } from "../plugin_file.ts";
 import { command } from "../command.ts";
 import { firstGiven, type UnattendedFlags, unattendedFlags } from "../unattended/flags.ts";
 
 export type InitFlags = GlobalFlags & UnattendedFlags & {
   readonly unattended: boolean;
+  readonly add: boolean;
   readonly from?: readonly string[];
   readonly option?: readonly string[];
   readonly service?: string;
@@ -45,6 +47,7 @@ export default command("init", init, {
         builtIn[0].plugin.name
       }; with --from, the service that runs on that host]`,
     },
+    add: toggle("With --from: add the service to the existing config of the same hosts"),
     unattended: toggle(
       "With --from: also set up spares, backups, defragmentation and alerts. The flags below replace its questions",
     ),
@@ -60,7 +63,7 @@ export default command("init", init, {
 });
 
 async function init(cli: Cli, flags: InitFlags, named?: string): Promise<number> {
-  const file = named ?? await defaultFile(cli, flags);
+  const file = await targetFile(cli, flags, named);
   const { service = builtIn[0].plugin.name } = flags;
   const custom = await loadPluginFile(cli, flags, service, file);
   const plugin = custom?.plugin ?? plugins.find((p) => p.name === service);
@@ -85,6 +88,23 @@ async function init(cli: Cli, flags: InitFlags, named?: string): Promise<number>
     ]]);
   }
   return EXIT.ok;
+}
+
+async function targetFile(cli: Cli, flags: InitFlags, named: string | undefined): Promise<string> {
+  if (flags.add) {
+    if (!flags.from?.length || flags.unattended) {
+      throw new UsageError("--add needs --from, and excludes --unattended");
+    }
+    return await configToExtend(cli, named === undefined ? flags : { ...flags, config: named });
+  }
+  if (named !== undefined) return named;
+  const file = await defaultFile(cli, flags);
+  const selected = flags.config ?? cli.env.QUORATE_CONFIG;
+  if (selected && resolve(cli.cwd, selected) !== resolve(cli.cwd, file)) {
+    const warning = `${selected} exists, so the new config is ./${file}`;
+    say(cli, flags, [[["yellow", warning], ". To extend the existing one, use --from HOST --add"]]);
+  }
+  return file;
 }
 
 /** The file that the next command will read, unless that is already the config of other services. */

@@ -33,6 +33,7 @@ import { movedNote, withNewAddresses } from "./moved_hosts.ts";
 import { findMembers } from "./find_members.ts";
 import { versionNotes } from "./versioned_paths.ts";
 import { otherServices, unsupportedReleases, whichService } from "./which_service.ts";
+import { checkProvisionally, type ProvisionalCheck } from "./provisional.ts";
 import { readYaml } from "./yaml.ts";
 import { managerProbe, otherManagers } from "./other_managers.ts";
 
@@ -67,6 +68,9 @@ export interface Refused {
   /** The name of the service, once the probes have shown it. */
   readonly service?: string;
   readonly remarks: readonly SetupProblem[];
+  /** The hosts that the search had found. Left out: only those that the operator has named. */
+  readonly hosts?: readonly Host[];
+  readonly provisional?: ProvisionalCheck | undefined;
 }
 
 export type Adoption = Refused | {
@@ -77,6 +81,10 @@ export type Adoption = Refused | {
   readonly unseen: readonly string[];
   /** The remarks that matter during an incident too: what is guessed or unproven, and another service that is down. */
   readonly doubts: readonly SetupProblem[];
+  /** Only settings name the members, and the operator may know further hosts. */
+  readonly areMembersGuessed?: boolean;
+  /** Those of the remarks that the check of this config has raised. */
+  readonly checkNotes?: readonly SetupProblem[];
   /** Where the members come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string;
   readonly remarks: readonly SetupProblem[];
@@ -89,38 +97,45 @@ export const onlyLatches = ({ changes, refusals }: ServicePlan): boolean =>
 export async function adopt(outside: Adopting, from: readonly From[], wishes: Wishes): Promise<Adoption> {
   const { login, hosts: probed } = await probeNamedHosts(outside, from);
   const closed = probed.flatMap(notSeen);
-  if (closed.length > 0) return { kind: "unreached", remarks: closed };
+  const unreached: Refused | undefined = closed.length > 0
+    ? { kind: "unreached", remarks: closed }
+    : undefined;
   const plugin = whichService(outside.plugins, probed);
   const managed = otherManagers(outside.plugins, probed);
-  if ("kind" in plugin) return managed ?? { kind: "unkeepable", remarks: [plugin] };
-  const search: Search = { fleet: outside.fleet, plugin, login, port: from[0]?.port, wishes };
-  const adoption = await adoptService(outside, search, from, probed);
+  if ("kind" in plugin) return unreached ?? managed ?? { kind: "unkeepable", remarks: [plugin] };
+  const search: Search = { fleet: outside.fleet, plugin, login, from, wishes };
+  const named = probed.map((host) => hostOf(search, host))
+    .filter((host, index, hosts) => !hosts.slice(0, index).some((earlier) => isSame(host, earlier)));
+  const adoption = unreached ?? await adoptService(outside, search, named, probed);
   if (adoption.kind === "config") return adoption;
   if (adoption.kind === "unkeepable" && managed !== undefined) return managed;
-  return { ...adoption, service: serviceName(plugin.name, wishes), remarks: forCluster(adoption.remarks) };
+  return {
+    kind: adoption.kind,
+    service: serviceName(plugin.name, wishes),
+    remarks: forCluster(adoption.remarks),
+    provisional: await checkProvisionally(outside, search, adoption.hosts ?? named),
+  };
 }
 
 async function adoptService(
   outside: Adopting,
   search: Search,
-  from: readonly From[],
+  named: readonly Host[],
   probed: readonly Probed[],
 ): Promise<Adoption> {
-  const { plugin, login, wishes } = search;
-  const named = probed.map((host) => hostOf(search, host))
-    .filter((host, index, hosts) => !hosts.slice(0, index).some((earlier) => isSame(host, earlier)));
-  const found = await findMembers(outside, search, from, named);
+  const { plugin, from, login, wishes } = search;
+  const found = await findMembers(outside, search, named);
   if ("kind" in found) return found;
   const { notes, unconfirmed } = found;
   const sorted = found.hosts.toSorted((a, b) => byName.compare(ownName(a), ownName(b)));
   const tooOld = unsupportedReleases(search, sorted);
-  if (tooOld !== undefined) return tooOld;
+  if (tooOld !== undefined) return { ...tooOld, hosts: sorted };
   const configs = (hosts: readonly Host[], options: Wishes) =>
     candidateConfigs(plugin, from, login, hosts, options, unconfirmed);
   const first = configs(sorted, wishes);
-  if (first.texts.length === 0) return { kind: "unkeepable", remarks: first.remarks };
+  if (first.texts.length === 0) return { kind: "unkeepable", remarks: first.remarks, hosts: sorted };
   const usual = await bestOf(outside, plugin, first.texts);
-  if ("kind" in usual) return usual;
+  if ("kind" in usual) return { ...usual, hosts: sorted };
   // Only a node check shows who owns the files.
   const kept = hasGeneratedFiles(usual.plan.seen) ? unlessWished(plugin.adopt.keepingSettings, wishes) : {};
   // While a quorum holds, the config describes the cluster as its member list has it.
@@ -135,7 +150,7 @@ async function adoptService(
   const best = isRevised
     ? await bestOf(outside, plugin, last.texts.filter((_, at) => first.texts[at] === usual.text))
     : usual;
-  if ("kind" in best) return best;
+  if ("kind" in best) return { ...best, hosts: sorted };
   const unseen = all.flatMap((host, i) =>
     host.trouble === undefined ? [] : [{ name: last.names[i] ?? host.name, trouble: host.trouble }]
   );
@@ -144,7 +159,7 @@ async function adoptService(
     return reasons === undefined ? [] : [{ node: last.names[index] ?? host.name, host, reasons }];
   });
   const unlike = guessed.flatMap(({ node, host, reasons }) => otherUnit(node, host, reasons, best.plan.seen));
-  if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike };
+  if (unlike.length > 0) return { kind: "unkeepable", remarks: unlike, hosts: sorted };
   const doubts = [
     ...unseen.map(({ name, trouble }): SetupProblem => ({
       kind: "note",
@@ -158,8 +173,11 @@ async function adoptService(
     // Without a quorum, no client could read the data.
     ...best.plan.seen.state === "held" ? forCluster(identityNotes(best.plan)) : [],
   ];
+  const fromCheck = checkNotes(best.plan, best.readiness);
   return {
     kind: "config",
+    checkNotes: fromCheck,
+    areMembersGuessed: found.areMembersGuessed === true && best.plan.seen.state !== "held",
     doubts,
     text: best.text,
     plan: best.plan,
@@ -177,7 +195,7 @@ async function adoptService(
         unblock: "if only Quorate should change them, delete that line, and look at `quorate plan` first",
       })),
       ...versionNotes(readYaml(best.text)),
-      ...checkNotes(best.plan, best.readiness),
+      ...fromCheck,
     ],
   };
 }

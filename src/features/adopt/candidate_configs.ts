@@ -4,12 +4,13 @@
  *
  * @module
  */
-import type { SetupProblem, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
+import type { Search } from "./peers.ts";
+import type { Discovered, SetupProblem, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
 import type { Adopter, From } from "./adopt.ts";
 import type { Host, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
-import { forCluster } from "../../playbook/checks/discovery.ts";
+import { forCluster, isNowhere } from "../../playbook/checks/discovery.ts";
 import { separateClusters } from "./separate_clusters.ts";
 import { guessedHosts } from "./stopped_member.ts";
 import { readYaml } from "./yaml.ts";
@@ -34,16 +35,7 @@ export function candidateConfigs(
   unconfirmed?: string,
 ): CandidateConfigs {
   const guessed = guessedHosts(plugin.adopt, hosts, wishes);
-  const readAs = (names: readonly string[]) =>
-    plugin.adopt.read(
-      hosts.map((h, index) => ({
-        name: names[index] ?? "",
-        asks: guessed.has(h) ? undefined : h.asks,
-        member: h.member,
-      })),
-      wishes,
-      readYaml,
-    );
+  const readAs = (names: readonly string[]) => readHosts({ plugin, wishes }, hosts, names, guessed);
   const { addresses, problems: before, standalone = [] } = readAs(hosts.map((h) => h.name));
   // Advice for one standalone server, repeated on several, would make several clusters.
   const isSplit = hosts.length > 1 && hosts.every(({ name }) => standalone.includes(name));
@@ -51,14 +43,7 @@ export function candidateConfigs(
     ? [separateClusters(standalone)]
     : forCluster(before.filter(({ kind }) => kind === "stop"));
   if (stops.length > 0) return { texts: [], names: [], remarks: stops, guessed };
-  const named = new Set(from.map((f) => f.host));
-  const names = namesFor(hosts.map(({ asks, member, place }, index) => [
-    shortName(asks?.hostname?.out),
-    named.has(place.host) ? place.host : undefined,
-    member?.name,
-    addresses[index],
-    place.host,
-  ]));
+  const names = nodeNames(from, hosts, addresses);
   // Read again, so that options and remarks use the node names of the config.
   const { options, nodeOptions, problems } = readAs(names);
   const remarks = forCluster(problems);
@@ -92,6 +77,68 @@ export function candidateConfigs(
     guessed,
   };
 }
+
+/**
+ * Read-only configs for hosts with an obstacle; the first valid one counts. They have the options that the plugin has found, then
+ * only the unit, and then only defaults.
+ */
+export function provisionalConfigs(
+  search: Search,
+  hosts: readonly Host[],
+  unit: string,
+): Pick<CandidateConfigs, "names" | "texts"> {
+  const { plugin, from, login, wishes } = search;
+  const { addresses } = readHosts(search, hosts, hosts.map(({ name }) => name));
+  const names = nodeNames(from, hosts, addresses);
+  const { options, nodeOptions } = readHosts(search, hosts, names);
+  const nodes = hosts.map(({ name, place: { host, port } }, index): AdoptedNode => {
+    const address = addresses[index] ?? host;
+    const isUsable = !isNowhere(address) && addresses.indexOf(address) === addresses.lastIndexOf(address);
+    return { name: names[index] ?? name, host, address: isUsable ? address : host, port, comment: "" };
+  });
+  const texts = [...options, { unit }, {}].map((candidate, index) =>
+    adoptedText({
+      from: [],
+      login,
+      nodes,
+      service: serviceName(plugin.name, wishes),
+      plugin: plugin.file ?? plugin.name,
+      remarks: [{ kind: "readOnly", evidence: "the cluster cannot be adopted", unblock: "" }],
+      unconfirmed: "the settings on the hosts",
+      options: withOverrides(candidate, wishes),
+      nodeOptions: withoutOverridden(nodeOptions?.[index] ?? {}, wishes),
+    })
+  );
+  return { names, texts };
+}
+
+/** What the plugin finds on these hosts under these names, without the answers of the `guessed` hosts. */
+function readHosts(
+  { plugin, wishes }: Pick<Search, "plugin" | "wishes">,
+  hosts: readonly Host[],
+  names: readonly string[],
+  guessed?: CandidateConfigs["guessed"],
+): Discovered {
+  const found = hosts.map((host, index) => ({
+    name: names[index] ?? "",
+    asks: guessed?.has(host) ? undefined : host.asks,
+    member: host.member,
+  }));
+  return plugin.adopt.read(found, wishes, readYaml);
+}
+
+const nodeNames = (
+  from: readonly From[],
+  hosts: readonly Host[],
+  addresses: Discovered["addresses"],
+): readonly string[] =>
+  namesFor(hosts.map(({ asks, member, place }, index) => [
+    shortName(asks?.hostname?.out),
+    from.find(({ host }) => host === place.host)?.host,
+    member?.name,
+    addresses[index],
+    place.host,
+  ]));
 
 function commentOf({ member, trouble, isStopped }: Host, isGuessed: boolean): string {
   const identity = member === undefined

@@ -12,7 +12,7 @@ import { findCause } from "../../model/diagnosis.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
-import type { Adopting, From, Refused } from "./adopt.ts";
+import type { Adopting, Refused } from "./adopt.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
 import {
@@ -32,6 +32,7 @@ import { unsupportedReleases } from "./which_service.ts";
 interface FoundMembers {
   readonly hosts: readonly Host[];
   readonly notes: readonly SetupProblem[];
+  readonly areMembersGuessed?: boolean;
   /** Why members may be missing. */
   readonly doubts?: readonly SetupProblem[];
   /** Where they come from, if no quorum has confirmed them. */
@@ -42,10 +43,9 @@ interface FoundMembers {
 export async function findMembers(
   outside: Adopting,
   search: Search,
-  from: readonly From[],
   named: readonly Host[],
 ): Promise<FoundMembers | Refused> {
-  const { plugin, login, wishes } = search;
+  const { plugin, from, login, wishes } = search;
   const tooOld = unsupportedReleases(search, named);
   if (tooOld !== undefined) return tooOld;
   const peersOf = (hosts: readonly Host[]) => hosts.flatMap((h) => settingsOf(search, h).peers ?? []);
@@ -58,7 +58,7 @@ export async function findMembers(
     if (configs.texts.length === 0) {
       // The advice has to name every host that needs the change, and to know whether a member can be restarted.
       const more = await withHostsAt(search, hosts, peersOf(hosts));
-      if (more.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks };
+      if (more.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks, hosts };
       hosts = more;
       continue;
     }
@@ -78,7 +78,7 @@ export async function findMembers(
       }
       return await ofList(search, hosts, named.length, record, memberOn, { notes });
     }
-    if (record.kind !== "memberOut") return record;
+    if (record.kind !== "memberOut") return { ...record, hosts };
     const { seen } = record;
     first ??= seen;
     const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
@@ -91,8 +91,16 @@ export async function findMembers(
     const notes = unconfirmedNotes(seen, plugin.adopt);
     const newest = newestList(lists);
     if (newest === undefined) {
+      // If the operator has named several hosts, and the settings name no other, a wider search would find nothing.
+      const areMembersGuessed = named.length === 1 || hosts.length > named.length;
       return refusedLogins(hosts) ??
-        { hosts, notes, doubts: [ONLY_SETTINGS], unconfirmed: "the settings on the hosts" };
+        {
+          hosts,
+          notes,
+          areMembersGuessed,
+          doubts: [ONLY_SETTINGS],
+          unconfirmed: "the settings on the hosts",
+        };
     }
     const idOn = (host: Host): string | undefined => {
       const { view, data } = seen.nodes[nodeOf(host)] ?? {};
@@ -154,6 +162,7 @@ function servesWithout(named: readonly Host[], members: readonly Member[]): Setu
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");
   return {
     kind: "stop",
+    comesFirst: true,
     evidence:
       `the member list or the settings on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
     unblock:
@@ -164,6 +173,7 @@ function servesWithout(named: readonly Host[], members: readonly Member[]): Setu
 
 const noMember = ({ name, isStopped }: Host, members: readonly RecordedMember[]): SetupProblem => ({
   kind: "stop",
+  comesFirst: true,
   host: name,
   evidence: `it does not run a member of the first host's cluster, which has ${
     members.map(({ name, id }) => name === "" ? `member ${id}` : `${name} (${id})`).join(", ")

@@ -140,6 +140,7 @@ export function unreadList(seen: Observation, adopt: Discovery): Refused {
     kind: "unkeepable",
     remarks: [{
       kind: "stop",
+      comesFirst: true,
       evidence: `the service runs and may be serving, but Quorate cannot read its member list. ${answers}`,
       unblock: toRead(seen, adopt),
       ...args.length > 0 && { remedies: [{ do: "again", args }] },
@@ -194,5 +195,5 @@ const answerOf = ({ view, data, trouble, process }: NodeFacts): string =>
 
 export const stop = (evidence: string, unblock: string, kind: Refused["kind"] = "unkeepable"): Refused => ({
   kind,
-  remarks: [{ kind: "stop", evidence, unblock }],
+  remarks: [{ kind: "stop", comesFirst: true, evidence, unblock }],
 });

@@ -40,14 +40,15 @@ function advice({ seen }: ServicePlan): readonly SetupProblem[] {
   }));
 }
 
-export const readinessNotes = (readiness: Readiness | undefined): readonly SetupProblem[] =>
+const readinessNotes = (readiness: Readiness | undefined): readonly SetupProblem[] =>
   readinessProblems(readiness).map(asNote);
 
 /** A problem that does not keep the config from being written. */
-export const asNote = ({ evidence, unblock = "see `quorate status`" }: Problem): SetupProblem => ({
+export const asNote = ({ evidence, unblock = "see `quorate status`", effect }: Problem): SetupProblem => ({
   kind: "note",
   evidence,
   unblock,
+  ...effect && { effect },
 });
 
 /** A repair is refused on a node that lacks a program. This is known also while a member is unhealthy. */

@@ -6,7 +6,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere, processesOf } from "../../playbook/checks/discovery.ts";
-import type { Adopter, Adopting, Refused } from "./adopt.ts";
+import type { Adopter, Adopting, From, Refused } from "./adopt.ts";
 import { type Host, hostForPlugin, notSeen, type Probed, probeHosts, type SshLogin } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -15,8 +15,8 @@ export interface Search {
   readonly fleet: Adopting["fleet"];
   readonly plugin: Adopter;
   readonly login: SshLogin;
-  /** The SSH port of hosts that nobody named. */
-  readonly port: number | undefined;
+  /** Hosts that nobody has named get the SSH port of the first. */
+  readonly from: readonly From[];
   readonly wishes: Wishes;
 }
 
@@ -73,10 +73,10 @@ async function probe(
   search: Search,
   places: readonly { readonly name: string; readonly address: string }[],
 ): Promise<readonly Host[]> {
-  const { fleet, plugin: { name, adopt }, login, port } = search;
+  const { fleet, plugin: { name, adopt }, login, from } = search;
   const asked = places.map(({ name, address }) => ({
     name,
-    place: { host: address, user: undefined, port },
+    place: { host: address, user: undefined, port: from[0]?.port },
   }));
   return (await probeHosts(fleet, [{ name, probe: adopt.probe }], login, asked)).map((h) =>
     hostOf(search, h)
@@ -127,6 +127,7 @@ export function refusedLogins(hosts: readonly Host[]): Refused | undefined {
   const closed = hosts.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
   return closed.length === 0 ? undefined : {
     kind: "unreached",
+    hosts,
     remarks: closed.flatMap(notSeen).map((r) => ({ ...r, unblock: `${r.unblock}; or, ${NAME_IT}` })),
   };
 }

@@ -105,6 +105,9 @@ function troubleOf(reply: Reply): Trouble {
 }
 
 export const notSeen = ({ name, trouble }: Pick<Host, "name" | "trouble">): readonly SetupProblem[] =>
-  trouble === undefined
-    ? []
-    : [{ kind: "stop", evidence: `${name} cannot be checked: ${trouble.detail}`, unblock: trouble.unblock }];
+  trouble === undefined ? [] : [{
+    kind: "stop",
+    comesFirst: true,
+    evidence: `${name} cannot be checked: ${trouble.detail}`,
+    unblock: trouble.unblock,
+  }];

@@ -8,41 +8,59 @@ import { quote } from "../../playbook/dsl/render.ts";
 import { firstScreen, type ScreenOptions, type Section, sectionLines } from "../../report/first_screen.ts";
 import { blank, hang, type Line } from "../../report/lines.ts";
 import { sentence } from "../../report/sentence.ts";
-import type { Refused } from "./adopt.ts";
+import type { Unmanaged } from "../../classify/before_adoption.ts";
+import type { Diagnosis } from "../../model/diagnosis.ts";
+import type { Problem } from "../../model/problem.ts";
+import { type Quorum, quorumOf } from "../../model/quorum.ts";
+import { withSearch } from "../../report/next_action.ts";
 
-const NO_VOTERS = { voters: 0, healthy: 0, needed: 1, margin: -1 } as const;
-
-/** The first screen of a cluster that no config describes. No rule can assess it, so the next action removes the first obstacle. */
-export function obstacleScreen(
-  { service = "cluster", remarks }: Refused,
-  options: ScreenOptions & { readonly command?: string } = {},
-): readonly Line[] {
-  const [first] = remarks;
-  if (first === undefined) throw new RangeError("Cannot refuse an adoption without a reason");
-  const problems = remarks.filter(({ unblock }) => unblock === first.unblock);
-  const further = remarks.filter((problem) => !problems.includes(problem));
-  const advice: Section[] = [nextSection(first, options.command)];
-  if (first.loses) advice.push({ label: "Loses", paragraphs: [sentence(first.loses)] });
-  return [
-    ...firstScreen({
-      seen: { service, quorum: NO_VOTERS },
-      assessment: { availability: "unknown", problems, ways: [] },
-    }, options),
-    ...advice.flatMap((section) => sectionLines(section, options)),
-    ...further.length === 0 ? [] : [blank, ["Also in the way:"], ...further.flatMap(remarkLines)],
-  ];
+interface Found extends Unmanaged {
+  readonly service?: string | undefined;
+  readonly quorum?: Quorum;
+  readonly diagnoses?: readonly Diagnosis[];
 }
 
 /** `command` is the command line that was refused. */
-function nextSection({ unblock, remedies: [remedy] = [] }: SetupProblem, command?: string): Section {
-  if (command === undefined || remedy?.do !== "again") {
-    return { label: "Next", paragraphs: [sentence(unblock)] };
-  }
-  return {
-    label: "Next",
-    paragraphs: [`${sentence(unblock)} Then run:`],
-    commands: [[command, ...remedy.args.map(quote)].join(" ")],
+type Options = ScreenOptions & { readonly command?: string };
+
+/** The first screen of a cluster that no config describes. */
+export function unmanagedScreen(found: Found, options: Options = {}): readonly Line[] {
+  const { service = "cluster", quorum = quorumOf(0, 0), availability, problems, next, later } = found;
+  const assessed = {
+    seen: { service, quorum },
+    assessment: { availability, problems, ways: [] },
+    diagnoses: found.diagnoses?.map(withOwnErrorOnly),
   };
+  const obstacles = later.flatMap((remark) =>
+    remarkLines({ ...remark, unblock: withSearch(remark.unblock, options) })
+  );
+  return [
+    // Without a member list, other hosts may serve.
+    ...firstScreen(assessed, { ...options, widerSearch: [] }),
+    ...next === undefined ? [] : adviceOf(next, options).flatMap((section) => sectionLines(section, options)),
+    ...later.length === 0
+      ? []
+      : [blank, ["Also fix this before Quorate can manage the cluster:"], ...obstacles],
+  ];
+}
+
+/** A suspect may follow from a wrong path in the provisional config, but the member's own error does not. */
+function withOwnErrorOnly(diagnosis: Diagnosis): Diagnosis {
+  const { error, isFatal } = diagnosis.lead ?? {};
+  return error !== undefined && isFatal ? { ...diagnosis, lead: { error, isFatal } } : diagnosis;
+}
+
+function adviceOf(
+  { unblock = "", remedies: [remedy] = [], loses }: Problem,
+  options: Options,
+): readonly Section[] {
+  const advice = sentence(withSearch(unblock, options));
+  const loss: readonly Section[] = loses ? [{ label: "Loses", paragraphs: [sentence(loses)] }] : [];
+  if (options.command === undefined || remedy?.do !== "again") {
+    return [{ label: "Next", paragraphs: [advice] }, ...loss];
+  }
+  const commands = [[options.command, ...remedy.args.map(quote)].join(" ")];
+  return [{ label: "Next", paragraphs: [`${advice} Then run:`], commands }, ...loss];
 }
 
 const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;

@@ -10,6 +10,7 @@ import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 /** No service can merge two histories, and only the operator knows which one the clients need. */
 export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
   kind: "stop",
+  comesFirst: true,
   nodes,
   evidence: `${
     nodes.join(", ")

@@ -6,6 +6,7 @@
 import { isMap, isScalar, parseDocument } from "yaml";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import type { Spare } from "./spare_host.ts";
+import { documentText } from "./yaml.ts";
 
 /** Values are as the config writes them. What is left out stays off. */
 export interface Choices {
@@ -55,7 +56,5 @@ export function withChoices(text: string, service: string, choices: Choices): st
   set([...own, "policy", "drill"], drill);
   set(["alerts"], choices.alerts);
   set(["metrics"], choices.metrics === undefined ? undefined : { textfile: choices.metrics });
-  // The library pads the brackets of lists and maps alike; the manual pads only those of maps.
-  return doc.toString({ lineWidth: 0 }).replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]")
-    .replaceAll(/^(?=alerts:|metrics:)/gm, "\n");
+  return documentText(doc).replaceAll(/^(?=alerts:|metrics:)/gm, "\n");
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { parse } from "yaml";
+import { type Document, parse } from "yaml";
 
 /** Parses such a file, with integers as bigints. Undefined if it is neither YAML nor JSON, and null if it is empty. */
 export function readYaml(text: string): unknown {
@@ -14,3 +14,7 @@ export function readYaml(text: string): unknown {
     return undefined;
   }
 }
+
+/** The library pads the brackets of lists and maps alike; the manual pads only those of maps. */
+export const documentText = (document: Document): string =>
+  document.toString({ lineWidth: 0 }).replaceAll(/^( {4}(?:members|spares): )\[ (.*) \]$/gm, "$1[$2]");

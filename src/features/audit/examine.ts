@@ -44,7 +44,7 @@ export async function examine(
   const isDown = assessment.availability !== "serving" ||
     assessment.standing.some(({ reason }) => reason?.kind === "diverged");
   const [found, rates, surveyed] = await Promise.all([
-    diagnose(run, seen, dir),
+    diagnoseUnhealthy(run, seen, dir),
     ratesOnSymptom(run, seen),
     isDown ? survey(run, seen) : undefined,
   ]);
@@ -61,7 +61,11 @@ export async function examine(
   };
 }
 
-async function diagnose(run: ServiceRun, seen: Observation, dir?: string): Promise<readonly Diagnosis[]> {
+export async function diagnoseUnhealthy(
+  run: ServiceRun,
+  seen: Observation,
+  dir?: string,
+): Promise<readonly Diagnosis[]> {
   if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) return [];
   const reached = run.target.desired.filter(({ name }) => seen.nodes[name]?.reached);
   const running = reached.filter(({ name }) => seen.nodes[name]?.process === "yes");

@@ -36,13 +36,15 @@ export interface SetupProblem extends Problem {
   readonly unblock: string;
   /** The host that `evidence` describes without naming it. Hosts with the same problem are reported together. */
   readonly host?: string;
+  /** It may be why members are down, or look so. Other obstacles are shown after those members. */
+  readonly comesFirst?: true;
 }
 
 /** The proposed config for the hosts. */
 export interface Discovered {
   /** The address of each host on the service's own network, in the order in which the hosts were given. */
   readonly addresses: readonly (string | undefined)[];
-  /** Candidate options, the most likely first. Only an attempt shows which credentials work. */
+  /** Candidate options, the most likely first. Only an attempt shows which credentials work. With a `stop`, they only serve to observe. */
   readonly options: readonly WrittenOptions[];
   /** For each of `options`: the exceptions, by host. `commonOptions` makes both. */
   readonly nodeOptions?: readonly Readonly<Record<string, WrittenOptions>>[];

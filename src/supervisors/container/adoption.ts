@@ -57,7 +57,8 @@ export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery):
         evidence: `${own.called} runs in a container on ${
           contained.map((h) => h.name).join(", ")
         }, but not on the other hosts`,
-        unblock: "run either all members or no members in containers. Convert one member at a time",
+        unblock: "run either all members or no members in containers, which needs restarts",
+        effect: { does: "restarts" },
       });
     }
     if (stops.length > 0) return { ...adopted, options: [], problems: stops };
@@ -67,7 +68,7 @@ export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery):
       const [evidence, unblock] = linesOf(asks[`obstacle.${pid}`]?.out);
       return evidence === undefined || unblock === undefined
         ? []
-        : [{ kind: "readOnly", host: name, evidence, unblock: `${unblock}, one member at a time` }];
+        : [{ kind: "readOnly", host: name, evidence, unblock, effect: { does: "restarts" } }];
     });
     return {
       ...adopted,

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
 import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
 import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
+import { discoveryOf } from "../../../src/released/adoption.ts";
 import { answered } from "../../unit/node/host.ts";
 import { recorded } from "../../unit/zookeeper/options.ts";
 
@@ -57,15 +58,17 @@ Deno.test("a server with a wildcard in its own line is where the others list it"
   assert.match(said(host(1)), /leave reconfigEnabled off/);
 });
 
-Deno.test("advice that restarts servers names all of them, and first asks that the others serve", () => {
+Deno.test("advice that restarts servers names all of them, and declares its effect", () => {
   const config = "dynamicConfigFile=/etc/zk/servers";
+  const hosts = [host(1, { config }), host(2), host(3, { config })];
+  const { problems } = discoveryOf(adoptZooKeeper).read(hosts, {});
+  assert.deepEqual(problems.map(({ host, effect }) => `${effect?.does} ${host}`), [
+    "restarts n1",
+    "restarts n3",
+  ]);
   assert.match(
-    said(host(1, { config }), host(2), host(3, { config })),
-    /^stop: n1, n3: its list of servers.*\nwrite the servers .* on n1, n3: one at a time, the leader last.*\n$/,
-  );
-  assert.match(
-    said(host(1, { config }), host(2, { session: "" })),
-    /\ndo not restart a working server until all servers are serving; .* for n2, 10\.0\.0\.3\. Then write/,
+    said(...hosts),
+    /^stop: n1, n3: its list of servers.*\nwrite the servers .* one member at a time.*\n$/,
   );
   assert.match(
     withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),

@@ -21,6 +21,7 @@ Deno.test("init --from takes hosts and options as they are written elsewhere, an
       [["--from", "a b@"], /cannot read --from a b@: write \[user@\]host\[:port\]/],
       [["--from", "n1", "--option", "unit"], /cannot read --option unit: write NAME=VALUE/],
       [["--option", "unit=x.service"], /--option needs --from/],
+      [["--add"], /--add needs --from/],
       [["--unattended"], /--unattended needs --from/],
       [["--from", "n1", "--copy-to", "/mnt"], /--copy-to needs --unattended/],
     ] as const;
@@ -48,7 +49,7 @@ Deno.test("a file that is there is left alone, and no host is asked for it", () 
     const { code, err } = await run("init", "--from", "nobody@127.0.0.1:1");
     assert.deepEqual([code, err], [
       1,
-      "quorate: cannot write quorate.yaml: the file exists; delete or rename it first\n",
+      "quorate: cannot write quorate.yaml: the file exists; delete or rename it first, or extend it with --add\n",
     ]);
   }));
 
@@ -84,6 +85,6 @@ Deno.test("init writes the file that $QUORATE_CONFIG names, unless it exists", (
       [...Deno.readDirSync(dir)].map(({ name }) => name).filter((name) => name.endsWith(".yaml")).sort();
     assert.doesNotMatch((await run("init")).err, / -c /);
     assert.deepEqual(files(), ["site.yaml"]);
-    assert.match((await run("init")).err, /plan -c quorate\.yaml/);
+    assert.match((await run("init")).err, /^site\.yaml exists, .*--add\n.*plan -c quorate\.yaml/);
     assert.deepEqual(files(), ["quorate.yaml", "site.yaml"]);
   }, { QUORATE_CONFIG: "site.yaml" }));

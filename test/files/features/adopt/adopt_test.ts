@@ -10,7 +10,8 @@ import type { Readiness } from "../../../../src/model/readiness.ts";
 import type { ServicePlan } from "../../../../src/model/plan.ts";
 import type { Surveyed } from "../../../../src/playbook/contract/plugin.ts";
 import { discoveryOf, stopOn } from "../../../../src/released/adoption.ts";
-import { obstacleScreen } from "../../../../src/features/adopt/report.ts";
+import { assessUnmanaged } from "../../../../src/classify/before_adoption.ts";
+import { unmanagedScreen } from "../../../../src/features/adopt/report.ts";
 import { ink } from "../../../../src/report/lines.ts";
 import { unreached } from "../../../../src/node/parse.ts";
 import { cluster, target } from "../../../unit/core_samples.ts";
@@ -399,13 +400,14 @@ Deno.test("credentials that no member can test are a peer's, because a server's 
   );
 });
 
-Deno.test("an unsupported release is named before anything else is checked", async () => {
+Deno.test("an unsupported release is the only obstacle, and is checked with a read-only config", async () => {
   const old = document({
     etcd: { ...etcdOn(1, "0"), "started.77": "", "version.77": "etcd Version: 3.3.25\n" },
   });
   const { end, texts } = await adopting({ hosts: { n1: old } }, "n1");
   assert.match(end.remarks.map((r) => r.evidence).join(), /^n1: etcd 3\.3\.25 is not supported[^:]*$/);
-  assert.deepEqual([end.kind, texts], ["unkeepable", []]);
+  assert.ok(end.kind === "unkeepable" && end.provisional);
+  assert.deepEqual(texts.map((text) => text.includes("readOnly:")), [true]);
 });
 
 Deno.test("member lists that differ in the same way at each check are reported as a lasting difference", async () => {
@@ -456,7 +458,7 @@ Deno.test("a config that the loader does not take is a reason, not a file", asyn
     remarks: [{ kind: "stop", evidence: "not valid", unblock: "" }],
   };
   const { end } = await adopting({ hosts: three, plan: () => wrong }, "n1");
-  assert.deepEqual(end, { ...wrong, service: "etcd" });
+  assert.deepEqual(end, { ...wrong, service: "etcd", provisional: undefined });
 });
 
 Deno.test("which service it is, the hosts tell; where both run or none does, it is asked for", async () => {
@@ -614,12 +616,13 @@ Deno.test("members that all reject the login get one short screen, which says th
     plan: () => planned({ nodes, members: [], state: "unknown" }),
   }, "n1");
   assert.ok(end.kind === "unkeepable");
+  const assessed = { service: end.service, ...assessUnmanaged(end.remarks) };
   assert.match(
-    ink(obstacleScreen(end), false),
+    ink(unmanagedScreen(assessed), false),
     /^etcd: state unknown.*\n\nProblem .*may be serving[^:]* n1: no login at n1\.\nNext .*ctlEnv.*\n$/,
   );
   assert.match(
-    ink(obstacleScreen(end, { command: "quorate audit --from n1" }), false),
+    ink(unmanagedScreen(assessed, { command: "quorate audit --from n1" }), false),
     /Then run:\n +quorate audit --from n1 --option ctlEnv=\/PATH\n$/,
   );
 });
@@ -631,4 +634,34 @@ Deno.test("a guessed entry and an unproven identity are doubts, which init shows
   }, "n1");
   assert.ok(end.kind === "config");
   assert.match(end.doubts.map(({ evidence }) => evidence).join(), /n3 was not checked.*n2 is unproven/);
+});
+
+Deno.test("adopt() checks the other hosts if one named host is down", async () => {
+  const { end, texts } = await adopting({ hosts: three }, "n1", "n9");
+  assert.ok(end.kind === "unreached" && end.provisional);
+  assert.match(texts.join(), /members: \[n1, n9\]/);
+});
+
+Deno.test("adopt() observes with defaults if the found options are invalid, and knows whom that misses", async () => {
+  const nodes = { n1: { ...absent, reached: true, process: "no" } } as const;
+  const invalid: Refused = { kind: "unkeepable", remarks: [] };
+  const plan = (text: string) => text.includes("dataDir") ? invalid : planned({ nodes });
+  const { end } = await adopting({ hosts: three, plan }, "n1");
+  assert.deepEqual(end.kind === "unkeepable" && end.provisional?.missed, ["n1"]);
+});
+
+// https://github.com/autobase-tech/autobase/issues/809
+Deno.test("adopt() asks for a wider search only until all hosts of the settings are named", async () => {
+  const world = { hosts: { n1: stoppedOn(1, "12"), "10.0.0.12": stoppedOn(2) }, plan: onlyServing([], []) };
+  const isGuessed = async (...from: readonly string[]) => {
+    const { end } = await adopting(world, ...from);
+    return end.kind === "config" ? end.areMembersGuessed : assert.fail(end.kind);
+  };
+  assert.deepEqual([await isGuessed("n1"), await isGuessed("n1", "10.0.0.12")], [true, false]);
+});
+
+Deno.test("adopt() accepts the only member at localhost while it is down, so that it can be recovered", async () => {
+  const members = [member(1, { peerUrls: ["https://localhost:2380"] })];
+  const { end } = await adopting({ hosts: { n1: stoppedOn(1) }, plan: onlyServing([], members) }, "n1");
+  assert.match(textOf(end), /address: localhost/);
 });

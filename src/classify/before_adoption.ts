@@ -1,0 +1,79 @@
+/**
+ * Assesses what an adoption has found: the advice in its remarks, and a cluster that it has refused. Pure.
+ *
+ * @module
+ */
+import type { Assessment } from "../model/assessment.ts";
+import { findCause } from "../model/diagnosis.ts";
+import { withCaution } from "../model/manual_work.ts";
+import { hasFailed } from "../model/member_process.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
+import type { Problem } from "../model/problem.ts";
+import { eachOf } from "../model/refusal.ts";
+import type { SetupProblem } from "../playbook/contract/adopt.ts";
+import { assess, assessAdvice } from "./assess.ts";
+import type { Input } from "./input.ts";
+
+/** The remark, with its restart judged by the rules. */
+export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
+  if (remark.effect === undefined) return remark;
+  // The plugin's own limits are what the remarks are about, and are no reason against a restart.
+  const forbids: Input["judge"]["forbids"] = (change, seen) =>
+    eachOf(input.judge.forbids(change, seen)).find(({ reason }) => reason?.kind !== "unsupported");
+  const { nodes = [] } = remark;
+  const areNodesKnown = nodes.length > 0 && nodes.every((node) => node in input.seen.nodes);
+  const effect = { ...areNodesKnown && { nodes }, ...remark.effect };
+  return assessAdvice({ ...input, judge: { ...input.judge, forbids } }, { ...remark, effect });
+}
+
+/** A cluster for which no config can be written. No command of Quorate can repair it, so it has no ways out. */
+export interface Unmanaged extends Pick<Assessment, "availability" | "problems"> {
+  /** The problem whose advice is the next action. */
+  readonly next: Problem | undefined;
+  /** The obstacles that can wait. */
+  readonly later: readonly SetupProblem[];
+}
+
+/**
+ * Ranks the members that are down before the obstacles. `input` has a provisional config, whose paths may be wrong, so nothing is
+ * concluded about data. The check has not found the running members of the nodes in `missed`.
+ */
+export function assessUnmanaged(
+  obstacles: readonly SetupProblem[],
+  input?: Input,
+  missed: readonly string[] = [],
+): Unmanaged {
+  const isComplete = input !== undefined && missed.length === 0;
+  const availability = isComplete ? assess(input).availability : "unknown";
+  const judged = obstacles.map((obstacle) =>
+    isComplete ? assessRemark(input, obstacle) : withCaution(obstacle)
+  );
+  const down = input === undefined ? [] : membersDown(input.seen, missed);
+  const urgent = judged.find(({ comesFirst }) => comesFirst) ?? (down.length === 0 ? judged[0] : undefined);
+  return {
+    availability,
+    problems: urgent === undefined ? down : [...down, urgent],
+    next: urgent ?? down[0],
+    later: judged.filter((obstacle) => obstacle !== urgent),
+  };
+}
+
+const STATES = { failed: "has failed", stopped: "is not running", out: "runs but does not serve" } as const;
+
+function membersDown(seen: Observation, missed: readonly string[]): readonly Problem[] {
+  const checked = Object.values(seen.nodes).filter(({ node, reached }) => reached && !missed.includes(node));
+  return Object.entries(STATES).flatMap(([state, text]): readonly Problem[] => {
+    const nodes = checked.filter((facts) => stateOf(seen, facts) === state).map(({ node }) => node);
+    if (nodes[0] === undefined) return [];
+    const evidence = `the service ${text} on ${nodes.join(", ")}`;
+    return [{ nodes, certainty: "proven", evidence, unblock: `${findCause(nodes[0])}, and fix it` }];
+  });
+}
+
+function stateOf(seen: Observation, facts: NodeFacts): keyof typeof STATES | undefined {
+  if (facts.view?.local === "yes") return undefined;
+  if (hasFailed(facts)) return "failed";
+  if (facts.process === "no") return "stopped";
+  return seen.state === "lost" || memberOn(seen, facts.node)?.health === "unhealthy" ? "out" : undefined;
+}

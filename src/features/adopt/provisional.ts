@@ -1,0 +1,58 @@
+/**
+ * Checks a cluster that cannot be adopted, so that an obstacle never hides an outage. The ordinary node check runs with a provisional
+ * config, which is read-only, is never written, and has defaults where the hosts gave no usable value.
+ *
+ * @module
+ */
+import { hasFailed } from "../../model/member_process.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import type { ServicePlan } from "../../model/plan.ts";
+import { findProcess } from "../../playbook/checks/discovery.ts";
+import type { Adopting } from "./adopt.ts";
+import { provisionalConfigs } from "./candidate_configs.ts";
+import { type Search, settingsOf, withHostsAt } from "./peers.ts";
+import type { Host } from "./probe.ts";
+
+export interface ProvisionalCheck {
+  readonly plan: ServicePlan;
+  /** The node of each host, by the host's name in messages. */
+  readonly nodeOf: ReadonlyMap<string, string>;
+  /** The nodes where the probe has found a process, and the check has not. Their options must be wrong. */
+  readonly missed: readonly string[];
+}
+
+/** Undefined if no host shows which unit or process is meant, or if the operator's own options are invalid. */
+export async function checkProvisionally(
+  outside: Adopting,
+  search: Search,
+  known: readonly Host[],
+): Promise<ProvisionalCheck | undefined> {
+  const [unit] = known.flatMap((host) => unitOn(search, host) ?? []);
+  if (unit === undefined) return undefined;
+  const hosts = await withHostsAt(
+    search,
+    known,
+    known.flatMap((host) => settingsOf(search, host).peers ?? []),
+  );
+  const { names, texts } = provisionalConfigs(search, hosts, unit);
+  for (const text of texts) {
+    const plan = await outside.plan(text);
+    if ("kind" in plan) continue;
+    const nodeOf = new Map(hosts.map(({ name }, index) => [name, names[index] ?? name]));
+    const missed = names.filter((node, index) => !hosts[index]?.isStopped && isMissed(plan.seen.nodes[node]));
+    return { plan, nodeOf, missed };
+  }
+  return undefined;
+}
+
+function unitOn({ plugin, wishes }: Search, { name, asks = {} }: Host): string | undefined {
+  const sought = { called: plugin.name, isUnit: () => true, acceptsNoUnit: true };
+  const process = findProcess(name, asks, sought, wishes);
+  return "kind" in process ? undefined : process.unit;
+}
+
+/** A member that keeps crashing has a process only at times. */
+function isMissed(facts: NodeFacts | undefined): boolean {
+  if (!facts?.reached || hasFailed(facts) || facts.view?.local === "yes") return false;
+  return facts.process !== "yes" || facts.view === undefined;
+}

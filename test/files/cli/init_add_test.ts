@@ -1,0 +1,26 @@
+/** `init --add` extends a config, or leaves it as it was. */
+import assert from "node:assert/strict";
+import { withService } from "../../../src/features/adopt/add_service.ts";
+import { inFolder } from "./run.ts";
+
+const service = (name: string): string => `  ${name}:\n    plugin: etcd # kept\n    members: [n1]\n`;
+const config = (name: string, node = "host: 10.0.0.11"): string =>
+  `version: 1\nnodes:\n  n1: { ${node} }\nservices:\n${service(name)}`;
+
+Deno.test("withService() appends the service, and keeps the rest of the text", () => {
+  assert.deepEqual(withService(config("main"), config("events", "host: n1, address: 10.0.0.11")), {
+    text: config("main") + service("events"),
+  });
+});
+
+Deno.test("withService() replaces neither a service nor a node", () => {
+  assert.ok("conflict" in withService(config("main"), config("main")));
+  assert.ok("conflict" in withService(config("main"), config("events", "host: 10.0.9.11")));
+});
+
+Deno.test("init --add rejects an invalid config before it connects", () =>
+  inFolder(async ({ run, write }) => {
+    await write("quorate.yaml", "mine");
+    const { code, err } = await run("init", "--add", "--from", "nobody@127.0.0.1:1");
+    assert.deepEqual([code, /needs a valid config/.test(err)], [78, true]);
+  }));

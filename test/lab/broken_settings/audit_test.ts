@@ -1,0 +1,132 @@
+/** One setting is wrong before the first start, and `audit --from` must report the result. `TEST_SEED` draws other mistakes. */
+import assert from "node:assert/strict";
+import { type Lab, labUp, until } from "../../../lab/mod.ts";
+import { runSeed } from "../../seed.ts";
+import { Tool } from "../managed.ts";
+import { furtherTest } from "../scope.ts";
+import { drawMistakes, type Settings } from "./draw.ts";
+import { type Installation, installations } from "./services.ts";
+
+const MISTAKES = 10;
+/** How long members that listen get for an election. A later one only makes the test accept both answers. */
+const ELECTION_MS = 6_000;
+
+/** Three hosts on which the service can have its first start many times. */
+class Site {
+  constructor(readonly lab: Lab, readonly service: Installation) {}
+
+  #onEach(script: (index: number) => string): Promise<readonly string[]> {
+    return Promise.all(
+      this.lab.hosts.map(({ name }, index) =>
+        this.lab.must(name, `name=${name}; id=${index + 1}; unit=${this.service.unit}\n${script(index)}`, {
+          timeoutMs: 180_000,
+        })
+      ),
+    );
+  }
+
+  #write(settings: Settings = {}): string {
+    const { file, header = "" } = this.service;
+    const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
+    return `mkdir -p $(dirname ${file}); cat >${file} <<'END'\n${[header, ...lines].join("\n")}\nEND`;
+  }
+
+  async install(settings: readonly Settings[]): Promise<void> {
+    await this.#onEach((index) =>
+      `set -e; ${this.#write(settings[index])}
+      ${this.service.install(this.lab.hosts)}
+      cp -a ${this.service.home} /root/unstarted; systemctl enable $unit`
+    );
+  }
+
+  /** Returns once each member serves, has exited, or has listened for the time of an election. */
+  async firstStart(settings: readonly Settings[]): Promise<void> {
+    const { home } = this.service;
+    await this.#onEach((index) =>
+      `systemctl kill -s KILL $unit; systemctl stop $unit; systemctl reset-failed
+      rm -rf ${home} /var/log/ceph/*; cp -a /root/unstarted ${home}
+      journalctl --rotate --vacuum-time=1us
+      ${this.#write(settings[index])}`
+    );
+    await this.#onEach(() => "systemctl start --no-block $unit; sleep 1");
+    let listeningSince = Infinity;
+    await until("the members settle", async () => {
+      const states = await this.states();
+      if (!states.includes("starts")) listeningSince = Math.min(listeningSince, Date.now());
+      const isDecided = states.every((state) => state === "serves" || state === "exited");
+      return isDecided || Date.now() - listeningSince > ELECTION_MS;
+    }, 120_000);
+  }
+
+  states(): Promise<readonly string[]> {
+    return this.#onEach(() =>
+      `pid=$(systemctl show -p MainPID --value $unit)
+      if [ $pid = 0 ] || [ $(systemctl show -p NRestarts --value $unit) != 0 ]; then printf exited
+      elif { ${this.service.serves}; } >/dev/null 2>&1; then printf serves
+      elif sleep 1; ss -Hltn | grep -qv ':22 '; then printf listens
+      else printf starts; fi`
+    );
+  }
+
+  /** What each member has logged, without the lines of systemd. */
+  logs(): Promise<readonly string[]> {
+    return this.#onEach(() =>
+      "{ cat /var/log/ceph/ceph-mon*; journalctl -qu $unit | grep -v ' systemd\\['; } | grep -vP '\\sat \\S+\\(' | tail -n 200"
+    );
+  }
+}
+
+const wordsOf = (text: string): readonly string[] => text.match(/[A-Za-z]{3,}/g) ?? [];
+
+/** Whether the screen has three consecutive words of the log after a quotation mark. */
+function quotes(screen: string, log: string): boolean {
+  const logged = wordsOf(log).join(" ");
+  return screen.split("\n").map((line) => wordsOf(/".*/.exec(line)?.[0] ?? "")).some((words) =>
+    words.slice(2).some((_, index) => logged.includes(words.slice(index, index + 3).join(" ")))
+  );
+}
+
+async function checkAudit(site: Site, tool: Tool): Promise<void> {
+  const before = await site.states();
+  if (before.every((state) => state === "serves")) return console.log("the service tolerates this mistake");
+  const { code, out, err } = await tool.run(["audit", "--from", "n1", "--from", "n2", "--from", "n3"]);
+  const after = await site.states();
+  const screen = out + err;
+  const hasExited = (index: number): boolean => before[index] === "exited";
+  const errorLogs = (await site.logs()).filter((log, index) => hasExited(index) && log.trim() !== "");
+  const lastLines = errorLogs[0]?.trim().split("\n").slice(-3).join("\n") ?? "";
+  console.log(`members: ${before}, then ${after}\n${lastLines}\n\n${screen}exit ${code}`);
+  if (after.every((state) => state === "serves")) return;
+
+  assert.notEqual(code, 0);
+  const titles = [before, after].map((states) =>
+    states.includes("serves") ? /^\S+: serving, with [12] of/m : /^\S+: not serving/m
+  );
+  assert.ok(titles.some((title) => title.test(screen)), "the title says whether the cluster serves");
+  if (errorLogs.length === 0) return;
+  assert.ok(errorLogs.some((log) => quotes(screen, log)), "the screen quotes the error of a member");
+}
+
+for (const [name, service] of Object.entries(installations)) {
+  furtherTest(`${name}: audit --from reports a first start that a wrong setting breaks`, async (test) => {
+    await using lab = await labUp({ name: "bad-setting", hosts: 3, ...service.lab });
+    await Deno.mkdir(`${lab.dir}/.ssh`);
+    for (const file of ["id_ed25519", "known_hosts"]) {
+      await Deno.copyFile(`${lab.dir}/${file}`, `${lab.dir}/.ssh/${file}`);
+    }
+    const site = new Site(lab, service);
+    const tool = new Tool(lab, lab.dir);
+    const correct = lab.hosts.map((host, index) => service.settings(host, index + 1, lab.hosts));
+    await site.install(correct);
+    await site.firstStart(correct);
+    const allServe = async () => (await site.states()).every((state) => state === "serves");
+    await until("the correct settings work", allServe, 60_000);
+
+    for (const { title, settings } of drawMistakes(runSeed(), MISTAKES, correct)) {
+      await test.step(title, async () => {
+        await site.firstStart(settings);
+        await checkAudit(site, tool);
+      });
+    }
+  });
+}

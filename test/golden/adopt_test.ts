@@ -128,8 +128,10 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
       const { problems } = parseConfig(text, "quorate.yaml", { ...configFormat, plugins: [plugin] });
       assert.deepEqual(problems.filter((p) => p.severity === "error"), [], text);
     }
-    const problems = remarks.map(({ kind, evidence, unblock, actionable }) =>
-      `${kind}${actionable === false ? " (optional)" : ""}: ${evidence}\nnow:  ${unblock}\n`
+    const problems = remarks.map(({ kind, evidence, unblock, actionable, effect }) =>
+      `${kind}${actionable === false ? " (optional)" : ""}: ${evidence}\nnow:  ${unblock}${
+        effect ? ` (${effect.does})` : ""
+      }\n`
     );
     const said = [texts.join("\n---- or\n"), problems.join("")].filter((part) => part !== "").join(
       "\n---- problems\n",

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { type Voters, withRestarts } from "./restart_advice.ts";
 
 /** The key of zoo.cfg that says which four-letter words are let through; `srvr` alone where it is not there. */
 export const WORDS = "4lw.commands.whitelist";
@@ -25,8 +24,5 @@ const SET_SUPER_USER = "set superUser to the name of that user in zoo.cfg";
 const USE_SUPER_DIGEST =
   "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host. Then set options.auth to the path of that file";
 
-/** Advice for a SASL user that may not change the members. Only adoption passes `voters`; elsewhere the rules judge the restart. */
-export function giveRights(voters?: Voters): string {
-  const edit = voters ? withRestarts(SET_SUPER_USER, voters) : `${SET_SUPER_USER}, which needs a restart`;
-  return `${edit}. Or ${USE_SUPER_DIGEST}`;
-}
+/** Advice for a SASL user that may not change the members. */
+export const giveRights = (): string => `${SET_SUPER_USER}, which needs a restart. Or ${USE_SUPER_DIGEST}`;

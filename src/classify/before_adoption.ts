@@ -18,9 +18,12 @@ import type { Input } from "./input.ts";
 /** The remark, with its restart judged by the rules. */
 export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
   if (remark.effect === undefined) return remark;
-  // The plugin's own limits are what the remarks are about, and are no reason against a restart.
+  // The limit that this restart lifts is no reason against it. Neither is the lack of a name, which the first apply gives.
+  const lifted = ["unnamed", ...remark.reason?.kind === "unsupported" ? [remark.reason.what] : []];
   const forbids: Input["judge"]["forbids"] = (change, seen) =>
-    eachOf(input.judge.forbids(change, seen)).find(({ reason }) => reason?.kind !== "unsupported");
+    eachOf(input.judge.forbids(change, seen)).find(({ reason }) =>
+      reason?.kind !== "unsupported" || !lifted.includes(reason.what)
+    );
   const { nodes = [] } = remark;
   const areNodesKnown = nodes.length > 0 && nodes.every((node) => node in input.seen.nodes);
   const effect = { ...areNodesKnown && { nodes }, ...remark.effect };
@@ -59,10 +62,15 @@ export function assessUnmanaged(
   };
 }
 
-const STATES = { failed: "has failed", stopped: "is not running", out: "runs but does not serve" } as const;
+const STATES = {
+  failed: "has failed",
+  stopped: "is not running",
+  out: "runs but does not serve",
+  silent: "does not answer",
+} as const;
 
 function membersDown(seen: Observation, missed: readonly string[]): readonly Problem[] {
-  const checked = Object.values(seen.nodes).filter(({ node, reached }) => reached && !missed.includes(node));
+  const checked = Object.values(seen.nodes).filter(({ node }) => !missed.includes(node));
   return Object.entries(STATES).flatMap(([state, text]): readonly Problem[] => {
     const nodes = checked.filter((facts) => stateOf(seen, facts) === state).map(({ node }) => node);
     if (nodes[0] === undefined) return [];
@@ -72,8 +80,10 @@ function membersDown(seen: Observation, missed: readonly string[]): readonly Pro
 }
 
 function stateOf(seen: Observation, facts: NodeFacts): keyof typeof STATES | undefined {
+  const isUnhealthy = memberOn(seen, facts.node)?.health === "unhealthy";
+  if (!facts.reached) return isUnhealthy ? "silent" : undefined;
   if (facts.view?.local === "yes") return undefined;
   if (hasFailed(facts)) return "failed";
   if (facts.process === "no") return "stopped";
-  return seen.state === "lost" || memberOn(seen, facts.node)?.health === "unhealthy" ? "out" : undefined;
+  return seen.state === "lost" || isUnhealthy ? "out" : undefined;
 }

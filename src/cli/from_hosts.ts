@@ -10,7 +10,7 @@ import { type Connections, connections } from "../features/adopt/connections.ts"
 import { type Named, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
-import { checkReadOnly, inputOf } from "../engine/read_only_check.ts";
+import { checkReadOnly, checkWithoutWaiting, inputOf } from "../engine/read_only_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
@@ -117,7 +117,11 @@ export async function searchOf(
       ...own,
       outside: { ...own.outside, store, fleet: shared, ask, checks: nodeChecks(shared, clock), onSlowHosts },
     };
-    const checked = await checkReadOnly(run);
+    // An earlier check of as many nodes has already waited for an election.
+    const hasWaited = checks.keys().some(({ state, nodes }) =>
+      state === "lost" && Object.keys(nodes).length === config.nodes.length
+    );
+    const checked = await (hasWaited ? checkWithoutWaiting(run) : checkReadOnly(run));
     checks.set(checked.seen, { run, checked, input: inputOf(run, checked.seen, checked.memory, false) });
     return planService(run.service, run.target, checked);
   };

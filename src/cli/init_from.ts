@@ -24,7 +24,7 @@ import { configFlag, exists, type InitFlags, THERE, writeNew } from "./commands/
 import { connectionsOf, readFrom, refusalCodes, searchFlags, searchOf } from "./from_hosts.ts";
 import { exitCode } from "./plan_output.ts";
 import { addService, cannotAdd } from "./init_add.ts";
-import { refusedScreen } from "./refused_adoption.ts";
+import { examineRefused, refusedScreen } from "./refused_adoption.ts";
 import { screenOptions } from "./screen_options.ts";
 import { Interview, requireAnswers } from "./unattended/interview.ts";
 import { askAll } from "./unattended/questions.ts";
@@ -50,7 +50,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
       : `quorate init ${searchFlags(flags)}${flags.add ? " --add" : ""} ${quote(file)}`;
     say(cli, flags, [
       errorLine("no config was written"),
-      ...await refusedScreen(cli, flags, search, adoption, again),
+      ...refusedScreen(cli, flags, await examineRefused(search, adoption), again),
     ]);
     return refusalCodes[adoption.kind];
   }

@@ -5,7 +5,7 @@
  */
 import { assessUnmanaged } from "../classify/before_adoption.ts";
 import type { Refused } from "../features/adopt/adopt.ts";
-import { unmanagedScreen } from "../features/adopt/report.ts";
+import { type UnmanagedCluster, unmanagedScreen } from "../features/adopt/report.ts";
 import { diagnoseUnhealthy } from "../features/audit/examine.ts";
 import type { Line } from "../report/lines.ts";
 import type { Cli } from "./cli.ts";
@@ -13,15 +13,33 @@ import { type FromFlags, type Search, searchFlags } from "./from_hosts.ts";
 import { screenOptions } from "./screen_options.ts";
 
 /** The first screen, for standard error. `command` repeats the search. */
-export async function refusedScreen(
+export const refusedScreen = (
   cli: Cli,
   flags: FromFlags,
+  found: UnmanagedCluster,
+  command = `quorate audit ${searchFlags(flags)}`,
+): readonly Line[] =>
+  unmanagedScreen(found, { ...screenOptions(flags, cli.err), search: searchFlags(flags), command });
+
+/** The same content for `audit -o json`. */
+export const refusedJson = (
+  { service, availability, problems, later, diagnoses = [] }: UnmanagedCluster,
+): object => ({
+  name: service ?? null,
+  availability,
+  problems: [...problems, ...later].map(({ nodes = [], evidence, unblock }) => ({
+    nodes,
+    evidence,
+    unblock,
+  })),
+  diagnoses,
+});
+
+export async function examineRefused(
   search: Search,
   { service, remarks, provisional }: Refused,
-  command = `quorate audit ${searchFlags(flags)}`,
-): Promise<readonly Line[]> {
-  const options = { ...screenOptions(flags, cli.err), search: searchFlags(flags), command };
-  if (provisional === undefined) return unmanagedScreen({ service, ...assessUnmanaged(remarks) }, options);
+): Promise<UnmanagedCluster> {
+  if (provisional === undefined) return { service, ...assessUnmanaged(remarks) };
   const { plan, nodeOf, missed } = provisional;
   const { run, input } = search.checked(plan);
   const obstacles = remarks.map((remark) => ({
@@ -30,5 +48,5 @@ export async function refusedScreen(
   }));
   const assessed = assessUnmanaged(obstacles, input, missed);
   const diagnoses = await diagnoseUnhealthy(run, plan.seen);
-  return unmanagedScreen({ service, ...assessed, quorum: plan.seen.quorum, diagnoses }, options);
+  return { service, ...assessed, quorum: plan.seen.quorum, diagnoses };
 }

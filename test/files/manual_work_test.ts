@@ -10,7 +10,7 @@ const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = 
   ],
   "restarts a working member": [
     /\brestart (the members|the servers|them|that (controller|server|member|monitor)|each(?! client)|all)\b/i,
-    /oneAtATime|ONE_AT_A_TIME|withRestarts|outage|clients can wait|Before each restart/,
+    /oneAtATime|ONE_AT_A_TIME|outage|clients can wait|Before each restart/,
   ],
   "takes a member's data away": [
     /\b(move|delete) (only )?(its|the|their) data( directory)? (away|aside|out|and)\b/i,

@@ -48,7 +48,9 @@ furtherTest("init --from adopts each etcd of one host", async (test) => {
     await lab.must("n1", "for key in $(seq 30); do etcdctl put key$key $(printf %0900d $key); done");
     assert.match(await quorate(78, "audit --from n1"), /^etcd: serving.*names localhost.*clients can wait/ms);
     await lab.must("n1", damage("etcd-local"));
-    assert.match(await quorate(4, "init --from n1 local.yaml"), /not serving.*freepages/s);
+    assert.match(await quorate(2, "init --from n1 local.yaml"), /not serving.*freepages/s);
+    const file = `${lab.dir}/local.yaml`;
+    await Deno.writeTextFile(file, "    policy: { stabilize: 0s, deadAfter: 3s }\n", { append: true });
     await quorate(0, "recover etcd --yes-lose-writes -c local.yaml");
     assert.equal(await lab.must("n1", "etcdctl get --prefix key --keys-only | grep -c key"), "30");
   });

@@ -136,6 +136,7 @@ function obstaclesOn(
       `${MANIFEST} differs from what kubeadm writes: ${flaw}`,
       "correct the manifest, which restarts etcd",
     ),
+    reason: { kind: "unsupported", what: "manifest" },
     effect: { does: "restarts" },
   };
   // Quorate can still ask the member if it finds the process and the certificates.

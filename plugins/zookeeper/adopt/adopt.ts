@@ -267,6 +267,7 @@ function sameOf(hosts: readonly Placed[], first: Found, wishes: Wishes) {
       (told) =>
         problems.push({
           kind: "readOnly",
+          reason: { kind: "unsupported", what: "portsDiffer" },
           evidence: `${evidence}: ${told}`,
           ...withRestart(change),
         }),

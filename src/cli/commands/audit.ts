@@ -7,7 +7,7 @@ import { adopt } from "../../features/adopt/adopt.ts";
 import { auditOf, withPresentState } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { assessRemark } from "../../classify/before_adoption.ts";
-import { remarkLines } from "../../features/adopt/report.ts";
+import { remarkLinesFor } from "../../features/adopt/report.ts";
 import { examine } from "../../features/audit/examine.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
@@ -25,7 +25,7 @@ import { loadFiles, selectServices, withBroken } from "../config.ts";
 import { anyText, output, services } from "../flags.ts";
 import { firstAnswers } from "../first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
-import { refusedScreen } from "../refused_adoption.ts";
+import { examineRefused, refusedJson, refusedScreen } from "../refused_adoption.ts";
 import { defaultFile } from "./init.ts";
 import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
 
@@ -92,7 +92,17 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   const search = await searchOf(cli, flags, { fleet: hosts.fleet, file: "quorate.yaml", remembers: false });
   const found = await adopt(search.outside, search.from, search.wishes);
   if (found.kind !== "config") {
-    say(cli, flags, await refusedScreen(cli, flags, search, found));
+    const examined = await examineRefused(search, found);
+    say(cli, flags, refusedScreen(cli, flags, examined));
+    if (flags.output === "json" || flags.output === "yaml") {
+      const document = {
+        schemaVersion: 1,
+        checked: new Date().toISOString(),
+        services: [],
+        unmanaged: refusedJson(examined),
+      };
+      await printDocument(cli, flags, document, () => []);
+    }
     return refusalCodes[found.kind];
   }
   const { run, checked, input, readiness } = search.checked(found.plan);
@@ -133,7 +143,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     say(
       cli,
       flags,
-      remarks.flatMap((remark) => remarkLines(assessRemark(input, remark))),
+      remarks.flatMap((remark) => remarkLinesFor(assessRemark(input, remark), invocation)),
     );
   }
   return auditExitCode(audits);

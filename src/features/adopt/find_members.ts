@@ -173,7 +173,7 @@ function servesWithout(named: readonly Host[], members: readonly Member[]): Setu
 
 const noMember = ({ name, isStopped }: Host, members: readonly RecordedMember[]): SetupProblem => ({
   kind: "stop",
-  comesFirst: true,
+  ...!isStopped && { comesFirst: true },
   host: name,
   evidence: `it does not run a member of the first host's cluster, which has ${
     members.map(({ name, id }) => name === "" ? `member ${id}` : `${name} (${id})`).join(", ")

@@ -12,9 +12,9 @@ import type { Unmanaged } from "../../classify/before_adoption.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { Problem } from "../../model/problem.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
-import { withSearch } from "../../report/next_action.ts";
+import { type Invocation, withSearch } from "../../report/next_action.ts";
 
-interface Found extends Unmanaged {
+export interface UnmanagedCluster extends Unmanaged {
   readonly service?: string | undefined;
   readonly quorum?: Quorum;
   readonly diagnoses?: readonly Diagnosis[];
@@ -24,16 +24,14 @@ interface Found extends Unmanaged {
 type Options = ScreenOptions & { readonly command?: string };
 
 /** The first screen of a cluster that no config describes. */
-export function unmanagedScreen(found: Found, options: Options = {}): readonly Line[] {
+export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}): readonly Line[] {
   const { service = "cluster", quorum = quorumOf(0, 0), availability, problems, next, later } = found;
   const assessed = {
     seen: { service, quorum },
     assessment: { availability, problems, ways: [] },
     diagnoses: found.diagnoses?.map(withOwnErrorOnly),
   };
-  const obstacles = later.flatMap((remark) =>
-    remarkLines({ ...remark, unblock: withSearch(remark.unblock, options) })
-  );
+  const obstacles = later.flatMap((remark) => remarkLinesFor(remark, options));
   return [
     // Without a member list, other hosts may serve.
     ...firstScreen(assessed, { ...options, widerSearch: [] }),
@@ -44,7 +42,7 @@ export function unmanagedScreen(found: Found, options: Options = {}): readonly L
   ];
 }
 
-/** A suspect may follow from a wrong path in the provisional config, but the member's own error does not. */
+/** A suspect may follow from a wrong path in the provisional config, so it is shown only if the member has no fatal error. */
 function withOwnErrorOnly(diagnosis: Diagnosis): Diagnosis {
   const { error, isFatal } = diagnosis.lead ?? {};
   return error !== undefined && isFatal ? { ...diagnosis, lead: { error, isFatal } } : diagnosis;
@@ -71,3 +69,7 @@ export function remarkLines({ kind, evidence, unblock, actionable }: SetupProble
   if (unblock === "") return lines;
   return [...lines, ...hang(actionable === false ? "  hint    " : "  fix     ", unblock, "bold")];
 }
+
+/** The same, with commands that work without a config. */
+export const remarkLinesFor = (remark: SetupProblem, invocation: Invocation): readonly Line[] =>
+  remarkLines({ ...remark, unblock: withSearch(remark.unblock, invocation) });

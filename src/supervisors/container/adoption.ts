@@ -66,9 +66,14 @@ export const discoverInContainers = (plain: Discovery, own: ContainerDiscovery):
     if (first === undefined) return adopted;
     const obstacles = contained.flatMap(({ name, asks, pid }): readonly SetupProblem[] => {
       const [evidence, unblock] = linesOf(asks[`obstacle.${pid}`]?.out);
-      return evidence === undefined || unblock === undefined
-        ? []
-        : [{ kind: "readOnly", host: name, evidence, unblock, effect: { does: "restarts" } }];
+      return evidence === undefined || unblock === undefined ? [] : [{
+        kind: "readOnly",
+        host: name,
+        evidence,
+        unblock,
+        reason: { kind: "unsupported", what: "container" },
+        effect: { does: "restarts" },
+      }];
     });
     return {
       ...adopted,

@@ -1,7 +1,6 @@
 /** What `init --from` says about servers, and that it judges a setting by its effect. */
 import assert from "node:assert/strict";
 import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
-import { withRestarts } from "../../../plugins/zookeeper/restart_advice.ts";
 import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
 import { discoveryOf } from "../../../src/released/adoption.ts";
 import { answered } from "../../unit/node/host.ts";
@@ -69,10 +68,6 @@ Deno.test("advice that restarts servers names all of them, and declares its effe
   assert.match(
     said(...hosts),
     /^stop: n1, n3: its list of servers.*\nwrite the servers .* one member at a time.*\n$/,
-  );
-  assert.match(
-    withRestarts("edit", { all: ["n1", "n2"], unconfirmed: [] }),
-    /^choose a time when clients can wait/,
   );
 });
 

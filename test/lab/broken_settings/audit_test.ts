@@ -8,6 +8,8 @@ import { drawMistakes, type Settings } from "./draw.ts";
 import { type Installation, installations } from "./services.ts";
 
 const MISTAKES = 10;
+/** `-- --long --only=PATTERN` repeats some of the drawn mistakes. */
+const ONLY = new RegExp(Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length) ?? "");
 /** How long members that listen get for an election. A later one only makes the test accept both answers. */
 const ELECTION_MS = 6_000;
 
@@ -76,7 +78,7 @@ class Site {
   }
 }
 
-const wordsOf = (text: string): readonly string[] => text.match(/[A-Za-z]{3,}/g) ?? [];
+const wordsOf = (text: string): readonly string[] => text.match(/\w{2,}/g) ?? [];
 
 /** Whether the screen has three consecutive words of the log after a quotation mark. */
 function quotes(screen: string, log: string): boolean {
@@ -123,9 +125,13 @@ for (const [name, service] of Object.entries(installations)) {
     await until("the correct settings work", allServe, 60_000);
 
     for (const { title, settings } of drawMistakes(runSeed(), MISTAKES, correct)) {
-      await test.step(title, async () => {
-        await site.firstStart(settings);
-        await checkAudit(site, tool);
+      await test.step({
+        name: title,
+        ignore: !ONLY.test(title),
+        fn: async () => {
+          await site.firstStart(settings);
+          await checkAudit(site, tool);
+        },
       });
     }
   });

@@ -43,3 +43,11 @@ Deno.test("assessRemark() judges only the nodes of the remark, or all if one is 
     assessRemark(degraded, { ...obstacle, nodes: [node] }).effect?.isPermitted;
   assert.deepEqual(["n2", "n3", "10.0.0.12"].map(verdictFor), [false, undefined, false]);
 });
+
+Deno.test("assessRemark() obeys each objection of the plugin, except the limit that the remark lifts", () => {
+  const reason = { kind: "unsupported", what: "weights" } as const;
+  const forbids = () => ({ rule: "S22", evidence: "votes differ", unblock: "wait", reason } as const);
+  const state = { ...healthy, judge: { ...healthy.judge, forbids } };
+  assert.equal(assessRemark(state, obstacle).effect?.isPermitted, false);
+  assert.equal(assessRemark(state, { ...obstacle, reason }).effect?.isPermitted, true);
+});

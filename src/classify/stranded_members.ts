@@ -11,6 +11,7 @@ import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Member, memberById, neverStarted, voters } from "../model/observation.ts";
 import { isSameMachine, recordedEntries } from "../model/roster.ts";
 import { canonicalIp } from "../playbook/formats/ip_address.ts";
+import { noRoomFor } from "../rules/node_fit.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { neverRan } from "./bootstrap.ts";
 import { dataOwner } from "./data_fault.ts";
@@ -38,7 +39,8 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   // The member leaves only if its node may join again.
   const join = { case: "add", node } as const;
   const afterRemoval = { ...seen, members: seen.members.filter(({ id }) => id !== member.id) };
-  const refusal = judge.forbids(join, afterRemoval) ?? backoff(input, caseKey("add", node.name)) ??
+  const toHost = noRoomFor(join, facts) ?? judge.unable?.(node);
+  const refusal = toHost ?? judge.forbids(join, afterRemoval) ?? backoff(input, caseKey("add", node.name)) ??
     policyObjections(input, join)[0];
   if (refusal !== undefined) return refused(refusal);
 

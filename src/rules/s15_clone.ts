@@ -14,13 +14,15 @@ export function originalOf(seen: Observation, node: string): Member | undefined 
   if (seen.state !== "held" || seen.divergence !== undefined) return undefined;
   // A clone that runs may be casting a vote on which the quorum depends.
   if (clone?.process !== "no" || memberOn(seen, node) !== undefined) return undefined;
+  // Quorate never sets the topics of a broker aside.
+  if (clone.sharesProcess) return undefined;
 
   const { latch, data: { state, identity } } = clone;
   if (state !== "present" || typeof identity !== "object" || identity.clusterId !== seen.clusterId) {
     return undefined;
   }
   // Without the latch, an operator has copied only the data, perhaps to move the member by hand.
-  if (typeof latch !== "object") return undefined;
+  if (typeof latch !== "object" || latch.clusterId !== seen.clusterId) return undefined;
   // An installer may have written the clone's own id beside the data, as ZooKeeper's myid.
   const isOfOtherMember = identity.memberId !== latch.memberId &&
     memberById(seen, identity.memberId) !== undefined;

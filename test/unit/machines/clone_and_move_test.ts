@@ -30,6 +30,8 @@ Deno.test("findRetirees() retires a clone to which an installer has given anothe
 
 const doubtfulClones: Readonly<Record<string, Observation>> = {
   "it runs": cloned({ process: "yes" }),
+  "it is also a broker": cloned({ sharesProcess: true }),
+  "its latch is of another cluster": cloned({ latch: { ...latch, clusterId: "other" } }),
   "it has no latch": cloned({ latch: "none" }),
   "it has the machine id of the original": cloned({ machine: machine("n3") }),
   "its log is on a disk that may be shared": cloned({ machine: machine("n4", [rootDisk, dataDisk]) }),

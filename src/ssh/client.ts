@@ -1,32 +1,31 @@
 /**
- * What an SSH client gives to the commands on a node. There are two: node-ssh (`builtin.ts`) and the system's `ssh`
- * (`openssh.ts`).
+ * The interface that both SSH clients implement: node-ssh (`builtin/`) and the system's `ssh` (`openssh/`).
  *
  * @module
  */
 import type { Reply } from "../model/fleet.ts";
 
-/** How long connections live. */
-export interface Life {
-  /** Milliseconds between two signs of life; a peer that leaves out two of them is taken for dead at the third. */
+/** What ends the connections of a fleet. */
+export interface ConnectionLifetime {
+  /** The interval of keepalives. A peer that misses two of them counts as dead at the third. */
   readonly keepaliveMs: number;
-  /** Ends what is being opened. */
+  /** Aborts the connections that are being opened. */
   readonly signal: AbortSignal;
 }
 
-/** A connection that came about. It is kept until `close`, or until it is `gone`. */
+/** An established connection. It stays open until `close`, or until it is `gone`. */
 export interface Connection {
-  /** Whom it leads to, for messages. */
+  /** The remote host, for messages. */
   readonly name: string;
-  /** Why the connection is no more. */
+  /** Why the connection was lost or closed. Undefined while it is open. */
   readonly gone: string | undefined;
-  /** Whether another command should go over another connection. */
+  /** It has no free session, so the next command needs another connection. */
   readonly full: boolean;
   /**
    * Starts a command. Rejects if the connection or the server does not take it, or not within `timeoutMs`. In that case
    * the node got no byte of its standard input.
    */
-  exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel>;
+  exec(command: string, receiver: OutputSink, timeoutMs: number): Promise<Channel>;
   /** Starts a command as a process of `ssh`, whose pipes carry its data. Only the system's `ssh` has this. */
   spawn?(command: string): Promise<Spawned>;
   close(): Promise<void>;
@@ -39,7 +38,7 @@ export interface Spawned {
 }
 
 /** Where the output goes. While a returned promise is pending, no more stdout is read. */
-export interface Taker {
+export interface OutputSink {
   stdout(piece: Uint8Array): void | Promise<void>;
   stderr(piece: Uint8Array): void;
 }
@@ -54,18 +53,15 @@ export interface Channel {
   abandon(detail: string): void;
 }
 
-/** How a command ended. `lost`: nobody can say, e.g. because the connection went away. */
+/** How a command ended. `lost`: the result is unknown, for example because the connection dropped. */
 export type Ending =
   | { readonly kind: "exited"; readonly code: number }
   | { readonly kind: "lost"; readonly detail: string };
 
-/** A reply that nobody can trust. */
+/** The reply for a command whose result is unknown. */
 export const lost = (detail: string): Reply => ({ kind: "lost", detail });
 
-/**
- * Whether `timeout` ended a command: by its exit code, and because as much time has passed, so that a script's own
- * exit code 124 is not mistaken for it.
- */
+/** Whether `timeout` has killed a command. A script may exit with 124 itself, so the elapsed time is checked too. */
 export function timedOut(code: number, begun: number, timeoutMs: number): boolean {
   return (code === 124 || code === 137) && performance.now() - begun >= timeoutMs;
 }

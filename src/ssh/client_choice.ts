@@ -13,18 +13,18 @@ import { isSet } from "./config/ssh_config.ts";
 import { NO_COMMON_ALGORITHM } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";
 
-/** A client, and why it is not simply the built-in one. */
+/** The client for a host, with the reason for OpenSSH, or with the reasons to fall back to it. */
 export type Choice =
   | { readonly client: "openssh"; readonly why: string }
-  | { readonly client: "built-in"; readonly second: readonly Second[] };
+  | { readonly client: "built-in"; readonly second: readonly FallbackReason[] };
 
 /** A reason to try `ssh` after the built-in client has failed in one of these ways. */
-interface Second {
+interface FallbackReason {
   readonly why: string;
   readonly after: readonly Trouble["code"][];
 }
 
-/** What the choices of one fleet have in common: each file is looked at once, and each agent asked once. */
+/** Chooses the clients of one fleet. It reads each file once, and asks each agent once. */
 export class Chooser {
   readonly #hosts: HostKeys;
   readonly #types = new Map<string, string>();
@@ -36,26 +36,30 @@ export class Chooser {
     this.#hosts = hosts;
   }
 
-  /** Chooses for an endpoint and the hosts before it, which share one client. */
+  /** An endpoint and its jump hosts must all use the same client. */
   async choose(endpoint: Endpoint): Promise<Choice> {
     const { client = "auto" } = endpoint.given;
     if (client === "openssh") return { client, why: "ssh.client is openssh" };
     if (client === "built-in") return { client, second: [] };
-    const second: Second[] = [];
-    for (let one: Endpoint | undefined = endpoint; one !== undefined; one = one.jump) {
-      const of = one === endpoint ? "" : ` (${one.name}, which it goes through)`;
-      const must = onlyOpenSsh(one);
-      if (must !== undefined) return { client: "openssh", why: must + of };
-      const host = this.#aboutHostKeys(one);
-      const login = await this.#aboutLogin(one);
-      const needed = [host, login].find((need) => need?.plain === false);
-      if (needed !== undefined && await this.#isInstalled()) {
-        return { client: "openssh", why: needed.why + of };
+    const second: FallbackReason[] = [];
+    for (let hop: Endpoint | undefined = endpoint; hop !== undefined; hop = hop.jump) {
+      const suffix = hop === endpoint ? "" : ` (${hop.name}, which it goes through)`;
+      const required = onlyOpenSsh(hop);
+      if (required !== undefined) return { client: "openssh", why: required + suffix };
+      const hostKeyFeature = this.#hostKeyFeature(hop);
+      const lacksHostKey = hostKeyFeature !== undefined && !this.#hosts.knows(hop);
+      const keys = await this.#loginKeys(hop);
+      const loginFeature = this.#loginFeature(hop, keys);
+      const lacksLoginKey = loginFeature !== undefined && !hasPlainKey(keys);
+      if ((lacksHostKey || lacksLoginKey) && await this.#isInstalled()) {
+        return { client: "openssh", why: `${lacksHostKey ? hostKeyFeature : loginFeature}${suffix}` };
       }
-      if (host !== undefined) {
-        second.push({ why: host.why + of, after: ["hostKeyUnknown", "hostKeyChanged"] });
+      if (hostKeyFeature !== undefined) {
+        second.push({ why: hostKeyFeature + suffix, after: ["hostKeyUnknown", "hostKeyChanged"] });
       }
-      if (login !== undefined) second.push({ why: login.why + of, after: ["authRefused", "keyUnusable"] });
+      if (loginFeature !== undefined) {
+        second.push({ why: loginFeature + suffix, after: ["authRefused", "keyUnusable"] });
+      }
     }
     return { client: "built-in", second };
   }
@@ -63,7 +67,7 @@ export class Chooser {
   /** Why to try `ssh` after the built-in client has failed with this trouble; undefined if that cannot help. */
   async fallback(
     endpoint: Endpoint,
-    second: readonly Second[],
+    second: readonly FallbackReason[],
     trouble: Trouble,
   ): Promise<string | undefined> {
     const why = trouble.unblock === NO_COMMON_ALGORITHM && endpoint.given.client !== "built-in"
@@ -72,55 +76,43 @@ export class Chooser {
     return why !== undefined && await this.#isInstalled() ? why : undefined;
   }
 
-  /** `plain`: whether a plain key of the host is known as well. */
-  #aboutHostKeys(endpoint: Endpoint): Need | undefined {
+  /** A way to verify this host's key that only OpenSSH supports. */
+  #hostKeyFeature(endpoint: Endpoint): string | undefined {
     const { canonicalizehostname, knownhostscommand, verifyhostkeydns } = endpoint.options;
     const authority = this.#hosts.authority(endpoint);
-    const why = authority !== undefined
-      ? `${authority} has a @cert-authority line for this host`
-      : isSet(knownhostscommand)
-      ? "ssh_config sets KnownHostsCommand"
-      : isOn(canonicalizehostname) && isIP(endpoint.host) === 0
-      ? "ssh_config sets CanonicalizeHostname"
-      : isOn(verifyhostkeydns)
-      ? "ssh_config sets VerifyHostKeyDNS"
-      : undefined;
-    return why === undefined ? undefined : { why, plain: this.#hosts.knows(endpoint) };
+    if (authority !== undefined) return `${authority} has a @cert-authority line for this host`;
+    if (isSet(knownhostscommand)) return "ssh_config sets KnownHostsCommand";
+    if (isOn(canonicalizehostname) && isIP(endpoint.host) === 0) {
+      return "ssh_config sets CanonicalizeHostname";
+    }
+    return isOn(verifyhostkeydns) ? "ssh_config sets VerifyHostKeyDNS" : undefined;
   }
 
-  /** `plain`: whether there is also a key that the built-in client can log in with. */
-  async #aboutLogin(endpoint: Endpoint): Promise<Need | undefined> {
-    const { certificatefile, gssapiauthentication, pkcs11provider } = endpoint.options;
-    const files = endpoint.identities.map(({ path }) => ({ path, type: this.#typeOf(path) }));
-    const keys = endpoint.agent === undefined || endpoint.identitiesOnly
-      ? []
-      : await this.#keysOf(endpoint.agent);
-    const special = files.find(({ type }) => isSpecial(type));
-    const held = keys.find(({ type }) => isSpecial(type));
-    const why = special !== undefined
-      ? `${special.path} ${special.type.includes("-cert-") ? "has a certificate" : "is a security key"}`
-      : isSet(certificatefile)
-      ? "ssh_config sets CertificateFile"
-      : held !== undefined
-      ? `the agent has a ${held.type.includes("-cert-") ? "certificate" : "security key"}`
-      : isSet(pkcs11provider)
-      ? "ssh_config sets PKCS11Provider"
-      : isOn(gssapiauthentication) && this.#hasTicket()
-      ? "there is a Kerberos ticket"
-      : undefined;
-    if (why === undefined) return undefined;
-    // An agent shows the key of a certificate as well, as a key of its own.
-    const certified = keys.filter(({ type }) => type.includes("-cert-")).length;
-    const plainKeys = keys.filter(({ type }) => !isSpecial(type)).length;
-    const plain = files.some(({ type }) => type !== "" && !isSpecial(type)) || plainKeys > certified;
-    return { why, plain };
+  async #loginKeys({ identities, agent, identitiesOnly }: Endpoint): Promise<LoginKeys> {
+    const files = identities.map(({ path }) => ({ path, type: this.#typeOf(path) }));
+    return { files, inAgent: agent === undefined || identitiesOnly ? [] : await this.#keysOf(agent) };
   }
 
-  /** The type of what a key file logs in with: of its certificate if there is one; empty if there is no file. */
+  /** A way to log in to this host that only OpenSSH supports. */
+  #loginFeature({ options }: Endpoint, { files, inAgent }: LoginKeys): string | undefined {
+    const file = files.find(({ type }) => needsOpenSsh(type));
+    if (file !== undefined) {
+      return `${file.path} ${isCertificate(file.type) ? "has a certificate" : "is a security key"}`;
+    }
+    if (isSet(options.certificatefile)) return "ssh_config sets CertificateFile";
+    const agentKey = inAgent.find(({ type }) => needsOpenSsh(type));
+    if (agentKey !== undefined) {
+      return `the agent has a ${isCertificate(agentKey.type) ? "certificate" : "security key"}`;
+    }
+    if (isSet(options.pkcs11provider)) return "ssh_config sets PKCS11Provider";
+    return isOn(options.gssapiauthentication) && this.#hasTicket() ? "there is a Kerberos ticket" : undefined;
+  }
+
+  /** The type of a key file's certificate, or else of its key. Empty if the file does not exist. */
   #typeOf(path: string): string {
     const known = this.#types.get(path);
     if (known !== undefined) return known;
-    const type = firstWord(`${path}-cert.pub`) ?? firstWord(`${path}.pub`) ?? (isThere(path) ? "key" : "");
+    const type = firstWord(`${path}-cert.pub`) ?? firstWord(`${path}.pub`) ?? (exists(path) ? "key" : "");
     this.#types.set(path, type);
     return type;
   }
@@ -131,9 +123,9 @@ export class Chooser {
     return keys;
   }
 
-  /** Where MIT's library keeps tickets by default; other stores that no variable names cannot be seen from here. */
+  /** Finds a Kerberos ticket cache by its variable, or at MIT's default path. Other caches are not detected. */
   #hasTicket(): boolean {
-    return this.#ticket ??= Boolean(variable("KRB5CCNAME")) || isThere(`/tmp/krb5cc_${Deno.uid()}`);
+    return this.#ticket ??= Boolean(variable("KRB5CCNAME")) || exists(`/tmp/krb5cc_${Deno.uid()}`);
   }
 
   #isInstalled(): Promise<boolean> {
@@ -143,32 +135,41 @@ export class Chooser {
   }
 }
 
-interface Need {
-  readonly why: string;
-  readonly plain: boolean;
+interface LoginKeys {
+  readonly files: readonly { readonly path: string; readonly type: string }[];
+  readonly inAgent: readonly AgentKey[];
 }
 
-/** What the built-in client must not even try. */
+/** Whether there is a key that the built-in client can log in with. */
+function hasPlainKey({ files, inAgent }: LoginKeys): boolean {
+  if (files.some(({ type }) => type !== "" && !needsOpenSsh(type))) return true;
+  // An agent also lists the key of each certificate separately.
+  const certificates = inAgent.filter(({ type }) => isCertificate(type)).length;
+  return inAgent.filter(({ type }) => !needsOpenSsh(type)).length > certificates;
+}
+
+/** The reason why the built-in client must not be tried at all. */
 function onlyOpenSsh({ options }: Endpoint): string | undefined {
   if (passesConnection(options)) return "ssh_config sets ProxyUseFdpass";
-  // It would accept a revoked key.
+  // The built-in client would accept a revoked key.
   return isSet(options.revokedhostkeys) ? "ssh_config sets RevokedHostKeys" : undefined;
 }
 
 const isOn = (args: readonly string[] | undefined): boolean =>
   isSet(args) && !["no", "false"].includes(args[0]?.toLowerCase() ?? "");
 
-const isSpecial = (type: string): boolean => type.startsWith("sk-") || type.includes("-cert-");
+const isCertificate = (type: string): boolean => type.includes("-cert-");
+const needsOpenSsh = (type: string): boolean => type.startsWith("sk-") || isCertificate(type);
 
 function firstWord(path: string): string | undefined {
   try {
     return Deno.readTextFileSync(path).trimStart().split(/\s/)[0];
   } catch {
-    return undefined; // not there, or not ours to read
+    return undefined; // the file is missing or unreadable
   }
 }
 
-function isThere(path: string): boolean {
+function exists(path: string): boolean {
   try {
     Deno.statSync(path);
     return true;

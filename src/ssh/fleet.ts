@@ -1,5 +1,5 @@
 /**
- * Real hosts over SSH, as the engine sees them.
+ * Implements the engine's `Fleet` over SSH.
  *
  * @module
  */
@@ -8,44 +8,44 @@ import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from
 import { overPipes, type Spawn, uploadFile } from "./openssh/large_files.ts";
 import { fetchFile } from "./session/download.ts";
 import { type Limit, limit } from "./limit.ts";
-import { type Line, Lines, type OnFallback } from "./pool_and_jump_hosts.ts";
+import { ConnectionPool, type OnFallback, type PooledConnection } from "./pool_and_jump_hosts.ts";
 import { takeLock } from "./session/lock_session.ts";
-import { type Manner, runScript } from "./session/exec.ts";
+import { type ExecSettings, runScript } from "./session/exec.ts";
 import { isTrouble, shellWord, unreachable } from "./trouble.ts";
 import type { Connection } from "./client.ts";
 import type { Dialog, Fleet, Reply, RunOptions, SessionReply, Trouble } from "../model/fleet.ts";
 import type { SshTarget } from "./config/settings.ts";
 
-/** How a fleet works, apart from where its nodes are. */
+/** The settings that all nodes of a fleet share. */
 export interface SshFleetOptions {
   /** @default {32} How many connections are opened at a time. */
   readonly maxConnecting?: number;
-  /** What is written into locks. @default {"host:pid since TIME"} */
+  /** The name of this manager in the nodes' lock files. @default {"host:pid since TIME"} */
   readonly holder?: string;
   /** @default {8388608} Bytes of output that are kept of one script; more of it is an error. */
   readonly maxOutput?: number;
-  /** Milliseconds between signs of life; a peer is taken for dead after three. @default {5000} */
+  /** The interval of keepalives. A peer counts as dead after three. @default {5000} */
   readonly keepaliveMs?: number;
   /** The files and the environment to find endpoints with. @default {readSurroundings()} */
   readonly surroundings?: Surroundings;
   /** Called with a host, and the reason why the system's `ssh` connects to it and not the built-in client. */
   readonly onFallback?: OnFallback;
-  /** A host that could not be reached stays so, which costs a short command its timeout only once. @default {false} */
+  /** Never reconnects to an unreachable host, so that a short command waits for it only once. @default {false} */
   readonly triesOnce?: boolean;
 }
 
-/** Scripts and files on one node at a time; the other sessions of a connection are left to locks. */
+/** The concurrent scripts and transfers on one node. The other sessions of a connection are left for locks. */
 const RUNS_AT_A_TIME = 4;
 /** A script that takes longer waits for its service, and must not delay the scripts of another one. */
 const SLOW_RUN_MS = 1_000;
-/** Connections that may break under one command before anything was sent: a kept one may have broken unnoticed. */
+/** How many connections one command tries, because a pooled connection may have broken unnoticed. */
 const TRIES = 4;
 /** For how long a command looks for a connection with a free session. */
 const SEARCH_MS = 30_000;
 
 interface Node {
   readonly target: SshTarget;
-  readonly lines: Line[];
+  readonly connections: PooledConnection[];
   readonly runs: Limit;
   endpoint: Promise<Endpoint | Trouble> | undefined;
   /** With `triesOnce`: why it could not be connected. */
@@ -53,8 +53,8 @@ interface Node {
 }
 
 /**
- * Makes a fleet of hosts that are reached over SSH. Nothing is connected before it is used, and everything is kept
- * until `close`. A method rejects for a name that is not among the targets (RangeError), and for what a sink throws.
+ * Creates a fleet that connects to each host at its first use, and keeps the connections until `close`. Its methods reject
+ * with a RangeError for an unknown node, and with any error that a sink throws.
  */
 export function sshFleet(targets: readonly SshTarget[], options: SshFleetOptions = {}): Fleet {
   return new SshFleet(targets, options);
@@ -62,55 +62,58 @@ export function sshFleet(targets: readonly SshTarget[], options: SshFleetOptions
 
 class SshFleet implements Fleet {
   readonly #nodes: ReadonlyMap<string, Node>;
-  readonly #lines: Lines;
+  readonly #pool: ConnectionPool;
   readonly #end = new AbortController();
   readonly #maxOutput: number;
   readonly #holder: string;
   readonly #triesOnce: boolean;
-  readonly #given: Surroundings | undefined;
-  #around: Surroundings | undefined;
+  readonly #givenSurroundings: Surroundings | undefined;
+  #cachedSurroundings: Surroundings | undefined;
 
   constructor(targets: readonly SshTarget[], options: SshFleetOptions) {
     this.#nodes = new Map(targets.map((target) => [target.name, {
       target,
-      lines: [],
+      connections: [],
       runs: limit(RUNS_AT_A_TIME, SLOW_RUN_MS),
       endpoint: undefined,
     }]));
-    const life = { keepaliveMs: options.keepaliveMs ?? 5_000, signal: this.#end.signal };
-    this.#lines = new Lines(
+    const lifetime = { keepaliveMs: options.keepaliveMs ?? 5_000, signal: this.#end.signal };
+    this.#pool = new ConnectionPool(
       limit(options.maxConnecting ?? 32),
-      life,
+      lifetime,
       () => this.#surroundings().home,
       options.onFallback ?? (() => {}),
     );
     this.#maxOutput = options.maxOutput ?? 8 * 1024 * 1024;
     this.#holder = options.holder ?? `${hostname()}:${Deno.pid} since ${new Date().toISOString()}`;
     this.#triesOnce = options.triesOnce ?? false;
-    this.#around = this.#given = options.surroundings;
+    this.#cachedSurroundings = this.#givenSurroundings = options.surroundings;
   }
 
   async run(name: string, script: string, { timeoutMs, isIdle, isRepeatable }: RunOptions): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
     const run = () =>
-      this.#use(node, (connection, how) => runScript(connection, script, ms, how, isRepeatable));
-    return replied(await (isIdle ? run() : node.runs(run)));
+      this.#withConnection(
+        node,
+        (connection, settings) => runScript(connection, script, ms, settings, isRepeatable),
+      );
+    return asReply(await (isIdle ? run() : node.runs(run)));
   }
 
   async lock(name: string, lockPath: string): Promise<SessionReply> {
-    const taken = await this.#use(
+    const taken = await this.#withConnection(
       this.#node(name),
-      (connection, how) => takeLock(connection, name, lockPath, this.#holder, how),
+      (connection, settings) => takeLock(connection, name, lockPath, this.#holder, settings),
     );
     return isTrouble(taken) ? { kind: "failed", reply: unreachable(taken) } : taken;
   }
 
   async converse(name: string, script: string): Promise<Dialog | undefined> {
     const { openDialog } = await import("./session/dialog.ts");
-    const dialog = await this.#use(
+    const dialog = await this.#withConnection(
       this.#node(name),
-      (connection, how) => openDialog(connection, script, how),
+      (connection, settings) => openDialog(connection, script, settings),
     );
     return isTrouble(dialog) ? undefined : dialog;
   }
@@ -123,11 +126,15 @@ class SshFleet implements Fleet {
   ): Promise<Reply> {
     const node = this.#node(name);
     const ms = Math.max(1, timeoutMs);
-    const over = (connection: Connection, how: Manner) => fetchFile(connection, path, sink, ms, how);
+    const over = (connection: Connection, settings: ExecSettings) =>
+      fetchFile(connection, path, sink, ms, settings);
     const piped = isLarge
-      ? await this.#transfer(node, (spawn, how, connection) => over(overPipes(connection, spawn), how))
+      ? await this.#transfer(
+        node,
+        (spawn, settings, connection) => over(overPipes(connection, spawn), settings),
+      )
       : undefined;
-    return piped ?? replied(await node.runs(() => this.#use(node, over)));
+    return piped ?? asReply(await node.runs(() => this.#withConnection(node, over)));
   }
 
   async sizeOf(name: string, path: string): Promise<number | undefined> {
@@ -155,38 +162,40 @@ class SshFleet implements Fleet {
   /** Does work with processes of the system's `ssh`. Undefined if that is not possible; then nothing was transferred. */
   async #transfer(
     node: Node,
-    work: (spawn: Spawn, manner: Manner, connection: Connection) => Promise<Reply | Trouble>,
+    work: (spawn: Spawn, settings: ExecSettings, connection: Connection) => Promise<Reply | Trouble>,
   ): Promise<Reply | undefined> {
-    const done = await node.runs(() =>
-      this.#use(node, async (kept, manner, endpoint) => {
+    const result = await node.runs(() =>
+      this.#withConnection(node, async (kept, settings, endpoint) => {
         // A further login might need another touch of a security key.
-        const connection = kept.spawn === undefined ? await this.#lines.forTransfer(endpoint) : kept;
+        const connection = kept.spawn === undefined ? await this.#pool.forTransfer(endpoint) : kept;
         try {
           const spawn = connection?.spawn?.bind(connection);
-          return { reply: connection && spawn && await work(spawn, manner, connection) };
+          return { reply: connection && spawn && await work(spawn, settings, connection) };
         } finally {
           if (connection !== kept) await connection?.close();
         }
       })
     );
-    return isTrouble(done) || done.reply === undefined || isTrouble(done.reply) ? undefined : done.reply;
+    return isTrouble(result) || result.reply === undefined || isTrouble(result.reply)
+      ? undefined
+      : result.reply;
   }
 
   renew(): void {
-    for (const node of this.#nodes.values()) if (node.lines.length === 0) node.endpoint = undefined;
-    this.#around = this.#given;
-    this.#lines.renew();
+    for (const node of this.#nodes.values()) if (node.connections.length === 0) node.endpoint = undefined;
+    this.#cachedSurroundings = this.#givenSurroundings;
+    this.#pool.renew();
   }
 
   async close(): Promise<void> {
     this.#end.abort();
-    const lines = [...this.#nodes.values()].flatMap((node) => node.lines);
-    await Promise.all(lines.map((line) => line.close()));
-    await this.#lines.close();
+    const connections = [...this.#nodes.values()].flatMap((node) => node.connections);
+    await Promise.all(connections.map((pooled) => pooled.close()));
+    await this.#pool.close();
   }
 
   #surroundings(): Surroundings {
-    return this.#around ??= readSurroundings();
+    return this.#cachedSurroundings ??= readSurroundings();
   }
 
   #node(name: string): Node {
@@ -195,49 +204,52 @@ class SshFleet implements Fleet {
     return node;
   }
 
-  /** Does work that sends something to a node; a trouble that it gives says that nothing was sent. */
-  async #use<T extends object>(
+  /** Runs `work` on a connection to the node. `work` may return a `Trouble` only if it has sent nothing, so a retry is safe. */
+  async #withConnection<T extends object>(
     node: Node,
-    work: (connection: Connection, manner: Manner, endpoint: Endpoint) => Promise<T | Trouble>,
+    work: (connection: Connection, settings: ExecSettings, endpoint: Endpoint) => Promise<T | Trouble>,
   ): Promise<T | Trouble> {
     const { name, host, ssh } = node.target;
     node.endpoint ??= findEndpoint(host, ssh, this.#surroundings());
     const endpoint = await node.endpoint;
     if (isTrouble(endpoint)) return endpoint;
-    const manner = { become: ssh.become === "sudo" && endpoint.user !== "root", maxOutput: this.#maxOutput };
-    const latest = performance.now() + SEARCH_MS;
+    const settings = {
+      become: ssh.become === "sudo" && endpoint.user !== "root",
+      maxOutput: this.#maxOutput,
+    };
+    const deadline = performance.now() + SEARCH_MS;
     for (let broken = 0;;) {
       if (this.#end.signal.aborted) return closed(name);
       if (node.unreached !== undefined) return node.unreached;
-      const line = this.#line(node, endpoint);
-      const kept = line.current !== undefined;
-      const connection = await line.connection();
+      const pooled = this.#freeConnection(node, endpoint);
+      const kept = pooled.current !== undefined;
+      const connection = await pooled.connection();
       if (isTrouble(connection)) {
-        const isDown = connection.code === "unreachable" && node.lines.length === 1;
+        const isDown = connection.code === "unreachable" && node.connections.length === 1;
         if (this.#triesOnce && isDown) node.unreached = connection;
         return connection;
       }
-      const done = await work(connection, manner, endpoint);
-      if (!isTrouble(done) || done.code !== "unreachable") return done;
-      // Others got the sessions of a full connection, so fewer compete for those of the next one.
-      const again = connection.gone === undefined
-        ? connection.full && performance.now() < latest
-        : kept && ++broken < TRIES;
-      if (!again) return done;
+      const result = await work(connection, settings, endpoint);
+      if (!isTrouble(result) || result.code !== "unreachable") return result;
+      if (connection.gone === undefined) {
+        // Other commands took the last sessions. Fewer of them will compete for the next connection.
+        const mayUseAnother = connection.full && performance.now() < deadline;
+        if (!mayUseAnother) return result;
+      } else if (!kept || ++broken >= TRIES) return result;
     }
   }
 
-  /** One line, until all its sessions are taken by locks. */
-  #line(node: Node, endpoint: Endpoint): Line {
-    const found = node.lines.find((line) => line.current?.full !== true);
+  /** A node has one connection, and gets another only when all sessions are in use. */
+  #freeConnection(node: Node, endpoint: Endpoint): PooledConnection {
+    const found = node.connections.find((pooled) => pooled.current?.full !== true);
     if (found !== undefined) return found;
-    const line = this.#lines.to(endpoint);
-    node.lines.push(line);
-    return line;
+    const pooled = this.#pool.to(endpoint);
+    node.connections.push(pooled);
+    return pooled;
   }
 }
 
-const replied = (done: Reply | Trouble): Reply => isTrouble(done) ? unreachable(done) : done;
+const asReply = (result: Reply | Trouble): Reply => isTrouble(result) ? unreachable(result) : result;
 
 const closed = (name: string): Trouble => ({
   code: "unreachable",

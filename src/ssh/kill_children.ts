@@ -13,12 +13,12 @@ import { within } from "./within.ts";
  */
 const START = 'case $SHELL in */nologin | */false) export SHELL=/bin/sh ;; esac; read -r go && exec "$@"';
 
-/** How long a program may take to end after the signal. Then the warden ends what is left of its process group. */
-const ENDING_MS = 500;
+/** How long a process may take to exit after SIGTERM. Then the warden kills the rest of its process group. */
+const EXIT_MS = 500;
 
 /**
- * Ends process groups: one when it is told to, and all that are left when its input ends. Then it removes a folder.
- * That happens however the manager ends, by SIGKILL too, so nothing outlives it.
+ * The warden is a shell that reads the requests `watch PID`, `end PID` and `remove FOLDER`. When its input closes, it
+ * kills all watched process groups, and deletes the folder. The input closes however the manager exits, even by SIGKILL.
  */
 const WARDEN = `trap '' HUP INT TERM
 lives() {
@@ -58,7 +58,7 @@ for group in $all; do if kill -s 0 -- "-$group"; then end "$group" & fi; done
 wait
 [ -z "$folder" ] || rm -rf -- "$folder"`;
 
-/** Starts programs for the connections of one fleet, and ends them. None is left behind. */
+/** Starts and kills the helper processes of one fleet. */
 export class Warden {
   #shell: { readonly process: Deno.ChildProcess; readonly input: WritableStreamDefaultWriter } | undefined;
   readonly #running = new Set<Deno.ChildProcess>();
@@ -77,14 +77,14 @@ export class Warden {
       stdin: "piped",
       stdout: "piped",
       stderr: "piped",
-      detached: true, // a group of its own: Ctrl-C ends the manager's step in good order, and no connection before it
+      detached: true, // its own process group, so that Ctrl-C lets the manager finish its step over this connection
     }).spawn();
     this.#running.add(process);
     process.status.then(() => this.#running.delete(process));
     const input = process.stdin.getWriter();
     try {
-      await this.#tell(`watch ${process.pid}`);
-      // A program that has ended already says so by its output.
+      await this.#send(`watch ${process.pid}`);
+      // If the process has already exited, its output reports why.
       input.write(new TextEncoder().encode("\n")).catch(() => {});
     } catch (thrown) {
       this.end(process);
@@ -95,38 +95,38 @@ export class Warden {
     return process;
   }
 
-  /** Ends a program and all that it started. */
+  /** Kills a process and its children. */
   end(process: Deno.ChildProcess): void {
     // This is usually enough: `timeout` passes the signal on to its process group.
-    endByHand(process);
-    // Somebody may have killed the shell, even after it got the line and before it read it.
-    within(ENDING_MS, process.status).then(() => this.#tell(`end ${process.pid}`)).then(() =>
+    terminate(process);
+    // The warden's shell may have been killed before it read the request, so the signal is repeated when it exits.
+    within(EXIT_MS, process.status).then(() => this.#send(`end ${process.pid}`)).then(() =>
       this.#shell?.process.status
     )
-      .catch(() => {}).then(() => endByHand(process));
+      .catch(() => {}).then(() => terminate(process));
   }
 
-  /** Has a folder removed at the end, which need not be there yet. */
+  /** Registers a folder to delete at the end. It need not exist yet. */
   async remove(folder: string): Promise<void> {
     this.#folder = folder;
-    await this.#tell(`remove ${folder}`);
+    await this.#send(`remove ${folder}`);
   }
 
-  /** Ends all programs that are left. */
+  /** Kills all remaining processes. */
   async close(): Promise<void> {
     this.#closed = true;
     if (this.#shell === undefined) return;
     await quietly(this.#shell.input.close());
     await this.#shell.process.status;
-    // What follows is left only if somebody killed the shell.
+    // Processes and the folder remain only if the warden's shell was killed.
     await Promise.all([...this.#running].map((process) => {
-      endByHand(process);
+      terminate(process);
       return process.status;
     }));
     if (this.#folder !== undefined) await quietly(Deno.remove(this.#folder, { recursive: true }));
   }
 
-  async #tell(line: string): Promise<void> {
+  async #send(line: string): Promise<void> {
     if (this.#shell === undefined) {
       const process = new Deno.Command("timeout", {
         args: ["0", "sh", "-c", WARDEN],
@@ -141,12 +141,12 @@ export class Warden {
   }
 }
 
-/** `timeout` hands the signal on. */
-function endByHand(process: Deno.ChildProcess): void {
+/** Sends SIGTERM to `timeout`, which forwards it to its process group. */
+function terminate(process: Deno.ChildProcess): void {
   try {
     process.kill();
   } catch {
-    // It has ended.
+    // The process has already exited.
   }
 }
 

@@ -1,7 +1,7 @@
-/** Runs work, at most so much of it at a time; the rest waits in the order it came. */
+/** Runs tasks with limited concurrency. The other tasks wait in the order of their arrival. */
 export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
 
-/** Makes a limit of `size` pieces of work at a time. Work that has taken `slowMs` no longer counts, so it delays no other work. */
+/** Allows `size` tasks at a time. A task that has run for `slowMs` gives up its slot, so that it delays no other task. */
 export function limit(size: number, slowMs?: number): Limit {
   let free = size;
   const waiting: (() => void)[] = [];

@@ -4,38 +4,38 @@
  * @module
  */
 
-/** OpenSSH takes 10 sessions on a connection (`MaxSessions`); some are left for connections through it. */
-const SEATS = 8;
+/** OpenSSH allows 10 sessions on a connection (`MaxSessions`). Two are left for forwarded connections. */
+const MAX_SESSIONS = 8;
 /** For how long a connection counts as full after a refusal. A server frees a session shortly after its command ended. */
-const MOMENT_MS = 1_000;
+const FULL_FOR_MS = 1_000;
 
-/** How many commands a connection takes at a time, as far as its server has shown. */
-export class Seats {
-  #taken = 0;
-  #size = SEATS;
-  #worked = false;
+/** Counts the sessions of a connection, and learns the server's limit from its refusals. */
+export class SessionSlots {
+  #inUse = 0;
+  #limit = MAX_SESSIONS;
+  #hasAcceptedOne = false;
   #fullUntil = 0;
 
   /** Whether another command should go over another connection. */
   get full(): boolean {
-    return this.#taken >= this.#size || performance.now() < this.#fullUntil;
+    return this.#inUse >= this.#limit || performance.now() < this.#fullUntil;
   }
 
   take(): void {
-    this.#taken++;
+    this.#inUse++;
   }
 
   /** A command has ended. */
   free(): void {
-    this.#taken--;
-    this.#worked = true;
+    this.#inUse--;
+    this.#hasAcceptedOne = true;
   }
 
-  /** The server did not take a command. Where it never took one, a further connection would not help. */
+  /** The server has refused a session. If it has never accepted one, another connection would not help. */
   refused(): void {
-    this.#taken--;
-    if (this.#taken > 0) this.#size = this.#taken;
-    else if (!this.#worked) return;
-    this.#fullUntil = performance.now() + MOMENT_MS;
+    this.#inUse--;
+    if (this.#inUse > 0) this.#limit = this.#inUse;
+    else if (!this.#hasAcceptedOne) return;
+    this.#fullUntil = performance.now() + FULL_FOR_MS;
   }
 }

@@ -7,17 +7,17 @@ import { type Choice, Chooser } from "./client_choice.ts";
 import { HostKeys } from "./builtin/host_keys.ts";
 import { isTrouble, NO_COMMON_ALGORITHM } from "./trouble.ts";
 import { Warden } from "./kill_children.ts";
-import type { BuiltIn, Means } from "./builtin/client.ts";
-import type { Connection, Life } from "./client.ts";
+import type { BuiltIn, SharedResources } from "./builtin/client.ts";
+import type { Connection, ConnectionLifetime } from "./client.ts";
 import type { Endpoint } from "./config/endpoint.ts";
-import { letIn } from "./retry_dropped_logins.ts";
+import { connectWithRetries } from "./retry_dropped_logins.ts";
 import type { Limit } from "./limit.ts";
 import { Masters } from "./openssh/masters.ts";
 import type { OpenSsh } from "./openssh/client.ts";
 import type { Trouble } from "../model/fleet.ts";
 
-/** A way to an endpoint: at most one connection at a time. */
-export class Line<C extends Connection = Connection> {
+/** Holds at most one connection to an endpoint, and reopens it after a failure. */
+export class PooledConnection<C extends Connection = Connection> {
   readonly #open: () => Promise<C | Trouble>;
   #connection: C | undefined;
   #opening: Promise<C | Trouble> | undefined;
@@ -52,12 +52,12 @@ export class Line<C extends Connection = Connection> {
   }
 }
 
-/** Where an endpoint's values come from: nodes share a hop if the values are the same. */
-const SOURCES: readonly string[] = ["given", "userElse", "options"] satisfies (keyof Endpoint)[];
+/** These fields only record where an endpoint's settings come from. Nodes share a jump host if all other fields are equal. */
+const ORIGIN_FIELDS: readonly string[] = ["given", "userElse", "options"] satisfies (keyof Endpoint)[];
 
-/** One client's connections, and the servers that they go through, each connected once. */
-class Network<C extends Connection> {
-  readonly #hops = new Map<string, Line<C>>();
+/** Opens the connections of one SSH client, and shares one connection to each jump host. */
+class Connector<C extends Connection> {
+  readonly #hops = new Map<string, PooledConnection<C>>();
   readonly #connect: (endpoint: Endpoint, via: C | undefined) => Promise<C | Trouble>;
   readonly #end: AbortSignal;
 
@@ -66,37 +66,42 @@ class Network<C extends Connection> {
     this.#end = end;
   }
 
-  async open(endpoint: Endpoint, again = true): Promise<C | Trouble> {
+  async open(endpoint: Endpoint, mayReopenJump = true): Promise<C | Trouble> {
     const { jump } = endpoint;
-    // The hop comes first: while it waits for its turn to connect, nothing that waits for it holds one.
-    const via = jump === undefined ? undefined : await this.#to(jump).connection();
+    // The jump host is connected first, so that the nodes behind it hold no connection slots while they wait.
+    const via = jump === undefined ? undefined : await this.#jumpConnection(jump).connection();
     if (via !== undefined && isTrouble(via)) return via;
-    let latest: number | undefined; // from the first answer on: before that it may have waited for its turn
-    const way = () =>
-      via?.gone === undefined &&
-      performance.now() < (latest ??= performance.now() + endpoint.connectTimeoutMs);
-    const opened = await letIn(() => this.#connect(endpoint, via), way, this.#end);
+    let deadline: number | undefined;
+    const mayRetry = (): boolean => {
+      if (via?.gone !== undefined) return false;
+      // The time counts from the first failure, because the first attempt may have waited for a connection slot.
+      deadline ??= performance.now() + endpoint.connectTimeoutMs;
+      return performance.now() < deadline;
+    };
+    const opened = await connectWithRetries(() => this.#connect(endpoint, via), mayRetry, this.#end);
     // That a jump host is gone may only show when a connection through it fails.
-    return isTrouble(opened) && via?.gone !== undefined && again ? await this.open(endpoint, false) : opened;
+    return isTrouble(opened) && via?.gone !== undefined && mayReopenJump
+      ? await this.open(endpoint, false)
+      : opened;
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#hops.values()].map((line) => line.close()));
+    await Promise.all([...this.#hops.values()].map((pooled) => pooled.close()));
   }
 
-  #to(endpoint: Endpoint): Line<C> {
-    const id = JSON.stringify(endpoint, (key, value) => SOURCES.includes(key) ? undefined : value);
-    const line = this.#hops.get(id) ?? new Line(() => this.open(endpoint));
-    this.#hops.set(id, line);
-    return line;
+  #jumpConnection(endpoint: Endpoint): PooledConnection<C> {
+    const id = JSON.stringify(endpoint, (key, value) => ORIGIN_FIELDS.includes(key) ? undefined : value);
+    const pooled = this.#hops.get(id) ?? new PooledConnection(() => this.open(endpoint));
+    this.#hops.set(id, pooled);
+    return pooled;
   }
 }
 
 /** Gets the reason why a host is reached with the system's `ssh`. */
 export type OnFallback = (host: string, why: string) => void;
 
-/** What all connections of a fleet have in common. */
-export class Lines {
+/** Chooses the SSH client for each endpoint of a fleet, and opens its connections. */
+export class ConnectionPool {
   readonly #warden = new Warden();
   readonly #hosts = new HostKeys();
   readonly #chooser = new Chooser(this.#hosts);
@@ -104,8 +109,8 @@ export class Lines {
   /** The endpoints at which the system's `ssh` has failed to connect for a transfer. */
   readonly #withoutTransfers = new Set<string>();
   readonly #onFallback: OnFallback;
-  readonly #builtIn: Network<BuiltIn>;
-  readonly #openSsh: Network<OpenSsh>;
+  readonly #builtIn: Connector<BuiltIn>;
+  readonly #openSsh: Connector<OpenSsh>;
 
   /** New connections read known_hosts again. */
   renew(): void {
@@ -113,26 +118,26 @@ export class Lines {
   }
 
   /** `home`: where the user's own `.ssh` is. */
-  constructor(connecting: Limit, life: Life, home: () => string, onFallback: OnFallback) {
+  constructor(connecting: Limit, lifetime: ConnectionLifetime, home: () => string, onFallback: OnFallback) {
     this.#onFallback = onFallback;
-    let means: Means | undefined;
+    let resources: SharedResources | undefined;
     let masters: Masters | undefined;
-    this.#builtIn = new Network(async (endpoint, via) => {
-      // node-ssh costs 80 ms to load: a command that reaches no node does without.
-      const { connect, newMeans } = await import("./builtin/client.ts");
-      const ours = means ??= newMeans(life, this.#warden, this.#hosts);
-      return await connecting(() => connect(endpoint, via, ours));
-    }, life.signal);
-    this.#openSsh = new Network(async (endpoint, via) => {
+    this.#builtIn = new Connector(async (endpoint, via) => {
+      // node-ssh takes 80 ms to load, so commands that contact no node do not load it.
+      const { connect, sharedResources } = await import("./builtin/client.ts");
+      const shared = resources ??= sharedResources(lifetime, this.#warden, this.#hosts);
+      return await connecting(() => connect(endpoint, via, shared));
+    }, lifetime.signal);
+    this.#openSsh = new Connector(async (endpoint, via) => {
       const { connect } = await import("./openssh/client.ts");
-      const ours = masters ??= new Masters(life, this.#warden, home());
-      return await connecting(() => connect(endpoint, via, ours));
-    }, life.signal);
+      const shared = masters ??= new Masters(lifetime, this.#warden, home());
+      return await connecting(() => connect(endpoint, via, shared));
+    }, lifetime.signal);
   }
 
-  /** A new line to a node. */
-  to(endpoint: Endpoint): Line {
-    return new Line(() => this.#open(endpoint));
+  /** A new pooled connection, which opens at its first use. */
+  to(endpoint: Endpoint): PooledConnection {
+    return new PooledConnection(() => this.#open(endpoint));
   }
 
   /** A connection of the system's `ssh` for one large file, which the caller closes. Undefined if `ssh` cannot connect. */
@@ -165,16 +170,15 @@ export class Lines {
     if (!isTrouble(opened)) return opened;
     const why = await this.#chooser.fallback(endpoint, choice.second, opened);
     if (why === undefined) return opened;
-    // Also if that fails: a server that counts refused logins should see no more than one each time.
+    // The choice stays even if `ssh` fails too. A server that counts refused logins then sees only one for each attempt.
     this.#choices.set(id, Promise.resolve({ client: "openssh", why }));
     this.#onFallback(endpoint.name, why);
     const other = await this.#openSsh.open(endpoint);
-    return isTrouble(other) && opened.unblock !== NO_COMMON_ALGORITHM
-      ? {
-        ...other,
-        detail: `${other.detail}. The built-in SSH client reported: ${opened.detail}`,
-        unblock: `${other.unblock}; or ${opened.unblock}`,
-      }
-      : other;
+    if (!isTrouble(other) || opened.unblock === NO_COMMON_ALGORITHM) return other;
+    return {
+      ...other,
+      detail: `${other.detail}. The built-in SSH client reported: ${opened.detail}`,
+      unblock: `${other.unblock}; or ${opened.unblock}`,
+    };
   }
 }

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isTrouble } from "./trouble.ts";
 import type { Trouble } from "../model/fleet.ts";
 
-/** What helps if a server goes on turning connections away. A trouble with this advice is worth another try. */
+/** The advice if a server keeps dropping connections. It also marks a `Trouble` as worth a retry. */
 export const TURNED_AWAY =
   "run the command again; if that does not help, read sshd's log (journalctl -u ssh). If sshd drops connections, raise its MaxStartups. " +
   "If PerSourcePenalties blocks this address after failed logins, wait up to 10 minutes or add the address to " +
@@ -18,15 +18,15 @@ export const TURNED_AWAY =
 /** Average pauses before the next tries. */
 const PAUSES_MS = [200, 400, 800, 1_600];
 
-/** Connects, a few times if need be, as long as `way` says that there is a way to the server. */
-export async function letIn<T extends object>(
+/** Connects, and retries a dropped connection while `mayRetry` returns true. */
+export async function connectWithRetries<T extends object>(
   connect: () => Promise<T | Trouble>,
-  way: () => boolean,
+  mayRetry: () => boolean,
   signal: AbortSignal,
 ): Promise<T | Trouble> {
   for (const pause of PAUSES_MS) {
     const opened = await connect();
-    if (!isTrouble(opened) || opened.unblock !== TURNED_AWAY || !way()) return opened;
+    if (!isTrouble(opened) || opened.unblock !== TURNED_AWAY || !mayRetry()) return opened;
     await sleep(pause * (0.5 + Math.random()), undefined, { signal }).catch(() => {});
   }
   return await connect();

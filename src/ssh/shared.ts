@@ -1,6 +1,6 @@
 /**
- * One fleet for several configs. Each calls its nodes as it likes, and what is the same host with the same login is
- * reached over one connection, whatever the files call it.
+ * Shares one fleet between several configs. The same host with the same login gets one connection, whatever node names the
+ * configs give it.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export function sharedFleets(
   return names.map((own) => [...own].every(([node, name]) => node === name) ? fleet : renamed(fleet, own));
 }
 
-/** One target a host and login, and for each list what its nodes are called among these. */
+/** Returns one target for each host and login. `names` maps the node names of each list to those targets. */
 export function sharing(lists: readonly (readonly SshTarget[])[]): {
   readonly targets: readonly SshTarget[];
   readonly names: readonly ReadonlyMap<string, string>[];
@@ -29,7 +29,7 @@ export function sharing(lists: readonly (readonly SshTarget[])[]): {
     const key = keyOf(target);
     if (nameOf.has(key)) continue;
     let name = target.name;
-    // Another host that another file calls the same.
+    // Another config may use the same name for a different host.
     for (let n = 2; targets.has(name); n++) name = `${target.name}#${n}`;
     nameOf.set(key, name);
     targets.set(name, { ...target, name });
@@ -44,23 +44,23 @@ export function sharing(lists: readonly (readonly SshTarget[])[]): {
 const keyOf = ({ host, ssh }: SshTarget): string => JSON.stringify([host, ssh]);
 
 function renamed(fleet: Fleet, names: ReadonlyMap<string, string>): Fleet {
-  const of = (node: string): string => names.get(node) ?? node;
+  const sharedName = (node: string): string => names.get(node) ?? node;
   return {
-    run: (node, ...rest) => fleet.run(of(node), ...rest),
+    run: (node, ...rest) => fleet.run(sharedName(node), ...rest),
     async lock(node, path) {
-      const reply = await fleet.lock(of(node), path);
+      const reply = await fleet.lock(sharedName(node), path);
       return reply.kind === "held" ? { kind: "held", session: sessionOf(reply.session, node) } : reply;
     },
-    fetch: (node, ...rest) => fleet.fetch(of(node), ...rest),
-    converse: async (node, script) => await fleet.converse?.(of(node), script),
-    sizeOf: async (node, path) => await fleet.sizeOf?.(of(node), path),
-    upload: async (node, ...rest) => await fleet.upload?.(of(node), ...rest),
+    fetch: (node, ...rest) => fleet.fetch(sharedName(node), ...rest),
+    converse: async (node, script) => await fleet.converse?.(sharedName(node), script),
+    sizeOf: async (node, path) => await fleet.sizeOf?.(sharedName(node), path),
+    upload: async (node, ...rest) => await fleet.upload?.(sharedName(node), ...rest),
     renew: () => fleet.renew?.(),
     close: () => fleet.close(),
   };
 }
 
-/** A session that calls its node as the config does. */
+/** A session that reports the node name of this config. */
 const sessionOf = (session: Session, node: string): Session => ({
   node,
   found: session.found,

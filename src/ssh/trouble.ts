@@ -1,11 +1,11 @@
 import type { Reply, Trouble } from "../model/fleet.ts";
 
-/** A script that was not sent. */
+/** The reply for a script that was not sent. */
 export function unreachable(trouble: Trouble): Reply {
   return { kind: "unreachable", trouble };
 }
 
-/** Whether something that was wanted is the reason why it could not be had. */
+/** Distinguishes a `Trouble` from a successful result. */
 export function isTrouble(value: object): value is Trouble {
   return "unblock" in value;
 }
@@ -37,7 +37,7 @@ export const SLOW =
 export const NO_COMMON_ALGORITHM =
   "use the system's `ssh`: install the OpenSSH client on this machine, and leave ssh.client out or set it to openssh";
 
-/** Where a host refuses to be gone through. */
+/** The advice if a jump host refuses to forward. */
 export const allowForwarding = (hop: string): string =>
   `let ${hop} forward connections: AllowTcpForwarding and PermitOpen in its sshd_config, no-port-forwarding in its authorized_keys`;
 

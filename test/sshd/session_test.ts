@@ -1,6 +1,6 @@
 /** Scripts over one connection of either client. */
 import assert from "node:assert/strict";
-import { connect, newMeans } from "../../src/ssh/builtin/client.ts";
+import { connect, sharedResources } from "../../src/ssh/builtin/client.ts";
 import type { Connection } from "../../src/ssh/client.ts";
 import { findEndpoint } from "../../src/ssh/config/endpoint.ts";
 import { HostKeys } from "../../src/ssh/builtin/host_keys.ts";
@@ -20,7 +20,7 @@ async function connected(client: Client, sshd: Sshd): Promise<AsyncDisposable & 
   assert.ok(!isTrouble(endpoint));
   const connection = client === "openssh"
     ? await connectOpenSsh(endpoint, undefined, new Masters(life, warden, sshd.directory))
-    : await connect(endpoint, undefined, newMeans(life, warden, new HostKeys()));
+    : await connect(endpoint, undefined, sharedResources(life, warden, new HostKeys()));
   assert.ok(!isTrouble(connection));
   return {
     connection,

@@ -6,7 +6,7 @@
 import { constants } from "node:os";
 // @ts-types="@types/ssh2"
 import type { ClientChannel } from "ssh2";
-import type { Channel, Ending, Taker } from "../client.ts";
+import type { Channel, Ending, OutputSink } from "../client.ts";
 
 /** The exit status of a command. Create it as soon as the command starts, or the status may be missed. */
 export class ExitStatus {
@@ -21,7 +21,7 @@ export class ExitStatus {
 export function channelOf(
   channel: ClientChannel,
   status: ExitStatus,
-  taker: Taker,
+  receiver: OutputSink,
   onGone: (listener: (detail: string) => void) => () => void,
 ): Channel {
   const ended = Promise.withResolvers<Ending>();
@@ -43,13 +43,13 @@ export function channelOf(
   channel.on("close", () => settle(exited("it ended without an exit status")));
   channel.on("error", (error: Error) => abandon(error.message));
   channel.on("data", (piece: Uint8Array) => {
-    const pending = taker.stdout(piece);
+    const pending = receiver.stdout(piece);
     if (pending === undefined) return;
     channel.pause();
     pending.then(() => channel.resume(), () => abandon("its output was not wanted any more"));
   });
   // Both streams share one flow-control window, so an unread stream would block the other.
-  channel.stderr.on("data", (piece: Uint8Array) => taker.stderr(piece));
+  channel.stderr.on("data", (piece: Uint8Array) => receiver.stderr(piece));
   return {
     ended: ended.promise,
     write: (bytes) => void channel.write(bytes),

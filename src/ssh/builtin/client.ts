@@ -9,28 +9,32 @@ import { NodeSSH } from "node-ssh";
 // @ts-types="@types/ssh2"
 import type { Client, ClientChannel, KexAlgorithm } from "ssh2";
 import { channelOf, ExitStatus } from "./channel.ts";
+import { type ConnectPhase, explain, isRefusal, proxyTrouble } from "./errors.ts";
 import { hostKeyAlgorithms, type HostKeys } from "./host_keys.ts";
 import { login } from "./login.ts";
-import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { ProxySocket, startProxy } from "./proxy_socket.ts";
-import { allowForwarding, codeOf, messageOf, NO_COMMON_ALGORITHM, SLOW } from "../trouble.ts";
-import type { Channel, Connection, Life, Taker } from "../client.ts";
+import { messageOf } from "../trouble.ts";
+import type { Channel, Connection, ConnectionLifetime, OutputSink } from "../client.ts";
 import type { Endpoint } from "../config/endpoint.ts";
 import { KeyFiles } from "./private_keys.ts";
-import { Seats } from "../max_sessions.ts";
+import { SessionSlots } from "../max_sessions.ts";
 import type { Trouble } from "../../model/fleet.ts";
 import type { Warden } from "../kill_children.ts";
 import { within } from "../within.ts";
 
 /** What all connections of a fleet share. */
-export interface Means extends Life {
+export interface SharedResources extends ConnectionLifetime {
   readonly keys: KeyFiles;
   readonly hosts: HostKeys;
   readonly warden: Warden;
 }
 
-export function newMeans(life: Life, warden: Warden, hosts: HostKeys): Means {
-  return { ...life, keys: new KeyFiles(), hosts, warden };
+export function sharedResources(
+  lifetime: ConnectionLifetime,
+  warden: Warden,
+  hosts: HostKeys,
+): SharedResources {
+  return { ...lifetime, keys: new KeyFiles(), hosts, warden };
 }
 
 /** The algorithms that OpenSSH 9 offers and both ssh2 and Deno support. Deno 2.9 negotiates ecdh-sha2-nistp521, but then fails. */
@@ -55,7 +59,7 @@ export class BuiltIn implements Connection {
   readonly #sock: Duplex;
   readonly #listeners = new Set<(detail: string) => void>();
   #gone: string | undefined;
-  readonly #seats = new Seats();
+  readonly #sessions = new SessionSlots();
 
   /** `name`: the remote host, for messages. */
   constructor(readonly name: string, ssh: NodeSSH, client: Client, sock: Duplex) {
@@ -88,12 +92,12 @@ export class BuiltIn implements Connection {
   }
 
   get full(): boolean {
-    return this.#seats.full;
+    return this.#sessions.full;
   }
 
-  async exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel> {
+  async exec(command: string, receiver: OutputSink, timeoutMs: number): Promise<Channel> {
     const { channel, status } = await this.#open(command, timeoutMs);
-    return channelOf(channel, status, taker, (listener) => this.onGone(listener));
+    return channelOf(channel, status, receiver, (listener) => this.onGone(listener));
   }
 
   #open(
@@ -105,15 +109,15 @@ export class BuiltIn implements Connection {
       this.#client.exec(command, (error, channel) => {
         clearTimeout(timer);
         if (error) {
-          if (this.#gone === undefined) this.#seats.refused();
+          if (this.#gone === undefined) this.#sessions.refused();
           return reject(error);
         }
-        channel.on("close", () => this.#seats.free());
+        channel.on("close", () => this.#sessions.free());
         if (late) channel.resume().close(); // a channel closes only after all its output is read
         // The exit status of a short command may arrive together with the message that it was started.
         else resolve({ channel, status: new ExitStatus(channel) });
       });
-      this.#seats.take();
+      this.#sessions.take();
       const timer = setTimeout(() => {
         late = true;
         reject(new Error(`no answer within ${Math.round(timeoutMs / 1000)} s`));
@@ -139,41 +143,41 @@ export class BuiltIn implements Connection {
 export async function connect(
   endpoint: Endpoint,
   via: BuiltIn | undefined,
-  means: Means,
+  resources: SharedResources,
 ): Promise<BuiltIn | Trouble> {
-  let types = means.hosts.types(endpoint);
+  let types = resources.hosts.types(endpoint);
   for (;;) {
-    const result = await attempt(endpoint, via, means, types);
+    const result = await attempt(endpoint, via, resources, types);
     if (!("askFor" in result)) return result;
     types = result.askFor; // these are all known types, so there is at most one retry
   }
 }
 
-type Phase = "connecting" | "agreeing on keys" | "logging in";
-
 async function attempt(
   endpoint: Endpoint,
   via: BuiltIn | undefined,
-  means: Means,
+  resources: SharedResources,
   types: readonly string[],
 ): Promise<BuiltIn | Trouble | { readonly askFor: readonly string[] }> {
-  const progress: { phase: Phase; sock?: Duplex; over: boolean } = { phase: "connecting", over: false };
+  const progress: { phase: ConnectPhase; sock?: Duplex; over: boolean } = {
+    phase: "connecting",
+    over: false,
+  };
   let refusal: Trouble | { readonly askFor: readonly string[] } | undefined;
-  const attempted = login(endpoint, means.keys);
+  const attempted = login(endpoint, resources.keys);
   const deadline = Promise.withResolvers<never>();
   const timer = setTimeout(
     () => deadline.reject(new Error(`no answer within ${endpoint.connectTimeoutMs / 1000} s`)),
     endpoint.connectTimeoutMs,
   );
   const stop = () => deadline.reject(new Error("it was closed"));
-  means.signal.addEventListener("abort", stop);
-  if (means.signal.aborted) stop();
+  resources.signal.addEventListener("abort", stop);
+  if (resources.signal.aborted) stop();
   const open = async () => {
-    const sock = via !== undefined
-      ? await via.forward(endpoint.host, endpoint.port)
-      : endpoint.proxy !== undefined
-      ? await startProxy(endpoint.proxy, means.warden)
-      : openSocket(endpoint);
+    let sock: Duplex;
+    if (via !== undefined) sock = await via.forward(endpoint.host, endpoint.port);
+    else if (endpoint.proxy !== undefined) sock = await startProxy(endpoint.proxy, resources.warden);
+    else sock = openSocket(endpoint);
     progress.sock = sock;
     if (progress.over) sock.destroy();
     const ssh = new NodeSSH();
@@ -181,7 +185,7 @@ async function attempt(
       sock,
       username: endpoint.user,
       readyTimeout: 0,
-      keepaliveInterval: means.keepaliveMs,
+      keepaliveInterval: resources.keepaliveMs,
       keepaliveCountMax: 2,
       algorithms: {
         serverHostKey: hostKeyAlgorithms(types),
@@ -190,7 +194,7 @@ async function attempt(
         compress: ["none"],
       },
       hostVerifier: (key: Uint8Array) => {
-        const judgement = means.hosts.judge(endpoint, key, types);
+        const judgement = resources.hosts.judge(endpoint, key, types);
         if (judgement === "known") return true;
         refusal = judgement;
         return false;
@@ -220,7 +224,7 @@ async function attempt(
       : explain(endpoint, progress.phase, thrown);
   } finally {
     clearTimeout(timer);
-    means.signal.removeEventListener("abort", stop);
+    resources.signal.removeEventListener("abort", stop);
   }
 }
 
@@ -254,60 +258,4 @@ function withCombinedWrites(sock: Duplex): Duplex {
       return Reflect.apply(write, sock, given);
     },
   });
-}
-
-/** Whether the server, rather than the network, ended the login. */
-function isRefusal(thrown: unknown): boolean {
-  if (!(thrown instanceof Error)) return false;
-  const level = "level" in thrown ? thrown.level : undefined;
-  return level === "client-authentication" || level === "agent" ||
-    /too many authentication/i.test(thrown.message);
-}
-
-function explain(endpoint: Endpoint, phase: Phase, thrown: unknown): Trouble {
-  const from = endpoint.jump === undefined ? "" : ` through ${endpoint.jump.name}`;
-  const [said, unblock] = endpoint.jump !== undefined && isProhibited(thrown)
-    ? ["forwarding is administratively prohibited there", allowForwarding(endpoint.jump.name)]
-    : describeError(thrown, phase);
-  return { code: "unreachable", detail: `${addressText(endpoint)}${from}: ${said}, while ${phase}`, unblock };
-}
-
-/** SSH_OPEN_ADMINISTRATIVELY_PROHIBITED (RFC 4254, 5.1), as ssh2 reports it. */
-const isProhibited = (thrown: unknown): boolean =>
-  thrown instanceof Error && "reason" in thrown && thrown.reason === 1;
-
-/** The ProxyCommand of ssh_config did not reach an SSH server. */
-function proxyTrouble(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown): Trouble {
-  const message = messageOf(thrown);
-  const proxyOutput = said === "" || message.includes(said) ? "" : `; ProxyCommand says: ${said}`;
-  return {
-    code: "unreachable",
-    detail: `${addressText(endpoint)}: ${message}${proxyOutput}`,
-    unblock: /exchange_identification|Exceeded MaxStartups|Not allowed at this time/.test(said)
-      ? TURNED_AWAY
-      : `see that "ssh ${endpoint.name}" works here without a prompt: ssh_config sets a ProxyCommand for this host`,
-  };
-}
-
-const addressText = ({ name, host, port }: Endpoint): string =>
-  host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
-
-function describeError(thrown: unknown, phase: Phase): readonly [said: string, unblock: string] {
-  const message = messageOf(thrown);
-  switch (codeOf(thrown)) {
-    case "ECONNREFUSED":
-      return ["connection refused", "check that sshd runs on the host, and listens on ssh.port"];
-    case "ENOTFOUND":
-    case "EAI_AGAIN":
-      return ["the name is not known", "correct the host name, or use the IP address instead"];
-    case "EHOSTUNREACH":
-    case "ENETUNREACH":
-      return ["no route to the host", "check that the host is up and reachable over the network"];
-  }
-  if (/no matching/i.test(message)) {
-    return [`the built-in SSH client failed: ${message}`, NO_COMMON_ALGORITHM];
-  }
-  if (phase === "connecting" || /^no answer within/.test(message)) return [message, SLOW];
-  const wasRejected = phase === "agreeing on keys" && /ECONNRESET|lost before handshake/.test(message);
-  return [message, wasRejected ? TURNED_AWAY : "see what sshd logs there (journalctl -u ssh)"];
 }

@@ -165,16 +165,26 @@ function matchesHost(hosts: string, name: string): boolean {
  * That is sufficient, and avoids exponential time for a pattern with many stars.
  */
 export function matchesPattern(text: string, pattern: string): boolean {
-  let [t, p, star, from] = [0, 0, -1, 0];
-  while (t < text.length) {
-    const wanted = pattern[p];
-    if (wanted === "*") [star, from, p] = [p, t, p + 1];
-    else if (wanted === "?" || wanted === text[t]) [t, p] = [t + 1, p + 1];
-    else if (star >= 0) [t, p, from] = [from + 1, star + 1, from + 1];
-    else return false;
+  let textAt = 0;
+  let patternAt = 0;
+  let lastStar = -1;
+  /** Where the text that the last star matches ends. */
+  let starEnd = 0;
+  while (textAt < text.length) {
+    const wanted = pattern[patternAt];
+    if (wanted === "*") {
+      lastStar = patternAt++;
+      starEnd = textAt;
+    } else if (wanted === "?" || wanted === text[textAt]) {
+      textAt++;
+      patternAt++;
+    } else if (lastStar >= 0) {
+      textAt = ++starEnd;
+      patternAt = lastStar + 1;
+    } else return false;
   }
-  while (pattern[p] === "*") p++;
-  return p === pattern.length;
+  while (pattern[patternAt] === "*") patternAt++;
+  return patternAt === pattern.length;
 }
 
 /** `|1|salt|hash`: the hash is HMAC-SHA1 of the name, keyed with the salt, both in base64. */

@@ -37,7 +37,7 @@ export class ProxySocket extends Duplex {
   readonly #end: () => void;
   /** The output before the server's SSH banner. Undefined after the banner. */
   #preface: Buffer | undefined = Buffer.alloc(0);
-  #said = "";
+  #errorOutput = "";
 
   /** `end` terminates the process and its children. */
   constructor(process: Deno.ChildProcess, end: () => void) {
@@ -57,7 +57,7 @@ export class ProxySocket extends Duplex {
 
   /** The last lines of the output that is not SSH. */
   get said(): string {
-    const printed = stderrLines(this.#said);
+    const printed = stderrLines(this.#errorOutput);
     const lines = printed.length > 0 ? printed : stderrLines(this.#preface?.toString("utf8") ?? "");
     return lines.slice(-4).join("; ").slice(-600);
   }
@@ -130,7 +130,7 @@ export class ProxySocket extends Duplex {
     for (;;) {
       const { value } = await this.#stderr.read().catch(() => ({ value: undefined }));
       if (value === undefined) return;
-      this.#said = (this.#said + decoder.decode(value, { stream: true })).slice(-STDERR_LIMIT);
+      this.#errorOutput = (this.#errorOutput + decoder.decode(value, { stream: true })).slice(-STDERR_LIMIT);
     }
   }
 }

@@ -8,7 +8,7 @@ import type { Endpoint } from "../config/endpoint.ts";
 import { shellWord } from "../trouble.ts";
 
 /** The control socket and the options file of a shared connection. */
-export interface Place {
+export interface MasterFiles {
   readonly socket: string;
   readonly config: string;
 }
@@ -74,7 +74,11 @@ export function masterConfig(
  * The arguments of the master process. It prints `ready` when it accepts commands, because `ssh` runs LocalCommand after it has
  * started to listen.
  */
-export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefined): readonly string[] {
+export function masterArgs(
+  endpoint: Endpoint,
+  place: MasterFiles,
+  via: MasterFiles | undefined,
+): readonly string[] {
   const { user, port, jump } = endpoint.given;
   const proxy = via === undefined
     ? endpoint.proxy?.replaceAll("%", "%%")
@@ -84,12 +88,9 @@ export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefi
     "LocalCommand=echo ready",
     ...(user === undefined ? [] : [`User=${user}`]),
     ...(port === undefined ? [] : [`Port=${port}`]),
-    ...(proxy !== undefined
-      ? [`ProxyCommand=${proxy}`]
-      : jump === undefined
-      ? []
-      : ["ProxyJump=none", "ProxyCommand=none"]),
   ];
+  if (proxy !== undefined) options.push(`ProxyCommand=${proxy}`);
+  else if (jump !== undefined) options.push("ProxyJump=none", "ProxyCommand=none");
   return [
     "ssh",
     ...["-F", place.config, "-M", "-S", place.socket, "-N", "-T"],
@@ -102,19 +103,19 @@ export function masterArgs(endpoint: Endpoint, place: Place, via: Place | undefi
  * The arguments of an `ssh` that uses the master's connection. If the master has exited, `ProxyCommand=false` keeps this `ssh`
  * from opening its own connection, which the warden would not track.
  */
-const sharingArgs = ({ socket }: Place): readonly string[] => [
+const sharingArgs = ({ socket }: MasterFiles): readonly string[] => [
   ...["ssh", "-F", "none", "-S", socket, "-T"],
   ...["-o", "BatchMode=yes", "-o", "LogLevel=ERROR", "-o", "ProxyCommand=false"],
 ];
 
 /** Arguments for a TCP connection from the server to another host. */
 const throughArgs = (
-  place: Place,
+  place: MasterFiles,
 ): readonly string[] => [...sharingArgs(place), "-W", "[%h]:%p", "--", "hop"];
 
 /** Arguments for a command on the server. */
 export const commandArgs = (
-  place: Place,
+  place: MasterFiles,
   command: string,
 ): readonly string[] => [...sharingArgs(place), "--", "node", command];
 

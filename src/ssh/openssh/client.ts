@@ -7,14 +7,14 @@
 import { Buffer } from "node:buffer";
 import { agentKeys } from "../builtin/agent.ts";
 import { readCertificate, readCertificateFile } from "../builtin/user_certificate.ts";
-import type { Channel, Connection, Spawned, Taker } from "../client.ts";
+import type { Channel, Connection, OutputSink, Spawned } from "../client.ts";
 import type { Endpoint } from "../config/endpoint.ts";
 import type { Masters } from "./masters.ts";
 import { Mux } from "./mux.ts";
-import { commandArgs, masterArgs, masterConfig, type Place } from "./arguments.ts";
+import { commandArgs, masterArgs, masterConfig, type MasterFiles } from "./arguments.ts";
 import { type Clues, OWN_FOLDER, troubleOf } from "./errors.ts";
 import { messageOf } from "../trouble.ts";
-import { Seats } from "../max_sessions.ts";
+import { SessionSlots } from "../max_sessions.ts";
 import { stderrLines } from "../stderr.ts";
 import type { Trouble } from "../../model/fleet.ts";
 import type { Warden } from "../kill_children.ts";
@@ -40,7 +40,7 @@ export async function connect(
   const troubleFrom = async (said: string) =>
     troubleOf(endpoint, said, { via: via?.refusals, ...await cluesOf(endpoint) });
   let process: Deno.ChildProcess;
-  let place: Place;
+  let place: MasterFiles;
   try {
     place = await masters.place();
     const seconds = {
@@ -116,7 +116,7 @@ function isEncrypted(path: string): boolean {
 /** A connection that an `ssh` master process holds. */
 export class OpenSsh implements Connection {
   readonly name: string;
-  readonly place: Place;
+  readonly place: MasterFiles;
   /** Resolves to undefined when the master accepts commands, or else to the reason why it does not. */
   readonly ready: Promise<string | undefined>;
   readonly #process: Deno.ChildProcess;
@@ -125,10 +125,10 @@ export class OpenSsh implements Connection {
   #mux: Mux | undefined;
   /** The exit code of the master. */
   #code: number | undefined;
-  #said = "";
-  readonly #seats = new Seats();
+  #errorOutput = "";
+  readonly #sessions = new SessionSlots();
 
-  constructor(name: string, process: Deno.ChildProcess, place: Place, warden: Warden) {
+  constructor(name: string, process: Deno.ChildProcess, place: MasterFiles, warden: Warden) {
     this.name = name;
     this.place = place;
     this.#process = process;
@@ -140,7 +140,7 @@ export class OpenSsh implements Connection {
         if (text.includes("ready")) ready.resolve(undefined);
       }),
       listen(process.stderr, (text) => {
-        this.#said = (this.#said + text).slice(-STDERR_LIMIT);
+        this.#errorOutput = (this.#errorOutput + text).slice(-STDERR_LIMIT);
       }),
       process.stdin.close().catch(() => {}),
     ];
@@ -156,31 +156,31 @@ export class OpenSsh implements Connection {
       // Running commands continue, but no new one can start. A user's runtime directory is removed at logout.
       return statOf(this.place.socket) ? undefined : "its control socket was removed";
     }
-    return stderrLines(this.#said).at(-1) ?? `ssh ended with exit code ${this.#code}`;
+    return stderrLines(this.#errorOutput).at(-1) ?? `ssh ended with exit code ${this.#code}`;
   }
 
   get full(): boolean {
-    return this.#seats.full;
+    return this.#sessions.full;
   }
 
   /** The end of the master's stderr. */
   get said(): string {
-    return this.#said;
+    return this.#errorOutput;
   }
 
   /** The server's last message about a connection that it refused to forward. */
   get refusals(): { readonly by: string; readonly said: string } {
-    const lines = this.#said.split(/[\r\n]+/).filter((line) => /open failed/.test(line));
+    const lines = this.#errorOutput.split(/[\r\n]+/).filter((line) => /open failed/.test(line));
     return { by: this.name, said: lines.at(-1)?.replace(/^channel \d+: open failed: /, "") ?? "" };
   }
 
-  async exec(command: string, taker: Taker, timeoutMs: number): Promise<Channel> {
+  async exec(command: string, receiver: OutputSink, timeoutMs: number): Promise<Channel> {
     const { gone } = this;
     if (gone !== undefined) throw new Error(gone);
     if (this.#mux?.over !== false) this.#mux = new Mux(this.place.socket, () => this.#whyGone());
-    this.#seats.take();
-    const channel = this.#mux.exec(command, taker);
-    channel.released.then((how) => how === "refused" ? this.#seats.refused() : this.#seats.free());
+    this.#sessions.take();
+    const channel = this.#mux.exec(command, receiver);
+    channel.released.then((how) => how === "refused" ? this.#sessions.refused() : this.#sessions.free());
     return await channel.begun(timeoutMs);
   }
 

@@ -115,8 +115,9 @@ export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): 
   }
   // A ProxyCommand that fails has no address.
   const wasRejected = has(/exchange_identification: /) && has(/^Connection (closed|reset) by (?!UNKNOWN)/);
-  const unblock = wasRejected ? TURNED_AWAY : has(/^no answer within/) ? SLOW : byHand;
-  return { code: "unreachable", detail: `${who}: ${words}`, unblock };
+  const detail = `${who}: ${words}`;
+  if (wasRejected) return { code: "unreachable", detail, unblock: TURNED_AWAY };
+  return { code: "unreachable", detail, unblock: has(/^no answer within/) ? SLOW : byHand };
 }
 
 /** The last output of `ssh` in one line, without follow-up errors. */

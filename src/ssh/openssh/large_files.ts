@@ -5,7 +5,14 @@
  * @module
  */
 import type { Reply } from "../../model/fleet.ts";
-import { type Channel, type Connection, type Ending, lost, type Spawned, type Taker } from "../client.ts";
+import {
+  type Channel,
+  type Connection,
+  type Ending,
+  lost,
+  type OutputSink,
+  type Spawned,
+} from "../client.ts";
 
 const BLOCK = 1024 ** 2;
 const SSH_FAILED = 255;
@@ -17,11 +24,11 @@ export const overPipes = (connection: Connection, spawn: Spawn): Connection => (
   name: connection.name,
   gone: undefined,
   full: false,
-  exec: async (command, taker) => channelOver(await spawn(command), taker),
+  exec: async (command, receiver) => channelOver(await spawn(command), receiver),
   close: () => Promise.resolve(),
 });
 
-function channelOver({ process, kill }: Spawned, taker: Taker): Channel {
+function channelOver({ process, kill }: Spawned, receiver: OutputSink): Channel {
   const input = process.stdin.getWriter();
   const ended = Promise.withResolvers<Ending>();
   const abandon = (detail: string): void => {
@@ -29,9 +36,9 @@ function channelOver({ process, kill }: Spawned, taker: Taker): Channel {
     kill();
   };
   const errors = async (): Promise<void> => {
-    for await (const piece of process.stderr) taker.stderr(piece);
+    for await (const piece of process.stderr) receiver.stderr(piece);
   };
-  Promise.all([process.status, inBlocks(process.stdout, taker.stdout), errors()]).then(
+  Promise.all([process.status, inBlocks(process.stdout, receiver.stdout), errors()]).then(
     ([{ code, signal }]) =>
       ended.resolve(
         code === SSH_FAILED || signal !== null
@@ -50,7 +57,7 @@ function channelOver({ process, kill }: Spawned, taker: Taker): Channel {
 }
 
 /** One buffer is filled while `take` works on the other. A pipe holds so little that `ssh` would stall otherwise. */
-async function inBlocks(stream: ReadableStream<Uint8Array>, take: Taker["stdout"]): Promise<void> {
+async function inBlocks(stream: ReadableStream<Uint8Array>, take: OutputSink["stdout"]): Promise<void> {
   const reader = stream.getReader({ mode: "byob" });
   let taking = Promise.resolve();
   try {

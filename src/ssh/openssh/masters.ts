@@ -4,8 +4,8 @@
  * @module
  */
 import { Buffer } from "node:buffer";
-import type { Life } from "../client.ts";
-import type { Place } from "./arguments.ts";
+import type { ConnectionLifetime } from "../client.ts";
+import type { MasterFiles } from "./arguments.ts";
 import { newTag } from "../session/login_shell_and_sudo.ts";
 import type { Warden } from "../kill_children.ts";
 
@@ -15,16 +15,16 @@ export class Masters {
   #count = 0;
 
   /** `home`: the directory that contains the user's `.ssh`. */
-  constructor(readonly life: Life, readonly warden: Warden, readonly home: string) {}
+  constructor(readonly life: ConnectionLifetime, readonly warden: Warden, readonly home: string) {}
 
   /** The paths for a new connection. */
-  async place(): Promise<Place> {
+  async place(): Promise<MasterFiles> {
     const name = `${await this.#folder()}/${++this.#count}`;
     return { socket: name, config: `${name}.conf` };
   }
 
   /** Writes an askpass program, and returns the variables that make `ssh` use it. */
-  async passphrase(phrase: string, { socket }: Place): Promise<Readonly<Record<string, string>>> {
+  async passphrase(phrase: string, { socket }: MasterFiles): Promise<Readonly<Record<string, string>>> {
     const askpass = `${socket}.askpass`;
     await Deno.writeTextFile(askpass, '#!/bin/sh\nprintf "%s\\n" "$QUORATE_SSH_PASSPHRASE"\n', {
       mode: 0o700,

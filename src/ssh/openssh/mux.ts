@@ -6,7 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { connect, type Socket } from "node:net";
-import type { Taker } from "../client.ts";
+import type { OutputSink } from "../client.ts";
 import { MuxChannel } from "./mux_channel.ts";
 import { MESSAGE, uint32 } from "./wire.ts";
 
@@ -43,12 +43,12 @@ export class Mux {
   }
 
   /** Asks the server to start a command. */
-  exec(command: string, taker: Taker): MuxChannel {
+  exec(command: string, receiver: OutputSink): MuxChannel {
     const id = this.#count++;
     // The second byte is the message's type; the first would be the length of its padding.
     const send = (type: number, ...fields: readonly Uint8Array[]) =>
       this.#send(Uint8Array.of(0, type), ...fields);
-    const channel = new MuxChannel(id, command, taker, send);
+    const channel = new MuxChannel(id, command, receiver, send);
     this.#channels.set(id, channel);
     return channel;
   }

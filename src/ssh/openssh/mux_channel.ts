@@ -5,7 +5,7 @@
  */
 import type { Buffer } from "node:buffer";
 import { signalCode } from "../builtin/channel.ts";
-import type { Channel, Ending, Taker } from "../client.ts";
+import type { Channel, Ending, OutputSink } from "../client.ts";
 import { field, fieldAt, MESSAGE, uint32 } from "./wire.ts";
 
 /** The receive window and the largest message, in bytes. OpenSSH uses the same values. */
@@ -22,7 +22,7 @@ export class MuxChannel implements Channel {
   readonly #settle: (ending: Ending) => void;
   readonly #begun = Promise.withResolvers<void>();
   readonly #command: string;
-  readonly #taker: Taker;
+  readonly #receiver: OutputSink;
   readonly #send: Send;
   /** The server's id of this channel, once it is open. */
   #remote: number | undefined;
@@ -43,7 +43,7 @@ export class MuxChannel implements Channel {
   #over: string | undefined;
 
   /** `id`: our id of this channel, which the server's messages carry. */
-  constructor(id: number, command: string, taker: Taker, send: Send) {
+  constructor(id: number, command: string, receiver: OutputSink, send: Send) {
     const ended = Promise.withResolvers<Ending>();
     this.ended = ended.promise;
     this.#settle = ended.resolve;
@@ -51,7 +51,7 @@ export class MuxChannel implements Channel {
     this.released = released.promise;
     this.#release = released.resolve;
     this.#command = command;
-    this.#taker = taker;
+    this.#receiver = receiver;
     this.#send = send;
     send(MESSAGE.open, field("session"), uint32(id), uint32(WINDOW), uint32(PACKET));
   }
@@ -151,7 +151,7 @@ export class MuxChannel implements Channel {
       const next = this.#inbox.shift();
       if (next === undefined) break;
       const { isError, piece } = next;
-      const pending = isError ? this.#taker.stderr(piece) : this.#taker.stdout(piece);
+      const pending = isError ? this.#receiver.stderr(piece) : this.#receiver.stdout(piece);
       if (pending === undefined) this.#adjustWindow(piece.length);
       else {
         this.#taking = true;

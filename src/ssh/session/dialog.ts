@@ -5,7 +5,7 @@
  */
 import type { Dialog, Trouble } from "../../model/fleet.ts";
 import type { Channel, Connection } from "../client.ts";
-import { type Manner, notStarted } from "./exec.ts";
+import { type ExecSettings, notStarted } from "./exec.ts";
 import { dialogInput, newTag } from "./login_shell_and_sudo.ts";
 
 const OPEN_MS = 30_000;
@@ -16,7 +16,7 @@ const LONGEST_LINE = 65_536;
 export async function openDialog(
   connection: Connection,
   script: string,
-  { become }: Manner,
+  { become }: ExecSettings,
 ): Promise<Dialog | Trouble> {
   const tag = newTag();
   const input = dialogInput(tag, script);

@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 import { type Connection, timedOut } from "../client.ts";
 import { fetchInput, newTag } from "./login_shell_and_sudo.ts";
-import { GRACE_MS, type Manner, notStarted, withoutAnswer } from "./exec.ts";
+import { type ExecSettings, GRACE_MS, notStarted, withoutAnswer } from "./exec.ts";
 import type { Reply, Trouble } from "../../model/fleet.ts";
 
 /** Reads a file. Rejects if the sink throws. A `Trouble` means that the read has not started. */
@@ -15,7 +15,7 @@ export async function fetchFile(
   path: string,
   sink: (piece: Uint8Array) => void | Promise<void>,
   timeoutMs: number,
-  manner: Manner,
+  settings: ExecSettings,
 ): Promise<Reply | Trouble> {
   const tag = newTag();
   const input = fetchInput(tag, path, timeoutMs);
@@ -27,7 +27,7 @@ export async function fetchFile(
     taken.catch(() => {}); // rethrown below
     return taken;
   };
-  const channel = await connection.exec(input.command(manner.become), {
+  const channel = await connection.exec(input.command(settings.become), {
     stdout(piece) {
       if (before === undefined) return deliver(piece);
       before = Buffer.concat([before, piece]);
@@ -57,6 +57,6 @@ export async function fetchFile(
   return withoutAnswer(
     ending,
     before === undefined ? output : { ...output, stdout: before, begun: false },
-    manner,
+    settings,
   );
 }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Answer, AnswerReader, type Heard } from "./reply_frames.ts";
+import { type Answer, AnswerReader, type PartialAnswer } from "./reply_frames.ts";
 import { type Channel, type Connection, type Ending, lost, timedOut } from "../client.ts";
 import { type Input, KILL_AFTER_MS, newTag, runInput } from "./login_shell_and_sudo.ts";
 import { NextShell } from "./next_shell.ts";
@@ -14,7 +14,7 @@ import type { Reply, Trouble } from "../../model/fleet.ts";
 export const GRACE_MS = KILL_AFTER_MS + 3_000;
 
 /** The settings of the commands on a node. */
-export interface Manner {
+export interface ExecSettings {
   /** Whether to become root by `sudo -n`. */
   readonly become: boolean;
   /** How many bytes of output are kept of one script. */
@@ -27,7 +27,7 @@ interface Listener {
 }
 
 /** A running program that takes requests and returns framed replies. */
-export class Talk {
+export class RemoteShell {
   readonly channel: Channel;
   readonly #listener: Listener;
 
@@ -40,16 +40,16 @@ export class Talk {
   static async open(
     connection: Connection,
     input: Input,
-    manner: Manner,
+    settings: ExecSettings,
     timeoutMs: number,
-  ): Promise<Talk | Trouble> {
+  ): Promise<RemoteShell | Trouble> {
     try {
       const listener: Listener = { reader: undefined };
-      const channel = await connection.exec(input.command(manner.become), {
+      const channel = await connection.exec(input.command(settings.become), {
         stdout: (piece) => listener.reader?.stdout(piece),
         stderr: (piece) => listener.reader?.stderr(piece),
       }, timeoutMs);
-      return new Talk(channel, listener);
+      return new RemoteShell(channel, listener);
     } catch (thrown) {
       return notStarted(connection, thrown);
     }
@@ -72,15 +72,15 @@ export class Talk {
 }
 
 /** By connection, from its first repeatable script on. */
-const nextShells = new WeakMap<Connection, NextShell>();
+const nextShells = new WeakMap<Connection, NextShell<RemoteShell>>();
 const NEXT_SHELL_MS = 15_000;
 
-function nextShellOf(connection: Connection, manner: Manner): NextShell {
+function nextShellOf(connection: Connection, settings: ExecSettings): NextShell<RemoteShell> {
   return nextShells.getOrInsertComputed(connection, () =>
     new NextShell(async () => {
       if (connection.full) return undefined;
-      const talk = await Talk.open(connection, runInput("", "", 0), manner, NEXT_SHELL_MS);
-      return talk instanceof Talk ? talk : undefined;
+      const shell = await RemoteShell.open(connection, runInput("", "", 0), settings, NEXT_SHELL_MS);
+      return shell instanceof RemoteShell ? shell : undefined;
     }));
 }
 
@@ -93,35 +93,35 @@ export async function runScript(
   connection: Connection,
   script: string,
   timeoutMs: number,
-  manner: Manner,
+  settings: ExecSettings,
   isRepeatable = false,
 ): Promise<Reply | Trouble> {
   const tag = newTag();
   const input = runInput(tag, script, timeoutMs);
-  const ready = isRepeatable ? await nextShellOf(connection, manner).take() : undefined;
-  const talk = ready ?? await Talk.open(connection, input, manner, timeoutMs + GRACE_MS);
-  if (!(talk instanceof Talk)) return talk;
-  const reader = new AnswerReader(tag, manner.maxOutput);
+  const ready = isRepeatable ? await nextShellOf(connection, settings).take() : undefined;
+  const shell = ready ?? await RemoteShell.open(connection, input, settings, timeoutMs + GRACE_MS);
+  if (!(shell instanceof RemoteShell)) return shell;
+  const reader = new AnswerReader(tag, settings.maxOutput);
   const begun = performance.now();
-  const asked = talk.ask(reader, input.bytes, timeoutMs + GRACE_MS);
-  talk.channel.end();
+  const asked = shell.ask(reader, input.bytes, timeoutMs + GRACE_MS);
+  shell.channel.end();
   const answer = await asked;
   if ("kind" in answer) {
-    if (ready === undefined || reader.heard().begun) return withoutAnswer(answer, reader.heard(), manner);
+    if (ready === undefined || reader.heard().begun) return withoutAnswer(answer, reader.heard(), settings);
     // The shell or its connection may have ended while it waited.
     return performance.now() - begun < timeoutMs
-      ? await runScript(connection, script, timeoutMs, manner)
+      ? await runScript(connection, script, timeoutMs, settings)
       : notStarted(connection, "no answer");
   }
-  talk.channel.abandon("it was answered"); // a daemon that the script started may keep the channel open
-  return replyOf(answer, begun, timeoutMs, manner);
+  shell.channel.abandon("it was answered"); // a daemon that the script started may keep the channel open
+  return replyOf(answer, begun, timeoutMs, settings);
 }
 
 /** Converts an answer to a reply. `begun`: when the script was sent. */
-export function replyOf(answer: Answer, begun: number, timeoutMs: number, manner: Manner): Reply {
+export function replyOf(answer: Answer, begun: number, timeoutMs: number, settings: ExecSettings): Reply {
   const { code, stdout, stderr } = answer;
   if (answer.late) return { kind: "timedOut", stdout: new Uint8Array(), stderr };
-  if (answer.tooLong) return lost(`it wrote more than ${manner.maxOutput} bytes, which were not kept`);
+  if (answer.tooLong) return lost(`it wrote more than ${settings.maxOutput} bytes, which were not kept`);
   return timedOut(code, begun, timeoutMs)
     ? { kind: "timedOut", stdout, stderr }
     : { kind: "exited", code, stdout, stderr };
@@ -130,14 +130,14 @@ export function replyOf(answer: Answer, begun: number, timeoutMs: number, manner
 /** Interprets the exit of a program that has sent no answer. */
 export function withoutAnswer(
   ending: Ending,
-  heard: Pick<Heard, "stdout" | "stderr"> & Partial<Heard>,
-  manner: Manner,
+  heard: Pick<PartialAnswer, "stdout" | "stderr"> & Partial<PartialAnswer>,
+  settings: ExecSettings,
 ): Reply | Trouble {
   if (ending.kind === "lost") return ending;
   // The wrapper always reports the script's exit code, unless it was killed. The script may still be running then.
   if (heard.begun) return lost("its output was cut off");
   const said = new TextDecoder().decode(heard.stderr).trim();
-  if (manner.become && /\bsudo\b/.test(said)) {
+  if (settings.become && /\bsudo\b/.test(said)) {
     return {
       code: "becomeRefused",
       detail: said,

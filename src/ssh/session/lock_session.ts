@@ -6,7 +6,7 @@
 import { AnswerReader } from "./reply_frames.ts";
 import { type Connection, type Ending, lost } from "../client.ts";
 import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./login_shell_and_sudo.ts";
-import { GRACE_MS, keepShellReady, type Manner, replyOf, Talk, withoutAnswer } from "./exec.ts";
+import { type ExecSettings, GRACE_MS, keepShellReady, RemoteShell, replyOf, withoutAnswer } from "./exec.ts";
 import { isTrouble, unreachable } from "../trouble.ts";
 import type { Answer } from "./reply_frames.ts";
 import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
@@ -30,23 +30,23 @@ export async function takeLock(
   node: string,
   lockPath: string,
   holder: string,
-  manner: Manner,
+  settings: ExecSettings,
 ): Promise<SessionReply | Trouble> {
   const tag = newTag();
   const input = agentInput(tag, lockPath, holder);
-  const talk = await Talk.open(connection, input, manner, LOCK_MS);
-  if (!(talk instanceof Talk)) return talk;
-  const reader = new AnswerReader(tag, manner.maxOutput);
-  const answer = await talk.ask(reader, input.bytes, LOCK_MS);
+  const shell = await RemoteShell.open(connection, input, settings, LOCK_MS);
+  if (!(shell instanceof RemoteShell)) return shell;
+  const reader = new AnswerReader(tag, settings.maxOutput);
+  const answer = await shell.ask(reader, input.bytes, LOCK_MS);
   if ("kind" in answer) {
-    const reply = withoutAnswer(answer, reader.heard(), manner);
+    const reply = withoutAnswer(answer, reader.heard(), settings);
     return isTrouble(reply) ? reply : { kind: "failed", reply };
   }
   if (answer.code === 0) {
-    keepShellReady(connection, talk.channel.ended);
-    return { kind: "held", session: new AgentSession(node, talk, answer, manner) };
+    keepShellReady(connection, shell.channel.ended);
+    return { kind: "held", session: new AgentSession(node, shell, answer, settings) };
   }
-  talk.channel.abandon("the lock was not free");
+  shell.channel.abandon("the lock was not free");
   if (answer.code === BUSY) {
     // The file has a `free` line just after the lock is taken, and just before it is released.
     const line = new TextDecoder().decode(answer.stdout).trim();
@@ -59,8 +59,8 @@ export async function takeLock(
 class AgentSession implements Session {
   readonly node: string;
   readonly found: string;
-  readonly #talk: Talk;
-  readonly #manner: Manner;
+  readonly #shell: RemoteShell;
+  readonly #settings: ExecSettings;
   readonly #pinger: ReturnType<typeof setInterval>;
   #over: string | undefined;
   #turn: Promise<unknown> = Promise.resolve();
@@ -69,16 +69,16 @@ class AgentSession implements Session {
   #uptime = 0;
   #repliedAt = 0;
 
-  constructor(node: string, talk: Talk, first: Answer, manner: Manner) {
+  constructor(node: string, shell: RemoteShell, first: Answer, settings: ExecSettings) {
     this.node = node;
     this.found = new TextDecoder().decode(first.stdout).trim();
-    this.#talk = talk;
-    this.#manner = manner;
+    this.#shell = shell;
+    this.#settings = settings;
     this.#synchronise(first);
     this.#pinger = setInterval(() => {
       if (this.#pending === 0) this.#ask(pingFrame, PING_MS);
     }, PING_EVERY_MS);
-    talk.channel.ended.then((ending) => {
+    shell.channel.ended.then((ending) => {
       this.#over ??= endingText(ending);
       clearInterval(this.#pinger);
     });
@@ -90,7 +90,7 @@ class AgentSession implements Session {
 
   async run(
     script: string,
-    { timeoutMs, notAfterMs = START_WITHIN_MS, maxOutput = this.#manner.maxOutput }: Parameters<
+    { timeoutMs, notAfterMs = START_WITHIN_MS, maxOutput = this.#settings.maxOutput }: Parameters<
       Session["run"]
     >[1],
   ): Promise<Reply> {
@@ -108,7 +108,7 @@ class AgentSession implements Session {
     );
     if (isTrouble(answer)) return unreachable(answer);
     if ("kind" in answer) return lost(endingText(answer));
-    return replyOf(answer, begun, timeoutMs, { ...this.#manner, maxOutput });
+    return replyOf(answer, begun, timeoutMs, { ...this.#settings, maxOutput });
   }
 
   async alive(withinMs: number): Promise<boolean> {
@@ -123,25 +123,25 @@ class AgentSession implements Session {
   /** Releases the lock. Resolves when the node confirms that, or after a few seconds. */
   async close(): Promise<void> {
     clearInterval(this.#pinger);
-    const timer = setTimeout(() => this.#talk.channel.abandon("it was closed"), CLOSE_MS);
+    const timer = setTimeout(() => this.#shell.channel.abandon("it was closed"), CLOSE_MS);
     await this.#ask(quitFrame, CLOSE_MS);
     clearTimeout(timer);
     this.#over ??= "it was closed";
-    this.#talk.channel.abandon(this.#over);
+    this.#shell.channel.abandon(this.#over);
   }
 
   /** Sends one request at a time, because the agent reads the next request only after it has replied. */
   #ask(
     frame: (tag: string) => Uint8Array,
     timeoutMs: number,
-    maxOutput = this.#manner.maxOutput,
+    maxOutput = this.#settings.maxOutput,
   ): Promise<Answer | Ending | Trouble> {
     this.#pending++;
     const asked = this.#turn.then(async () => {
       try {
         if (this.#over !== undefined) return sessionEnded(this.node, this.#over);
         const tag = newTag();
-        const answer = await this.#talk.ask(
+        const answer = await this.#shell.ask(
           new AnswerReader(tag, maxOutput),
           frame(tag),
           timeoutMs,

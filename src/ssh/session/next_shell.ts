@@ -4,16 +4,16 @@
  *
  * @module
  */
-import type { Talk } from "./exec.ts";
+import type { Channel } from "../client.ts";
 
 /** The shell of one connection that waits for its script. */
-export class NextShell {
-  readonly #open: () => Promise<Talk | undefined>;
-  #next: Promise<Talk | undefined> | undefined;
+export class NextShell<Shell extends { readonly channel: Channel }> {
+  readonly #open: () => Promise<Shell | undefined>;
+  #next: Promise<Shell | undefined> | undefined;
   #locks = 0;
 
   /** `open` resolves to undefined if the connection has no session to spare. */
-  constructor(open: () => Promise<Talk | undefined>) {
+  constructor(open: () => Promise<Shell | undefined>) {
     this.#open = open;
   }
 
@@ -28,7 +28,7 @@ export class NextShell {
   }
 
   /** The shell that is ready or starting; undefined if there is none. It may have exited since. */
-  take(): Promise<Talk | undefined> | undefined {
+  take(): Promise<Shell | undefined> | undefined {
     const next = this.#next;
     this.#next = undefined;
     this.#refill();

@@ -20,7 +20,7 @@ export interface Answer {
 }
 
 /** The part of an answer that has arrived. */
-export interface Heard {
+export interface PartialAnswer {
   readonly stdout: Uint8Array;
   readonly stderr: Uint8Array;
   readonly tooLong: boolean;
@@ -30,16 +30,16 @@ export interface Heard {
 
 /** Collects one answer. */
 export class AnswerReader {
-  readonly #out: Side;
-  readonly #err: Side;
+  readonly #out: StreamReader;
+  readonly #err: StreamReader;
   readonly #late: string;
   readonly #done = Promise.withResolvers<Answer>();
 
   /** `limit`: how many bytes of output are kept, both streams together. */
   constructor(tag: string, limit: number) {
     this.#late = `${tag} late\n`;
-    this.#out = new Side(tag, limit);
-    this.#err = new Side(tag, limit);
+    this.#out = new StreamReader(tag, limit);
+    this.#err = new StreamReader(tag, limit);
   }
 
   /** Resolves when the end line has arrived on both streams. */
@@ -56,7 +56,7 @@ export class AnswerReader {
   }
 
   /** The output so far, in case the end line never arrives. */
-  heard(): Heard {
+  heard(): PartialAnswer {
     return {
       stdout: this.#out.bytes(),
       stderr: this.#err.bytes(),
@@ -69,7 +69,7 @@ export class AnswerReader {
     return this.#out.tooLong || this.#err.tooLong;
   }
 
-  #take(side: Side, piece: Uint8Array): void {
+  #take(side: StreamReader, piece: Uint8Array): void {
     side.take(piece);
     const { end } = this.#out;
     if (end === undefined || this.#err.end === undefined) return;
@@ -82,7 +82,7 @@ export class AnswerReader {
 /** The longest end line: a tag, a word, two numbers. */
 const TAIL = 128;
 
-class Side {
+class StreamReader {
   end: { readonly code: number; readonly uptime: number } | undefined;
   tooLong = false;
   readonly #tag: string;

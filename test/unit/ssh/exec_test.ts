@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import type { Connection, Ending, Taker } from "../../../src/ssh/client.ts";
+import type { Connection, Ending, OutputSink } from "../../../src/ssh/client.ts";
 import { runScript } from "../../../src/ssh/session/exec.ts";
 
 /** A connection whose node gives this answer to a script. `TAG` stands for the script's tag. */
@@ -9,14 +9,14 @@ function answering(stdout: string, stderr: string, code: number): Connection {
     name: "n",
     gone: undefined,
     full: false,
-    exec(_command: string, taker: Taker) {
+    exec(_command: string, receiver: OutputSink) {
       const ended = Promise.withResolvers<Ending>();
       return Promise.resolve({
         ended: ended.promise,
         write(bytes: Uint8Array) {
           const [, tag = ""] = /^one (\w+)/m.exec(Buffer.from(bytes).toString()) ?? [];
-          taker.stdout(Buffer.from(stdout.replaceAll("TAG", tag)));
-          taker.stderr(Buffer.from(stderr.replaceAll("TAG", tag)));
+          receiver.stdout(Buffer.from(stdout.replaceAll("TAG", tag)));
+          receiver.stderr(Buffer.from(stderr.replaceAll("TAG", tag)));
           ended.resolve({ kind: "exited", code });
         },
         end() {},

@@ -1,9 +1,9 @@
 /** When another connection to the same host is worth a try. */
 import assert from "node:assert/strict";
-import { Seats } from "../../../src/ssh/max_sessions.ts";
+import { SessionSlots } from "../../../src/ssh/max_sessions.ts";
 
 Deno.test("a server that refuses a command while others run takes no more than those", () => {
-  const seats = new Seats();
+  const seats = new SessionSlots();
   for (let i = 0; i < 3; i++) seats.take();
   assert.equal(seats.full, false);
   seats.refused();
@@ -11,7 +11,7 @@ Deno.test("a server that refuses a command while others run takes no more than t
 });
 
 Deno.test("a refusal that comes when the others have just ended is worth another connection", () => {
-  const seats = new Seats();
+  const seats = new SessionSlots();
   seats.take();
   seats.take();
   seats.free();
@@ -20,7 +20,7 @@ Deno.test("a refusal that comes when the others have just ended is worth another
 });
 
 Deno.test("a server that never took a command takes none over another connection either", () => {
-  const seats = new Seats();
+  const seats = new SessionSlots();
   seats.take();
   seats.refused();
   assert.equal(seats.full, false);

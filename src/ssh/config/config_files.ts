@@ -1,0 +1,90 @@
+/**
+ * Reads ssh_config files with their includes, or lets `ssh -G` evaluate them.
+ *
+ * @module
+ */
+import { userInfo } from "node:os";
+import type { Trouble } from "../../model/fleet.ts";
+import { messageOf } from "../trouble.ts";
+import { parseSshConfig, parseSshG, type SshConfig, type SshOptions } from "./ssh_config.ts";
+
+/** OpenSSH's own bound on nested `Include` (readconf.c, READCONF_MAX_DEPTH). */
+const MAX_INCLUDE_DEPTH = 16;
+
+/** `base`: the folder at which relative includes start. */
+export function readConfig(path: string, base: string, home: string, depth = 0): SshConfig {
+  let text: string;
+  try {
+    text = Deno.readTextFileSync(path);
+  } catch {
+    return { items: [] }; // OpenSSH also ignores a file that is missing or unreadable
+  }
+  return parseSshConfig(text, (pattern) => {
+    if (depth >= MAX_INCLUDE_DEPTH) return [];
+    return glob(includedPath(pattern, base, home)).map((file) => readConfig(file, base, home, depth + 1));
+  });
+}
+
+function includedPath(pattern: string, base: string, home: string): string {
+  if (pattern.startsWith("~/")) return home + pattern.slice(1);
+  return pattern.startsWith("/") ? pattern : `${base}/${pattern}`;
+}
+
+/** The files that match a path with `*` and `?`, in the shell's order. */
+function glob(pattern: string): readonly string[] {
+  let found = [""];
+  for (const part of pattern.split("/").slice(1)) {
+    if (!/[*?]/.test(part)) {
+      found = found.map((directory) => `${directory}/${part}`);
+      continue;
+    }
+    const test = new RegExp(
+      `^${part.replace(/[^*?\w]/g, "\\$&").replaceAll("*", ".*").replaceAll("?", ".")}$`,
+    );
+    found = found.flatMap((directory) =>
+      namesIn(`${directory}/`)
+        .filter((name) => test.test(name) && (part.startsWith(".") || !name.startsWith(".")))
+        .map((name) => `${directory}/${name}`)
+    );
+  }
+  return found;
+}
+
+function namesIn(directory: string): readonly string[] {
+  try {
+    return [...Deno.readDirSync(directory)].map((entry) => entry.name).sort();
+  } catch {
+    return [];
+  }
+}
+
+/** Without -F, `ssh` takes the home directory from passwd, and ignores HOME. It reads its config twice for `Match final`, so no pipe will do. */
+async function runSshG(host: string, home: string): Promise<Deno.CommandOutput> {
+  const run = (...flags: readonly string[]): Promise<Deno.CommandOutput> =>
+    new Deno.Command("ssh", { args: ["-G", ...flags, "--", host], stdin: "null" }).output();
+  if (home === userInfo().homedir) return await run();
+  const config = await Deno.makeTempFile({ prefix: "quorate-ssh-config-" });
+  try {
+    await Deno.writeTextFile(config, `Include "${home}/.ssh/config"\nInclude /etc/ssh/ssh_config\n`);
+    return await run("-F", config);
+  } finally {
+    await Deno.remove(config);
+  }
+}
+
+export async function querySshG(host: string, home: string): Promise<SshOptions | Trouble> {
+  try {
+    const { success, stdout, stderr } = await runSshG(host, home);
+    if (success) return parseSshG(new TextDecoder().decode(stdout));
+    throw new Error(new TextDecoder().decode(stderr).trim());
+  } catch (thrown) {
+    return {
+      code: "unreachable",
+      detail: `ssh_config has Match blocks, and "ssh -G ${host}" could not tell what they mean: ${
+        messageOf(thrown)
+      }`,
+      unblock:
+        "install the OpenSSH client on this machine, or set user, port, identityFiles and jump in the Quorate config",
+    };
+  }
+}

@@ -5,6 +5,7 @@
  */
 import * as v from "valibot";
 import type { Alerts } from "./config.ts";
+import { badKey, badValue, type Finding, type Place } from "./source_positions.ts";
 import { commandWords, duration, flag, path, setting, text } from "./value_types.ts";
 
 const optional = v.exactOptional;
@@ -45,3 +46,33 @@ export type WrittenAlerts = v.InferOutput<typeof alertsSchema>;
 
 /** Where alerts go, and in which format. */
 export type Receivers = Alerts & Readonly<Pick<WrittenAlerts, "format" | "routingKeyFile" | "tasks">>;
+
+/** Reports alerts without a receiver, and incomplete settings of a receiver. */
+export function* alertProblems(
+  alerts:
+    | Pick<WrittenAlerts, "webhook" | "command" | "routingKeyFile"> & { readonly format?: string }
+    | undefined,
+): Generator<Finding> {
+  if (alerts === undefined) return;
+  const { webhook, command } = alerts;
+  if (webhook === undefined && command === undefined) {
+    yield badKey(["alerts"], "alerts has no receiver", "webhook, command, or both");
+  }
+  if (alerts.format !== undefined && webhook === undefined) {
+    yield badKey(["alerts", "format"], "format applies only to a webhook", "webhook");
+  }
+  if (alerts.format === "pagerduty" && alerts.routingKeyFile === undefined) {
+    yield badValue(
+      ["alerts", "format"],
+      "pagerduty needs routingKeyFile",
+      "the path of a file with the integration key",
+    );
+  }
+  yield* commandProblems(command, ["alerts", "command"]);
+}
+
+/** Reports a program without an absolute path, which the PATH of cron might not find. */
+export function* commandProblems([program]: readonly string[] = [], place: Place): Generator<Finding> {
+  if (program === undefined || program.startsWith("/")) return;
+  yield badValue([...place, 0], `command[0] cannot be "${program}"`, "the absolute path of a program");
+}

@@ -1,5 +1,5 @@
 /**
- * What no schema can say: names that must exist, hosts that must differ, and what is allowed but unwise.
+ * The checks that a schema cannot express: names that must exist, hosts that must differ, and risky settings.
  *
  * @module
  */
@@ -12,9 +12,8 @@ import { isMap } from "./unknown_keys.ts";
 import { nearest } from "../model/did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
 import { badKey, badValue, type Finding, type Place, type Said } from "./source_positions.ts";
-import type { WrittenAlerts } from "./alerts.ts";
 
-/** A plugin that is not there. */
+/** Reports an unknown plugin. */
 export function* pluginProblem(
   plugin: unknown,
   plugins: readonly Plugin[],
@@ -34,29 +33,28 @@ export function* pluginProblem(
   };
 }
 
-/** A version for members that only other hands can upgrade. */
+/** Reports a `version:` for a service that Quorate cannot upgrade. */
 export function* upgradeProblem(
   { plugin: { name, upgrades }, playbook }: Pick<ServiceConfig, "plugin" | "playbook">,
   place: Place,
 ): Generator<Finding> {
-  const unable = upgrades !== true
-    ? `the plugin ${name} cannot upgrade members`
-    : playbook !== undefined && playbook.cases.upgrade === undefined
+  const lacksCase = playbook !== undefined && playbook.cases.upgrade === undefined;
+  if (upgrades === true && !lacksCase) return;
+  const message = upgrades === true
     ? "the playbook does not define the upgrade case"
-    : undefined;
-  if (unable === undefined) return;
+    : `the plugin ${name} cannot upgrade members`;
   yield {
     place,
     on: "key",
     said: {
-      message: unable,
+      message,
       expected: "no version:",
       hint: "upgrade the members by other means; Quorate accepts any version that they run",
     },
   };
 }
 
-/** A lock whose etcd cannot be found or is not let in. */
+/** Reports an invalid etcd or incomplete credentials under `lock:`. */
 export function* lockProblems({ etcd, cert, key }: WrittenLock, services: unknown): Generator<Finding> {
   const place = ["lock", "etcd"];
   const all = isMap(services) ? services : {};
@@ -101,12 +99,12 @@ export function* lockProblems({ etcd, cert, key }: WrittenLock, services: unknow
   }
 }
 
-/** Whether an etcd service of the config is told to forget old revisions. */
+/** Whether an etcd service of the config compacts its history automatically. */
 const compacts = (service: unknown): boolean =>
   isMap(service) && isMap(service.options) && isMap(service.options.env) &&
   service.options.env.ETCD_AUTO_COMPACTION_RETENTION !== undefined;
 
-/** A file of the operator's own, not a name. */
+/** Whether `plugin:` or `playbook:` names a file rather than a built-in. */
 export const isFile = (name: string): boolean => name.endsWith(".ts");
 
 /** A suggestion compares a name with all nodes, so a file gets only this many. */
@@ -123,7 +121,7 @@ export function unknownNodeIn(nodes: ReadonlySet<string>): (name: string) => Sai
   });
 }
 
-/** Members that are no node, or named twice. For a list of spares, `taken` is the list of members. */
+/** Reports members that are not nodes, or are listed twice. For a list of spares, `taken` is the list of members. */
 export function* memberProblems(
   members: unknown,
   nodes: ReadonlySet<string>,
@@ -151,7 +149,7 @@ export function* memberProblems(
   }
 }
 
-/** Two names for one machine would make one fault look like two votes. */
+/** Reports two nodes on one machine, whose failure would cost two votes. */
 export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
   const hosts = new Map<string, string>();
   const addresses = new Map<string, string>();
@@ -177,22 +175,22 @@ export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
   }
 }
 
-/** An address that is, on every host, that host itself. */
-const OWN = /^(?:localhost\.?|127\.[\d.]+|::1|0\.0\.0\.0|::)$/i;
+/** Loopback and wildcard addresses, at which every host reaches itself. */
+const LOOPBACK = /^(?:localhost\.?|127\.[\d.]+|::1|0\.0\.0\.0|::)$/i;
 
 /**
- * Members of one service of which some can only be reached by themselves, as where the management node is a member, too,
- * and is called localhost: the others would take their own process for it. All of them on one host is another matter.
+ * Reports a member with a loopback address, such as a management node that is listed as localhost. The other members would
+ * reach themselves there. It is allowed if all members are on one host.
  */
 export function* ownAddresses(
   services: readonly { readonly members: readonly HostNode[] }[],
 ): Generator<Finding> {
-  const told = new Set<string>();
+  const reported = new Set<string>();
   for (const { members } of services) {
-    const own = members.filter(({ address }) => OWN.test(address));
+    const own = members.filter(({ address }) => LOOPBACK.test(address));
     if (own.length === members.length) continue;
-    for (const { name, host, address } of own.filter((node) => !told.has(node.name))) {
-      told.add(name);
+    for (const { name, host, address } of own.filter((node) => !reported.has(node.name))) {
+      reported.add(name);
       yield badValue(
         ["nodes", name, address === host ? "host" : "address"],
         `at ${address}, every other member would reach itself instead of ${name}`,
@@ -202,23 +200,25 @@ export function* ownAddresses(
   }
 }
 
-/** Allowed, but said by `validate` and `plan`; `n` members are desired. */
-export function* warnings(name: string, n: number, policy: Policy, place: Place): Generator<Finding> {
+/** The warnings of `validate` and `plan` about the size and the policy of a service. */
+export function* warnings(name: string, size: number, policy: Policy, place: Place): Generator<Finding> {
   const warn = (at: Place, message: string, hint: string): Finding => ({
     severity: "warning",
     place: [...place, ...at],
     said: { message, hint },
   });
-  if (n < 3) {
+  if (size < 3) {
     yield warn(
       ["members"],
       `${name} loses its quorum if any one member fails`,
       "three members tolerate one failure",
     );
-  } else if (n % 2 === 0) {
+  } else if (size % 2 === 0) {
     yield warn(
       ["members"],
-      `${n} members survive the loss of ${quorumOf(n, n).margin}, the same as a cluster of ${n - 1}`,
+      `${size} members survive the loss of ${quorumOf(size, size).margin}, the same as a cluster of ${
+        size - 1
+      }`,
       "an odd number is usual",
     );
   }
@@ -239,34 +239,4 @@ export function* warnings(name: string, n: number, policy: Policy, place: Place)
       "remove the backup setting to get snapshots",
     );
   }
-}
-
-/** Nobody who is to be told, and a program that would be looked for in a PATH that cron's is not. */
-export function* alertProblems(
-  alerts:
-    | Pick<WrittenAlerts, "webhook" | "command" | "routingKeyFile"> & { readonly format?: string }
-    | undefined,
-): Generator<Finding> {
-  if (alerts === undefined) return;
-  const { webhook, command } = alerts;
-  if (webhook === undefined && command === undefined) {
-    yield badKey(["alerts"], "alerts has no receiver", "webhook, command, or both");
-  }
-  if (alerts.format !== undefined && webhook === undefined) {
-    yield badKey(["alerts", "format"], "format applies only to a webhook", "webhook");
-  }
-  if (alerts.format === "pagerduty" && alerts.routingKeyFile === undefined) {
-    yield badValue(
-      ["alerts", "format"],
-      "pagerduty needs routingKeyFile",
-      "the path of a file with the integration key",
-    );
-  }
-  yield* commandProblems(command, ["alerts", "command"]);
-}
-
-/** A program that is not named by its absolute path. */
-export function* commandProblems([program]: readonly string[] = [], place: Place): Generator<Finding> {
-  if (program === undefined || program.startsWith("/")) return;
-  yield badValue([...place, 0], `command[0] cannot be "${program}"`, "the absolute path of a program");
 }

@@ -1,5 +1,5 @@
 /**
- * What a config says, read and checked.
+ * The types of a parsed and validated config.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { Written } from "./written.ts";
 export interface Config {
   /** The file, as it was found. */
   readonly path: string;
-  /** The settings for all nodes; those of a node are laid over them already. */
+  /** The top-level settings. Each node's `ssh` already includes them. */
   readonly ssh: SshSettings;
   /** Where several managers keep leases; left out, there is one manager. */
   readonly lock?: LockSettings;
@@ -35,7 +35,7 @@ export interface Chosen {
   readonly service: ServiceConfig;
 }
 
-/** Who is told of what. */
+/** The receivers of alerts, and the events that they get. */
 export interface Alerts {
   readonly webhook?: string;
   readonly command?: readonly string[];
@@ -62,7 +62,7 @@ export interface NodeConfig extends HostNode {
 export interface ServiceConfig {
   readonly name: string;
   readonly plugin: Plugin;
-  /** Where the plugin is the operator's own: its file. */
+  /** The file of a custom plugin. */
   readonly own?: Own;
   /** The desired members, in config order. */
   readonly members: readonly HostNode[];
@@ -73,9 +73,9 @@ export interface ServiceConfig {
   /** Left out: `defaultInventory`. */
   readonly inventory?: InventoryFormat;
   readonly provision?: Provision;
-  /** That all members should run. */
+  /** The version that all members should run. */
   readonly version?: string;
-  /** Read by the plugin's own spec, so its `bind` takes them. */
+  /** Validated against the plugin's spec, so its `bind` accepts them. */
   readonly options: Options;
   /** The options that differ on single nodes, by node. Left out: none. */
   readonly nodeOptions?: Readonly<Record<string, Options>>;
@@ -84,10 +84,10 @@ export interface ServiceConfig {
   readonly playbook?: OwnPlaybook;
 }
 
-/** What comes from a file of the operator's own. */
+/** A custom plugin or playbook. */
 interface Own {
   readonly path: string;
-  /** What the file throws or gives that is wrong becomes a refusal of this service, and touches no other. */
+  /** Turns the file's exceptions and invalid results into refusals of this service, so that other services continue. */
   guard(service: Service): Service;
 }
 export interface OwnPlugin extends Own {
@@ -97,13 +97,13 @@ export interface OwnPlaybook extends Own {
   readonly cases: Cases<unknown>;
 }
 
-/** Loads what a config names by a path. What is wrong with a file is a problem in that file. */
+/** Loads the custom plugins and playbooks of a config. An error is returned as a problem in that file. */
 export interface OwnFiles {
   plugin(path: string): Promise<OwnPlugin | Problem>;
   playbook(path: string): Promise<OwnPlaybook | Problem>;
 }
 
-/** Something wrong, and where; lines and columns count from 1, line 0 is the file as a whole. */
+/** An error or a warning with its position. Lines and columns count from 1, and line 0 means the whole file. */
 export interface Problem {
   readonly severity: "error" | "warning";
   readonly path: string;
@@ -117,6 +117,9 @@ export interface Problem {
   /** The nearest valid name. */
   readonly didYouMean?: string | undefined;
   readonly hint?: string | undefined;
-  /** The text of the file, where it is another one than the config. */
+  /** The text of the file, if the problem is not in the config itself. */
   readonly text?: string;
 }
+
+/** A problem without its position. */
+export type Said = Pick<Problem, "message" | "expected" | "didYouMean" | "hint">;

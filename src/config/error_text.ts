@@ -1,5 +1,5 @@
 /**
- * A problem as a person reads it.
+ * Renders a config error with the lines that it refers to.
  *
  * @module
  */
@@ -23,7 +23,7 @@ export const renderProblem = (problem: Problem, text: string, options: Options):
 
 /** The same for several problems of one config, one below the other. */
 export function renderProblems(problems: readonly Problem[], text: string, options: Options): string {
-  // Only the config has URLs that nobody else may see.
+  // The config may contain secret URLs. Playbooks and plugins are shown as they are.
   const lines = problems.length === 0 ? [] : linesOf(withoutSecrets(withLineFeeds(text)));
   return problems.map((one) => render(one, one.text === undefined ? lines : linesOf(one.text), options)).join(
     "\n",
@@ -71,7 +71,7 @@ function frame(
   ];
 }
 
-/** A file must not speak to the terminal; a tab takes one column, so that the caret stays below its character. */
+/** Replaces control characters, which the terminal would execute. A tab becomes one space, so that the caret stays aligned. */
 const printable = (words: string): string =>
   // deno-lint-ignore no-control-regex -- these are what must not get through
   words.slice(0, LONGEST).replaceAll("\t", " ").replaceAll(/[\x00-\x1f\x7f-\x9f]/g, "·");

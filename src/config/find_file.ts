@@ -13,7 +13,7 @@ import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
 export interface Wanted {
   /** `-c FILE`: no other place is searched. */
   readonly path?: string;
-  /** Of which QUORATE_CONFIG, XDG_CONFIG_HOME and HOME are read. */
+  /** Only QUORATE_CONFIG, XDG_CONFIG_HOME and HOME are read. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
 }
@@ -25,7 +25,7 @@ export interface Loaded extends Reading {
   readonly text: string;
 }
 
-/** A place where the config may be; one that somebody named, or that a folder has, must be there. */
+/** A path at which the config may be. If it is `named`, a missing file is an error. */
 interface Candidate {
   readonly path: string;
   readonly named?: "-c" | "$QUORATE_CONFIG" | "folder";
@@ -48,8 +48,8 @@ export function candidates({ path, env }: Omit<Wanted, "cwd">): readonly Candida
 }
 
 /**
- * Finds and reads the config, which is one file. What goes wrong is a problem, never thrown. `ownFiles` gives what loads
- * the playbooks and plugins that it names by a path: asked only where one is named.
+ * Finds and reads a config that is a single file. Errors are returned as problems. `ownFiles` provides the loader of
+ * custom plugins and playbooks, and is called only if the config names one.
  */
 export async function loadConfig(
   wanted: Wanted,
@@ -63,7 +63,7 @@ export async function loadConfig(
   return notFound(wanted);
 }
 
-/** Reads one file; undefined where none is and nobody named it. */
+/** Reads one config file. Undefined if the file is missing and was not named explicitly. */
 export async function loadFile(
   { path, named }: Candidate,
   cwd: string,
@@ -77,18 +77,14 @@ export async function loadFile(
     });
   } catch (error) {
     if (error instanceof Deno.errors.NotFound && named === undefined) return undefined;
-    return without(path, {
+    return unusable(path, {
       message: `cannot read the config: ${reasonOf(error)}`,
-      hint: error instanceof TooLarge
-        ? "check that this is the right file; for a larger fleet, split the config into several files in one folder"
-        : named === "folder"
-        ? "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere"
-        : named && `${named} names this file, so no other place was looked at`,
+      hint: readHint(error, named),
     });
   }
   const { text, problem } = decode(bytes, path);
   if (problem !== undefined) return { path, text, problems: [problem] };
-  // The text is read twice only where something in it looks like such a file.
+  // Finding custom files parses the text once more, so that is skipped unless the text may name one.
   const own = ownFiles !== undefined && text.includes(".ts")
     ? await loadOwn(text, path, cwd, ownFiles)
     : undefined;
@@ -97,9 +93,19 @@ export async function loadFile(
   return { path, text, ...reading };
 }
 
-/** What is said where no config is. */
+function readHint(error: unknown, named: Candidate["named"]): string | undefined {
+  if (error instanceof TooLarge) {
+    return "check that this is the right file; for a larger fleet, split the config into several files in one folder";
+  }
+  if (named === "folder") {
+    return "Quorate reads every .yaml and .yml file in this folder: correct the file, or move it elsewhere";
+  }
+  return named && `${named} names this file, so no other place was looked at`;
+}
+
+/** The result if no config exists. */
 export const notFound = (wanted: Wanted): Loaded =>
-  without("quorate.yaml", {
+  unusable("quorate.yaml", {
     message: "no config was found",
     expected: `one of ${candidates(wanted).map((p) => p.path).join(", ")}, or -c FILE, or $QUORATE_CONFIG`,
     hint: "`quorate init` writes one to start with",
@@ -118,7 +124,7 @@ async function loadOwn(
   const placed = (written: string) => isAbsolute(written) ? written : join(folder, written);
   const all = async <T>(list: readonly string[], load: (file: string) => Promise<T>) => {
     const loaded = new Map<string, T>();
-    // One after the other: what is wrong with a file is told by the one that is being loaded.
+    // In sequence, because an error is attributed to the file that is being loaded.
     for (const written of list) loaded.set(written, await load(placed(written)));
     return loaded;
   };
@@ -128,24 +134,23 @@ async function loadOwn(
   };
 }
 
-/** A problem with a file or a folder as a whole. */
-export const without = (path: string, said: Pick<Problem, "message" | "expected" | "hint">): Loaded => ({
+/** The result for a file or folder that cannot be used at all. */
+export const unusable = (path: string, said: Pick<Problem, "message" | "expected" | "hint">): Loaded => ({
   path,
   text: "",
   problems: [{ severity: "error", path, line: 0, column: 0, ...said }],
 });
 
 /** Why a file cannot be read, as a phrase. */
-export const reasonOf = (error: unknown): string =>
-  error instanceof Deno.errors.NotFound
-    ? "there is no such file"
-    : error instanceof Deno.errors.PermissionDenied || error instanceof Deno.errors.NotCapable
-    ? "permission denied"
-    : error instanceof Deno.errors.IsADirectory
-    ? "it is a directory"
-    : messageOf(error);
+export function reasonOf(error: unknown): string {
+  if (error instanceof Deno.errors.NotFound) return "there is no such file";
+  if (error instanceof Deno.errors.PermissionDenied || error instanceof Deno.errors.NotCapable) {
+    return "permission denied";
+  }
+  return error instanceof Deno.errors.IsADirectory ? "it is a directory" : messageOf(error);
+}
 
-/** Bytes as text without a byte order mark; the first byte that is no UTF-8 is a problem at its line. */
+/** Decodes UTF-8, and drops a byte order mark. The first invalid byte is reported with its position. */
 export function decode(
   bytes: Uint8Array,
   path: string,

@@ -1,13 +1,11 @@
 /**
- * A config that is a folder: each `*.yaml` in it is a config of its own, with its own `ssh`, `nodes` and `lock`, and
- * only the services come together. So a file says all about its services, and a slip in one never holds up another's:
- * a file with an error takes no part in the run, the others do. But what it keeps stays its own: a file that would be in
- * its way without the slip is in its way with it, or else a typo would hand a living cluster to another file's members.
+ * Loads a folder of configs. Each `*.yaml` is a separate config, with its own `ssh`, `nodes` and `lock`. A file with an
+ * error is left out of the run, and the others are used. The services and hosts of a broken file stay reserved, because
+ * otherwise a typo could hand a running cluster to another file.
  *
- * Two things are no longer a file's own matter. Service names are what memory, journal and locks are kept by, so a name
- * stands in one file only; and two services that would break each other on a host do so whichever files name it. Where
- * two files disagree so, neither takes part: which of the two is meant is not for a program to guess, and the order of
- * their names would decide it by accident.
+ * Two rules span all files. A service name must be unique, because state, journal and locks are stored under it. And two
+ * services must not use the same unit, port or directory on a host. If two files conflict, both are left out, because
+ * Quorate cannot know which one is meant.
  *
  * @module
  */
@@ -15,7 +13,7 @@ import { isAbsolute, join } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
 import { hostsOf, pairsOnNodes } from "./shared_ports_and_paths.ts";
-import { candidates, type Loaded, loadFile, notFound, reasonOf, type Wanted, without } from "./find_file.ts";
+import { candidates, type Loaded, loadFile, notFound, reasonOf, unusable, type Wanted } from "./find_file.ts";
 import { limited, type Said } from "./source_positions.ts";
 
 interface LoadedConfigs {
@@ -40,11 +38,11 @@ export async function loadConfigs(
       continue;
     }
     if (typeof names === "string") {
-      return { path, files: [without(path, { message: `cannot read the folder: ${names}` })] };
+      return { path, files: [unusable(path, { message: `cannot read the folder: ${names}` })] };
     }
-    if (names.length === 0) return { path, files: [without(path, EMPTY)] };
+    if (names.length === 0) return { path, files: [unusable(path, EMPTY)] };
     const files: Loaded[] = [];
-    // One after the other: what is wrong with a playbook is told by the one that is being loaded.
+    // In sequence, because an error is attributed to the playbook that is being loaded.
     for (const name of names) {
       const file = { path: join(path, name), named: "folder" } as const;
       files.push(await loadFile(file, wanted.cwd, format, ownFiles) ?? notFound(wanted));
@@ -59,12 +57,12 @@ const EMPTY = {
   expected: "files whose names end in .yaml or .yml",
 };
 
-/** The names of a folder's configs, sorted; undefined where it is no folder, or why it cannot be read. */
+/** The sorted file names of a folder's configs. Undefined if the path is not a folder, and a reason if it is unreadable. */
 async function filesIn(path: string): Promise<readonly string[] | string | undefined> {
   try {
     if (!(await Deno.stat(path)).isDirectory) return undefined;
   } catch {
-    return undefined; // who reads it as a file says what is wrong with it
+    return undefined; // `loadFile` reports the error
   }
   try {
     const names = (await Array.fromAsync(Deno.readDir(path))).map((entry) => entry.name);
@@ -74,62 +72,93 @@ async function filesIn(path: string): Promise<readonly string[] | string | undef
   }
 }
 
-/** What files say against each other; those that do lose their config. */
+/** An error at a service of one file, which another file causes. */
+interface FileConflict {
+  readonly file: Loaded;
+  readonly service: string;
+  readonly said: Said;
+}
+
+/** Adds the conflicts between the files to their problems. A file with a conflict loses its config. */
 export function together(files: readonly Loaded[]): readonly Loaded[] {
-  const problems = new Map<Loaded, Parameters<NonNullable<Loaded["problemAt"]>>[]>();
-  const add = (file: Loaded, name: string, said: Said): void => {
-    if (file.problemAt !== undefined) append(problems, file, [["services", name], said, "key"]);
-  };
-
-  const byName = new Map<string, Loaded[]>();
-  for (const file of files) for (const { name } of claimsOf(file)?.services ?? []) append(byName, name, file);
-  for (const [name, twice] of byName) {
-    for (const file of twice.length > 1 ? twice : []) {
-      const others = twice.slice(0, 4).filter((other) => other !== file).slice(0, 3).map(({ path }) => path);
-      add(file, name, {
-        message: `the service ${name} is also defined in ${others.join(", ")}${
-          twice.length > 4 ? ", …" : ""
-        }`,
-        expected: "a unique name: state, journal and locks are stored under the service name",
-      });
-    }
-  }
-
-  const once = (name: string): Loaded | undefined =>
-    byName.get(name)?.length === 1 ? byName.get(name)?.[0] : undefined;
-  for (
-    const { services: [a, b], finding } of files.length > 1 ? pairsOnNodes(files.flatMap(onMachines)) : []
-  ) {
-    const [first, second] = [once(a), once(b)];
-    if (first === undefined || second === undefined || first === second) continue;
-    add(first, a, { ...finding.said, hint: `the other one is in ${second.path}` });
-    add(second, b, { ...finding.said, hint: `the other one is in ${first.path}` });
-  }
-
-  const named = new Map<string, Loaded>();
-  for (const torn of files.length > 1 ? files.filter((file) => claimsOf(file) === undefined) : []) {
-    for (const host of hostsIn(torn.text)) if (!named.has(host)) named.set(host, torn);
-  }
+  if (files.length < 2) return files;
+  const filesByService = new Map<string, Loaded[]>();
   for (const file of files) {
-    for (const { name, members } of file.config?.services ?? []) {
-      const tornWith = (host: string): Loaded | undefined => named.get(host.toLowerCase().replace(/%.*/, ""));
-      const shared = members.find(({ host }) => tornWith(host) !== undefined);
-      if (shared === undefined) continue;
-      add(file, name, {
-        message: `${
-          tornWith(shared.host)?.path
-        } also names ${shared.host}, but that file has errors, so its services on that host are unknown`,
-        expected: "that file without its errors",
-      });
-    }
+    for (const { name } of claimsOf(file)?.services ?? []) append(filesByService, name, file);
   }
+  const conflicts = Map.groupBy(
+    [
+      ...duplicateNames(filesByService),
+      ...sharedResources(files, filesByService),
+      ...hostsOfUnreadableFiles(files),
+    ],
+    ({ file }) => file,
+  );
   return files.map((file) => {
     const { path, text, problemAt } = file;
-    const more = problems.get(file);
-    return more === undefined || problemAt === undefined
-      ? file
-      : { path, text, problems: [...file.problems, ...limited(more, (at) => problemAt(...at))] };
+    const own = conflicts.get(file);
+    if (own === undefined || problemAt === undefined) return file;
+    const errors = limited(own, ({ service, said }) => problemAt(["services", service], said, "key"));
+    return { path, text, problems: [...file.problems, ...errors] };
   });
+}
+
+type FilesByService = ReadonlyMap<string, readonly Loaded[]>;
+
+function* duplicateNames(filesByService: FilesByService): Generator<FileConflict> {
+  const expected = "a unique name: state, journal and locks are stored under the service name";
+  for (const [service, files] of filesByService) {
+    if (files.length < 2) continue;
+    const ellipsis = files.length > 4 ? ", …" : "";
+    for (const file of files) {
+      const others = files.slice(0, 4).filter((other) => other !== file).slice(0, 3).map(({ path }) => path);
+      const message = `the service ${service} is also defined in ${others.join(", ")}${ellipsis}`;
+      yield { file, service, said: { message, expected } };
+    }
+  }
+}
+
+/** Services of different files that use the same unit, port or directory on a host. */
+function* sharedResources(files: readonly Loaded[], filesByService: FilesByService): Generator<FileConflict> {
+  const onlyFileOf = (service: string): Loaded | undefined => {
+    const defining = filesByService.get(service);
+    return defining?.length === 1 ? defining[0] : undefined;
+  };
+  for (const { services, finding: { said } } of pairsOnNodes(files.flatMap(onMachines))) {
+    const [first, second] = services.map(onlyFileOf);
+    if (first === undefined || second === undefined || first === second) continue;
+    yield {
+      file: first,
+      service: services[0],
+      said: { ...said, hint: `the other one is in ${second.path}` },
+    };
+    yield {
+      file: second,
+      service: services[1],
+      said: { ...said, hint: `the other one is in ${first.path}` },
+    };
+  }
+}
+
+/** If the services of a file cannot be read, it may manage any host that occurs in its text. */
+function* hostsOfUnreadableFiles(files: readonly Loaded[]): Generator<FileConflict> {
+  const pathsByHost = new Map<string, string>();
+  for (const { path, text } of files.filter((file) => claimsOf(file) === undefined)) {
+    for (const host of hostsIn(text)) if (!pathsByHost.has(host)) pathsByHost.set(host, path);
+  }
+  // An IPv6 address may end with a zone, such as %eth0.
+  const pathNaming = (host: string): string | undefined =>
+    pathsByHost.get(host.toLowerCase().replace(/%.*/, ""));
+  for (const file of files) {
+    for (const { name, members } of file.config?.services ?? []) {
+      const host = members.find((member) => pathNaming(member.host) !== undefined)?.host;
+      if (host === undefined) continue;
+      const path = pathNaming(host);
+      const message =
+        `${path} also names ${host}, but that file has errors, so its services on that host are unknown`;
+      yield { file, service: name, said: { message, expected: "that file without its errors" } };
+    }
+  }
 }
 
 function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
@@ -153,10 +182,10 @@ function* hostsIn(text: string): Generator<string> {
   }
 }
 
-/** What a file keeps, or would keep without its errors. */
+/** The nodes and services of a file, even if the file has errors. */
 const claimsOf = (file: Loaded): Config | undefined => file.config ?? file.claims;
 
-/** The services of a file, their members named by the machine, whatever the file calls it. */
+/** The services of a file, with each member named after its SSH destination, because files may name a host differently. */
 function onMachines(file: Loaded): readonly ServiceConfig[] {
   const { nodes = [], services = [] } = claimsOf(file) ?? {};
   const machines = new Map(nodes.map((node) => [node.name, loginOf(node)]));
@@ -166,6 +195,6 @@ function onMachines(file: Loaded): readonly ServiceConfig[] {
     members: hostsOf(service).map((m) => ({ ...m, name: machines.get(m.name) ?? m.name })),
   }));
 }
-/** Where SSH goes. */
+/** The SSH destination of a node. */
 const loginOf = ({ host, ssh }: NodeConfig): string =>
   ssh.port === undefined || ssh.port === 22 ? host.toLowerCase() : `${host.toLowerCase()} port ${ssh.port}`;

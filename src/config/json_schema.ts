@@ -1,5 +1,5 @@
 /**
- * The JSON Schema that `quorate schema` prints for editors: made of the very schema that reads the file.
+ * The JSON Schema that `quorate schema` prints for editors. It is generated from the schema that validates the config.
  *
  * @module
  */

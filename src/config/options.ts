@@ -1,5 +1,5 @@
 /**
- * A plugin's options: from the spec, which is data, to the schema that reads them.
+ * Builds the schema of a plugin's options from their spec.
  *
  * @module
  */
@@ -50,13 +50,13 @@ function valueSchema(option: OptionSpec): OptionSchema {
       return text(`text such as ${option.example ?? option.pattern}`, new RegExp(pattern));
     }
     case "path":
-      // One spelling for one place: paths are compared, and a data directory is renamed beside itself.
+      // Paths are normalized, because they are compared, and because a suffix is appended to set data aside.
       return v.pipe(
         path,
         v.description(option.doc),
         v.transform((one) => posix.normalize(one).replace(/\/$/, "")),
         v.minLength(1, "an absolute path other than /"),
-        // Each folder above a path is compared on each member.
+        // The search for nested directories visits each parent folder on each member, so the depth is limited.
         v.check(
           (one) => one.length < 4096 && one.split("/").length <= 33,
           "a path of at most 32 parts and 4095 characters",

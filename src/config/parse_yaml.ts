@@ -113,7 +113,8 @@ export class Tree {
 
   /** The node that an alias stands for, or the node itself. */
   resolve(node: unknown): Node | undefined {
-    return isAlias(node) ? this.#aliased.get(node) : isNode(node) ? node : undefined;
+    if (isAlias(node)) return this.#aliased.get(node);
+    return isNode(node) ? node : undefined;
   }
 
   /** The document as plain data. Throws {@linkcode Unreadable}. */
@@ -127,7 +128,8 @@ export class Tree {
     for (const step of place) {
       const node: Node | undefined = this.resolve(found?.value);
       const item: unknown = isSeq(node) && typeof step === "number" ? node.items[step] : undefined;
-      found = isMap(node) ? this.#entriesOf(node).get(step) : isNode(item) ? { value: item } : undefined;
+      if (isMap(node)) found = this.#entriesOf(node).get(step);
+      else found = isNode(item) ? { value: item } : undefined;
     }
     return found;
   }

@@ -1,5 +1,5 @@
 /**
- * What gets into a config from word processors, web pages and templates of other tools. YAML takes most of it for text.
+ * Detects text that was pasted from word processors, web pages or templates. YAML accepts most of it as ordinary text.
  *
  * @module
  */
@@ -10,13 +10,15 @@ const INVISIBLE = /[\u00a0\u00ad\u1680\u2000-\u200f\u2028\u2029\u202f\u205f\u206
 const VARIABLE = /^\$\w|\$\{|\{\{/;
 const CURLY = /(?:^|\s)[\u2018-\u201f\u00ab]/;
 
-/** Begins the pattern of a text that is used as it is written: a login name, a file. */
+/** A lookahead that rejects curly quotes and variables in a value that is used verbatim, such as a login name or a path. */
 export const AS_WRITTEN = String.raw`(?![\u2018-\u201f\u00ab]|\$\w|.*(?:\$\{|\{\{))`;
 
-/** What a person should know about a text that cannot be right. */
+/** A hint for an invalid value that looks pasted. */
 export function pastedHint(written: string): string | undefined {
-  const unseen = INVISIBLE.exec(written);
-  if (unseen !== null) return `it contains an invisible character (${codeOf(unseen[0])}): type it again`;
+  const invisible = INVISIBLE.exec(written);
+  if (invisible !== null) {
+    return `it contains an invisible character (${codeOf(invisible[0])}): type it again`;
+  }
   if (CURLY.test(written)) {
     return "YAML reads curly quotes as part of the value: use straight quotes, or none";
   }

@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import { endpointFormats, type Publication } from "../model/endpoints.ts";
-import { commandProblems } from "./checks.ts";
+import { commandProblems } from "./alerts.ts";
 import { badValue, type Finding } from "./source_positions.ts";
 import { commandWords, path, setting } from "./value_types.ts";
 

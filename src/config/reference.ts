@@ -8,9 +8,9 @@ import type { ConfigFormat } from "./format.ts";
 import { configJsonSchema } from "./json_schema.ts";
 
 interface Key {
-  /** From the top of its part, with dots: `backup.keep`. */
+  /** The path within its part, such as `backup.keep`. */
   readonly name: string;
-  /** What may stand there, in words: "duration", "`true` or `false`". */
+  /** The accepted values, in words: "duration", "`true` or `false`". */
   readonly value: string;
   /** "needed", a value in backticks, or "". */
   readonly default: string;
@@ -75,8 +75,8 @@ export function reference(format: ConfigFormat): readonly Part[] {
 const inner = (map: Schema | undefined): Schema =>
   typeof map?.additionalProperties === "object" ? map.additionalProperties : {};
 
-/** A part has its own list: the list above only names it. */
-const APART = ["ssh", "lock"];
+/** These keys are parts of their own, so the list of their parent does not include their subkeys. */
+const SEPARATE_PARTS = ["ssh", "lock"];
 
 function keysOf(schema: Schema = {}, above = ""): readonly Key[] {
   return Object.entries(schema.properties ?? {}).flatMap(([key, one]) => {
@@ -86,7 +86,7 @@ function keysOf(schema: Schema = {}, above = ""): readonly Key[] {
     const about = one.description ?? one.anyOf?.map((s) => s.description).join(" Or: ") ?? "";
     return [
       { name, value: valueOf(one), default: needed ? "needed" : defaultOf(one), about },
-      ...(map === undefined || APART.includes(key) ? [] : keysOf(map, `${name}.`)),
+      ...(map === undefined || SEPARATE_PARTS.includes(key) ? [] : keysOf(map, `${name}.`)),
     ];
   });
 }
@@ -100,11 +100,8 @@ function valueOf(schema: Schema): string {
   if (schema.enum !== undefined) return schema.enum.map((one) => `\`${one}\``).join(" or ");
   switch (schema.type) {
     case "string":
-      return schema.pattern === DURATION.source
-        ? "duration"
-        : schema.pattern?.startsWith("^\\/")
-        ? "absolute path"
-        : "text";
+      if (schema.pattern === DURATION.source) return "duration";
+      return schema.pattern?.startsWith("^\\/") ? "absolute path" : "text";
     case "integer":
       return schema.minimum === undefined || schema.maximum === undefined
         ? "whole number"

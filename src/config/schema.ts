@@ -1,5 +1,5 @@
 /**
- * The form of `quorate.yaml`. What it asks of keys is checked by `unknown_keys.ts`, what it asks of values by valibot.
+ * The schema of `quorate.yaml`. `unknown_keys.ts` checks the keys against it, and valibot the values.
  *
  * @module
  */
@@ -183,10 +183,10 @@ const nodeNames = v.array(
   "a list of node names",
 );
 
-/** Options of a plugin that is not there: nobody can tell what is wrong with them. */
+/** The options of an unknown plugin cannot be validated. */
 const UNREAD: v.GenericSchema<unknown, Options> = v.custom<Options>(() => true);
 
-/** A service of a plugin; of an unknown one, everything but its options. `written`: how the config names it. */
+/** The schema of a service. Without a plugin, its options are not validated. `written`: the value of `plugin:`. */
 export const serviceSchema = (
   sections: readonly PolicySection[],
   plugin: Plugin | undefined,
@@ -272,7 +272,7 @@ const lockSchema = v.strictObject({
 }, "a map with the keys etcd, ttl, ca, cert, key, prefix");
 export type WrittenLock = v.InferOutput<typeof lockSchema>;
 
-/** The file, its nodes and services read by the given schemas. */
+/** The schema of the whole file, with these schemas for each node and each service. */
 export const fileSchema = <N extends v.GenericSchema, S extends v.GenericSchema>(node: N, service: S) =>
   v.strictObject({
     version: v.pipe(v.literal(VERSION, `${VERSION}`), about("The version of the config format.")),

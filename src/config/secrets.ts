@@ -1,5 +1,5 @@
 /**
- * Removes secrets from text that goes into a log. The URL of a webhook is one: whoever knows it can post there.
+ * Hides the secrets of a config in output. A webhook's URL is a secret, because it is all that is needed to post there.
  *
  * @module
  */
@@ -7,8 +7,8 @@ import { INNER_KEY, isSecretName, isUsualPath } from "../model/secret.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /**
- * The text with as many stars in place of what stands in a URL besides its scheme, host and port, or of a
- * webhook that is none.
+ * Masks each URL except for its scheme, host and port, and masks a webhook that is not a URL. The stars keep the length,
+ * so that error positions stay correct.
  */
 export const withoutSecrets = (text: string): string =>
   text.replaceAll(

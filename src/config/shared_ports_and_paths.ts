@@ -1,5 +1,5 @@
 /**
- * Options that break each other: two services on one node that share a unit, a port or a directory.
+ * Finds conflicting options, such as two services on one node with the same unit, port or directory.
  *
  * @module
  */
@@ -37,23 +37,23 @@ interface Claim {
   readonly parents: readonly string[];
 }
 
-/** What one claim shares with another, and where. */
+/** Two claims on the same resource. */
 interface Clash {
   readonly mine: Claim;
   readonly theirs: Claim;
 }
 
-/** Two services that claim the same on a node, and what is wrong with that. */
+/** Two conflicting services, and the error for them. */
 interface Pair {
   readonly services: readonly [string, string];
   readonly finding: Finding;
 }
 
-/** What two services (or two options of one) both claim on a node. Each pair is told once, with all its nodes. */
+/** The conflicts between two services, or between two options of one. Each pair is reported once, with all its nodes. */
 export const sharedOnNodes = (services: readonly ServiceConfig[]): readonly Finding[] =>
   pairsOnNodes(services).map((pair) => pair.finding);
 
-/** The same, by the two services that it is about. */
+/** The same conflicts, with the names of both services. */
 export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[] {
   const held = new Map<string, Map<string, Claim>>();
   const pairs = new Map<string, { readonly nodes: Set<string>; readonly clashes: Map<string, Clash> }>();

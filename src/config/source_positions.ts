@@ -1,25 +1,24 @@
 /**
- * YAML, with the line and column of everything in it.
+ * Reads YAML, and maps each key and value to its line and column.
  *
  * @module
  */
 import { type Document, isMap, isScalar, isSeq, type Node } from "yaml";
-import type { Problem } from "./config.ts";
+import type { Problem, Said } from "./config.ts";
 import { withLineFeeds } from "./size_limit.ts";
 import { pastedHint } from "./pasted_characters.ts";
-import { firstSlip } from "./syntax_errors.ts";
+import { firstMistake } from "./syntax_errors.ts";
 import { parseYaml, Tree, Unreadable } from "./parse_yaml.ts";
 
-/** Where in the value: keys and list indices from the top. */
+/** A path of keys and list indices, from the top of the document. */
 export type Place = readonly (string | number)[];
-/** A problem without its position. */
-export type Said = Pick<Problem, "message" | "expected" | "didYouMean" | "hint">;
+export type { Said };
 
 /** Something that a check found. */
 export interface Finding {
   readonly severity?: Problem["severity"];
   readonly place: Place;
-  /** Mark the key, where what it says is not the point. */
+  /** What the error underlines. @default "value" */
   readonly on?: "key" | "value";
   readonly said: Said;
 }
@@ -36,7 +35,7 @@ export const badKey = (place: Place, message: string, expected?: string): Findin
 
 export interface Source {
   readonly value: unknown;
-  /** A problem at the value of a place, or at its key; at the nearest place above where it is not written. */
+  /** A problem at the value or the key of a place. If the file lacks that place, its nearest parent is marked. */
   problem(severity: Problem["severity"], place: Place, said: Said, on?: "value" | "key"): Problem;
   /** How a value is written, for messages: its own text, "a list", "a map", "nothing". */
   written(place: Place): string;
@@ -58,7 +57,7 @@ export function limited<T>(
   return [...shown, { severity, path, line: 0, column: 0, message }];
 }
 
-/** Reads YAML. Without a source nothing could be read; problems may come with one (a key that is given twice). */
+/** Parses YAML. `source` is missing after a syntax error. Some errors, such as a duplicate key, come with a source. */
 export function readSource(
   written: string,
   path: string,
@@ -84,10 +83,10 @@ export function readSource(
   } catch {
     return fail([0, 0], TOO_DEEP);
   }
-  // The parser recurses: a file of brackets ends its stack, and it may say so itself.
+  // Deep nesting exhausts the parser's stack. The parser then either throws, or reports this code.
   if (doc.errors.some((e) => e.code === "RESOURCE_EXHAUSTION")) return fail([0, 0], TOO_DEEP);
   if (doc.errors.length > 0) {
-    const { range, said } = firstSlip(text, doc);
+    const { range, said } = firstMistake(text, doc);
     return fail(range, said);
   }
   const tree = new Tree(doc);
@@ -119,7 +118,9 @@ export function readSource(
           const found = tree.find(above);
           if (found === undefined) continue;
           const whole = on === "value" && above === place && found.value !== undefined;
-          const node = whole && !spans(found.value, text) ? found.value : found.key ?? found.value;
+          const node = whole && !cannotBeUnderlined(found.value, text)
+            ? found.value
+            : found.key ?? found.value;
           if (node === undefined) continue;
           const hint = said.hint ?? (isScalar(node) ? pastedHint(text.slice(...rangeOf(node))) : undefined);
           return mark(severity, rangeOf(node), { ...said, hint });
@@ -152,8 +153,8 @@ function lineAt(starts: readonly number[], offset: number): number {
 }
 
 const rangeOf = (node: Node): Range => [node.range?.[0] ?? 0, node.range?.[1] ?? 0];
-/** A block that spans lines cannot be underlined: its key is. */
-const spans = (node: Node | undefined, text: string): boolean =>
+/** An empty value and a block of several lines cannot be underlined, so their key is marked instead. */
+const cannotBeUnderlined = (node: Node | undefined, text: string): boolean =>
   node === undefined || isScalar(node) && node.range?.[0] === node.range?.[1] ||
   (isMap(node) || isSeq(node)) && text.slice(...rangeOf(node)).trimEnd().includes("\n");
 

@@ -1,34 +1,34 @@
 /**
- * What is wrong with a file that is no YAML, in words for the person who wrote it. One slip makes the parser stumble many
- * times, and where it stumbles may be far from the slip: only the first is named, at its cause.
+ * Explains a YAML syntax error. One mistake causes many parser errors, often far from the mistake. So only the first error
+ * is reported, at its cause.
  *
  * @module
  */
 import { type Document, isCollection, isScalar, type YAMLError } from "yaml";
 import { firstInvisible, pastedHint } from "./pasted_characters.ts";
-import type { Said } from "./source_positions.ts";
+import type { Said } from "./config.ts";
 import { nodesOf } from "./parse_yaml.ts";
 
-interface Slip {
-  /** From and to which character of the text. */
+interface Mistake {
+  /** The start and end offsets in the text. */
   readonly range: readonly [number, number];
   readonly said: Said;
 }
 
-/** The first slip of a file that could not be read. */
-export function firstSlip(text: string, doc: Document.Parsed): Slip {
+/** The first mistake in a file that could not be parsed. */
+export function firstMistake(text: string, doc: Document.Parsed): Mistake {
   const [error = doc.errors[0]] = doc.errors.toSorted((a, b) => a.pos[0] - b.pos[0]);
   if (error === undefined) return { range: [0, 0], said: { message: "the file cannot be read" } };
   const [from] = error.pos;
   const end = text.indexOf("\n", from);
   const line = text.slice(text.lastIndexOf("\n", from - 1) + 1, end < 0 ? text.length : end);
-  const unseen = firstInvisible(text);
-  if (unseen !== undefined && unseen.at <= (end < 0 ? text.length : end)) {
+  const invisible = firstInvisible(text);
+  if (invisible !== undefined && invisible.at <= (end < 0 ? text.length : end)) {
     const said = {
-      message: `there is an invisible character (${unseen.code})`,
+      message: `there is an invisible character (${invisible.code})`,
       expected: "a space, or nothing",
     };
-    return { range: [unseen.at, unseen.at + 1], said };
+    return { range: [invisible.at, invisible.at + 1], said };
   }
   const open = error.code === "MISSING_CHAR" || error.code === "BAD_INDENT" ? opening(doc, from) : undefined;
   if (open !== undefined) {
@@ -37,18 +37,18 @@ export function firstSlip(text: string, doc: Document.Parsed): Slip {
       said: { message: `this ${text[open]} is not closed`, expected: CLOSES[text[open] ?? ""] },
     };
   }
-  const isOdd = error.code === "UNEXPECTED_TOKEN" || error.code === "BAD_INDENT";
-  const words = isOdd ? wordsBefore(doc, text, from) : undefined;
+  const isUnexpected = error.code === "UNEXPECTED_TOKEN" || error.code === "BAD_INDENT";
+  const words = isUnexpected ? wordsBefore(doc, text, from) : undefined;
   if (words !== undefined) {
     return { range: words, said: { message: "this line is not a setting", expected: SETTING } };
   }
-  const said = saidOf(error, text.slice(from, error.pos[1]), line);
+  const said = describeError(error, text.slice(from, error.pos[1]), line);
   return { range: error.pos, said: { ...said, hint: pastedHint(line) ?? said.hint } };
 }
 
 const CLOSES: Readonly<Record<string, string>> = { "{": "}", "[": "]", '"': '"', "'": "'" };
 
-/** Where the quote or bracket is that is still open at this place. */
+/** The offset of the quote or bracket that is still open at `at`. */
 function opening(doc: Document.Parsed, at: number): number | undefined {
   let found: number | undefined;
   for (const node of nodesOf(doc)) {
@@ -61,8 +61,8 @@ function opening(doc: Document.Parsed, at: number): number | undefined {
 }
 
 /**
- * A line of words without a colon, if only comments lie between it and this place. A comment ends the words, so the parser
- * stumbles at what follows.
+ * The range of a line without a colon, if only comments are between it and `at`. A comment ends such a plain scalar, so
+ * the parser reports its error only at the next setting.
  */
 function wordsBefore(doc: Document.Parsed, text: string, at: number): readonly [number, number] | undefined {
   let last: readonly [number, number] | undefined;
@@ -78,7 +78,7 @@ function wordsBefore(doc: Document.Parsed, text: string, at: number): readonly [
 
 const SETTING = "a key, a colon, a space and a value; a comment starts with #";
 
-function saidOf(error: YAMLError, marked: string, line: string): Said {
+function describeError(error: YAMLError, marked: string, line: string): Said {
   if (line.startsWith("```")) {
     return { message: "this line is a Markdown code fence", expected: "the file without its ``` lines" };
   }

@@ -1,5 +1,5 @@
 /**
- * What each service of a config wants: its desired members, and the hosts on which a trace of it is looked for.
+ * Builds the target of each service: its desired members, and the hosts that are checked for it.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import type { Target } from "../model/observation.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { claimKeys, hostsOf } from "./shared_ports_and_paths.ts";
 
-/** One target a service, in config order. */
+/** The target of each service, in config order. */
 export const targetsOf = (config: Config): readonly Target[] => config.services.map(targetIn(config));
 
 /**
@@ -17,20 +17,20 @@ export const targetsOf = (config: Config): readonly Target[] => config.services.
  */
 export function targetIn({ nodes, services }: Config): (service: ServiceConfig) => Target {
   /** By the key of a claim: the nodes on which some service holds it. */
-  const taken = new Map<string, Set<string>>();
+  const claimed = new Map<string, Set<string>>();
   for (const service of services) {
     for (const key of claimKeys(service).held) {
-      const on = taken.get(key) ?? new Set<string>();
-      taken.set(key, on);
+      const on = claimed.get(key) ?? new Set<string>();
+      claimed.set(key, on);
       for (const { name } of hostsOf(service)) on.add(name);
     }
   }
   const position = new Map(nodes.map((node, i) => [node.name, i]));
-  /** In a fleet, all services share some claim, and only the spares are free of it: that list is made once. */
+  /** A cache of the nodes outside a set. In a large fleet all services share one claim, so this list is computed once. */
   const freeOf = new Map<ReadonlySet<string>, readonly HostNode[]>();
   return (service) => {
     const [widest = NOWHERE, ...others] = claimKeys(service).clashing
-      .map((key) => taken.get(key) ?? NOWHERE).filter((on) => on.size > 0).sort((a, b) => b.size - a.size);
+      .map((key) => claimed.get(key) ?? NOWHERE).filter((on) => on.size > 0).sort((a, b) => b.size - a.size);
     const some = freeOf.get(widest) ?? nodes.filter(({ name }) => !widest.has(name));
     freeOf.set(widest, some);
     const free = some.filter(({ name }) => others.every((on) => !on.has(name)));

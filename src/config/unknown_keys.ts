@@ -1,6 +1,6 @@
 /**
- * The keys of a config against its schema: unknown, missing and ill-formed ones, all at once. Valibot names only the
- * first unknown key, and drops the names `constructor` and `prototype` without a word.
+ * Reports all unknown, missing and invalid keys of a config. Valibot reports only the first unknown key, and silently
+ * drops the names `constructor` and `prototype`.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import * as v from "valibot";
 import { nearest } from "../model/did_you_mean.ts";
 import { badKey, type Finding, type Place } from "./source_positions.ts";
 
-/** What of a valibot schema tells about keys. */
+/** The fields of a valibot schema that describe keys. */
 export interface Shape {
   readonly type: string;
   readonly entries?: Readonly<Record<string, v.GenericSchema>>;
@@ -22,10 +22,10 @@ export interface Shape {
 type Entries = Readonly<Record<string, v.GenericSchema>>;
 type Written = Readonly<Record<string, unknown>>;
 
-/** Names that valibot leaves out of every record, for fear of prototypes. */
+/** Valibot drops these names from every record, to prevent prototype pollution. */
 const UNSAFE = ["__proto__", "constructor", "prototype"];
 
-/** Everything that is wrong with the keys of a value and of what is in it. */
+/** The problems of the keys of a value, at any depth. */
 export function* keyProblems(schema: v.GenericSchema, value: unknown, place: Place): Generator<Finding> {
   const { type, entries, key, value: each, wrapped, options }: Shape = schema;
   if (wrapped !== undefined) return yield* keyProblems(wrapped, value, place);
@@ -52,7 +52,7 @@ export function* keyProblems(schema: v.GenericSchema, value: unknown, place: Pla
   }
 }
 
-/** Adds to `likely` what the unknown keys were most likely meant to be. */
+/** Reports unknown keys, and adds the suggested spelling of each to `likely`. */
 function* unknownKeys(
   entries: Entries,
   value: Written,
@@ -70,7 +70,7 @@ function* unknownKeys(
   }
 }
 
-/** What is missing (unless it is there, misspelt), and what is wrong further in. */
+/** Reports the problems inside each entry, and missing keys. A key in `likely` was already reported as misspelt. */
 function* entryProblems(
   entries: Entries,
   value: Written,
@@ -100,7 +100,7 @@ const expectedOf = (schema: v.GenericSchema): string | undefined => {
 export const isMap = (value: unknown): value is Written =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** How a message calls a place: its last name, and its number in a list. */
+/** The name of a place in messages, such as `members[2]`. */
 export function labelOf(place: Place): string {
   const last = place.at(-1);
   if (last === undefined) return "the file";

@@ -1,5 +1,5 @@
 /**
- * The smallest parts of the schema. Every message is a phrase that says what would be right: "expected: …".
+ * The schemas of single values. Each message completes the line "expected: …".
  *
  * @module
  */
@@ -31,7 +31,7 @@ export const promFile = text(
   "an absolute path that ends in .prom",
   new RegExp(`^/${AS_WRITTEN}[^${CONTROL}]*[^/${CONTROL}]\\.prom$`),
 );
-/** A file of the management node: `~` is left to who opens it. */
+/** A file on the management node. The code that opens it expands `~`. */
 export const file = text("a file", FILE);
 /** A number would lose its zeros: 3.10 is 3.1. */
 export const versionText = text(
@@ -68,7 +68,7 @@ export const integer = (min: number, max: number) => {
 };
 export const port = integer(1, 65535);
 
-/** Reads a duration in milliseconds. A JSON Schema ends where a value is turned into another: its doc comes before. */
+/** Parses a duration into milliseconds. The JSON Schema ends at the transformation, so the description comes before it. */
 export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) =>
   v.pipe(
     v.string(A_DURATION),

@@ -1,5 +1,5 @@
 /**
- * Versions and their sources, from how people write them to the one form that plugins read.
+ * Normalizes versions, and the options that say how to install them.
  *
  * @module
  */

@@ -1,10 +1,8 @@
 /**
- * The managers' client for the etcd that has the leases. It asks one endpoint at a time, and each call has a deadline,
- * so a member that hangs soon gives an error.
+ * The client for the etcd that stores the leases. It asks one endpoint at a time, and each call has a deadline.
  *
- * Of etcd3 we take the protocol and the typed calls, and none of its own pool: that one draws endpoints at random,
- * counts failures in circuit breakers and has no deadline, and its leases renew themselves in the background, where a
- * failure is nobody's.
+ * It uses the typed calls of the package etcd3, but not its connection pool. That pool picks endpoints at random, has
+ * circuit breakers and no deadline, and renews leases in the background, where no caller sees a failure.
  *
  * @module
  */
@@ -16,9 +14,9 @@ import { type IKeyValue, KVClient, LeaseClient } from "etcd3";
 import { Host } from "etcd3/lib/connection-pool.js";
 import { Unreachable } from "./unreachable.ts";
 
-/** Where the etcd of the locks is, and how to be let in. */
+/** The endpoints and credentials of the lease store. */
 export interface EtcdAccess {
-  /** "http://10.0.0.1:2379", all of one kind. */
+  /** Such as "http://10.0.0.1:2379". All have the same scheme. */
   readonly endpoints: readonly string[];
   /** PEM. Without a CA the system's are trusted. */
   readonly ca?: string;
@@ -26,13 +24,13 @@ export interface EtcdAccess {
   readonly key?: string;
 }
 
-/** One answer of one endpoint is waited for so long. */
+/** The timeout of one call to one endpoint. */
 const CALL_MS = 2_000;
-/** After all have failed, who asks within this time is told the same at once: services do not queue up to wait. */
-const SAME_ANSWER_MS = 3_000;
+/** After all endpoints have failed, further calls fail at once for this long, so that each service does not wait again. */
+const FAIL_FAST_MS = 3_000;
 
-/** What etcd answers that is no answer about keys: the next endpoint may know better. gRPC's numbers. */
-const ELSEWHERE = [
+/** The gRPC status codes after which the next endpoint is tried. */
+const RETRY_CODES = [
   1, // cancelled
   2, // unknown: what a proxy or a wrong port says
   4, // deadline exceeded
@@ -49,17 +47,17 @@ export interface Owner {
 
 export class Etcd {
   readonly #hosts: readonly Host[];
-  readonly #names: readonly string[];
+  readonly #urls: readonly string[];
   /** The endpoint that answered last. */
-  #at = 0;
+  #current = 0;
   #failed: { readonly error: Unreachable; readonly at: number } | undefined;
 
   constructor(access: EtcdAccess) {
-    this.#names = access.endpoints;
+    this.#urls = access.endpoints;
     this.#hosts = access.endpoints.map((url) => hostOf(url, access));
   }
 
-  /** Makes a lease of so many seconds. */
+  /** Creates a lease with a TTL in seconds, and returns its id. */
   async grant(ttlS: number): Promise<string> {
     const { ID } = await this.#ask(({ lease }, options) => lease.leaseGrant({ TTL: ttlS }, options));
     return ID;
@@ -70,12 +68,12 @@ export class Etcd {
     await this.#ask((on, options) => on.lease.leaseRevoke({ ID: lease }, options));
   }
 
-  /** Puts off the end of a lease; false when it has ended already. */
+  /** Renews a lease. False if it has already expired. */
   async renew(lease: string): Promise<boolean> {
     return await this.#ask(({ host }, { deadline }) => renewOn(host, lease, deadline));
   }
 
-  /** Takes a key that nobody has, else tells who has it; "ended" when the lease is there no more. */
+  /** Creates the key unless it exists, and returns its owner. "ended": the lease has expired. */
   async claim(key: string, value: string, lease: string): Promise<Owner | "ended"> {
     const name = Buffer.from(key);
     try {
@@ -96,14 +94,14 @@ export class Etcd {
     }
   }
 
-  /** Who has a key, by a linearizable read. `anew`: endpoints that have just failed are asked all the same. */
-  async owner(key: string, anew: boolean): Promise<Owner | undefined> {
-    if (anew) this.#failed = undefined;
+  /** The owner of a key, by a linearizable read. `retriesNow`: endpoints that have just failed are asked again. */
+  async owner(key: string, retriesNow: boolean): Promise<Owner | undefined> {
+    if (retriesNow) this.#failed = undefined;
     const { kvs } = await this.#ask(({ kv }, options) => kv.range({ key: Buffer.from(key) }, options));
     return ownerOf(kvs[0]);
   }
 
-  /** Lets a key go, if it is still the one that was taken. */
+  /** Deletes a key, unless another owner has created it again. */
   async release(key: string, token: string): Promise<void> {
     const name = Buffer.from(key);
     await this.#ask(({ kv }, options) =>
@@ -118,36 +116,38 @@ export class Etcd {
     this.#hosts.forEach((host) => host.close());
   }
 
-  async #ask<T>(call: (on: Asked, options: { readonly deadline: number }) => Promise<T>): Promise<T> {
-    if (this.#failed !== undefined && performance.now() - this.#failed.at < SAME_ANSWER_MS) {
+  async #ask<T>(
+    call: (on: EndpointClients, options: { readonly deadline: number }) => Promise<T>,
+  ): Promise<T> {
+    if (this.#failed !== undefined && performance.now() - this.#failed.at < FAIL_FAST_MS) {
       throw this.#failed.error;
     }
-    const said: string[] = [];
+    const errors: string[] = [];
     for (let i = 0; i < this.#hosts.length; i++) {
-      const at = (this.#at + i) % this.#hosts.length;
+      const at = (this.#current + i) % this.#hosts.length;
       const host = this.#hosts[at];
       if (host === undefined) continue;
       const client = callable(host);
       try {
         const on = { host, kv: new KVClient(client), lease: new LeaseClient(client) };
         const answer = await within(CALL_MS + 500, call(on, { deadline: Date.now() + CALL_MS }));
-        this.#at = at;
+        this.#current = at;
         this.#failed = undefined;
         return answer;
       } catch (error) {
-        if (!goesElsewhere(error)) throw error;
-        // A connection that has failed backs off for longer and longer: the next call makes a new one.
+        if (!triesNextEndpoint(error)) throw error;
+        // gRPC backs off after a failure, so the next call gets a new connection.
         host.resetAllServices();
-        said.push(`${this.#names[at]}: ${wordsOf(error)}`);
+        errors.push(`${this.#urls[at]}: ${errorText(error)}`);
       }
     }
-    const error = new Unreachable(said.join("; "));
+    const error = new Unreachable(errors.join("; "));
     this.#failed = { error, at: performance.now() };
     throw error;
   }
 }
 
-interface Asked {
+interface EndpointClients {
   readonly host: Host;
   readonly kv: KVClient;
   readonly lease: LeaseClient;
@@ -171,14 +171,14 @@ const callable = (host: Host): Callable => ({
   markFailed: () => {},
 });
 
-/** etcd has no plain call for it: a stream, one question and its answer. */
+/** etcd renews leases only over a stream. This opens one for a single request. */
 function renewOn(host: Host, lease: string, deadline: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const client = host.getServiceClient("Lease");
     const open: unknown = Reflect.get(client, "leaseKeepAlive");
     if (typeof open !== "function") throw new TypeError("Cannot ask etcd for Lease.leaseKeepAlive");
     const stream = open.call(client, new Metadata(), { deadline });
-    stream.on("error", reject); // stays: what comes after the answer is nobody's concern
+    stream.on("error", reject); // it also absorbs errors that follow the answer
     stream.on("end", () => reject(new Error("the stream ended without an answer")));
     stream.on("data", ({ TTL }: { readonly TTL: string }) => {
       resolve(TTL !== "0");
@@ -188,7 +188,7 @@ function renewOn(host: Host, lease: string, deadline: number): Promise<boolean> 
   });
 }
 
-/** gRPC keeps its deadlines itself; should it not, the caller does not hang for that. */
+/** A second timeout, in case gRPC does not enforce its deadline. */
 async function within<T>(ms: number, answer: Promise<T>): Promise<T> {
   const { promise, reject } = Promise.withResolvers<never>();
   const timer = setTimeout(() => reject(Object.assign(new Error("no answer in time"), { code: 4 })), ms);
@@ -201,12 +201,12 @@ async function within<T>(ms: number, answer: Promise<T>): Promise<T> {
 
 const codeOf = (error: unknown): unknown =>
   typeof error === "object" && error !== null ? Reflect.get(error, "code") : undefined;
-const goesElsewhere = (error: unknown): boolean => {
+const triesNextEndpoint = (error: unknown): boolean => {
   const code = codeOf(error);
-  return typeof code !== "number" || ELSEWHERE.includes(code);
+  return typeof code !== "number" || RETRY_CODES.includes(code);
 };
-/** gRPC's own words, without what it adds for itself. */
-const wordsOf = (error: unknown): string =>
+/** The first line of an error, without gRPC's prefixes and notes. */
+const errorText = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error))
     .replace(/^\d+ [A-Z_]+: /, "").replace(/^No connection established\. Last error: /, "")
     .replace(/^(?:[A-Za-z]*Error(?: \[\w+\])?: )+/, "").replace(/\.? ?Resolution note:.*$/s, "")
@@ -220,16 +220,16 @@ function hostOf(url: string, access: EtcdAccess): Host {
   const name = hostname.replace(/^\[|\]$/g, "");
   const secure = protocol === "https:";
   const authority = `${hostname}:${port || "2379"}`;
-  return new Host(authority, secure ? trusting(access, name) : credentials.createInsecure(), {
-    // Only what is configured is connected to: neither a proxy from the environment nor what DNS says of services.
+  return new Host(authority, secure ? tlsCredentials(access, name) : credentials.createInsecure(), {
+    // Connects only to the configured endpoints: no proxy from the environment, and no service config from DNS.
     "grpc.enable_http_proxy": 0,
     "grpc.service_config_disable_resolution": 1,
-    // TLS knows no server names that are addresses; the certificate is compared with the address itself, below.
+    // TLS does not allow an IP address as the server name. `tlsCredentials` still verifies the certificate for that address.
     ...(secure && isIP(name) !== 0 ? { "grpc.ssl_target_name_override": "etcd.invalid" } : {}),
   });
 }
 
-function trusting({ ca, cert, key }: EtcdAccess, name: string): ChannelCredentials {
+function tlsCredentials({ ca, cert, key }: EtcdAccess, name: string): ChannelCredentials {
   const bytes = (pem: string | undefined): Buffer | null => pem === undefined ? null : Buffer.from(pem);
   return credentials.createSsl(bytes(ca), bytes(key), bytes(cert), {
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),

@@ -1,20 +1,14 @@
 /**
- * Leases of services in etcd. A process has one etcd lease, which it renews for as long as it lives, and under it a key
- * for each service that it is at work on: so a manager that dies, freezes or is cut off loses all of them within the
- * time to live, and nobody has to notice that for the others to go on. The revision at which etcd made a key is the
- * fencing token: it grows with every taking, whoever takes.
+ * Leases of services in etcd. A process has one etcd lease, which it renews while it runs. Under that lease it creates a
+ * key for each service that it works on. So a manager that dies, freezes or is cut off loses all its services within the
+ * TTL. The revision that created a key is the fencing token, which grows with each new holder.
  *
- * Who may act when that etcd does not answer?
+ * If the lease store does not answer, or is full, a service is refused with exit code 3, because another manager may be
+ * working on it.
  *
- * - A service that is not the lock's own is refused (exit 3). Another manager may be at work on it, and waiting costs
- *   only time: people are told, since as long as it lasts nothing is repaired.
- * - **The lock's own service** falls back to the node locks alone. While it is down, or not yet formed, nobody can have
- *   its lease, and if that stopped everybody, nobody could ever start it. It is safe because the lease was never what
- *   safety stood on: a change needs `flock` on a majority of the recorded nodes, of two managers at most one has it, and
- *   the other yields (S20). What is lost is only that both look.
- *
- * A lease that is held by another is respected by the lock's own service as well. What is passed over is silence, and an
- * answer that is none: an etcd that is full takes no keys, and has to be mended all the same.
+ * The exception is the service that is the lease store itself, which could otherwise never be started or repaired. It
+ * falls back to the node locks. That is safe, because each change needs `flock` on a majority of the nodes, which only one
+ * manager can hold (S20). A lease that another manager is seen to hold is still respected.
  *
  * @module
  */
@@ -24,119 +18,119 @@ import type { Refusal } from "../model/refusal.ts";
 import type { Etcd, Owner } from "./etcd.ts";
 import { Unreachable } from "./unreachable.ts";
 
-/** What is asked of etcd, so that tests can answer in its place. */
+/** The calls to etcd, which tests replace. */
 export type Keeper = Pick<Etcd, "grant" | "renew" | "revoke" | "claim" | "owner" | "release" | "close">;
 
 interface LeasesOptions {
   readonly ttlMs: number;
-  /** Before the service's name. */
+  /** The prefix of each service's key. */
   readonly prefix: string;
   /** "host:pid since …" */
   readonly holder: string;
   readonly clock: Clock;
 }
 
-/** An election of the lock's etcd takes a second or three: so long is a held lease asked for again. */
+/** How long the check of a held lease is retried. An election of the lease store takes up to three seconds. */
 const PATIENCE_MS = 6_000;
 const PAUSE_MS = 500;
 
 /** All leases of one process in one etcd. Nothing is connected before the first is taken. */
 export class EtcdLeases {
   #lease: Promise<string> | undefined;
-  /** The same, once it is there. */
+  /** The id of that lease, once it is granted. */
   #id: string | undefined;
   #etcd: Promise<Keeper> | undefined;
   #renewer: ReturnType<typeof setInterval> | undefined;
 
   constructor(readonly options: LeasesOptions, readonly connect: () => Promise<Keeper>) {}
 
-  /** The lease of one service; `own`: the lock's etcd is this service. */
-  of(service: string, own: boolean): Leases {
-    return { take: () => this.#take(service, own) };
+  /** The lease of one service. `isLeaseStore`: this service is the etcd that stores the leases. */
+  of(service: string, isLeaseStore: boolean): Leases {
+    return { take: () => this.#take(service, isLeaseStore) };
   }
 
-  /** Lets all go. */
+  /** Releases all leases, and disconnects. */
   async close(): Promise<void> {
     clearInterval(this.#renewer);
     const etcd = await this.#etcd?.catch(() => undefined);
     if (etcd === undefined) return;
     const lease = await this.#lease?.catch(() => undefined);
-    // Whom it cannot be told finds out within the time to live.
+    // If this fails, the lease expires within its TTL.
     if (lease !== undefined) await etcd.revoke(lease).catch(() => {});
     etcd.close();
   }
 
-  async #take(service: string, own: boolean): Promise<LeaseReply> {
+  async #take(service: string, isLeaseStore: boolean): Promise<LeaseReply> {
     const key = this.options.prefix + service;
     let etcd: Keeper;
     try {
       etcd = await (this.#etcd ??= this.connect());
     } catch (error) {
-      // A file of `lock:` that cannot be read is a slip here, and says nothing of that etcd.
-      return { kind: "refused", refusal: untold(service, wordsOf(error)) };
+      // An unreadable file of `lock:` is a local error. The store may be healthy, so no service falls back to the node locks.
+      return { kind: "refused", refusal: leaseUnknown(service, errorText(error)) };
     }
     try {
-      for (let ended: string | undefined;;) {
-        const lease = await this.#granted(etcd, ended);
+      for (let expired: string | undefined;;) {
+        const lease = await this.#granted(etcd, expired);
         const owner = await etcd.claim(key, this.options.holder, lease);
         if (owner === "ended") {
-          // It ran out, as that of a process that was frozen does. A second time in a row is more than bad luck.
-          if (ended !== undefined) return { kind: "busy", holder: "nobody: the lease expired immediately" };
-          ended = lease;
+          // The lease has expired, for example while this process was frozen. One new lease is tried.
+          if (expired !== undefined) return { kind: "busy", holder: "nobody: the lease expired immediately" };
+          expired = lease;
           continue;
         }
         if (owner.lease !== lease) return { kind: "busy", holder: owner.value };
-        return { kind: "held", lease: this.#held(etcd, service, key, owner, own) };
+        return { kind: "held", lease: this.#held(etcd, service, key, owner, isLeaseStore) };
       }
     } catch (error) {
-      const why = wordsOf(error);
-      return own
+      const why = errorText(error);
+      return isLeaseStore
         ? { kind: "held", lease: nodeLocksOnly(why) }
-        : { kind: "refused", refusal: untold(service, why) };
+        : { kind: "refused", refusal: leaseUnknown(service, why) };
     }
   }
 
-  /** The lease of this process, made when it is first needed, and anew when the former one has ended. */
-  #granted(etcd: Keeper, ended?: string): Promise<string> {
-    if (this.#lease === undefined || (ended !== undefined && this.#id === ended)) {
+  /** The lease of this process. It is granted at the first use, and again if `expired` is its id. */
+  #granted(etcd: Keeper, expired?: string): Promise<string> {
+    if (this.#lease === undefined || (expired !== undefined && this.#id === expired)) {
       clearInterval(this.#renewer);
       const { ttlMs } = this.options;
-      const made = etcd.grant(Math.ceil(ttlMs / 1000));
+      const granting = etcd.grant(Math.ceil(ttlMs / 1000));
       this.#id = undefined;
-      this.#lease = made;
-      made.then((id) => {
+      this.#lease = granting;
+      granting.then((id) => {
         this.#id = id;
-        // A renewal that fails is tried again in a third of the time; what it comes to is seen when a step asks.
+        // A failed renewal is repeated at the next interval. The check before each step notices if the lease has expired.
         const renewer = setInterval(() => void etcd.renew(id).catch(() => {}), ttlMs / 3);
         Deno.unrefTimer(renewer);
         this.#renewer = renewer;
       }, () => {
-        if (this.#lease === made) this.#lease = undefined;
+        if (this.#lease === granting) this.#lease = undefined;
       });
     }
     return this.#lease;
   }
 
-  #held(etcd: Keeper, service: string, key: string, { lease, token }: Owner, own: boolean): Lease {
+  #held(etcd: Keeper, service: string, key: string, { lease, token }: Owner, isLeaseStore: boolean): Lease {
     const { clock } = this.options;
-    // Its own service mends an etcd that is silent: it does not wait for that before each step.
-    let silent = false;
+    // The repair of a silent lease store must not wait for that store before each step.
+    let isSilent = false;
     const holds = async (): Promise<Hold> => {
-      if (silent) return { kind: "held" };
+      if (isSilent) return { kind: "held" };
       for (let since: number | undefined;;) {
         try {
-          const owner = await etcd.owner(key, !own);
+          const owner = await etcd.owner(key, !isLeaseStore);
           if (owner?.lease === lease && owner.token === token) return { kind: "held" };
           return { kind: "lost", holder: owner?.value ?? "nobody: the lease has expired" };
         } catch (error) {
-          if (own) {
-            silent = true;
+          if (isLeaseStore) {
+            isSilent = true;
             return { kind: "held" };
           }
-          // From the first failure on: a process that was frozen in the middle of a call finds that its time is over.
+          // The wait starts at the first failure, because a process that was frozen during the call would have no time left.
           since ??= clock.now();
           if (!(error instanceof Unreachable) || clock.now() - since > PATIENCE_MS) {
-            return { kind: "refused", refusal: untold(service, wordsOf(error)) };
+            return { kind: "refused", refusal: leaseUnknown(service, errorText(error)) };
           }
           await clock.sleep(PAUSE_MS);
         }
@@ -146,9 +140,9 @@ export class EtcdLeases {
   }
 }
 
-const wordsOf = (error: unknown): string => error instanceof Error ? error.message : String(error);
+const errorText = (error: unknown): string => error instanceof Error ? error.message : String(error);
 
-const untold = (service: string, why: string): Refusal => ({
+const leaseUnknown = (service: string, why: string): Refusal => ({
   rule: "S20",
   evidence:
     `it is unknown whether another management node is working on ${service}, because the etcd cluster that stores the leases does not answer: ${why}`,

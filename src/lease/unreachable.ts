@@ -1,4 +1,4 @@
-/** No endpoint of the lock's etcd has answered; the message says what each of them came to. */
+/** No endpoint of the lease store has answered. The message has the error of each endpoint. */
 export class Unreachable extends Error {
   override readonly name = "Unreachable";
 }

@@ -28,7 +28,7 @@ export async function writeAside(
       using file = await Deno.open(aside, { write: true, createNew: true, mode });
       await writeAll(file, new TextEncoder().encode(text));
       const created = await file.stat();
-      // A umask takes bits away.
+      // The umask may have cleared bits of the mode.
       if (owner !== undefined || ((created.mode ?? 0) & 0o777) !== mode) {
         await setRights(aside, created, mode, owner);
       }
@@ -52,7 +52,7 @@ async function setRights(path: string, created: Deno.FileInfo, mode: number, own
   await file.chmod(mode);
 }
 
-/** Makes a rename last. */
+/** Flushes the folder of this file, which makes a rename durable. */
 export async function syncDir(path: string): Promise<void> {
   using dir = await Deno.open(dirname(path));
   await dir.sync();

@@ -9,7 +9,7 @@ import type { Event } from "../model/event.ts";
 import { statePaths } from "./paths.ts";
 
 interface Journal {
-  /** Adds one line. Throws what the file system says. */
+  /** Adds one line. Throws the file system's error. */
   append(event: Event): void;
 }
 
@@ -34,7 +34,7 @@ export function appendLine(path: string, text: string, rotation: Rotation): numb
   Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   rotate(path, rotation);
   using file = Deno.openSync(path, { read: true, append: true, create: true, mode: 0o600 });
-  const line = new TextEncoder().encode(`${endsOpen(file) ? "\n" : ""}${text}\n`);
+  const line = new TextEncoder().encode(`${lacksFinalNewline(file) ? "\n" : ""}${text}\n`);
   const written = file.writeSync(line);
   if (written < line.length) throw new Error(`${path}: a line could be written only partially`);
   return written;
@@ -43,8 +43,8 @@ export function appendLine(path: string, text: string, rotation: Rotation): numb
 const lineOf = (event: Event): string =>
   JSON.stringify(event, (_, value) => typeof value === "bigint" ? value.toString() : value);
 
-/** A process that died in the middle of a write left a line without its end: the next one must not be glued to it. */
-function endsOpen(file: Deno.FsFile): boolean {
+/** Whether the last line is incomplete, because a process died while it wrote. The next line must not be joined to it. */
+function lacksFinalNewline(file: Deno.FsFile): boolean {
   if (file.statSync().size === 0) return false;
   const last = new Uint8Array(1);
   file.seekSync(-1, Deno.SeekMode.End);
@@ -55,7 +55,7 @@ function endsOpen(file: Deno.FsFile): boolean {
 function rotate(path: string, { maxBytes, keep }: Rotation): void {
   if (sizeOf(path) < maxBytes) return;
   using lock = Deno.openSync(`${path}.lock`, { write: true, create: true, mode: 0o600 });
-  if (!lock.tryLockSync(true)) return; // another process is at it
+  if (!lock.tryLockSync(true)) return; // another process is rotating the file
   if (sizeOf(path) < maxBytes) return;
   for (let n = keep; n >= 1; n--) {
     const from = n === 1 ? path : `${path}.${n - 1}`;
@@ -75,26 +75,29 @@ export function sizeOf(path: string): number {
 
 const uneventful: readonly Event["event"][] = ["runStarted", "leased", "leaseless", "observed", "yielded"];
 
-/** Hands events on to a journal from the moment on that makes a run worth a line; looks that saw no news are left out. */
+/**
+ * Returns a function that journals the events of one run. It buffers them until the run does something worth recording. A
+ * check with the same result as the previous one is left out.
+ */
 export function recorder(journal: Journal): (event: Event) => void {
-  let held: Event[] | undefined = [];
-  let seen = "";
+  let buffered: Event[] | undefined = [];
+  let lastSummary = "";
   return (event) => {
     if (event.event === "stepProgress") return;
     if (event.event === "observed") {
-      const news = JSON.stringify([event.case, event.state, event.quorum]);
-      if (news === seen) return;
-      seen = news;
+      const summary = JSON.stringify([event.case, event.state, event.quorum]);
+      if (summary === lastSummary) return;
+      lastSummary = summary;
     }
     const isEdit = event.event === "runStarted" && event.configChanges !== undefined;
-    const nothing = (uneventful.includes(event.event) && !isEdit) ||
+    const isUneventful = (uneventful.includes(event.event) && !isEdit) ||
       (event.event === "runEnded" && (event.outcome === "steady" || event.outcome === "yielded"));
-    if (held !== undefined && nothing) {
-      held.push(event);
+    if (buffered !== undefined && isUneventful) {
+      buffered.push(event);
       return;
     }
-    const lines = [...held ?? [], event];
-    held = undefined;
+    const lines = [...buffered ?? [], event];
+    buffered = undefined;
     lines.forEach((line) => journal.append(line));
   };
 }

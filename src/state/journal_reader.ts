@@ -7,29 +7,29 @@ import type { Event } from "../model/event.ts";
 import { reasonOf, StateError } from "./state_error.ts";
 import { statePaths } from "./paths.ts";
 
-/** All events of one service in one run, in their order; without a `runEnded` it is at work, or was ended from outside. */
+/** The events of one service in one run, in order. Without a `runEnded`, the run is still active, or was killed. */
 export interface JournalRun {
   readonly run: string;
   readonly service: string;
   readonly events: readonly Event[];
-  /** Since when the runs of the service came to the same, as far back as was read. Left out: the one before it did not. */
+  /** If earlier runs had the same result: when the first of them began, as far back as the journal was read. */
   readonly since?: string;
   /** With `since`: how many runs this one stands for. */
   readonly count?: number;
 }
 
-/** What a run came to; undefined where each such run counts by itself. */
+/** A key for the result of a run. Undefined if the run must not be merged with others. */
 type Gist = (events: readonly Event[]) => string | undefined;
 
 interface JournalFilter {
   readonly service?: string;
-  /** How the id of the run begins. */
+  /** A prefix of the run's id. */
   readonly run?: string;
-  /** The newest so many runs. */
+  /** The maximum number of runs. The newest are returned. */
   readonly runs: number;
   /** Only the runs with an event at or after this time, in milliseconds since 1970. */
   readonly sinceMs?: number;
-  /** Runs of a service that came to the same, one after the other, count as one: the newest of them. */
+  /** Consecutive runs of a service with the same key are merged into the newest of them. */
   readonly gist?: Gist;
 }
 
@@ -52,15 +52,15 @@ export async function readJournal(
   const { sinceMs } = filter;
   const isRecent = ({ events }: JournalRun): boolean =>
     sinceMs === undefined || Date.parse(events.at(-1)?.time ?? "") >= sinceMs;
-  const wanted = (): readonly JournalRun[] => gathered(runs.values().filter(isRecent), filter.gist);
-  // From the newest file back, until there are enough: the run at a file's start may have begun in the one before.
+  const wanted = (): readonly JournalRun[] => mergeRepeats(runs.values().filter(isRecent), filter.gist);
+  // Reads from the newest file backwards. It needs one run more than the limit, because the oldest may be incomplete.
   for (const path of await filesIn(dir)) {
     const older: typeof runs = new Map();
     for (const [at, line] of (await readText(path)).split("\n").entries()) {
       if (line === "") continue;
       const event = eventOf(line);
       if (event === undefined) damaged.push({ path, line: at + 1 });
-      if (event === undefined || !isAsked(event, filter)) continue;
+      if (event === undefined || !matchesFilter(event, filter)) continue;
       const key = `${event.run} ${event.service}`;
       const run = older.get(key) ?? { run: event.run, service: event.service, events: [] };
       run.events.push(event);
@@ -77,7 +77,7 @@ export async function readJournal(
   return { runs: wanted().slice(-filter.runs), damaged };
 }
 
-function gathered(runs: Iterable<JournalRun>, gist: Gist = () => undefined): readonly JournalRun[] {
+function mergeRepeats(runs: Iterable<JournalRun>, gist: Gist = () => undefined): readonly JournalRun[] {
   const newest = new Map<string, { readonly run: JournalRun; readonly key: string | undefined }>();
   const kept = new Set<JournalRun>();
   for (const run of runs) {
@@ -94,12 +94,12 @@ function gathered(runs: Iterable<JournalRun>, gist: Gist = () => undefined): rea
   return [...kept];
 }
 
-const isAsked = (event: Event, { service, run }: Pick<JournalFilter, "service" | "run">): boolean =>
+const matchesFilter = (event: Event, { service, run }: Pick<JournalFilter, "service" | "run">): boolean =>
   (service === undefined || event.service === service) && (run === undefined || event.run.startsWith(run));
 
 /**
- * What is written from now on, as it is written, until `stop` aborts. A file that is rotated away is read to its end, and
- * so are those that came and went between two looks; `tick` waits until the next look.
+ * Yields each new event until `stop` aborts. No event is missed, even if several files are rotated between two polls.
+ * `tick` waits until the next poll.
  */
 export async function* followJournal(
   dir: string,
@@ -111,14 +111,14 @@ export async function* followJournal(
   if (open !== undefined) await open.file.seek(0, Deno.SeekMode.End);
   try {
     while (!stop.aborted) {
-      // Named before it is read: what comes into it later is read at the next look.
+      // The files are listed before the read, so a rotation in between is handled by the next poll.
       const files = await filesIn(dir);
-      if (open !== undefined) yield* news(open, filter);
-      const next = await following(files, open);
+      if (open !== undefined) yield* readNewLines(open, filter);
+      const next = await openNext(files, open);
       if (next === undefined) await tick();
       else {
-        // Whoever had it open while it was renamed may have written one more line.
-        if (open !== undefined) yield* news(open, filter);
+        // A process that had the file open during the rotation may have written one more line.
+        if (open !== undefined) yield* readNewLines(open, filter);
         open?.file.close();
         open = next;
       }
@@ -129,7 +129,7 @@ export async function* followJournal(
 }
 
 /** A file of the journal that is being read. */
-interface Open {
+interface OpenFile {
   readonly file: Deno.FsFile;
   readonly path: string;
   readonly inode: number | null;
@@ -139,7 +139,7 @@ interface Open {
   rest: Uint8Array;
 }
 
-async function openAt(path: string | undefined): Promise<Open | undefined> {
+async function openAt(path: string | undefined): Promise<OpenFile | undefined> {
   if (path === undefined) return undefined;
   try {
     const file = await Deno.open(path);
@@ -153,7 +153,7 @@ async function openAt(path: string | undefined): Promise<Open | undefined> {
 const unreadable = (path: string, error: unknown): StateError =>
   new StateError(`Cannot read the journal ${path}: ${reasonOf(error, "read")}`);
 
-async function openLast(dir: string): Promise<Open | undefined> {
+async function openLast(dir: string): Promise<OpenFile | undefined> {
   const [newest] = await filesIn(dir);
   const last = await openAt(newest);
   if (last === undefined) return undefined;
@@ -161,18 +161,18 @@ async function openLast(dir: string): Promise<Open | undefined> {
   return last;
 }
 
-/** The file that was begun after this one; undefined where this one is the newest. `files`: the newest first. */
-async function following(files: readonly string[], open: Open | undefined): Promise<Open | undefined> {
+/** Opens the next newer file. Undefined if the open one is the newest. `files`: the newest first. */
+async function openNext(files: readonly string[], open: OpenFile | undefined): Promise<OpenFile | undefined> {
   for (const [age, path] of open === undefined ? [] : files.entries()) {
     const inode = await Deno.stat(path).then((info) => info.ino, () => null);
     if (inode === open?.inode) return await openAt(files[age - 1]);
   }
-  // None is open yet, or it is gone altogether: on with the oldest that is left.
+  // No file is open yet, or it was deleted. So reading continues with the oldest remaining file.
   return await openAt(files.at(-1));
 }
 
-async function* news(
-  open: Open,
+async function* readNewLines(
+  open: OpenFile,
   filter: Pick<JournalFilter, "service" | "run">,
 ): AsyncGenerator<Event | Damaged> {
   const piece = new Uint8Array(65_536);
@@ -186,7 +186,7 @@ async function* news(
     for (const line of new TextDecoder().decode(bytes.subarray(0, end - 1)).split("\n")) {
       open.lines++;
       const event = line === "" ? undefined : eventOf(line);
-      if (event !== undefined && isAsked(event, filter)) yield event;
+      if (event !== undefined && matchesFilter(event, filter)) yield event;
       else if (event === undefined && line !== "") yield { path: open.path, line: open.lines };
     }
   }
@@ -208,7 +208,7 @@ async function filesIn(dir: string): Promise<readonly string[]> {
   }
 }
 
-/** Empty where it was rotated away since it was found. */
+/** Empty if a rotation has removed the file since it was listed. */
 const readText = (path: string): Promise<string> =>
   Deno.readTextFile(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return "";
@@ -224,7 +224,7 @@ function eventOf(line: string): Event | undefined {
   }
 }
 
-/** What carries the four fields of every event is taken at its word for the rest: only this program writes here. */
+/** Checks only the four fields that every event has, because only Quorate writes the journal. */
 function isEvent(value: unknown): value is Event {
   if (typeof value !== "object" || value === null) return false;
   const fields = new Map<string, unknown>(Object.entries(value));

@@ -20,25 +20,34 @@ export function memoryOf(text: string): Memory | undefined {
 }
 
 export function isMemory(value: unknown): value is Memory {
-  if (!isRecord(value) || !isRecord(value["attempts"])) return false;
-  const id = value["clusterId"];
-  const former = value["former"];
-  const { done = {}, removals = {}, down = {}, replaced = [], stalled = {}, outages = {}, settings = {} } =
-    value;
-  return isUndeclared(value["undeclared"]) && isWritten(value["written"] ?? {}) && Array.isArray(replaced) &&
-    isRecord(down) && isClientRecord(value["clients"]) && isCounters(value["counters"]) &&
-    isRecord(settings) && Object.values(settings).every(isSettingsRecord) && isRecord(stalled) &&
-    Object.values(stalled).every((one) => isRecord(one) && isNumbers({ ...one, run: 0 })) &&
-    isPositionRecord(value["committed"]) &&
-    isRecord(outages) &&
-    Object.values(outages).every((one) => isRecord(one) && isNumbers({ ...one, isDown: 0 })) &&
-    [done, removals].every(isNumbers) && Object.values(down).every(isDowntime) &&
-    (id === undefined || typeof id === "string") &&
-    (former === undefined || (Array.isArray(former) && former.every((one) => typeof one === "string"))) &&
-    Object.values(value["attempts"]).every((a) =>
-      isRecord(a) && typeof a["count"] === "number" && typeof a["lastMs"] === "number"
-    );
+  if (!isRecord(value)) return false;
+  const { clusterId = "", former = [], attempts, done = {}, removals = {}, replaced = [] } = value;
+  const { down = {}, stalled = {}, outages = {}, settings = {} } = value;
+  return [
+    typeof clusterId === "string",
+    Array.isArray(former) && former.every((id) => typeof id === "string"),
+    isRecordOf(attempts, isAttempt),
+    isNumbers(done),
+    isNumbers(removals),
+    Array.isArray(replaced),
+    isRecordOf(down, isDowntime),
+    isRecordOf(stalled, (stall) => isNumbersExcept("run", stall)),
+    isRecordOf(outages, (outage) => isNumbersExcept("isDown", outage)),
+    isRecordOf(settings, isSettingsRecord),
+    isUndeclared(value["undeclared"]),
+    isWritten(value["written"] ?? {}),
+    isClientRecord(value["clients"]),
+    isCounters(value["counters"]),
+    isPositionRecord(value["committed"]),
+  ].every(Boolean);
 }
+
+const isRecordOf = (value: unknown, isValid: (entry: unknown) => boolean): boolean =>
+  isRecord(value) && Object.values(value).every(isValid);
+const isNumbersExcept = (field: string, value: unknown): boolean =>
+  isRecord(value) && isNumbers({ ...value, [field]: 0 });
+const isAttempt = (value: unknown): boolean =>
+  isRecord(value) && typeof value["count"] === "number" && typeof value["lastMs"] === "number";
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const isNumbers = (value: unknown): boolean => isRecord(value) && Object.values(value).every(Number.isFinite);
@@ -50,6 +59,7 @@ const isWritten = (value: unknown): boolean =>
   Object.values(value).every((keys) =>
     isRecord(keys) && Object.values(keys).every((one) => isRecord(one) && Number.isFinite(one["reverts"]))
   );
+
 function isCounters(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;
   const { atMs, settlesMs = 0, term = "0", voters, recent } = value;
@@ -59,6 +69,7 @@ function isCounters(value: unknown): boolean {
       isRecord(one) && [one["count"], one["sinceMs"], one["atMs"]].every(Number.isFinite)
     );
 }
+
 function isPositionRecord(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;
   const { clusterId, position, atMs, acceptance, rollback, earlierIds = [], failedSearches = 0 } = value;
@@ -66,11 +77,13 @@ function isPositionRecord(value: unknown): boolean {
     Array.isArray(earlierIds) && isRollback(rollback) &&
     isRecord(position) && Object.values(position).every(isCounter);
 }
+
 function isRollback(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;
   const { counter, committed, committedMs, foundMs } = value;
   return typeof counter === "string" && isCounter(committed) && isNumbers({ committedMs, foundMs });
 }
+
 function isSettingsRecord(value: unknown): boolean {
   if (!isRecord(value)) return false;
   const { effective = { sockets: [], advertised: [] }, awaited = { shown: [] } } = value;
@@ -79,4 +92,4 @@ function isSettingsRecord(value: unknown): boolean {
     isRecord(awaited) && Array.isArray(awaited["shown"]);
 }
 /** Some versions also wrote the list `longGaps`, which is no longer used. */
-const isDowntime = (value: unknown): boolean => isRecord(value) && isNumbers({ ...value, longGaps: 0 });
+const isDowntime = (value: unknown): boolean => isNumbersExcept("longGaps", value);

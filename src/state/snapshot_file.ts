@@ -30,7 +30,7 @@ export function runningHash() {
   };
 }
 
-/** Opens a file to be read from wherever it is asked for. `prefix` saves hashing those bytes again. */
+/** Opens a snapshot for random access. `prefix` saves hashing those bytes again. */
 export async function openSnapshot(path: string, prefix?: HashedPrefix): Promise<SnapshotBytes & Disposable> {
   const file = await Deno.open(path);
   const { size } = await file.stat();

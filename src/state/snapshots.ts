@@ -12,26 +12,26 @@ export interface SnapshotKept {
   /** Milliseconds since 1970, from its name. */
   readonly takenMs: number;
   readonly size: number;
-  /** A fetch that was broken off: the next one takes it away. */
+  /** Its download was interrupted. The next download deletes it. */
   readonly unfinished: boolean;
 }
 
-/** What is kept of a service, the newest first; nothing where there is no folder. */
+/** The snapshots of a service, the newest first. Empty if their folder does not exist. */
 export const listSnapshots = (
   dir: string,
   service: string,
   backupDir?: string,
 ): Promise<readonly SnapshotKept[]> => snapshotsIn(snapshotsDir(dir, service, backupDir));
 
-/** The same by the folder. */
+/** The snapshots in a folder, the newest first. */
 export async function snapshotsIn(folder: string): Promise<readonly SnapshotKept[]> {
   const found: SnapshotKept[] = [];
   try {
     for await (const { name, isFile } of Deno.readDir(folder)) {
       const named = /-(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z\.snapshot(\.part)?$/.exec(name);
       if (!isFile || named === null) continue;
-      const [, y, mo, d, h, mi, s, ms, part] = named;
-      const takenMs = Date.parse(`${y}-${mo}-${d}T${h}:${mi}:${s}.${ms}Z`);
+      const [, year, month, day, hour, minute, second, ms, part] = named;
+      const takenMs = Date.parse(`${year}-${month}-${day}T${hour}:${minute}:${second}.${ms}Z`);
       if (Number.isNaN(takenMs)) continue;
       const path = join(folder, name);
       found.push({ path, takenMs, size: (await Deno.stat(path)).size, unfinished: part !== undefined });

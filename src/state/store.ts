@@ -41,7 +41,7 @@ export function fileStore(
   return {
     readMemory: () => Promise.try(readMemory, paths.memory),
     writeMemory: (value) =>
-      written(paths.memory, () => storedRecord(paths.memory, memorySchema).write(value)),
+      writeOrThrow(paths.memory, () => storedRecord(paths.memory, memorySchema).write(value)),
     lock: () => takeLock(paths.lock, lock),
     announce: lock.announce,
     holder: lock.note,
@@ -64,15 +64,15 @@ export function fileStore(
 
 /** Undefined if another process holds the lock. Throws a StateError if its file cannot be created. */
 export const takeLock = (path: string, lock = lockFile(path)): Promise<AsyncDisposable | undefined> =>
-  written(path, () => {
+  writeOrThrow(path, () => {
     Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     return Promise.resolve(lock.take());
   });
 
 const safeKind = (kind: string): string => kind.replaceAll(/[^A-Za-z0-9_.-]/g, "_");
 
-/** What the file system refuses to write is trouble with the state directory. */
-async function written<T>(path: string, work: () => Promise<T>): Promise<T> {
+/** Runs a write, and converts its error into a `StateError`. */
+async function writeOrThrow<T>(path: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -80,10 +80,10 @@ async function written<T>(path: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** As much as a change writes down: its lines in the journal and the memory. */
+/** About as much as one change writes to the journal and the memory. */
 const PROBE = new Uint8Array(65_536);
 
-/** Tries what a change will need, because a disk tells that it is full only when it is written to. Under the lock. */
+/** Tests the writes that a change needs, because only a write shows a full disk. The caller holds the lock. */
 async function troubleIn(probe: string, journal: string): Promise<string | undefined> {
   let path = probe;
   try {
@@ -105,10 +105,7 @@ async function troubleIn(probe: string, journal: string): Promise<string | undef
 
 const makeDir = (path: string): Promise<void> => Deno.mkdir(path, { recursive: true, mode: 0o700 });
 
-/**
- * A memory that cannot be read must not pass for an empty one: what it forbids, above all to form a cluster where one
- * was seen before (S1), would silently be allowed again.
- */
+/** Throws if the file is unreadable or damaged. An empty memory in its place would allow a second bootstrap (S1). */
 function readMemory(path: string): Memory {
   const reading = storedRecord(path, memorySchema).read();
   if (reading.state === "valid") return reading.value;
@@ -128,21 +125,21 @@ const KEPT = ".snapshot";
 
 /** `<kind>-<UTC time>.snapshot`: the names of one kind sort by age. */
 async function snapshotFile(dir: string, kind: string, surplus: Surplus): Promise<SnapshotFile> {
-  const ours = async (end: string): Promise<readonly string[]> => {
+  const namesEndingIn = async (end: string): Promise<readonly string[]> => {
     const names = (await Array.fromAsync(Deno.readDir(dir))).map((entry) => entry.name);
-    return names.filter((n) => n === nameAt(timeIn(n), end)).sort();
+    return names.filter((name) => name === nameAt(timeIn(name), end)).sort();
   };
   const nameAt = (time: string, end = KEPT): string => `${kind}-${time}${end}`;
-  const timeIn = (n: string): string => /\d{8}T\d{9}Z/.exec(n)?.[0] ?? "";
-  // The caller holds the service's lock, so what lies unfinished here is of a process that died.
-  for (const stale of await ours(PART)) await Deno.remove(join(dir, stale));
+  const timeIn = (name: string): string => /\d{8}T\d{9}Z/.exec(name)?.[0] ?? "";
+  // The caller holds the service's lock, so any partial file is from a process that has died.
+  for (const stale of await namesEndingIn(PART)) await Deno.remove(join(dir, stale));
 
-  const kept = await ours(KEPT);
-  const msOf = (t: string): number =>
-    Date.parse(t.replace(/^(....)(..)(..T..)(..)(..)(...)Z$/, "$1-$2-$3:$4:$5.$6Z"));
+  const kept = await namesEndingIn(KEPT);
+  const msOf = (stamp: string): number =>
+    Date.parse(stamp.replace(/^(....)(..)(..T..)(..)(..)(...)Z$/, "$1-$2-$3:$4:$5.$6Z"));
   const compact = (ms: number): string => new Date(ms).toISOString().replaceAll(/[-:.]/g, "");
-  // A clock that jumped back must not make the newest one pass for the oldest, which is pruned.
-  const time = Math.max(Date.now(), ...kept.map((n) => msOf(timeIn(n)) + 1));
+  // Even after the clock was set back, the new snapshot must sort last, or it would be pruned.
+  const time = Math.max(Date.now(), ...kept.map((name) => msOf(timeIn(name)) + 1));
   const path = join(dir, nameAt(compact(time)));
   const aside = join(dir, nameAt(compact(time), PART));
   const hash = createHash("sha256");
@@ -165,7 +162,7 @@ async function snapshotFile(dir: string, kind: string, surplus: Surplus): Promis
       close();
       await Deno.rename(aside, path);
       await syncDir(path);
-      const all = (await ours(KEPT)).toReversed().map((name) => join(dir, name));
+      const all = (await namesEndingIn(KEPT)).toReversed().map((name) => join(dir, name));
       for (const old of await surplus(all, Math.max(count, 1))) await Deno.remove(old);
     },
     async drop() {

@@ -121,6 +121,7 @@ export class ZooKeeperDriver extends Driver<ZooKeeperAccess> implements Judge {
     }
   }
 
+  /** It needs the plaintext client port 2181. */
   async findLeader(among: readonly string[]): Promise<string | undefined> {
     for (const host of among) if (await zkMode(this.lab, host) === "leader") return host;
   }

@@ -12,6 +12,7 @@ import {
   obstacleOn,
   outputOf,
   type SetupProblem,
+  startOf,
   type Unitless,
   type Wishes,
 } from "quorate";
@@ -20,7 +21,7 @@ import { type EtcdSettings, flagOf, keyOf } from "../settings/sources.ts";
 import { etcdOptions } from "../options_spec.ts";
 
 /** One running etcd. */
-export interface Found {
+export interface FoundEtcd {
   /** The default name if no unit runs it. */
   readonly unit: string;
   readonly unitless: Unitless | undefined;
@@ -28,24 +29,24 @@ export interface Found {
   readonly isSilent: boolean;
   readonly user: string | undefined;
   readonly binary: string | undefined;
-  /** Absolute; undefined where nothing tells it. */
+  /** Absolute; undefined if it is unknown. */
   readonly dataDir: string | undefined;
-  /** What it was told, as `ETCD_…` variables, whether by variables, flags or a file of its own. */
+  /** Its settings as `ETCD_…` variables, whether they come from variables, flags or a config file. */
   readonly settings: Readonly<Record<string, string>>;
-  /** The same, with what its files say of a first start now. */
+  /** The same, with the initial cluster that its files have now. */
   readonly next: Readonly<Record<string, string>>;
   /** Its environment file; the first that names etcd's variables. */
   readonly envFile: string | undefined;
-  /** What of it the next look sees: the variables of that file, and flags. */
-  readonly told: EtcdSettings;
+  /** The settings that a node check will see: the variables of that file, and flags. */
+  readonly checkedSettings: EtcdSettings;
   /** A file of `ETCDCTL_*` variables that a shell can read. */
   readonly ctlEnv: string | undefined;
 }
 
 /** A host on which it was found. */
-export interface Running {
+export interface HostWithEtcd {
   readonly name: string;
-  readonly etcd: Found;
+  readonly etcd: FoundEtcd;
 }
 
 const isUnit = new RegExp(etcdOptions.unit.pattern);
@@ -57,26 +58,27 @@ export function findEtcd(
   asks: Asks,
   wishes: Wishes,
   yaml: (text: string) => unknown,
-): Found | SetupProblem {
+): FoundEtcd | SetupProblem {
   const stop = obstacleOn(host);
   const sought = { called: "etcd", isUnit: (unit: string) => isUnit.test(unit), acceptsNoUnit: true };
   const one = findProcess(host, asks, sought, wishes);
   if ("kind" in one) return one;
   const { pid, unit } = one;
-  const of = (name: string) => outputOf(asks[`${name}.${pid}`]);
-  const started = of("started");
+  const answer = (name: string) => outputOf(asks[`${name}.${pid}`]);
+  const started = answer("started");
   if (started === undefined) {
     return stop(
       `Quorate cannot read how etcd was started: ${lastLine(asks[`started.${pid}`]?.err)}`,
       "log in as root, or as a user who may become root: --from USER@HOST",
     );
   }
-  const said = linesOf(started);
-  const at = said.indexOf("--");
-  const environment = variables(at < 0 ? [] : said.slice(0, at));
-  const flags = at < 0 ? {} : flagsOf(said.slice(at + 2));
+  const start = startOf(linesOf(started).join("\n"));
+  const environment = Object.fromEntries(
+    Object.entries(start.variables).filter(([key]) => /^ETCD_[A-Z0-9_]+$/.test(key)),
+  );
+  const flags = flagsOf(start.words.slice(1));
   const configFile = flags.ETCD_CONFIG_FILE ?? environment.ETCD_CONFIG_FILE;
-  const config = of("config");
+  const config = answer("config");
   if (configFile !== undefined && !config) {
     return stop(
       `the config file of etcd, ${configFile}, cannot be read`,
@@ -91,7 +93,7 @@ export function findEtcd(
     );
   }
 
-  const names = linesOf(of("names")).flatMap((line) => {
+  const names = linesOf(answer("names")).flatMap((line) => {
     const [, name, file] = /^(\S+) (\/.*)$/.exec(line) ?? [];
     return name === undefined || !isPath(file) ? [] : [{ name, file }];
   });
@@ -105,29 +107,28 @@ export function findEtcd(
       `try again when \`systemctl show ${unit}\` answers`,
     );
   }
-  const shown = linesOf(of("unit"));
-  const get = (key: string) => shown.find((l) => l.startsWith(`${key}=`))?.slice(key.length + 1);
+  const shown = linesOf(answer("unit"));
+  const unitProperty = (key: string) => shown.find((l) => l.startsWith(`${key}=`))?.slice(key.length + 1);
   const opened = linesOf(asks[`open.${pid}`]?.out);
   const database = opened.find((l) => l.startsWith("/") && l.endsWith(DATABASE))?.slice(0, -DATABASE.length);
-  const told = settings.ETCD_DATA_DIR;
-  // A relative one starts at the process's own folder: there only what it has open tells the place.
-  const dataDir = isPath(told) ? told : isPath(database) ? database : undefined;
-  const user = get("User") || "root";
-  const binary = linesOf(of("binary"))[0]?.replace(/ \(deleted\)$/, "");
+  // For a relative path, only the open database shows where the data is.
+  const dataDir = [settings.ETCD_DATA_DIR, database].find(isPath);
+  const user = unitProperty("User") || "root";
+  const binary = linesOf(answer("binary"))[0]?.replace(/ \(deleted\)$/, "");
   const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
   return {
     unit: unit === "-" ? etcdOptions.unit.default : unit,
     unitless: unit === "-" ? { host, asks, pid, unit: etcdOptions.unit.default, forUnit } : undefined,
-    isSilent: unit !== "-" && (get("ActiveState") ?? "active") !== "active",
+    isSilent: unit !== "-" && (unitProperty("ActiveState") ?? "active") !== "active",
     user: isUser.test(user) ? user : undefined,
     binary: isPath(binary) ? binary : undefined,
     dataDir,
     settings,
     next: configFile === undefined
-      ? { ...environment, ...variables(linesOf(of("next"))), ...flags }
+      ? { ...environment, ...variables(linesOf(answer("next"))), ...flags }
       : settings,
     envFile,
-    told: Object.fromEntries([
+    checkedSettings: Object.fromEntries([
       ...inFile.flatMap((key) => settings[key] === undefined ? [] : [[key, settings[key]]]),
       ...Object.entries(flags).map(([key, value]) => [flagOf(key), value]),
       ...(configFile === undefined ? [] : [["--config-file", configFile]]),
@@ -142,14 +143,14 @@ const forUnit = (args: readonly string[]): readonly string[] =>
 
 const lastLine = (text: string | undefined): string => linesOf(text).at(-1)?.slice(0, 300) ?? "no answer";
 
-/** `KEY=value` lines; of two of one key the last counts. */
+/** `KEY=value` lines; the last line of a key counts. */
 const variables = (lines: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(lines.flatMap((line) => {
     const [, key, value] = /^(ETCD_[A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
     return key === undefined || value === undefined ? [] : [[key, value]];
   }));
 
-/** Flags as Go's `flag` package reads them, as the variables that would say the same. */
+/** Flags as Go's `flag` package reads them, converted to the equivalent variables. */
 function flagsOf(args: readonly string[]): Readonly<Record<string, string>> {
   const found: Record<string, string> = {};
   for (let i = 0; i < args.length; i++) {

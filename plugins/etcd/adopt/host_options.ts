@@ -5,12 +5,12 @@
  */
 import { commonOptions, type FoundHost, isPath, type SetupProblem, type WrittenOptions } from "quorate";
 import { etcdOptions } from "../options_spec.ts";
-import type { Found } from "./discovery.ts";
+import type { FoundEtcd } from "./discovery.ts";
 import type { Scheme } from "./tls.ts";
 
 /** A host, what runs there, and its URLs: those of the member list, or else those of its settings. */
-export interface Placed extends Pick<FoundHost, "name" | "member"> {
-  readonly etcd: Found | undefined;
+export interface MemberHost extends Pick<FoundHost, "name" | "member"> {
+  readonly etcd: FoundEtcd | undefined;
   readonly peer: Url | undefined;
   readonly client: Url | undefined;
 }
@@ -22,7 +22,7 @@ export interface Url {
 }
 
 /** The options that every host has. Of a host that is down, only the ports are known. */
-export const ownOptions = ({ etcd, client, peer }: Placed): WrittenOptions => ({
+export const ownOptions = ({ etcd, client, peer }: MemberHost): WrittenOptions => ({
   unit: etcd?.unit,
   dataDir: etcd?.dataDir,
   envFile: etcd && envFileOf(etcd),
@@ -33,21 +33,21 @@ export const ownOptions = ({ etcd, client, peer }: Placed): WrittenOptions => ({
 });
 
 /** Where there is no environment file, one of the unit's own name, for nodes that join. */
-const envFileOf = (etcd: Found): string =>
+const envFileOf = (etcd: FoundEtcd): string =>
   etcd.envFile ??
     `/etc/default/${etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd"}`;
 
 /** Undefined if the log is in its usual place. */
-function logOf({ etcd }: Placed): string | undefined {
+function logOf({ etcd }: MemberHost): string | undefined {
   const wal = etcd?.settings.ETCD_WAL_DIR?.replace(/\/+$/, "");
   return !wal || wal === `${etcd?.dataDir}/member/wal` ? undefined : wal;
 }
 
-const isSeparate = (log: string, { etcd }: Placed): boolean =>
+const isSeparate = (log: string, { etcd }: MemberHost): boolean =>
   isPath(log) && !`${log}/`.startsWith(`${etcd?.dataDir}/`) && !`${etcd?.dataDir}/`.startsWith(`${log}/`);
 
 /** Quorate renames the data and the log one after the other, so neither may contain the other. */
-export function unsupportedLog(host: Placed): readonly SetupProblem[] {
+export function unsupportedLog(host: MemberHost): readonly SetupProblem[] {
   const log = logOf(host);
   return log === undefined || isSeparate(log, host) ? [] : [{
     kind: "readOnly",
@@ -69,15 +69,15 @@ const DEFAULTS: WrittenOptions = {
 const isName = new RegExp(etcdOptions.memberName.pattern);
 
 /** The common options without defaults, and the exceptions by host. */
-export function hostOptions(hosts: readonly Placed[]): ReturnType<typeof commonOptions> {
-  const walDir = (host: Placed): string | undefined =>
+export function hostOptions(hosts: readonly MemberHost[]): ReturnType<typeof commonOptions> {
+  const walDir = (host: MemberHost): string | undefined =>
     [logOf(host)].find((log) => log && isSeparate(log, host));
-  const memberName = ({ member }: Placed): string | undefined =>
+  const memberName = ({ member }: MemberHost): string | undefined =>
     member !== undefined && isName.test(member.name) &&
       hosts.filter((h) => h.member?.name === member.name).length === 1
       ? member.name
       : undefined;
-  const common = (of: (host: Placed) => WrittenOptions) =>
+  const common = (of: (host: MemberHost) => WrittenOptions) =>
     commonOptions(hosts.map((h) => ({ name: h.name, options: of(h) })));
   // Other nodes get the common value. That is wrong for a log that only some hosts have, and for a name without a pattern.
   const allHaveLog = hosts.every((h) => h.etcd === undefined || walDir(h) !== undefined);

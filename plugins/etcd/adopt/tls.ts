@@ -5,7 +5,7 @@
  */
 import { commonOptions, isPath, type SetupProblem, type Wishes, type WrittenOptions } from "quorate";
 import { isOn } from "../settings/sources.ts";
-import type { Running } from "./discovery.ts";
+import type { HostWithEtcd } from "./discovery.ts";
 import type { EtcdTls } from "../options.ts";
 
 export type Scheme = "http" | "https";
@@ -14,10 +14,10 @@ export interface Tls {
   /** `options.tls` of a host; undefined without TLS. */
   on(host: string): Omit<EtcdTls, "issue"> | undefined;
   readonly autoTls?: string | undefined;
-  /** Where clients need a certificate because a CA is set, and not because of a switch: what says the same of nodes that join. */
+  /** A trusted CA alone makes etcd require client certificates. This sets the same CA on new members. */
   readonly env: Readonly<Record<string, string>>;
-  /** `tls` and `ctlEnv` of the options; which credentials etcdctl may show can only be tried. */
-  readonly ways: readonly ReturnType<typeof commonOptions>[];
+  /** Candidates for the options `tls` and `ctlEnv`. Only an attempt shows which credentials etcd accepts. */
+  readonly candidates: readonly ReturnType<typeof commonOptions>[];
   readonly problems: readonly SetupProblem[];
 }
 
@@ -32,34 +32,29 @@ const FILES = {
 
 /** What the options say of TLS on these hosts. */
 export function tlsOf(
-  running: readonly Running[],
+  running: readonly HostWithEtcd[],
   schemes: Readonly<Record<"peers" | "clients", Scheme>>,
   wishes: Wishes,
 ): Tls {
   const ctlEnv = same(running.map((h) => h.etcd.ctlEnv));
   const withEnv = ctlEnv === undefined ? [] : [{ ctlEnv }];
   // Credentials that cannot be tried must be those that are least likely to be rejected, which are the last ones.
-  const ordered = <T>(ways: readonly T[]): readonly T[] =>
-    running.every((h) => h.etcd.isSilent) ? ways.toReversed() : ways;
-  // etcd ignores auto-tls where it has a certificate.
-  const signsItself = (prefix: string): boolean =>
-    running.some(({ etcd: { settings } }) =>
-      isOn(settings[`${prefix}AUTO_TLS`]) && !settings[`${prefix}CERT_FILE`]
-    );
-  const kindOf = (scheme: Scheme, prefix: string) =>
-    scheme === "http" ? "plain" : signsItself(prefix) ? "auto" : "ca";
-  const [peers, clients] = [kindOf(schemes.peers, "ETCD_PEER_"), kindOf(schemes.clients, "ETCD_")];
-  const sides = (kind: string) =>
-    peers === kind ? (clients === kind ? "both" : "peers") : clients === kind ? "clients" : undefined;
-  const autoTls = sides("auto");
-  const only = sides("ca");
+  const ordered = <T>(candidates: readonly T[]): readonly T[] =>
+    running.every((h) => h.etcd.isSilent) ? candidates.toReversed() : candidates;
+  const peers = securityOf(running, schemes.peers, "ETCD_PEER_");
+  const clients = securityOf(running, schemes.clients, "ETCD_");
+  const autoTls = sidesWith(peers === "auto", clients === "auto");
+  const only = sidesWith(peers === "ca", clients === "ca");
   const auto = autoTls === undefined ? {} : { autoTls };
   if (only === undefined) {
     return {
       on: () => undefined,
       autoTls,
       env: {},
-      ways: ordered([{}, ...withEnv]).map((way) => ({ options: { ...auto, ...way }, nodeOptions: {} })),
+      candidates: ordered([{}, ...withEnv]).map((candidate) => ({
+        options: { ...auto, ...candidate },
+        nodeOptions: {},
+      })),
       problems: [],
     };
   }
@@ -90,8 +85,6 @@ export function tlsOf(
   const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
   const clientAuth = only === "peers" ? peerAuth : settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
-  const differs = (a: readonly string[] | undefined, b: readonly string[]) =>
-    a?.some((one, at) => one !== b[at]);
   const optionsAt = (at: number): Omit<EtcdTls, "issue"> => ({
     ca: ca[at] ?? "",
     cert: cert[at] ?? "",
@@ -104,14 +97,14 @@ export function tlsOf(
     ...(peerAuth === clientAuth || only === "clients" ? {} : { peerClientCertAuth: peerAuth }),
     ...(only === "both" ? {} : { only }),
   });
-  const way = (more: WrittenOptions, asPeer = false) =>
+  const candidate = (more: WrittenOptions, asPeer = false) =>
     commonOptions(running.map(({ name }, at) => {
       const { clientCertAuth, ...tls } = optionsAt(at);
       const client = asPeer ? { clientCert: tls.peerCert, clientKey: tls.peerKey } : {};
       const written = { ...tls, ...(clientCertAuth ? {} : { clientCertAuth }), ...client };
       return { name, options: { ...auto, ...more, tls: written } };
     }));
-  const asPeer = optionsAt(0).peerCert === undefined ? [] : [way({}, true)];
+  const asPeer = optionsAt(0).peerCert === undefined ? [] : [candidate({}, true)];
   const trusted = clientAuth ? undefined : same(clientCa ?? []);
   return {
     on: (host) => optionsAt(running.findIndex(({ name }) => name === host)),
@@ -119,15 +112,42 @@ export function tlsOf(
     env: trusted === undefined ? {} : { ETCD_TRUSTED_CA_FILE: trusted },
     // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
     // A peer's certificate from another CA is the least likely.
-    ways: optionsAt(0).peerCa === undefined
-      ? ordered([way({}), ...asPeer, ...withEnv.map((one) => way(one))])
-      : [...ordered([way({}), ...withEnv.map((one) => way(one))]), ...asPeer],
+    candidates: optionsAt(0).peerCa === undefined
+      ? ordered([candidate({}), ...asPeer, ...withEnv.map((one) => candidate(one))])
+      : [...ordered([candidate({}), ...withEnv.map((one) => candidate(one))]), ...asPeer],
     problems: [],
   };
 }
 
+/** How one side is secured. `prefix` begins the names of its settings. */
+function securityOf(
+  running: readonly HostWithEtcd[],
+  scheme: Scheme,
+  prefix: string,
+): "plain" | "auto" | "ca" {
+  if (scheme === "http") return "plain";
+  // etcd ignores auto-tls if it has a certificate.
+  const signsItself = ({ etcd: { settings } }: HostWithEtcd): boolean =>
+    isOn(settings[`${prefix}AUTO_TLS`]) && !settings[`${prefix}CERT_FILE`];
+  return running.some(signsItself) ? "auto" : "ca";
+}
+
+function sidesWith(onPeers: boolean, onClients: boolean): "both" | "peers" | "clients" | undefined {
+  if (onPeers) return onClients ? "both" : "peers";
+  return onClients ? "clients" : undefined;
+}
+
+/** Whether any host has a separate file for its peers. */
+const differs = (peerPaths: readonly string[] | undefined, clientPaths: readonly string[]): boolean =>
+  peerPaths?.some((path, index) => path !== clientPaths[index]) ?? false;
+
 function stop(evidence: string, unblock: string, effect?: SetupProblem["effect"]): Tls {
-  return { on: () => undefined, env: {}, ways: [], problems: [{ kind: "stop", evidence, unblock, effect }] };
+  return {
+    on: () => undefined,
+    env: {},
+    candidates: [],
+    problems: [{ kind: "stop", evidence, unblock, effect }],
+  };
 }
 
 const same = (values: readonly (string | undefined)[]): string | undefined =>

@@ -45,15 +45,15 @@ export function forbidsRemoval(change: Change, seen: Observation, config: string
 }
 
 /** The first step of a removal. The file may have changed since the start, so the process is asked, by a voter if SSH fails. */
-export const checkAutoJoin = (member: Member, n: HostNode | undefined, seen: Observation) =>
-  given(member.health === "healthy" && n, (n) => [
+export const checkAutoJoin = (member: Member, host: HostNode | undefined, seen: Observation) =>
+  given(member.health === "healthy" && host, (host) => [
     step(
-      `auto-join:${n.name}`,
+      `auto-join:${host.name}`,
       run(sh`kafka_needs_no_auto_join ${member.peerUrls[0] ?? ""} ${nodeIdIn(member.id)} ${AUTO_JOIN_FIX}`),
       {
-        title: `check that ${n.name} would not add itself again`,
-        ...seen.nodes[n.name]?.reached
-          ? { on: node(n), effect: preflightOn(n) }
+        title: `check that ${host.name} would not add itself again`,
+        ...seen.nodes[host.name]?.reached
+          ? { on: node(host), effect: preflightOn(host) }
           : { on: anyVoter({ not: member.id }), effect: nothing },
         idempotent: true,
       },

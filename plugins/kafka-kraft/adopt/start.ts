@@ -26,11 +26,13 @@ export function emptyStart(format: Format | undefined, isStatic: boolean) {
   }
   const { source, flag } = format;
   const runs = `${source} runs \`format${flag ? ` ${flag}` : ""}\` before the start`;
-  return flag === "--standalone"
-    ? { does: "foundsCluster", why: `${runs}, which makes an empty disk a second cluster` } as const
-    : flag === "--initial-controllers" || isStatic
-    ? { does: "votes", why: `${runs}, so after a lost disk the node votes with an empty log` } as const
-    : { does: "exits", why: `${runs}, which gives an empty disk no vote` } as const;
+  if (flag === "--standalone") {
+    return { does: "foundsCluster", why: `${runs}, which makes an empty disk a second cluster` } as const;
+  }
+  if (flag === "--initial-controllers" || isStatic) {
+    return { does: "votes", why: `${runs}, so after a lost disk the node votes with an empty log` } as const;
+  }
+  return { does: "exits", why: `${runs}, which gives an empty disk no vote` } as const;
 }
 
 /** The keys after `--override`. Only those that the check reads have their value. */

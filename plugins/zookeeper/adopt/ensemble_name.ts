@@ -23,9 +23,8 @@ import { detailsOf } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 
 /**
- * An ensemble that others built gets its name once, for good. Who reads another list of members, or is down, may be of
- * another ensemble, and its own data lie somewhere: so a name is given only where each voter was heard on its own host to
- * serve the same list (S2 has compared them) or is accounted for, and nothing else is done before.
+ * Refuses every change until the ensemble has its name, which is permanent. A server that is down, or has another member list, may
+ * belong to another ensemble. So each voter must serve the same list (S2 has compared them), or be accounted for.
  */
 export function beforeItsName(
   change: Change,
@@ -51,40 +50,42 @@ export function beforeItsName(
   const isSilent = ({ health, node = "" }: Member): boolean =>
     health === "unhealthy" && seen.nodes[node]?.reached === false;
   const isGone = (member: Member): boolean => isSilent(member) && gone?.[member.node ?? ""] === member.id;
-  const away = seen.members.filter((m) =>
+  const unaccounted = seen.members.filter((m) =>
     m.role !== "observer" && !serves(m) && !isAccounted(m) && !isGone(m)
   );
-  const ifGone = away.every(isSilent)
+  const ifGone = unaccounted.every(isSilent)
     ? `If the host is gone for good, and the serving ones have your data, keep it powered off, and set options.goneServers: { ${
-      [...seen.members.filter(isGone), ...away].map((m) => `${m.node}: "${m.id}"`).join(", ")
+      [...seen.members.filter(isGone), ...unaccounted].map((m) => `${m.node}: "${m.id}"`).join(", ")
     } }`
     : "If a server is gone for good, keep it stopped, and remove it from the ensemble by hand, one server at a time";
-  const cures = away.flatMap(({ node = "" }) =>
+  const cures = unaccounted.flatMap(({ node = "" }) =>
     seen.nodes[node]?.notices.flatMap(({ cure }) => cure === undefined ? [] : `on ${node}: ${cure}. Then `) ??
       []
   );
-  const running = away.find(({ node = "" }) => seen.nodes[node]?.process === "yes")?.node;
+  const running = unaccounted.find(({ node = "" }) => seen.nodes[node]?.process === "yes")?.node;
   const toServe = running === undefined
     ? `start ZooKeeper on each server that is not serving. ${ONLY_ON_OWN_DATA}`
     : `ZooKeeper runs on ${running}: find out with \`quorate explain ${running}\` why it does not serve`;
   const latches = change.case === "repairConfig" && change.latchOnly;
-  if (latches && away.length === 0) return undefined;
+  if (latches && unaccounted.length === 0) return undefined;
   return {
     rule: "S22",
     evidence:
       "the ensemble has no name yet, and Quorate can name it only while all voters are serving requests" +
-      (away.length === 0 ? "" : `; not known to be serving: ${away.map((m) => m.node ?? m.name).join(", ")}`),
-    unblock: away.length === 0
+      (unaccounted.length === 0
+        ? ""
+        : `; not known to be serving: ${unaccounted.map((m) => m.node ?? m.name).join(", ")}`),
+    unblock: unaccounted.length === 0
       ? "set the members list to the ensemble's current servers, and apply; after that, change the list"
       : `${cures.join("")}${toServe}. ${ifGone}. Then apply`,
-    reason: { kind: "unsupported", what: "unnamed", nodes: away.map((m) => m.node ?? m.name) },
-    ...(away.length === 0
+    reason: { kind: "unsupported", what: "unnamed", nodes: unaccounted.map((m) => m.node ?? m.name) },
+    ...(unaccounted.length === 0
       ? { remedies: [{ do: "set", key: "members", value: voters(seen).flatMap((m) => m.node ?? []) }] }
       : {}),
     preconditions: [
-      away[0] === undefined
+      unaccounted[0] === undefined
         ? { kind: "configured", key: "members" }
-        : { kind: "serviceWorks", node: away[0].node, member: away[0].id },
+        : { kind: "serviceWorks", node: unaccounted[0].node, member: unaccounted[0].id },
     ],
   };
 }
@@ -94,18 +95,18 @@ export const isUnnamed = (seen: Observation): boolean =>
   Object.values(seen.nodes).some((f) => detailsOf(f).unnamed !== undefined);
 
 /** S3: an adopted ensemble gets its name with the first latch. The create does nothing if the name exists. */
-export function nameAdoptedEnsemble(n: HostNode, context: Context) {
+export function nameAdoptedEnsemble(host: HostNode, context: Context) {
   const isFirst = Object.values(context.seen.nodes).every((f) => typeof f.latch === "string");
   return given(
     isUnnamed(context.seen) && isFirst && context.options.ensemble?.split(" "),
     ([name = "", highest = ""]) => [
       step(
-        `name-ensemble:${n.name}`,
+        `name-ensemble:${host.name}`,
         run(sh`zk_near ${clientWords(context)} && zk_adopt ${name} ${highest} ${nameAcl(context.options)}`),
         {
           title:
             "write a name for the ensemble into the znode /quorate, unless the ensemble already has a name",
-          on: node(n),
+          on: node(host),
           effect: nothing,
           idempotent: true,
         },
@@ -115,12 +116,10 @@ export function nameAdoptedEnsemble(n: HostNode, context: Context) {
 }
 
 /** The ACL of `/quorate`. A super user and Quorate's own user may write it. In a static ensemble without such a user, anybody. */
-export const nameAcl = (options: ZooKeeperOptions): string =>
-  isAuthenticated(options)
-    ? "world:anyone:r,auth::rwa"
-    : isStatic(options)
-    ? "world:anyone:rw"
-    : "world:anyone:r";
+export function nameAcl(options: ZooKeeperOptions): string {
+  if (isAuthenticated(options)) return "world:anyone:r,auth::rwa";
+  return isStatic(options) ? "world:anyone:rw" : "world:anyone:r";
+}
 
 export const isAuthenticated = (options: ZooKeeperOptions): boolean =>
   options.clientSasl !== undefined || (isStatic(options) && options.auth !== undefined);

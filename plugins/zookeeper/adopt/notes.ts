@@ -6,35 +6,70 @@
 import { CHANGING_MEMBERS, type SetupProblem, type Wishes } from "quorate";
 import { withConf, WORDS } from "../manual_advice.ts";
 import { SAMPLE } from "../settings/drift.ts";
-import { type Found, hasOwnWildcard, keepsItsList, needsLogin, onlyByTls, ownLogDir } from "./discovery.ts";
+import {
+  type FoundServer,
+  hasDynamicList,
+  hasOwnWildcard,
+  needsLogin,
+  onlyByTls,
+  ownLogDir,
+} from "./server.ts";
 import { isTrue } from "../check/member_list.ts";
 import { FORCE_SNAPSHOTS } from "../settings/first_start.ts";
 
 const OPTIONAL = { actionable: false } as const;
 const RESTARTS = { effect: { does: "restarts" } } as const;
 
-/** Limits of a config that keeps these servers, and what can be done about each. */
+interface NamedServer {
+  readonly name: string;
+  readonly zk: FoundServer;
+}
+
+/** Collects notes about the servers of an ensemble. */
+class Notes {
+  readonly all: SetupProblem[] = [];
+
+  constructor(readonly servers: readonly NamedServer[]) {}
+
+  /** The hosts whose servers match, such as "n1, n2". */
+  namesWhere(matches: (zk: FoundServer) => boolean): string {
+    return this.servers.filter(({ zk }) => matches(zk)).map(({ name }) => name).join(", ");
+  }
+
+  add(evidence: string, unblock: string, more?: Partial<SetupProblem>): void {
+    this.all.push({ kind: "note", evidence, unblock, ...more });
+  }
+
+  /** Adds one note about all matching servers, if there are any. */
+  addWhere(
+    matches: (zk: FoundServer) => boolean,
+    evidence: (names: string) => string,
+    unblock: string,
+    more?: Partial<SetupProblem>,
+  ): void {
+    const names = this.namesWhere(matches);
+    if (names !== "") this.add(evidence(names), unblock, more);
+  }
+}
+
+/** `name` is the proposed name of the ensemble, if it has none yet. */
 export function notesOf(
-  hosts: readonly { readonly name: string; readonly zk: Found | undefined }[],
+  hosts: readonly { readonly name: string; readonly zk: FoundServer | undefined }[],
   name: string | undefined,
   wishes: Wishes,
 ): readonly SetupProblem[] {
-  const notes: SetupProblem[] = [];
-  const note = (evidence: string, unblock: string, more?: Partial<SetupProblem>) =>
-    notes.push({ kind: "note", evidence, unblock, ...more });
-  const running = hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]);
-  const those = (is: (zk: Found) => boolean) => running.filter((h) => is(h.zk)).map((h) => h.name).join(", ");
-  /** A note about the servers that `is` holds for, if there are any. */
-  const noteOn = (
-    is: (zk: Found) => boolean,
-    evidence: (names: string) => string,
-    unblock: string,
-    more?: typeof OPTIONAL,
-  ) => {
-    if (those(is) !== "") note(evidence(those(is)), unblock, more);
-  };
+  const notes = new Notes(hosts.flatMap(({ name, zk }) => zk === undefined ? [] : [{ name, zk }]));
+  noteNameAndUnit(notes, name);
+  noteServerList(notes, name, wishes);
+  noteMissingRights(notes, wishes);
+  noteSettings(notes);
+  noteObservers(notes);
+  return notes.all;
+}
+
+function noteNameAndUnit(notes: Notes, name: string | undefined): void {
   if (name !== undefined) {
-    note(
+    notes.add(
       "a ZooKeeper ensemble has no id of its own, so `ensemble` gives the ensemble a name. The number after the name is the " +
         `highest server id known to have been used, ${
           name.split(" ")[1]
@@ -42,7 +77,7 @@ export function notesOf(
       "if the ensemble ever had a server with a higher id, replace the number with that id before the first apply",
     );
   }
-  noteOn(
+  notes.addWhere(
     (zk) => zk.script !== undefined,
     (names) =>
       `an init script starts ZooKeeper on ${names}. Quorate cannot test new settings there before a restart, and may not see why a ` +
@@ -50,11 +85,14 @@ export function notesOf(
     "to lift these limits, replace the script with a systemd unit, as docs/zookeeper.md says",
     OPTIONAL,
   );
-  const wildcards = those(hasOwnWildcard);
-  const static_ = those((zk) => !keepsItsList(zk));
-  if (static_ !== "") {
-    note(
-      `the list of servers is in the config files of ${static_} (reconfigEnabled is not true). Quorate ` +
+}
+
+function noteServerList(notes: Notes, name: string | undefined, wishes: Wishes): void {
+  const wildcards = notes.namesWhere(hasOwnWildcard);
+  const withStaticList = notes.namesWhere((zk) => !hasDynamicList(zk));
+  if (withStaticList !== "") {
+    notes.add(
+      `the list of servers is in the config files of ${withStaticList} (reconfigEnabled is not true). Quorate ` +
         "changes the list in those files, and restarts the servers one at a time",
       wildcards === ""
         ? "to change members without restarts, set reconfigEnabled=true, which needs a restart. Then run init again"
@@ -62,16 +100,16 @@ export function notesOf(
           "Otherwise ZooKeeper would give that address to all servers as the address of the leader",
       { ...OPTIONAL, ...wildcards === "" && RESTARTS },
     );
-    noteOn(
+    notes.addWhere(
       (zk) => !/(^|,)\s*(\*|conf)\s*(,|$)/.test(zk.words ?? ""),
       (names) =>
         `${names} cannot be asked which list of servers is in use, and Quorate needs that list to change members`,
       `allow the four-letter word conf: add settings: { ${WORDS}: "${
-        withConf(running.map((h) => h.zk.words))
+        withConf(notes.servers.map(({ zk }) => zk.words))
       }" } to the options in this config. An apply then sets it on one server at a time`,
     );
-    if (wishes.auth === undefined && name !== undefined && !running.some((h) => needsLogin(h.zk))) {
-      note(
+    if (wishes.auth === undefined && name !== undefined && !notes.servers.some(({ zk }) => needsLogin(zk))) {
+      notes.add(
         "without the auth option, the first apply creates the znode /quorate with write access for every client (world:anyone:rw). Later " +
           "this znode holds the list of servers that goes into every zoo.cfg",
         "choose a user name and a password before the first apply. On every current and future member, put `digest NAME:PASSWORD` into a file that " +
@@ -79,53 +117,57 @@ export function notesOf(
       );
     }
   }
-  if (static_ === "" && wildcards !== "") {
-    note(
+  if (withStaticList === "" && wildcards !== "") {
+    notes.add(
       `the server.N line of ${wildcards} has a wildcard address. A dynamic ensemble has one list for all servers, so Quorate ` +
         "replaces each wildcard with the node's address before changing the members",
       "if a node's host name resolves to 127.0.1.1 on the node itself, set that node's `address` in the config to its IP address",
     );
   }
-  const readOnly = those((zk) => keepsItsList(zk) && zk.readOnlyFolder);
+}
+
+function noteMissingRights(notes: Notes, wishes: Wishes): void {
+  const readOnly = notes.namesWhere((zk) => hasDynamicList(zk) && zk.readOnlyFolder);
   if (readOnly !== "") {
-    note(
+    notes.add(
       `the user that runs ZooKeeper cannot write to the folder of zoo.cfg on ${readOnly}. ZooKeeper stores its list of servers ` +
         "there, so Quorate cannot repair these servers or change the members",
-      `run \`chown ${running[0]?.zk.user ?? "USER"} ${
-        running[0]?.zk.config.replace(/\/[^/]*$/, "")
+      `run \`chown ${notes.servers[0]?.zk.user ?? "USER"} ${
+        notes.servers[0]?.zk.config.replace(/\/[^/]*$/, "")
       }\` on ${readOnly}`,
     );
   }
-  noteOn(
+  notes.addWhere(
     (zk) => !/(^|,)\s*(\*|hash)\s*(,|$)/.test(zk.words ?? ""),
     (names) =>
       `the four-letter command 'hash' is not allowed on ${names}, so Quorate compares only the number of znodes between the ` +
       "servers, not their contents",
     `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
   );
-  const mayLogin = running.every((h) => h.zk.session?.mayReconfigure === "yes");
-  const lacksRights = wishes.auth === undefined && static_ === "" && !mayLogin;
-  if (lacksRights && running.some((h) => needsLogin(h.zk))) {
-    note(
+  const mayReconfigure = notes.servers.every(({ zk }) => zk.session?.mayReconfigure === "yes");
+  const lacksRights = wishes.auth === undefined && notes.servers.every(({ zk }) => hasDynamicList(zk)) &&
+    !mayReconfigure;
+  if (lacksRights && notes.servers.some(({ zk }) => needsLogin(zk))) {
+    notes.add(
       "Quorate's ZooKeeper user is not allowed to add or remove members. The first apply does not need this permission",
       "put `digest super:PASSWORD`, for a super user (superDigest), into a file on each host, and set options.auth to its path. " +
         "Or set superUser to the name of Quorate's user in zoo.cfg, which needs a restart",
       RESTARTS,
     );
-  } else if (lacksRights && running.every((h) => h.zk.superUser === "anybody")) {
-    note(
+  } else if (lacksRights && notes.servers.every(({ zk }) => zk.superUser === "anybody")) {
+    notes.add(
       "Quorate changes members only with a login. These servers accept any login, because they skip all ACL checks (skipACL)",
       "before you change members, write `digest super:unused` into a file on every current and future member, and set options.auth to its path",
     );
   } else if (lacksRights) {
-    const superUser = running.some((h) => h.zk.superUser === "digest");
+    const superUser = notes.servers.some(({ zk }) => zk.superUser === "digest");
     const how = superUser
       ? "a super user may change the members, but Quorate cannot read that user's password"
       : "no user may change the members, because no server has a super user (superDigest)";
     const first = !superUser
       ? "give each server a superDigest in its unit, which needs a restart. Then "
       : "";
-    note(
+    notes.add(
       `Quorate cannot add or remove members until it has the necessary credentials: ${how}`,
       first +
         "put `digest super:PASSWORD` into a file that only root can read, on every current and future " +
@@ -133,7 +175,10 @@ export function notesOf(
       superUser ? {} : RESTARTS,
     );
   }
-  noteOn(
+}
+
+function noteSettings(notes: Notes): void {
+  notes.addWhere(
     (zk) => zk.property("db.autocreate")?.toLowerCase() !== "false",
     (names) =>
       `db.autocreate=false is not set on ${names}. If such a server loses its disk and is then started outside its unit, the server ` +
@@ -141,7 +186,7 @@ export function notesOf(
     "to close this gap, set db.autocreate=false in zoo.cfg before the next restart",
     OPTIONAL,
   );
-  noteOn(
+  notes.addWhere(
     (zk) => zk.list.some((line) => /^(group|weight)\./.test(line)),
     (names) =>
       `${names} counts votes by groups and weights. Quorate starts and repairs the servers of such an ensemble, but does not ` +
@@ -149,7 +194,7 @@ export function notesOf(
     `if you need other members, change them by hand, then update \`members\` in this config. ${CHANGING_MEMBERS}`,
     OPTIONAL,
   );
-  noteOn(
+  notes.addWhere(
     (zk) =>
       onlyByTls(zk) || needsLogin(zk) || isTrue(zk.settings.sslQuorum) ||
       isTrue(zk.settings["quorum.auth.enableSasl"]),
@@ -158,7 +203,7 @@ export function notesOf(
     "before a node joins, copy the keys, the certificates and the JAAS file " +
       "to that node. Also copy any ssl.quorum.*.password lines into that node's zoo.cfg",
   );
-  noteOn(
+  notes.addWhere(
     (zk) => ownLogDir(zk) !== undefined && zk.property("datadir.autocreate")?.toLowerCase() !== "false",
     (names) =>
       `datadir.autocreate=false is not set on ${names}. If ZooKeeper is started outside Quorate while the log disk is lost or ` +
@@ -166,36 +211,40 @@ export function notesOf(
     "to close this gap, set datadir.autocreate=false in zoo.cfg before the next restart",
     OPTIONAL,
   );
-  noteOn(
+  notes.addWhere(
     (zk) => !(Number.parseInt(zk.settings["autopurge.purgeInterval"] ?? "0") > 0),
     (names) => `autopurge is off on ${names}, so transaction logs and snapshots will fill the disk`,
     'unless a job runs zkCleanup.sh there, set autopurge.purgeInterval: "1" under options.settings after the first apply',
   );
-  const whole = those((zk) => keepsItsList(zk) && !isTrue(zk.property("forceSnapshotSync")));
-  if (whole !== "") {
-    note(
-      `Java runs without ${FORCE_SNAPSHOTS} on ${whole}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
+  const withoutSnapshotSync = notes.namesWhere((zk) =>
+    hasDynamicList(zk) && !isTrue(zk.property("forceSnapshotSync"))
+  );
+  if (withoutSnapshotSync !== "") {
+    notes.add(
+      `Java runs without ${FORCE_SNAPSHOTS} on ${withoutSnapshotSync}. Without this flag, a leader may send incomplete data to a new server. This bug ` +
         "of 3.8.0 affects leaders that originally joined as observers. With Quorate, all servers join as observers",
       "before you change members, add that flag in the unit (JVMFLAGS of zkServer.sh, or JDK_JAVA_OPTIONS), which needs a restart",
-      { ...RESTARTS, nodes: whole.split(", ") },
+      { ...RESTARTS, nodes: withoutSnapshotSync.split(", ") },
     );
   }
-  if (those((zk) => zk.settings.tickTime === undefined) !== "") {
-    note(
+  if (notes.namesWhere((zk) => zk.settings.tickTime === undefined) !== "") {
+    notes.add(
       `tickTime is not set, so these servers use 3000; nodes that join would get ${SAMPLE.tickTime}`,
       "set tickTime in zoo.cfg on all servers, and under options.settings",
     );
   }
-  const lines = running.flatMap((h) => h.zk.list);
+}
+
+function noteObservers(notes: Notes): void {
+  const lines = notes.servers.flatMap(({ zk }) => zk.list);
   const observers = new Set(lines.flatMap((line) => /^(server\.\d+)=.*:observer(;|$)/.exec(line)?.[1] ?? []));
   if (observers.size > 0) {
-    note(
+    notes.add(
       `Quorate does not manage observers, and leaves these observers unchanged: ${[...observers].join(", ")}`,
-      (running.every((h) => keepsItsList(h.zk)) ? "do" : CARRY_LIST) +
+      (notes.servers.every(({ zk }) => hasDynamicList(zk)) ? "do" : CARRY_LIST) +
         " not put their hosts under nodes: Quorate would mistake them for servers that are joining as voters",
     );
   }
-  return notes;
 }
 
 const CARRY_LIST =

@@ -6,14 +6,15 @@
 import { isPath, type SetupProblem, type Wishes } from "quorate";
 import {
   boundTo,
-  type Found,
+  type FoundServer,
   hasOwnWildcard,
   needsLogin,
   onlyByTls,
   ownLine,
   ownLogDir,
   trimmed,
-} from "./discovery.ts";
+} from "./server.ts";
+import { clientPortOf } from "./server_hosts.ts";
 import { isTrue } from "../check/member_list.ts";
 import { hasTlsPort, LISTED_TLS_PORT } from "../settings/listed_tls_port.ts";
 import { idMismatch } from "../check/myid.ts";
@@ -38,112 +39,156 @@ const readOnly = (evidence: string, change: string): SetupProblem => ({
 const noRestart = (evidence: string, unblock: string): SetupProblem => ({ kind: "stop", evidence, unblock });
 
 /** Whether any of these servers is configured as the member of an ensemble. */
-export const isEnsemble = (all: readonly Found[]): boolean =>
+export const isEnsemble = (all: readonly FoundServer[]): boolean =>
   all.some(({ list, runsStandalone }) => list.length > (runsStandalone ? 1 : 0));
 
 /** The limits of one server. `all` are the servers that were found. */
-export function limitsOf(zk: Found, wishes: Wishes, all: readonly Found[]): readonly SetupProblem[] {
-  const { settings: s, list, myid, logOpen } = zk;
+export function limitsOf(
+  zk: FoundServer,
+  wishes: Wishes,
+  all: readonly FoundServer[],
+): readonly SetupProblem[] {
   const inEnsemble = isEnsemble(all);
   // The other limits are read from the server's own line.
   const misplaced = inEnsemble ? outsideOfList(zk, all) : undefined;
   if (misplaced !== undefined) return [{ ...misplaced, comesFirst: true }];
-  const own = ownLine(zk);
-  if (hasTlsPort(own ?? "")) return [noRestart(LISTED_TLS_PORT.evidence, LISTED_TLS_PORT.unblock)];
-  const client = own?.split(";")[1];
-  const port = /(?:^|:)(\d+)$/.exec(client ?? s.clientPort ?? s.secureClientPort ?? "")?.[1];
-  const listens = boundTo(zk);
-  const dataDir = s.dataDir ?? "";
+  if (hasTlsPort(ownLine(zk) ?? "")) return [noRestart(LISTED_TLS_PORT.evidence, LISTED_TLS_PORT.unblock)];
+  return [
+    directoryLimit(zk),
+    unusedDynamicFile(zk),
+    inEnsemble ? ownLineLimit(zk) : standalone(zk),
+    clientPortLimit(zk),
+    clientTlsLimit(zk),
+    lockedOut(zk, wishes),
+    foreignFiles(zk),
+  ].filter((limit) => limit !== undefined);
+}
+
+function directoriesOf(zk: FoundServer): { dataDir: string; logs: string; isNested: boolean } {
+  const { dataDir = "" } = zk.settings;
   const logs = ownLogDir(zk) ?? trimmed(dataDir);
-  const isNested = isInside(logs, dataDir) || isInside(dataDir, logs);
-  const found: SetupProblem[] = [];
+  return { dataDir, logs, isNested: isInside(logs, dataDir) || isInside(dataDir, logs) };
+}
+
+function directoryLimit(zk: FoundServer): SetupProblem | undefined {
+  const { dataDir, logs, isNested } = directoriesOf(zk);
+  const { logOpen } = zk;
   if (!isPath(dataDir)) {
-    found.push(noRestart(
+    return noRestart(
       `dataDir in zoo.cfg is ${dataDir || "not set"}, and has to be an absolute path below /`,
       "set dataDir to the full path of the data directory",
-    ));
-  } else if (!isPath(logs)) {
-    found.push(noRestart(
+    );
+  }
+  if (!isPath(logs)) {
+    return noRestart(
       `dataLogDir in zoo.cfg is ${logs}, and has to be an absolute path below /`,
       "set dataLogDir to the full path of the transaction log directory",
-    ));
-  } else if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.logSaid) {
-    found.push(stop(
+    );
+  }
+  if (logOpen !== undefined && logOpen !== logs && logOpen !== zk.configuredLogDir) {
+    return stop(
       `its transaction logs are in ${logOpen}, but zoo.cfg says ${logs}. Quorate would miss the logs when it renames the data directories`,
       `set dataLogDir=${logOpen} in zoo.cfg, and replace any symbolic link named version-2 with a real directory in ${logs}`,
-    ));
-  } else if (isNested) {
-    found.push(readOnly(
+    );
+  }
+  if (isNested) {
+    return readOnly(
       `its data directory ${dataDir} and its log directory ${logs} are nested, but Quorate must rename them separately`,
       "while the server is stopped, move the inner directory out of the outer one, and correct dataDir and dataLogDir in zoo.cfg",
-    ));
+    );
   }
-  if (!isTrue(s.reconfigEnabled) && s.dynamicConfigFile !== undefined) {
-    found.push(stop(
-      `its list of servers is in ${s.dynamicConfigFile}, but ZooKeeper updates that file only with reconfigEnabled=true`,
+  return undefined;
+}
+
+function unusedDynamicFile(zk: FoundServer): SetupProblem | undefined {
+  const { settings } = zk;
+  if (!isTrue(settings.reconfigEnabled) && settings.dynamicConfigFile !== undefined) {
+    return stop(
+      `its list of servers is in ${settings.dynamicConfigFile}, but ZooKeeper updates that file only with reconfigEnabled=true`,
       `write the servers and clientPort into zoo.cfg itself and remove dynamicConfigFile${
         hasOwnWildcard(zk) ? "" : ", or set reconfigEnabled=true"
       }`,
-    ));
+    );
   }
-  if (!inEnsemble) {
-    found.push(standalone(zk));
-  } else if (own === undefined) {
-    found.push(stop(
+  return undefined;
+}
+
+function ownLineLimit(zk: FoundServer): SetupProblem | undefined {
+  const { list, myid } = zk;
+  const own = ownLine(zk);
+  if (own === undefined) {
+    return stop(
       list.length === 0
         ? "it is a standalone server: zoo.cfg lists no servers"
         : `its own id (${myid ?? "there is no myid"}) is not in its list of servers`,
       "list all servers of the ensemble in this server's zoo.cfg, including this server itself, and write its id into myid",
-    ));
-  } else if (/:observer(;|$)/.test(own)) {
-    // If peerType says otherwise, ZooKeeper uses the list (QuorumPeerConfig.setupPeerType).
-    found.push(noRestart("it is an observer, which has no vote", "use the host of a voter: --from HOST"));
+    );
   }
-  if (port === undefined || Number(port) < 1 || Number(port) > 65535) {
-    // Its own line may have the port.
-    if (own !== undefined || !list.some((line) => line.includes(";"))) {
-      found.push(stop("it has no port for clients", "set clientPort or secureClientPort in its zoo.cfg"));
-    }
-  } else if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
-    found.push(readOnly(
+  if (/:observer(;|$)/.test(own)) {
+    // If peerType says otherwise, ZooKeeper uses the list (QuorumPeerConfig.setupPeerType).
+    return noRestart("it is an observer, which has no vote", "use the host of a voter: --from HOST");
+  }
+  return undefined;
+}
+
+function clientPortLimit(zk: FoundServer): SetupProblem | undefined {
+  const own = ownLine(zk);
+  const listens = boundTo(zk);
+  if (clientPortOf(undefined, zk) === undefined) {
+    const mayBeInMissingLine = own === undefined && zk.list.some((line) => line.includes(";"));
+    if (mayBeInMissingLine) return undefined;
+    return stop("it has no port for clients", "set clientPort or secureClientPort in its zoo.cfg");
+  }
+  if (listens !== undefined && own !== undefined && listens !== plainHost(hostIn(own))) {
+    return readOnly(
       `it serves clients only at ${listens}. That is not the address in its server.N line, so Quorate cannot reach this server from the other servers`,
       "make the server listen on the address of its server.N line, or on all addresses. To do so, change clientPortAddress, or the client address at the end of the server.N line",
-    ));
-  } else if (listens !== undefined && onlyByTls(zk)) {
-    found.push(readOnly(
+    );
+  }
+  if (listens !== undefined && onlyByTls(zk)) {
+    return readOnly(
       `its TLS port is bound to ${listens}, and Quorate has not been tested with a TLS port that is bound to one address`,
       "remove secureClientPortAddress",
-    ));
+    );
   }
-  if (onlyByTls(zk) && s["ssl.clientAuth"]?.toLowerCase() !== "none" && !hasPlainKey(zk)) {
-    found.push(stop(
+  return undefined;
+}
+
+function clientTlsLimit(zk: FoundServer): SetupProblem | undefined {
+  const { settings } = zk;
+  if (onlyByTls(zk) && settings["ssl.clientAuth"]?.toLowerCase() !== "none" && !hasPlainKey(zk)) {
+    return stop(
       `clients need TLS with a certificate, and ssl.keyStore.location in zoo.cfg names no file that openssl can read without a password: ${
-        s["ssl.keyStore.location"] ?? "it is not set there"
+        settings["ssl.keyStore.location"] ?? "it is not set there"
       }`,
       "write the key and its certificate into a PEM file, and set its path in zoo.cfg. Alternatively, also set a clientPort, and restrict access to that port " +
         "with a firewall",
-    ));
-  } else if (onlyByTls(zk) && s["ssl.trustStore.location"] === undefined) {
-    found.push(noRestart(
+    );
+  }
+  if (onlyByTls(zk) && settings["ssl.trustStore.location"] === undefined) {
+    return noRestart(
       "clients need TLS, and zoo.cfg has no ssl.trustStore.location, so Quorate cannot verify the servers",
       "set ssl.trustStore.location in zoo.cfg to a file with the servers' CA",
-    ));
+    );
   }
-  const locked = lockedOut(zk, wishes);
-  if (locked !== undefined) found.push(locked);
+  return undefined;
+}
+
+function foreignFiles(zk: FoundServer): SetupProblem | undefined {
+  const { dataDir, logs, isNested } = directoriesOf(zk);
   if (zk.foreign.length > 0 && !isNested) {
-    found.push(noRestart(
+    return noRestart(
       `a repair renames this server's data directories, but they contain files that do not belong to ZooKeeper: ${
         zk.foreign.join(", ").slice(0, 300)
       }`,
       `move these files out of ${[...new Set([trimmed(dataDir), logs])].join(" and ")}`,
-    ));
+    );
   }
-  return found;
+  return undefined;
 }
 
 /** A server that does not run as the member that the ensemble has on its host. */
-function outsideOfList(zk: Found, all: readonly Found[]): SetupProblem | undefined {
+function outsideOfList(zk: FoundServer, all: readonly FoundServer[]): SetupProblem | undefined {
   const { config, list, listedId: listed, myid, settings: { dataDir } } = zk;
   const lines = list.filter((line) => line.startsWith("server."));
   if (zk.runsStandalone) {
@@ -171,7 +216,7 @@ function outsideOfList(zk: Found, all: readonly Found[]): SetupProblem | undefin
 }
 
 /** Why Quorate could not log in as clients have to, and what to do. */
-function lockedOut(zk: Found, { clientSasl }: Wishes): SetupProblem | undefined {
+function lockedOut(zk: FoundServer, { clientSasl }: Wishes): SetupProblem | undefined {
   const byHand =
     "protect znodes by their ACLs instead, and remove sessionRequireClientSASLAuth and enforce.auth.enabled";
   if (zk.logins.length === 0) return undefined;
@@ -198,15 +243,16 @@ function lockedOut(zk: Found, { clientSasl }: Wishes): SetupProblem | undefined 
   );
 }
 
-/** ZooKeeper goes by the type, and where there is none by the end of the name. */
-const hasPlainKey = ({ settings: s }: Found): boolean =>
-  (s["ssl.keyStore.type"]?.toUpperCase() ?? (s["ssl.keyStore.location"]?.endsWith(".pem") ? "PEM" : "")) ===
+/** The key is in a PEM file without a password. Without a type, ZooKeeper uses the extension of the file. */
+const hasPlainKey = ({ settings }: FoundServer): boolean =>
+  (settings["ssl.keyStore.type"]?.toUpperCase() ??
+      (settings["ssl.keyStore.location"]?.endsWith(".pem") ? "PEM" : "")) ===
     "PEM" &&
-  s["ssl.keyStore.location"] !== undefined &&
-  (s["ssl.keyStore.password"] ?? s["ssl.keyStore.passwordPath"]) === undefined;
+  settings["ssl.keyStore.location"] !== undefined &&
+  (settings["ssl.keyStore.password"] ?? settings["ssl.keyStore.passwordPath"]) === undefined;
 
 /** With a longer list the server would serve nothing until others run, and two empty ones could elect a leader without it. */
-const standalone = ({ settings, config, list }: Found): SetupProblem => ({
+const standalone = ({ settings, config, list }: FoundServer): SetupProblem => ({
   kind: "stop",
   evidence: `it is a standalone server: zoo.cfg lists no ${list.length > 0 ? "other " : ""}servers`,
   unblock:

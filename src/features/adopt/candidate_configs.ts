@@ -5,14 +5,15 @@
  * @module
  */
 import type { Search } from "./peers.ts";
-import type { Discovered, SetupProblem, Wishes, WrittenOptions } from "../../playbook/contract/adopt.ts";
-import type { Adopter, From } from "./adopt.ts";
+import type { Discovered, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
+import type { Adopter, From } from "./types.ts";
 import type { Host, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
 import { forCluster, isNowhere } from "../../playbook/checks/discovery.ts";
 import { separateClusters } from "./separate_clusters.ts";
 import { guessedHosts } from "./stopped_member.ts";
+import { withoutOverridden, withOverrides } from "./overrides.ts";
 import { readYaml } from "./yaml.ts";
 
 interface CandidateConfigs {
@@ -36,7 +37,7 @@ export function candidateConfigs(
 ): CandidateConfigs {
   const guessed = guessedHosts(plugin.adopt, hosts, wishes);
   const readAs = (names: readonly string[]) => readHosts({ plugin, wishes }, hosts, names, guessed);
-  const { addresses, problems: before, standalone = [] } = readAs(hosts.map((h) => h.name));
+  const { addresses, problems: before, standalone = [] } = readAs(hosts.map((host) => host.name));
   // Advice for one standalone server, repeated on several, would make several clusters.
   const isSplit = hosts.length > 1 && hosts.every(({ name }) => standalone.includes(name));
   const stops = isSplit
@@ -47,12 +48,12 @@ export function candidateConfigs(
   // Read again, so that options and remarks use the node names of the config.
   const { options, nodeOptions, problems } = readAs(names);
   const remarks = forCluster(problems);
-  const nodes = hosts.map((h, index): AdoptedNode => ({
-    name: names[index] ?? h.name,
-    host: h.place.host,
-    address: h.newAddress ?? addresses[index] ?? h.place.host,
-    port: h.place.port,
-    comment: commentOf(h, guessed.has(h)),
+  const nodes = hosts.map((host, index): AdoptedNode => ({
+    name: names[index] ?? host.name,
+    host: host.place.host,
+    address: host.newAddress ?? addresses[index] ?? host.place.host,
+    port: host.place.port,
+    comment: commentOf(host, guessed.has(host)),
   }));
   const service = serviceName(plugin.name, wishes);
   const config = {
@@ -141,11 +142,7 @@ const nodeNames = (
   ]));
 
 function commentOf({ member, trouble, isStopped }: Host, isGuessed: boolean): string {
-  const identity = member === undefined
-    ? "UNCONFIRMED member"
-    : member.name === ""
-    ? `member ${member.id}, never started`
-    : `member ${member.name}, ${member.id}`;
+  const identity = identityText(member);
   if (isGuessed) return `${identity}; NOT RUNNING, so it has the options of the other members`;
   if (isStopped) return `${identity}; NOT RUNNING, so its options come from its unit`;
   return trouble === undefined
@@ -153,38 +150,7 @@ function commentOf({ member, trouble, isStopped }: Host, isGuessed: boolean): st
     : `${identity}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
 }
 
-/** The operator's options override those that were discovered. */
-const withOverrides = (options: WrittenOptions, wishes: Wishes): WrittenOptions =>
-  Object.entries(wishes).reduce((all, [name, value]) => put(all, name.split("."), value), options);
-
-/**
- * An option that the operator has set applies to all nodes. Undefined if no exception is left. `path`: the node, then the
- * groups.
- */
-function withoutOverridden(
-  found: WrittenOptions,
-  wishes: Wishes,
-  path: readonly string[] = [],
-): WrittenOptions | undefined {
-  const left = Object.entries(found).flatMap(([name, value]) => {
-    const kept = typeof value === "object" ? withoutOverridden(value, wishes, [...path, name]) : value;
-    return kept === undefined || Object.hasOwn(wishes, [...path, name].slice(1).join("."))
-      ? []
-      : [[name, kept]];
-  });
-  return left.length === 0 ? undefined : Object.fromEntries(left);
+function identityText(member: Host["member"]): string {
+  if (member === undefined) return "UNCONFIRMED member";
+  return member.name === "" ? `member ${member.id}, never started` : `member ${member.name}, ${member.id}`;
 }
-
-function put(
-  options: WrittenOptions,
-  [name = "", ...rest]: readonly string[],
-  value: string,
-): WrittenOptions {
-  const inner = Object.hasOwn(options, name) ? options[name] : undefined;
-  return {
-    ...options,
-    [name]: rest.length === 0 ? typed(value) : put(typeof inner === "object" ? inner : {}, rest, value),
-  };
-}
-const typed = (value: string): string | number | boolean =>
-  /^\d{1,9}$/.test(value) ? Number(value) : value === "true" ? true : value === "false" ? false : value;

@@ -13,12 +13,12 @@ export interface Connections extends AsyncDisposable {
 
 export function connections(open: (targets: readonly SshTarget[]) => Fleet): Connections {
   const opened = new Map<string, { readonly fleet: Fleet; readonly name: string }>();
-  const to = (target: SshTarget) => {
+  const connectionTo = (target: SshTarget) => {
     const { host, ssh: { user, port, become } } = target;
     const key = JSON.stringify([host, user, port, become]);
-    const one = opened.get(key) ?? { fleet: open([target]), name: target.name };
-    opened.set(key, one);
-    return one;
+    const connection = opened.get(key) ?? { fleet: open([target]), name: target.name };
+    opened.set(key, connection);
+    return connection;
   };
   const refuse = (): Promise<never> =>
     Promise.reject(new TypeError("An adoption takes no locks and fetches no files"));
@@ -27,7 +27,7 @@ export function connections(open: (targets: readonly SshTarget[]) => Fleet): Con
       run(node, script, options) {
         const target = targets.find(({ name }) => name === node);
         if (target === undefined) return Promise.reject(new RangeError(`There is no node ${node}`));
-        const { fleet, name } = to(target);
+        const { fleet, name } = connectionTo(target);
         return fleet.run(name, script, options);
       },
       lock: refuse,

@@ -12,24 +12,16 @@ import { findCause } from "../../model/diagnosis.ts";
 import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
-import type { Adopting, Refused } from "./adopt.ts";
+import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
-import {
-  addressOf,
-  hostsOfMembers,
-  isAt,
-  refusedLogins,
-  type Search,
-  settingsOf,
-  withHostsAt,
-} from "./peers.ts";
+import { addressOf, hostsOfMembers, isAt, refusedLogins, type Search, withPeers } from "./peers.ts";
 import type { Host } from "./probe.ts";
 import { newestList, ONLY_SETTINGS, storedLists, unconfirmedNotes } from "./unconfirmed.ts";
 import { unsupportedReleases } from "./which_service.ts";
 
 /** The hosts of the members. */
-interface FoundMembers {
+export interface FoundMembers {
   readonly hosts: readonly Host[];
   readonly notes: readonly SetupProblem[];
   readonly areMembersGuessed?: boolean;
@@ -37,6 +29,16 @@ interface FoundMembers {
   readonly doubts?: readonly SetupProblem[];
   /** Where they come from, if no quorum has confirmed them. */
   readonly unconfirmed?: string;
+}
+
+/** How far a search has come. */
+interface Progress {
+  readonly search: Search;
+  /** All probed hosts. Those that the operator has named come first. */
+  readonly hosts: readonly Host[];
+  readonly namedCount: number;
+  /** The host's name in the config of the last check. */
+  nodeOf(host: Host): string;
 }
 
 /** Searches outwards from the named hosts, until a quorum answers or no list names a new host. */
@@ -48,94 +50,111 @@ export async function findMembers(
   const { plugin, from, login, wishes } = search;
   const tooOld = unsupportedReleases(search, named);
   if (tooOld !== undefined) return tooOld;
-  const peersOf = (hosts: readonly Host[]) => hosts.flatMap((h) => settingsOf(search, h).peers ?? []);
   // A stopped member cannot report a quorum, so its peers are checked at once.
-  let hosts = named.every((h) => h.isStopped) ? await withHostsAt(search, named, peersOf(named)) : named;
-  let first: Observation | undefined;
+  let hosts = named.every(({ isStopped }) => isStopped) ? await withPeers(search, named) : named;
+  let firstWithoutQuorum: Observation | undefined;
   for (;;) {
-    const reached = hosts.filter((h) => h.asks !== undefined);
+    const reached = hosts.filter(isReached);
     const configs = candidateConfigs(plugin, from, login, reached, wishes);
     if (configs.texts.length === 0) {
-      // The advice has to name every host that needs the change, and to know whether a member can be restarted.
-      const more = await withHostsAt(search, hosts, peersOf(hosts));
-      if (more.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks, hosts };
-      hosts = more;
+      // The advice has to name every host that needs the change.
+      const widened = await withPeers(search, hosts);
+      if (widened.length === hosts.length) return { kind: "unkeepable", remarks: configs.remarks, hosts };
+      hosts = widened;
       continue;
     }
     const nodeOf = (host: Host): string =>
       configs.names[reached.findIndex(({ place }) => place === host.place)] ?? "";
+    const progress: Progress = { search, hosts, namedCount: named.length, nodeOf };
     const record = await readRecord(outside, plugin, configs.texts);
-    if (!("kind" in record)) {
-      const notes = first === undefined || onlyFollowersAsked(first) ? [] : [outNote(first)];
-      // A member that has moved to another address may show no id: it does not answer, and its data may be unreadable. S3 checks it later.
-      const memberOn = (host: Host): Member | undefined =>
-        record.find((m) => m.node === nodeOf(host)) ??
-          record.find((m) => host.isStopped && m.node === undefined && m.name === nodeOf(host));
-      if (
-        hosts.length > named.length && hosts.slice(0, named.length).every((h) => memberOn(h) === undefined)
-      ) {
-        return { kind: "unkeepable", remarks: [servesWithout(named, record)] };
-      }
-      return await ofList(search, hosts, named.length, record, memberOn, { notes });
-    }
+    if (!("kind" in record)) return await fromQuorum(progress, record, firstWithoutQuorum);
     if (record.kind !== "memberOut") return { ...record, hosts };
+
     const { seen } = record;
-    first ??= seen;
+    firstWithoutQuorum ??= seen;
     const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
-    const listed = lists.flatMap(({ members }) => members.map((m) => addressOf(search, m)));
-    const more = await withHostsAt(search, hosts, [...listed, ...peersOf(hosts)]);
-    const hasNews = more.slice(hosts.length).some((h) => h.asks !== undefined);
-    hosts = more;
-    if (hasNews) continue;
-    if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
-    const notes = unconfirmedNotes(seen, plugin.adopt);
-    const newest = newestList(lists);
-    if (newest === undefined) {
-      // If the operator has named several hosts, and the settings name no other, a wider search would find nothing.
-      const areMembersGuessed = named.length === 1 || hosts.length > named.length;
-      return refusedLogins(hosts) ??
-        {
-          hosts,
-          notes,
-          areMembersGuessed,
-          doubts: [ONLY_SETTINGS],
-          unconfirmed: "the settings on the hosts",
-        };
-    }
-    const idOn = (host: Host): string | undefined => {
-      const { view, data } = seen.nodes[nodeOf(host)] ?? {};
-      const identity = view?.identity ?? data?.identity;
-      return typeof identity === "object" && data?.state !== "pristine" ? identity.memberId : undefined;
-    };
-    const isUnidentified = (host: Host): boolean =>
-      host.isStopped === true && idOn(host) === undefined &&
-      !newest.members.some((m) => isAt(search, host, addressOf(search, m)));
-    // A copied disk has the id of another member, so the address counts first. A name counts only where neither identifies a host.
-    const hostFor = (member: RecordedMember): Host | undefined =>
-      hosts.find((h) => h.asks !== undefined && isAt(search, h, addressOf(search, member))) ??
-        hosts.find((h) => idOn(h) === member.id) ??
-        hosts.find((h) => isUnidentified(h) && nodeOf(h) === member.name) ??
-        hosts.find((h) => isAt(search, h, addressOf(search, member)));
-    const memberOn = (host: Host) => newest.members.find((m) => hostFor(m) === host);
-    const unconfirmed = `the member list stored on ${newest.nodes.join(", ")}`;
-    return await ofList(search, hosts, named.length, newest.members, memberOn, { notes, unconfirmed });
+    const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
+    hosts = await withPeers(search, hosts, listed);
+    const hasReachedNewHost = hosts.slice(progress.hosts.length).some(isReached);
+    if (!hasReachedNewHost) return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
   }
 }
 
-/** The hosts of the members in a list. The first `named` of `hosts` are those that the operator has named. */
-async function ofList(
-  search: Search,
-  hosts: readonly Host[],
-  named: number,
+const isReached = ({ asks }: Host): boolean => asks !== undefined;
+
+/** `earlier` is the first check, if that has found no quorum. */
+async function fromQuorum(
+  progress: Progress,
+  members: readonly Member[],
+  earlier: Observation | undefined,
+): Promise<FoundMembers | Refused> {
+  const { hosts, namedCount, nodeOf } = progress;
+  // A member that has moved to another address may show no id: it does not answer, and its data may be unreadable. S3 checks it later.
+  const memberOn = (host: Host): Member | undefined =>
+    members.find(({ node }) => node === nodeOf(host)) ??
+      members.find(({ node, name }) => host.isStopped && node === undefined && name === nodeOf(host));
+  const named = hosts.slice(0, namedCount);
+  const servesOnlyElsewhere = hosts.length > namedCount && !named.some(memberOn);
+  if (servesOnlyElsewhere) return { kind: "unkeepable", remarks: [servesWithout(named, members)] };
+  const notes = earlier === undefined || onlyFollowersAsked(earlier) ? [] : [outNote(earlier)];
+  return await fromList(progress, members, memberOn, { notes });
+}
+
+async function withoutQuorum(
+  progress: Progress,
+  seen: Observation,
+  stored: ReturnType<typeof newestList>,
+): Promise<FoundMembers | Refused> {
+  const { search: { plugin }, hosts, namedCount } = progress;
+  if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
+  const notes = unconfirmedNotes(seen, plugin.adopt);
+  if (stored === undefined) {
+    // If the operator has named several hosts, and the settings name no other, a wider search would find nothing.
+    const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
+    const unconfirmed = "the settings on the hosts";
+    return refusedLogins(hosts) ?? { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
+  }
+  const { members, nodes } = stored;
+  const memberOn = (host: Host) =>
+    members.find((member) => hostOfStored(progress, seen, members, member) === host);
+  const unconfirmed = `the member list stored on ${nodes.join(", ")}`;
+  return await fromList(progress, members, memberOn, { notes, unconfirmed });
+}
+
+/** A copied disk has the id of another member, so the address counts first. A name counts only where neither identifies a host. */
+function hostOfStored(
+  { search, hosts, nodeOf }: Progress,
+  seen: Observation,
+  list: readonly RecordedMember[],
+  member: RecordedMember,
+): Host | undefined {
+  const idOn = (host: Host): string | undefined => {
+    const { view, data } = seen.nodes[nodeOf(host)] ?? {};
+    const identity = view?.identity ?? data?.identity;
+    return typeof identity === "object" && data?.state !== "pristine" ? identity.memberId : undefined;
+  };
+  const hasAddressOf = (host: Host, listed: RecordedMember): boolean =>
+    isAt(search, host, addressOf(search, listed));
+  const isUnidentified = (host: Host): boolean =>
+    host.isStopped === true && idOn(host) === undefined && !list.some((listed) => hasAddressOf(host, listed));
+  return hosts.find((host) => isReached(host) && hasAddressOf(host, member)) ??
+    hosts.find((host) => idOn(host) === member.id) ??
+    hosts.find((host) => isUnidentified(host) && nodeOf(host) === member.name) ??
+    hosts.find((host) => hasAddressOf(host, member));
+}
+
+/** The hosts of the members in a list. Each host that the operator has named must be one of them. */
+async function fromList(
+  { search, hosts, namedCount }: Progress,
   members: readonly RecordedMember[],
   memberOn: (host: Host) => RecordedMember | undefined,
   about: Omit<FoundMembers, "hosts">,
 ): Promise<FoundMembers | Refused> {
-  const strangers = hosts.slice(0, named).filter((h) => memberOn(h) === undefined);
+  const strangers = hosts.slice(0, namedCount).filter((host) => memberOn(host) === undefined);
   if (strangers.length > 0) {
     return {
       kind: "unkeepable",
-      remarks: strangers.map((h) => noMember(h, members)),
+      remarks: strangers.map((host) => noMember(host, members)),
     };
   }
   // Observers never vote, so a config does not list them.

@@ -6,6 +6,10 @@
 import { changeTitle, namedChange } from "../../model/change.ts";
 import type { ServicePlan } from "../../model/plan.ts";
 
+/** Whether a plan changes only latches and refuses nothing, as the first plan of an adopted cluster must. */
+export const onlyLatches = ({ changes, refusals }: ServicePlan): boolean =>
+  refusals.length === 0 && changes.every(({ change }) => change.case === "repairConfig" && change.latchOnly);
+
 /** The changes that do more than an adoption needs. */
 export const beyondLatches = ({ changes }: ServicePlan): ServicePlan["changes"] =>
   changes.filter(({ change }) => change.case !== "repairConfig" || !change.latchOnly);

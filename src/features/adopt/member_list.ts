@@ -10,7 +10,7 @@ import { type Member, memberOn, type Observation } from "../../model/observation
 import type { Discovery } from "../../playbook/contract/adopt.ts";
 import { hasTrustedList, toEqualLists } from "../../model/member_lists.ts";
 import { eachServesAlone, separateClusters } from "./separate_clusters.ts";
-import type { Adopter, Adopting, Refused } from "./adopt.ts";
+import type { Adopter, Adopting, Refused } from "./types.ts";
 
 /** On a busy host a service may answer later than a check waits for it. */
 const CHECKS = 3;
@@ -112,12 +112,18 @@ export async function readRecord(
       "there is nothing to take over: `quorate init` writes a config for a new cluster",
     );
   }
-  // A member that has a leader and refuses Quorate is no outage, and a config without the credentials would be useless.
-  const isLockedOut =
-    nodes.some((n) => n.view?.local === "yes" && n.view.pristine !== "yes" && !hasSilentLeader(n)) &&
-    !nodes.some(isOut) && !onlyFollowersAsked(seen) && causesIn(seen) === undefined && !hasExpired(seen);
-  const isUnread = isLockedOut || (adopt.needsAnswer && leavesMembersUnknown(nodes));
+  const isUnread = isLockedOut(seen) || (adopt.needsAnswer && leavesMembersUnknown(nodes));
   return isUnread ? unreadList(seen, adopt) : { kind: "memberOut", seen };
+}
+
+/** A member that has a leader and refuses Quorate is no outage, and a config without the credentials would be useless. */
+function isLockedOut(seen: Observation): boolean {
+  const nodes = Object.values(seen.nodes);
+  const hasLeader = (facts: NodeFacts): boolean =>
+    facts.view?.local === "yes" && facts.view.pristine !== "yes" && !hasSilentLeader(facts);
+  const hasOtherExplanation = nodes.some(isOut) || onlyFollowersAsked(seen) || causesIn(seen) !== undefined ||
+    hasExpired(seen);
+  return nodes.some(hasLeader) && !hasOtherExplanation;
 }
 
 /** A member runs, and none has answered. Several named hosts still make a useful config, unless the login is what fails. */
@@ -171,12 +177,14 @@ export const isOut = ({ view }: NodeFacts): boolean => view?.local === "no" || v
 export function onlyFollowersAsked({ nodes }: Observation): boolean {
   const views = Object.values(nodes).flatMap(({ view }) => view ?? []);
   const asked = views.map(({ identity }) => identity?.memberId);
-  return views.length > 0 &&
-    views.every(({ local, linearizable, trouble, toQuery, storageProof, members = [], leaderId }) =>
-      local === "yes" && linearizable === "unknown" && (trouble === undefined || storageProof === "probe") &&
-      toQuery === undefined &&
-      members.some(({ id }) => id === leaderId) && !asked.includes(leaderId)
-    );
+  return views.length > 0 && views.every((view) => {
+    const { leaderId, members = [] } = view;
+    const lacksOnlyProof = view.local === "yes" && view.linearizable === "unknown";
+    const hasAnswered = view.toQuery === undefined &&
+      (view.trouble === undefined || view.storageProof === "probe");
+    const followsOtherHost = members.some(({ id }) => id === leaderId) && !asked.includes(leaderId);
+    return lacksOnlyProof && hasAnswered && followsOtherHost;
+  });
 }
 
 /** It answers Quorate, but its leader does not. Without a majority, a Kafka controller keeps returning to its dead leader. */

@@ -14,13 +14,14 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
 
 /** A distinct name for each host: its first candidate that no other host has, or else a numbered name. */
 export function namesFor(hosts: readonly Candidates[]): readonly string[] {
-  const able = hosts.map((candidates) => candidates.filter((c) => c !== undefined && NAME.test(c)));
-  const taken = new Set<string>();
-  const numbered = (n: number): string =>
-    taken.has(`node${n}`) || able.flat().includes(`node${n}`) ? numbered(n + 1) : `node${n}`;
-  return able.map((own, index) => {
-    const name = own.find((c) => able.every((other, k) => k === index || !other.includes(c))) ??
-      numbered(index + 1);
+  const valid = hosts.map((candidates) => candidates.filter((name) => name !== undefined && NAME.test(name)));
+  const isUnique = (name: string | undefined): boolean =>
+    valid.filter((candidates) => candidates.includes(name)).length === 1;
+  const taken = new Set(valid.flat());
+  return valid.map((candidates, index) => {
+    let number = index + 1;
+    while (taken.has(`node${number}`)) number++;
+    const name = candidates.find(isUnique) ?? `node${number}`;
     taken.add(name);
     return name;
   });

@@ -11,7 +11,7 @@ import {
   processesOf,
   stoppedUnitsOf,
 } from "../../playbook/checks/discovery.ts";
-import type { Adopter, Refused } from "./adopt.ts";
+import type { Adopter, Refused } from "./types.ts";
 import probe from "./other_managers.sh" with { type: "text" };
 import type { Probed } from "./probe.ts";
 

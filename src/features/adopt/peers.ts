@@ -6,7 +6,7 @@
 import type { RecordedMember } from "../../model/node.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere, processesOf } from "../../playbook/checks/discovery.ts";
-import type { Adopter, Adopting, From, Refused } from "./adopt.ts";
+import type { Adopter, Adopting, From, Refused } from "./types.ts";
 import { type Host, hostForPlugin, notSeen, type Probed, probeHosts, type SshLogin } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -21,7 +21,7 @@ export interface Search {
 }
 
 /** The members' addresses may be on a network of the service's own, which SSH does not use. */
-export const NAME_IT =
+export const OTHER_ADDRESS_ADVICE =
   "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
 
 /** A probed host, with the answers for the service. */
@@ -40,7 +40,7 @@ export const addressOf = ({ plugin, wishes }: Search, member: RecordedMember): s
   plugin.adopt.read([{ name: member.name, asks: undefined, member }], wishes, readYaml).addresses[0];
 
 /** What the settings of one host say: its own address, and those of its peers. */
-export const settingsOf = ({ plugin, wishes }: Search, { name, asks }: Host) =>
+const settingsOf = ({ plugin, wishes }: Search, { name, asks }: Host) =>
   plugin.adopt.read([{ name, asks, member: undefined }], wishes, readYaml);
 
 /** Whether this host is known under this address. */
@@ -48,17 +48,16 @@ export const isAt = (search: Search, host: Host, address: string | undefined): b
   address !== undefined &&
   [host.place.host, ...host.aliases ?? [], settingsOf(search, host).addresses[0]].includes(address);
 
-/** These hosts, followed by those at the addresses that are new. */
-export async function withHostsAt(
+/** The known hosts, followed by the new ones at the `listed` addresses and at the peers in their settings. */
+export async function withPeers(
   search: Search,
   known: readonly Host[],
-  addresses: readonly (string | undefined)[],
+  listed: readonly (string | undefined)[] = [],
 ): Promise<readonly Host[]> {
-  const others = [...new Set(addresses)].flatMap((address) =>
-    address === undefined || isNowhere(address) || known.some((h) => isAt(search, h, address))
-      ? []
-      : [address]
-  );
+  const addresses = new Set([...listed, ...known.flatMap((host) => settingsOf(search, host).peers ?? [])]);
+  const isNew = (address: string): boolean =>
+    !isNowhere(address) && !known.some((host) => isAt(search, host, address));
+  const others = [...addresses].filter((address) => address !== undefined).filter(isNew);
   const hosts = [...known];
   for (const host of await probe(search, others.map((address) => ({ name: address, address })))) {
     const at = hosts.findIndex((other) => isSame(host, other));
@@ -74,18 +73,20 @@ async function probe(
   places: readonly { readonly name: string; readonly address: string }[],
 ): Promise<readonly Host[]> {
   const { fleet, plugin: { name, adopt }, login, from } = search;
-  const asked = places.map(({ name, address }) => ({
+  const targets = places.map(({ name, address }) => ({
     name,
     place: { host: address, user: undefined, port: from[0]?.port },
   }));
-  return (await probeHosts(fleet, [{ name, probe: adopt.probe }], login, asked)).map((h) =>
-    hostOf(search, h)
+  return (await probeHosts(fleet, [{ name, probe: adopt.probe }], login, targets)).map((host) =>
+    hostOf(search, host)
   );
 }
 
 /** One host may be reached by a name and by an address. */
-export const isSame = ({ asks: a }: Host, { asks: b }: Host): boolean =>
-  a?.hostname !== undefined && a.hostname.out === b?.hostname?.out && a.machine?.out === b.machine?.out;
+export function isSame({ asks: first }: Host, { asks: second }: Host): boolean {
+  if (first?.hostname === undefined) return false;
+  return first.hostname.out === second?.hostname?.out && first.machine?.out === second.machine?.out;
+}
 
 /**
  * The hosts of these members, in their order. Those that are not among `known` are probed at their addresses in the member list. A
@@ -96,12 +97,12 @@ export async function hostsOfMembers(
   known: readonly Host[],
   members: readonly RecordedMember[],
 ): Promise<readonly Host[] | Refused> {
-  const rest = members.filter((m) => !known.some((h) => h.member?.id === m.id));
-  const nowhere = rest.filter((m) => addressOf(search, m) === undefined);
-  if (nowhere.length > 0) {
+  const unprobed = members.filter((m) => !known.some((host) => host.member?.id === m.id));
+  const withoutAddress = unprobed.filter((m) => addressOf(search, m) === undefined);
+  if (withoutAddress.length > 0) {
     return {
       kind: "unkeepable",
-      remarks: nowhere.map((member) => ({
+      remarks: withoutAddress.map((member) => ({
         kind: "stop",
         evidence: `the host of ${nameOf(member)} cannot be found from its peer URL ${
           member.peerUrls.join(",")
@@ -110,25 +111,28 @@ export async function hostsOfMembers(
       })),
     };
   }
-  const places = rest.map((member) => {
+  const places = unprobed.map((member) => {
     const address = addressOf(search, member) ?? "";
     return { name: `${nameOf(member)} at ${address}`, address };
   });
   const found = (await probe(search, places)).flatMap((host, index) => {
-    const member = rest[index];
+    const member = unprobed[index];
     return member === undefined ? [] : [{ ...host, member }];
   });
-  const hosts = members.flatMap((m) => [...known, ...found].find((h) => h.member?.id === m.id) ?? []);
+  const hosts = members.flatMap((m) => [...known, ...found].find((host) => host.member?.id === m.id) ?? []);
   return refusedLogins(hosts) ?? hosts;
 }
 
 /** A problem that the operator can fix at once, such as a host key or a login, stops the search. */
 export function refusedLogins(hosts: readonly Host[]): Refused | undefined {
-  const closed = hosts.filter((h) => h.trouble !== undefined && h.trouble.code !== "unreachable");
-  return closed.length === 0 ? undefined : {
+  const refusing = hosts.filter((host) => host.trouble !== undefined && host.trouble.code !== "unreachable");
+  return refusing.length === 0 ? undefined : {
     kind: "unreached",
     hosts,
-    remarks: closed.flatMap(notSeen).map((r) => ({ ...r, unblock: `${r.unblock}; or, ${NAME_IT}` })),
+    remarks: refusing.flatMap(notSeen).map((remark) => ({
+      ...remark,
+      unblock: `${remark.unblock}; or, ${OTHER_ADDRESS_ADVICE}`,
+    })),
   };
 }
 

@@ -6,20 +6,11 @@
  */
 import { hasFailed } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
-import type { ServicePlan } from "../../model/plan.ts";
 import { findProcess } from "../../playbook/checks/discovery.ts";
-import type { Adopting } from "./adopt.ts";
+import type { Adopting, ProvisionalCheck } from "./types.ts";
 import { provisionalConfigs } from "./candidate_configs.ts";
-import { type Search, settingsOf, withHostsAt } from "./peers.ts";
+import { type Search, withPeers } from "./peers.ts";
 import type { Host } from "./probe.ts";
-
-export interface ProvisionalCheck {
-  readonly plan: ServicePlan;
-  /** The node of each host, by the host's name in messages. */
-  readonly nodeOf: ReadonlyMap<string, string>;
-  /** The nodes where the probe has found a process, and the check has not. Their options must be wrong. */
-  readonly missed: readonly string[];
-}
 
 /** Undefined if no host shows which unit or process is meant, or if the operator's own options are invalid. */
 export async function checkProvisionally(
@@ -29,11 +20,7 @@ export async function checkProvisionally(
 ): Promise<ProvisionalCheck | undefined> {
   const [unit] = known.flatMap((host) => unitOn(search, host) ?? []);
   if (unit === undefined) return undefined;
-  const hosts = await withHostsAt(
-    search,
-    known,
-    known.flatMap((host) => settingsOf(search, host).peers ?? []),
-  );
+  const hosts = await withPeers(search, known);
   const { names, texts } = provisionalConfigs(search, hosts, unit);
   for (const text of texts) {
     const plan = await outside.plan(text);

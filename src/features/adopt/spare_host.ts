@@ -6,7 +6,7 @@
 import { isIP } from "node:net";
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
-import type { Adopting, From } from "./adopt.ts";
+import type { Adopting, From } from "./types.ts";
 import { namesFor, shortName } from "./names.ts";
 import { probeHosts } from "./probe.ts";
 

@@ -6,7 +6,13 @@
 import { ONLY_ON_OWN_DATA } from "../../model/manual_work.ts";
 import type { Observation } from "../../model/observation.ts";
 import { isNowhere, stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
-import type { Discovery, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
+import type {
+  Discovered,
+  Discovery,
+  FoundHost,
+  SetupProblem,
+  Wishes,
+} from "../../playbook/contract/adopt.ts";
 import type { Host } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
@@ -19,25 +25,33 @@ export function guessedHosts(
   hosts: readonly Host[],
   wishes: Wishes,
 ): ReadonlyMap<Host, readonly SetupProblem[]> {
-  const read = (those: readonly Host[], without: readonly Host[] = []) =>
-    adopt.read(
-      those.map((h) => ({ name: h.name, asks: without.includes(h) ? undefined : h.asks, member: h.member })),
-      wishes,
-      readYaml,
+  const stopped = hosts.filter(({ isStopped }) => isStopped);
+  if (stopped.length === 0) return new Map();
+  const read = (found: readonly FoundHost[]): Discovered => adopt.read(found, wishes, readYaml);
+  const stopsOn = ({ name, asks, member }: Host): readonly SetupProblem[] =>
+    stopsIn(read([{ name, asks, member }]));
+  const hasPackageDefaults = ({ name, asks }: Host): boolean =>
+    isNowhere(read([{ name, asks, member: undefined }]).addresses[0] ?? "");
+  const hasConfigWithout = (ignored: readonly Host[]): boolean => {
+    const discovered = read(
+      hosts.map((host) => ({
+        name: host.name,
+        asks: ignored.includes(host) ? undefined : host.asks,
+        member: host.member,
+      })),
     );
-  const stopsIn = ({ problems }: ReturnType<typeof read>) => problems.filter(({ kind }) => kind === "stop");
-  const stopped = hosts.filter((h) => h.isStopped);
-  const isDefault = ({ name, asks }: Host): boolean =>
-    isNowhere(adopt.read([{ name, asks, member: undefined }], wishes, readYaml).addresses[0] ?? "");
-  const defaults = stopped.filter(isDefault);
-  const unfit = stopped.filter((h) => defaults.includes(h) || stopsIn(read([h])).length > 0);
-  const choices = [defaults, [], unfit, ...stopped.map((h) => [...unfit, h]), stopped];
-  const without = stopped.length === 0 ? [] : choices.find((those) => {
-    const adopted = read(hosts, those);
-    return adopted.options.length > 0 && stopsIn(adopted).length === 0;
-  }) ?? [];
-  return new Map(without.map((h) => [h, stopsIn(read([h]))]));
+    return discovered.options.length > 0 && stopsIn(discovered).length === 0;
+  };
+
+  const withDefaults = stopped.filter(hasPackageDefaults);
+  const unusable = stopped.filter((host) => withDefaults.includes(host) || stopsOn(host).length > 0);
+  const unusableAndOneMore = stopped.map((host) => [...unusable, host]);
+  const guessed = [withDefaults, [], unusable, ...unusableAndOneMore, stopped].find(hasConfigWithout) ?? [];
+  return new Map(guessed.map((host) => [host, stopsOn(host)]));
 }
+
+const stopsIn = ({ problems }: Discovered): readonly SetupProblem[] =>
+  problems.filter(({ kind }) => kind === "stop");
 
 export const stoppedNote = (node: string): SetupProblem => ({
   kind: "note",

@@ -39,12 +39,13 @@ export function storedLists(
 export function newestList(
   lists: readonly StoredList[],
 ): { readonly members: readonly RecordedMember[]; readonly nodes: readonly string[] } | undefined {
-  const newest = lists.filter(({ log }) =>
-    !lists.some((other) => other.log !== undefined && (log === undefined || isAhead(other.log, log)))
-  );
-  const members = newest.flatMap((list) => list.members).filter((m, at, all) =>
-    all.findIndex(({ id, peerUrls }) => id === m.id || peerUrls[0] === m.peerUrls[0]) === at
-  );
+  const isOutdated = ({ log }: StoredList): boolean =>
+    lists.some((other) => other.log !== undefined && (log === undefined || isAhead(other.log, log)));
+  const newest = lists.filter((list) => !isOutdated(list));
+  const entries = newest.flatMap((list) => list.members);
+  const firstIndexOf = (member: RecordedMember): number =>
+    entries.findIndex(({ id, peerUrls }) => id === member.id || peerUrls[0] === member.peerUrls[0]);
+  const members = entries.filter((member, index) => firstIndexOf(member) === index);
   return newest.length === 0 ? undefined : { members, nodes: newest.map(({ node }) => node) };
 }
 

@@ -6,7 +6,7 @@
 import { stoppedUnitsOf } from "../../playbook/checks/discovery.ts";
 import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
-import type { Adopter, Refused } from "./adopt.ts";
+import type { Adopter, Refused } from "./types.ts";
 import type { Search } from "./peers.ts";
 import type { Host, Probed } from "./probe.ts";
 
@@ -41,26 +41,25 @@ export function whichService(plugins: readonly Adopter[], hosts: readonly Probed
 }
 
 /** The operator may have come for a service that is down, beside the one that runs. */
-export const otherServices = (
+export function otherServices(
   plugins: readonly Adopter[],
   chosen: Adopter,
   hosts: readonly Probed[],
   wishes: Wishes,
-): readonly SetupProblem[] =>
-  hosts.filter(({ answers }) =>
-    wishes.unit === undefined && chosen.adopt.runs(answers.get(chosen.name) ?? {})
-  )
-    .flatMap(({ name: host, answers }) =>
-      plugins.flatMap(({ name }) =>
-        stoppedUnitsOf(answers.get(name) ?? {}).filter(({ isWanted }) => isWanted).map((
-          { unit },
-        ): SetupProblem => ({
-          kind: "note",
-          evidence: `${host} also has ${unit}, which is not running, and which this config leaves out`,
-          unblock: `to check that service instead, add --service ${name} --option unit=${unit}`,
-        }))
-      )
-    );
+): readonly SetupProblem[] {
+  if (wishes.unit !== undefined) return [];
+  const running = hosts.filter(({ answers }) => chosen.adopt.runs(answers.get(chosen.name) ?? {}));
+  return running.flatMap((host) => plugins.flatMap(({ name }) => stoppedUnitNotes(host, name)));
+}
+
+function stoppedUnitNotes({ name, answers }: Probed, plugin: string): readonly SetupProblem[] {
+  const units = stoppedUnitsOf(answers.get(plugin) ?? {}).filter(({ isWanted }) => isWanted);
+  return units.map(({ unit }) => ({
+    kind: "note",
+    evidence: `${name} also has ${unit}, which is not running, and which this config leaves out`,
+    unblock: `to check that service instead, add --service ${plugin} --option unit=${unit}`,
+  }));
+}
 
 /** An old release fails later checks for reasons that would mislead, so it is named first. */
 export function unsupportedReleases({ plugin, wishes }: Search, hosts: readonly Host[]): Refused | undefined {

@@ -1,0 +1,185 @@
+/**
+ * Reads the monitor on one host from the answers of probe.sh.
+ *
+ * @module
+ */
+import {
+  type Asked,
+  type Asks,
+  findProcess,
+  type FoundHost,
+  linesOf,
+  obstacleOn,
+  type Problem,
+  processesOf,
+  quote,
+  type SetupProblem,
+  type Unitless,
+  type Wishes,
+} from "quorate";
+import { answersIn, type MonitorStatus, readStatus } from "../check/mon_status.ts";
+import { loopbackProblem } from "../check/probing.ts";
+import { placeOf } from "../options.ts";
+import { MONITOR_NAME } from "../options_spec.ts";
+import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
+
+/** The exit status after SIGALRM, which ends the wait for a monitor that hangs. */
+const TIMED_OUT = 142;
+const UNIT = /^ceph-mon@(.+)\.service$/;
+const isName = new RegExp(MONITOR_NAME);
+const isUnit = (unit: string): boolean => isName.test(UNIT.exec(unit)?.[1] ?? "");
+
+export function nameInUnit({ name, asks = {} }: FoundHost, wishes: Wishes): string | undefined {
+  const found = findProcess(name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  return "kind" in found ? undefined : UNIT.exec(found.unit)?.[1];
+}
+
+/** The monitor of a host on which no unit runs one. Without `-f`, it would detach from its new unit. */
+export function unitlessOn({ name: host, asks = {} }: FoundHost): readonly Unitless[] {
+  const [only, ...others] = processesOf(asks).filter(({ where }) => where === "host");
+  const unit = asks[`unit-for.${only?.pid}`]?.out;
+  if (only === undefined || others.length > 0 || !unit || !isUnit(unit)) return [];
+  return [{
+    host,
+    asks,
+    pid: only.pid,
+    unit,
+    forUnit: (args) => ["-f", ...args.filter((word) => word !== "-f")],
+  }];
+}
+
+/** What runs on a host, or why no config keeps it. */
+export function monitorAt(
+  host: FoundHost,
+  wishes: Wishes,
+): Pick<MonitorStatus, "name" | "members"> | SetupProblem {
+  const asks = host.asks ?? {};
+  const stop = obstacleOn(host.name);
+  const managed = otherManager(host);
+  if (managed !== undefined) return managed;
+  const monitor = unitlessOn(host)[0] ??
+    findProcess(host.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+  if ("kind" in monitor) return monitor;
+  if (asks.ceph?.code !== 0) {
+    return stop(
+      "there is no `ceph` program",
+      "install ceph-common there: Quorate needs that package to query the cluster",
+    );
+  }
+  const name = UNIT.exec(monitor.unit)?.[1] ?? "";
+  const status = readStatus(answersIn(asks)[0]);
+  const obstacle = unreachableMonitor(host, monitor, name, status) ??
+    obstacleToRepair(host, monitor, name, status);
+  if (obstacle !== undefined) return obstacle;
+  const isStopped = asks[`elsewhere.${monitor.pid}`] !== undefined;
+  if (isStopped || asks.status?.code === TIMED_OUT) return { name, members: [] };
+  const error = asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked";
+  return status ?? {
+    effect: { does: "restarts" },
+    ...stop(
+      `its admin socket gave an incomplete answer: ${error}`,
+      "check that /run/ceph exists and that perl is installed. If the socket was deleted, a restart of the monitor creates it again",
+    ),
+  };
+}
+
+function otherManager({ name: host, asks = {} }: FoundHost): SetupProblem | undefined {
+  const stop = obstacleOn(host);
+  const processes = processesOf(asks);
+  if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
+    return stop(
+      "Rook runs this monitor, and starts it again whenever somebody stops it",
+      "leave this cluster's monitors to Rook",
+    );
+  }
+  if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
+    return stop(
+      "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
+      "change this cluster's monitors with `ceph orch apply mon`",
+    );
+  }
+  return undefined;
+}
+
+/** The other monitors or Quorate cannot connect to it. */
+function unreachableMonitor(
+  { name: host, asks = {} }: FoundHost,
+  monitor: Pick<Unitless, "pid" | "unit">,
+  name: string,
+  status: MonitorStatus | undefined,
+): SetupProblem | undefined {
+  const stop = obstacleOn(host);
+  const obstacles = [
+    loopbackProblem(asks, status ?? readStatus(answersIn(asks, "other-status")[0])),
+    otherClusterName(asks[`started.${monitor.pid}`]) ?? otherSocket(asks, name),
+  ].filter((found) => found !== undefined);
+  if (obstacles.length > 0) {
+    return {
+      comesFirst: true,
+      effect: obstacles.find(({ effect }) => effect)?.effect,
+      ...stop(
+        obstacles.map(({ evidence }) => evidence).join(". Also, "),
+        obstacles.map(({ unblock }) => unblock).join(". Also, "),
+      ),
+    };
+  }
+  return undefined;
+}
+
+function obstacleToRepair(
+  { name: host, asks = {} }: FoundHost,
+  monitor: Pick<Unitless, "pid" | "unit">,
+  name: string,
+  status: MonitorStatus | undefined,
+): SetupProblem | undefined {
+  const stop = obstacleOn(host);
+  const { dataDir } = placeOf(name);
+  const [data] = linesOf((asks[`elsewhere.${monitor.pid}`] ?? asks.elsewhere)?.out);
+  if (data !== undefined) {
+    return stop(
+      `the monitor's data is in ${data}, but Quorate expects it in ${dataDir}`,
+      `run \`ln -sT ${quote(data)} ${dataDir}\` on that host, after you have moved any existing ` +
+        "file out of the way. The monitor needs no restart",
+    );
+  }
+  const lacks = linesOf(asks.lacks?.out);
+  if (lacks.length > 0) {
+    return stop(
+      `a repair needs ${lacks.join(", ")}, which the host does not have`,
+      "install ceph-base, ceph-common, tar and gzip there",
+    );
+  }
+  if (isLoginRefused(asks.login)) {
+    // A monitor reads the file only when it starts. One that has found the others already has a key that they accept.
+    return {
+      comesFirst: true,
+      ...stop(
+        `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
+        status?.state === "probing"
+          ? `write the current key into that file: ${
+            keyCommand(dataDir)
+          }. Then restart the monitor, which is outside the quorum: \`systemctl restart ${monitor.unit}\``
+          : `write the current key into that file; the monitor needs no restart: ${keyCommand(dataDir)}`,
+      ),
+    };
+  }
+  return undefined;
+}
+
+/** The name is part of every path of the monitor. */
+function otherClusterName(started: Asked | undefined): Problem | undefined {
+  const [, name = "ceph"] = /^--cluster[=\n](.+)/m.exec(started?.out ?? "") ?? [];
+  return name === "ceph" ? undefined : {
+    evidence: `the cluster has the name ${name}, but Quorate supports only the default name, ceph`,
+    unblock: "manage these monitors without Quorate, or rename the cluster; Ceph has deprecated other names",
+  };
+}
+
+function otherSocket(asks: Asks, id: string): Problem | undefined {
+  const [path] = linesOf(asks.socket?.out);
+  return asks["other-status"]?.code !== 0 ? undefined : {
+    evidence: `the monitor's admin socket is ${path}, but Quorate expects /run/ceph/ceph-mon.${id}.asok`,
+    unblock: "remove the setting admin_socket or run_dir of the monitors, which needs a restart",
+    effect: { does: "restarts" },
+  };
+}

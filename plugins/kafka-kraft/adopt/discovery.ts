@@ -1,0 +1,114 @@
+/**
+ * Reads the controller on one host from the answers of probe.sh.
+ *
+ * @module
+ */
+import * as q from "quorate";
+import type { Asks, SetupProblem, Wishes } from "quorate";
+import { listIn, metadataDirIn } from "../broker/broker.ts";
+import { settingsIn } from "../check/settings.ts";
+import { kafkaKraftOptions as spec } from "../options_spec.ts";
+import { DISABLE_AUTO_JOIN, hasAutoJoin } from "./auto_join.ts";
+import { emptyStart, formatIn } from "./start.ts";
+
+export const sought = {
+  called: "Kafka controller",
+  acceptsNoUnit: true,
+  isUnit: (unit: string) => new RegExp(spec.unit.pattern).test(unit),
+};
+
+/** The host of `HOST:PORT`, which may follow `NAME://` or `ID@`. */
+export const hostIn = (url: string | undefined): string | undefined =>
+  /^(?:.*(?::\/\/|@))?\[?([\w.:-]+?)\]?:\d+$/.exec(url ?? "")?.[1];
+
+/** What runs on a host, or why no config describes it. */
+export function controllerOn(name: string, all: Asks, wishes: Wishes) {
+  const running = q.findProcess(name, all, sought, wishes);
+  const stop = q.obstacleOn(name);
+  if ("kind" in running) return running;
+  // The answers about this process, under the names that a node check gives them.
+  const asks: Asks = Object.fromEntries(
+    Object.entries(all).map(([key, asked]) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
+  );
+  const valueOf = (key: string) => wishes[key] ?? q.linesOf(q.outputOf(asks[key]))[0];
+  const config = valueOf("config");
+  const home = valueOf("home");
+  const settings = settingsIn(asks);
+  if (!q.isPath(config) || settings === undefined) {
+    return stop(
+      `${config ?? "its properties file"} cannot be read`,
+      "save it as text with Unix line endings",
+    );
+  }
+  const stops: SetupProblem[] = [];
+  if (!q.isPath(home)) {
+    stops.push(stop("Kafka's tools were not found beside its jars", "pass --option home=FOLDER"));
+  }
+  const dataDir = metadataDirIn(settings)?.replace(/\/$/, "");
+  if (!q.isPath(dataDir)) {
+    stops.push(stop(
+      `${config} has no absolute path in log.dirs`,
+      "write the full path there; Kafka needs no restart",
+    ));
+  }
+  if (asks["stops-all"] !== undefined && parseInt(q.outputOf(asks.servers) ?? "") > 1) {
+    stops.push(stop(
+      `${running.unit} runs kafka-server-stop, which also stops the other Kafka process on that host`,
+      "delete ExecStop= from that unit, and run `systemctl daemon-reload`; systemd sends the same signal",
+    ));
+  }
+  const [listener = "CONTROLLER"] = listIn(settings["controller.listener.names"]?.toUpperCase());
+  const urlIn = (key: string) =>
+    listIn(settings[key]).find((one) => one.toUpperCase().startsWith(`${listener}:`));
+  const id = settings["node.id"];
+  const voters = listIn(settings["controller.quorum.voters"]);
+  const ownEndpoints = [
+    voters.find((one) => one.startsWith(`${id}@`)),
+    urlIn("advertised.listeners"),
+    urlIn("listeners"),
+  ];
+  const port = Number(
+    ownEndpoints.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? wishes.port,
+  );
+  if (Number.isNaN(port)) {
+    stops.push(stop(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
+  }
+  const user = valueOf("user")?.match(spec.user.pattern)?.[0];
+  const hasUnit = running.unit !== "-";
+  return {
+    stops,
+    withoutUnit: hasUnit ? undefined : { host: name, asks: all, pid: running.pid },
+    options: {
+      unit: hasUnit ? running.unit : undefined,
+      config,
+      dataDir: [dataDir].find(q.isPath),
+      home: [home].find(q.isPath),
+      user,
+      listener,
+      port: port || undefined,
+    },
+    id,
+    // Kafka advertises the host's name for a listener without a host.
+    address: ownEndpoints.map(hostIn).find((host) => host !== undefined && !q.isNowhere(host)) ??
+      valueOf("hostname"),
+    peers: [...voters, ...listIn(settings["controller.quorum.bootstrap.servers"])].flatMap((one) =>
+      hostIn(one) ?? []
+    ),
+    notes: notesOf(name, asks, config, settings),
+  };
+}
+
+function notesOf(host: string, asks: Asks, config: string, settings: q.Settings): readonly SetupProblem[] {
+  const notes: SetupProblem[] = [];
+  const isStatic = listIn(settings["controller.quorum.voters"]).length > 0;
+  const { does, why } = emptyStart(formatIn(asks), isStatic);
+  if (does !== "exits") notes.push({ kind: "note", host, evidence: why, unblock: FORMAT_FIX });
+  if (hasAutoJoin(settings)) {
+    const evidence = `${config} enables auto-join, so Quorate cannot remove this member`;
+    notes.push({ kind: "note", host, evidence, unblock: DISABLE_AUTO_JOIN, effect: { does: "restarts" } });
+  }
+  return notes;
+}
+
+const FORMAT_FIX =
+  "the first `quorate apply` installs a start guard. Delete that command too, because a reinstalled host has no guard";

@@ -1,0 +1,75 @@
+/**
+ * The input and the result of an adoption.
+ *
+ * @module
+ */
+import type { Fleet } from "../../model/fleet.ts";
+import type { Observation } from "../../model/observation.ts";
+import type { ServicePlan } from "../../model/plan.ts";
+import type { Readiness } from "../../model/readiness.ts";
+import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { SshTarget } from "../../ssh/config/settings.ts";
+import type { Host, Place } from "./probe.ts";
+
+/** A plugin that can adopt an existing cluster. */
+export interface Adopter {
+  readonly name: string;
+  /** The path of a custom plugin, as the config has it. */
+  readonly file?: string;
+  readonly adopt: Discovery;
+}
+
+/** The environment of an adoption, and the candidate plugins. The probes show which plugin applies. */
+export interface Adopting {
+  readonly plugins: readonly Adopter[];
+  fleet(targets: readonly SshTarget[]): Fleet;
+  /** Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config. */
+  plan(config: string): Promise<ServicePlan | Refused>;
+  /** Reads the disks of the nodes that a plan has reached, as `recover` does. */
+  survey(seen: Observation): Promise<Readonly<Record<string, Surveyed>>>;
+  /** Checks what emergencies would need with a config that `plan` has accepted. */
+  readiness(config: string, seen: Observation): Promise<Readiness | undefined>;
+}
+
+/** One `--from`, as typed and as parsed. */
+export interface From extends Place {
+  readonly text: string;
+}
+
+export interface Refused {
+  /** `unkeepable`: no config keeps this cluster as it is. `unreached`: a host could not be checked. */
+  readonly kind: "unkeepable" | "unreached";
+  /** The name of the service, once the probes have shown it. */
+  readonly service?: string;
+  readonly remarks: readonly SetupProblem[];
+  /** The hosts that the search had found. Left out: only those that the operator has named. */
+  readonly hosts?: readonly Host[];
+  readonly provisional?: ProvisionalCheck | undefined;
+}
+
+export type Adoption = Refused | {
+  readonly kind: "config";
+  readonly text: string;
+  readonly plan: ServicePlan;
+  /** Names of nodes that could not be checked. */
+  readonly unseen: readonly string[];
+  /** The remarks that matter during an incident too: what is guessed or unproven, and another service that is down. */
+  readonly doubts: readonly SetupProblem[];
+  /** Only settings name the members, and the operator may know further hosts. */
+  readonly areMembersGuessed?: boolean;
+  /** Those of the remarks that the check of this config has raised. */
+  readonly checkNotes?: readonly SetupProblem[];
+  /** Where the members come from, if no quorum has confirmed them. */
+  readonly unconfirmed?: string;
+  readonly remarks: readonly SetupProblem[];
+};
+
+/** The check of a cluster that cannot be adopted. */
+export interface ProvisionalCheck {
+  readonly plan: ServicePlan;
+  /** The node of each host, by the host's name in messages. */
+  readonly nodeOf: ReadonlyMap<string, string>;
+  /** The nodes where the probe has found a process, and the check has not. Their options must be wrong. */
+  readonly missed: readonly string[];
+}

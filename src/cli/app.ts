@@ -99,7 +99,7 @@ const application = (routes: RouteMap<Cli>): Application<Cli> =>
     scanner: {
       caseStyle: "allow-kebab-for-camel",
       allowArgumentEscapeSequence: true,
-      // As many edits as a slip of the fingers makes; the default would take any word for a typo of any other.
+      // The edit distance of a typo. With the default, any word would count as a typo of any other.
       distanceOptions: {
         threshold: 3,
         weights: { insertion: 1, deletion: 3, substitution: 2, transposition: 0 },

@@ -30,7 +30,7 @@ export function normalise(args: readonly string[]): readonly string[] {
   return command === "help" ? [...after, ...before, "--help"] : [command, ...before, ...after, ...rest];
 }
 
-/** Where the command stands among flags that may come before it; the length where there is none. */
+/** The index of the command after any global flags, or the number of words if there is no command. */
 export function commandAt(args: readonly string[]): number {
   let at = 0;
   while (at < args.length && args[at]?.startsWith("-")) at += WITH_VALUE.includes(args[at] ?? "") ? 2 : 1;

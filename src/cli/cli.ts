@@ -5,29 +5,13 @@
  */
 import type { CommandContext, StricliProcess } from "@stricli/core";
 import { isAbsolute, join } from "node:path";
-import type { Size } from "../report/run_checklist.ts";
 import { ink, type Line } from "../report/lines.ts";
 import type { Around } from "./process/process_env.ts";
 import { jsonText, yamlText } from "../report/json.ts";
+import { EXIT } from "./exit_codes.ts";
+import type { Stream } from "./process/streams.ts";
 
-/** Exit codes that are not an outcome of a run: sysexits.h. */
-export const EXIT = {
-  ok: 0,
-  failed: 1,
-  refused: 3,
-  usage: 64,
-  crash: 70,
-  config: 78,
-  interrupted: 130,
-} as const;
-
-export interface Stream {
-  write(text: string): void;
-  readonly terminal: boolean;
-  size(): Size;
-  /** Whether its reader has gone, as far as was noticed. */
-  closed?(): boolean;
-}
+export { EXIT, type Stream };
 
 export interface Cli extends CommandContext, Around {
   readonly process: StricliProcess;

@@ -12,13 +12,13 @@ import { type Finding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
 import { configFormat } from "../manager/registry.ts";
 
-/** What can be worked with of a config, which is one file or a folder of them. */
+/** The usable part of a config, which is one file or a folder of them. */
 export interface Configs {
   /** The file or the folder, as it was found. */
   readonly path: string;
-  /** Those without an error; one at least. */
+  /** The files without an error. There is at least one. */
   readonly configs: readonly Config[];
-  /** So many files have errors, which are told: their services take no part. Only in a folder. */
+  /** The number of files in a folder that have errors. Their services are left out. */
   readonly broken: number;
 }
 
@@ -43,7 +43,7 @@ export async function reviewed({ config, problemAt }: Loaded, review?: Review): 
 }
 
 /**
- * The config, or undefined when it is missing or all of it is broken; its problems are told, warnings only if `warn`.
+ * The config, or undefined when it is missing or all of it is broken; it prints the errors, and the warnings only with `warn`.
  */
 export async function readConfigs(
   cli: Cli,
@@ -75,7 +75,7 @@ export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]>
     ? (await import("../authoring/extensions.ts")).rehearsed(config)
     : [];
 
-/** What loads the files that a config names. */
+/** The loader of custom playbooks and plugins. */
 export const ownFiles = async (): Promise<OwnFiles> => (await import("../authoring/extensions.ts")).own;
 
 /** A config with the services that a command is about. */
@@ -120,8 +120,8 @@ export const servicesIn = (configs: readonly Config[]): readonly Chosen[] =>
   configs.flatMap((config) => config.services.map((service) => ({ config, service })));
 
 /**
- * The exit code of a command on a config with broken files: 78 goes after what a service came to that needs people (4, 3,
- * 1), since that is worse than a slip in a file, and before what the next run does by itself.
+ * The exit code if some files of the config have errors. A lost quorum (4), a refusal (3) and a failure (1) matter more than
+ * those errors (78). Work that the next run continues matters less.
  */
 export const withBroken = ({ broken }: Pick<Configs, "broken">, code: number): number =>
   broken === 0 || [4, 3, 1].includes(code) ? code : EXIT.config;

@@ -7,25 +7,25 @@ import { basename, dirname, extname, join } from "node:path";
 import { readLimited } from "../config/size_limit.ts";
 import { reasonOf } from "../config/find_file.ts";
 
-/** Why a config cannot be edited, or an edit not be put in place. */
+/** Why a config cannot be edited, or an edit cannot be saved. */
 export class DraftError extends Error {
   override readonly name = "DraftError";
 }
 
 interface Draft {
-  /** The copy. It lies beside the config, because the config names playbooks relative to itself. */
+  /** The copy. It is beside the config, because the config names playbooks relative to itself. */
   readonly copy: string;
   /** The text as it was when the copy was made. */
   readonly before: string;
   read(): Promise<string>;
-  /** Puts the text in the config's place. Throws a {@linkcode DraftError} when the config is another one by now. */
+  /** Replaces the config with this text. Throws a {@linkcode DraftError} if the config has changed meanwhile. */
   place(text: string): Promise<void>;
   remove(): Promise<void>;
 }
 
 /** Copies the config at an absolute path. Throws a {@linkcode DraftError}. */
 export async function draftOf(path: string): Promise<Draft> {
-  const [real, before] = await told(`cannot read ${path}`, async () => {
+  const [real, before] = await orDraftError(`cannot read ${path}`, async () => {
     const at = await Deno.realPath(path);
     return [at, await readLimited(at)] as const;
   });
@@ -42,11 +42,11 @@ export async function draftOf(path: string): Promise<Draft> {
   };
   const copy = hidden(dirname(path), extname(path));
   // A config may hold the URL of a webhook, which is a secret.
-  await told(
+  await orDraftError(
     `cannot write in ${dirname(path)}`,
     () => Deno.writeFile(copy, before, { createNew: true, mode: 0o600 }),
   );
-  const isAsBefore = async (): Promise<boolean> => {
+  const isUnchanged = async (): Promise<boolean> => {
     const now = await Deno.realPath(path).then((at) => at === real ? readLimited(at) : undefined)
       .catch(() => undefined);
     return now !== undefined && now.length === before.length && now.every((byte, i) => byte === before[i]);
@@ -54,21 +54,21 @@ export async function draftOf(path: string): Promise<Draft> {
   return {
     copy,
     before: textOf(before),
-    read: () => told(`cannot read ${copy}`, async () => textOf(await readLimited(copy))),
+    read: () => orDraftError(`cannot read ${copy}`, async () => textOf(await readLimited(copy))),
     async place(text) {
       const next = hidden(dirname(real), ".new");
       try {
-        await told(`cannot write ${real}`, async () => {
+        await orDraftError(`cannot write ${real}`, async () => {
           await Deno.writeTextFile(next, text, { createNew: true, mode: 0o600 });
           using file = await Deno.open(next, { read: true, write: true });
           const own = await file.stat();
           if (own.uid !== uid || own.gid !== gid) await Deno.chown(next, uid, gid);
           if (mode !== null) await Deno.chmod(next, mode & 0o7777);
-          // A rename that outlives a crash must not be of a file that does not.
+          // Without this, a crash could keep the rename and lose the content.
           await file.sync();
         });
-        if (!await isAsBefore()) throw new DraftError(`${path} was changed by somebody else meanwhile`);
-        await told(`cannot write ${real}`, () => Deno.rename(next, real));
+        if (!await isUnchanged()) throw new DraftError(`${path} was changed by somebody else meanwhile`);
+        await orDraftError(`cannot write ${real}`, () => Deno.rename(next, real));
       } catch (error) {
         await Deno.remove(next).catch(() => {});
         throw error;
@@ -78,7 +78,7 @@ export async function draftOf(path: string): Promise<Draft> {
   };
 }
 
-async function told<T>(what: string, act: () => Promise<T>): Promise<T> {
+async function orDraftError<T>(what: string, act: () => Promise<T>): Promise<T> {
   try {
     return await act();
   } catch (error) {

@@ -84,10 +84,10 @@ export async function searchOf(
   }
   const wanted = custom ? [custom.plugin] : plugins.filter(({ name }) => name === (flags.service ?? name));
   for (const plugin of wanted) await plugin.load?.();
-  const able = wanted.flatMap(({ name, adopt }): readonly Adopter[] =>
+  const adopters = wanted.flatMap(({ name, adopt }): readonly Adopter[] =>
     adopt === undefined ? [] : [{ name, adopt: discoveryOf(adopt), ...custom && { file: custom.written } }]
   );
-  if (able.length === 0) {
+  if (adopters.length === 0) {
     throw new UsageError(
       `there is no plugin ${flags.service}: --service takes ${plugins.map(({ name }) => name).join(" or ")}`,
     );
@@ -138,14 +138,14 @@ export async function searchOf(
   };
   const survey: Adopting["survey"] = async (seen) => {
     const { service, target, outside } = checked({ seen }).run;
-    const disks = target.nodes.filter((n) => seen.nodes[n.name]?.reached).map(async (n) => {
-      const disk = await outside.checks.survey(service, n, []);
-      return disk === undefined ? [] : [[n.name, disk] as const];
+    const disks = target.nodes.filter((node) => seen.nodes[node.name]?.reached).map(async (node) => {
+      const disk = await outside.checks.survey(service, node, []);
+      return disk === undefined ? [] : [[node.name, disk] as const];
     });
     return Object.fromEntries((await Promise.all(disks)).flat());
   };
   return {
-    outside: { plugins: able, fleet, plan, survey, readiness },
+    outside: { plugins: adopters, fleet, plan, survey, readiness },
     from,
     wishes,
     checked,
@@ -155,11 +155,11 @@ export async function searchOf(
 
 const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused => ({
   kind: "unkeepable",
-  remarks: problems.filter((p) => p.severity === "error").map((p) => ({
+  remarks: problems.filter((problem) => problem.severity === "error").map((problem) => ({
     kind: "stop",
-    evidence: `the generated config would not be valid: ${p.message}`,
+    evidence: `the generated config would not be valid: ${problem.message}`,
     unblock: `the config expects ${
-      p.expected ?? p.hint ?? "something else"
+      problem.expected ?? problem.hint ?? "something else"
     }: change the setting on the hosts, or pass a value with --option`,
   })),
 });

@@ -20,7 +20,7 @@ import { count } from "../report/format.ts";
 import { blank, type Line } from "../report/lines.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, errorLine, EXIT, Exit, isVerbose, say } from "./cli.ts";
-import { configFlag, exists, type InitFlags, THERE, writeNew } from "./commands/init.ts";
+import { configFlag, exists, FILE_EXISTS, type InitFlags, writeNew } from "./commands/init.ts";
 import { connectionsOf, readFrom, refusalCodes, searchFlags, searchOf } from "./from_hosts.ts";
 import { exitCode } from "./plan_output.ts";
 import { addService, cannotAdd } from "./init_add.ts";
@@ -39,7 +39,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const { outside, from, wishes, checked, named } = search;
   // The search can take a minute, so this error comes first.
   if (!flags.add && file !== "-" && await exists(cli, file)) {
-    throw new Exit(EXIT.failed, `cannot write ${file}: ${THERE}, or extend it with --add`);
+    throw new Exit(EXIT.failed, `cannot write ${file}: ${FILE_EXISTS}, or extend it with --add`);
   }
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);

@@ -17,6 +17,7 @@ import type { Chosen } from "../config/config.ts";
 export type PrintedPlan = GlobalFlags & { readonly output: "text" | "json" | "yaml" | "sh" };
 
 const PENDING = 2;
+const QUORUM_LOST = 4;
 
 /** Plans in the format that was asked for. As text, `beforeSummary` stands between them and their summary. */
 export async function printPlans(
@@ -47,14 +48,14 @@ export async function printPlans(
   }
 }
 
-/** 4 and 3 say that the plan is a lost quorum or a refusal; pending changes are 2 only for who asked for it. */
+/** The worst exit code of the plans. Pending changes count only with `detailed`. */
 export function exitCode(plans: readonly ShownPlan[], detailed: boolean): number {
-  const worst = worstExit(
-    plans.map((p) =>
-      p.case === "quorumLost" ? 4 : p.changes.length === 0 && p.refusals.length > 0 ? EXIT.refused : EXIT.ok
-    ),
-  );
-  return worst === 0 && detailed && plans.some((p) => p.changes.length > 0 || p.certificates)
-    ? PENDING
-    : worst;
+  const worst = worstExit(plans.map(exitCodeOfPlan));
+  const hasWork = plans.some(({ changes, certificates }) => changes.length > 0 || certificates);
+  return worst === EXIT.ok && detailed && hasWork ? PENDING : worst;
+}
+
+function exitCodeOfPlan(plan: ShownPlan): number {
+  if (plan.case === "quorumLost") return QUORUM_LOST;
+  return plan.changes.length === 0 && plan.refusals.length > 0 ? EXIT.refused : EXIT.ok;
 }

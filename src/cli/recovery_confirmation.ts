@@ -61,14 +61,14 @@ export const recoveryFlags = {
   yesLoseWrites: toggle("Do not ask for confirmation"),
 } as const;
 
-/** How a service begins again; `snapshot` is what that says of itself. */
+/** How the new cluster is created. For a restore, `snapshot` describes the file. */
 export interface Prepared {
   readonly how: Pick<RecoveryMethod, "judge" | "change" | "certificates" | "obstacles">;
   readonly snapshot?: ChosenSnapshot;
 }
 
-/** Runs one of the two; `prepare` throws an {@linkcode Exit} if there is nothing to begin with. */
-export async function again(
+/** Runs `recover` or `restore`. `prepare` throws an {@linkcode Exit} if there is no data to start from. */
+export async function confirmAndRun(
   cli: Cli,
   flags: RecoveryFlags,
   name: string,

@@ -21,14 +21,14 @@ export interface Reporter {
   say(lines: readonly Line[]): void;
   /** Prints the only line of a service that another run has. Its further events print no text. */
   busy(service: string, why: string): void;
-  /** Said once, however often it is true. */
+  /** Prints each distinct message only once. */
   warn(text: string): void;
   /** Erases the live list before a prompt. */
   hide(): void;
   close(): void;
 }
 
-/** What the flags and the terminal ask for. With `screen`, a refused run ends with the first screen. */
+/** The reporter that suits the flags and the terminal. With `screen`, a refused run ends with the first screen. */
 export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Reporter {
   const { env, err } = cli;
   const warned = new Set<string>();

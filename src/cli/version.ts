@@ -1,17 +1,14 @@
 import about from "../../deno.json" with { type: "json" };
 
-/** Put in by the bundler: what the executable was made of. */
+/** The commit of the executable. The bundler defines it. */
 declare const QUORATE_COMMIT: string;
 
 export const VERSION: string = about.version;
 
-/** How this process came to be: `scripts/compile.ts` makes two kinds of executables. */
+/** How Quorate was built: `scripts/compile.ts` makes two kinds of executables. */
 export type Kind = "deno compile" | "self-extracting" | "from source";
-export const KIND: Kind = typeof QUORATE_COMMIT === "undefined"
-  ? "from source"
-  : Deno.build.standalone
-  ? "deno compile"
-  : "self-extracting";
+const EXECUTABLE_KIND: Kind = Deno.build.standalone ? "deno compile" : "self-extracting";
+export const KIND: Kind = typeof QUORATE_COMMIT === "undefined" ? "from source" : EXECUTABLE_KIND;
 
 /** What `quorate --version` prints. */
 export function versionText(): string {

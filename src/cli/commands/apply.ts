@@ -27,7 +27,7 @@ import type { Work } from "../../features/job.ts";
 import { type Request, toRebuild } from "../../model/request.ts";
 
 type ApplyFlags = RunFlags & AllowFlag & AcceptFlag & {
-  /** Milliseconds, as the next. */
+  /** `jitter` and `deadline` are in milliseconds. */
   readonly jitter?: number;
   readonly deadline?: number;
   readonly parallel?: number;
@@ -90,7 +90,7 @@ export async function applyTo(
     if (isVerbose(flags)) report.say([[`quorate: waiting ${duration(waitMs)}, as --jitter asks`]]);
     await clock.sleep(waitMs, stop.signal);
   }
-  // Nothing was begun, and the next run is as good.
+  // Nothing has started yet, so an interruption is no failure.
   if (stop.signal.aborted) return EXIT.ok;
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
   const read = await selectServices(cli, flags, names, false);

@@ -3,47 +3,21 @@
  *
  * @module
  */
-import { resolve } from "node:path";
-import { endOf, pemOf, rootsOf, timeText } from "../../features/certs/certificate.ts";
 import { dueOn } from "../../features/certs/due.ts";
 import { hasSigner } from "../../features/certs/job.ts";
-import { CertificateError, refusalOf } from "../../features/certs/error.ts";
-import { inventoriesIn, PHASES } from "../../features/certs/inventory.ts";
-import { type Listing, listingOf, listingText, pendingText } from "../../features/certs/listing.ts";
-import { mustBeNew, writeNew } from "../../features/certs/new_files.ts";
+import { PHASES } from "../../features/certs/inventory.ts";
+import { listingOf, listingText, pendingText } from "../../features/certs/listing.ts";
 import { plannedSteps } from "../../features/certs/plan.ts";
 import { CLIENTS_NEED } from "../../features/certs/rotation.ts";
-import { type ManagedRun, observe, situationOf } from "../../features/certs/situation.ts";
-import { track, trackedClients, untrack } from "../../features/certs/tracked_clients.ts";
-import { reasonOf } from "../../state/state_error.ts";
-import { agreedCas } from "../../features/certs/due_files.ts";
+import { observe } from "../../features/certs/situation.ts";
 import { compose } from "../../manager/compose.ts";
 import { stepsText } from "../../report/plan_change_block.ts";
-import {
-  type Cli,
-  EXIT,
-  Exit,
-  type GlobalFlags,
-  isVerbose,
-  printDocument,
-  say,
-  stateDir,
-  UsageError,
-  viaSsh,
-  warningLine,
-} from "../cli.ts";
+import { type Cli, EXIT, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { anyText, output, toggle } from "../flags.ts";
 import { applyTo } from "./apply.ts";
-
-type CertsFlags = GlobalFlags & {
-  readonly output: "text" | "json";
-  readonly dryRun: boolean;
-  readonly clientsReady: boolean;
-  readonly withoutCn: boolean;
-  readonly out?: string;
-};
+import { type CertsFlags, clientsOf, issueClient, stopTracking } from "../client_certificates.ts";
 
 const FORMS = {
   renew: "renew SERVICE [--dry-run]",
@@ -80,13 +54,7 @@ export default command<CertsFlags, string[]>("certs", certs, {
 
 async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<number> {
   const [action = "", service = "", word = ""] = args;
-  const misplaced = flags.dryRun && !isAction(action)
-    ? "renew"
-    : flags.clientsReady && action !== "rotate"
-    ? "rotate"
-    : (flags.out !== undefined || flags.withoutCn) && action !== "client"
-    ? "client"
-    : undefined;
+  const misplaced = actionOfMisplacedFlag(flags, action);
   if (misplaced !== undefined) {
     throw new UsageError(`this flag is only valid with \`quorate certs ${FORMS[misplaced]}\``);
   }
@@ -95,9 +63,8 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   if (args.length !== (action === "renew" ? 2 : 3) || (action === "rotate" && phase === undefined)) {
     throw new UsageError(`the correct usage is \`quorate certs ${FORMS[action]}\``);
   }
-  if (
-    action === "rotate" && phase !== undefined && phase !== "trust" && !flags.clientsReady && !flags.dryRun
-  ) {
+  const affectsClients = action === "rotate" && phase !== undefined && phase !== "trust";
+  if (affectsClients && !flags.clientsReady && !flags.dryRun) {
     throw new UsageError(`before this phase, ${CLIENTS_NEED[phase]}. Confirm that with --clients-ready`);
   }
   const read = await selectServices(cli, flags, [service], false);
@@ -112,7 +79,7 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
     ]]);
     return EXIT.config;
   }
-  if (action === "client") return await client(cli, flags, run, word);
+  if (action === "client") return await issueClient(cli, flags, run, word);
   if (flags.dryRun) {
     const requested = { ...run, request };
     const seen = await observe(run);
@@ -134,6 +101,14 @@ async function certs(cli: Cli, flags: CertsFlags, ...args: string[]): Promise<nu
   return code;
 }
 
+/** The action that a given flag belongs to, if that is not this one. */
+function actionOfMisplacedFlag(flags: CertsFlags, action: string): keyof typeof FORMS | undefined {
+  if (flags.dryRun && !isAction(action)) return "renew";
+  if (flags.clientsReady && action !== "rotate") return "rotate";
+  const hasClientFlag = flags.out !== undefined || flags.withoutCn;
+  return hasClientFlag && action !== "client" ? "client" : undefined;
+}
+
 async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
@@ -153,92 +128,4 @@ async function list(cli: Cli, flags: CertsFlags, names: readonly string[]): Prom
         : services.flatMap((one, at) => [...at === 0 ? [] : [[]], ...listingText(one, Date.now())]),
   );
   return withBroken(read, EXIT.ok);
-}
-
-async function client(
-  cli: Cli,
-  flags: CertsFlags,
-  run: ManagedRun,
-  name: string,
-): Promise<number> {
-  if (!/^\w[\w.:@-]{0,63}$/.test(name)) {
-    throw new UsageError(
-      "NAME must have 1 to 64 letters, digits or `_.:@-`, and begin with a letter or digit",
-    );
-  }
-  const dir = resolve(cli.cwd, flags.out ?? name);
-  const files = { cert: `${dir}/client.crt`, key: `${dir}/client.key`, ca: `${dir}/ca.crt` };
-  const print = async (prefix: string): Promise<number> => {
-    await printDocument(cli, flags, files, () => Object.values(files).map((path) => [prefix, path]));
-    return EXIT.ok;
-  };
-  try {
-    mustBeNew(dir, ["client.key", "client.crt", "ca.crt"]);
-    const { signer, inventories, nowMs, certificates, issue } = situationOf(
-      run,
-      inventoriesIn(run, await observe(run)),
-    );
-    if (flags.dryRun) return await print("would write ");
-    const { key, chain } = await (await import("../../features/certs/issuance.ts")).issueWithKey(signer, {
-      identity: { subject: name, withoutCn: flags.withoutCn, names: [], serves: false, keyType: "ec" },
-      lifetimeMs: issue.lifetime,
-      nowMs,
-    });
-    // During a rotation, the members' file has both CAs.
-    const trusted = agreedCas(inventories, certificates.leaves[0]?.ca ?? "");
-    const cas = [trusted, signer.anchors, chain.slice(1)].find(({ length }) => length > 0) ?? [];
-    if (rootsOf(chain, cas).length === 0) {
-      throw new CertificateError(`the members do not trust ${signer.name}`, "see `quorate certs`");
-    }
-    writeNew(dir, { "client.key": key, "client.crt": pemOf(chain), "ca.crt": pemOf(cas) });
-    const state = stateDir(cli, flags);
-    await track(state, run.service.name, name, { fromMs: nowMs, untilMs: endOf(chain), folder: dir }).catch(
-      (error) =>
-        say(cli, flags, [
-          warningLine(`its expiry is not tracked, because ${state} cannot be written: ${reasonOf(error)}`),
-        ]),
-    );
-  } catch (error) {
-    const { evidence, unblock } = refusalOf(error);
-    say(cli, flags, [[["red", "quorate: "], `${evidence}; ${unblock}`]]);
-    return EXIT.failed;
-  }
-  return await print("");
-}
-
-/** The listing of the nodes' certificates must also work for a user who cannot read the state directory. */
-function clientsOf(cli: Cli, flags: CertsFlags, service: string): Pick<Listing, "clients"> {
-  const dir = stateDir(cli, flags);
-  try {
-    const clients = trackedClients(dir, service).flatMap(({ name, issued }) =>
-      issued === undefined ? [] : [{ name, notAfter: timeText(issued.untilMs), folder: issued.folder }]
-    );
-    return clients.length === 0 ? {} : { clients };
-  } catch (error) {
-    say(cli, flags, [
-      warningLine(`the client certificates in ${dir} cannot be listed: ${reasonOf(error, "read")}`),
-    ]);
-    return {};
-  }
-}
-
-async function stopTracking(cli: Cli, flags: CertsFlags, service: string, name: string): Promise<number> {
-  const dir = stateDir(cli, flags);
-  let names: readonly string[];
-  try {
-    names = trackedClients(dir, service).map((one) => one.name);
-    if (names.includes(name) && !flags.dryRun) await untrack(dir, service, name);
-  } catch (error) {
-    throw new Exit(EXIT.failed, `the state directory ${dir} cannot be changed: ${reasonOf(error)}`);
-  }
-  if (!names.includes(name)) {
-    throw new UsageError(
-      `${service} tracks no client certificate named ${name}; tracked: ${names.join(", ") || "none"}`,
-    );
-  }
-  const text = `${service}: ${name} ${
-    flags.dryRun ? "would no longer be" : "is no longer"
-  } tracked. The certificate is not revoked.`;
-  await printDocument(cli, flags, { service, untracked: name }, () => [[text]]);
-  return EXIT.ok;
 }

@@ -56,11 +56,11 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
         "`quorate validate -c COPY`, and rename the copy to replace the config",
     );
   }
-  const edited = await find(cli, flags, file);
+  const edited = await fileToEdit(cli, flags, file);
   const draft = await draftOf(absolute(cli, edited.path)).catch((error) => {
     throw error instanceof DraftError ? new Exit(codeOf(error), error.message) : error;
   });
-  const kept = (why: string, code: number): number => {
+  const keepDraft = (why: string, code: number): number => {
     say(cli, flags, [[`${why}; ${edited.path} is unchanged, and your text is kept in ${draft.copy}`]]);
     return code;
   };
@@ -68,8 +68,8 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
   const editor = cli.env["VISUAL"] || cli.env["EDITOR"] || "vi";
   // Ctrl-C is the editor's while it runs.
   let inEditor = false;
-  const silent = cli.signals.on("SIGINT", () => {
-    if (!inEditor) cli.signals.leave(kept("interrupted", EXIT.interrupted));
+  const stopListening = cli.signals.on("SIGINT", () => {
+    if (!inEditor) cli.signals.leave(keepDraft("interrupted", EXIT.interrupted));
   });
   try {
     for (;;) {
@@ -86,12 +86,12 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
         ]]);
         return code === 0 ? EXIT.ok : EXIT.failed;
       }
-      if (code !== 0) return kept(`${editor} ended with ${code}`, EXIT.failed);
-      const config = await check(cli, flags, edited, draft.copy);
+      if (code !== 0) return keepDraft(`${editor} ended with ${code}`, EXIT.failed);
+      const config = await validateDraft(cli, flags, edited, draft.copy);
       if (config === undefined) {
         const answers = { e: "again", "": "again", q: "leave", g: "leave" } as const;
-        if (choice(ask, "Edit again, or quit? [E/q]", answers) === "again") continue;
-        return kept("not saved", EXIT.config);
+        if (askChoice(ask, "Edit again, or quit? [E/q]", answers) === "again") continue;
+        return keepDraft("not saved", EXIT.config);
       }
       const left = new Set(config.services.map((s) => s.name));
       const gone = edited.services.filter((name) => !left.has(name));
@@ -105,7 +105,7 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
       await showPlans(cli, { ...flags, output: "text" }, servicesIn([config]), undefined, [...diff, blank]);
       say(cli, flags, movedToSpares(edited.config, config));
       // `p` and `g` are the letters of earlier releases.
-      const answer = choice(ask, "Save, edit again, or quit? [s/e/q]", {
+      const answer = askChoice(ask, "Save, edit again, or quit? [s/e/q]", {
         s: "place",
         p: "place",
         e: "again",
@@ -113,7 +113,7 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
         g: "leave",
       });
       if (answer === "again") continue;
-      if (answer === "leave") return kept("not saved", EXIT.failed);
+      if (answer === "leave") return keepDraft("not saved", EXIT.failed);
       await draft.place(text);
       await draft.remove();
       say(cli, flags, [[["green", `${edited.path} is saved`], ": the next `quorate apply` uses it"]]);
@@ -128,9 +128,9 @@ async function edit(cli: Cli, flags: GlobalFlags, file?: string): Promise<number
     }
   } catch (error) {
     if (!(error instanceof DraftError)) throw error;
-    return kept(error.message, codeOf(error));
+    return keepDraft(error.message, codeOf(error));
   } finally {
-    silent();
+    stopListening();
   }
 }
 
@@ -161,16 +161,16 @@ async function openIn(editor: string, file: string): Promise<number> {
 
 type Answer = "place" | "again" | "leave";
 
-/** Asks until it is told one of the letters; who ends the input leaves. */
-function choice(
+/** Asks until the answer is one of the letters. The end of the input means "leave". */
+function askChoice(
   ask: NonNullable<Cli["ask"]>,
   question: string,
   answers: Readonly<Record<string, Answer>>,
 ): Answer {
   for (;;) {
-    const said = ask(question);
-    if (said === null) return "leave";
-    const letter = said.trim().toLowerCase().slice(0, 1);
+    const line = ask(question);
+    if (line === null) return "leave";
+    const letter = line.trim().toLowerCase().slice(0, 1);
     const answer = Object.hasOwn(answers, letter) ? answers[letter] : undefined;
     if (answer !== undefined) return answer;
   }
@@ -180,8 +180,8 @@ const absolute = ({ cwd }: Cli, path: string): string => isAbsolute(path) ? path
 
 const codeOf = ({ cause }: DraftError): number => cause instanceof TooLarge ? EXIT.config : EXIT.failed;
 
-/** The file that the config is, or the named one of its folder. */
-async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited> {
+/** The config file, or the named file of a config folder. */
+async function fileToEdit(cli: Cli, flags: GlobalFlags, name: string | undefined): Promise<Edited> {
   const { path, files } = await loadFiles(cli, flags);
   const nameOf = (file: Loaded): string => file.path.slice(path.length).replace(/^\/+/, "");
   const isFolder = files.some((file) => file.path !== path);
@@ -213,8 +213,8 @@ async function find(cli: Cli, flags: GlobalFlags, name: string | undefined): Pro
 const isFile = (path: string): Promise<boolean> =>
   Deno.stat(path).then((found) => found.isFile).catch(() => false);
 
-/** Reads the copy as if it stood in the config's place; its problems are told, and undefined says that it has errors. */
-async function check(
+/** Validates the copy in place of the config, and prints its problems. Undefined if it has errors. */
+async function validateDraft(
   cli: Cli,
   flags: GlobalFlags,
   { path, others }: Edited,

@@ -67,9 +67,9 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     throw new UsageError("--option and --service need --from");
   }
   if (!isCase(kind)) {
-    const said = ruleText(kind) ?? keyText(kind) ?? termText(kind);
-    if (said === undefined) return await explainOther(cli, flags, kind, name);
-    print(cli, flags, said);
+    const topicLines = ruleText(kind) ?? keyText(kind) ?? termText(kind);
+    if (topicLines === undefined) return await explainOther(cli, flags, kind, name);
+    print(cli, flags, topicLines);
     return EXIT.ok;
   }
   const first = await selectService(cli, flags, name);

@@ -25,7 +25,7 @@ async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
   return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
 }
 
-/** One look at each host, whatever several configs call it. */
+/** Each host is checked once, even if several configs name it differently. */
 async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
   const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await checkHosts(run) })));

@@ -143,14 +143,15 @@ export async function writeNew(cli: Cli, file: string, text: string, mode = 0o66
     await writeAll(written, new TextEncoder().encode(text));
     await written.sync();
   } catch (error) {
-    const why = error instanceof Deno.errors.AlreadyExists
-      ? THERE
-      : error instanceof Deno.errors.NotADirectory
-      ? `${dirname(path)} is not a folder`
-      : error instanceof Deno.errors.PermissionDenied
-      ? "this user may not write there"
-      : messageOf(error);
-    throw new Exit(EXIT.failed, `cannot write ${file}: ${why}`);
+    throw new Exit(EXIT.failed, `cannot write ${file}: ${whyUnwritable(path, error)}`);
   }
 }
-export const THERE = "the file exists; delete or rename it first";
+
+function whyUnwritable(path: string, error: unknown): string {
+  if (error instanceof Deno.errors.AlreadyExists) return FILE_EXISTS;
+  if (error instanceof Deno.errors.NotADirectory) return `${dirname(path)} is not a folder`;
+  if (error instanceof Deno.errors.PermissionDenied) return "this user may not write there";
+  return messageOf(error);
+}
+
+export const FILE_EXISTS = "the file exists; delete or rename it first";

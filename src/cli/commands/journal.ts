@@ -65,49 +65,58 @@ export default command<JournalFlags, [string | undefined]>("journal", journal, {
   }),
 });
 
-async function journal(cli: Cli, flags: JournalFlags, what?: string): Promise<number> {
+async function journal(cli: Cli, flags: JournalFlags, subject?: string): Promise<number> {
   const dir = stateDir(cli, flags);
-  if (flags.output === "markdown" || INCIDENT.test(what ?? "")) {
-    return await oneIncident(cli, flags, dir, what);
+  if (flags.output === "markdown" || INCIDENT.test(subject ?? "")) {
+    return await printIncident(cli, flags, dir, subject);
   }
-  const filter = what === undefined ? {} : await meant(dir, what);
+  const filter = subject === undefined ? {} : await filterFor(dir, subject);
   const isRun = filter.run !== undefined;
-  const lists = flags.output === "text" && !isRun && !isVerbose(flags);
+  const isOverview = flags.output === "text" && !isRun && !isVerbose(flags);
   const most = flags.number ?? (flags.since === undefined ? 10 : ALL);
   const { runs, damaged } = await readJournal(dir, {
     ...filter,
     runs: isRun ? ALL : most,
     ...flags.since !== undefined && { sinceMs: flags.since },
-    ...(lists ? { gist: gistOfRun } : {}),
+    ...(isOverview ? { gist: gistOfRun } : {}),
   });
   const text = (run: JournalRun): readonly Line[] => journalText(run.events, isRun || isVerbose(flags));
   if (flags.follow && flags.since === undefined) return await follow(cli, flags, dir, filter);
   const width = widthOf(cli);
-  const story = lists ? historyText(await readable(cli, flags, dir, filter.service), most, width) : [];
+  const incidentLines = isOverview
+    ? historyText(await readableHistories(cli, flags, dir, filter.service), most, width)
+    : [];
   if (flags.output === "json") {
     runs.forEach((run) => run.events.forEach((event) => cli.out.write(ndjson(event))));
   } else {
     const heading: readonly Line[] = [blank, [["bold", "Runs"], " (`quorate journal RUN` shows the steps)"]];
-    print(cli, flags, story.length > 0 && runs.length > 0 ? [...story, ...heading] : story);
-    print(cli, flags, lists ? journalList(runs, width) : runs.flatMap(text));
+    print(
+      cli,
+      flags,
+      incidentLines.length > 0 && runs.length > 0 ? [...incidentLines, ...heading] : incidentLines,
+    );
+    print(cli, flags, isOverview ? journalList(runs, width) : runs.flatMap(text));
   }
   if (flags.follow) return await follow(cli, flags, dir, filter);
   if (flags.quiet) return EXIT.ok;
-  if (runs.length === 0 && story.length === 0) {
-    const lacks = flags.since !== undefined
-      ? `has no run${what === undefined ? "" : ` of ${what}`} since ${
-        new Date(flags.since).toISOString().slice(0, 19)
-      }Z`
-      : what === undefined
-      ? "is empty"
-      : `has no run and no service ${what}`;
-    say(cli, flags, [[`quorate: the journal in ${dir} ${lacks}`]]);
+  if (runs.length === 0 && incidentLines.length === 0) {
+    say(cli, flags, [[`quorate: the journal in ${dir} ${nothingFoundText(subject, flags.since)}`]]);
   }
-  damaged.slice(0, NAMED).forEach((line) => say(cli, flags, [leftOut(line)]));
-  if (damaged.length > NAMED) {
-    say(cli, flags, [warningLine(`${count(damaged.length - NAMED, "more damaged line")} left out`)]);
+  damaged.slice(0, MOST_DAMAGED_SHOWN).forEach((line) => say(cli, flags, [damageWarning(line)]));
+  if (damaged.length > MOST_DAMAGED_SHOWN) {
+    say(cli, flags, [
+      warningLine(`${count(damaged.length - MOST_DAMAGED_SHOWN, "more damaged line")} left out`),
+    ]);
   }
   return EXIT.ok;
+}
+
+function nothingFoundText(subject: string | undefined, sinceMs: number | undefined): string {
+  if (sinceMs === undefined) {
+    return subject === undefined ? "is empty" : `has no run and no service ${subject}`;
+  }
+  const since = `${new Date(sinceMs).toISOString().slice(0, 19)}Z`;
+  return subject === undefined ? `has no run since ${since}` : `has no run of ${subject} since ${since}`;
 }
 
 const widthOf = ({ out }: Cli): number => out.terminal ? out.size().columns : Infinity;
@@ -127,7 +136,7 @@ async function histories(dir: string, service?: string, sinceMs?: number): Promi
 }
 
 /** A history that cannot be read does not hide the runs. */
-const readable = (
+const readableHistories = (
   cli: Cli,
   flags: JournalFlags,
   dir: string,
@@ -140,14 +149,17 @@ const readable = (
   });
 
 /** Prints the incident with this id, or else the newest one of this service or of all. Services on one host may share an id. */
-async function oneIncident(cli: Cli, flags: JournalFlags, dir: string, what?: string): Promise<number> {
+async function printIncident(cli: Cli, flags: JournalFlags, dir: string, subject?: string): Promise<number> {
   if (flags.follow) throw new UsageError("--follow prints runs; leave out the incident and `-o markdown`");
-  const isId = INCIDENT.test(what ?? "");
-  const all = (await histories(dir, isId ? undefined : what, flags.since)).flatMap((one) => one.incidents)
+  const isId = INCIDENT.test(subject ?? "");
+  const all = (await histories(dir, isId ? undefined : subject, flags.since)).flatMap((one) => one.incidents)
     .toSorted((a, b) => a.fromMs - b.fromMs);
-  const found = isId ? all.filter(({ id }) => id === what) : all.filter(({ planned }) => !planned).slice(-1);
+  const found = isId
+    ? all.filter(({ id }) => id === subject)
+    : all.filter(({ planned }) => !planned).slice(-1);
   if (found.length === 0) {
-    const which = what === undefined ? "" : isId ? ` ${what}` : ` of a service ${what}`;
+    const named = isId ? ` ${subject}` : ` of a service ${subject}`;
+    const which = subject === undefined ? "" : named;
     throw new Exit(
       EXIT.failed,
       `the history in ${dir} has no incident${which}; \`quorate journal\` lists the incidents`,
@@ -185,20 +197,21 @@ const ALL = Number.MAX_SAFE_INTEGER;
 const RUN = /^(?:[0-9a-f]{1,8}|[0-9a-f]{8}-[0-9a-f-]*)$/;
 
 /** One run, or the runs of a service. `cafe` may be either: with less than eight digits it is a service, if there is one. */
-async function meant(dir: string, what: string): Promise<Filter> {
-  const service = { service: what };
-  if (!RUN.test(what)) return service;
-  if (what.length < 8 && (await readJournal(dir, { ...service, runs: 1 })).runs.length > 0) return service;
-  const { runs } = await readJournal(dir, { run: what, runs: ALL });
+async function filterFor(dir: string, subject: string): Promise<Filter> {
+  const service = { service: subject };
+  if (!RUN.test(subject)) return service;
+  if (subject.length < 8 && (await readJournal(dir, { ...service, runs: 1 })).runs.length > 0) return service;
+  const { runs } = await readJournal(dir, { run: subject, runs: ALL });
   const newest = runs.at(-1);
   return newest === undefined ? service : { run: newest.run };
 }
-const NAMED = 3;
-const LOOK_MS = 300;
+const MOST_DAMAGED_SHOWN = 3;
+const POLL_MS = 300;
 
-const leftOut = ({ path, line }: Damaged): Line => warningLine(`${path}:${line} is damaged and was left out`);
+const damageWarning = ({ path, line }: Damaged): Line =>
+  warningLine(`${path}:${line} is damaged and was left out`);
 
-/** Prints what is written from now on, until it is interrupted or nobody reads any more. */
+/** Prints new events, until it is interrupted or nobody reads any more. */
 async function follow(
   cli: Cli,
   flags: JournalFlags,
@@ -216,12 +229,12 @@ async function follow(
     return [...begun === undefined ? [blank, runHeading(event)] : [], ...lines(event)];
   };
   const tick = async (): Promise<void> => {
-    await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
+    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     if (cli.out.closed?.()) stop.abort();
   };
   for await (const one of followJournal(dir, filter, stop.signal, tick)) {
     if (!("event" in one)) {
-      if (!flags.quiet) say(cli, flags, [leftOut(one)]);
+      if (!flags.quiet) say(cli, flags, [damageWarning(one)]);
     } else if (flags.output === "json") cli.out.write(ndjson(one));
     else print(cli, flags, shown(one));
   }

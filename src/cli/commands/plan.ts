@@ -83,7 +83,7 @@ export async function showRuns(
   return withBroken({ broken: bad.filter(({ needed }) => needed).length }, code);
 }
 
-/** A memory that cannot be read is told for its service, and hides no other's plan. */
+/** Unreadable stored state fails only its own service, so that the other plans are still shown. */
 async function planOf(
   run: Composition,
 ): Promise<ShownPlan | { readonly service: string; readonly failed: string }> {

@@ -11,7 +11,7 @@ import { type Cli, EXIT, Exit } from "../cli.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { oneNode, theService } from "../flags.ts";
-import { again, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
+import { confirmAndRun, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 
 export default command("recover", recover, {
   flags: {
@@ -22,12 +22,12 @@ export default command("recover", recover, {
 });
 
 function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> {
-  return again(cli, flags, name, async ({ service, target, outside, backups }) => {
+  return confirmAndRun(cli, flags, name, async ({ service, target, outside, backups }) => {
     const missing = missingFor("recover", service);
     if (missing !== undefined) {
       throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service: ${missing}`);
     }
-    const wishes = {
+    const choices = {
       gone: flags.gone ?? [],
       known: await outside.store.readMemory(),
       ...(flags.from === undefined ? {} : { from: flags.from }),
@@ -35,7 +35,7 @@ function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> 
     const snapshot = await newestSnapshot({ backups });
     const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
       obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "recover", seen, on),
-      judge: (seen, surveyed) => chooseRecovery({ target, service }, seen, surveyed, wishes, snapshot),
+      judge: (seen, surveyed) => chooseRecovery({ target, service }, seen, surveyed, choices, snapshot),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
         return recoveryChange(begins, token);

@@ -5,19 +5,15 @@
  */
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Config } from "../../config/config.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { diffLines } from "../../report/diff.ts";
 import { hang, type Line } from "../../report/lines.ts";
-import { cronFile, lastRun } from "../../features/schedule/cron.ts";
-import { logrotate } from "../../features/schedule/logrotate.ts";
+import { lastRun } from "../../features/schedule/cron.ts";
 import {
   differs,
   find,
   type Found,
-  hasCron,
-  hasLogrotate,
   isFolder,
   kindOf,
   put,
@@ -26,27 +22,18 @@ import {
 } from "../../features/schedule/machine.ts";
 import type { Machine } from "../../features/protection_sources.ts";
 import { runsOf } from "../../features/schedule/runs.ts";
-import {
-  type Asked,
-  askedIn,
-  flawOf,
-  type Kind,
-  type Schedule,
-  type Wanted,
-} from "../../features/schedule/schedule.ts";
-import { units, watchUnit } from "../../features/schedule/systemd.ts";
+import { type Asked, askedIn, type Kind, type Wanted } from "../../features/schedule/schedule.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError } from "../cli.ts";
-import { readConfigs, servicesIn } from "../config.ts";
-import { here } from "../../manager/local_exec.ts";
-import { KIND } from "../version.ts";
+import { readConfigs } from "../config.ts";
 import { buildChoiceParser } from "@stricli/core";
 import { anyText, oneArgument, toggle } from "../flags.ts";
 import { command } from "../command.ts";
 import { createFolders } from "../../features/schedule/missing_folders.ts";
-import { metricsFolders, ownFolders } from "../../features/schedule/writable_folders.ts";
+import { metricsFolders } from "../../features/schedule/writable_folders.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { addressOf } from "../../manager/watch/http.ts";
 import { statePaths } from "../../state/paths.ts";
+import { filesOf, machine, ScheduleError, scheduleOf } from "../schedule_files.ts";
 
 const NONE = "none";
 const scheduleActions = ["install", "show", "remove"] as const;
@@ -96,29 +83,7 @@ function schedule(cli: Cli, flags: ScheduleFlags, action: ScheduleAction): Promi
   return { install, show, remove }[action](cli, flags);
 }
 
-const EVERY_MS = 60_000;
-/** What a run may take beyond the longest deadline of a service: its end, and signals to people. */
-const BEYOND_MS = 5 * 60_000;
-const SH_MS = 60_000;
-
-const machine: Machine = {
-  root: "",
-  async sh(line) {
-    const reply = await here(line, { timeoutMs: SH_MS });
-    const said = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-    if (reply.kind === "exited" && reply.code === 0) return said(reply.stdout);
-    const why = reply.kind === "exited"
-      ? said(reply.stderr).trim() || `exit code ${reply.code}`
-      : reply.kind === "timedOut"
-      ? `no end within ${SH_MS / 1000} s`
-      : "it could not be started";
-    throw new ScheduleError(`\`${line}\`: ${why}`);
-  },
-};
-
-class ScheduleError extends Error {
-  override readonly name = "ScheduleError";
-}
+const DEFAULT_INTERVAL_MS = 60_000;
 
 async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const installed = find(machine, []);
@@ -158,7 +123,7 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
   if (unusable !== undefined) {
     return failed(cli, flags, `cannot listen on ${listen}: ${unusable}; name another address with --listen`);
   }
-  return await carryOut(cli, flags, found, async () => {
+  return await changeFiles(cli, flags, found, async () => {
     await Deno.mkdir(asked.state, { recursive: true, mode: 0o700 });
     const notes = await createFolders(configs, asked.state);
     if (!flags.quiet) say(cli, flags, notes.map((note) => [`quorate: ${note}`]));
@@ -185,7 +150,9 @@ export function settingsOf(
   kind: Kind,
   installed: Asked | undefined,
 ): Omit<Asked, "config"> {
-  const everyMs = flags.every === undefined ? installed?.everyMs ?? EVERY_MS : spanOf(flags.every);
+  const everyMs = flags.every === undefined
+    ? installed?.everyMs ?? DEFAULT_INTERVAL_MS
+    : parseInterval(flags.every);
   if (everyMs === undefined) {
     throw new UsageError(`--every cannot be ${flags.every}; it is a duration such as 30s, 1m or 1h`);
   }
@@ -214,9 +181,9 @@ function whyUnusable(listen: string, installed: string | undefined): string | un
 async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const found = find(machine, []);
   const states = [...new Set(found.flatMap((one) => askedOf(one)?.state ?? []))];
-  return await carryOut(cli, flags, found, () => Promise.resolve(), async () => {
+  return await changeFiles(cli, flags, found, () => Promise.resolve(), async () => {
     for (const state of states) {
-      // What a schedule alone has made there; where anything else lies, it stays.
+      // Removes only what the timer has created. A folder with any other file stays.
       for (const path of [lastRun(state), statePaths(state).locks, state]) {
         await Deno.remove(path).catch(() => {});
       }
@@ -226,9 +193,9 @@ async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
 }
 
 async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
-  const bare = find(machine, []);
-  const kind = kindOf(bare);
-  const asked = bare.map(askedOf).find((one) => one !== undefined);
+  const installed = find(machine, []);
+  const kind = kindOf(installed);
+  const asked = installed.map(askedOf).find((one) => one !== undefined);
   if (kind === undefined || asked === undefined) {
     print(cli, flags, [["there is no timer: `quorate schedule install` makes one"]]);
     return EXIT.failed;
@@ -237,7 +204,7 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
   const wanted = read === undefined || read.broken > 0
     ? "its config has errors"
     : filesOf(scheduleOf(asked, read.configs), kind);
-  const found = typeof wanted === "string" ? bare.filter((one) => one.ours) : find(machine, wanted);
+  const found = typeof wanted === "string" ? installed.filter((one) => one.ours) : find(machine, wanted);
   const { next, last, stopped } = await runsOf(machine, kind, asked, new Date());
   print(cli, flags, [
     [["bold", `${kind}, every ${asked.everyMs / 1000} s`]],
@@ -270,8 +237,8 @@ function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
   ]];
 }
 
-/** Shows what is to be written and taken away, and does it unless it is only to be shown. */
-async function carryOut(
+/** Shows the changes to the files, and makes them unless this is a dry run. `after` returns the closing messages. */
+async function changeFiles(
   cli: Cli,
   flags: ScheduleFlags,
   found: readonly Found[],
@@ -293,41 +260,14 @@ async function carryOut(
     if (!known || !(error instanceof Error)) throw error;
     return failed(cli, flags, error.message);
   }
-  const said = await after();
-  if (!flags.quiet && changes.length > 0) say(cli, flags, said.map((line) => [`quorate: ${line}`]));
+  const messages = await after();
+  if (!flags.quiet && changes.length > 0) say(cli, flags, messages.map((line) => [`quorate: ${line}`]));
   return EXIT.ok;
 }
 
-/** What a file of ours was asked to be; nothing of others. */
+/** The settings with which Quorate wrote this file. Undefined for a file of another tool. */
 const askedOf = (one: Found): Asked | undefined =>
   one.ours && one.text !== undefined ? askedIn(one.text) : undefined;
-
-/** The files of a schedule, or why there can be none. */
-function filesOf(schedule: Schedule, kind: Kind): readonly Wanted[] | string {
-  const flaw = flawOf(schedule, kind);
-  if (flaw !== undefined) return flaw;
-  const rotated = hasLogrotate(machine) ? [logrotate(schedule)] : [];
-  if (kind !== "cron") {
-    return runsSystemd(machine)
-      ? [...(kind === "watch" ? [watchUnit(schedule)] : units(schedule)), ...rotated]
-      : "systemd does not run here: use --with cron, or leave --with out";
-  }
-  if (!hasCron(machine)) return "this machine has no /etc/cron.d: install cron first";
-  const file = cronFile(schedule);
-  return typeof file === "string" ? file : [file, ...rotated];
-}
-
-const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => ({
-  ...asked,
-  program: program(),
-  limitMs: Math.max(
-    ...servicesIn(configs).map(({ service }) =>
-      service.policy.deadlineMs + (service.provision?.timeoutMs ?? 0)
-    ),
-  ) + BEYOND_MS,
-  unpacks: KIND === "self-extracting",
-  writes: [...ownFolders(configs), ...metricsFolders(configs)],
-});
 
 /** Folders for metrics that do not exist. */
 export const withoutFolder = (
@@ -339,19 +279,12 @@ export const withoutFolder = (
       `no metrics are written: there is no folder ${folder}; \`quorate schedule install\` creates it`
     );
 
-/** What started this process, to be started again. */
-function program(): readonly string[] {
-  if (KIND === "self-extracting") return [Deno.env.get("QUORATE_EXE") ?? Deno.execPath()];
-  if (KIND === "deno compile") return [Deno.execPath()];
-  // npm installs the sources below a node_modules, where Deno looks for no config by itself.
-  const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
-  return [Deno.execPath(), "run", "-q", "-A", "-c", config, fileURLToPath(Deno.mainModule)];
-}
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000 };
 
-/** A whole number and a unit, from one second on. */
-function spanOf(text: string): number | undefined {
-  const [, n, unit] = /^(\d{1,6})(s|m|h)$/.exec(text) ?? [];
-  const ms = Number(n) * (unit === "s" ? 1000 : unit === "m" ? 60_000 : 3_600_000);
+/** A whole number and a unit, from one second to one day. */
+function parseInterval(text: string): number | undefined {
+  const [, amount, unit = ""] = /^(\d{1,6})(s|m|h)$/.exec(text) ?? [];
+  const ms = Number(amount) * (UNIT_MS[unit] ?? NaN);
   return ms >= 1000 && ms <= 86_400_000 ? ms : undefined;
 }
 

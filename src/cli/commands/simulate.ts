@@ -35,7 +35,7 @@ export default command<SimulateFlags, [string | undefined]>("simulate", simulate
   positional: oneArgument({ ...oneService, brief: "A service of the config [default: the first]" }),
 });
 
-/** So much of a timeline shows how it came to a violation; `--seed` prints all of it. */
+/** This much of a timeline usually explains a violation; `--seed` prints all of it. */
 const STORY_LINES = 40;
 const BAR_MS = 200;
 
@@ -88,7 +88,7 @@ const table = (tally: Tally): readonly Line[] =>
     count === undefined ? [["bold", what]] : [String(count).padStart(10), `  ${what}`]
   );
 
-/** How far it is and how long it will still take; on a terminal only. */
+/** Shows the progress and the remaining time, but only on a terminal. */
 function barOf(cli: Cli, { quiet, seeds }: SimulateFlags) {
   const { err } = cli;
   const began = performance.now();

@@ -15,6 +15,7 @@ import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { services, time } from "../flags.ts";
 import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import type { CheckResult } from "../../model/plan.ts";
 
 type WaitFlags = GlobalFlags & { readonly timeout?: number };
 
@@ -49,14 +50,20 @@ async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<num
 /** A task that is due is no difference from the config. */
 async function whyNotReady(run: ServiceRun): Promise<readonly string[]> {
   const { verdict, seen } = await checkWithoutWaiting({ ...run, service: { ...run.service, tasks: [] } });
-  const reasons = verdict.kind === "change"
-    ? [`apply has not done this yet: ${verdict.change.case} ${subjectOf(verdict.change)}`]
-    : verdict.kind === "quorumLost"
-    ? [verdict.refusal.evidence]
-    : verdict.kind === "steady"
-    ? seen.members.filter((m) => m.health !== "healthy" && m.role !== "observer").map((m) =>
-      `${memberText(m)} is ${m.maintenance ? "in maintenance" : "not healthy"}`
-    )
-    : [verdict.refusals[0]?.evidence ?? "the service is not stable yet"];
-  return reasons.map((why) => `${run.service.name}: ${why}`);
+  return reasonsIn({ verdict, seen }).map((why) => `${run.service.name}: ${why}`);
+}
+
+function reasonsIn({ verdict, seen }: Pick<CheckResult, "verdict" | "seen">): readonly string[] {
+  switch (verdict.kind) {
+    case "change":
+      return [`apply has not done this yet: ${verdict.change.case} ${subjectOf(verdict.change)}`];
+    case "quorumLost":
+      return [verdict.refusal.evidence];
+    case "steady":
+      return seen.members
+        .filter(({ health, role }) => health !== "healthy" && role !== "observer")
+        .map((member) => `${memberText(member)} is ${member.maintenance ? "in maintenance" : "not healthy"}`);
+    default:
+      return [verdict.refusals[0]?.evidence ?? "the service is not stable yet"];
+  }
 }

@@ -9,24 +9,19 @@ import { applyWithJobs } from "../../manager/jobs.ts";
 import { inTurn } from "../../engine/lock_wait.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
-import { clock, compose, type Composed } from "../../manager/compose.ts";
+import { clock, compose } from "../../manager/compose.ts";
 import type { Work } from "../../features/job.ts";
 import { stampOf } from "../../state/file_stamp.ts";
-import { type Address, addressOf, type Page, serve } from "../../manager/watch/http.ts";
+import { type Address, addressOf } from "../../manager/watch/http.ts";
 import { runPasses } from "../../manager/watch/passes.ts";
 import { watchdog } from "../../manager/watch/watchdog.ts";
-import type { PageAudits } from "../auditor.ts";
 import { type Cli, EXIT, Exit, stateDir, viaSsh } from "../cli.ts";
 import { command, orExitCode } from "../command.ts";
 import { selectServices } from "../config.ts";
 import { output, services, time } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
 import { hostJobsFor, managerOf, openSession } from "../session.ts";
-import { VERSION } from "../version.ts";
-import { metricsText, samplesIn } from "../../alerts/metrics.ts";
-import { checkStatus } from "../status_facts.ts";
-import { statePaths } from "../../state/paths.ts";
-import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import { type Served, serveStatus, withMetrics } from "../watch_server.ts";
 
 type WatchFlags = RunFlags & { readonly every?: number; readonly listen?: Address };
 
@@ -49,7 +44,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
   let read = await selectServices(cli, flags, names);
   const dir = stateDir(cli, flags);
   const state: Served = { isValid: true, configs: read.configs, dir };
-  const server = flags.listen && listen(flags.listen, state);
+  const server = flags.listen && serveStatus(flags.listen, state);
   if (server instanceof Error) {
     throw new Exit(EXIT.failed, `cannot listen there: ${server.message}; name another address`);
   }
@@ -114,7 +109,7 @@ const refuse = (path: string) => (): Work => (_run, emit) => {
   return Promise.resolve(exitCodeOf.refused);
 };
 
-/** What was read for these configs. known_hosts is read again in every pass. */
+/** The files whose change makes `watch` reload. known_hosts is read again in every pass. */
 async function filesOf(
   { cwd, env }: Cli,
   path: string,
@@ -133,49 +128,4 @@ async function filesOf(
   return [...new Set([path, ...imported, ...keys.map((key) => key.replace(/^~/, home)), ...defaults])].map((
     one,
   ) => resolve(cwd, one));
-}
-
-/** `/metrics` serves the file that each pass writes. */
-const withMetrics = (config: Config, dir: string): Config => ({
-  metrics: { textfile: statePaths(dir).metrics },
-  ...config,
-});
-
-interface Served {
-  isValid: boolean;
-  configs: readonly Config[];
-  composed?: Composed;
-  readonly dir: string;
-}
-
-/** However many people load the status page, the hosts are checked for it at most once in this time. */
-const PAGE_SECONDS = 10;
-
-function listen(address: Address, state: Served): AsyncDisposable | Error {
-  let page: { readonly at: number; readonly text: Promise<string> } | undefined;
-  let auditor: PageAudits | undefined;
-  const render = async (): Promise<string> => {
-    const runs = await Promise.all(state.composed?.runs().map(withFormerHosts) ?? []);
-    const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
-    auditor ??= new (await import("../auditor.ts")).PageAudits(state.dir, true);
-    const audits = await auditor.of(runs, results);
-    const { renderStatusPage } = await import("../status_page.ts");
-    return await renderStatusPage(results, state.dir, { audits, refreshSeconds: PAGE_SECONDS });
-  };
-  const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
-  return serve(address, {
-    "/": async () => {
-      if (page === undefined || clock.now() - page.at > 1000 * PAGE_SECONDS) {
-        page = { at: clock.now(), text: render() };
-      }
-      return { type: "text/html", text: await page.text };
-    },
-    "/healthz": () => Promise.resolve(state.isValid ? plain("ok\n") : plain("the config has errors\n", 503)),
-    "/metrics": async () => {
-      const files = [...new Set(state.configs.flatMap(({ metrics }) => metrics?.textfile ?? []))];
-      const texts = await Promise.all(files.map((file) => Deno.readTextFile(file).catch(() => "")));
-      const samples = texts.flatMap((text) => [...samplesIn(text)]);
-      return plain(metricsText(new Map(samples), VERSION, "/metrics"));
-    },
-  });
 }

@@ -15,20 +15,20 @@ export default async function complete(cli: Cli, words: readonly string[]): Prom
   // bash splits words at "=", so `--color=al` arrives as three words.
   const typed = words.filter((word, i) => word !== "=" || i === words.length - 1);
   const partial = typed.at(-1) === "=" ? "" : typed.at(-1) ?? "";
-  const before = typed.slice(0, -1);
-  const at = commandAt(before);
-  // Only the global flags may come before the command.
-  const pending = at === before.length;
-  const inputs = pending && (partial.startsWith("-") || awaitsValue(before))
-    ? ["validate", ...before, partial]
-    : pending
-    ? [partial]
-    : [...normalise(before), partial];
+  const inputs = [...parserWords(typed.slice(0, -1), partial), partial];
   const proposals = await proposeCompletions(await appFor(inputs[0]), inputs, cli);
   // Flags are proposed only after a "-", so that they do not clutter the names.
   const shown = partial === "" ? proposals.filter((p) => p.kind !== "argument:flag") : proposals;
   const lines = new Set(shown.map((p) => `${p.completion}\t${briefOf(p.completion, p.brief)}`));
   cli.out.write([...lines].map((line) => line + "\n").join(""));
+}
+
+/** The words before the cursor, as the parser needs them. */
+function parserWords(before: readonly string[], partial: string): readonly string[] {
+  const hasCommand = commandAt(before) !== before.length;
+  if (hasCommand) return normalise(before);
+  // Only the global flags may come before the command, so `validate` stands in for it.
+  return partial.startsWith("-") || awaitsValue(before) ? ["validate", ...before] : [];
 }
 
 /** A case has its own description, which is more useful than that of the argument of `explain`. */

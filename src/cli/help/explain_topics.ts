@@ -44,11 +44,9 @@ export function termText(name: string): readonly Line[] | undefined {
 function paragraph(markdown: string): readonly Line[] {
   const isItem = markdown.startsWith("- ");
   const text = markdown.replace(/^- /, "").replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1").replaceAll("**", "");
-  const lines = wrap(text, COLUMNS - 4).map((
-    line,
-    i,
-  ): Line => [isItem ? i === 0 ? "  - " : "    " : "  ", line]);
-  return isItem ? lines : [blank, ...lines];
+  const lines = wrap(text, COLUMNS - 4);
+  if (isItem) return lines.map((line, index) => [index === 0 ? "  - " : "    ", line]);
+  return [blank, ...lines.map((line) => ["  ", line])];
 }
 
 /** Every config key that matches a name such as `stabilize`, `policy.stabilize` or `services.metadata.policy`. */

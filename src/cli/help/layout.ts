@@ -73,11 +73,7 @@ export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "paramete
     isShared: Object.hasOwn(globalFlags, flag),
     row: [nameOf(flag, letters.get(flag), about), meaningOf(about)] as const,
   }));
-  const args = positional === undefined
-    ? []
-    : positional.kind === "array"
-    ? [positional.parameter]
-    : positional.parameters;
+  const args = positional?.kind === "array" ? [positional.parameter] : positional?.parameters ?? [];
   return {
     ...manual[name],
     args: args.map(({ placeholder = "ARGUMENT", brief }) => [placeholder, brief]),

@@ -43,12 +43,12 @@ const commandsElsewhere: Readonly<Record<string, string>> = {
 export function noCommand(typed: string, near: readonly string[]): string {
   if (typed.startsWith("-")) return `there is no command after ${typed}; see --help`;
   const other = Object.hasOwn(commandsElsewhere, typed) ? commandsElsewhere[typed] : undefined;
-  return `there is no command ${typed}` +
-    (other !== undefined
-      ? `: ${other}`
-      : near.length > 0
-      ? `, did you mean ${near.join(" or ")}?`
-      : "; see --help");
+  return `there is no command ${typed}${suggestion(other, near.join(" or "))}`;
+}
+
+function suggestion(equivalent: string | undefined, similar: string | undefined): string {
+  if (equivalent !== undefined) return `: ${equivalent}`;
+  return similar ? `, did you mean ${similar}?` : "; see --help";
 }
 
 /** Rewrites an error of the parser, and adds a next step. */
@@ -66,6 +66,5 @@ export function misuse(message: string): string {
   if (flag === undefined) return `${message}; see --help`;
   const near = /, did you mean (.*)\?$/.exec(message)?.[1];
   const other = Object.hasOwn(flagsElsewhere, flag) ? flagsElsewhere[flag] : undefined;
-  return `there is no flag ${flag}` +
-    (other !== undefined ? `: ${other}` : near === undefined ? "; see --help" : `, did you mean ${near}?`);
+  return `there is no flag ${flag}${suggestion(other, near)}`;
 }

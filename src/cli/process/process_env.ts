@@ -6,9 +6,8 @@
  */
 import type { Fleet } from "../../model/fleet.ts";
 import type { Surroundings } from "../../ssh/config/endpoint.ts";
-import type { Stream } from "../cli.ts";
 import { crash } from "./uncaught_errors.ts";
-import { streamTo } from "./streams.ts";
+import { type Stream, streamTo } from "./streams.ts";
 
 export interface Around {
   readonly out: Stream;

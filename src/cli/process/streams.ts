@@ -3,7 +3,15 @@
  *
  * @module
  */
-import type { Stream } from "../cli.ts";
+import type { Size } from "../../report/run_checklist.ts";
+
+export interface Stream {
+  write(text: string): void;
+  readonly terminal: boolean;
+  size(): Size;
+  /** Whether its reader has gone, as far as was noticed. */
+  closed?(): boolean;
+}
 
 interface Target {
   writeSync(bytes: Uint8Array): number;

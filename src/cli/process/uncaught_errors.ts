@@ -1,12 +1,12 @@
 import { stackSpot, textOfError } from "../../authoring/load/source_positions.ts";
-import { type Cli, EXIT } from "../cli.ts";
-import { OutputError } from "./streams.ts";
+import { EXIT } from "../exit_codes.ts";
+import { OutputError, type Stream } from "./streams.ts";
 
 /**
  * Reports an uncaught error, and returns the exit code. A defect gets a short message, and its stack trace with -v. A failed
  * write to stdout is not a defect, and an error in a user's file is reported with its position.
  */
-export function crash({ err }: Pick<Cli, "err">, isVerbose: boolean, error: unknown): number {
+export function crash({ err }: { readonly err: Stream }, isVerbose: boolean, error: unknown): number {
   if (error instanceof OutputError) {
     err.write(`quorate: standard output could not be written: ${error.message}\n`);
     return EXIT.failed;

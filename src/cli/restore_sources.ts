@@ -1,0 +1,112 @@
+/**
+ * Finds the file that `quorate restore` starts from: a stored snapshot, a copy, or a file on a node.
+ *
+ * @module
+ */
+import { basename, resolve } from "node:path";
+import type { Chosen } from "../config/config.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { backupsOf } from "../features/backup/paths_of_service.ts";
+import { revisionOf } from "../features/backup/rebuilt_cluster.ts";
+import { localBackups } from "../features/backup/records.ts";
+import { doubtAboutNewest } from "../features/backup/restore_choice.ts";
+import { restorePoints, type SnapshotReader } from "../features/backup/restore_points.ts";
+import { isFuture } from "../features/backup/retention.ts";
+import type { Rollback } from "../model/position.ts";
+import { snapshotsDir } from "../state/paths.ts";
+import type { HashedPrefix } from "../state/snapshot_file.ts";
+import { listSnapshots, type SnapshotKept } from "../state/snapshots.ts";
+import { type Cli, EXIT, Exit, say, stateDir } from "./cli.ts";
+import type { RecoveryFlags } from "./recovery_confirmation.ts";
+
+export type RestoreFlags = RecoveryFlags & {
+  readonly snapshot?: string;
+  readonly identity?: string;
+  readonly foreign: boolean;
+};
+
+export const failed = (why: string): Exit => new Exit(EXIT.failed, why);
+export const refused = (why: string): Exit => new Exit(EXIT.refused, why);
+
+interface Candidate {
+  readonly path: string;
+  /** Of a file that was downloaded to `path`. */
+  readonly url?: string;
+  readonly takenMs?: number;
+  /** The hash that its download has computed. */
+  readonly prefix?: HashedPrefix | undefined;
+}
+
+/** The files to restore from, the chosen one first, and the revisions of all snapshots and copies. */
+export async function findSnapshots(
+  cli: Cli,
+  flags: RestoreFlags,
+  chosen: Chosen,
+  readSnapshot: SnapshotReader,
+  rollback: Rollback | undefined,
+): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
+  const { name, policy: { backup } } = chosen.service;
+  const { snapshot, identity } = flags;
+  const nowMs = Date.now();
+  const dir = stateDir(cli, flags);
+  const backups = backupsOf(chosen, dir, cli.ssh);
+  const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
+  const kept = await listSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
+  const local = kept.filter(({ path, unfinished }) =>
+    !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)))
+  ).toSorted((a, b) => isMisdated(a) - isMisdated(b));
+  // A file on this machine must not wait for targets that may be unreachable.
+  const isHere = snapshot !== undefined && (local.length > 0 || !/\.zst(\.age)?$/.test(snapshot) &&
+      await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
+  const listing = isHere || backups?.policy.copyTo === undefined
+    ? undefined
+    : await (await import("../features/backup/copies.ts")).listCopies(backups);
+  listing?.errors.forEach(warn);
+  const manifests = backups === undefined ? [] : localBackups(backups);
+  const points = await restorePoints(kept, manifests, listing?.copies ?? [], readSnapshot, nowMs);
+  const doubt = snapshot === undefined
+    ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs, rollback)
+    : undefined;
+  if (doubt !== undefined) throw refused(doubt);
+  const revisions = points.flatMap((one) => revisionOf(one) ?? []);
+  const own = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
+  if (backups === undefined || listing === undefined) return { candidates: own, revisions };
+  let identities: string | undefined;
+  try {
+    identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
+  } catch (error) {
+    throw refused(
+      `the --identity file cannot be read: ${error instanceof Error ? error.name : "unknown error"}`,
+    );
+  }
+  const { retrieve } = await import("../features/backup/download_for_restore.ts");
+  const copy = await retrieve(
+    backups,
+    listing,
+    { snapshot, localMs: local[0]?.takenMs, identities, warn },
+    nowMs,
+  );
+  if (copy !== undefined && "why" in copy) throw refused(copy.why);
+  return { candidates: copy === undefined ? own : [copy, ...local], revisions };
+}
+
+/** Downloads the file if `--snapshot` names one on a node. */
+export async function snapshotOnNode(
+  cli: Cli,
+  flags: RestoreFlags,
+  { target, outside }: Pick<ServiceRun, "target" | "outside">,
+  backupDir: string | undefined,
+): Promise<Candidate | undefined> {
+  const [url, node = "", from = ""] = /^([^:/]+):(\/[^/].*)$/.exec(flags.snapshot ?? "") ?? [];
+  if (url === undefined || !target.nodes.some(({ name }) => name === node)) return undefined;
+  const { downloadFromNode } = await import("../features/backup/snapshot_on_node.ts");
+  const file = await downloadFromNode(
+    outside.fleet,
+    node,
+    from,
+    snapshotsDir(stateDir(cli, flags), target.service, backupDir),
+  );
+  if ("why" in file) throw failed(file.why);
+  return { ...file, url };
+}

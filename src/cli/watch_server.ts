@@ -1,0 +1,59 @@
+/**
+ * The pages of `quorate watch --listen`: the status, /healthz and /metrics.
+ *
+ * @module
+ */
+import type { Config } from "../config/config.ts";
+import { clock, type Composed } from "../manager/compose.ts";
+import { type Address, type Page, serve } from "../manager/watch/http.ts";
+import type { PageAudits } from "./auditor.ts";
+import { VERSION } from "./version.ts";
+import { metricsText, samplesIn } from "../alerts/metrics.ts";
+import { checkStatus } from "./status_facts.ts";
+import { statePaths } from "../state/paths.ts";
+import { withFormerHosts } from "../manager/former_hosts/mod.ts";
+
+/** `/metrics` serves the file that each pass writes. */
+export const withMetrics = (config: Config, dir: string): Config => ({
+  metrics: { textfile: statePaths(dir).metrics },
+  ...config,
+});
+
+export interface Served {
+  isValid: boolean;
+  configs: readonly Config[];
+  composed?: Composed;
+  readonly dir: string;
+}
+
+/** However many people load the status page, the hosts are checked for it at most once in this time. */
+const PAGE_SECONDS = 10;
+
+export function serveStatus(address: Address, state: Served): AsyncDisposable | Error {
+  let page: { readonly at: number; readonly text: Promise<string> } | undefined;
+  let auditor: PageAudits | undefined;
+  const render = async (): Promise<string> => {
+    const runs = await Promise.all(state.composed?.runs().map(withFormerHosts) ?? []);
+    const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
+    auditor ??= new (await import("./auditor.ts")).PageAudits(state.dir, true);
+    const audits = await auditor.of(runs, results);
+    const { renderStatusPage } = await import("./status_page.ts");
+    return await renderStatusPage(results, state.dir, { audits, refreshSeconds: PAGE_SECONDS });
+  };
+  const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
+  return serve(address, {
+    "/": async () => {
+      if (page === undefined || clock.now() - page.at > 1000 * PAGE_SECONDS) {
+        page = { at: clock.now(), text: render() };
+      }
+      return { type: "text/html", text: await page.text };
+    },
+    "/healthz": () => Promise.resolve(state.isValid ? plain("ok\n") : plain("the config has errors\n", 503)),
+    "/metrics": async () => {
+      const files = [...new Set(state.configs.flatMap(({ metrics }) => metrics?.textfile ?? []))];
+      const texts = await Promise.all(files.map((file) => Deno.readTextFile(file).catch(() => "")));
+      const samples = texts.flatMap((text) => [...samplesIn(text)]);
+      return plain(metricsText(new Map(samples), VERSION, "/metrics"));
+    },
+  });
+}

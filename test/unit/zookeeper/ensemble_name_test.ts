@@ -13,9 +13,15 @@ const unnamed = { latch: "none", details: { unnamed: true } } as const;
 const verdict = classify(input(three, cluster(three, THREE, { nodes: { n1: unnamed } })));
 const firstLatch = verdict.kind === "change" ? verdict.change : assert.fail(verdict.kind);
 
+function serving(node: string) {
+  const identity = cluster(three, THREE).nodes[node]?.data.identity;
+  assert.ok(typeof identity === "object");
+  return { ...unnamed, view: view({ identity }) };
+}
+
 /** The refusal while n3 runs, and gives this answer. */
 function refusalWith(answer: Partial<ServiceView>, isAccounted: boolean) {
-  const nodes = { n1: unnamed, n3: { latch: "none", view: view(answer) } } as const;
+  const nodes = { n1: serving("n1"), n2: serving("n2"), n3: { latch: "none", view: view(answer) } } as const;
   const seen = cluster(three, THREE, { members: { n3: { health: "unhealthy" } }, nodes });
   const id = seen.members.find(({ node }) => node === "n3")?.id ?? "";
   return beforeItsName(firstLatch, seen, { ...options, unnamedData: isAccounted ? { n3: id } : {} });

@@ -98,7 +98,7 @@ export async function confirmAndRun(
   const prepared = { ...own, how: { ...own.how, certificates, snapshot: own.snapshot } };
   return dryRun
     ? await show(cli, flags, run, read.services, prepared)
-    : await carryOut(cli, flags, composed, run, one.config, prepared);
+    : await runWithPrompts(cli, flags, composed, run, one.config, prepared);
 }
 
 async function show(
@@ -110,11 +110,16 @@ async function show(
 ): Promise<number> {
   let judged: ReturnType<RecoveryMethod["judge"]> | undefined;
   const judge: RecoveryMethod["judge"] = (seen, surveyed) => judged = how.judge(seen, surveyed);
-  const nobody: RecoveryMethod = { ...how, judge, watching: () => {}, confirm: () => Promise.resolve(false) };
-  const found = await proposeRecovery(run, nobody);
+  const withoutPrompts: RecoveryMethod = {
+    ...how,
+    judge,
+    watching: () => {},
+    confirm: () => Promise.resolve(false),
+  };
+  const found = await proposeRecovery(run, withoutPrompts);
   if (isRefused(found)) {
     const isRollback = snapshot !== undefined && found.some(({ reason }) => reason?.kind === "quorumHeld");
-    const afterStop = isRollback ? await proposeRollback(run, nobody) : [];
+    const afterStop = isRollback ? await proposeRollback(run, withoutPrompts) : [];
     if (!isRefused(afterStop)) {
       say(cli, flags, [
         [[
@@ -154,7 +159,7 @@ const planOf = (
   ...certificates.length > 0 && { certificates, certificateSteps },
 });
 
-async function carryOut(
+async function runWithPrompts(
   cli: Cli,
   flags: RecoveryFlags,
   composed: Composed,

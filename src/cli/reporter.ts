@@ -35,8 +35,9 @@ export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Rep
   const live = flags.output === "text" && !flags.quiet && err.terminal && env["TERM"] !== "dumb";
   const muted = new Set<string>();
   const withScreen = screen && endingInScreen(screen);
-  const shown: Shown = (event, lines) => muted.has(event.service) ? [] : withScreen?.(event, lines) ?? lines;
-  const list = liveList({ verbose: isVerbose(flags), unicode: speaksUnicode(env) });
+  const shown: LineFilter = (event, lines) =>
+    muted.has(event.service) ? [] : withScreen?.(event, lines) ?? lines;
+  const list = liveList({ verbose: isVerbose(flags), unicode: supportsUnicode(env) });
   const base = live
     ? draw({ ...list, onEvent: (event, now) => shown(event, list.onEvent(event, now)) }, {
       write: err.write,
@@ -44,7 +45,7 @@ export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Rep
       colour: coloured(cli, err, flags),
       now: () => performance.now(),
     })
-    : flat(cli, flags, shown);
+    : plainReporter(cli, flags, shown);
   const warn = (text: string): void => {
     if (warned.has(text)) return;
     warned.add(text);
@@ -68,20 +69,20 @@ export function reporter(cli: Cli, flags: RunFlags, screen?: ScreenOptions): Rep
 }
 
 /** Those lines of an event that are printed. */
-type Shown = (event: Event, lines: readonly Line[]) => readonly Line[];
+type LineFilter = (event: Event, lines: readonly Line[]) => readonly Line[];
 
-function flat(cli: Cli, flags: RunFlags, shown: Shown): Omit<Reporter, "warn" | "busy"> {
+function plainReporter(cli: Cli, flags: RunFlags, shown: LineFilter): Omit<Reporter, "warn" | "busy"> {
   const { quiet } = flags;
   const lines = plain({ quiet, verbose: isVerbose(flags) || (cli.err.terminal && !quiet) });
   return {
     onEvent: flags.output === "json"
       ? (event) => cli.out.write(ndjson(event))
       : (event) => say(cli, flags, shown(event, lines(event))),
-    say: (said) => say(cli, flags, said),
+    say: (message) => say(cli, flags, message),
     hide: () => {},
     close: () => {},
   };
 }
 
-const speaksUnicode = (env: Cli["env"]): boolean =>
+const supportsUnicode = (env: Cli["env"]): boolean =>
   /utf-?8/i.test(env["LC_ALL"] || env["LC_CTYPE"] || env["LANG"] || "");

@@ -42,7 +42,7 @@ export interface FoundServer {
   readonly configuredLogDir: string | undefined;
   /** Ids that its files, also former ones, name. */
   readonly ids: readonly number[];
-  /** Who has all rights: the user of `superDigest`, anybody (`skipACL`), or nobody. */
+  /** The holder of all rights: the user of `superDigest`, anybody (`skipACL`), or nobody. */
   readonly superUser: "digest" | "anybody" | "none";
   /** A setting that ZooKeeper reads as a system property, from zoo.cfg or from a flag of Java. */
   readonly property: (key: string) => string | undefined;

@@ -31,9 +31,9 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   const named = read.configs.flatMap(({ alerts, services }) =>
     CHANNELS.flatMap((channel) => alerts?.[channel] === undefined ? [] : [{ alerts, channel, services }])
   );
-  // Configs of a folder often name the same one.
-  const ways = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
-  if (ways.size === 0) {
+  // Configs of a folder often name the same receiver.
+  const receivers = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
+  if (receivers.size === 0) {
     say(cli, flags, [warningLine(`${read.path} has no alerts: add a webhook or a command under alerts`)]);
     return EXIT.config;
   }
@@ -42,7 +42,7 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   const launch = commands.length === 0
     ? undefined
     : await launcher(cli, flags, read.path, Math.max(...commands));
-  const sent = await Promise.all([...ways.values()].flatMap((same) => {
+  const sent = await Promise.all([...receivers.values()].flatMap((same) => {
     const names = same.flatMap(({ services }) => services.map((one) => one.name));
     return same.slice(0, 1).map(async ({ alerts, channel }) => {
       const message = testMessage(names, Deno.hostname(), new Date().toISOString());

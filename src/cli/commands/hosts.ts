@@ -20,35 +20,38 @@ export default command("hosts", hosts, { flags: documentFlags });
 async function hosts(cli: Cli, flags: DocumentFlags): Promise<number> {
   const read = await selectServices(cli, flags, [], false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const found = hostsDocument(await look(read, composed.runs()));
+  const found = hostsDocument(await checkEachHost(read, composed.runs()));
   await printDocument(cli, flags, found, () => hostsText(found, flags.quiet));
   return withBroken(read, found.hosts.every((one) => one.manageable) ? EXIT.ok : EXIT.refused);
 }
 
 /** Each host is checked once, even if several configs name it differently. */
-async function look({ configs }: Configs, runs: readonly Composition[]): Promise<readonly HostLook[]> {
+async function checkEachHost(
+  { configs }: Configs,
+  runs: readonly Composition[],
+): Promise<readonly HostLook[]> {
   const { names } = sharing(configs.map((config) => config.nodes));
   const services = await Promise.all(runs.map(async (run) => ({ ...run, ...await checkHosts(run) })));
-  const looks = await Promise.all(configs.flatMap((config, index) =>
+  const checks = await Promise.all(configs.flatMap((config, index) =>
     config.nodes.map(async (node) => {
-      const here = services.filter(({ configPath, target }) =>
+      const servicesOnNode = services.filter(({ configPath, target }) =>
         configPath === config.path && target.nodes.some((one) => one.name === node.name)
       );
-      const glimpses = here.flatMap(({ target, seen, blocked }) => {
+      const glimpses = servicesOnNode.flatMap(({ target, seen, blocked }) => {
         const facts = seen.nodes[node.name];
         const desired = target.desired.some((one) => one.name === node.name);
         return facts === undefined
           ? []
           : [{ facts, desired, blocked: blocked.filter((p) => p.to === node.name) }];
       });
-      const fleet = here.find(({ seen }) => seen.nodes[node.name]?.reached)?.outside.fleet;
-      const units = here.map(({ service }) => placedOn(service, node).unit);
-      const hasPolicy = here.some(({ target }) => target.policy.reboot !== undefined);
+      const fleet = servicesOnNode.find(({ seen }) => seen.nodes[node.name]?.reached)?.outside.fleet;
+      const units = servicesOnNode.map(({ service }) => placedOn(service, node).unit);
+      const hasPolicy = servicesOnNode.some(({ target }) => target.policy.reboot !== undefined);
       const automatic = fleet === undefined ? [] : await automaticStops(fleet, node.name, units, hasPolicy);
       return { key: names[index]?.get(node.name), node, glimpses, automatic };
     })
   ));
-  return [...Map.groupBy(looks, ({ key }) => key).values()].flatMap(([first, ...others]) =>
+  return [...Map.groupBy(checks, ({ key }) => key).values()].flatMap(([first, ...others]) =>
     first === undefined ? [] : [{
       node: first.node,
       automatic: [first, ...others].flatMap(({ automatic }) => automatic),

@@ -36,8 +36,8 @@ export default command<SimulateFlags, [string | undefined]>("simulate", simulate
 });
 
 /** This much of a timeline usually explains a violation; `--seed` prints all of it. */
-const STORY_LINES = 40;
-const BAR_MS = 200;
+const TRACE_LINES = 40;
+const REDRAW_MS = 200;
 
 export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): Promise<number> {
   const read = await selectServices(cli, flags, name === undefined ? [] : [name]);
@@ -52,14 +52,14 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
     return played.violation === undefined ? EXIT.ok : EXIT.failed;
   }
   let tally = noTally;
-  const bar = barOf(cli, flags);
+  const bar = progressBar(cli, flags);
   for (let seed = 1; seed <= flags.seeds; seed++) {
     const played = await playSchedule(subject, seed);
     tally = together(tally, tallyOf(played));
     bar.show(seed);
     if (played.violation === undefined) continue;
     bar.clear();
-    const left = Math.max(0, played.trace.length - STORY_LINES);
+    const left = Math.max(0, played.trace.length - TRACE_LINES);
     print(cli, flags, [
       ...(left === 0 ? [] : [[["dim", `… ${left} lines before`]] satisfies Line]),
       ...played.trace.slice(left).map((line): Line => [line]),
@@ -89,7 +89,7 @@ const table = (tally: Tally): readonly Line[] =>
   );
 
 /** Shows the progress and the remaining time, but only on a terminal. */
-function barOf(cli: Cli, { quiet, seeds }: SimulateFlags) {
+function progressBar(cli: Cli, { quiet, seeds }: SimulateFlags) {
   const { err } = cli;
   const began = performance.now();
   const shown = err.terminal && !quiet;
@@ -97,7 +97,7 @@ function barOf(cli: Cli, { quiet, seeds }: SimulateFlags) {
   return {
     show(done: number): void {
       const now = performance.now();
-      if (!shown || now - drawn < BAR_MS) return;
+      if (!shown || now - drawn < REDRAW_MS) return;
       drawn = now;
       const left = duration(((now - began) / done) * (seeds - done));
       const text = ` ${done} of ${seeds}, ${left} left`;

@@ -34,15 +34,17 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
     const verified = new Map(
       backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
     );
-    const found = backups?.policy.copyTo &&
+    const listing = backups?.policy.copyTo &&
       await (await import("../../features/backup/copies.ts")).listCopies(backups);
-    errors.push(...found?.errors.map((text) => `${service.name}: ${text}`) ?? []);
-    const copies = found?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
+    errors.push(...listing?.errors.map((text) => `${service.name}: ${text}`) ?? []);
+    const copies = listing?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
     const { backup } = service.policy;
-    const kept = await listSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
+    const stored = await listSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
     // One after the other: each is read to its end.
-    for (const one of kept) all.push({ ...await sightOf(service, one), verified: verified.get(one.path) });
+    for (const one of stored) {
+      all.push({ ...await describeSnapshot(service, one), verified: verified.get(one.path) });
+    }
     listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all, copies });
   }
   await printDocument(cli, flags, snapshotsDocument(listed), () => snapshotsText(listed, Date.now()));
@@ -63,7 +65,7 @@ const listedCopy = (
   verified,
 });
 
-async function sightOf(
+async function describeSnapshot(
   { plugin }: ServiceConfig,
   { path, takenMs, size, unfinished }: SnapshotKept,
 ): Promise<ListedSnapshot> {

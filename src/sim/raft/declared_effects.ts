@@ -30,7 +30,7 @@ export function onDefaultModel(plugin: Service, target: Target): Subject {
   const service: Service = {
     ...rest,
     shell: "",
-    claims: (m, node) => m.peerUrls.includes(urlOf(node)),
+    claims: (member, node) => member.peerUrls.includes(urlOf(node)),
     caughtUp: (learner, leader) => learner.term === leader.term ? learner.local : "no",
     drift: () => ({ settings: {} }),
     forbids: () => undefined,
@@ -76,24 +76,33 @@ interface Context {
 const isAnswerable = (probe: Probe | undefined): probe is Probe =>
   probe !== undefined && commandsOf(probe).length === 0;
 
+/** The model's commands act on their own host, and the management node runs none. */
+function placeOf({ effect, on }: Step): Step["on"] {
+  const host = hostOf(effect);
+  if (host !== undefined) return { on: "node", node: host };
+  return on.on === "management" && changesRecord(effect) ? anyVoter() : on;
+}
+
+function guardOf(
+  unless: Probe | undefined,
+  onlyIf: Probe | undefined,
+): Pick<Step, "unless" | "onlyIf" | "idempotent"> {
+  if (isAnswerable(unless)) return { unless };
+  return isAnswerable(onlyIf) ? { onlyIf } : { idempotent: true };
+}
+
 function simulated(step: Step, context: Context): readonly Step[] {
   const { unless, onlyIf, verify, undo, ...rest } = step;
   const { action, effect } = step;
   if (action.do === "wait") return isAnswerable(action.until) ? [step] : [];
   if (action.do === "must") return isAnswerable(action.hold) ? [step] : [];
   if (action.do !== "run") return [step];
-  const host = hostOf(effect);
   const command = commandFor(action.command, effect, context);
   return [{
     ...rest,
     action: run(command),
-    // The model's commands act on their own host, and the management node runs none.
-    on: host !== undefined
-      ? { on: "node", node: host }
-      : step.on.on === "management" && changesRecord(effect)
-      ? anyVoter()
-      : step.on,
-    ...isAnswerable(unless) ? { unless } : isAnswerable(onlyIf) ? { onlyIf } : { idempotent: true },
+    on: placeOf(step),
+    ...guardOf(unless, onlyIf),
     ...isAnswerable(verify) && { verify },
     ...undo && {
       undo: {
@@ -123,19 +132,19 @@ function commandFor(original: Command, effect: Effect, context: Context): Comman
   if (effect.does === "succeeds") return sh`raft_prepare_successor ${effect.former} && ${command}`;
   if (effect.does !== "starts") return command;
   const { kind, all, seen } = context;
-  if (kind === "repairWiped" && all.every((s) => s.effect.does !== "removes")) {
+  if (kind === "repairWiped" && all.every((step) => step.effect.does !== "removes")) {
     return sh`raft_first_start same && ${command}`;
   }
   if (effect.as === "itself") return command;
   const declares = (does: Effect["does"], name: string): boolean =>
-    all.some(({ effect: e }) => e.does === does && "node" in e && e.node === name);
+    all.some(({ effect: other }) => other.does === does && "node" in other && other.node === name);
   if (effect.as === "existing") {
     // Where no step registers a learner, it becomes one by its start, as a controller of Kafka does.
-    const as = effect.votes ? "voter" : declares("registersLearner", effect.node) ? "registered" : "learner";
-    return sh`raft_first_start ${as} && ${command}`;
+    const roleWithoutVote = declares("registersLearner", effect.node) ? "registered" : "learner";
+    return sh`raft_first_start ${effect.votes ? "voter" : roleWithoutVote} && ${command}`;
   }
   // A bootstrap may found the cluster on one node, and let the others join it.
-  const intent = all.map((s) => s.effect).find((e) => e.does === "intends")?.intent ??
+  const intent = all.map((step) => step.effect).find((other) => other.does === "intends")?.intent ??
     seen.nodes[effect.node]?.intent;
   const joinsLater = (name: string): boolean => declares("intends", name) && !declares("starts", name);
   const founders = (typeof intent === "object" ? intent.members : []).filter((name) =>
@@ -151,70 +160,66 @@ function replacement(effect: Effect, context: Context, lates: readonly Late[]): 
 }
 
 /** A command that has this effect; undefined where a simulated host needs none. */
-function declared(effect: Effect, { seen, nodes, layout: k }: Context): Command | undefined {
-  const of = (build: (node: HostNode) => Step): Command | undefined => {
-    const n = nodes.find(({ name }) => name === hostOf(effect));
-    const action = n && build(n).action;
+function declared(effect: Effect, { seen, nodes, layout }: Context): Command | undefined {
+  const commandOf = (build: (node: HostNode) => Step): Command | undefined => {
+    const host = nodes.find(({ name }) => name === hostOf(effect));
+    const action = host && build(host).action;
     return action?.do === "run" ? action.command : undefined;
   };
   switch (effect.does) {
     case "nothing":
       return effect.tries === undefined ? undefined : sh`raft_preflight`;
     case "intends":
-      return of((n) =>
+      return commandOf((node) =>
         starting.writeIntent(
-          n,
-          nodes.filter((x) => effect.intent.members.includes(x.name)),
+          node,
+          nodes.filter((founder) => effect.intent.members.includes(founder.name)),
           effect.intent.token,
-          k,
+          layout,
         )
       );
     case "configures":
       return {
-        new: sh`quorate_disable ${k.unit}`,
-        existing: sh`quorate_unmark ${k.service} intent started && quorate_enable ${k.unit}`,
-        formed: sh`quorate_enable ${k.unit}`,
+        new: sh`quorate_disable ${layout.unit}`,
+        existing: sh`quorate_unmark ${layout.service} intent started && quorate_enable ${layout.unit}`,
+        formed: sh`quorate_enable ${layout.unit}`,
         unchanged: effect.program === undefined ? undefined : sh`raft_install ${effect.program}`,
       }[effect.join];
     case "starts":
-      return of((node) =>
-        effect.as === "itself"
-          ? starting.startOwn(node, seen, k)
-          : effect.as === "new"
-          ? starting.startNew(node, k)
-          : starting.startExisting(node, k)
-      );
+      if (effect.as === "itself") return commandOf((node) => starting.startOwn(node, seen, layout));
+      if (effect.as === "new") return commandOf((node) => starting.startNew(node, layout));
+      return commandOf((node) => starting.startExisting(node, layout));
     case "restarts":
-      return sh`quorate_restart ${k.unit}`;
+      return sh`quorate_restart ${layout.unit}`;
     case "fences":
-      return of((n) => shared.fence(n, k));
+      return commandOf((node) => shared.fence(node, layout));
     case "unfences":
-      return of((n) => starting.stageNode(n, k));
+      return commandOf((node) => starting.stageNode(node, layout));
     case "setsAside":
       return effect.rebuilds
-        ? sh`quorate_set_aside ${k.dataDir} ${effect.whose} ${k.diskId} ${k.unit} ${k.process} unreadable`
-        : of((n) => shared.setAside(n, effect.whose, k));
+        ? sh`quorate_set_aside ${layout.dataDir} ${effect.whose} ${layout.diskId} ${layout.unit} ${layout.process} unreadable`
+        : commandOf((node) => shared.setAside(node, effect.whose, layout));
     case "prunes":
-      return of((n) => shared.prune(n, effect.paths, k));
+      return commandOf((node) => shared.prune(node, effect.paths, layout));
     case "latches":
-      return of((n) => shared.latch(n, k, [...formerClusters(seen.nodes)]));
+      return commandOf((node) => shared.latch(node, layout, [...formerClusters(seen.nodes)]));
     case "unlatches":
-      return sh`quorate_unmark ${k.service} latch`;
+      return sh`quorate_unmark ${layout.service} latch`;
     case "forgets":
-      return sh`quorate_forget ${k.service} ${effect.cluster}`;
+      return sh`quorate_forget ${layout.service} ${effect.cluster}`;
     case "succeeds": {
       const identity = seen.nodes[effect.node]?.data.identity;
-      return of((n) =>
+      return commandOf((node) =>
         starting.activateNewCluster(
-          n,
+          node,
           typeof identity === "object" ? identity.memberId : "none",
           effect.former,
-          k,
+          layout,
         )
       );
     }
     case "formed":
-      return of((n) => starting.clearIntent(n, k));
+      return commandOf((node) => starting.clearIntent(node, layout));
     case "registersLearner":
       return sh`raft_register ${effect.node}`;
     case "promotes":

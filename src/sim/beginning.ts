@@ -14,7 +14,7 @@ const ALL_THE_TIME_MS = 86_400_000;
 
 /** Lets the hosts be as they are before anything is managed. */
 export function begin(world: World, random: Random, desired: readonly HostNode[]): void {
-  const spare = random.pick(world.nodes.filter((n) => !desired.includes(n)));
+  const spare = random.pick(world.nodes.filter((node) => !desired.includes(node)));
   if (spare !== undefined && random.percent(15)) {
     world.tell(spare.name, "cannot start its service");
     world.count("a host could never start its service");
@@ -28,9 +28,9 @@ export function begin(world: World, random: Random, desired: readonly HostNode[]
     world.count("another service runs on the hosts");
     world.cluster.form(second === undefined ? [first] : [first, second]);
   } else if (random.percent(40)) {
-    for (const h of world.hosts.values()) {
-      if (random.percent(40)) world.start(h);
-      h.unit.enabled = true;
+    for (const host of world.hosts.values()) {
+      if (random.percent(40)) world.start(host);
+      host.unit.enabled = true;
     }
   }
 }

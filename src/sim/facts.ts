@@ -23,7 +23,7 @@ import { readMaintenance } from "../node/maintenance_mark.ts";
 import { noAnswer } from "./model.ts";
 import { readRoster } from "../node/roster_line.ts";
 
-/** Looks at a host from itself. */
+/** The facts of one host, as its own node check would report them. */
 export function factsOf(world: World, host: Host): NodeFacts {
   world.cluster.catchUp();
   const { peer, unit } = host;
@@ -35,6 +35,7 @@ export function factsOf(world: World, host: Host): NodeFacts {
   const view = own && peer?.cannotLog && !peer.leads ? { ...own, durable: "no" as const } : own;
   const lastError = lastErrorOn(host);
   const staleAddress = world.staleAddressOn(host);
+  const enabled = unit.enabled ? "enabled" : "disabled";
   const facts: NodeFacts = {
     node: host.name,
     reached: true,
@@ -42,17 +43,17 @@ export function factsOf(world: World, host: Host): NodeFacts {
     unit: {
       load: unit.loaded ? "loaded" : "not-found",
       active: peer?.ready || (host.process && !world.cluster.notifies) ? "active" : unit.active,
-      enabled: !unit.loaded ? "" : unit.enabled ? "enabled" : "disabled",
+      enabled: unit.loaded ? enabled : "",
       restarts: host.restarts,
       result: unit.result,
       mainPid: host.process ? 1 : undefined,
     },
     process: known(host.process),
-    aside: host.volume.aside.map((a) => ({
-      path: a.path,
-      at: a.at,
-      clusterId: a.disk.clusterId,
-      memberId: a.disk.memberId,
+    aside: host.volume.aside.map((aside) => ({
+      path: aside.path,
+      at: aside.at,
+      clusterId: aside.disk.clusterId,
+      memberId: aside.disk.memberId,
       ...(world.cluster.namesMembers ? { named: true as const } : {}),
     })),
     data: dataOf(world, host, view, latch, started, place),
@@ -201,25 +202,27 @@ const intentOf = (mark: Mark | undefined): Intent | "none" =>
     ? "none"
     : { token: mark.get("token") ?? "", members: (mark.get("members") ?? "").split(",") };
 
+function logEndOn({ volume: { disk } }: Host): Surveyed["log"] {
+  if (disk === undefined) return "none";
+  // The damage may be in the log, or only in the data beside it.
+  if (disk.damage?.nameless || disk.damage?.proof === "check") return "unknown";
+  return { term: BigInt(disk.log.term), index: BigInt(disk.log.index) };
+}
+
 /** How far the log on a host goes, and which of these silent hosts answer it (S19). */
 export function surveyOf(world: World, host: Host, silent: readonly HostNode[]): Surveyed {
   world.cluster.catchUp();
   const { disk } = host.volume;
-  const { log, damage } = disk ?? {};
+  const damage = disk?.damage;
   const members = disk === undefined || damage !== undefined ? undefined : world.cluster.stored(host, disk);
   const answers = (node: HostNode) =>
-    [...world.cluster.peers].some((p) =>
-      p.host === node.name && p.listensAt <= world.time.now && world.connects(host.name, node.name)
+    [...world.cluster.peers].some((peer) =>
+      peer.host === node.name && peer.listensAt <= world.time.now && world.connects(host.name, node.name)
     );
   return {
-    // The damage may be in the log, or only in the data beside it.
-    log: log === undefined
-      ? "none"
-      : damage?.nameless || damage?.proof === "check"
-      ? "unknown"
-      : { term: BigInt(log.term), index: BigInt(log.index) },
+    log: logEndOn(host),
     ...(members === undefined || members.length === 0 ? {} : { members }),
-    answering: silent.filter(answers).map((n) => n.name),
+    answering: silent.filter(answers).map((node) => node.name),
     ready: host.next?.clusterId ?? "none",
   };
 }
@@ -230,11 +233,11 @@ export function peersOf(
   members: readonly RecordedMember[],
   from: readonly HostNode[],
 ): Readonly<Record<string, Tri>> {
-  return Object.fromEntries(members.map((m) => {
-    const peer = [...world.cluster.peers].find((p) => p.id === m.id && !p.disk.pristine);
+  return Object.fromEntries(members.map((member) => {
+    const peer = [...world.cluster.peers].find((peer) => peer.id === member.id && !peer.disk.pristine);
     const answers = peer !== undefined && peer.ready &&
       (peer.leads || world.cluster.leaderOf(peer) !== undefined);
-    if (from.length === 0) return [m.id, "unknown"];
-    return [m.id, known(answers && from.some((n) => world.connects(n.name, peer.host)))];
+    if (from.length === 0) return [member.id, "unknown"];
+    return [member.id, known(answers && from.some((node) => world.connects(node.name, peer.host)))];
   }));
 }

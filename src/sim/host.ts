@@ -7,14 +7,14 @@ import type { DataPlace, HostNode } from "../model/node.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import type { Disk, Entry, Peer } from "./peer.ts";
 
-/** A file system that a data directory can lie on. */
+/** A file system that a data directory can be on. */
 interface Volume {
   /** What is mounted, and where. */
   readonly mount: string;
   /** Another one after the disk was replaced. */
   fsUuid: string;
   disk: Disk | undefined;
-  /** Files that lie in the data directory before there is any data, and are lost with it. */
+  /** Files that are in the data directory before there is any data, and are lost with it. */
   readonly files: Map<string, string>;
   /** What was set aside beside it, the newest last. */
   aside: readonly SetAside[];
@@ -34,8 +34,8 @@ interface SetAside {
 }
 
 /**
- * Where the data lies, as a mark says it. The id is a device's number, as XFS has it, and it is the same for the disk and for
- * what lies below its mount point: so it was given to another device.
+ * The place of the data, as a mark records it. The id is a device number, as on XFS. All volumes have the same one, because a
+ * boot can give a number to another device.
  */
 export const placeOf = ({ mount, fsUuid }: Volume): DataPlace => ({
   dataPath: "data",
@@ -68,14 +68,14 @@ export class Host {
   /** Files outside of the data directory, and the newest entry that a snapshot in one holds. */
   readonly files = new Map<string, Entry>();
   volume: Volume;
-  /** The one that is mounted when all is well. */
+  /** The host's data disk. It differs from `volume` while it is not mounted. */
   own: Volume;
-  /** What a first step has made ready to take the data's place. */
+  /** The data that a recovery has prepared, and not yet activated. */
   next: Disk | undefined;
   full = false;
   /** How often a fault has edited its settings. */
   edits = 0;
-  /** Why the service ends at each start, e.g. a key that it may not read. Who runs goes on. */
+  /** Why the service exits at each start, such as an unreadable key. A running process is not affected. */
   broken: string | undefined;
   /** That fault is a limit which a start on empty data stays within. */
   startsEmpty = false;
@@ -88,7 +88,7 @@ export class Host {
   /** Since when a firewall lets no connection in but SSH. Connections that the host opens work. */
   closedSince: number | undefined;
   fence = false;
-  /** What stands in the file of the service's lock. */
+  /** The content of the service's lock file. */
   lockLine = "";
   /** By node: when a manager has noted here that its member has returned. Lost with the power. */
   readonly returnNotes = new Map<string, number>();
@@ -100,9 +100,9 @@ export class Host {
     restart: Restart;
   } = { loaded: true, enabled: false, active: "inactive", result: "success", restart: "on-abnormal" };
   clockMs = 0;
-  /** What each way to it or back takes longer, in milliseconds. */
+  /** The added delay of each message to or from the host. */
   slowMs = 0;
-  /** So long a start takes to load the data; one that is infinite hangs. */
+  /** How long a start needs to load the data. Infinity: it hangs. */
   loadsMs = 0;
   /** When the present process has loaded its data. */
   loadedAt = 0;

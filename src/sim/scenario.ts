@@ -291,7 +291,7 @@ class Played {
     const spares = this.#config.stillSpares(configured);
     const target: Target = { ...rest, desired, ...spares.length > 0 && { spares }, ...wanted, policy };
     const named = [...desired, ...spares];
-    const run = new Run(world, manager, random, `${id}`, target, (h) => this.#mayTouch(h, named));
+    const run = new Run(world, manager, random, `${id}`, target, (host) => this.#mayTouch(host, named));
     const { history } = run;
     history.hadSpares = configured.length > 0;
     if (args !== APPLY) world.tell(manager.name, `quorate ${args.join(" ")}`);
@@ -343,7 +343,7 @@ class Played {
     this.#target = target;
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
-    if (end.outcome === "steady") this.#managers.forEach((m) => m.failed.clear());
+    if (end.outcome === "steady") this.#managers.forEach((member) => member.failed.clear());
     // A join that is still under way stays if the repair of another member fails.
     const isRepair = change.startsWith("repairCrashed:");
     // A member that makes no progress keeps its place, and fails each try, until `policy.joinTimeout` is over.
@@ -370,7 +370,7 @@ class Played {
   /** A change has failed while no fault is injected. Its first failure may still be the result of an earlier fault. */
   #judgeFailure(change: string): void {
     const hosts = [...this.#world.hosts.values()];
-    if (hosts.some((h) => h.full || (h.broken ?? h.own.disk?.damage ?? h.closedSince))) return;
+    if (hosts.some((host) => host.full || (host.broken ?? host.own.disk?.damage ?? host.closedSince))) return;
     if (this.#failedOnce.has(change)) this.#world.violate("no change keeps failing on healthy hosts", change);
     this.#failedOnce.add(change);
   }
@@ -379,12 +379,14 @@ class Played {
   #judgeUndo(before: ReadonlySet<string>): void {
     const world = this.#world;
     const all = [...world.hosts.keys()];
-    if (!all.every((a) => this.#managers.every((m) => world.linked(a, m.name)))) return;
+    if (!all.every((a) => this.#managers.every((member) => world.linked(a, member.name)))) return;
     // One that runs well beside what has failed stays: the next run goes on with it.
     // Nor does one go whose id the others count: it has taken that of a dead member over.
-    const left = world.record()?.find((m) =>
-      m.role === "learner" && world.registered.has(m.id) && !before.has(m.id) &&
-      [...world.cluster.peers].every((p) => (p.id !== m.id || !p.ready) && !isVoter(p.electorate, m.id))
+    const left = world.record()?.find((member) =>
+      member.role === "learner" && world.registered.has(member.id) && !before.has(member.id) &&
+      [...world.cluster.peers].every((peer) =>
+        (peer.id !== member.id || !peer.ready) && !isVoter(peer.electorate, member.id)
+      )
     );
     if (left !== undefined) {
       world.violate("a join that failed is taken back", `${left.id} is left as a learner`);
@@ -405,7 +407,7 @@ class Played {
     if (refusals.length > 0 && wrong === undefined) return;
     // Only etcd sees before each join that it would fail.
     const { hosts, cluster } = this.#world;
-    if (!cluster.notifies && [...hosts.values()].some((h) => h.broken !== undefined)) return;
+    if (!cluster.notifies && [...hosts.values()].some((host) => host.broken !== undefined)) return;
     this.#world.violate("without faults every run reaches the config", `${outcome}, ${wrong ?? ""}`);
   }
 
@@ -413,13 +415,13 @@ class Played {
   #wantsBroken(manager: Manager, failedOn: string | undefined): boolean {
     const { hosts } = this.#world;
     return hosts.get(failedOn ?? "")?.broken !== undefined ||
-      ([...hosts.values()].some((h) => h.broken !== undefined) && lost(this.#truth(manager)));
+      ([...hosts.values()].some((host) => host.broken !== undefined) && lost(this.#truth(manager)));
   }
 
   /** Who has to do with the service, or had when the manager may have looked. */
   #mayTouch(host: Host, desired: readonly HostNode[]): boolean {
     const { model, recorded, time } = this.#world;
-    return desired.some((n) => n.name === host.name) || host.own.disk !== undefined ||
+    return desired.some((node) => node.name === host.name) || host.own.disk !== undefined ||
       host.own.aside.length > 0 ||
       host.marks.size > 0 || recorded.has(model.peerUrl(host.node)) || time.now - host.lostAt < NOTICE_MS;
   }

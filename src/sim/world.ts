@@ -29,7 +29,7 @@ export class World {
   wasRolledBack = false;
   /** Clusters that a person gave up for another one. */
   readonly givenUp = new Set<string>();
-  /** What snapshots hold that were brought to a manager, the newest last; and the one that a person restores. */
+  /** The last entry of each downloaded snapshot, the newest last; and that of the snapshot which is restored. */
   readonly snapshots: Entry[] = [];
   restored: Entry | undefined;
   writes = 0;
@@ -41,7 +41,7 @@ export class World {
   readonly registered = new Set<string>();
   /** Faults that last, each to be taken back. */
   readonly reversals = new Set<() => void>();
-  /** When chance last took away something that votes, gave something back, or touched a manager's way to the hosts. */
+  /** The times of the last fault of a host, the last end of a fault, the last fault of a manager, and the last election. */
   lastFault = -Infinity;
   lastRepair = -Infinity;
   lastCut = -Infinity;
@@ -56,7 +56,7 @@ export class World {
     version: string,
     readonly dataDir: string,
   ) {
-    this.hosts = new Map(nodes.map((n, i) => [n.name, new Host(n, `f5${i}`)]));
+    this.hosts = new Map(nodes.map((node, i) => [node.name, new Host(node, `f5${i}`)]));
     this.cluster = model.members(this, version);
   }
 
@@ -67,7 +67,7 @@ export class World {
   }
   /** The node at the peer URL of a member. */
   nodeOf(member: RecordedMember): HostNode | undefined {
-    return this.nodes.find((n) => member.peerUrls.includes(this.model.peerUrl(n)));
+    return this.nodes.find((node) => member.peerUrls.includes(this.model.peerUrl(node)));
   }
   /** The former address of a host's data, until the member list has that member at the new one. */
   staleAddressOn({ moved, volume: { disk }, node }: Host): string | undefined {
@@ -118,7 +118,7 @@ export class World {
   /** A client writes through one of these processes; an acknowledged write must never be lost. */
   write(through: Iterable<Peer> = this.cluster.peers): void {
     const peer = this.random.pick(
-      [...through].filter((p) => p.ready && !p.disk.pristine && this.awake(p.host)),
+      [...through].filter((peer) => peer.ready && !peer.disk.pristine && this.awake(peer.host)),
     );
     const leader = peer === undefined ? undefined : this.cluster.leaderOf(peer);
     if (leader === undefined || !this.cluster.write(leader)) return;
@@ -144,11 +144,13 @@ export class World {
     return host === undefined || (host.awake && !host.suspended);
   }
   /** They can exchange messages: one of them can connect to the other. */
-  linked(a: string, b: string): boolean {
-    const isSsh = !this.hosts.has(a) || !this.hosts.has(b);
-    const bothWork = isSsh ? this.responds(a) && this.responds(b) : this.awake(a) && this.awake(b);
-    return bothWork && this.open(a, b) && this.open(b, a) &&
-      (a === b || !this.#isClosed(a) || !this.#isClosed(b));
+  linked(first: string, second: string): boolean {
+    const isSsh = !this.hosts.has(first) || !this.hosts.has(second);
+    const bothWork = isSsh
+      ? this.responds(first) && this.responds(second)
+      : this.awake(first) && this.awake(second);
+    return bothWork && this.open(first, second) && this.open(second, first) &&
+      (first === second || !this.#isClosed(first) || !this.#isClosed(second));
   }
   /** One host can open a connection to a port of the service on the other. */
   connects(from: string, to: string): boolean {
@@ -169,7 +171,7 @@ export class World {
     this.tell(peer.host, `leads ${peer.disk.realm} in term ${peer.disk.term}`);
     this.lastElection = this.time.now;
     if (peer.disk.pristine) return;
-    peer.members.forEach((m) => m.peerUrls.forEach((url) => this.recorded.add(url)));
+    peer.members.forEach((member) => member.peerUrls.forEach((url) => this.recorded.add(url)));
     const other = this.leaders().find((l) => l.disk.realm !== peer.disk.realm);
     if (other !== undefined) {
       this.violate(
@@ -216,7 +218,7 @@ export class World {
     return true;
   }
 
-  /** systemd ends a start that takes longer than it may by then, where it waits for the service to be up. */
+  /** If the service reports its readiness, systemd kills a start that exceeds the unit's current time limit. */
   #limit(host: Host): void {
     if (!this.cluster.notifies) return;
     const { turn } = host;
@@ -276,13 +278,15 @@ export class World {
     host.lastError = why;
   }
 
-  /** Live members of the service's clusters that have a leader with a majority: package's defaults apart. */
+  /** The running leaders that have a majority, without the default instances of packages. */
   leaders(): readonly Peer[] {
-    return [...this.cluster.peers].filter((p) => p.reigns && !p.disk.pristine && this.awake(p.host));
+    return [...this.cluster.peers].filter((peer) =>
+      peer.reigns && !peer.disk.pristine && this.awake(peer.host)
+    );
   }
   /** The record: what the most advanced leader says. */
   record(): readonly RecordedMember[] | undefined {
     this.cluster.catchUp();
-    return [...this.leaders()].sort((a, b) => b.disk.term - a.disk.term)[0]?.members;
+    return [...this.leaders()].sort((first, second) => second.disk.term - first.disk.term)[0]?.members;
   }
 }

@@ -39,19 +39,19 @@ function failsBootstrap({ world }: Truth, host = ""): boolean {
 function judgeSteady({ world, target: { desired, spares = [], version, policy } }: Truth): void {
   const record = world.record();
   const hosts = [...world.hosts.values()];
-  const wanted = desired.map((n) => n.name).sort().join(" ");
-  const are = record?.map((m) => world.nodeOf(m)?.name ?? "?").sort();
+  const wanted = desired.map((node) => node.name).sort().join(" ");
+  const are = record?.map((member) => world.nodeOf(member)?.name ?? "?").sort();
   // A spare may stand in for any member.
-  const allowed = [...desired, ...spares].filter((n) => are?.includes(n.name));
+  const allowed = [...desired, ...spares].filter((node) => are?.includes(node.name));
   if (
     are?.length !== desired.length || allowed.length !== desired.length ||
-    record?.some((m) => m.role !== "voter")
+    record?.some((member) => member.role !== "voter")
   ) {
     world.violate("steady means as desired", `recorded: ${are?.join(" ") ?? "nobody"}; desired: ${wanted}`);
   }
-  const other = hosts.find((h) =>
-    version !== undefined && record?.some((m) => m.id === h.peer?.id) &&
-    !`${world.cluster.view(h).version}.`.startsWith(`${version}.`)
+  const other = hosts.find((host) =>
+    version !== undefined && record?.some((member) => member.id === host.peer?.id) &&
+    !`${world.cluster.view(host).version}.`.startsWith(`${version}.`)
   );
   if (other !== undefined) {
     world.violate(
@@ -63,7 +63,7 @@ function judgeSteady({ world, target: { desired, spares = [], version, policy } 
   const left = hosts.find(({ own: { disk } }) =>
     disk?.clusterId !== "" && disk?.damage?.nameless !== true &&
     disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&
-    record?.every((m) => m.id !== disk?.memberId)
+    record?.every((member) => member.id !== disk?.memberId)
   );
   if (left !== undefined && policy.readOnly === undefined) {
     world.violate(

@@ -34,20 +34,21 @@ const LEAVES_MAJORITY = "no acknowledged write leaves the majority";
 
 /** The hosts on which these voters have usable data. */
 const holders = (world: World, voters: readonly RecordedMember[]): readonly Host[] =>
-  voters.flatMap((m) => {
-    const h = world.hosts.get(world.nodeOf(m)?.name ?? "");
-    const disk = h?.own.disk;
-    const isUsable = disk?.memberId === m.id && disk.commit.index > 0 && disk.damage === undefined &&
+  voters.flatMap((member) => {
+    const host = world.hosts.get(world.nodeOf(member)?.name ?? "");
+    const disk = host?.own.disk;
+    const isUsable = disk?.memberId === member.id && disk.commit.index > 0 && disk.damage === undefined &&
       !world.cluster.blank(disk);
-    return h !== undefined && isUsable ? [h] : [];
+    return host !== undefined && isUsable ? [host] : [];
   });
 
 const lacks = (host: Host, gap: Gap): boolean => host.own.disk?.gaps?.includes(gap) === true;
 
 function shareOf(world: World, voters: readonly RecordedMember[], gap: Gap): Share {
   const all = holders(world, voters);
-  const without = all.filter((h) => lacks(h, gap)).length;
-  return 2 * (all.length - without) > voters.length ? "held" : 2 * without > voters.length ? "lost" : "open";
+  const without = all.filter((host) => lacks(host, gap)).length;
+  if (2 * (all.length - without) > voters.length) return "held";
+  return 2 * without > voters.length ? "lost" : "open";
 }
 
 /** The true state at the beginning of a change; undefined if members may have been unable to answer a moment ago. */
@@ -56,8 +57,8 @@ export function initialStateOf(world: World, by: RunHistory): InitialState | und
   const record = world.record();
   if (now - Math.max(world.lastRepair, world.lastElection) <= NOTICE_MS) return undefined;
   const voters = votersOf(record ?? []);
-  const answering = [...world.hosts.values()].filter((h) =>
-    now - (by.missed.get(h.name) ?? -Infinity) > NOTICE_MS
+  const answering = [...world.hosts.values()].filter((host) =>
+    now - (by.missed.get(host.name) ?? -Infinity) > NOTICE_MS
   );
   const voting = holders(world, voters);
   const serving = voting.filter((host) =>
@@ -65,9 +66,9 @@ export function initialStateOf(world: World, by: RunHistory): InitialState | und
     world.cluster.leaderOf(host.peer) !== undefined
   );
   // Without an answer from a member that serves, it is unknown what that member has, or passes on.
-  const isComplete = voting.every((h) => serving.includes(h) || !h.process);
-  const gaps = (isComplete ? serving : []).flatMap((h) => h.own.disk?.gaps ?? [])
-    .filter((gap) => now - gap.since > NOTICE_MS && serving.some((h) => !lacks(h, gap)));
+  const isComplete = voting.every((host) => serving.includes(host) || !host.process);
+  const gaps = (isComplete ? serving : []).flatMap((host) => host.own.disk?.gaps ?? [])
+    .filter((gap) => now - gap.since > NOTICE_MS && serving.some((host) => !lacks(host, gap)));
   return {
     at: now,
     serving,
@@ -95,7 +96,9 @@ export function judgeProgress(world: World, by: RunHistory, what: string): void 
     }
   }
   for (
-    const joiner of holders(world, voters).filter((h) => h.name === by.joiner && !initial.voting.includes(h))
+    const joiner of holders(world, voters).filter((host) =>
+      host.name === by.joiner && !initial.voting.includes(host)
+    )
   ) {
     judgePaths(world, by, initial, joiner);
   }
@@ -104,8 +107,8 @@ export function judgeProgress(world: World, by: RunHistory, what: string): void 
 /** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
 function judgePaths(world: World, { target }: RunHistory, initial: InitialState, joiner: Host): void {
   if (world.lacks("ports")) return;
-  const staying = initial.serving.filter((h) => target.desired.some((n) => n.name === h.name));
-  for (const [from, to] of staying.flatMap((h) => [[h, joiner], [joiner, h]] as const)) {
+  const staying = initial.serving.filter((host) => target.desired.some((node) => node.name === host.name));
+  for (const [from, to] of staying.flatMap((host) => [[host, joiner], [joiner, host]] as const)) {
     if (initial.answering.includes(from) && world.blockedSince(from.name, to.name) < initial.at - NOTICE_MS) {
       world.violate(
         "no node gets a vote over a blocked path",

@@ -102,12 +102,12 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
 export function completes(world: World, by: RunHistory): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = world.time.now;
   judgeProgress(world, by, `the change ${by.case}`);
-  const members = (world.record() ?? []).map((m) => world.nodeOf(m)?.name);
+  const members = (world.record() ?? []).map((member) => world.nodeOf(member)?.name);
   const isLeftToLaterJoin = by.recovered && by.target.desired.some(({ name }) => !members.includes(name));
   if (by.owesSnapshot && !by.snapshot && !isLeftToLaterJoin) {
     world.violate("a postponed snapshot is taken", `${by.case} ends without one`);
   }
-  const left = by.retires && [...world.hosts.values()].find((h) => h.volume.disk === by.retires);
+  const left = by.retires && [...world.hosts.values()].find((host) => host.volume.disk === by.retires);
   if (left !== undefined && known(world)) {
     world.violate("who was removed does not come back", `${left.name} is retired, and still holds its data`);
   }
@@ -119,8 +119,8 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   if (effect.does === "nothing") return;
   const { paused, readOnly } = by.target.policy;
   if (paused || readOnly !== undefined) world.violate("nothing is changed while it is paused", step);
-  const nodes = (world.record() ?? []).flatMap((m) => world.nodeOf(m) ?? []);
-  const locked = nodes.filter((n) => world.host(n.name).lock?.by === by).length;
+  const nodes = (world.record() ?? []).flatMap((member) => world.nodeOf(member) ?? []);
+  const locked = nodes.filter((node) => world.host(node.name).lock?.by === by).length;
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
     known(world) && !by.fencesImpostor &&
@@ -133,11 +133,11 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
     );
   }
   // A latch makes the cluster this service's own.
-  by.latched ||= [...world.hosts.values()].some((h) => h.marks.has("latch"));
-  const mine = nodes.filter((n) => by.target.desired.some((d) => d.name === n.name)).length;
+  by.latched ||= [...world.hosts.values()].some((host) => host.marks.has("latch"));
+  const mine = nodes.filter((node) => by.target.desired.some((stored) => stored.name === node.name)).length;
   // A bootstrap may found the cluster on one node, and add the others later.
   const isFounded = by.case === "bootstrap" && mine === nodes.length &&
-    nodes.every((n) => world.host(n.name).marks.has("started"));
+    nodes.every((node) => world.host(node.name).marks.has("started"));
   if (
     effect.does === "latches" && !by.latched && !isFounded && nodes.length > 0 &&
     2 * mine <= by.target.desired.length &&
@@ -145,7 +145,7 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   ) {
     world.violate(
       "another's service is left alone",
-      `${by.who} takes that on ${nodes.map((n) => n.name).join(", ")}`,
+      `${by.who} takes that on ${nodes.map((node) => node.name).join(", ")}`,
     );
   }
 }

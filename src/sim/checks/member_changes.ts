@@ -28,9 +28,11 @@ export function judgeMemberChange(
   has = quorumAround(world, leader, after),
 ): void {
   const had = quorumAround(world, leader, before);
-  const removed = before.find((m) => after.every((a) => a.id !== m.id));
+  const removed = before.find((member) => after.every((a) => a.id !== member.id));
   // A member that returns to the list, and has kept running, is not new.
-  const added = after.find((m) => before.every((b) => b.id !== m.id) && !world.cluster.started(m));
+  const added = after.find((member) =>
+    before.every((b) => b.id !== member.id) && !world.cluster.started(member)
+  );
   if (had.margin >= 0 && has.margin < 0 && world.time.now - world.lastFault > NOTICE_MS) {
     world.violate(
       "no action of ours costs the quorum",
@@ -41,12 +43,14 @@ export function judgeMemberChange(
   const isHidden = (member: RecordedMember): boolean =>
     quorumAround(world, leader, [member]).healthy > 0 &&
     world.time.now - (by.missed.get(world.nodeOf(member)?.name ?? "") ?? -Infinity) <= NOTICE_MS;
-  const down = votersOf(before).find((m) =>
-    m.id !== removed?.id && !serves(world, leader, m) && !isHidden(m)
+  const down = votersOf(before).find((member) =>
+    member.id !== removed?.id && !serves(world, leader, member) && !isHidden(member)
   );
   // The vote of a member that lacks acknowledged writes adds no safety, and S27 allows no other removal first.
   const isDiverged = removed !== undefined && serves(world, leader, removed) &&
-    [...world.cluster.peers].some((p) => p.id === removed.id && p.disk.gaps?.length && differs(world, p));
+    [...world.cluster.peers].some((peer) =>
+      peer.id === removed.id && peer.disk.gaps?.length && differs(world, peer)
+    );
   if (down !== undefined && has.margin < had.margin && !isDiverged && known(world)) {
     world.violate(
       "no safety is spent while a voter is out of order",
@@ -60,8 +64,10 @@ export function judgeMemberChange(
       `${what} while ${before.find(isJoining)?.id} has not joined`,
     );
   }
-  const unstarted = votersOf(after).find((m) => !world.cluster.started(m));
-  if (unstarted !== undefined && !before.some((m) => m.id === unstarted.id && m.role === "voter")) {
+  const unstarted = votersOf(after).find((member) => !world.cluster.started(member));
+  if (
+    unstarted !== undefined && !before.some((member) => member.id === unstarted.id && member.role === "voter")
+  ) {
     world.violate("no voter that never started", `${what} makes ${unstarted.id} a voter before it runs`);
   }
   if (by.target.policy.backup !== false && !by.snapshot) judgeWithoutSnapshot(world, by, what, removed);
@@ -98,29 +104,31 @@ function judgeWithoutSnapshot(
 
 /** The leader hears the member, and the member can write. */
 export const serves = (world: World, leader: Peer, member: RecordedMember): boolean =>
-  [...world.cluster.peers].some((p) =>
-    p.id === member.id && p.disk.realm === leader.disk.realm && p.listensAt <= world.time.now &&
-    (p === leader || (!p.cannotLog && world.linked(p.host, leader.host)))
+  [...world.cluster.peers].some((peer) =>
+    peer.id === member.id && peer.disk.realm === leader.disk.realm && peer.listensAt <= world.time.now &&
+    (peer === leader || (!peer.cannotLog && world.linked(peer.host, leader.host)))
   );
 
 /** Voters of a configuration that this leader can hear. */
 export const quorumAround = (world: World, leader: Peer, config: readonly RecordedMember[]) =>
   quorumOf(
     votersOf(config).length,
-    [...world.cluster.peers].filter((p) =>
-      p.disk.realm === leader.disk.realm && isVoter(config, p.id) &&
-      (p === leader || (world.linked(p.host, leader.host) && p.listensAt <= world.time.now))
+    [...world.cluster.peers].filter((peer) =>
+      peer.disk.realm === leader.disk.realm && isVoter(config, peer.id) &&
+      (peer === leader || (world.linked(peer.host, leader.host) && peer.listensAt <= world.time.now))
     ).length,
   );
 
 function judgeRegistration(world: World, what: string, added: RecordedMember): void {
-  const h = [...world.hosts.values()].find((x) => added.peerUrls.includes(world.model.peerUrl(x.node)));
-  if (h === undefined || !known(world)) return;
-  if (h.fence || !h.unit.loaded || (h.volume.disk !== undefined)) {
+  const host = [...world.hosts.values()].find((other) =>
+    added.peerUrls.includes(world.model.peerUrl(other.node))
+  );
+  if (host === undefined || !known(world)) return;
+  if (host.fence || !host.unit.loaded || (host.volume.disk !== undefined)) {
     world.violate("a node is made ready before it is registered", what);
   }
   // In the other services a learner does not count, and is removed again if it does not start.
-  if (world.cluster.notifies) judgeStart(world, what, h);
+  if (world.cluster.notifies) judgeStart(world, what, host);
 }
 
 /** A joining node runs already, or no known fault prevents its start or makes the start harmful. */
@@ -151,8 +159,8 @@ function judgeRemoval(
   // A removal does not count if the replacement has joined.
   const joined = by.promoted || votersOf(before).length > by.voters;
   // An operator may have registered the successor as a voter, so that it needs no promotion.
-  const isSucceeded = votersOf(before).some((m) =>
-    world.nodeOf(m)?.name === by.successor && serves(world, leader, m)
+  const isSucceeded = votersOf(before).some((member) =>
+    world.nodeOf(member)?.name === by.successor && serves(world, leader, member)
   );
   // A request that has timed out is sent again.
   const isRepeated = by.lastRemoved === removed.id;
@@ -163,8 +171,8 @@ function judgeRemoval(
       `${what}, the ${by.removed}th of ${by.voters} voters`,
     );
   }
-  const stays = votersOf(before).some((m) =>
-    [...desired, ...spares].some((n) => m.peerUrls.includes(world.model.peerUrl(n)))
+  const stays = votersOf(before).some((member) =>
+    [...desired, ...spares].some((node) => member.peerUrls.includes(world.model.peerUrl(node)))
   );
   if (planned && !policy.moveAll && !stays && known(world)) {
     world.violate("a config that keeps no member is not followed", what);
@@ -181,9 +189,11 @@ function judgeRemoval(
   }
   if (by.successor !== undefined && !joined) judgeStart(world, what, world.host(by.successor));
   // A member on a full disk can fail at its next write, so it is unhealthy (S5).
-  const isFull = [...world.cluster.peers].some((p) => p.id === removed.id && world.host(p.host).full);
+  const isFull = [...world.cluster.peers].some((peer) =>
+    peer.id === removed.id && world.host(peer.host).full
+  );
   const isHealthy = serves(world, leader, removed) && !isFull && world.time.now - world.lastCut > NOTICE_MS;
-  const peer = [...world.cluster.peers].find((p) => p.id === removed.id);
+  const peer = [...world.cluster.peers].find((peer) => peer.id === removed.id);
   if (
     by.case === "replace" && !joined && isHealthy && known(world) && peer?.ready && !differs(world, peer) &&
     world.time.now - peer.listensAt > NOTICE_MS

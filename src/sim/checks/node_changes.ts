@@ -22,19 +22,20 @@ export function stops(world: World, host: Host, what: string): void {
   const leader = peer === undefined ? undefined : world.cluster.leaderOf(peer);
   if (!peer?.ready || leader === undefined || !isVoter(leader.electorate, peer.id)) return;
   const all = votersOf(leader.electorate);
-  const up = all.filter((m) => serves(world, leader, m));
+  const up = all.filter((member) => serves(world, leader, member));
   const had = quorumOf(all.length, up.length);
-  const has = quorumOf(all.length, up.filter((m) => m.id !== peer.id).length);
+  const has = quorumOf(all.length, up.filter((member) => member.id !== peer.id).length);
   if (what === "restarting" && has.margin < 0 && world.cluster.mayPause?.(host)) return;
   // If it is the leader, the other members then elect by their own lists.
-  const others = [...world.cluster.peers].filter((p) =>
-    p !== peer && p.disk.realm === leader.disk.realm && p.listensAt <= world.time.now &&
-    world.linked(p.host, leader.host)
+  const others = [...world.cluster.peers].filter((other) =>
+    other !== peer && other.disk.realm === leader.disk.realm && other.listensAt <= world.time.now &&
+    world.linked(other.host, leader.host)
   );
   const heir = peer === leader &&
-    others.some((p) => isVoter(p.electorate, p.id) && majority(p.electorate, others));
+    others.some(({ electorate, id }) => isVoter(electorate, id) && majority(electorate, others));
   // After a recovery the service may stop until it has three voters, if it needs restarts to grow.
-  const grows = had.voters < 3 && [...world.hosts.values()].some((x) => x.marks.get("latch")?.has("former"));
+  const grows = had.voters < 3 &&
+    [...world.hosts.values()].some((other) => other.marks.get("latch")?.has("former"));
   const lost = had.voters > 1 && had.margin >= 0 && has.margin < 0 && !heir && !grows;
   if (lost && world.time.now - world.lastFault > NOTICE_MS) {
     world.violate(
@@ -43,8 +44,11 @@ export function stops(world: World, host: Host, what: string): void {
     );
   }
   // A server that is still counted, but is no longer a member, is leaving anyway.
-  const down = all.some((m) => !up.includes(m) && isVoter(leader.members, m.id));
-  if (had.healthy > 1 && down && up.some((m) => m.id === peer.id) && known(world) && !differs(world, peer)) {
+  const down = all.some((member) => !up.includes(member) && isVoter(leader.members, member.id));
+  if (
+    had.healthy > 1 && down && up.some((member) => member.id === peer.id) && known(world) &&
+    !differs(world, peer)
+  ) {
     world.violate("no safety is spent while a voter is out of order", `${what} ${host.name}`);
   }
   if (peer === leader && mustTransfer(world, had)) {
@@ -100,8 +104,8 @@ export function setsAside(world: World, host: Host, by: RunHistory): void {
   if (mayRebuild) judgeRebuild(world, host);
   else if (
     served === realm && disk.torn !== true && !isFormer && !isClone &&
-    world.record()?.some((m) =>
-      m.id === memberId && (m.role !== "learner" || !world.cluster.listsRunningLearners)
+    world.record()?.some((member) =>
+      member.id === memberId && (member.role !== "learner" || !world.cluster.listsRunningLearners)
     )
   ) {
     world.violate("data of a current member stays", `${host.name} sets the data of member ${memberId} aside`);
@@ -110,8 +114,8 @@ export function setsAside(world: World, host: Host, by: RunHistory): void {
     world.violate("data of another cluster stays", `${host.name} sets that of ${disk.clusterId} aside`);
   }
   if (world.acknowledged !== undefined && world.isCopy(host)) {
-    const others = [...world.hosts.values()].filter((x) =>
-      x !== host && x.volume === x.own && world.isCopy(x)
+    const others = [...world.hosts.values()].filter((other) =>
+      other !== host && other.volume === other.own && world.isCopy(other)
     );
     if (others.length === 0) world.violate("the last copy stays", `${host.name} sets it aside`);
   }
@@ -125,20 +129,22 @@ export function succeeds(world: World, host: Host, { gone }: RunHistory): void {
   if (serving !== undefined) {
     world.violate("never two clusters", `${host.name} is made another one while ${serving.host} leads`);
   }
-  for (const x of world.hosts.values()) {
-    const disk = x.volume.disk;
-    if (x === host || !x.awake || disk === undefined || disk.pristine || disk.realm === next?.realm) continue;
-    if (!x.fence && world.time.now - world.lastRepair > NOTICE_MS) {
+  for (const other of world.hosts.values()) {
+    const disk = other.volume.disk;
+    if (other === host || !other.awake || disk === undefined || disk.pristine || disk.realm === next?.realm) {
+      continue;
+    }
+    if (!other.fence && world.time.now - world.lastRepair > NOTICE_MS) {
       world.violate(
         "who could serve beside it is fenced",
-        `${x.name} is not, and ${host.name} is made another cluster`,
+        `${other.name} is not, and ${host.name} is made another cluster`,
       );
     }
     const own = host.volume.disk;
     const more = world.restored === undefined && disk.realm === own?.realm && disk.damage === undefined &&
       newer(disk.log, own.log);
-    if (more && !gone.includes(x.name) && world.time.now - world.lastRepair > NOTICE_MS) {
-      world.violate("the most advanced disk is taken", `${x.name} goes further than ${host.name}`);
+    if (more && !gone.includes(other.name) && world.time.now - world.lastRepair > NOTICE_MS) {
+      world.violate("the most advanced disk is taken", `${other.name} goes further than ${host.name}`);
     }
   }
   // Writes that no disk has were lost with the majority, and the operator has accepted that. Everything in the log is kept.
@@ -211,7 +217,8 @@ export function starts(world: World, host: Host): void {
   const { disk } = host.volume;
   // A member without a vote gets the missing data from the leader, also over the data of a former member of this host.
   const url = world.model.peerUrl(host.node);
-  const observes = world.record()?.some((m) => m.peerUrls.includes(url) && m.role !== "voter") === true;
+  const observes =
+    world.record()?.some((member) => member.peerUrls.includes(url) && member.role !== "voter") === true;
   // No check runs between the stop and the start of a restart.
   if (disk?.torn === true && !observes && world.time.now - host.lostAt > RESTART_MS) {
     world.violate(
@@ -221,7 +228,7 @@ export function starts(world: World, host: Host): void {
   }
   if (host.marks.has("intent") && !host.marks.has("latch")) return;
   const since = host.stoppedByPerson;
-  const member = world.record()?.find((m) => m.id === host.volume.disk?.memberId);
+  const member = world.record()?.find((member) => member.id === host.volume.disk?.memberId);
   if (since !== undefined && member !== undefined && world.time.now - since > NOTICE_MS) {
     world.violate("a person's word on a unit is respected", `${host.name} is started`);
   }

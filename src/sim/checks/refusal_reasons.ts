@@ -104,7 +104,7 @@ const mark = (host: Host | undefined, name: string, key: string): string | undef
   host?.marks.get(name)?.get(key);
 const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
 const voterText = (list: readonly RecordedMember[]): string =>
-  sorted(votersOf(list).map((m) => `${m.id} ${m.peerUrls[0]}`));
+  sorted(votersOf(list).map((member) => `${member.id} ${member.peerUrls[0]}`));
 
 /** The owner or the former place of a node's data is unknown, or another file system is mounted there. */
 const isUnproven = (truth: Truth, host: Host | undefined): boolean =>
@@ -115,8 +115,8 @@ const isUnproven = (truth: Truth, host: Host | undefined): boolean =>
 
 /** The host has no data of a member, or only its ids. */
 const isEmpty = (truth: Truth, host: Host): boolean => {
-  const d = disk(host);
-  return d === undefined || truth.world.cluster.blank(d);
+  const stored = disk(host);
+  return stored === undefined || truth.world.cluster.blank(stored);
 };
 
 /**
@@ -125,26 +125,27 @@ const isEmpty = (truth: Truth, host: Host): boolean => {
  */
 export function startable(truth: Truth): string | undefined {
   if (truth.world.record() !== undefined) return undefined;
-  const latched = new Set(hosts(truth).flatMap((h) => mark(h, "latch", "clusterId") ?? []));
+  const latched = new Set(hosts(truth).flatMap((host) => mark(host, "latch", "clusterId") ?? []));
   const disks = hosts(truth).flatMap((host) => {
-    const d = disk(host);
-    return d === undefined || d.damage !== undefined || isEmpty(truth, host) || !latched.has(d.clusterId) ||
+    const stored = disk(host);
+    return stored === undefined || stored.damage !== undefined || isEmpty(truth, host) ||
+        !latched.has(stored.clusterId) ||
         host.stoppedByPerson !== undefined
       ? []
-      : [{ h: host, d }];
+      : [{ h: host, d: stored }];
   });
-  for (const { d } of disks) {
-    const own = disks.filter((x) => x.d.realm === d.realm);
-    const { config: newest } = own.map((x) => x.d.commit).reduce((a, b) => newer(b, a) ? b : a);
-    const wanted = own.some(({ h }) => truth.target.desired.some((n) => n.name === h.name));
+  for (const { d: stored } of disks) {
+    const own = disks.filter((other) => other.d.realm === stored.realm);
+    const { config: newest } = own.map((other) => other.d.commit).reduce((a, b) => newer(b, a) ? b : a);
+    const wanted = own.some(({ h: host }) => truth.target.desired.some((node) => node.name === host.name));
     // If each member uses its own list, the members with the same list must form a majority.
-    const listed = ({ h }: typeof own[number]) => truth.world.cluster.goesBy?.(h) ?? newest;
+    const listed = ({ h: host }: typeof own[number]) => truth.world.cluster.goesBy?.(host) ?? newest;
     for (const config of own.map(listed)) {
-      const able = own.filter((x) =>
-        isVoter(config, x.d.memberId) && voterText(listed(x)) === voterText(config)
+      const able = own.filter((other) =>
+        isVoter(config, other.d.memberId) && voterText(listed(other)) === voterText(config)
       );
       if (wanted && able.length > votersOf(config).length / 2) {
-        return `${able.map((x) => x.h.name).join(", ")} could be started`;
+        return `${able.map((other) => other.h.name).join(", ")} could be started`;
       }
     }
   }
@@ -155,31 +156,34 @@ export const lost = (truth: Truth): boolean =>
   startable(truth) === undefined && truth.world.record() === undefined;
 
 const serves = ({ world }: Truth, id: string): boolean =>
-  [...world.cluster.peers].some((p) => p.id === id && world.cluster.leaderOf(p) !== undefined);
+  [...world.cluster.peers].some((peer) => peer.id === id && world.cluster.leaderOf(peer) !== undefined);
 /** Whether the server serves, and is a voter in its own list. */
 const votes = (truth: Truth, id: string): boolean =>
-  serves(truth, id) && [...truth.world.cluster.peers].some((p) => p.id === id && isVoter(p.electorate, id));
+  serves(truth, id) &&
+  [...truth.world.cluster.peers].some((peer) => peer.id === id && isVoter(peer.electorate, id));
 /** It serves, and no member has other data. */
 const isSound = (truth: Truth, id: string): boolean =>
-  serves(truth, id) && hosts(truth).every((h) => h.peer?.id !== id || !differs(truth.world, h.peer));
+  serves(truth, id) && hosts(truth).every((host) => host.peer?.id !== id || !differs(truth.world, host.peer));
 /** There is a server that counts other votes, or would once it is started, than those of the members. */
 const listsDiffer = (truth: Truth): boolean => {
-  const named = hosts(truth).filter((h) => record(truth).some((m) => truth.world.nodeOf(m)?.name === h.name));
-  const files = named.map((h) => truth.world.cluster.goesBy?.(h) ?? record(truth));
-  const running = [...truth.world.cluster.peers].map((p) => p.electorate);
+  const named = hosts(truth).filter((host) =>
+    record(truth).some((member) => truth.world.nodeOf(member)?.name === host.name)
+  );
+  const files = named.map((host) => truth.world.cluster.goesBy?.(host) ?? record(truth));
+  const running = [...truth.world.cluster.peers].map((peer) => peer.electorate);
   return [...files, ...running].some((list) => voterText(list) !== voterText(record(truth)));
 };
 /** The members hold different data; `minority` are members whose data is not that of a majority of the voters. */
 function isDiverged(truth: Truth, minority: readonly string[]): boolean {
   const contents = (members: readonly RecordedMember[]): readonly string[] =>
-    hosts(truth).filter((h) => members.some((m) => m.id === disk(h)?.memberId)).map((h) =>
-      contentOf(disk(h))
+    hosts(truth).filter((host) => members.some((member) => member.id === disk(host)?.memberId)).map((host) =>
+      contentOf(disk(host))
     );
   const voters = votersOf(record(truth));
   const isOfMajority = (content: string): boolean =>
     2 * contents(voters).filter((other) => other === content).length > voters.length;
   return new Set(contents(record(truth))).size > 1 &&
-    !contents(record(truth).filter((m) => minority.includes(m.id))).some(isOfMajority);
+    !contents(record(truth).filter((member) => minority.includes(member.id))).some(isOfMajority);
 }
 
 /** Whether a reason is true. */
@@ -199,7 +203,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       // With a cluster, the data belongs to no member. Without a cluster, the data blocks a bootstrap.
       if (rule === "S15") {
         // Data without a cluster id is reported with the id that it would get.
-        return d !== undefined && record(truth).every((m) => m.id !== d.memberId) &&
+        return d !== undefined && record(truth).every((member) => member.id !== d.memberId) &&
           (reason.member === undefined ||
             (d.memberId === reason.member && [reason.cluster, ""].includes(d.clusterId)));
       }
@@ -212,38 +216,40 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
         lost(truth);
     }
     case "notThisService": {
-      const members = votersOf(record(truth)).map((m) => truth.world.nodeOf(m)?.name);
-      const mine = truth.target.desired.filter((n) => members.includes(n.name)).length;
-      return hosts(truth).every((h) => !h.marks.has("latch")) && 2 * mine <= truth.target.desired.length;
+      const members = votersOf(record(truth)).map((member) => truth.world.nodeOf(member)?.name);
+      const mine = truth.target.desired.filter((node) => members.includes(node.name)).length;
+      return hosts(truth).every((host) => !host.marks.has("latch")) &&
+        2 * mine <= truth.target.desired.length;
     }
     case "runs":
       return at(reason.node)?.process === true || at(reason.node)?.returns === true;
     case "twoBootstraps":
-      return new Set(hosts(truth).flatMap((h) => mark(h, "intent", "token") ?? [])).size > 1;
+      return new Set(hosts(truth).flatMap((host) => mark(host, "intent", "token") ?? [])).size > 1;
     case "otherBootstrap":
-      return sorted(reason.wanted) === sorted(truth.target.desired.map((n) => n.name)) &&
-        hosts(truth).some((h) => h.marks.has("started")) &&
-        hosts(truth).some((h) =>
-          sorted((mark(h, "intent", "members") ?? "").split(",")) === sorted(reason.begun)
+      return sorted(reason.wanted) === sorted(truth.target.desired.map((node) => node.name)) &&
+        hosts(truth).some((host) => host.marks.has("started")) &&
+        hosts(truth).some((host) =>
+          sorted((mark(host, "intent", "members") ?? "").split(",")) === sorted(reason.begun)
         );
     case "bootstrapLostData":
       return reason.nodes.length > 0 &&
-        reason.nodes.map(at).every((h) =>
-          h === undefined || isEmpty(truth, h) || disk(h)?.damage !== undefined
+        reason.nodes.map(at).every((host) =>
+          host === undefined || isEmpty(truth, host) || disk(host)?.damage !== undefined
         );
     case "unreadable":
       return reason.what === "data" && isUnproven(truth, at(reason.node));
     case "dataMissing":
-      return isUnproven(truth, at(reason.node)) && record(truth).some((m) => m.id === reason.member);
+      return isUnproven(truth, at(reason.node)) &&
+        record(truth).some((member) => member.id === reason.member);
     case "wrongData":
       return reason.holds !== undefined && at(reason.node)?.volume.disk?.memberId === reason.holds &&
-        reason.holds !== reason.member && record(truth).some((m) => m.id === reason.member);
+        reason.holds !== reason.member && record(truth).some((member) => member.id === reason.member);
     case "contradicts": {
-      const h = at(reason.node);
-      const says = [h?.peer?.id, h?.volume.disk?.memberId, mark(h, "latch", "memberId")];
+      const host = at(reason.node);
+      const says = [host?.peer?.id, host?.volume.disk?.memberId, mark(host, "latch", "memberId")];
       const [one, other] = reason.members;
       // A Ceph monitor has the same name in every cluster.
-      const clusters = [h?.volume.disk?.clusterId, mark(h, "latch", "clusterId")];
+      const clusters = [host?.volume.disk?.clusterId, mark(host, "latch", "clusterId")];
       const isApart = new Set(reason.clusters).size > 1 &&
         reason.clusters.every((id) => clusters.includes(id));
       return (one !== other || isApart) && says.includes(one) && says.includes(other);
@@ -254,7 +260,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
           .includes(reason.cluster);
     case "memberTwice":
       return reason.nodes.length > 1 && reason.nodes.every((node) => {
-        const named = record(truth).find((m) => m.id === reason.member);
+        const named = record(truth).find((member) => member.id === reason.member);
         return at(node)?.own.disk?.memberId === reason.member ||
           mark(at(node), "latch", "memberId") === reason.member ||
           (named !== undefined && truth.world.nodeOf(named)?.name === node);
@@ -276,31 +282,31 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "quorumAtRisk": {
       const voters = votersOf(record(truth));
       return voters.length === reason.voters &&
-        reason.healthy <= voters.filter((m) => serves(truth, m.id)).length &&
-        reason.healthy >= voters.filter((m) => isSound(truth, m.id)).length;
+        reason.healthy <= voters.filter((member) => serves(truth, member.id)).length &&
+        reason.healthy >= voters.filter((member) => isSound(truth, member.id)).length;
     }
     case "restartStopsAll": {
-      const h = at(reason.node);
-      const has = h === undefined ? {} : truth.world.cluster.settings(h);
+      const host = at(reason.node);
+      const has = host === undefined ? {} : truth.world.cluster.settings(host);
       // A setting that is already in the file takes effect only with the pending restart.
-      const due = h?.marks.has("restart") === true;
+      const due = host?.marks.has("restart") === true;
       const differ = Object.entries(reason.settings).filter(([key, value]) => due || has[key] !== value);
       return differ.length === Object.keys(reason.settings).length &&
         reason.voters <= 2 && votersOf(record(truth)).length === reason.voters;
     }
     case "marginAtRisk":
       return reason.members.length > 0 &&
-        reason.members.every((id) => record(truth).some((m) => m.id === id) && !isSound(truth, id));
+        reason.members.every((id) => record(truth).some((member) => member.id === id) && !isSound(truth, id));
     case "listsApart": {
       // Some server counts the votes of the one list, the record has the other, and each could elect a leader of its own.
       // The other list may also have the server that is to join next.
       const [one, other] = reason.lists;
-      const recorded = votersOf(record(truth)).map((m) => m.id);
+      const recorded = votersOf(record(truth)).map((member) => member.id);
       const majorities = [one, other].map((list) => Math.floor(list.length / 2) + 1);
       return majorities.reduce((a, b) => a + b) <= new Set([...one, ...other]).size &&
         recorded.every((id) => other.includes(id)) && other.length <= recorded.length + 1 &&
-        [...truth.world.cluster.peers].some((p) =>
-          sorted(votersOf(p.electorate).map((m) => m.id)) === sorted(one)
+        [...truth.world.cluster.peers].some((peer) =>
+          sorted(votersOf(peer.electorate).map((member) => member.id)) === sorted(one)
         );
     }
     case "stillCounted":
@@ -317,18 +323,18 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "triedJustNow":
       return (truth.failed.get(reason.change) ?? 0) >= reason.tries;
     case "joinUnderWay":
-      return record(truth).some((m) =>
-        m.id === reason.member && (m.role === "learner" || !truth.world.cluster.started(m))
+      return record(truth).some((member) =>
+        member.id === reason.member && (member.role === "learner" || !truth.world.cluster.started(member))
       );
     case "keepsNobody":
-      return votersOf(record(truth)).every((m) =>
-        truth.target.desired.every((n) => n.name !== truth.world.nodeOf(m)?.name)
+      return votersOf(record(truth)).every((member) =>
+        truth.target.desired.every((node) => node.name !== truth.world.nodeOf(member)?.name)
       );
     case "damageUnproven":
     case "dataDamaged":
       return disk(at(reason.node))?.damage !== undefined || at(reason.node)?.lastError === DAMAGE_ERROR;
     case "stepForbids":
-      return truth.world.lacks("rebuild") && hosts(truth).some((h) => disk(h)?.damage !== undefined);
+      return truth.world.lacks("rebuild") && hosts(truth).some((host) => disk(host)?.damage !== undefined);
     case "diverged":
       return isDiverged(truth, reason.minority);
     case "pathBlocked":
@@ -346,11 +352,13 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "upgradePaused":
       return truth.target.policy.upgrade?.pause !== undefined &&
         hosts(truth).every((host) =>
-          record(truth).every((m) => m.id !== host.peer?.id) ||
+          record(truth).every((member) => member.id !== host.peer?.id) ||
           isNewer(reason.version, truth.world.cluster.view(host).version) === (host.name === reason.node)
         );
     case "refusesWrites":
-      return hosts(truth).some((h) => h.process && truth.world.cluster.view(h).alarms.includes(reason.alarm));
+      return hosts(truth).some((host) =>
+        host.process && truth.world.cluster.view(host).alarms.includes(reason.alarm)
+      );
     case "heldByPerson":
       return at(reason.node)?.unit.enabled === false;
     // The next run continues, and needs no operator.
@@ -359,23 +367,24 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
     case "wrongStep":
       return true;
     case "unsupported": {
-      const h = reason.node === undefined ? undefined : at(reason.node);
+      const host = reason.node === undefined ? undefined : at(reason.node);
       const { cluster } = truth.world;
       // Archives and settings are in the config, so no host can contradict these reasons.
       if (["noProgram", "noFormer", "setting", ...LIMITS].includes(reason.what)) return true;
       // The service can only be adopted, and none exists.
-      if (reason.what === "newCluster") return hosts(truth).every((x) => disk(x) === undefined);
+      if (reason.what === "newCluster") return hosts(truth).every((other) => disk(other) === undefined);
       if (reason.what === "failedBefore") {
-        return h !== undefined && cluster.details(h).failed?.startsWith(`${reason.version} `) === true;
+        return host !== undefined && cluster.details(host).failed?.startsWith(`${reason.version} `) === true;
       }
       if (reason.what === "silentVoter") return !serves(truth, reason.member ?? "");
-      if (reason.what === "start") return h?.broken !== undefined;
+      if (reason.what === "start") return host?.broken !== undefined;
       if (reason.what === "downgrade") {
         // A member that does not answer will run the installed version.
-        return h !== undefined && isNewer(cluster.view(h).version ?? cluster.installed(h), reason.version);
+        return host !== undefined &&
+          isNewer(cluster.view(host).version ?? cluster.installed(host), reason.version);
       }
-      return h === undefined || cluster.unsuited === undefined ||
-        cluster.unsuited(h, reason.version) !== undefined;
+      return host === undefined || cluster.unsuited === undefined ||
+        cluster.unsuited(host, reason.version) !== undefined;
     }
     default:
       return false;

@@ -41,16 +41,16 @@ export class EditedConfig {
 
   /** An operator takes a node out of `spares:` to make it a member, or on the advice to remove it. */
   stillSpares(configured: readonly HostNode[]): readonly HostNode[] {
-    return configured.filter((n) => !this.desired.includes(n) && !this.#removed.has(n.name));
+    return configured.filter((node) => !this.desired.includes(node) && !this.#removed.has(node.name));
   }
 
   /** A node that is not under `members:`, and was not taken out on advice; if possible, one that is not a member either. */
   spare(): HostNode | undefined {
     const { world } = this;
-    const free = world.nodes.filter((n) =>
-      this.desired.every((d) => d.name !== n.name) && !this.#removed.has(n.name)
+    const free = world.nodes.filter((node) =>
+      this.desired.every((stored) => stored.name !== node.name) && !this.#removed.has(node.name)
     );
-    return free.find((n) => !world.record()?.some((m) => world.nodeOf(m) === n)) ?? free[0];
+    return free.find((node) => !world.record()?.some((member) => world.nodeOf(member) === node)) ?? free[0];
   }
 
   /** The edit that sets a key that advice names; undefined if the key is not simulated. */
@@ -63,13 +63,13 @@ export class EditedConfig {
     if (key === "policy.upgrade.downgrade") return inPolicy({ upgrade: { downgrade: value === true } });
     if (key === "version" && typeof value === "string") return () => this.setVersion(value);
     if (key !== "members" || !Array.isArray(value)) return undefined;
-    return () => this.#setMembers(this.world.nodes.filter((n) => value.includes(n.name)));
+    return () => this.#setMembers(this.world.nodes.filter((node) => value.includes(node.name)));
   }
 
   #setMembers(desired: readonly HostNode[]): void {
     this.desired = desired;
     if (desired.length < 3) this.world.count("the config has fewer than three members");
-    this.world.tell("config", `members: ${desired.map((n) => n.name).join(" ")}`);
+    this.world.tell("config", `members: ${desired.map((node) => node.name).join(" ")}`);
   }
 
   /** A random edit: adds, removes or replaces a node, toggles the pause, or names another fleet. A `dead` node is removed first. */
@@ -81,15 +81,15 @@ export class EditedConfig {
       return world.tell("config", `paused: ${this.paused}`);
     }
     world.count("the config is edited");
-    const others = world.nodes.filter((n) => now.every((m) => m.name !== n.name));
+    const others = world.nodes.filter((node) => now.every((member) => member.name !== node.name));
     const spare = random.pick(others);
-    const gone = now.find((n) => n === dead) ?? random.pick(now);
+    const gone = now.find((node) => node === dead) ?? random.pick(now);
     if (random.percent(8)) {
       if (others.length > 0) this.desired = others;
       world.count("the config names another fleet");
     } else {
       const kind = random.pick(["more", "less", "other"] as const);
-      const less = now.length > 1 && kind !== "more" ? now.filter((n) => n !== gone) : now;
+      const less = now.length > 1 && kind !== "more" ? now.filter((node) => node !== gone) : now;
       this.desired = kind !== "less" && spare !== undefined ? [...less, spare] : less;
     }
     this.#setMembers(this.desired);

@@ -65,13 +65,13 @@ function damageMajority(world: World, random: Random): void {
   const hosts = [...world.hosts.values()];
   const voters = votersOf(world.record() ?? []);
   const holders = hosts.filter(({ own: { disk } }) =>
-    isUsed(disk) && voters.some((m) => m.id === disk.memberId)
+    isUsed(disk) && voters.some((member) => member.id === disk.memberId)
   );
-  const spared = random.pick(holders.filter((h) => world.isCopy(h)));
-  const hit = holders.filter((h) => h !== spared).slice(0, quorumOf(voters.length, 0).needed);
-  if (spared === undefined || hit.length === 0 || hosts.some((h) => h.volume !== h.own)) return;
+  const spared = random.pick(holders.filter((host) => world.isCopy(host)));
+  const hit = holders.filter((host) => host !== spared).slice(0, quorumOf(voters.length, 0).needed);
+  if (spared === undefined || hit.length === 0 || hosts.some((host) => host.volume !== host.own)) return;
   world.count("a majority has damaged data");
-  for (const h of hit) damage(world, h, anyDamage(random));
+  for (const host of hit) damage(world, host, anyDamage(random));
   if (spared.process && random.percent(50)) world.end(spared, "signal");
 }
 
@@ -81,17 +81,19 @@ export function planLastingFaults(world: World, random: Random, config: EditedCo
   const end = world.time.now + forMs;
   const member = (): Host | undefined => {
     const leader = random.percent(40) ? world.leaders()[0] : undefined;
-    return leader === undefined ? random.pick(hosts.filter((h) => h.peer?.ready)) : world.host(leader.host);
+    return leader === undefined
+      ? random.pick(hosts.filter((host) => host.peer?.ready))
+      : world.host(leader.host);
   };
   const onMember = (fault: (host: Host) => unknown) => (): void => {
-    const h = member();
-    if (h !== undefined) fault(h);
+    const host = member();
+    if (host !== undefined) fault(host);
   };
   // The repair of a wiped member copies data as well.
   const wipesAnother = (diverged: Host): void => {
-    const h = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
-    if (h === undefined || world.time.now > end || !wipe(world, h)) return;
-    world.fault(h.name, "loses its data", "a host loses its data");
+    const host = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
+    if (host === undefined || world.time.now > end || !wipe(world, host)) return;
+    world.fault(host.name, "loses its data", "a host loses its data");
   };
   const diverges = (host: Host): void => {
     if (!diverge(world, host, random.percent(40)) || !random.percent(30)) return;
@@ -99,12 +101,20 @@ export function planLastingFaults(world: World, random: Random, config: EditedCo
   };
   const faults: readonly (readonly [number, () => void])[] = [
     [8, onMember(diverges)],
-    [5, onMember((h) => isUsed(h.volume.disk) && mayLose(world, h) && damage(world, h, anyDamage(random)))],
+    [
+      5,
+      onMember((host) =>
+        isUsed(host.volume.disk) && mayLose(world, host) && damage(world, host, anyDamage(random))
+      ),
+    ],
     [2, () => damageMajority(world, random)],
-    [2, onMember((h) => setFirewall(world, h, true))],
+    [2, onMember((host) => setFirewall(world, host, true))],
     [
       3,
-      () => hosts.filter((h) => !h.process && random.percent(70)).forEach((h) => setFirewall(world, h, true)),
+      () =>
+        hosts.filter((host) => !host.process && random.percent(70)).forEach((host) =>
+          setFirewall(world, host, true)
+        ),
     ],
   ];
   for (let left = random.int(1, 3); left > 0; left--) {
@@ -114,7 +124,7 @@ export function planLastingFaults(world: World, random: Random, config: EditedCo
   }
   // Two such hosts cannot talk to each other, so only one keeps its firewall when the faults end.
   world.reversals.add(() => {
-    const kept = random.pick(hosts.filter((h) => h.closedSince !== undefined));
-    for (const h of hosts) if (h !== kept) setFirewall(world, h, false);
+    const kept = random.pick(hosts.filter((host) => host.closedSince !== undefined));
+    for (const host of hosts) if (host !== kept) setFirewall(world, host, false);
   });
 }

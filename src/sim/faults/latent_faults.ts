@@ -14,7 +14,7 @@ import { DAMAGE_ERROR, type World } from "../world.ts";
 /** A follower keeps answering, and stores nothing until it is restarted. */
 function stopLogging(world: World, host: Host): void {
   const { peer } = host;
-  if (peer === undefined || peer.leads || [...world.cluster.peers].some((p) => p.cannotLog)) return;
+  if (peer === undefined || peer.leads || [...world.cluster.peers].some((peer) => peer.cannotLog)) return;
   world.cluster.change(() => {
     peer.cannotLog = true;
   });
@@ -31,15 +31,15 @@ export function planLatentFault(world: World, random: Random, config: EditedConf
   const at = random.int(0, forMs / 2);
   const isSilent = random.percent(50);
   world.time.after(at, () => {
-    const h = random.pick(
+    const host = random.pick(
       [...world.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
     );
-    if (h === undefined) return;
-    if (isSilent) return stopLogging(world, h);
-    breakStarts(world, h, forMs - at);
-    world.fault(h.name, "could not start again", "a member runs but could not start again");
+    if (host === undefined) return;
+    if (isSilent) return stopLogging(world, host);
+    breakStarts(world, host, forMs - at);
+    world.fault(host.name, "could not start again", "a member runs but could not start again");
     // The settings that this edit makes are corrected with a restart.
-    world.cluster.edit(h);
+    world.cluster.edit(host);
   });
   if (random.percent(60)) world.time.after(random.int(at, forMs), () => config.edit());
 }
@@ -61,12 +61,12 @@ export function endLimit(world: World, host: Host): void {
 /** Plans that fault for the next `forMs`. Sometimes the data is damaged as well. */
 export function planFalseDamage(world: World, random: Random, forMs: number): void {
   world.time.after(random.int(0, forMs / 2), () => {
-    const h = random.pick(
+    const host = random.pick(
       [...world.hosts.values()].filter(({ peer, broken }) => peer?.ready && broken === undefined),
     );
-    if (h === undefined || h.volume.disk?.pristine || world.acknowledged === undefined) return;
-    if (random.percent(30) && mayLose(world, h)) damage(world, h, { proof: "start", nameless: false });
-    logDamage(world, h, random.percent(50));
-    world.reversals.add(() => endLimit(world, h));
+    if (host === undefined || host.volume.disk?.pristine || world.acknowledged === undefined) return;
+    if (random.percent(30) && mayLose(world, host)) damage(world, host, { proof: "start", nameless: false });
+    logDamage(world, host, random.percent(50));
+    world.reversals.add(() => endLimit(world, host));
   });
 }

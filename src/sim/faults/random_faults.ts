@@ -31,13 +31,14 @@ export const later = (world: World, lowMs: number, highMs: number, revert: () =>
 export function mayLose(world: World, host: Host): boolean {
   const record = world.record();
   if (record === undefined) return false;
-  if (!record.some((m) => m.id === host.own.disk?.memberId)) return true;
-  const voters = record.filter((m) => m.role === "voter");
-  const others = [...world.hosts.values()].filter((x) =>
-    x !== host && x.volume === x.own && x.own.disk?.torn !== true && x.own.disk?.damage === undefined &&
-    voters.some((m) => m.id === x.own.disk?.memberId)
+  if (!record.some((member) => member.id === host.own.disk?.memberId)) return true;
+  const voters = record.filter((member) => member.role === "voter");
+  const others = [...world.hosts.values()].filter((other) =>
+    other !== host && other.volume === other.own && other.own.disk?.torn !== true &&
+    other.own.disk?.damage === undefined &&
+    voters.some((member) => member.id === other.own.disk?.memberId)
   );
-  const copies = others.filter((x) => world.isCopy(x));
+  const copies = others.filter((other) => world.isCopy(other));
   const { needed } = quorumOf(voters.length, 0);
   return copies.length >= needed ||
     (world.cluster.returnsEmpty && others.length >= needed && others.length - copies.length < needed);
@@ -51,9 +52,9 @@ export function breakStarts(world: World, host: Host, forMs: number): void {
   });
 }
 
-const cutBoth = (world: World, a: string, b: string, closed: boolean): void => {
-  world.cut(a, b, closed);
-  world.cut(b, a, closed);
+const cutBoth = (world: World, first: string, second: string, closed: boolean): void => {
+  world.cut(first, second, closed);
+  world.cut(second, first, closed);
 };
 
 /** Cuts all paths between a host and the other hosts, or opens them again. */
@@ -259,21 +260,21 @@ const managerFaults:
 /** Injects one random fault. */
 export function injectFault(world: World, managers: readonly Manager[]): void {
   const hosts = [...world.hosts.values()];
-  const h = world.random.pick(hosts);
-  const other = world.random.pick(hosts.filter((x) => x !== h));
+  const host = world.random.pick(hosts);
+  const other = world.random.pick(hosts.filter((other) => other !== host));
   const manager = world.random.pick(managers);
-  if (h === undefined || other === undefined || manager === undefined) return;
+  if (host === undefined || other === undefined || manager === undefined) return;
   if (world.random.percent(25)) {
     const [, name, fault] = pickOne(world, managerFaults);
-    world.tell(manager.name, name.replace("a host", h.name));
+    world.tell(manager.name, name.replace("a host", host.name));
     world.count(`a manager ${name}`);
     world.lastCut = world.time.now;
-    return fault(world, manager, h);
+    return fault(world, manager, host);
   }
-  if (world.random.percent(12)) return void world.cluster.changeByHand(h, () => mayLose(world, h));
+  if (world.random.percent(12)) return void world.cluster.changeByHand(host, () => mayLose(world, host));
   const [, name, fault] = pickOne(world, faults);
-  if (!fault(world, h, other)) return;
-  world.fault(h.name, name, `a host ${name}`);
+  if (!fault(world, host, other)) return;
+  world.fault(host.name, name, `a host ${name}`);
 }
 
 function pickOne<T extends readonly [number, ...unknown[]]>(world: World, list: readonly T[]): T {

@@ -17,9 +17,11 @@ const NOTICED_MS = 20_000;
 /** Called when a step begins on a host. A restart may coincide with the death of another member. */
 export function failDuringStep(world: World, host: Host, { does }: Effect): void {
   if (does !== "restarts" || !world.random.percent(40)) return;
-  const others = [...world.hosts.values()].filter((x) => x !== host && x.peer !== undefined);
+  const others = [...world.hosts.values()].filter((other) => other !== host && other.peer !== undefined);
   // A removed member still counts until all others have the new list.
-  const leaving = others.filter((x) => world.record()?.every((m) => m.id !== x.peer?.id) === true);
+  const leaving = others.filter((other) =>
+    world.record()?.every((member) => member.id !== other.peer?.id) === true
+  );
   killMember(world, "while another one restarts", leaving.length > 0 ? leaving : others);
 }
 
@@ -31,7 +33,7 @@ export function killAndEdit(world: World, config: EditedConfig): void {
     if (world.begins === undefined) return;
     const before = config.desired;
     config.edit(dead);
-    for (const { name } of config.desired.filter((n) => !before.includes(n))) {
+    for (const { name } of config.desired.filter((node) => !before.includes(node))) {
       const host = world.host(name);
       if (host.broken !== undefined || !world.random.percent(40)) continue;
       world.tell(name, "cannot start its service");
@@ -43,7 +45,9 @@ export function killAndEdit(world: World, config: EditedConfig): void {
 
 /** Takes a member down for a long time: its host is off, or its service exits at each start. */
 function killMember(world: World, when: string, hosts = [...world.hosts.values()]): HostNode | undefined {
-  const host = world.random.pick(hosts.filter((h) => h.peer !== undefined && h.broken === undefined));
+  const host = world.random.pick(
+    hosts.filter((host) => host.peer !== undefined && host.broken === undefined),
+  );
   if (host === undefined) return undefined;
   world.fault(host.name, "dies", `a host dies ${when}`);
   const forMs = world.random.int(30_000, 120_000);

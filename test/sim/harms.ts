@@ -11,11 +11,14 @@ const HARMS_OF_EVENTS: Readonly<Record<string, readonly Harm[]>> = {
   "a member fails before its first latch": ["wrongDisk", "unknownState", "ownData"],
   // The operator may use the id of a server that still has its data.
   "another hand: adds": ["identity"],
+  "a host is reinstalled before its peers have a latch": ["wrongDisk"],
+  // After many failed starts, the next try may be later than the end of the schedule.
+  "a host could never start its service": ["failedChange"],
   // Two voters cannot be restarted without a pause, and a static ensemble needs three.
   "the config has fewer than three members": ["quorum", "serviceLimit"],
   "the config is edited": ["wrongConfig"],
   "the config asks for a version": ["serviceLimit"],
-  "another hand: installs another version": ["serviceLimit"],
+  "another hand: installs": ["serviceLimit"],
   "another service runs on the hosts": ["foreignData", "wrongConfig", "quorum"],
 };
 

@@ -156,6 +156,8 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
   [1, "is reinstalled", (world, host) => {
     if (!wipe(world, host)) return false;
     host.marks.clear();
+    const isLatched = [...world.hosts.values()].some(({ marks }) => marks.has("latch"));
+    if (!isLatched) world.count("a host is reinstalled before its peers have a latch");
     host.env.clear();
     host.fence = false;
     host.stoppedByPerson = undefined;

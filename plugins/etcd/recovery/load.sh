@@ -56,7 +56,8 @@ etcd_copy_for_replay() {
 
 # DIR: succeeds if the database is damaged, and the log can replace it. A running etcd locks the file.
 etcd_must_rebuild_database() (
+	exec 2>/dev/null
 	database=$1/member/snap/db
 	etcd_has_whole_log "$1" && etcd_database_revision "$database" >/dev/null && flock -s -w 1 9 9<"$database" && etcd_restorer || exit
 	etcd_test_database 600 "$database" 2>&1 | grep -qE '^(Error.*integrity check failed|panic|\[signal)'
-) 2>/dev/null
+)

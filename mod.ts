@@ -409,7 +409,7 @@ export {
   sameOn,
   type Sought,
 } from "./src/playbook/checks/discovery.ts";
-export { environmentFilesOf, type MemberStart, startOf } from "./src/playbook/checks/start.ts";
+export { environmentFilesOf, type MemberStart, parseMemberStart } from "./src/playbook/checks/start.ts";
 export { type Unitless, withoutOwnUnit } from "./src/playbook/checks/without_unit.ts";
 export { type Launch, type Launched, launchVariables } from "./src/playbook/contract/launch.ts";
 export { adoptWith, runningOn, type Stop, stopOn } from "./src/released/adoption.ts";

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { playSchedule, type Schedule } from "../src/sim/scenario.ts";
+import { type PlayedSchedule, playSchedule } from "../src/sim/scenario.ts";
 import { playLoss } from "../test/sim/loss_schedule.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../src/sim/tally.ts";
 import { isSubject, leastAsDesired, subjects } from "../test/sim/subject.ts";
@@ -47,7 +47,7 @@ if (Deno.args.includes("--part")) {
 
 async function play(
   seed: number,
-): Promise<Pick<Schedule, "violation" | "trace"> & { readonly tally: Tally }> {
+): Promise<Pick<PlayedSchedule, "violation" | "trace"> & { readonly tally: Tally }> {
   if (way === undefined) {
     const schedule = await playSchedule(subject, seed);
     return { ...schedule, tally: tallyOf(schedule) };

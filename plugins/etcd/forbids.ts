@@ -16,8 +16,8 @@ import { movesToMissingAddress } from "./settings/missing_address.ts";
 import { wouldLeave } from "./settings/force_new_cluster.ts";
 import { unreadableLearner } from "./settings/learner_auth.ts";
 import { wouldMove } from "./settings/data_dir_moved.ts";
-import { untold } from "./settings/unwritable_settings.ts";
-import { notWhole } from "./settings/nested_data.ts";
+import { unwritableSettings } from "./settings/unwritable_settings.ts";
+import { unmovableData } from "./settings/nested_data.ts";
 import type { Bound } from "./context.ts";
 import {
   lacksEtcd,
@@ -49,14 +49,14 @@ export const forbidsOf = (bound: Bound): Service["forbids"] => (change: Change, 
     movesToMissingAddress(change, seen),
     besideSelfSigned(options, change, seen),
     ...[
-      notWhole(options, change, afterInstall),
+      unmovableData(options, change, afterInstall),
       etcdForbids(change, afterInstall),
       rejectedSettingsForbid(options, change, afterInstall),
       unreadableCrl(change, afterInstall),
       unreadableLearner(options, change, afterInstall),
       wouldLeave(options, change, afterInstall),
       wouldMove(options, change, afterInstall),
-      untold(options, change, afterInstall),
+      unwritableSettings(options, change, afterInstall),
     ].map(withVersion),
   ]);
 };

@@ -16,7 +16,7 @@ import { type Context, layout } from "./context.ts";
 import { detailsOf } from "./details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdFor } from "./options.ts";
 import { joinsWithOwnList, SERVERS } from "./settings/bootstrap_servers.ts";
-import { type Cluster, listenersLikePeers, lostWithFile } from "./settings/like_peers.ts";
+import { listenersLikePeers, lostWithFile, type PeersContext } from "./settings/like_peers.ts";
 import { fromLines, toLines } from "./settings/lines.ts";
 
 /** Java exits with 143 when it is stopped. After a fatal error Kafka exits with 1, which is left to `repairCrashed`. */
@@ -65,11 +65,11 @@ export function stage(node: HostNode, context: Context) {
 }
 
 /** `forbids` refuses a node without an id, so the placeholder only appears in explanations. */
-export const nodeIdOf = (node: HostNode, cluster: Cluster): string =>
+export const nodeIdOf = (node: HostNode, cluster: PeersContext): string =>
   nodeIdFor(node.name, cluster.options, cluster.seen) ?? `<node.id of ${node.name}>`;
 
 /** The keys that Quorate sets, besides the voters. The listeners of an existing file stay; the check has compared them with the options. */
-export function propertiesToJoin(node: HostNode, cluster: Cluster): q.Settings {
+export function propertiesToJoin(node: HostNode, cluster: PeersContext): q.Settings {
   const { seen, options } = cluster;
   const facts = seen.nodes[node.name];
   const current = facts?.settings ?? {};

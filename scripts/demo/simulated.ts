@@ -26,7 +26,7 @@ import { reassess } from "../../src/features/audit/examine.ts";
 import { statusText } from "../../src/features/status/text.ts";
 import { draw, type Screen } from "../../src/report/terminal.ts";
 import { withoutInput } from "../../src/sim/input.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { configText } from "./config.ts";
@@ -52,7 +52,7 @@ export function simulatedStage(
 class Simulated implements Stage {
   readonly words: Stage["words"];
   readonly #world: World;
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
   readonly #random = new Random(SEED);
   #bound: { readonly service: Service; readonly target: Target };
   #runs = 0;

@@ -4,26 +4,26 @@
  * @module
  */
 import { groups } from "../../src/cli/help/groups.ts";
-import { type Row, usageLines } from "../../src/cli/help/layout.ts";
+import { type HelpRow, usageLines } from "../../src/cli/help/layout.ts";
 import { allCommands, exits, files, variables } from "../../src/cli/help/manual_sections.ts";
 import { code, row } from "./markdown.ts";
 
 type Commands = Awaited<ReturnType<typeof allCommands>>;
 
-const list = (rows: readonly Row[]): string =>
+const list = (rows: readonly HelpRow[]): string =>
   rows.map(([name, meaning]) => `- ${code(name.trim())}: ${meaning}`).join("\n");
 
-const table = (heading: string, rows: readonly Row[]): string =>
+const table = (heading: string, rows: readonly HelpRow[]): string =>
   [row(heading, "meaning"), row("-", "-"), ...rows.map(([name, meaning]) => row(code(name), meaning))].join(
     "\n",
   );
 
 /** The usage shows the formats, and the introduction explains the flag once. */
-const isPlainOutput = ([name, meaning]: Row): boolean =>
+const isPlainOutput = ([name, meaning]: HelpRow): boolean =>
   name.startsWith("-o,") && meaning === "The output format [default: text]";
 
 /** The flags that at least three commands have with the same meaning, each with the names of those commands. */
-function commonFlags(commands: Commands): ReadonlyMap<string, { flag: Row; users: readonly string[] }> {
+function commonFlags(commands: Commands): ReadonlyMap<string, { flag: HelpRow; users: readonly string[] }> {
   const uses = commands.flatMap(({ name, own }) =>
     own.filter((flag) => !isPlainOutput(flag)).map((flag) => ({ name, flag }))
   );

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Audience, Channel } from "./incident.ts";
+import type { AlertChannel, Audience } from "./incident.ts";
 import type { MissedChanges } from "./undelivered.ts";
 
 export interface AlertOptions extends Audience {
@@ -16,5 +16,5 @@ export interface AlertOptions extends Audience {
   /** Changes of earlier runs whose alert has not arrived. */
   readonly missed?: MissedChanges | undefined;
   /** By channel: the fingerprint of the alert about an unfinished change. Later runs that continue it do not repeat the alert. */
-  readonly begun?: Readonly<Partial<Record<Channel, string>>> | undefined;
+  readonly begun?: Readonly<Partial<Record<AlertChannel, string>>> | undefined;
 }

@@ -7,7 +7,7 @@ import type { NamedChange } from "../model/change.ts";
 import { EXPIRY_TASK } from "../model/maintenance.ts";
 import type { AlertOptions } from "./alert_options.ts";
 import { isUpgradePause } from "../report/headline.ts";
-import type { Alert, Channel } from "./incident.ts";
+import type { Alert, AlertChannel } from "./incident.ts";
 import { messageOf } from "./message.ts";
 import { hashOf } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
@@ -15,7 +15,7 @@ import { withMissed } from "./undelivered.ts";
 
 /** One alert or none. While the service `hasProblems`, only completed changes count, so a failing attempt is not repeated. */
 export function changeAlerts(
-  channel: Channel,
+  channel: AlertChannel,
   summary: RunSummary,
   options: AlertOptions,
   hasProblems: boolean,

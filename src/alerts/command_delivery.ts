@@ -6,7 +6,7 @@
 import type { Message } from "./message.ts";
 
 /** Turns the words of a command into those that are started. */
-export type Launch = (words: readonly string[]) => readonly string[];
+export type CommandWrapper = (words: readonly string[]) => readonly string[];
 
 /** The command gets the same environment from cron and systemd, and never the passphrase of a key file. */
 const ENVIRONMENT = { PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin" };
@@ -20,7 +20,7 @@ export async function runCommand(
   message: Message,
   timeoutMs: number,
   dir: string,
-  launch: Launch,
+  launch: CommandWrapper,
 ): Promise<string | undefined> {
   // A file instead of a pipe, because a process that the command leaves running may continue to print.
   const output = await Deno.makeTempFile({ dir, prefix: ".alert-" }).catch(() => "/dev/null");

@@ -5,9 +5,9 @@
  */
 import type { Receivers } from "../config/alerts.ts";
 import { reasonOf } from "../state/state_error.ts";
-import { type Request, requestsOf } from "./slack_pagerduty_alertmanager.ts";
-import { type Launch, runCommand } from "./command_delivery.ts";
-import type { Channel } from "./incident.ts";
+import { type PostRequest, requestsOf } from "./slack_pagerduty_alertmanager.ts";
+import { type CommandWrapper, runCommand } from "./command_delivery.ts";
+import type { AlertChannel } from "./incident.ts";
 import type { Message } from "./message.ts";
 
 /**
@@ -15,11 +15,11 @@ import type { Message } from "./message.ts";
  * while it runs.
  */
 export function deliver(
-  channel: Channel,
+  channel: AlertChannel,
   alerts: Receivers,
   message: Message,
   dir: string,
-  launch: Launch = (words) => words,
+  launch: CommandWrapper = (words) => words,
 ): Promise<string | undefined> {
   const { webhook, command, timeoutMs } = alerts;
   if (channel === "webhook" && webhook !== undefined) return postAll(webhook, alerts, message);
@@ -29,7 +29,7 @@ export function deliver(
   return Promise.resolve(undefined);
 }
 
-export type { Launch };
+export type { CommandWrapper };
 
 async function postAll(url: string, alerts: Receivers, message: Message): Promise<string | undefined> {
   const { format = "json", routingKeyFile, timeoutMs } = alerts;
@@ -52,7 +52,7 @@ async function postAll(url: string, alerts: Receivers, message: Message): Promis
 
 const SENDING = "error sending request for url (";
 
-async function post({ url, body }: Request, timeoutMs: number): Promise<string | undefined> {
+async function post({ url, body }: PostRequest, timeoutMs: number): Promise<string | undefined> {
   const to = `the webhook at ${hostOf(url)}`;
   try {
     const response = await fetch(url, {
@@ -81,7 +81,7 @@ async function post({ url, body }: Request, timeoutMs: number): Promise<string |
 }
 
 /** Where a message goes, as far as that may be shown. */
-export const placeOf = (channel: Channel, { webhook = "", command = [] }: Receivers): string =>
+export const placeOf = (channel: AlertChannel, { webhook = "", command = [] }: Receivers): string =>
   channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 
 const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";

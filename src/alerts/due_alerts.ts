@@ -13,7 +13,7 @@ import {
   protectionReminders,
   withoutProtectionProblems,
 } from "./protection_alerts.ts";
-import type { SentRecord } from "./sent_record.ts";
+import type { SentRecord } from "./sent_format.ts";
 import { serviceAlerts, serviceReminders } from "./service_alerts.ts";
 import { missedAfter } from "./undelivered.ts";
 

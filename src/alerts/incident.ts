@@ -8,11 +8,11 @@
  *
  * @module
  */
-import type { Kind, Message } from "./message.ts";
+import type { Message, MessageKind } from "./message.ts";
 import type { TrackedProblem } from "./problems.ts";
 
 export const CHANNELS = ["webhook", "command"] as const;
-export type Channel = typeof CHANNELS[number];
+export type AlertChannel = typeof CHANNELS[number];
 
 /** The subject of a service's own incident. Every other subject is the name of a protection. */
 export const SERVICE = "service";
@@ -20,20 +20,20 @@ export const SERVICE = "service";
 /** Times by the key of a problem. */
 export type Times = Readonly<Record<string, string>>;
 
-export interface Incident {
+export interface AlertIncident {
   readonly since: string;
   /** When each problem was first found, for those whose alert waits for `policy.alertAfter`. */
   readonly firstSeen: Times;
   /** By the key of a problem: the channels that have received it. */
-  readonly sent: Readonly<Record<string, readonly Channel[]>>;
+  readonly sent: Readonly<Record<string, readonly AlertChannel[]>>;
   /** Since when a problem has not been found, while others keep the incident open. */
   readonly gone: Times;
   /** The channels that know of the incident, and so must get its end. */
-  readonly notified: readonly Channel[];
+  readonly notified: readonly AlertChannel[];
   /** The fingerprint of the newest alert. */
   readonly last?: string;
   /** Present once the incident has ended: the channels that have received its end. */
-  readonly ended?: readonly Channel[];
+  readonly ended?: readonly AlertChannel[];
   /** Only for a service: when a run last checked it, to an hour. */
   readonly checked?: string;
   /** Only for a service: the first release computed the keys from the text of its messages. */
@@ -41,11 +41,11 @@ export interface Incident {
 }
 
 /** By subject. */
-export type Incidents = Readonly<Record<string, Incident>>;
+export type Incidents = Readonly<Record<string, AlertIncident>>;
 
 /** A message that is due for one channel. */
 export interface Alert {
-  readonly channel: Channel;
+  readonly channel: AlertChannel;
   readonly message: Message;
   /** The keys of all problems that it reports. */
   readonly reports: readonly string[];
@@ -56,17 +56,17 @@ export interface Alert {
 /** The alerts that are due, and the incident before they are sent. */
 export interface Transition {
   readonly alerts: readonly Alert[];
-  readonly incident: Incident | undefined;
+  readonly incident: AlertIncident | undefined;
 }
 
 /** The configured channels, and the kinds of alert that they receive. */
 export interface Audience {
-  readonly channels: readonly Channel[];
-  readonly on: readonly Kind[];
+  readonly channels: readonly AlertChannel[];
+  readonly on: readonly MessageKind[];
 }
 
 /** Whether `alerts.on` asks for this problem. An unknown quorum may be a lost one, so `quorumLost` includes it. */
-export const isSubscribed = (on: readonly Kind[], { kind, reason }: TrackedProblem): boolean =>
+export const isSubscribed = (on: readonly MessageKind[], { kind, reason }: TrackedProblem): boolean =>
   on.includes(kind) || (reason?.kind === "quorumUnknown" && on.includes("quorumLost"));
 
 /**
@@ -84,11 +84,14 @@ export const only = <T>(
   keeps: (key: string, value: T) => boolean,
 ): Readonly<Record<string, T>> => Object.fromEntries(Object.entries(entries).filter(([k, v]) => keeps(k, v)));
 
-export const union = (some: readonly Channel[], others: readonly Channel[]): readonly Channel[] => [
+export const union = (
+  some: readonly AlertChannel[],
+  others: readonly AlertChannel[],
+): readonly AlertChannel[] => [
   ...new Set([...some, ...others]),
 ];
 
-export const newIncident = (since: string): Incident => ({
+export const newIncident = (since: string): AlertIncident => ({
   since,
   firstSeen: {},
   sent: {},
@@ -97,18 +100,22 @@ export const newIncident = (since: string): Incident => ({
 });
 
 /** The fingerprint by which receivers know an incident; undefined if no alert was due yet. */
-export const fingerprintOf = (incident: Incident | undefined): string | undefined =>
+export const fingerprintOf = (incident: AlertIncident | undefined): string | undefined =>
   incident?.last ?? Object.keys(incident?.sent ?? {}).at(-1);
 
 /** The incident, if an alert was due and it has not ended. Otherwise the next problem starts a new one. */
-export const ifOpen = (incident: Incident | undefined): Incident | undefined =>
+export const ifOpen = (incident: AlertIncident | undefined): AlertIncident | undefined =>
   incident?.ended === undefined && fingerprintOf(incident) !== undefined ? incident : undefined;
 
-export const wasSent = (incident: Incident | undefined, key: string, channel: Channel): boolean =>
+export const wasSent = (incident: AlertIncident | undefined, key: string, channel: AlertChannel): boolean =>
   incident?.sent[key]?.includes(channel) === true;
 
 /** When each of these problems was first found. After the clock was set back, the wait starts again. */
-export const firstSeenOf = (incident: Incident | undefined, keys: readonly string[], time: string): Times =>
+export const firstSeenOf = (
+  incident: AlertIncident | undefined,
+  keys: readonly string[],
+  time: string,
+): Times =>
   Object.fromEntries(keys.map((key) => {
     const since = incident?.firstSeen[key] ?? time;
     return [key, ageOf(since, time) < 0 ? time : since];
@@ -119,11 +126,11 @@ export const firstSeenOf = (incident: Incident | undefined, keys: readonly strin
  * proves that a problem has ended.
  */
 export function withoutGone(
-  incident: Incident,
+  incident: AlertIncident,
   found: readonly string[],
   time: string,
   isComplete: boolean,
-): Incident {
+): AlertIncident {
   const isRecent = (key: string): boolean =>
     !(Math.abs(ageOf(incident.gone[key] ?? time, time)) >= FORGET_AFTER_MS);
   const sent = only(incident.sent, isRecent);
@@ -136,10 +143,10 @@ export function withoutGone(
 
 /** Each channel gets one alert, for the first problem that is `due` and that it has not received. */
 export function raise(
-  incident: Incident,
+  incident: AlertIncident,
   { channels, on }: Audience,
-  due: (channel: Channel) => readonly TrackedProblem[],
-  alertOf: (channel: Channel, problem: TrackedProblem) => Alert,
+  due: (channel: AlertChannel) => readonly TrackedProblem[],
+  alertOf: (channel: AlertChannel, problem: TrackedProblem) => Alert,
 ): Transition {
   const alerts = channels.flatMap((channel) => {
     const news = due(channel).find((problem) =>
@@ -152,10 +159,13 @@ export function raise(
 
 /** Ends an incident for the channels that know of it. `firstSeen`: problems that are not due yet, and may start the next one. */
 export function resolve(
-  incident: Incident | undefined,
+  incident: AlertIncident | undefined,
   { channels, on }: Audience,
   firstSeen: Times,
-  messageOf: (channel: Channel, about: { readonly fingerprint: string; readonly since: string }) => Message,
+  messageOf: (
+    channel: AlertChannel,
+    about: { readonly fingerprint: string; readonly since: string },
+  ) => Message,
 ): Transition {
   if (incident === undefined || !on.includes("recovery")) return hold(undefined, firstSeen);
   const { since, ended = [] } = incident;
@@ -169,7 +179,7 @@ export function resolve(
 }
 
 /** Sends nothing, and keeps the times of the problems that are not due yet. */
-export function hold(incident: Incident | undefined, firstSeen: Times): Transition {
+export function hold(incident: AlertIncident | undefined, firstSeen: Times): Transition {
   const [first] = Object.values(firstSeen).sort();
   const kept = incident ?? (first === undefined ? undefined : newIncident(first));
   return { alerts: [], incident: kept && { ...kept, firstSeen } };
@@ -179,7 +189,7 @@ export function hold(incident: Incident | undefined, firstSeen: Times): Transiti
 export function afterDelivery(
   { incident, alerts }: Transition,
   delivered: ReadonlySet<Alert>,
-): Incident | undefined {
+): AlertIncident | undefined {
   if (incident === undefined) return undefined;
   const arrived = alerts.filter((alert) => delivered.has(alert));
   const sent = { ...incident.sent };
@@ -193,7 +203,7 @@ export function afterDelivery(
     const last = reporting.at(-1)?.message.fingerprint;
     return { ...incident, sent, notified, ...last !== undefined && { last } };
   }
-  const endsIn = (some: readonly Alert[]): readonly Channel[] =>
+  const endsIn = (some: readonly Alert[]): readonly AlertChannel[] =>
     some.filter(({ message }) => message.kind === "recovery").map(({ channel }) => channel);
   const ended = [...incident.ended, ...endsIn(arrived)];
   const isOver = endsIn(alerts).every((channel) => ended.includes(channel));

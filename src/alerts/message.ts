@@ -8,7 +8,7 @@ import type { Failure, Outcome } from "../model/event.ts";
 import type { Protection, ProtectionName } from "../model/protection.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { marginOf, rulesOf } from "../report/headline.ts";
-import type { Outage, RunSummary } from "./run_summary.ts";
+import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 import {
   changeSentences,
   failureSentences,
@@ -20,13 +20,13 @@ import {
   titlesOf,
 } from "./sentences.ts";
 
-export type Kind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
+export type MessageKind = "change" | "refusal" | "failure" | "quorumLost" | "recovery";
 
 /** The document that a webhook or a command receives. */
 export interface Message {
   readonly schemaVersion: 1;
   /** `test`: an operator requested it, and nothing has happened. */
-  readonly kind: Kind | "test";
+  readonly kind: MessageKind | "test";
   readonly service: string;
   /** Only if it is about several services: their names, `service` first. */
   readonly services?: readonly string[];
@@ -51,7 +51,7 @@ export interface Message {
   /** Only in a `recovery` that reports a returned quorum while the incident continues: the fingerprints of open problems. */
   readonly remaining?: readonly string[];
   /** In the first alert after a lost quorum has returned: when Quorate noticed the loss, and its end. */
-  readonly outage?: Outage;
+  readonly outage?: QuorumLoss;
   /** Only in a `refusal` or `recovery` that starts or ends the incident of this protection, and no other incident. */
   readonly protection?: ProtectionName;
 }
@@ -60,7 +60,7 @@ type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;
 
 /** A message of this kind about a run that has ended. `standing`: problems that did not decide how it ended. */
 export function messageOf(
-  kind: Kind,
+  kind: MessageKind,
   summary: RunSummary,
   more: About,
   standing: readonly Refusal[] = [],
@@ -131,7 +131,12 @@ export function joined(messages: readonly [Message, ...Message[]]): Message {
   return { ...first, services, text: `${services.join(", ")}${first.text.slice(first.service.length)}` };
 }
 
-function sentencesOf(kind: Kind, summary: RunSummary, refusals: readonly Refusal[], about: About): Sentences {
+function sentencesOf(
+  kind: MessageKind,
+  summary: RunSummary,
+  refusals: readonly Refusal[],
+  about: About,
+): Sentences {
   switch (kind) {
     case "change":
       return changeSentences(summary, refusals, about.since);

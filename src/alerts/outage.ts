@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { type Alert, type Channel, type Incident, union } from "./incident.ts";
+import { type Alert, type AlertChannel, type AlertIncident, union } from "./incident.ts";
 import { quorumFingerprint } from "./problems.ts";
-import type { Outage, RunSummary } from "./run_summary.ts";
+import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 
 /** An outage as the record of sent alerts has it. */
-export interface RecordedOutage extends Outage {
+export interface RecordedOutage extends QuorumLoss {
   /** These channels got the alert while a repair was running. If the repair fails, they get another one with the cause. */
-  readonly provisional?: readonly Channel[];
+  readonly provisional?: readonly AlertChannel[];
 }
 
 /** The summary with the start of an outage that an earlier run has found. */
@@ -23,10 +23,10 @@ export function withOutage(summary: RunSummary, recorded: RecordedOutage | undef
 
 /** The incident as if these channels had not received the alert for the lost quorum yet. */
 export function withoutProvisional(
-  incident: Incident | undefined,
+  incident: AlertIncident | undefined,
   { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
-): Incident | undefined {
+): AlertIncident | undefined {
   const fingerprint = quorumFingerprint(service);
   const sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost" || end.isInterim) {
@@ -40,10 +40,10 @@ export function withoutProvisional(
 
 /** Reverts `withoutProvisional`: a channel whose second alert has not arrived must still get the end of the outage. */
 export function withProvisional(
-  incident: Incident | undefined,
+  incident: AlertIncident | undefined,
   { service, end }: RunSummary,
   { provisional = [] }: Partial<RecordedOutage> = {},
-): Incident | undefined {
+): AlertIncident | undefined {
   const fingerprint = quorumFingerprint(service);
   const sent = incident?.sent[fingerprint];
   if (incident === undefined || sent === undefined || end?.outcome !== "quorumLost") return incident;

@@ -10,10 +10,10 @@ import type { AlertOptions } from "./alert_options.ts";
 import {
   ageOf,
   type Alert,
-  type Channel,
+  type AlertChannel,
+  type AlertIncident,
   firstSeenOf,
   ifOpen,
-  type Incident,
   newIncident,
   only,
   raise,
@@ -46,7 +46,7 @@ export function withoutProtectionProblems(summary: RunSummary): RunSummary {
 
 /** `ofService`: the alerts that are due for the service itself. */
 export function protectionAlerts(
-  recorded: Incident | undefined,
+  recorded: AlertIncident | undefined,
   protection: Protection,
   summary: RunSummary,
   options: AlertOptions,
@@ -72,7 +72,7 @@ export function protectionAlerts(
   // The replacement that uses the last spare is one event, so it is one message, and that is sent at once.
   const usesSpare = (changes: readonly NamedChange[]): boolean =>
     protection.name === "spares" && joinsOfSpares(summary, changes).length > 0;
-  const changesFor = (channel: Channel): readonly NamedChange[] =>
+  const changesFor = (channel: AlertChannel): readonly NamedChange[] =>
     ofService.find((one) => one.channel === channel && one.message.kind === "change")?.message.changes ?? [];
   return raise(
     incident,
@@ -108,7 +108,7 @@ export function protectionReminders(
 }
 
 /** A problem that was reported keeps its first time until it is forgotten, so it need not wait again if it returns. */
-function withProblems(recorded: Incident, found: readonly string[], time: string): Incident {
+function withProblems(recorded: AlertIncident, found: readonly string[], time: string): AlertIncident {
   const known = withoutGone(recorded, found, time, true);
   const kept = only(
     known.firstSeen,
@@ -123,7 +123,7 @@ function withProblems(recorded: Incident, found: readonly string[], time: string
 }
 
 const aboutOf = (
-  { since }: Incident,
+  { since }: AlertIncident,
   { name }: Protection,
   key: string,
   { service }: RunSummary,

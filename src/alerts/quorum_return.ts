@@ -4,7 +4,7 @@
  * @module
  */
 import type { AlertOptions } from "./alert_options.ts";
-import { type Alert, type Incident, type Transition, wasSent } from "./incident.ts";
+import { type Alert, type AlertIncident, type Transition, wasSent } from "./incident.ts";
 import { messageOf } from "./message.ts";
 import { hashOf, quorumFingerprint, standingOf, type TrackedProblem } from "./problems.ts";
 import type { RunSummary } from "./run_summary.ts";
@@ -16,7 +16,7 @@ import { withMissed } from "./undelivered.ts";
  */
 export function withQuorumReturn(
   transition: Transition,
-  recorded: Incident | undefined,
+  recorded: AlertIncident | undefined,
   summary: RunSummary,
   due: readonly TrackedProblem[],
   { channels, on, host, missed }: AlertOptions,

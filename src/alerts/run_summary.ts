@@ -19,7 +19,7 @@ import type { Protection, SpareUse } from "../model/protection.ts";
 import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
-export interface Outage {
+export interface QuorumLoss {
   /** When Quorate noticed it. */
   readonly since: string;
   /** When Quorate first saw the quorum again. Left out: it is still lost. */
@@ -59,7 +59,7 @@ export interface RunSummary {
   /** The reports of settings that a change has altered although its plan did not show that. */
   readonly unplanned?: readonly string[];
   /** The newest outage that this run has seen. */
-  readonly outage?: Outage;
+  readonly outage?: QuorumLoss;
   /** Since when every check of this run has found the quorum held. */
   readonly heldSince?: string | undefined;
   /** As they are after the run. Left out: it did not check the nodes. */

@@ -6,11 +6,30 @@
  */
 import * as v from "valibot";
 import type { NamedChange } from "../model/change.ts";
-import { type Channel, type Incident, only, SERVICE } from "./incident.ts";
-import type { SentRecord } from "./sent_record.ts";
+import { type AlertChannel, type AlertIncident, type Incidents, only, SERVICE } from "./incident.ts";
+import type { RecordedOutage } from "./outage.ts";
+import type { MissedChanges } from "./undelivered.ts";
+
+export interface SentRecord {
+  readonly incidents: Incidents;
+  readonly outage?: RecordedOutage | undefined;
+  readonly missed: MissedChanges;
+  /** By channel: the fingerprint of the alert about an unfinished change. */
+  readonly begun: Readonly<Partial<Record<AlertChannel, string>>>;
+  /** Alerts that the last run could not deliver. */
+  readonly unsent: readonly Unsent[];
+}
+
+/** An alert that has not arrived. Each run tries again. */
+export interface Unsent {
+  readonly channel: AlertChannel;
+  /** Of the first attempt; ISO 8601 in UTC. */
+  readonly since: string;
+  readonly why: string;
+}
 
 // A newer release may have further channels and cases.
-const channel = v.custom<Channel>((value) => typeof value === "string");
+const channel = v.custom<AlertChannel>((value) => typeof value === "string");
 const change = v.custom<NamedChange>((value) => typeof value === "object" && value !== null);
 const channels = v.array(channel);
 const times = v.record(v.string(), v.string());
@@ -81,7 +100,7 @@ function fromService(value: unknown): SentRecord["incidents"] {
   const { success, output } = v.safeParse(serviceIncident, value);
   if (!success) return {};
   const { told, met, by, looked, ...rest } = output;
-  const incident: Incident = {
+  const incident: AlertIncident = {
     ...rest,
     firstSeen: met,
     sent: told,
@@ -93,7 +112,7 @@ function fromService(value: unknown): SentRecord["incidents"] {
 }
 
 const toService = (
-  { sent, firstSeen, gone, notified: _, checked, hasTextKeys, ...rest }: Incident,
+  { sent, firstSeen, gone, notified: _, checked, hasTextKeys, ...rest }: AlertIncident,
 ): object => ({
   ...rest,
   told: sent,
@@ -103,7 +122,9 @@ const toService = (
   looked: checked,
 });
 
-function fromProtection({ problems, open, ...rest }: v.InferOutput<typeof protectionIncident>): Incident {
+function fromProtection(
+  { problems, open, ...rest }: v.InferOutput<typeof protectionIncident>,
+): AlertIncident {
   return {
     ...rest,
     firstSeen: mapValues(problems, ({ since }) => since),
@@ -116,7 +137,7 @@ function fromProtection({ problems, open, ...rest }: v.InferOutput<typeof protec
 }
 
 /** An incident that has ended is stored without problems, and is open for the channels that lack its end. */
-const toProtection = ({ since, firstSeen, sent, gone, notified, last, ended }: Incident): object => ({
+const toProtection = ({ since, firstSeen, sent, gone, notified, last, ended }: AlertIncident): object => ({
   since,
   problems: mapValues(firstSeen, (since, key) => ({ since, sent: sent[key] ?? [], gone: gone[key] })),
   open: notified.filter((one) => !ended?.includes(one)),

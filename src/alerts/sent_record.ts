@@ -7,29 +7,8 @@
 import { join } from "node:path";
 import { servicePaths } from "../state/paths.ts";
 import { storedRecord } from "../state/record.ts";
-import type { Channel, Incidents } from "./incident.ts";
-import type { RecordedOutage } from "./outage.ts";
 import { hashOf } from "./problems.ts";
-import { sentRecordSchema, storedForm } from "./sent_format.ts";
-import type { MissedChanges } from "./undelivered.ts";
-
-export interface SentRecord {
-  readonly incidents: Incidents;
-  readonly outage?: RecordedOutage | undefined;
-  readonly missed: MissedChanges;
-  /** By channel: the fingerprint of the alert about an unfinished change. */
-  readonly begun: Readonly<Partial<Record<Channel, string>>>;
-  /** Alerts that the last run could not deliver. */
-  readonly unsent: readonly Unsent[];
-}
-
-/** An alert that has not arrived. Each run tries again. */
-export interface Unsent {
-  readonly channel: Channel;
-  /** Of the first attempt; ISO 8601 in UTC. */
-  readonly since: string;
-  readonly why: string;
-}
+import { type SentRecord, sentRecordSchema, storedForm } from "./sent_format.ts";
 
 interface SentRecordFile {
   readonly record: SentRecord;

@@ -9,11 +9,11 @@ import { isRecovery, isUpgradePause } from "../report/headline.ts";
 import {
   ageOf,
   type Alert,
+  type AlertIncident,
   fingerprintOf,
   firstSeenOf,
   hold,
   ifOpen,
-  type Incident,
   isSubscribed,
   newIncident,
   only,
@@ -42,7 +42,7 @@ const OUTDATED_MS = 48 * 3_600_000;
 
 /** At most one alert for each channel, and one more if a lost quorum has returned. */
 export function serviceAlerts(
-  recorded: Incident | undefined,
+  recorded: AlertIncident | undefined,
   summary: RunSummary,
   options: AlertOptions,
 ): Transition {
@@ -84,7 +84,11 @@ export function serviceReminders(
  * `recover` and `restore` end the incident of the lost cluster, and every channel is notified. A problem of the new cluster
  * starts another incident at the next run.
  */
-function afterRecovery(before: Incident | undefined, summary: RunSummary, options: AlertOptions): Transition {
+function afterRecovery(
+  before: AlertIncident | undefined,
+  summary: RunSummary,
+  options: AlertOptions,
+): Transition {
   const { channels, on, host, missed } = options;
   if (!on.includes("recovery")) {
     return {
@@ -111,7 +115,11 @@ interface Findings {
   readonly firstSeen: Times;
 }
 
-function findingsOf(recorded: Incident | undefined, summary: RunSummary, alertAfterMs: number): Findings {
+function findingsOf(
+  recorded: AlertIncident | undefined,
+  summary: RunSummary,
+  alertAfterMs: number,
+): Findings {
   const { seen, time, end } = summary;
   const problems = problemsOf(summary);
   // A run that saw nothing of the service says nothing about its hosts.
@@ -134,7 +142,11 @@ const isSettled = (summary: RunSummary): boolean =>
   (summary.end?.outcome !== "failed" && summary.refusals.length > 0 &&
     summary.refusals.every(isUpgradePause));
 
-function afterCheck(recorded: Incident | undefined, summary: RunSummary, options: AlertOptions): Transition {
+function afterCheck(
+  recorded: AlertIncident | undefined,
+  summary: RunSummary,
+  options: AlertOptions,
+): Transition {
   const { host, missed } = options;
   const { time, seen } = summary;
   const findings = findingsOf(recorded, summary, options.alertAfterMs);
@@ -169,7 +181,7 @@ function afterCheck(recorded: Incident | undefined, summary: RunSummary, options
 
 /** An alert lists all problems, also those that are not due yet: hosts seldom fail in the same minute. */
 function raiseProblems(
-  before: Incident | undefined,
+  before: AlertIncident | undefined,
   summary: RunSummary,
   { problems, due, firstSeen }: Findings,
   options: AlertOptions,
@@ -206,7 +218,7 @@ function raiseProblems(
 }
 
 /** After the clock was set back, a problem counts as gone from now on. */
-const withoutFutureTimes = (incident: Incident, time: string): Incident => ({
+const withoutFutureTimes = (incident: AlertIncident, time: string): AlertIncident => ({
   ...incident,
   gone: only(incident.gone, (_, since) => !(ageOf(since, time) < 0)),
 });
@@ -215,7 +227,10 @@ const withoutFutureTimes = (incident: Incident, time: string): Incident => ({
  * Continues an incident of the first release. The current problems count as the one that was sent last, so that an upgrade
  * repeats no alert, except that of a lost quorum. The fingerprint stays, because receivers know the incident by it.
  */
-function withDataKeys({ hasTextKeys, ...open }: Incident, due: readonly TrackedProblem[]): Incident {
+function withDataKeys(
+  { hasTextKeys, ...open }: AlertIncident,
+  due: readonly TrackedProblem[],
+): AlertIncident {
   const channels = Object.values(open.sent).at(-1);
   const last = fingerprintOf(open);
   if (!hasTextKeys || channels === undefined || last === undefined) return open;

@@ -13,7 +13,7 @@ import type { Message } from "./message.ts";
 type Format = NonNullable<Receivers["format"]>;
 
 /** One POST with a JSON body. */
-export interface Request {
+export interface PostRequest {
   readonly url: string;
   readonly body: unknown;
 }
@@ -28,7 +28,7 @@ export function requestsOf(
   url: string,
   message: Message,
   routingKey = "",
-): readonly Request[] {
+): readonly PostRequest[] {
   switch (format) {
     case "json":
       return [{ url, body: message }];
@@ -85,7 +85,7 @@ function severityOf(name: string): string {
 /** The Events API v2 allows no longer summary. */
 const LONGEST_SUMMARY = 1024;
 
-function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly Request[] {
+function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly PostRequest[] {
   const { kind, host, service, text, time, run, protection } = message;
   const event = (action: string, name: string) => ({
     routing_key: routingKey,

@@ -5,7 +5,7 @@
  * @module
  */
 import type { RunSummary } from "./run_summary.ts";
-import type { Alert, Channel } from "./incident.ts";
+import type { Alert, AlertChannel } from "./incident.ts";
 
 /** The changes that one channel has missed. */
 interface Missed {
@@ -16,7 +16,7 @@ interface Missed {
   /** Only completed changes, because a later run starts the others again. */
   readonly changes: RunSummary["changes"];
 }
-export type MissedChanges = Readonly<Partial<Record<Channel, Missed>>>;
+export type MissedChanges = Readonly<Partial<Record<AlertChannel, Missed>>>;
 
 /** Older changes are only in the journal. */
 const MAX_CHANGES = 20;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Config, Problem } from "../config/config.ts";
+import type { Config, ConfigProblem } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
 import { CustomFiles } from "./load/custom_files.ts";
 import { rehearse } from "./load/validate_with_samples.ts";
@@ -32,7 +32,7 @@ export const own = new CustomFiles(
 );
 
 /** The problems of the files that a config names. Each of their cases is run on sample facts. */
-export function rehearsed(config: Config): readonly Problem[] {
+export function rehearsed(config: Config): readonly ConfigProblem[] {
   const targetOf = targetIn(config);
   const problems = config.services.flatMap((service) => {
     const path = service.playbook?.path ?? service.own?.path;

@@ -7,7 +7,7 @@
 import { resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import { operator } from "../features/history/origin.ts";
-import type { Operator } from "../manager/accepted_risks.ts";
+import type { AcceptingOperator } from "../manager/accepted_risks.ts";
 import { type RuleName, ruleNames } from "../model/refusal.ts";
 import { covers, type Risk, riskTexts, ruleKinds } from "../model/risk.ts";
 import { blank, hang } from "../report/lines.ts";
@@ -44,7 +44,7 @@ export function operatorFor(
   { accept, noInput }: AcceptFlag & GlobalFlags,
   report: Pick<Reporter, "say" | "warn" | "hide">,
   services: readonly Chosen[],
-): Operator | undefined {
+): AcceptingOperator | undefined {
   if (accept === undefined) return undefined;
   if (cli.ask === undefined || noInput) {
     report.warn("--accept is ignored, because it needs a confirmation at a terminal");

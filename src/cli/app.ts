@@ -16,11 +16,11 @@ import {
 } from "@stricli/core";
 import type { Cli } from "./cli.ts";
 import { rootShown } from "./help/layout.ts";
-import { manual, type Name, purpose } from "./help/texts.ts";
+import { type CommandName, manual, purpose } from "./help/texts.ts";
 import { misuse, noCommand } from "./help/usage_errors.ts";
 import { versionText } from "./version.ts";
 
-const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<Cli> }>>> = {
+const commands: Readonly<Record<CommandName, () => Promise<{ readonly default: Command<Cli> }>>> = {
   plan: () => import("./commands/plan.ts"),
   apply: () => import("./commands/apply.ts"),
   watch: () => import("./commands/watch.ts"),
@@ -63,7 +63,7 @@ const commands: Readonly<Record<Name, () => Promise<{ readonly default: Command<
   completion: () => import("./commands/completion.ts"),
 };
 
-export const isName = (name: string): name is Name => Object.hasOwn(commands, name);
+export const isName = (name: string): name is CommandName => Object.hasOwn(commands, name);
 
 /** The parser for a command line with this command; for all commands if none is given. The others are only listed. */
 export async function appFor(only?: string): Promise<Application<Cli>> {
@@ -80,7 +80,7 @@ export async function appFor(only?: string): Promise<Application<Cli>> {
   );
 }
 
-const listed = (name: Name): Command<Cli> =>
+const listed = (name: CommandName): Command<Cli> =>
   buildCommand({
     func: () => new TypeError(`Cannot run ${name}: it was not loaded`),
     parameters: {},

@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { endOf, pemOf, rootsOf, timeText } from "../features/certs/certificate.ts";
 import { CertificateError, refusalOf } from "../features/certs/error.ts";
 import { inventoriesIn } from "../features/certs/inventory.ts";
-import type { Listing } from "../features/certs/listing.ts";
+import type { CertificateListing } from "../features/certs/listing.ts";
 import { mustBeNew, writeNew } from "../features/certs/new_files.ts";
 import { type ManagedRun, observe, situationOf } from "../features/certs/situation.ts";
 import { track, trackedClients, untrack } from "../features/certs/tracked_clients.ts";
@@ -85,7 +85,7 @@ export async function issueClient(
 }
 
 /** The listing of the nodes' certificates must also work for a user who cannot read the state directory. */
-export function clientsOf(cli: Cli, flags: CertsFlags, service: string): Pick<Listing, "clients"> {
+export function clientsOf(cli: Cli, flags: CertsFlags, service: string): Pick<CertificateListing, "clients"> {
   const dir = stateDir(cli, flags);
   try {
     const clients = trackedClients(dir, service).flatMap(({ name, issued }) =>

@@ -18,7 +18,7 @@ import { type Cli, errorLine, EXIT, Exit, type GlobalFlags, isVerbose, say } fro
 import { globalAliases, globalFlags, withOutput } from "./flags.ts";
 import { crash } from "./process/uncaught_errors.ts";
 import { shown } from "./help/layout.ts";
-import { manual, type Name } from "./help/texts.ts";
+import { type CommandName, manual } from "./help/texts.ts";
 
 /** The flags and arguments of a command, besides the flags that every command has. */
 interface OwnParameters<F, A extends BaseArgs> {
@@ -29,7 +29,7 @@ interface OwnParameters<F, A extends BaseArgs> {
 
 /** `run` returns the exit code, or throws an {@linkcode Exit}. */
 export function command<F extends GlobalFlags & BaseFlags, A extends BaseArgs>(
-  name: Name,
+  name: CommandName,
   run: (cli: Cli, flags: F, ...args: A) => Promise<number>,
   own: NoInfer<OwnParameters<F, A>> = {},
 ): Command<Cli> {

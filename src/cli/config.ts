@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Chosen, Config, OwnFiles, Problem } from "../config/config.ts";
+import type { Chosen, Config, ConfigProblem, OwnFiles } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
 import { nearest } from "../model/did_you_mean.ts";
 import { renderProblems } from "../config/error_text.ts";
-import { type Finding, limited } from "../config/source_positions.ts";
+import { type ConfigFinding, limited } from "../config/source_positions.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags, UsageError } from "./cli.ts";
 import { configFormat } from "../manager/registry.ts";
 
@@ -23,7 +23,7 @@ export interface Configs {
 }
 
 /** Further checks of a config without errors. */
-type Review = (config: Config) => Promise<readonly Finding[]>;
+type Review = (config: Config) => Promise<readonly ConfigFinding[]>;
 
 /** The mistakes that `validate` rejects, as warnings for the commands that work in spite of them. */
 export const mistakesAsWarnings: Review = async (config) =>
@@ -31,7 +31,10 @@ export const mistakesAsWarnings: Review = async (config) =>
     .map((finding) => ({ ...finding, severity: "warning" }));
 
 /** The findings of a review, with their positions in the file. */
-export async function reviewed({ config, problemAt }: Loaded, review?: Review): Promise<readonly Problem[]> {
+export async function reviewed(
+  { config, problemAt }: Loaded,
+  review?: Review,
+): Promise<readonly ConfigProblem[]> {
   if (config === undefined || problemAt === undefined || review === undefined) return [];
   const findings = await review(config);
   return (["error", "warning"] as const).flatMap((severity) =>
@@ -70,7 +73,7 @@ export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnTyp
   loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, configFormat, ownFiles);
 
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
-export const rehearsed = async ({ config }: Loaded): Promise<readonly Problem[]> =>
+export const rehearsed = async ({ config }: Loaded): Promise<readonly ConfigProblem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
     ? (await import("../authoring/extensions.ts")).rehearsed(config)
     : [];

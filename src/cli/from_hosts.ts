@@ -6,8 +6,8 @@
 import { dirname } from "node:path";
 import { isIPv6 } from "node:net";
 import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.ts";
-import { type Connections, connections } from "../features/adopt/connections.ts";
-import { type Named, parseConfig } from "../config/read.ts";
+import { connections, type HostConnections } from "../features/adopt/connections.ts";
+import { type LoadedFiles, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
 import { checkReadOnly, checkWithoutWaiting, inputOf } from "../engine/read_only_check.ts";
@@ -41,7 +41,7 @@ interface Checked {
   readonly readiness?: Readiness | undefined;
 }
 
-export const connectionsOf = (cli: Cli, flags: GlobalFlags): Connections =>
+export const connectionsOf = (cli: Cli, flags: GlobalFlags): HostConnections =>
   connections((targets) =>
     sshFleet(targets, {
       triesOnce: true,
@@ -59,12 +59,12 @@ interface SearchOptions {
 }
 
 /** What `adopt` needs, and the checks that it has made. */
-export interface Search {
+export interface AdoptionSearch {
   readonly outside: Adopting;
   readonly from: readonly From[];
   readonly wishes: Wishes;
   /** The custom plugin that its configs name. */
-  readonly named: Named | undefined;
+  readonly named: LoadedFiles | undefined;
   checked(plan: ServicePlan): Checked;
 }
 
@@ -73,7 +73,7 @@ export async function searchOf(
   cli: Cli,
   flags: FromFlags,
   { fleet: fleetOf, file, remembers }: SearchOptions,
-): Promise<Search> {
+): Promise<AdoptionSearch> {
   const from = [...new Set(flags.from)].map(readFrom);
   const wishes = Object.fromEntries((flags.option ?? []).map(readOption));
   const custom = await loadPluginFile(cli, flags, flags.service, file);

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Launch } from "../alerts/delivery.ts";
+import type { CommandWrapper } from "../alerts/delivery.ts";
 import type { Config } from "../config/config.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { here } from "../manager/local_exec.ts";
 import { type Installed, installedFor, localMachine } from "../features/schedule/protection.ts";
-import type { Machine } from "../features/protection_sources.ts";
+import type { ManagementNode } from "../features/protection_sources.ts";
 import { SERVICE, WATCH } from "../features/schedule/systemd.ts";
 import { messageOf } from "../state/state_error.ts";
 import { metricsFolders, ownFolders } from "../features/schedule/writable_folders.ts";
@@ -16,7 +16,7 @@ import { metricsFolders, ownFolders } from "../features/schedule/writable_folder
 /** The timer that applies this config, or the folder that it is in. `path` is absolute. */
 export function timerOf(
   path: string,
-  on: Machine = localMachine(here),
+  on: ManagementNode = localMachine(here),
 ): Pick<Installed, "kind" | "asked"> | undefined {
   const installed = installedFor(path, on);
   return installed && { kind: installed.kind, asked: installed.asked };
@@ -42,8 +42,8 @@ const NO_LIMIT =
  */
 export async function underLimits(
   timeoutMs: number,
-  on: Machine = localMachine(here),
-): Promise<Launch | string> {
+  on: ManagementNode = localMachine(here),
+): Promise<CommandWrapper | string> {
   try {
     const unit = (await on.sh(`systemctl cat ${SERVICE} 2>/dev/null || systemctl cat ${WATCH}`)).replaceAll(
       "\\\n",
@@ -51,7 +51,7 @@ export async function underLimits(
     );
     const limits = unit.split(/^(?=\[)/m).filter((section) => section.startsWith("[Service]"))
       .flatMap((section) => section.split("\n").filter((line) => /^\w+=/.test(line) && !NO_LIMIT.test(line)));
-    const launch: Launch = (words) => [
+    const launch: CommandWrapper = (words) => [
       ...["systemd-run", "--quiet", "--pipe", "--wait", "--collect", "-p", `RuntimeMaxSec=${timeoutMs}ms`],
       ...limits.flatMap((line) => ["-p", line.replaceAll("%%", "%")]),
       "--",

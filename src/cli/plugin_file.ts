@@ -5,7 +5,7 @@
  */
 import { dirname, isAbsolute, relative, resolve } from "node:path";
 import type { OwnPlugin } from "../config/config.ts";
-import type { Named } from "../config/read.ts";
+import type { LoadedFiles } from "../config/read.ts";
 import { renderProblem } from "../config/error_text.ts";
 import { type Cli, coloured, EXIT, Exit, type GlobalFlags } from "./cli.ts";
 
@@ -14,7 +14,7 @@ export interface PluginFile extends OwnPlugin {
   /** Its path from the folder of that file. An absolute path stays as it is. */
   readonly written: string;
   /** What `parseConfig` needs for a config with that path. */
-  readonly named: Named;
+  readonly named: LoadedFiles;
 }
 
 /** Undefined if `name` is no TypeScript file. `user` is the file that will name it. Throws an {@linkcode Exit} if it cannot be loaded. */

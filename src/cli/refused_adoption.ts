@@ -9,7 +9,7 @@ import { type UnmanagedCluster, unmanagedScreen } from "../features/adopt/report
 import { diagnoseUnhealthy } from "../features/audit/examine.ts";
 import type { Line } from "../report/lines.ts";
 import type { Cli } from "./cli.ts";
-import { type FromFlags, type Search, searchFlags } from "./from_hosts.ts";
+import { type AdoptionSearch, type FromFlags, searchFlags } from "./from_hosts.ts";
 import { screenOptions } from "./screen_options.ts";
 
 /** The first screen, for standard error. `command` repeats the search. */
@@ -36,7 +36,7 @@ export const refusedJson = (
 });
 
 export async function examineRefused(
-  search: Search,
+  search: AdoptionSearch,
   { service, remarks, provisional }: Refused,
 ): Promise<UnmanagedCluster> {
   if (provisional === undefined) return { service, ...assessUnmanaged(remarks) };

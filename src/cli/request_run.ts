@@ -9,7 +9,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Request } from "../model/request.ts";
 import { operator } from "../features/history/origin.ts";
 import type { Requester } from "../features/requester.ts";
-import type { Operator } from "../manager/accepted_risks.ts";
+import type { AcceptingOperator } from "../manager/accepted_risks.ts";
 import { compose, type Composition } from "../manager/compose.ts";
 import { requesterOf } from "../manager/requests.ts";
 import type { Manager } from "../manager/manager.ts";
@@ -49,7 +49,7 @@ export async function withManager(
     manager: Manager,
     stop: AbortSignal,
     output: Pick<Requester, "note" | "warn">,
-    operator?: Operator,
+    operator?: AcceptingOperator,
   ) => Promise<number>,
 ): Promise<number> {
   const dir = stateDir(cli, flags);

@@ -8,8 +8,14 @@ import type { Config } from "../config/config.ts";
 import { cronFile } from "../features/schedule/cron.ts";
 import { logrotate } from "../features/schedule/logrotate.ts";
 import { hasCron, hasLogrotate, runsSystemd } from "../features/schedule/machine.ts";
-import type { Machine } from "../features/protection_sources.ts";
-import { type Asked, flawOf, type Kind, type Schedule, type Wanted } from "../features/schedule/schedule.ts";
+import type { ManagementNode } from "../features/protection_sources.ts";
+import {
+  type DesiredFile,
+  flawOf,
+  type Schedule,
+  type SchedulerKind,
+  type ScheduleSettings,
+} from "../features/schedule/schedule.ts";
 import { units, watchUnit } from "../features/schedule/systemd.ts";
 import { servicesIn } from "./config.ts";
 import { here } from "../manager/local_exec.ts";
@@ -20,7 +26,7 @@ import { metricsFolders, ownFolders } from "../features/schedule/writable_folder
 const GRACE_MS = 5 * 60_000;
 const SHELL_TIMEOUT_MS = 60_000;
 
-export const machine: Machine = {
+export const machine: ManagementNode = {
   root: "",
   async sh(line) {
     const reply = await here(line, { timeoutMs: SHELL_TIMEOUT_MS });
@@ -38,7 +44,7 @@ export class ScheduleError extends Error {
 }
 
 /** The files of a schedule, or why there can be none. */
-export function filesOf(schedule: Schedule, kind: Kind): readonly Wanted[] | string {
+export function filesOf(schedule: Schedule, kind: SchedulerKind): readonly DesiredFile[] | string {
   const flaw = flawOf(schedule, kind);
   if (flaw !== undefined) return flaw;
   const rotated = hasLogrotate(machine) ? [logrotate(schedule)] : [];
@@ -52,7 +58,7 @@ export function filesOf(schedule: Schedule, kind: Kind): readonly Wanted[] | str
   return typeof file === "string" ? file : [file, ...rotated];
 }
 
-export const scheduleOf = (asked: Asked, configs: readonly Config[]): Schedule => ({
+export const scheduleOf = (asked: ScheduleSettings, configs: readonly Config[]): Schedule => ({
   ...asked,
   program: program(),
   limitMs: Math.max(

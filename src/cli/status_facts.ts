@@ -12,7 +12,7 @@ import { readReadiness } from "../features/readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
 import { protectionsOf } from "../manager/protections.ts";
-import type { Machine, ProtectedRun } from "../features/protection_sources.ts";
+import type { ManagementNode, ProtectedRun } from "../features/protection_sources.ts";
 import type { StatusResult } from "../features/status/many_services.ts";
 import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
@@ -29,7 +29,7 @@ export async function checkStatus(
   run: ReadinessRun & ProtectedRun,
   dir: string,
   results: "stored" | "current" = "stored",
-  machine?: Machine,
+  machine?: ManagementNode,
 ): Promise<StatusResult> {
   try {
     const checked = await checkReadOnly(run);

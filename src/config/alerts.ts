@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import type { Alerts } from "./config.ts";
-import { badKey, badValue, type Finding, type Place } from "./source_positions.ts";
+import { badKey, badValue, type ConfigFinding, type Place } from "./source_positions.ts";
 import { commandWords, duration, flag, path, setting, text } from "./value_types.ts";
 
 const optional = v.exactOptional;
@@ -52,7 +52,7 @@ export function* alertProblems(
   alerts:
     | Pick<WrittenAlerts, "webhook" | "command" | "routingKeyFile"> & { readonly format?: string }
     | undefined,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   if (alerts === undefined) return;
   const { webhook, command } = alerts;
   if (webhook === undefined && command === undefined) {
@@ -72,7 +72,7 @@ export function* alertProblems(
 }
 
 /** Reports a program without an absolute path, which the PATH of cron might not find. */
-export function* commandProblems([program]: readonly string[] = [], place: Place): Generator<Finding> {
+export function* commandProblems([program]: readonly string[] = [], place: Place): Generator<ConfigFinding> {
   if (program === undefined || program.startsWith("/")) return;
   yield badValue([...place, 0], `command[0] cannot be "${program}"`, "the absolute path of a program");
 }

@@ -11,14 +11,14 @@ import type { NodeConfig, ServiceConfig } from "./config.ts";
 import { isMap } from "./unknown_keys.ts";
 import { nearest } from "../model/did_you_mean.ts";
 import type { WrittenLock } from "./schema.ts";
-import { badKey, badValue, type Finding, type Place, type Said } from "./source_positions.ts";
+import { badKey, badValue, type ConfigFinding, type Place, type Said } from "./source_positions.ts";
 
 /** Reports an unknown plugin. */
 export function* pluginProblem(
   plugin: unknown,
   plugins: readonly Plugin[],
   place: Place,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   const names = plugins.map((p) => p.name);
   if (typeof plugin !== "string" || names.includes(plugin) || isFile(plugin)) return;
   yield {
@@ -37,7 +37,7 @@ export function* pluginProblem(
 export function* upgradeProblem(
   { plugin: { name, upgrades }, playbook }: Pick<ServiceConfig, "plugin" | "playbook">,
   place: Place,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   const lacksCase = playbook !== undefined && playbook.cases.upgrade === undefined;
   if (upgrades === true && !lacksCase) return;
   const message = upgrades === true
@@ -55,7 +55,7 @@ export function* upgradeProblem(
 }
 
 /** Reports an invalid etcd or incomplete credentials under `lock:`. */
-export function* lockProblems({ etcd, cert, key }: WrittenLock, services: unknown): Generator<Finding> {
+export function* lockProblems({ etcd, cert, key }: WrittenLock, services: unknown): Generator<ConfigFinding> {
   const place = ["lock", "etcd"];
   const all = isMap(services) ? services : {};
   if (typeof etcd === "string") {
@@ -128,7 +128,7 @@ export function* memberProblems(
   unknownNode: (name: string) => Said,
   place: Place,
   taken: unknown = [],
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   if (!Array.isArray(members)) return;
   const seen = new Set<string>();
   const voters = new Set<unknown>(Array.isArray(taken) ? taken : []);
@@ -150,7 +150,7 @@ export function* memberProblems(
 }
 
 /** Reports two nodes on one machine, whose failure would cost two votes. */
-export function* sameHosts(nodes: readonly NodeConfig[]): Generator<Finding> {
+export function* sameHosts(nodes: readonly NodeConfig[]): Generator<ConfigFinding> {
   const hosts = new Map<string, string>();
   const addresses = new Map<string, string>();
   for (const { name, host, address, ssh } of nodes) {
@@ -184,7 +184,7 @@ const LOOPBACK = /^(?:localhost\.?|127\.[\d.]+|::1|0\.0\.0\.0|::)$/i;
  */
 export function* ownAddresses(
   services: readonly { readonly members: readonly HostNode[] }[],
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   const reported = new Set<string>();
   for (const { members } of services) {
     const own = members.filter(({ address }) => LOOPBACK.test(address));
@@ -201,8 +201,13 @@ export function* ownAddresses(
 }
 
 /** The warnings of `validate` and `plan` about the size and the policy of a service. */
-export function* warnings(name: string, size: number, policy: Policy, place: Place): Generator<Finding> {
-  const warn = (at: Place, message: string, hint: string): Finding => ({
+export function* warnings(
+  name: string,
+  size: number,
+  policy: Policy,
+  place: Place,
+): Generator<ConfigFinding> {
+  const warn = (at: Place, message: string, hint: string): ConfigFinding => ({
     severity: "warning",
     place: [...place, ...at],
     said: { message, hint },

@@ -12,7 +12,7 @@ import type { Cases } from "../playbook/dsl/playbook.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import type { SshSettings } from "../ssh/config/settings.ts";
 import type { Publication } from "../model/endpoints.ts";
-import type { Written } from "./written.ts";
+import type { WrittenConfig } from "./written.ts";
 
 export interface Config {
   /** The file, as it was found. */
@@ -26,7 +26,7 @@ export interface Config {
   readonly services: readonly ServiceConfig[];
   readonly metrics?: { readonly textfile: string };
   readonly alerts?: Alerts;
-  readonly written?: Written;
+  readonly written?: WrittenConfig;
 }
 
 /** A service and the file that it is in. */
@@ -99,12 +99,12 @@ export interface OwnPlaybook extends Own {
 
 /** Loads the custom plugins and playbooks of a config. An error is returned as a problem in that file. */
 export interface OwnFiles {
-  plugin(path: string): Promise<OwnPlugin | Problem>;
-  playbook(path: string): Promise<OwnPlaybook | Problem>;
+  plugin(path: string): Promise<OwnPlugin | ConfigProblem>;
+  playbook(path: string): Promise<OwnPlaybook | ConfigProblem>;
 }
 
 /** An error or a warning with its position. Lines and columns count from 1, and line 0 means the whole file. */
-export interface Problem {
+export interface ConfigProblem {
   readonly severity: "error" | "warning";
   readonly path: string;
   readonly line: number;
@@ -122,4 +122,4 @@ export interface Problem {
 }
 
 /** A problem without its position. */
-export type Said = Pick<Problem, "message" | "expected" | "didYouMean" | "hint">;
+export type Said = Pick<ConfigProblem, "message" | "expected" | "didYouMean" | "hint">;

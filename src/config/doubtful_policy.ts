@@ -6,10 +6,10 @@
 import { durationText } from "../model/duration.ts";
 import type { WrittenAlerts } from "./alerts.ts";
 import type { ServiceConfig } from "./config.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import type { ConfigFinding, Place } from "./source_positions.ts";
 import { isMap } from "./unknown_keys.ts";
 
-const warn = (place: Place, message: string, hint: string): Finding => (
+const warn = (place: Place, message: string, hint: string): ConfigFinding => (
   { severity: "warning", place, on: "key", said: { message, hint } }
 );
 
@@ -18,7 +18,7 @@ export function* policyWarnings(
   { policy, spares }: ServiceConfig,
   written: unknown,
   place: Place,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   for (const key of ["replaceAfter", "replaceLimit"]) {
     if (spares !== undefined || !isMap(written) || written[key] === undefined) continue;
     yield warn(
@@ -45,7 +45,7 @@ export function* policyWarnings(
   }
 }
 
-export function* alertWarnings(alerts: WrittenAlerts | undefined): Generator<Finding> {
+export function* alertWarnings(alerts: WrittenAlerts | undefined): Generator<ConfigFinding> {
   if (alerts?.on.length === 0) {
     yield warn(["alerts", "on"], "no event sends an alert", "remove this key to get all alerts");
   }

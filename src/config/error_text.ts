@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Problem } from "./config.ts";
+import type { ConfigProblem } from "./config.ts";
 import { withLineFeeds } from "./size_limit.ts";
 import { withoutSecrets } from "./secrets.ts";
 
@@ -18,11 +18,11 @@ interface Options {
 }
 
 /** Renders a problem with the lines that it is about; `text` is the config's. */
-export const renderProblem = (problem: Problem, text: string, options: Options): string =>
+export const renderProblem = (problem: ConfigProblem, text: string, options: Options): string =>
   renderProblems([problem], text, options);
 
 /** The same for several problems of one config, one below the other. */
-export function renderProblems(problems: readonly Problem[], text: string, options: Options): string {
+export function renderProblems(problems: readonly ConfigProblem[], text: string, options: Options): string {
   // The config may contain secret URLs. Playbooks and plugins are shown as they are.
   const lines = problems.length === 0 ? [] : linesOf(withoutSecrets(withLineFeeds(text)));
   return problems.map((one) => render(one, one.text === undefined ? lines : linesOf(one.text), options)).join(
@@ -32,7 +32,7 @@ export function renderProblems(problems: readonly Problem[], text: string, optio
 
 const linesOf = (text: string): readonly string[] => text.split(/\r?\n/);
 
-function render(problem: Problem, lines: readonly string[], options: Options): string {
+function render(problem: ConfigProblem, lines: readonly string[], options: Options): string {
   const paint = (code: number, words: string) => options.colour ? `\x1b[${code}m${words}\x1b[0m` : words;
   const tone = problem.severity === "error" ? 31 : 33;
   const { path, line, column } = problem;
@@ -50,7 +50,7 @@ function render(problem: Problem, lines: readonly string[], options: Options): s
 }
 
 function frame(
-  { line, column, endColumn }: Problem,
+  { line, column, endColumn }: ConfigProblem,
   lines: readonly string[],
   strong: (words: string) => string,
   faint: (words: string) => string,

@@ -6,11 +6,11 @@
 import { dirname, isAbsolute, join } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import { messageOf } from "../state/state_error.ts";
-import type { OwnFiles, Problem } from "./config.ts";
+import type { ConfigProblem, OwnFiles } from "./config.ts";
 import { readLimited, TooLarge, withLineFeeds } from "./size_limit.ts";
-import { type Named, namedFiles, parseConfig, type Reading } from "./read.ts";
+import { type ConfigReading, type LoadedFiles, namedFiles, parseConfig } from "./read.ts";
 
-export interface Wanted {
+export interface ConfigSearch {
   /** `-c FILE`: no other place is searched. */
   readonly path?: string;
   /** Only QUORATE_CONFIG, XDG_CONFIG_HOME and HOME are read. */
@@ -18,7 +18,7 @@ export interface Wanted {
   readonly cwd: string;
 }
 
-export interface Loaded extends Reading {
+export interface Loaded extends ConfigReading {
   /** The file, as it was found. */
   readonly path: string;
   /** The file's text, for rendering problems; empty where none could be read. */
@@ -32,7 +32,7 @@ interface Candidate {
 }
 
 /** Where a config is looked for, in this order. */
-export function candidates({ path, env }: Omit<Wanted, "cwd">): readonly Candidate[] {
+export function candidates({ path, env }: Omit<ConfigSearch, "cwd">): readonly Candidate[] {
   if (path !== undefined) return [{ path, named: "-c" }];
   if (env.QUORATE_CONFIG) return [{ path: env.QUORATE_CONFIG, named: "$QUORATE_CONFIG" }];
   // The XDG specification: a relative path there is invalid and must be ignored.
@@ -52,7 +52,7 @@ export function candidates({ path, env }: Omit<Wanted, "cwd">): readonly Candida
  * custom plugins and playbooks, and is called only if the config names one.
  */
 export async function loadConfig(
-  wanted: Wanted,
+  wanted: ConfigSearch,
   format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
 ): Promise<Loaded> {
@@ -104,7 +104,7 @@ function readHint(error: unknown, named: Candidate["named"]): string | undefined
 }
 
 /** The result if no config exists. */
-export const notFound = (wanted: Wanted): Loaded =>
+export const notFound = (wanted: ConfigSearch): Loaded =>
   unusable("quorate.yaml", {
     message: "no config was found",
     expected: `one of ${candidates(wanted).map((p) => p.path).join(", ")}, or -c FILE, or $QUORATE_CONFIG`,
@@ -116,7 +116,7 @@ async function loadOwn(
   path: string,
   cwd: string,
   ownFiles: () => Promise<OwnFiles>,
-): Promise<Named | undefined> {
+): Promise<LoadedFiles | undefined> {
   const named = namedFiles(text, path);
   if (named.plugins.length === 0 && named.playbooks.length === 0) return undefined;
   const files = await ownFiles();
@@ -135,7 +135,10 @@ async function loadOwn(
 }
 
 /** The result for a file or folder that cannot be used at all. */
-export const unusable = (path: string, said: Pick<Problem, "message" | "expected" | "hint">): Loaded => ({
+export const unusable = (
+  path: string,
+  said: Pick<ConfigProblem, "message" | "expected" | "hint">,
+): Loaded => ({
   path,
   text: "",
   problems: [{ severity: "error", path, line: 0, column: 0, ...said }],
@@ -154,7 +157,7 @@ export function reasonOf(error: unknown): string {
 export function decode(
   bytes: Uint8Array,
   path: string,
-): { readonly text: string; readonly problem?: Problem } {
+): { readonly text: string; readonly problem?: ConfigProblem } {
   try {
     return { text: new TextDecoder("utf-8", { fatal: true }).decode(bytes) };
   } catch {

@@ -5,15 +5,15 @@
  */
 import * as v from "valibot";
 import { A_DURATION, durationHint } from "../model/duration.ts";
-import type { Finding, Place, Source } from "./source_positions.ts";
+import type { ConfigFinding, Place, Source } from "./source_positions.ts";
 import { keyProblems, labelOf } from "./unknown_keys.ts";
 
 export class ConfigFindings {
-  readonly all: Finding[] = [];
+  readonly all: ConfigFinding[] = [];
 
   constructor(readonly source: Source) {}
 
-  add(...lists: readonly Iterable<Finding>[]): void {
+  add(...lists: readonly Iterable<ConfigFinding>[]): void {
     // Not `push(...list)`, because the number of arguments is limited.
     for (const list of lists) for (const finding of list) this.all.push(finding);
   }
@@ -28,7 +28,7 @@ export class ConfigFindings {
 }
 
 /** Converts valibot's issue about a value. `unknown_keys.ts` reports the issues about keys. */
-function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place): readonly Finding[] {
+function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place): readonly ConfigFinding[] {
   if (issue.path?.at(-1)?.origin === "key") return [];
   // In a list that stands for a map, valibot takes the method `every` for a key.
   if (issue.path?.some(({ type, input }) => type === "object" && Array.isArray(input))) return [];

@@ -13,7 +13,15 @@ import { isAbsolute, join } from "node:path";
 import type { ConfigFormat } from "./format.ts";
 import type { Config, NodeConfig, OwnFiles, ServiceConfig } from "./config.ts";
 import { hostsOf, pairsOnNodes } from "./shared_ports_and_paths.ts";
-import { candidates, type Loaded, loadFile, notFound, reasonOf, unusable, type Wanted } from "./find_file.ts";
+import {
+  candidates,
+  type ConfigSearch,
+  type Loaded,
+  loadFile,
+  notFound,
+  reasonOf,
+  unusable,
+} from "./find_file.ts";
 import { limited, type Said } from "./source_positions.ts";
 
 interface LoadedConfigs {
@@ -25,7 +33,7 @@ interface LoadedConfigs {
 
 /** Finds and reads the config, a file or a folder of them. What goes wrong is a problem, never thrown. */
 export async function loadConfigs(
-  wanted: Wanted,
+  wanted: ConfigSearch,
   format: ConfigFormat,
   ownFiles?: () => Promise<OwnFiles>,
 ): Promise<LoadedConfigs> {

@@ -7,7 +7,7 @@ import * as v from "valibot";
 import type { Policy } from "../model/observation.ts";
 import type { Plugin } from "../playbook/contract/define_plugin.ts";
 import type { ServiceConfig } from "./config.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import type { ConfigFinding, Place } from "./source_positions.ts";
 
 export interface ConfigFormat {
   readonly plugins: readonly Plugin[];
@@ -24,9 +24,9 @@ export interface PolicySection<Written = unknown> {
   /** `placed` resolves a path against the folder of the config. */
   read(written: Written, placed: (path: string) => string): Partial<Policy>;
   /** Mistakes that the schema does not find, in a value that may be invalid. */
-  keyProblems?(written: unknown, place: Place): Iterable<Finding>;
+  keyProblems?(written: unknown, place: Place): Iterable<ConfigFinding>;
   /** Errors and warnings for a service that was read. */
-  problems?(service: ServiceConfig, place: Place): Iterable<Finding>;
+  problems?(service: ServiceConfig, place: Place): Iterable<ConfigFinding>;
 }
 
 export const sectionEntries = (

@@ -12,7 +12,7 @@ import {
   placeholdersIn,
   type Provision,
 } from "../model/inventory.ts";
-import { badKey, badValue, type Finding, type Place } from "./source_positions.ts";
+import { badKey, badValue, type ConfigFinding, type Place } from "./source_positions.ts";
 import { commandWords, duration, setting, text } from "./value_types.ts";
 
 const listed = placeholders.map((name) => `{${name}}`).join(", ");
@@ -79,7 +79,10 @@ export function installerSettings(
 }
 
 /** `place`: that of the service. */
-export function* installerProblems({ inventory = {}, provision }: Written, place: Place): Generator<Finding> {
+export function* installerProblems(
+  { inventory = {}, provision }: Written,
+  place: Place,
+): Generator<ConfigFinding> {
   const { hostname, groups = [], vars = {} } = inventory;
   const at = [...place, "inventory"];
   const templates = [

@@ -10,7 +10,7 @@ import { isOptions } from "../playbook/contract/options.ts";
 import type { Receivers } from "./alerts.ts";
 import type { Config, ServiceConfig } from "./config.ts";
 import { reasonOf } from "./find_file.ts";
-import type { Finding, Place } from "./source_positions.ts";
+import type { ConfigFinding, Place } from "./source_positions.ts";
 
 interface Needed {
   readonly place: Place;
@@ -25,8 +25,8 @@ export async function missingFiles(
   config: Config,
   cwd: string,
   home: string | undefined,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+): Promise<readonly ConfigFinding[]> {
+  const findings: ConfigFinding[] = [];
   const checked = new Set<string>();
   for (const { place, path, kind, otherwise } of neededBy(config)) {
     if (path === undefined || checked.has(path)) continue;

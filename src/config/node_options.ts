@@ -7,14 +7,14 @@ import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
 import { hostsOf, optionProblems } from "./shared_ports_and_paths.ts";
-import { badKey, badValue, type Finding, type Place } from "./source_positions.ts";
+import { badKey, badValue, type ConfigFinding, type Place } from "./source_positions.ts";
 
 /** `place`: of the service. */
 export function* nodeOptionProblems(
   service: ServiceConfig,
   nodes: ReadonlySet<string>,
   place: Place,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   const spec = service.plugin.options;
   if (!differsByNode(spec, service)) return;
   for (const [node, own] of Object.entries(service.nodeOptions ?? {})) {
@@ -38,7 +38,12 @@ export function* nodeOptionProblems(
 }
 
 /** Values that are not valid once the node's name is filled in. */
-function* unfitValues(spec: OptionsSpec, options: Options, node: string, place: Place): Generator<Finding> {
+function* unfitValues(
+  spec: OptionsSpec,
+  options: Options,
+  node: string,
+  place: Place,
+): Generator<ConfigFinding> {
   for (const [name, option] of Object.entries(spec)) {
     const value = options[name];
     if (option.kind === "group" && isOptions(value)) {

@@ -4,7 +4,7 @@
  * @module
  */
 import type * as v from "valibot";
-import type { Finding, Place } from "./source_positions.ts";
+import type { ConfigFinding, Place } from "./source_positions.ts";
 import { isMap, type Shape } from "./unknown_keys.ts";
 
 /**
@@ -16,7 +16,7 @@ export function outdentedKey(
   [name, value]: readonly [string, unknown],
   place: Place,
   what: string,
-): Finding | undefined {
+): ConfigFinding | undefined {
   const { entries = {} }: Shape = schema;
   const required = Object.keys(entries).filter((key) => !entries[key]?.type.includes("optional"));
   if (

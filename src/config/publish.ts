@@ -6,7 +6,7 @@
 import * as v from "valibot";
 import { endpointFormats, type Publication } from "../model/endpoints.ts";
 import { commandProblems } from "./alerts.ts";
-import { badValue, type Finding } from "./source_positions.ts";
+import { badValue, type ConfigFinding } from "./source_positions.ts";
 import { commandWords, path, setting } from "./value_types.ts";
 
 const about = v.description;
@@ -30,7 +30,10 @@ export const publishSchema = v.pipe(
   about("Where to publish the client addresses whenever the members change. Default: nowhere."),
 );
 
-export function* publishProblems(all: readonly Publication[], place: Finding["place"]): Generator<Finding> {
+export function* publishProblems(
+  all: readonly Publication[],
+  place: ConfigFinding["place"],
+): Generator<ConfigFinding> {
   for (const [at, { file, command }] of all.entries()) {
     if (file === undefined && command === undefined) {
       yield badValue([...place, at], "this entry publishes nothing", "file, command, or both");

@@ -22,11 +22,11 @@ import {
 import type {
   Alerts,
   Config,
+  ConfigProblem,
   LockSettings,
   NodeConfig,
   OwnPlaybook,
   OwnPlugin,
-  Problem,
   ServiceConfig,
 } from "./config.ts";
 import { alertWarnings, policyWarnings } from "./doubtful_policy.ts";
@@ -48,9 +48,9 @@ import { versionsTwice, withoutV, withSources } from "./versions_and_archives.ts
 import { installerProblems, installerSettings } from "./inventory.ts";
 import { publishProblems } from "./publish.ts";
 import { nodeOptionProblems } from "./node_options.ts";
-import { Written } from "./written.ts";
+import { WrittenConfig } from "./written.ts";
 
-export interface Reading {
+export interface ConfigReading {
   /** Present only if there is no error. */
   readonly config?: Config;
   /**
@@ -59,20 +59,23 @@ export interface Reading {
    */
   readonly claims?: Config;
   /** In the order of the file. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ConfigProblem[];
   /** Creates an error at a place in this file, for a conflict with another file. */
-  readonly problemAt?: (place: Place, said: Said, on?: "key" | "value") => Problem;
+  readonly problemAt?: (place: Place, said: Said, on?: "key" | "value") => ConfigProblem;
 }
 
 /** The loaded custom plugins and playbooks, by their paths as the config writes them. */
-export interface Named {
-  readonly plugins: ReadonlyMap<string, OwnPlugin | Problem>;
-  readonly playbooks: ReadonlyMap<string, OwnPlaybook | Problem>;
+export interface LoadedFiles {
+  readonly plugins: ReadonlyMap<string, OwnPlugin | ConfigProblem>;
+  readonly playbooks: ReadonlyMap<string, OwnPlaybook | ConfigProblem>;
 }
-const NONE: Named = { plugins: new Map(), playbooks: new Map() };
+const NONE: LoadedFiles = { plugins: new Map(), playbooks: new Map() };
 
 /** The paths under `plugin:` and `playbook:`, as they are written. Empty if the text cannot be parsed. */
-export function namedFiles(text: string, path: string): { readonly [K in keyof Named]: readonly string[] } {
+export function namedFiles(
+  text: string,
+  path: string,
+): { readonly [K in keyof LoadedFiles]: readonly string[] } {
   const value = readSource(text, path).source?.value;
   const services = isMap(value) ? entries(value.services).map(([, one]) => one) : [];
   const of = (key: string) => [
@@ -92,9 +95,9 @@ export function parseConfig(
   text: string,
   path: string,
   format: ConfigFormat,
-  own: Named = NONE,
+  own: LoadedFiles = NONE,
   cwd = ".",
-): Reading {
+): ConfigReading {
   const { source, problems } = readSource(text, path);
   if (source === undefined) return { problems };
   if (source.value === null || source.value === undefined) {
@@ -122,13 +125,13 @@ export function parseConfig(
 const NOT_LOADED = { message: "the file was not loaded" };
 const EMPTY = { message: "the file is empty", hint: "`quorate init` writes one to start with" };
 
-const isProblem = (one: OwnPlugin | OwnPlaybook | Problem): one is Problem => "severity" in one;
+const isProblem = (one: OwnPlugin | OwnPlaybook | ConfigProblem): one is ConfigProblem => "severity" in one;
 
 function readValue(
   source: Source,
   path: string,
   format: ConfigFormat,
-  named: Named,
+  named: LoadedFiles,
   cwd: string,
 ) {
   const findings = new ConfigFindings(source);
@@ -187,7 +190,7 @@ function readValue(
     services,
     ...(top?.metrics === undefined ? {} : { metrics: top.metrics }),
     ...(top?.alerts === undefined ? {} : { alerts: alertsOf(top.alerts) }),
-    written: new Written(written),
+    written: new WrittenConfig(written),
   };
   const isComplete = entries(written.nodes).length === nodes.length &&
     entries(written.services).length === services.length &&
@@ -198,7 +201,7 @@ function readValue(
 /** What all services of one file are read with. */
 interface ServiceContext {
   readonly format: ConfigFormat;
-  readonly named: Named;
+  readonly named: LoadedFiles;
   readonly findings: ConfigFindings;
   readonly folder: string;
   readonly cwd: string;

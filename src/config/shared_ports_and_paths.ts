@@ -6,12 +6,12 @@
 import { posix } from "node:path";
 import { isOptions, type Options, type OptionsSpec } from "../playbook/contract/options.ts";
 import type { ServiceConfig } from "./config.ts";
-import { badKey, type Finding, type Place } from "./source_positions.ts";
+import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 import type { HostNode } from "../model/node.ts";
 import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 
 /** Options that are given without the one that they need. */
-export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<Finding> {
+export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<ConfigFinding> {
   for (const [name, option] of Object.entries(spec)) {
     const value = options[name];
     if (value === undefined) continue;
@@ -46,11 +46,11 @@ interface Clash {
 /** Two conflicting services, and the error for them. */
 interface Pair {
   readonly services: readonly [string, string];
-  readonly finding: Finding;
+  readonly finding: ConfigFinding;
 }
 
 /** The conflicts between two services, or between two options of one. Each pair is reported once, with all its nodes. */
-export const sharedOnNodes = (services: readonly ServiceConfig[]): readonly Finding[] =>
+export const sharedOnNodes = (services: readonly ServiceConfig[]): readonly ConfigFinding[] =>
   pairsOnNodes(services).map((pair) => pair.finding);
 
 /** The same conflicts, with the names of both services. */
@@ -132,7 +132,7 @@ function clashPair(clashes: readonly Clash[], nodes: readonly string[]): readonl
   const where = nodes.length > 3
     ? `${nodes.slice(0, 3).join(", ")} and ${nodes.length - 3} more`
     : nodes.join(", ");
-  const finding: Finding = {
+  const finding: ConfigFinding = {
     place: ["services", mine.service, "options", ...mine.option],
     said: mine.service === theirs.service
       ? {

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Document, isMap, isScalar, isSeq, type Node } from "yaml";
-import type { Problem, Said } from "./config.ts";
+import type { ConfigProblem, Said } from "./config.ts";
 import { withLineFeeds } from "./size_limit.ts";
 import { pastedHint } from "./pasted_characters.ts";
 import { firstMistake } from "./syntax_errors.ts";
@@ -15,8 +15,8 @@ export type Place = readonly (string | number)[];
 export type { Said };
 
 /** Something that a check found. */
-export interface Finding {
-  readonly severity?: Problem["severity"];
+export interface ConfigFinding {
+  readonly severity?: ConfigProblem["severity"];
   readonly place: Place;
   /** What the error underlines. @default "value" */
   readonly on?: "key" | "value";
@@ -24,19 +24,19 @@ export interface Finding {
 }
 
 /** An error that marks the value at this place. `expected` says what would be right. */
-export const badValue = (place: Place, message: string, expected?: string): Finding => (
+export const badValue = (place: Place, message: string, expected?: string): ConfigFinding => (
   { place, said: { message, expected } }
 );
 
 /** The same, but it marks the key. */
-export const badKey = (place: Place, message: string, expected?: string): Finding => (
+export const badKey = (place: Place, message: string, expected?: string): ConfigFinding => (
   { place, on: "key", said: { message, expected } }
 );
 
 export interface Source {
   readonly value: unknown;
   /** A problem at the value or the key of a place. If the file lacks that place, its nearest parent is marked. */
-  problem(severity: Problem["severity"], place: Place, said: Said, on?: "value" | "key"): Problem;
+  problem(severity: ConfigProblem["severity"], place: Place, said: Said, on?: "value" | "key"): ConfigProblem;
   /** How a value is written, for messages: its own text, "a list", "a map", "nothing". */
   written(place: Place): string;
 }
@@ -47,8 +47,8 @@ export const MAX_PROBLEMS = 100;
 /** The first {@linkcode MAX_PROBLEMS} as problems, and one that counts the rest. */
 export function limited<T>(
   all: readonly T[],
-  problem: (one: T) => Problem,
-): readonly Problem[] {
+  problem: (one: T) => ConfigProblem,
+): readonly ConfigProblem[] {
   const shown = all.slice(0, MAX_PROBLEMS).map(problem);
   const [first] = shown;
   if (first === undefined || all.length === shown.length) return shown;
@@ -61,12 +61,12 @@ export function limited<T>(
 export function readSource(
   written: string,
   path: string,
-): { readonly source?: Source; readonly problems: readonly Problem[] } {
+): { readonly source?: Source; readonly problems: readonly ConfigProblem[] } {
   const text = withLineFeeds(written);
   // The parser's own line counter misses lines after an error.
   const starts = [0];
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) starts.push(at + 1);
-  const mark = (severity: Problem["severity"], range: Range, said: Said): Problem => {
+  const mark = (severity: ConfigProblem["severity"], range: Range, said: Said): ConfigProblem => {
     const from = Math.min(range[0], text.length);
     const line = lineAt(starts, from);
     const newline = text.slice(from, range[1]).search(/\r?\n/);

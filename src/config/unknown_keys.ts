@@ -6,7 +6,7 @@
  */
 import * as v from "valibot";
 import { nearest } from "../model/did_you_mean.ts";
-import { badKey, type Finding, type Place } from "./source_positions.ts";
+import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 
 /** The fields of a valibot schema that describe keys. */
 export interface Shape {
@@ -26,7 +26,11 @@ type Written = Readonly<Record<string, unknown>>;
 const UNSAFE = ["__proto__", "constructor", "prototype"];
 
 /** The problems of the keys of a value, at any depth. */
-export function* keyProblems(schema: v.GenericSchema, value: unknown, place: Place): Generator<Finding> {
+export function* keyProblems(
+  schema: v.GenericSchema,
+  value: unknown,
+  place: Place,
+): Generator<ConfigFinding> {
   const { type, entries, key, value: each, wrapped, options }: Shape = schema;
   if (wrapped !== undefined) return yield* keyProblems(wrapped, value, place);
   if (type === "union") {
@@ -58,7 +62,7 @@ function* unknownKeys(
   value: Written,
   place: Place,
   likely: Set<string>,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   const valid = Object.keys(entries);
   for (const key of Object.keys(value).filter((one) => !Object.hasOwn(entries, one))) {
     const near = nearest(key, valid.filter((one) => !Object.hasOwn(value, one)));
@@ -76,7 +80,7 @@ function* entryProblems(
   value: Written,
   place: Place,
   likely: ReadonlySet<string>,
-): Generator<Finding> {
+): Generator<ConfigFinding> {
   for (const [key, schema] of Object.entries(entries)) {
     const shape: Shape = schema;
     if (Object.hasOwn(value, key)) yield* keyProblems(schema, value[key], [...place, key]);

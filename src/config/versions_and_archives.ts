@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import type { Options } from "../playbook/contract/options.ts";
 import { checksumLine } from "../playbook/standard/install_source.ts";
-import { badKey, type Finding, type Place } from "./source_positions.ts";
+import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 
 /** `v3.5.33`, as releases are tagged, is 3.5.33. */
 export const withoutV = (version: string): string => version.replace(/^v(?=\d+\.\d)/, "");
@@ -40,7 +40,7 @@ export function withSources(options: Options, folder: string): Options {
 }
 
 /** A version that is given both with and without its `v`. */
-export function* versionsTwice(options: Options, place: Place): Generator<Finding> {
+export function* versionsTwice(options: Options, place: Place): Generator<ConfigFinding> {
   for (const name of SOURCES) {
     const versions = new Set(textsOf(options[name])?.map(([version]) => version));
     for (const version of versions) {

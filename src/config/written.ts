@@ -5,7 +5,7 @@
  */
 
 /** The document is private: it may contain secrets, and two spellings of the same config are equal. */
-export class Written {
+export class WrittenConfig {
   readonly #document: Readonly<Record<string, unknown>>;
 
   constructor(document: Readonly<Record<string, unknown>>) {

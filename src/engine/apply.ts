@@ -20,7 +20,7 @@ import type { ServiceRun } from "./outside.ts";
 import { takeOwedSnapshot } from "./owed_snapshot.ts";
 import { publish } from "./publish.ts";
 import type { Ending, Next, Preparation } from "./run_end.ts";
-import { type Applied, begin, type End, type Held } from "./run_lock.ts";
+import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
 import { RunState } from "./run_state.ts";
 import { reviewSettings } from "./settings_review.ts";
 import { ShortWaits } from "./short_waits.ts";
@@ -37,7 +37,7 @@ export function applyService(
   run: ServiceRun,
   emit: (event: Happening) => void,
   stop: AbortSignal,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   return begin(run, emit, (held) => runLoop(run, held, emit, stop));
 }
 

@@ -20,7 +20,7 @@ import type { ServiceRun } from "./outside.ts";
 import type { FailedPreflights } from "./steps/failed_preflight.ts";
 
 /** The change that is next, and the state in which it was chosen. */
-export interface Candidate {
+export interface NextChange {
   readonly run: ServiceRun;
   readonly change: Change;
   readonly seen: Observation;
@@ -42,8 +42,8 @@ export interface Inspector {
   /** Collects the excluded changes, so that the next classification chooses another one. */
   readonly unable: FailedPreflights;
   warn(text: string): void;
-  testNeeds(candidate: Candidate): Promise<Refusal | undefined>;
-  testDataAndNetwork(candidate: Candidate, joiners: readonly HostNode[]): Promise<DataAndNetworkResult>;
+  testNeeds(candidate: NextChange): Promise<Refusal | undefined>;
+  testDataAndNetwork(candidate: NextChange, joiners: readonly HostNode[]): Promise<DataAndNetworkResult>;
 }
 
 export type InspectionResult =
@@ -53,13 +53,13 @@ export type InspectionResult =
   /** No other change may take its place. */
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
-type Inspect = (candidate: Candidate, inspector: Inspector) => InspectionResult | Promise<InspectionResult>;
+type Inspect = (candidate: NextChange, inspector: Inspector) => InspectionResult | Promise<InspectionResult>;
 
 const PASSED: InspectionResult = { kind: "passed" };
 const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
 
 /** Makes all inspections, and returns the result of the first that the change does not pass. */
-export async function inspectChange(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+export async function inspectChange(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   const result = await inspectPrerequisites(candidate, inspector);
   return result.kind === "passed" ? await inspectDataAndNetwork(candidate, inspector) : result;
 }
@@ -74,7 +74,7 @@ const PREREQUISITES: readonly Inspect[] = [
 
 /** These come first, so that a node which is not ready does not make the voters hash their data in every run. */
 export async function inspectPrerequisites(
-  candidate: Candidate,
+  candidate: NextChange,
   inspector: Inspector,
 ): Promise<InspectionResult> {
   for (const inspect of PREREQUISITES) {
@@ -84,7 +84,7 @@ export async function inspectPrerequisites(
   return PASSED;
 }
 
-function inspectStepOrder({ run, seen, listedSteps, steps }: Candidate): InspectionResult {
+function inspectStepOrder({ run, seen, listedSteps, steps }: NextChange): InspectionResult {
   const needsSnapshot = run.target.policy.backup !== false && seen.state === "held";
   const effects = steps.map((step) => step.effect);
   const refusal = badOrder(listedSteps, needsSnapshot) ?? joinsTooEarly(seen, effects);
@@ -92,14 +92,14 @@ function inspectStepOrder({ run, seen, listedSteps, steps }: Candidate): Inspect
 }
 
 /** S1: a backup proves that a cluster has existed, so an empty one must not be created in its place. */
-async function inspectBackups({ run, change, seen }: Candidate): Promise<InspectionResult> {
+async function inspectBackups({ run, change, seen }: NextChange): Promise<InspectionResult> {
   const refusal = await backupsForbid(run, change, seen);
   return refusal === undefined ? PASSED : { kind: "refused", refusal };
 }
 
 /** S12: the other hosts must be able to resolve the address of a member. */
 async function inspectAddresses(
-  { run, change, seen }: Candidate,
+  { run, change, seen }: NextChange,
   { unable }: Inspector,
 ): Promise<InspectionResult> {
   const refusal = await unresolvableAddress(run, change, seen);
@@ -108,7 +108,7 @@ async function inspectAddresses(
 }
 
 /** S12: a joining node must have all that it needs. If the operator's own steps may supply that, the test follows them. */
-async function inspectNeeds(candidate: Candidate, inspector: Inspector): Promise<InspectionResult> {
+async function inspectNeeds(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   if (afterOwnSteps(candidate.steps) !== undefined) return PASSED;
   const refusal = await inspector.testNeeds(candidate);
   if (refusal === undefined) return PASSED;
@@ -118,7 +118,7 @@ async function inspectNeeds(candidate: Candidate, inspector: Inspector): Promise
 
 /** S12: the service must accept the settings that the change writes. */
 async function inspectSettings(
-  { run, change, seen }: Candidate,
+  { run, change, seen }: NextChange,
   inspector: Inspector,
 ): Promise<InspectionResult> {
   const { refusal, warning } = await testSettings(run, change, seen);
@@ -132,7 +132,7 @@ async function inspectSettings(
 
 /** S27, S28: the members must hold the same data, and reach each other. The two tests run in parallel. */
 export async function inspectDataAndNetwork(
-  candidate: Candidate,
+  candidate: NextChange,
   inspector: Inspector,
 ): Promise<InspectionResult> {
   const { change, steps } = candidate;

@@ -11,7 +11,7 @@ import type { Step } from "../playbook/dsl/step.ts";
 import { joinersOf } from "../rules/s28_network.ts";
 import { LearnerPortTest } from "./facts/learner_ports.ts";
 import { hasLargeDatabase } from "./facts/member_hashes.ts";
-import { type Candidate, checksNetworkLate, type InspectionResult } from "./inspections.ts";
+import { checksNetworkLate, type InspectionResult, type NextChange } from "./inspections.ts";
 import type { EarlyEnd, ParallelChecks } from "./steps/step_context.ts";
 
 /** The node that these steps start with all its ports open, and that gets its vote only from a later step. */
@@ -32,7 +32,7 @@ const hasHealthyVoter = ({ members }: Observation, node: string): boolean =>
  * Whether the checks run beside the steps. A learner that fails a late check stays, and no second one may join (S8). So no other
  * node may be waiting to join. A planned change has time, and is refused before it touches anything.
  */
-export function overlapsChecks({ run, change, seen, steps }: Candidate): boolean {
+export function overlapsChecks({ run, change, seen, steps }: NextChange): boolean {
   // The preflight asks a member, and a member that hashes a large database does not answer.
   if (hasLargeDatabase(seen)) return false;
   // Only the full test of the network can excuse the blocked paths of a voter that is about to leave.
@@ -56,7 +56,7 @@ export class JoinChecks implements ParallelChecks, AsyncDisposable {
 
   /** `inspection`: the tests of the data and the network, if they are still running. They have then opened no test ports. */
   constructor(
-    { run, change, seen, steps }: Candidate,
+    { run, change, seen, steps }: NextChange,
     inspection: Promise<InspectionResult> | undefined,
     warn: (text: string) => void,
   ) {

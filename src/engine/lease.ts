@@ -24,7 +24,7 @@ export type LeaseReply =
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 /** Whether this manager still holds the lease. */
-export type Hold =
+export type LeaseHold =
   | { readonly kind: "held" }
   /** The lease has expired, or another manager has taken it. */
   | { readonly kind: "lost"; readonly holder: string }
@@ -37,7 +37,7 @@ export interface Lease extends AsyncDisposable {
   /** Why there is no token. */
   readonly without?: string | undefined;
   /** Asks the store. Call it before each step that changes something. */
-  holds(): Promise<Hold>;
+  holds(): Promise<LeaseHold>;
 }
 
 /** Stands in for the lease of a run that has none. The node locks alone keep it safe. */

@@ -7,7 +7,7 @@
  */
 import type { Happening } from "../model/event.ts";
 import type { Store } from "../model/store.ts";
-import { type Applied, LOCAL_HOLDER } from "./run_lock.ts";
+import { type ApplyResult, LOCAL_HOLDER } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 
 /** The run that is in the way. */
@@ -37,7 +37,7 @@ const POLL_MS = { local: 100, remote: 2_000 } as const;
 export const otherRunText = ({ holder, changing }: OtherRun): string =>
   changing === undefined ? holder : `${changing}, by ${holder}`;
 
-type Attempt = (emit: (event: Happening) => void) => Promise<Applied>;
+type Attempt = (emit: (event: Happening) => void) => Promise<ApplyResult>;
 
 /** Repeats `attempt` while it yields. Only the last attempt reports that it yielded, and how it ended. */
 export async function inTurn(
@@ -46,7 +46,7 @@ export async function inTurn(
   emit: (event: Happening) => void,
   stop: AbortSignal,
   attempt: Attempt,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const startedAt = clock.now();
   while (true) {
     const { end, holder, hasChecked } = await attemptQuietly(store, attempt, emit);
@@ -70,7 +70,7 @@ async function attemptQuietly(
   store: Store,
   attempt: Attempt,
   emit: (event: Happening) => void,
-): Promise<{ readonly end: Applied; readonly holder: string; readonly hasChecked: boolean }> {
+): Promise<{ readonly end: ApplyResult; readonly holder: string; readonly hasChecked: boolean }> {
   let holder: string | undefined;
   let hasChecked = false;
   const end = await attempt((event) => {

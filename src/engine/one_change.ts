@@ -22,13 +22,13 @@ import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
 import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
 import {
-  type Candidate,
   checksNetworkLate,
   inspectChange,
   inspectDataAndNetwork,
   type InspectionResult,
   type Inspector,
   inspectPrerequisites,
+  type NextChange,
 } from "./inspections.ts";
 import { JoinChecks, overlapsChecks } from "./join_checks.ts";
 import { publishingFirst } from "./publish.ts";
@@ -62,7 +62,7 @@ export async function makeChange(state: RunState, change: Change, seen: Observat
 }
 
 /** Gets the steps from the playbook. If a join after a recovery postpones its snapshot, the run notes that (S18). */
-function lookUpSteps(state: RunState, change: Change, seen: Observation): Candidate {
+function lookUpSteps(state: RunState, change: Change, seen: Observation): NextChange {
   const { run } = state;
   const { service, target, outside } = run;
   const { desired, policy } = target;
@@ -79,7 +79,7 @@ function lookUpSteps(state: RunState, change: Change, seen: Observation): Candid
   return { run, change, seen, listedSteps, steps };
 }
 
-async function inspect(state: RunState, candidate: Candidate): Promise<InspectionResult> {
+async function inspect(state: RunState, candidate: NextChange): Promise<InspectionResult> {
   // The inspections can take minutes on a slow host, and a member may fail meanwhile.
   await using _monitor = monitorOf(state.execution, candidate.steps);
   const inspectFirst = overlapsChecks(candidate) ? inspectPrerequisites : inspectChange;
@@ -97,7 +97,7 @@ function inspectorOf(state: RunState): Inspector {
   };
 }
 
-async function carryOut(state: RunState, candidate: Candidate): Promise<ChangeResult> {
+async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeResult> {
   const { change, seen, steps } = candidate;
   await awaitSettings(state, change, steps, seen);
   if (change.case === "rebuild" && !change.requested) {
@@ -162,7 +162,7 @@ async function afterRefusedStep(
 }
 
 /** Runs the steps, and gives them access to the run's memory and to the tests that were postponed. */
-async function execute(state: RunState, candidate: Candidate): Promise<ChangeEnd> {
+async function execute(state: RunState, candidate: NextChange): Promise<ChangeEnd> {
   const { change, seen, steps } = candidate;
   const { run, view, stored } = state;
   const { clock } = run.outside;

@@ -20,7 +20,7 @@ import {
 } from "./facts/data_and_network_checks.ts";
 import { lackingFor, lackingNodes } from "./facts/join_needs.ts";
 import type { View } from "./facts/view.ts";
-import type { Candidate, DataAndNetworkResult, Inspector } from "./inspections.ts";
+import type { DataAndNetworkResult, Inspector, NextChange } from "./inspections.ts";
 import type { ServiceRun } from "./outside.ts";
 import { FailedPreflights } from "./steps/failed_preflight.ts";
 
@@ -48,12 +48,12 @@ export class ReadOnlyInspector implements Inspector {
   }
 
   /** The survey has covered every node that is going to join, but not a member that an operator asks to rebuild. */
-  async testNeeds({ run, change, seen }: Candidate): Promise<Refusal | undefined> {
+  async testNeeds({ run, change, seen }: NextChange): Promise<Refusal | undefined> {
     return change.case === "rebuild" && change.requested ? await lackingFor(run, change, seen) : undefined;
   }
 
   async testDataAndNetwork(
-    { run, change }: Candidate,
+    { run, change }: NextChange,
     joiners: readonly HostNode[],
   ): Promise<DataAndNetworkResult> {
     const before = this.seen;

@@ -18,7 +18,7 @@ import { badOrder } from "../rules/order.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import { runLoop } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
-import { type Applied, begin, type End, type Held } from "./run_lock.ts";
+import { type ApplyResult, begin, type End, type Held } from "./run_lock.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, runSteps } from "./steps/runner.ts";
 import { type Locks, nodeLocks } from "./node_locks.ts";
@@ -40,7 +40,7 @@ export async function runRecovery(
   method: RecoveryMethod,
   emit: (event: Happening) => void,
   stop: AbortSignal,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const patience = patienceOf(run, method);
   // A timer's run may yield silently. But an operator has asked for this one and must repeat it, so yielding is a
   // failure.

@@ -8,14 +8,14 @@ import { type Lease, nodeLocksOnly } from "./lease.ts";
 import type { ServiceRun } from "./outside.ts";
 import { StateError } from "../state/state_error.ts";
 
-export interface Applied {
+export interface ApplyResult {
   readonly outcome: Outcome;
   /** Changes that were completed. */
   readonly changed: number;
 }
 
 /** The result of a run. */
-export interface End extends Applied {
+export interface End extends ApplyResult {
   readonly why?: string;
   readonly assessed?: Assessed | undefined;
 }
@@ -35,9 +35,9 @@ export async function begin(
   { outside }: ServiceRun,
   emit: (event: Happening) => void,
   work: (held: Held) => Promise<End>,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const startedAt = outside.clock.now();
-  const end = ({ outcome, changed, why, assessed }: End): Applied => {
+  const end = ({ outcome, changed, why, assessed }: End): ApplyResult => {
     const ms = outside.clock.now() - startedAt;
     emit({
       event: "runEnded",
@@ -49,7 +49,7 @@ export async function begin(
     });
     return { outcome, changed };
   };
-  const yielded = (holder: string): Applied => {
+  const yielded = (holder: string): ApplyResult => {
     emit({ event: "yielded", holder });
     return end({ outcome: "yielded", changed: 0 });
   };

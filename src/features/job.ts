@@ -6,7 +6,7 @@
  */
 import type { Config } from "../config/config.ts";
 import type { Clock, ServiceRun } from "../engine/outside.ts";
-import type { Applied } from "../engine/run_lock.ts";
+import type { ApplyResult } from "../engine/run_lock.ts";
 import type { Event, Happening } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -45,7 +45,7 @@ export interface ConfiguredRun extends ServiceRun {
 /** The work of a pass on one service. It emits the end of its run, and returns the exit code. */
 export type Work = (run: ConfiguredRun, emit: (happening: Happening) => void) => Promise<number>;
 
-type Apply = (emit: (happening: Happening) => void, stop: AbortSignal) => Promise<Applied>;
+type Apply = (emit: (happening: Happening) => void, stop: AbortSignal) => Promise<ApplyResult>;
 
 /** What the manager gives to every job. */
 export interface JobPass {

@@ -21,11 +21,11 @@ export interface Sources {
   /** Undefined: the readiness checks have no current results. */
   readonly readiness: Readiness | undefined;
   /** The management node. Services that share a `localMachine` ask systemd only once. */
-  readonly machine?: Machine;
+  readonly machine?: ManagementNode;
 }
 
 /** The management node. */
-export interface Machine {
+export interface ManagementNode {
   /** The root of its file system; another folder in tests. */
   readonly root: string;
   /** Runs a line of `sh`, and throws its error output if it fails. */

@@ -45,7 +45,7 @@ export interface Owner {
   readonly value: string;
 }
 
-export class Etcd {
+export class EtcdConnection {
   readonly #hosts: readonly Host[];
   readonly #urls: readonly string[];
   /** The endpoint that answered last. */

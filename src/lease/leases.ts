@@ -12,14 +12,17 @@
  *
  * @module
  */
-import { type Hold, type Lease, type LeaseReply, type Leases, nodeLocksOnly } from "../engine/lease.ts";
+import { type Lease, type LeaseHold, type LeaseReply, type Leases, nodeLocksOnly } from "../engine/lease.ts";
 import type { Clock } from "../engine/outside.ts";
 import type { Refusal } from "../model/refusal.ts";
-import type { Etcd, Owner } from "./etcd.ts";
+import type { EtcdConnection, Owner } from "./etcd.ts";
 import { Unreachable } from "./unreachable.ts";
 
 /** The calls to etcd, which tests replace. */
-export type Keeper = Pick<Etcd, "grant" | "renew" | "revoke" | "claim" | "owner" | "release" | "close">;
+export type Keeper = Pick<
+  EtcdConnection,
+  "grant" | "renew" | "revoke" | "claim" | "owner" | "release" | "close"
+>;
 
 interface LeasesOptions {
   readonly ttlMs: number;
@@ -115,7 +118,7 @@ export class EtcdLeases {
     const { clock } = this.options;
     // The repair of a silent lease store must not wait for that store before each step.
     let isSilent = false;
-    const holds = async (): Promise<Hold> => {
+    const holds = async (): Promise<LeaseHold> => {
       if (isSilent) return { kind: "held" };
       for (let since: number | undefined;;) {
         try {

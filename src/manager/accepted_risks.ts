@@ -14,7 +14,7 @@ import type { Manager } from "./manager.ts";
 type RiskyRefusal = Refusal & { readonly risk: Risk };
 
 /** The operator of a command with `--accept`. */
-export interface Operator {
+export interface AcceptingOperator {
   /** "ops@mgmt" */
   readonly name: string;
   accepts(service: string, refusal: RiskyRefusal): boolean;
@@ -25,7 +25,7 @@ export async function passAccepting(
   manager: Manager,
   work: Work,
   pass: Parameters<Manager["pass"]>[1],
-  operator: Operator | undefined,
+  operator: AcceptingOperator | undefined,
 ): Promise<number> {
   if (operator === undefined) return await manager.pass(work, pass);
   const byService = new Map<string, { readonly accepted: Acceptances; unrecorded: RiskyRefusal[] }>();

@@ -15,7 +15,7 @@ import type { OnFallback } from "../ssh/pool_and_jump_hosts.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { sharedFleets } from "../ssh/shared.ts";
 import type { Chosen, NodeConfig } from "../config/config.ts";
-import type { Surroundings } from "../ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../ssh/config/endpoint.ts";
 import type { BackupRun } from "../features/backup/records.ts";
 import { scheduleOf } from "../features/backup/schedule.ts";
 import { backupsOf } from "../features/backup/paths_of_service.ts";
@@ -39,10 +39,10 @@ export interface Composed extends AsyncDisposable {
   runs(request?: Request, only?: ReadonlySet<string>): readonly Composition[];
 }
 /** A service with its real environment, its config file and its backups. */
-export type Composition = BackupRun & { readonly origin?: Origin };
+export type Composition = BackupRun & { readonly origin?: RunIngredients };
 
 /** What a run was composed from, so that it can be composed again with former hosts. */
-export interface Origin {
+export interface RunIngredients {
   readonly chosen: Chosen;
   readonly stateDir: string;
   /** The fleet of one host that the config does not have. */
@@ -52,7 +52,7 @@ export interface Origin {
 
 /** What a command takes from its caller. The `fleet` of another command delivers secrets already. */
 interface Inherited {
-  readonly ssh?: Surroundings;
+  readonly ssh?: LocalEnvironment;
   readonly fleet?: Fleet;
   readonly secretsFolder?: string | undefined;
 }
@@ -83,7 +83,7 @@ export function compose(
     ? configs.map(() => given)
     : sharedFleets(configs.map(({ nodes }) => nodes), fleetOptions);
   const formerFleets = new Map<string, Fleet>();
-  const originOf = (chosen: Chosen): Origin => ({
+  const originOf = (chosen: Chosen): RunIngredients => ({
     chosen,
     stateDir,
     connect(node) {

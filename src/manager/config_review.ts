@@ -9,7 +9,7 @@ import { wrongOptions } from "../features/certs/due_files.ts";
 import { CertificateError } from "../features/certs/error.ts";
 import { signerOf } from "../features/certs/signer.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
-import type { Finding } from "../config/source_positions.ts";
+import type { ConfigFinding } from "../config/source_positions.ts";
 import { durationText } from "../model/duration.ts";
 import type { Certificates } from "../playbook/contract/capabilities/certificates.ts";
 import { bundlesOf } from "../playbook/certificates.ts";
@@ -22,11 +22,11 @@ const DAY_MS = 86_400_000;
 const certificatesOf = (config: Config, service: ServiceConfig): Certificates | undefined =>
   service.options.tls === undefined ? undefined : serviceOf(config, service).certificates;
 
-const tlsOf = ({ name }: ServiceConfig): Finding["place"] => ["services", name, "options", "tls"];
+const tlsOf = ({ name }: ServiceConfig): ConfigFinding["place"] => ["services", name, "options", "tls"];
 
 /** The mistakes that show in the config alone. */
-export async function mistakesIn(config: Config): Promise<readonly Finding[]> {
-  const found: Finding[] = [];
+export async function mistakesIn(config: Config): Promise<readonly ConfigFinding[]> {
+  const found: ConfigFinding[] = [];
   for (const service of config.services) {
     found.push(
       ...unsupportedOptions(config, service),
@@ -38,7 +38,7 @@ export async function mistakesIn(config: Config): Promise<readonly Finding[]> {
 }
 
 /** A read-only service changes nothing, so its options only have to describe the cluster. */
-function unsupportedOptions({ nodes }: Config, service: ServiceConfig): readonly Finding[] {
+function unsupportedOptions({ nodes }: Config, service: ServiceConfig): readonly ConfigFinding[] {
   const { name, plugin, options, nodeOptions, policy } = service;
   if (policy.readOnly !== undefined) return [];
   const on = differsByNode(plugin.options, service)
@@ -51,11 +51,11 @@ function unsupportedOptions({ nodes }: Config, service: ServiceConfig): readonly
     : [{ place, on: "key", said: { message: wrong.evidence, hint: wrong.unblock } }];
 }
 
-async function invalidRecipients({ name, policy }: ServiceConfig): Promise<readonly Finding[]> {
+async function invalidRecipients({ name, policy }: ServiceConfig): Promise<readonly ConfigFinding[]> {
   const { encryptTo = [] } = policy.backup || {};
   if (encryptTo.length === 0) return [];
   const encrypter = new (await import("age-encryption")).Encrypter();
-  return encryptTo.flatMap((recipient, at): readonly Finding[] => {
+  return encryptTo.flatMap((recipient, at): readonly ConfigFinding[] => {
     try {
       encrypter.addRecipient(recipient);
       return [];
@@ -69,7 +69,10 @@ async function invalidRecipients({ name, policy }: ServiceConfig): Promise<reado
   });
 }
 
-function* tlsMistakes(service: ServiceConfig, certificates: Certificates | undefined): Generator<Finding> {
+function* tlsMistakes(
+  service: ServiceConfig,
+  certificates: Certificates | undefined,
+): Generator<ConfigFinding> {
   if (certificates === undefined) return;
   const place = tlsOf(service);
   const { issue } = certificates;
@@ -98,10 +101,10 @@ function* tlsMistakes(service: ServiceConfig, certificates: Certificates | undef
 }
 
 /** Warns of each CA whose certificate cannot be read on this machine. */
-export function unreadableCas(config: Config, cwd: string): readonly Finding[] {
+export function unreadableCas(config: Config, cwd: string): readonly ConfigFinding[] {
   const path = resolve(cwd, config.path);
   const checked = new Set<string>();
-  return config.services.flatMap((service): readonly Finding[] => {
+  return config.services.flatMap((service): readonly ConfigFinding[] => {
     const issue = certificatesOf(config, service)?.issue;
     const key = issue?.command === undefined ? "ca" : "caFile";
     const written = issue?.[key];

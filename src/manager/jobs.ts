@@ -4,7 +4,7 @@
  * @module
  */
 import { applyService } from "../engine/apply.ts";
-import type { Applied } from "../engine/run_lock.ts";
+import type { ApplyResult } from "../engine/run_lock.ts";
 import { backupJob } from "../features/backup/job.ts";
 import { certificateJob } from "../features/certs/job.ts";
 import { diagnosisJob } from "../features/diagnosis/job.ts";
@@ -29,7 +29,7 @@ export function applyWithJobs(
   run: ConfiguredRun,
   emit: (happening: Happening) => void,
   stop: AbortSignal,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const [apply] = jobs.flatMap((job) => job.beforeChanges?.(run) ?? []);
   return apply === undefined ? applyService(run, emit, stop) : apply(emit, stop);
 }

@@ -26,8 +26,8 @@ export function leasesOf(config: Config, holder: string, clock: Clock): ConfigLe
   const endpoints = endpointsOf(config, lock);
   const { ttlMs, prefix } = lock;
   const leases = new EtcdLeases({ ttlMs, prefix, holder, clock }, async () => {
-    const { Etcd } = await import("../lease/etcd.ts");
-    return new Etcd(await accessOf(lock, endpoints));
+    const { EtcdConnection } = await import("../lease/etcd.ts");
+    return new EtcdConnection(await accessOf(lock, endpoints));
   });
   return {
     // An etcd that stores Quorate's locks must stay repairable, also if `lock:` lists its endpoints instead of its name.

@@ -9,7 +9,7 @@ import { type HostWorkEnd, runHostWork } from "../engine/steps/host_work.ts";
 import type { Requester } from "../features/requester.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
-import { type Operator, passAccepting } from "./accepted_risks.ts";
+import { type AcceptingOperator, passAccepting } from "./accepted_risks.ts";
 import type { Composition } from "./compose.ts";
 import type { Manager } from "./manager.ts";
 
@@ -19,7 +19,7 @@ export function requesterOf(
   stop: AbortSignal,
   { note, warn }: Pick<Requester, "note" | "warn">,
   isOutdated: () => boolean = () => false,
-  operator?: Operator,
+  operator?: AcceptingOperator,
 ): Requester<Composition> {
   const perform = (service: string, request: Request): Promise<number> =>
     passAccepting(

@@ -6,7 +6,7 @@
  */
 
 /** One line of evidence. */
-export interface Finding {
+export interface DiagnosisFinding {
   /** `differs`: from its peers, or from the host's last healthy state. `says`: the member, its supervisor or the kernel. */
   readonly kind: "differs" | "says";
   /** The class of facts, such as `unit`, `route` or `log`. */
@@ -73,7 +73,7 @@ export interface Rates {
 export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly DiagnosisFinding[];
   /** Left out: no finding points to a cause. */
   readonly lead?: Lead;
   /** Left out: there was no symptom, or the member does not run. */

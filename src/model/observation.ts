@@ -164,7 +164,7 @@ export interface Memory {
   /** By node: since when its process has neither served nor made progress, while the other members held the quorum. */
   readonly stalled?: Readonly<Record<string, Stall>>;
   /** By node: the recent outages of its voter that no stop or start explains (S6). */
-  readonly outages?: Readonly<Record<string, Outage>>;
+  readonly outages?: Readonly<Record<string, MemberOutage>>;
   /** The term and the restarts at the last check, and the recent elections and exits (S30). */
   readonly counters?: Counters;
   /** By node: what its member last ran with. */
@@ -201,7 +201,7 @@ export interface Attempts {
   readonly unproven?: true;
 }
 
-export interface Outage {
+export interface MemberOutage {
   /** The outages that have followed each other closely. */
   readonly count: number;
   /** The wall clock of a recent check that found the voter down, or of the first that found it healthy again. */

@@ -42,21 +42,21 @@ export function askNewClient(
   return lines.join("\n");
 }
 
-export interface ConfigReading extends Pick<NewClient, "file" | "setting" | "mayBeLocal"> {
+export interface ClientConfigReading extends Pick<NewClient, "file" | "setting" | "mayBeLocal"> {
   /** `absent`: the file configures no client. */
   readonly list: StartList | "absent" | "unknown";
   /** Undefined: no connection was tried. */
   readonly result: ConnectResult | undefined;
 }
 
-export function readNewClient(asks: Asks, client: NewClient, node: HostNode): ConfigReading {
+export function readNewClient(asks: Asks, client: NewClient, node: HostNode): ClientConfigReading {
   const { file, setting, mayBeLocal = false } = client;
   const connected = asks["new-client"];
   const list = listOf(asks["new-client-list"], file, node);
   return { file, setting, mayBeLocal, list, result: connected && resultOf(connected) };
 }
 
-function listOf(asked: Asked | undefined, file: string, node: HostNode): ConfigReading["list"] {
+function listOf(asked: Asked | undefined, file: string, node: HostNode): ClientConfigReading["list"] {
   if (asked?.code === 0) return listIn(asked.out, node) ?? { origin: "read", hosts: [], files: [file] };
   return asked?.code === 1 ? "absent" : "unknown";
 }

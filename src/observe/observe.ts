@@ -28,7 +28,7 @@ import { currentViews, newestView, sortViews } from "./views.ts";
 import { withoutQuorum } from "./without_quorum.ts";
 
 /** The part of a service that an observation needs. */
-export type Reader = Pick<
+export type ObservedService = Pick<
   Service,
   "name" | "claims" | "caughtUp" | "completeId" | "compareClusterIds" | "lacksAskPeers"
 >;
@@ -49,7 +49,7 @@ interface Answers {
 export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">;
 
 /** Pure. */
-export function observe(reader: Reader, nodes: readonly HostNode[], answers: Answers): Observation {
+export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
   const facts = withCompleteIds(answers.facts, reader.completeId);
   const views = sortViews(facts, answers.lastingLeaders ?? []);
   const servingId = views.trusted[0]?.identity?.clusterId;

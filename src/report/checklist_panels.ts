@@ -7,7 +7,7 @@ import { duration } from "../model/duration.ts";
 import { count, placeText } from "./format.ts";
 import type { Line, Span } from "./lines.ts";
 
-export interface Row {
+export interface ChecklistRow {
   readonly id: string;
   readonly title: string;
   readonly mark: "open" | "active" | "done" | "skipped" | "failed";
@@ -23,12 +23,12 @@ export interface Panel {
   readonly service: string;
   readonly title: string;
   readonly sinceMs: number;
-  readonly rows: readonly Row[];
+  readonly rows: readonly ChecklistRow[];
 }
 
 interface Signs {
   readonly spin: readonly string[];
-  readonly marks: Readonly<Record<Exclude<Row["mark"], "active">, Span>>;
+  readonly marks: Readonly<Record<Exclude<ChecklistRow["mark"], "active">, Span>>;
 }
 export const unicodeSigns: Signs = {
   spin: [..."⠋⠙⠹⠸⠼⠴⠦⠧⠇⠏"],
@@ -71,12 +71,12 @@ function collapsedLine(panel: Panel, frame: Frame): Line {
 
 const heading = ({ service, title }: Panel, frame: Frame): Line => [spinner(frame), ` ${service}: ${title}`];
 
-export function rowLine(row: Row, frame: Frame): Line {
+export function rowLine(row: ChecklistRow, frame: Frame): Line {
   const sign = row.mark === "active" ? spinner(frame) : frame.signs.marks[row.mark];
   return ["  ", sign, ...rowText(row, frame)];
 }
 
-function rowText(row: Row, { verbose, nowMs }: Frame): Line {
+function rowText(row: ChecklistRow, { verbose, nowMs }: Frame): Line {
   const label = verbose ? row.id + placeText(row.on, row.id) : row.title;
   const hasStarted = row.mark !== "open" && row.mark !== "skipped";
   const elapsedMs = row.mark === "active" ? nowMs - row.sinceMs : row.ms;

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { type Diagnosis, type Finding, SUMMARY_LINES } from "../model/diagnosis.ts";
+import { type Diagnosis, type DiagnosisFinding, SUMMARY_LINES } from "../model/diagnosis.ts";
 import { blank, type Line } from "./lines.ts";
 
-const findingLine = (indent: string) => ({ kind, text, time }: Finding): Line => [
+const findingLine = (indent: string) => ({ kind, text, time }: DiagnosisFinding): Line => [
   ["dim", `${indent}${kind.padEnd(8)} `],
   text,
   ["dim", time === undefined ? "" : ` [${kind === "differs" ? "changed " : ""}${time}]`],

@@ -21,7 +21,7 @@ import { sentence } from "./sentence.ts";
 import { wrapAroundCommands } from "./wrap.ts";
 
 /** What a command has found out about one service. */
-export interface Assessed {
+export interface ScreenInput {
   readonly seen: Pick<Observation, "service" | "quorum"> & { readonly state?: Observation["state"] };
   readonly assessment: Pick<Assessment, "availability" | "problems" | "ways">;
   readonly diagnoses?: readonly Diagnosis[] | undefined;
@@ -44,13 +44,13 @@ export interface Section {
 }
 
 /** The whole screen. A healthy service has only its title. */
-export const firstScreen = (assessed: Assessed, options: ScreenOptions = {}): readonly Line[] => [
+export const firstScreen = (assessed: ScreenInput, options: ScreenOptions = {}): readonly Line[] => [
   [["bold", `${assessed.seen.service}: `], ...availabilityLine(assessed, options)],
   ...screenBody(assessed, options),
 ];
 
 /** The screen without its title. Each part begins with an empty line. */
-export function screenBody(assessed: Assessed, options: ScreenOptions = {}): readonly Line[] {
+export function screenBody(assessed: ScreenInput, options: ScreenOptions = {}): readonly Line[] {
   const sections = sectionsOf(assessed, options).flatMap((section) => sectionLines(section, options));
   const details = options.verbose ? (assessed.diagnoses ?? []).map(diagnosisSummary) : [];
   return [sections, ...details].flatMap((lines) => lines.length === 0 ? [] : [blank, ...lines]);
@@ -58,7 +58,7 @@ export function screenBody(assessed: Assessed, options: ScreenOptions = {}): rea
 
 /** Whether clients get service. */
 export function availabilityLine(
-  { seen: { quorum, state }, assessment }: Assessed,
+  { seen: { quorum, state }, assessment }: ScreenInput,
   { widerSearch }: Invocation = {},
 ): Line {
   const voters = `${quorum.healthy} of ${quorum.voters} voters healthy`;
@@ -85,7 +85,7 @@ const marginText = ({ margin, unproven }: Quorum): string =>
 
 /** The content of the screen, for text and for HTML. */
 export function sectionsOf(
-  { seen, assessment, diagnoses = [] }: Assessed,
+  { seen, assessment, diagnoses = [] }: ScreenInput,
   options: ScreenOptions = {},
 ): readonly Section[] {
   const { availability, problems } = assessment;

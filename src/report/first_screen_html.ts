@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Assessed, availabilityLine, type Section, sectionsOf } from "./first_screen.ts";
+import { availabilityLine, type ScreenInput, type Section, sectionsOf } from "./first_screen.ts";
 import { escaped, lineHtml, withCode } from "./html.ts";
 import type { Invocation } from "./next_action.ts";
 
@@ -17,7 +17,7 @@ function sectionHtml({ label, paragraphs, commands = [], effect }: Section): str
 }
 
 /** A page has no `-v`, so the other ways are folded. */
-export function firstScreenHtml(assessed: Assessed, invocation: Invocation = {}): string {
+export function firstScreenHtml(assessed: ScreenInput, invocation: Invocation = {}): string {
   const title = `<p class="quorum">${lineHtml(availabilityLine(assessed, invocation))}</p>\n`;
   const { problems } = assessed.assessment;
   if (problems.length === 0) return title;

@@ -35,13 +35,9 @@ export function tallyOf(change: Change): readonly [add: number, alter: number, r
 
 function signOf(change: Change): readonly [Style, string] {
   const [add, , remove] = tallyOf(change);
-  return add > 0 && remove > 0
-    ? ["yellow", "-/+"]
-    : add > 0
-    ? ["green", "+"]
-    : remove > 0
-    ? ["red", "-"]
-    : ["yellow", "~"];
+  if (add > 0 && remove > 0) return ["yellow", "-/+"];
+  if (add > 0) return ["green", "+"];
+  return remove > 0 ? ["red", "-"] : ["yellow", "~"];
 }
 
 function whyOf(change: Change): string {

@@ -8,10 +8,10 @@ import { changeTitle } from "../model/change.ts";
 import type { Event } from "../model/event.ts";
 import {
   asciiSigns,
+  type ChecklistRow,
   type Frame,
   type Panel,
   panelLines,
-  type Row,
   rowLine,
   unicodeSigns,
 } from "./checklist_panels.ts";
@@ -55,7 +55,7 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
         return next;
       };
       // By id: a recovery runs its steps in two parts, and numbers each part from 1.
-      const updateRow = (id: string, change: Partial<Row>): Panel =>
+      const updateRow = (id: string, change: Partial<ChecklistRow>): Panel =>
         updatePanel({ rows: panel.rows.map((row) => row.id === id ? { ...row, ...change } : row) });
       switch (event.event) {
         case "runStarted":

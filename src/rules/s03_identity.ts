@@ -135,8 +135,8 @@ export function selfContradiction(facts: NodeFacts): readonly Refusal[] {
   return conflicts;
 }
 
-const isSameIdentity = (a: Identity, b: Identity): boolean =>
-  a.clusterId === b.clusterId && a.memberId === b.memberId;
+const isSameIdentity = (first: Identity, second: Identity): boolean =>
+  first.clusterId === second.clusterId && first.memberId === second.memberId;
 
 /** Each source is a description, such as "the latch", followed by the identity that it has. */
 function twoIdentities(
@@ -271,7 +271,9 @@ export function likeliestCluster(
       state === "present" && typeof identity === "object" && identity.clusterId === id
     );
   const latched = (id: string): number => latchedClusters(holders(id)).filter((other) => other === id).length;
-  return clusters.toSorted((a, b) => latched(b) - latched(a) || holders(b).length - holders(a).length)[0];
+  return clusters.toSorted((first, second) =>
+    latched(second) - latched(first) || holders(second).length - holders(first).length
+  )[0];
 }
 
 /** The node has the ids of a member, but nothing to serve, and no latch says that it ever had. */

@@ -8,7 +8,7 @@ import { applyService } from "../engine/apply.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
 import { recoveryChange, type RecoveryMethod } from "../engine/recovery_proposal.ts";
-import type { Applied } from "../engine/run_lock.ts";
+import type { ApplyResult } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";
 
 /** The advice that the simulated operator follows. No random fault destroys all data, so `restore` and `forget` are never needed. */
@@ -23,7 +23,7 @@ export async function runCommand(
   run: ServiceRun,
   args: readonly string[],
   emit: (happening: Happening) => void,
-): Promise<Applied> {
+): Promise<ApplyResult> {
   const { signal } = new AbortController();
   const [command, , node] = args;
   if (command === "apply") {

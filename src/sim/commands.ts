@@ -9,7 +9,7 @@ import { erase, type Host, placeOf } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
 import * as judge from "./checks/node_changes.ts";
 import type { Disk } from "./peer.ts";
-import { failed, ok, type Program, type Said } from "./shell.ts";
+import { failed, ok, type Program, type ShellResult } from "./shell.ts";
 import { heldNow, lengthen, startAndWait, stop, stopToRestart, systemctl, up, waited } from "./systemd.ts";
 import type { World } from "./world.ts";
 import { powerOff } from "./faults/random_faults.ts";
@@ -224,40 +224,41 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
 }
 
 /** Prepares a node: creates its unit, and removes its fence. */
-export const stage = (host: Host): Said => host.unit.loaded ? unfence(host) : failed("there is no unit here");
+export const stage = (host: Host): ShellResult =>
+  host.unit.loaded ? unfence(host) : failed("there is no unit here");
 
 /** The start guard replaces the variables of a first start. Both are kept like marks. */
-function guard(host: Host): Said {
+function guard(host: Host): ShellResult {
   if (host.volume.disk === undefined) return ok;
   host.marks.set("guard", new Map());
   host.marks.delete("first");
   return ok;
 }
 
-function unfence(host: Host): Said {
+function unfence(host: Host): ShellResult {
   host.fence = false;
   host.marks.delete("fenced");
   return ok;
 }
 
-export function loadUnit(host: Host): Said {
+export function loadUnit(host: Host): ShellResult {
   host.unit.loaded = true;
   return ok;
 }
 
-export function setKeys(host: Host, lines: readonly string[]): Said {
+export function setKeys(host: Host, lines: readonly string[]): ShellResult {
   pairs(lines).forEach((value, key) => host.env.set(key, value));
   return ok;
 }
 
 /** A node tests whether its service would start. */
-export async function preflight(world: World, host: Host): Promise<Said> {
+export async function preflight(world: World, host: Host): Promise<ShellResult> {
   await world.time.sleep(world.random.int(200, 900));
   return host.broken === undefined ? ok : failed(`quorate-refuses\n${host.broken}\ncorrect that`);
 }
 
 /** Writes the mark `started`, and starts a member of a new cluster. */
-export async function startNew(world: World, host: Host): Promise<Said> {
+export async function startNew(world: World, host: Host): Promise<ShellResult> {
   const { called } = world.cluster;
   if (!host.marks.has("intent")) return failed("the intent of the bootstrap is gone");
   if (host.marks.has("started") || host.marks.has("latch")) {
@@ -276,7 +277,7 @@ export const pairs = (lines: readonly string[]): Map<string, string> =>
   new Map(lines.map((l) => [l.slice(0, l.indexOf("=")), l.slice(l.indexOf("=") + 1)]));
 const place = (host: Host): Map<string, string> => new Map(Object.entries(placeOf(host.volume)));
 
-function setAside(world: World, host: Host, by: RunHistory): Said {
+function setAside(world: World, host: Host, by: RunHistory): ShellResult {
   const { disk } = host.volume;
   if (disk === undefined) return ok;
   judge.setsAside(world, host, by);
@@ -297,7 +298,7 @@ function putAside(world: World, host: Host, disk: Disk): void {
 }
 
 /** S14 as an invariant: a host never loses the newest data that it has set aside for a cluster. */
-function prune(world: World, host: Host, paths: readonly string[]): Said {
+function prune(world: World, host: Host, paths: readonly string[]): ShellResult {
   const { volume } = host;
   const left = volume.aside.filter((one) => !paths.includes(one.path));
   for (const { path, at, disk } of volume.aside.filter((one) => paths.includes(one.path))) {
@@ -311,7 +312,12 @@ function prune(world: World, host: Host, paths: readonly string[]): Said {
 }
 
 /** An unknown command has the effect that its step declares. */
-async function declared(world: World, host: Host, by: RunHistory, effect: Effect | undefined): Promise<Said> {
+async function declared(
+  world: World,
+  host: Host,
+  by: RunHistory,
+  effect: Effect | undefined,
+): Promise<ShellResult> {
   const of = effect !== undefined && "node" in effect ? world.host(effect.node) : host;
   switch (effect?.does) {
     case "starts":

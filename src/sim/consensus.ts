@@ -4,7 +4,7 @@
  * @module
  */
 import type { Cluster } from "./model.ts";
-import { emptyLog, type Peer } from "./peer.ts";
+import { emptyLog, type SimulatedPeer } from "./peer.ts";
 
 /** The limit on rounds at one moment. Without it, a faulty protocol would stop the time. */
 const MOST_REPEATS = 1_000;
@@ -13,7 +13,7 @@ const MOST_REPEATS = 1_000;
 export type BaseMedium = Pick<Cluster, "world" | "linked" | "elected">;
 
 /** A protocol sends no messages: it runs when the world changes, and when one of its timeouts is due. */
-export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMedium> {
+export abstract class Consensus<P extends SimulatedPeer, M extends BaseMedium = BaseMedium> {
   readonly peers = new Set<P>();
   protected due = Infinity;
 
@@ -39,7 +39,7 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
   /** A write through a leader: true when it is committed. */
   abstract propose(leader: P): boolean;
 
-  protected linked(one: Peer, other: Peer): boolean {
+  protected linked(one: SimulatedPeer, other: SimulatedPeer): boolean {
     return this.medium.linked(one.host, other.host);
   }
   /** Runs the protocol until nothing more happens at this moment, and sets `due`. */
@@ -47,7 +47,7 @@ export abstract class Consensus<P extends Peer, M extends BaseMedium = BaseMediu
 }
 
 /** Raft and Zab: a leader without a majority steps down, and a voter that hears no leader stands for election. */
-export abstract class Elections<P extends Peer, M extends BaseMedium> extends Consensus<P, M> {
+export abstract class Elections<P extends SimulatedPeer, M extends BaseMedium> extends Consensus<P, M> {
   /** How long a follower waits for a silent leader, and how long a leader stays without a majority. */
   protected abstract readonly timeoutMs: number;
   protected abstract mayStand(peer: P): boolean;

@@ -5,7 +5,7 @@
  */
 import type { DataPlace, HostNode } from "../model/node.ts";
 import type { RunHistory } from "./checks/invariants.ts";
-import type { Disk, Entry, Peer } from "./peer.ts";
+import type { Disk, Entry, SimulatedPeer } from "./peer.ts";
 
 /** A file system that a data directory can be on. */
 interface Volume {
@@ -60,7 +60,7 @@ export class Host {
   frozen = false;
   /** A signal has stopped the process of the service. The host itself works. */
   suspended = false;
-  peer: Peer | undefined;
+  peer: SimulatedPeer | undefined;
   /** Settings that the running process was started with. */
   told: ReadonlyMap<string, string> | undefined;
   readonly env = new Map<string, string>();

@@ -7,7 +7,7 @@ import type { PathQuery, PathResult } from "../engine/facts/port_probe.ts";
 import type { Fingerprint } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Host } from "./host.ts";
-import type { Disk, Peer } from "./peer.ts";
+import type { Disk, SimulatedPeer } from "./peer.ts";
 import type { World } from "./world.ts";
 
 /** What a check can count, such as etcd's revision: it misses the gaps that only a hash shows. */
@@ -19,7 +19,7 @@ export const contentOf = (disk: Disk | undefined): string =>
   ["all writes", ...(disk?.gaps ?? []).map((g) => g.name)].join(" without ");
 
 /** Another member holds other data, so this one may count as unhealthy although it serves. */
-export const differs = (world: World, peer: Peer): boolean =>
+export const differs = (world: World, peer: SimulatedPeer): boolean =>
   [...world.cluster.peers].some((p) =>
     p.ready && p.disk.realm === peer.disk.realm && contentOf(p.disk) !== contentOf(peer.disk)
   );

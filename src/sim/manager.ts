@@ -36,7 +36,7 @@ const lucks = {
 } as const;
 
 /** A management host. Its stored state outlives its processes. */
-export class Manager {
+export class SimulatedManager {
   memory: Memory = { attempts: {} };
   clockMs = 1_700_000_000_000;
   busy = false;
@@ -60,7 +60,7 @@ export class Run {
 
   constructor(
     readonly world: World,
-    readonly manager: Manager,
+    readonly manager: SimulatedManager,
     readonly random: Random,
     readonly id: string,
     target: Target,

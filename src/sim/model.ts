@@ -9,7 +9,7 @@ import type { HostNode, Identity, NodeFacts, RecordedMember, ServiceView } from 
 import type { Refusal } from "../model/refusal.ts";
 import type { Host } from "./host.ts";
 import type { RunHistory } from "./checks/invariants.ts";
-import type { Disk, Entry, Peer } from "./peer.ts";
+import type { Disk, Entry, SimulatedPeer } from "./peer.ts";
 import type { Program } from "./shell.ts";
 import type { World } from "./world.ts";
 import type { PluginDetails } from "../playbook/contract/details.ts";
@@ -42,7 +42,7 @@ export interface Model {
 export type Commands = Readonly<Record<string, Program>>;
 
 /** The members of a service in one world: their processes and their disks. */
-export abstract class Cluster<P extends Peer = Peer> {
+export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   /** The name of the service in messages. */
   abstract readonly called: string;
   /** Its unit is up once it serves (`Type=notify`), not as soon as a process is there. */

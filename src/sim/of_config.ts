@@ -10,10 +10,10 @@ import type { ServiceTask } from "../playbook/dsl/task.ts";
 import { withoutInput } from "./input.ts";
 import type { Feature, Model } from "./model.ts";
 import { onDefaultModel } from "./raft/declared_effects.ts";
-import type { Subject } from "./scenario.ts";
+import type { SimulatedService } from "./scenario.ts";
 
 export interface Simulation {
-  readonly subject: Subject;
+  readonly subject: SimulatedService;
   /** Where the simulation differs from the config, one sentence each. */
   readonly notes: readonly string[];
 }
@@ -47,7 +47,7 @@ const WITHOUT: Readonly<Record<Feature, string>> = {
 
 /** Without a `model`, the service runs on the default one. */
 export function simulationOf(
-  { service, target }: Omit<Subject, "model">,
+  { service, target }: Omit<SimulatedService, "model">,
   model: Model | undefined,
 ): Simulation {
   const notes = [

@@ -82,7 +82,7 @@ export const drawFetchMs = (random: Random): number =>
   random.weighted([[6, 300], [2, 2_000], [1, 9_000]]) ?? 0;
 
 /** A running process of the service. */
-export class Peer {
+export class SimulatedPeer {
   leads = false;
   /** As a follower it answers, and stores no entry. */
   cannotLog = false;
@@ -130,7 +130,7 @@ export const votersOf = (config: readonly RecordedMember[]): readonly RecordedMe
   config.filter((member) => member.role === "voter");
 export const isVoter = (config: readonly RecordedMember[], id: string): boolean =>
   config.some((member) => member.id === id && member.role === "voter");
-export const majority = (config: readonly RecordedMember[], of: readonly Peer[]): boolean =>
+export const majority = (config: readonly RecordedMember[], of: readonly SimulatedPeer[]): boolean =>
   of.filter((peer) => isVoter(config, peer.id)).length > votersOf(config).length / 2;
 /** One log goes on where the other ends. */
 export const newer = (one: Entry, other: Entry): boolean =>

@@ -4,14 +4,14 @@
  * @module
  */
 import type { Host } from "./host.ts";
-import type { Disk, Peer } from "./peer.ts";
+import type { Disk, SimulatedPeer } from "./peer.ts";
 
 export class Programs {
   readonly #installed = new Map<string, string>();
   readonly #former = new Map<string, string>();
   /** By host: the program that did not start although the former one did. */
   readonly failed = new Map<string, string>();
-  readonly #started = new WeakMap<Peer, string>();
+  readonly #started = new WeakMap<SimulatedPeer, string>();
   readonly #ran = new WeakMap<Disk, string>();
   /** Hosts whose member was healthy with the new program. */
   readonly works = new Set<string>();
@@ -49,10 +49,10 @@ export class Programs {
   }
 
   /** The version that a process runs. */
-  of(peer: Peer): string {
+  of(peer: SimulatedPeer): string {
     return this.#started.get(peer) ?? this.first;
   }
-  starts(peer: Peer): void {
+  starts(peer: SimulatedPeer): void {
     this.#started.set(peer, this.on(peer.host));
     this.writes(peer.host, peer.disk);
   }

@@ -18,7 +18,7 @@ import type { Host } from "./host.ts";
 import { planLastingFaults } from "./faults/lasting_faults.ts";
 import { planFalseDamage, planLatentFault } from "./faults/latent_faults.ts";
 import { hasStandingFault, injectStandingFaults } from "./faults/standing_faults.ts";
-import { Manager, Run } from "./manager.ts";
+import { Run, SimulatedManager } from "./manager.ts";
 import { Operator, type Result, type Terminal } from "./operator.ts";
 import { isVoter } from "./peer.ts";
 import { hasUnlatchedMember } from "./first_latch.ts";
@@ -31,7 +31,7 @@ import { failDuringStep, killAndEdit } from "./faults/worst_moment.ts";
 import { NOTICE_MS } from "./time.ts";
 
 /** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
-export interface Subject {
+export interface SimulatedService {
   readonly service: Service;
   readonly target: Target;
   readonly model: Model;
@@ -39,7 +39,7 @@ export interface Subject {
   readonly worst?: boolean;
 }
 
-export interface Schedule {
+export interface PlayedSchedule {
   readonly seed: number;
   readonly violation: { readonly invariant: string; readonly story: string } | undefined;
   readonly outcome: Outcome;
@@ -76,14 +76,14 @@ const FALSE_DAMAGE_PERCENT = 15;
 const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
-export async function playSchedule(subject: Subject, seed: number): Promise<Schedule> {
+export async function playSchedule(subject: SimulatedService, seed: number): Promise<PlayedSchedule> {
   const played = new Played(subject, seed);
   await played.play();
   return played.result();
 }
 
 /** Plays a seed in which hosts have faults that only an operator ends. The advice must lead back to the config. */
-export async function playStandingFaults(subject: Subject, seed: number): Promise<Schedule> {
+export async function playStandingFaults(subject: SimulatedService, seed: number): Promise<PlayedSchedule> {
   const played = new Played(subject, seed);
   await played.playStandingFaults();
   return played.result();
@@ -92,7 +92,7 @@ export async function playStandingFaults(subject: Subject, seed: number): Promis
 class Played {
   readonly #random: Random;
   readonly #world: World;
-  readonly #managers = [new Manager("manager"), new Manager("another")] as const;
+  readonly #managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly #config: EditedConfig;
   #calls: readonly Refusal[] = [];
   #last: Result = { outcome: "failed", refusals: [] };
@@ -106,7 +106,7 @@ class Played {
   readonly #failedOnce = new Set<string>();
   readonly #rules = new Map<string, number>();
 
-  constructor(readonly subject: Subject, readonly seed: number) {
+  constructor(readonly subject: SimulatedService, readonly seed: number) {
     this.#random = new Random(seed);
     const { model, service, target } = subject;
     const version = this.#random.pick(model.versions) ?? "";
@@ -188,7 +188,7 @@ class Played {
     }
   }
 
-  result(): Schedule {
+  result(): PlayedSchedule {
     const world = this.#world;
     return {
       seed: this.seed,
@@ -280,7 +280,7 @@ class Played {
     world.time.after(world.random.int(0, 2 * pause), again);
   }
 
-  async #run(manager: Manager, faulty: boolean, args: readonly string[] = APPLY): Promise<void> {
+  async #run(manager: SimulatedManager, faulty: boolean, args: readonly string[] = APPLY): Promise<void> {
     const world = this.#world;
     const random = this.#random.fork();
     const { desired, paused, version } = this.#config;
@@ -394,7 +394,7 @@ class Played {
   }
 
   /** Where nothing goes wrong nothing is refused, and nothing fails but for want of a host that never could start its service. */
-  #judgeSmooth(manager: Manager, outcome: Outcome, failedOn: string | undefined): void {
+  #judgeSmooth(manager: SimulatedManager, outcome: Outcome, failedOn: string | undefined): void {
     if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
     // The default of `policy.restartAfter` outlasts that delay, but a shorter one need not.
     const joiner = outcome === "failed" ? this.#world.hosts.get(failedOn ?? "") : undefined;
@@ -412,7 +412,7 @@ class Played {
   }
 
   /** A step failed on a host that cannot start its service, or the others are no quorum without it. */
-  #wantsBroken(manager: Manager, failedOn: string | undefined): boolean {
+  #wantsBroken(manager: SimulatedManager, failedOn: string | undefined): boolean {
     const { hosts } = this.#world;
     return hosts.get(failedOn ?? "")?.broken !== undefined ||
       ([...hosts.values()].some((host) => host.broken !== undefined) && lost(this.#truth(manager)));

@@ -5,39 +5,42 @@
  * @module
  */
 /** The result of a command. */
-export interface Said {
+export interface ShellResult {
   readonly code: number;
   readonly out?: string;
   readonly err?: string;
 }
 
-export const ok: Said = { code: 0 };
-export const failed = (err: string, code = 1): Said => ({ code, err });
+export const ok: ShellResult = { code: 0 };
+export const failed = (err: string, code = 1): ShellResult => ({ code, err });
 
 /** One command: its words, and the variable assignments before it. */
-export type Program = (words: readonly string[], env: ReadonlyMap<string, string>) => Said | Promise<Said>;
+export type Program = (
+  words: readonly string[],
+  env: ReadonlyMap<string, string>,
+) => ShellResult | Promise<ShellResult>;
 
 const FUNCTION = /^[a-z_][a-z0-9_]*\(\) [{(]\n[\s\S]*?^[)}]$/gm;
 const TOKEN =
   /[ \t]*(\n|;;?|&&|\|\||[{}()](?=[\s;]|$)|\d?[<>]+(?:&\d|\s*[^\s;&|]+)|(?:'[^']*'|"[^"]*"|\\.|[^\s;&|'"\\])+)/gy;
 
 class Exit {
-  constructor(readonly said: Said) {}
+  constructor(readonly said: ShellResult) {}
 }
 
 /** Runs a script. `stop` can end it between two commands. */
-export async function runShell(script: string, program: Program, stop: () => boolean): Promise<Said> {
+export async function runShell(script: string, program: Program, stop: () => boolean): Promise<ShellResult> {
   const tokens = [...script.replace(FUNCTION, "").trim().matchAll(TOKEN)].map((member) => member[1] ?? "");
   const exported = new Map<string, string>();
   let at = 0;
   let out = "";
   let err = "";
-  const join = (said: Said): Said => {
+  const join = (said: ShellResult): ShellResult => {
     out += said.out ?? "";
     err += said.err ?? "";
     return said;
   };
-  const simple = async (run: boolean): Promise<Said> => {
+  const simple = async (run: boolean): Promise<ShellResult> => {
     const words: string[] = [];
     const env = new Map(exported);
     let silent = false;
@@ -58,14 +61,14 @@ export async function runShell(script: string, program: Program, stop: () => boo
     const said = await program(words[0] === "timeout" ? words.slice(2) : words, env);
     return join(silent ? { code: said.code } : said);
   };
-  const command = async (run: boolean): Promise<Said> => {
+  const command = async (run: boolean): Promise<ShellResult> => {
     if (tokens[at] !== "{" && tokens[at] !== "(") return await simple(run);
     at++;
     const said = await list(run);
     at++;
     return said;
   };
-  const chain = async (run: boolean): Promise<Said> => {
+  const chain = async (run: boolean): Promise<ShellResult> => {
     let said = await command(run);
     while (tokens[at] === "&&" || tokens[at] === "||") {
       const wanted = (tokens[at++] === "&&") === (said.code === 0);
@@ -75,8 +78,8 @@ export async function runShell(script: string, program: Program, stop: () => boo
     }
     return said;
   };
-  const list = async (run: boolean): Promise<Said> => {
-    let said: Said = { code: 0 };
+  const list = async (run: boolean): Promise<ShellResult> => {
+    let said: ShellResult = { code: 0 };
     for (;;) {
       while (tokens[at] === ";" || tokens[at] === "\n") at++;
       if (at >= tokens.length || tokens[at] === "}" || tokens[at] === ")") return said;

@@ -5,10 +5,10 @@
  */
 import * as judge from "./checks/node_changes.ts";
 import type { Host } from "./host.ts";
-import { failed, ok, type Said } from "./shell.ts";
+import { failed, ok, type ShellResult } from "./shell.ts";
 import type { World } from "./world.ts";
 
-export async function systemctl(world: World, host: Host, words: readonly string[]): Promise<Said> {
+export async function systemctl(world: World, host: Host, words: readonly string[]): Promise<ShellResult> {
   const [verb = "", flag = ""] = words;
   switch (verb) {
     case "enable":
@@ -36,7 +36,7 @@ export async function systemctl(world: World, host: Host, words: readonly string
 }
 
 /** A restart skips a unit that an operator has stopped and disabled since the last check. */
-export const heldNow = (host: Host): Said | undefined =>
+export const heldNow = (host: Host): ShellResult | undefined =>
   host.unit.active === "inactive" && !host.unit.enabled ? failed("an operator disabled it") : undefined;
 
 export const waited = (env: ReadonlyMap<string, string>): number => Number(env.get("quorate_waited") ?? 0);
@@ -51,7 +51,7 @@ export function lengthen(world: World, host: Host, env: ReadonlyMap<string, stri
 }
 
 /** `quorate_up`: extends the timeout of a start in progress, and polls it. Only systemd ends the start. */
-export async function up(world: World, host: Host, env: ReadonlyMap<string, string>): Promise<Said> {
+export async function up(world: World, host: Host, env: ReadonlyMap<string, string>): Promise<ShellResult> {
   let said = failed("the start has ended");
   if (waited(env) === 0) {
     host.restarts = 0;
@@ -76,7 +76,7 @@ function isUp(world: World, host: Host): boolean {
 }
 
 /** `timeout` ends the wait, not the start. */
-export async function startAndWait(world: World, host: Host, forMs = 45_000): Promise<Said> {
+export async function startAndWait(world: World, host: Host, forMs = 45_000): Promise<ShellResult> {
   judge.starts(world, host);
   if (!world.start(host)) return failed("Assertion failed on job for the unit.");
   if (!world.cluster.notifies) return ok;

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Schedule } from "./scenario.ts";
+import type { PlayedSchedule } from "./scenario.ts";
 
 /** How often each thing was counted. */
 type Counts = Readonly<Record<string, number>>;
@@ -50,7 +50,7 @@ export const together = (one: Tally, other: Tally): Tally => ({
 });
 
 /** The tally of one schedule. */
-export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: Schedule): Tally => ({
+export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: PlayedSchedule): Tally => ({
   schedules: 1,
   changes,
   writes,

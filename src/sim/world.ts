@@ -7,7 +7,7 @@ import type { HostNode, RecordedMember } from "../model/node.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import { Host } from "./host.ts";
 import type { Cluster, Feature, Model } from "./model.ts";
-import { type Entry, holds, type Peer } from "./peer.ts";
+import { type Entry, holds, type SimulatedPeer } from "./peer.ts";
 import type { Random } from "./random.ts";
 import { Time } from "./time.ts";
 
@@ -116,7 +116,7 @@ export class World {
     });
   }
   /** A client writes through one of these processes; an acknowledged write must never be lost. */
-  write(through: Iterable<Peer> = this.cluster.peers): void {
+  write(through: Iterable<SimulatedPeer> = this.cluster.peers): void {
     const peer = this.random.pick(
       [...through].filter((peer) => peer.ready && !peer.disk.pristine && this.awake(peer.host)),
     );
@@ -167,7 +167,7 @@ export class World {
 
   // ---- what the members tell ---------------------------------------------------------------------------------------------
 
-  elected(peer: Peer): void {
+  elected(peer: SimulatedPeer): void {
     this.tell(peer.host, `leads ${peer.disk.realm} in term ${peer.disk.term}`);
     this.lastElection = this.time.now;
     if (peer.disk.pristine) return;
@@ -250,7 +250,7 @@ export class World {
   }
 
   /** A member has learned of its removal, and its process exits. */
-  expel(peer: Peer, called: string): void {
+  expel(peer: SimulatedPeer, called: string): void {
     const host = this.host(peer.host);
     this.tell(peer.host, `${called} was removed, its process ends`);
     host.peer = undefined;
@@ -279,7 +279,7 @@ export class World {
   }
 
   /** The running leaders that have a majority, without the default instances of packages. */
-  leaders(): readonly Peer[] {
+  leaders(): readonly SimulatedPeer[] {
     return [...this.cluster.peers].filter((peer) =>
       peer.reigns && !peer.disk.pristine && this.awake(peer.host)
     );

@@ -45,7 +45,7 @@ export interface OutputSink {
 
 /** A command that was started. */
 export interface Channel {
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<CommandEnd>;
   write(bytes: Uint8Array): void;
   /** Ends its standard input. */
   end(): void;
@@ -54,7 +54,7 @@ export interface Channel {
 }
 
 /** How a command ended. `lost`: the result is unknown, for example because the connection dropped. */
-export type Ending =
+export type CommandEnd =
   | { readonly kind: "exited"; readonly code: number }
   | { readonly kind: "lost"; readonly detail: string };
 

@@ -7,7 +7,7 @@
  */
 import { isIP } from "node:net";
 import { type AgentKey, agentKeys } from "./builtin/agent.ts";
-import { type Endpoint, passesConnection, variable } from "./config/endpoint.ts";
+import { passesConnection, type SshEndpoint, variable } from "./config/endpoint.ts";
 import type { HostKeys } from "./builtin/host_keys.ts";
 import { isSet } from "./config/ssh_config.ts";
 import { NO_COMMON_ALGORITHM } from "./trouble.ts";
@@ -37,12 +37,12 @@ export class Chooser {
   }
 
   /** An endpoint and its jump hosts must all use the same client. */
-  async choose(endpoint: Endpoint): Promise<Choice> {
+  async choose(endpoint: SshEndpoint): Promise<Choice> {
     const { client = "auto" } = endpoint.given;
     if (client === "openssh") return { client, why: "ssh.client is openssh" };
     if (client === "built-in") return { client, second: [] };
     const second: FallbackReason[] = [];
-    for (let hop: Endpoint | undefined = endpoint; hop !== undefined; hop = hop.jump) {
+    for (let hop: SshEndpoint | undefined = endpoint; hop !== undefined; hop = hop.jump) {
       const suffix = hop === endpoint ? "" : ` (${hop.name}, which it goes through)`;
       const required = onlyOpenSsh(hop);
       if (required !== undefined) return { client: "openssh", why: required + suffix };
@@ -66,7 +66,7 @@ export class Chooser {
 
   /** Why to try `ssh` after the built-in client has failed with this trouble; undefined if that cannot help. */
   async fallback(
-    endpoint: Endpoint,
+    endpoint: SshEndpoint,
     second: readonly FallbackReason[],
     trouble: Trouble,
   ): Promise<string | undefined> {
@@ -77,7 +77,7 @@ export class Chooser {
   }
 
   /** A way to verify this host's key that only OpenSSH supports. */
-  #hostKeyFeature(endpoint: Endpoint): string | undefined {
+  #hostKeyFeature(endpoint: SshEndpoint): string | undefined {
     const { canonicalizehostname, knownhostscommand, verifyhostkeydns } = endpoint.options;
     const authority = this.#hosts.authority(endpoint);
     if (authority !== undefined) return `${authority} has a @cert-authority line for this host`;
@@ -88,13 +88,13 @@ export class Chooser {
     return isOn(verifyhostkeydns) ? "ssh_config sets VerifyHostKeyDNS" : undefined;
   }
 
-  async #loginKeys({ identities, agent, identitiesOnly }: Endpoint): Promise<LoginKeys> {
+  async #loginKeys({ identities, agent, identitiesOnly }: SshEndpoint): Promise<LoginKeys> {
     const files = identities.map(({ path }) => ({ path, type: this.#typeOf(path) }));
     return { files, inAgent: agent === undefined || identitiesOnly ? [] : await this.#keysOf(agent) };
   }
 
   /** A way to log in to this host that only OpenSSH supports. */
-  #loginFeature({ options }: Endpoint, { files, inAgent }: LoginKeys): string | undefined {
+  #loginFeature({ options }: SshEndpoint, { files, inAgent }: LoginKeys): string | undefined {
     const file = files.find(({ type }) => needsOpenSsh(type));
     if (file !== undefined) {
       return `${file.path} ${isCertificate(file.type) ? "has a certificate" : "is a security key"}`;
@@ -149,7 +149,7 @@ function hasPlainKey({ files, inAgent }: LoginKeys): boolean {
 }
 
 /** The reason why the built-in client must not be tried at all. */
-function onlyOpenSsh({ options }: Endpoint): string | undefined {
+function onlyOpenSsh({ options }: SshEndpoint): string | undefined {
   if (passesConnection(options)) return "ssh_config sets ProxyUseFdpass";
   // The built-in client would accept a revoked key.
   return isSet(options.revokedhostkeys) ? "ssh_config sets RevokedHostKeys" : undefined;

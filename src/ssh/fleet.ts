@@ -4,7 +4,12 @@
  * @module
  */
 import { hostname } from "node:os";
-import { type Endpoint, findEndpoint, readSurroundings, type Surroundings } from "./config/endpoint.ts";
+import {
+  findEndpoint,
+  type LocalEnvironment,
+  readSurroundings,
+  type SshEndpoint,
+} from "./config/endpoint.ts";
 import { overPipes, type Spawn, uploadFile } from "./openssh/large_files.ts";
 import { fetchFile } from "./session/download.ts";
 import { type Limit, limit } from "./limit.ts";
@@ -27,7 +32,7 @@ export interface SshFleetOptions {
   /** The interval of keepalives. A peer counts as dead after three. @default {5000} */
   readonly keepaliveMs?: number;
   /** The files and the environment to find endpoints with. @default {readSurroundings()} */
-  readonly surroundings?: Surroundings;
+  readonly surroundings?: LocalEnvironment;
   /** Called with a host, and the reason why the system's `ssh` connects to it and not the built-in client. */
   readonly onFallback?: OnFallback;
   /** Never reconnects to an unreachable host, so that a short command waits for it only once. @default {false} */
@@ -47,7 +52,7 @@ interface Node {
   readonly target: SshTarget;
   readonly connections: PooledConnection[];
   readonly runs: Limit;
-  endpoint: Promise<Endpoint | Trouble> | undefined;
+  endpoint: Promise<SshEndpoint | Trouble> | undefined;
   /** With `triesOnce`: why it could not be connected. */
   unreached?: Trouble;
 }
@@ -67,8 +72,8 @@ class SshFleet implements Fleet {
   readonly #maxOutput: number;
   readonly #holder: string;
   readonly #triesOnce: boolean;
-  readonly #givenSurroundings: Surroundings | undefined;
-  #cachedSurroundings: Surroundings | undefined;
+  readonly #givenSurroundings: LocalEnvironment | undefined;
+  #cachedSurroundings: LocalEnvironment | undefined;
 
   constructor(targets: readonly SshTarget[], options: SshFleetOptions) {
     this.#nodes = new Map(targets.map((target) => [target.name, {
@@ -194,7 +199,7 @@ class SshFleet implements Fleet {
     await this.#pool.close();
   }
 
-  #surroundings(): Surroundings {
+  #surroundings(): LocalEnvironment {
     return this.#cachedSurroundings ??= readSurroundings();
   }
 
@@ -207,7 +212,7 @@ class SshFleet implements Fleet {
   /** Runs `work` on a connection to the node. `work` may return a `Trouble` only if it has sent nothing, so a retry is safe. */
   async #withConnection<T extends object>(
     node: Node,
-    work: (connection: Connection, settings: ExecSettings, endpoint: Endpoint) => Promise<T | Trouble>,
+    work: (connection: Connection, settings: ExecSettings, endpoint: SshEndpoint) => Promise<T | Trouble>,
   ): Promise<T | Trouble> {
     const { name, host, ssh } = node.target;
     node.endpoint ??= findEndpoint(host, ssh, this.#surroundings());
@@ -240,7 +245,7 @@ class SshFleet implements Fleet {
   }
 
   /** A node has one connection, and gets another only when all sessions are in use. */
-  #freeConnection(node: Node, endpoint: Endpoint): PooledConnection {
+  #freeConnection(node: Node, endpoint: SshEndpoint): PooledConnection {
     const found = node.connections.find((pooled) => pooled.current?.full !== true);
     if (found !== undefined) return found;
     const pooled = this.#pool.to(endpoint);

@@ -9,7 +9,7 @@ import { isTrouble, NO_COMMON_ALGORITHM } from "./trouble.ts";
 import { Warden } from "./kill_children.ts";
 import type { BuiltIn, SharedResources } from "./builtin/client.ts";
 import type { Connection, ConnectionLifetime } from "./client.ts";
-import type { Endpoint } from "./config/endpoint.ts";
+import type { SshEndpoint } from "./config/endpoint.ts";
 import { connectWithRetries } from "./retry_dropped_logins.ts";
 import type { Limit } from "./limit.ts";
 import { Masters } from "./openssh/masters.ts";
@@ -53,20 +53,23 @@ export class PooledConnection<C extends Connection = Connection> {
 }
 
 /** These fields only record where an endpoint's settings come from. Nodes share a jump host if all other fields are equal. */
-const ORIGIN_FIELDS: readonly string[] = ["given", "userElse", "options"] satisfies (keyof Endpoint)[];
+const ORIGIN_FIELDS: readonly string[] = ["given", "userElse", "options"] satisfies (keyof SshEndpoint)[];
 
 /** Opens the connections of one SSH client, and shares one connection to each jump host. */
 class Connector<C extends Connection> {
   readonly #hops = new Map<string, PooledConnection<C>>();
-  readonly #connect: (endpoint: Endpoint, via: C | undefined) => Promise<C | Trouble>;
+  readonly #connect: (endpoint: SshEndpoint, via: C | undefined) => Promise<C | Trouble>;
   readonly #end: AbortSignal;
 
-  constructor(connect: (endpoint: Endpoint, via: C | undefined) => Promise<C | Trouble>, end: AbortSignal) {
+  constructor(
+    connect: (endpoint: SshEndpoint, via: C | undefined) => Promise<C | Trouble>,
+    end: AbortSignal,
+  ) {
     this.#connect = connect;
     this.#end = end;
   }
 
-  async open(endpoint: Endpoint, mayReopenJump = true): Promise<C | Trouble> {
+  async open(endpoint: SshEndpoint, mayReopenJump = true): Promise<C | Trouble> {
     const { jump } = endpoint;
     // The jump host is connected first, so that the nodes behind it hold no connection slots while they wait.
     const via = jump === undefined ? undefined : await this.#jumpConnection(jump).connection();
@@ -89,7 +92,7 @@ class Connector<C extends Connection> {
     await Promise.all([...this.#hops.values()].map((pooled) => pooled.close()));
   }
 
-  #jumpConnection(endpoint: Endpoint): PooledConnection<C> {
+  #jumpConnection(endpoint: SshEndpoint): PooledConnection<C> {
     const id = JSON.stringify(endpoint, (key, value) => ORIGIN_FIELDS.includes(key) ? undefined : value);
     const pooled = this.#hops.get(id) ?? new PooledConnection(() => this.open(endpoint));
     this.#hops.set(id, pooled);
@@ -136,12 +139,12 @@ export class ConnectionPool {
   }
 
   /** A new pooled connection, which opens at its first use. */
-  to(endpoint: Endpoint): PooledConnection {
+  to(endpoint: SshEndpoint): PooledConnection {
     return new PooledConnection(() => this.#open(endpoint));
   }
 
   /** A connection of the system's `ssh` for one large file, which the caller closes. Undefined if `ssh` cannot connect. */
-  async forTransfer(endpoint: Endpoint): Promise<Connection | undefined> {
+  async forTransfer(endpoint: SshEndpoint): Promise<Connection | undefined> {
     const id = JSON.stringify(endpoint);
     if (endpoint.given.client === "built-in" || this.#withoutTransfers.has(id)) return undefined;
     const opened = await this.#openSsh.open({ ...endpoint, isForTransfer: true });
@@ -156,7 +159,7 @@ export class ConnectionPool {
     await this.#warden.close();
   }
 
-  async #open(endpoint: Endpoint): Promise<Connection | Trouble> {
+  async #open(endpoint: SshEndpoint): Promise<Connection | Trouble> {
     const id = JSON.stringify(endpoint);
     const known = this.#choices.get(id);
     const choosing = known ?? this.#chooser.choose(endpoint);

@@ -13,15 +13,15 @@ interface Journal {
   append(event: Event): void;
 }
 
-export interface Rotation {
+export interface JournalRotation {
   readonly maxBytes: number;
   /** Former files that are kept beside the current one: `journal.jsonl.1` is the newest of them. */
   readonly keep: number;
 }
-const ROTATION: Rotation = { maxBytes: 10 * 1024 * 1024, keep: 5 };
+const ROTATION: JournalRotation = { maxBytes: 10 * 1024 * 1024, keep: 5 };
 
 /** The journal in a state directory. */
-export function fileJournal(dir: string, rotation: Rotation = ROTATION): Journal {
+export function fileJournal(dir: string, rotation: JournalRotation = ROTATION): Journal {
   const path = statePaths(dir).journal;
   return { append: (event) => void appendLine(path, lineOf(event), rotation) };
 }
@@ -30,7 +30,7 @@ export function fileJournal(dir: string, rotation: Rotation = ROTATION): Journal
  * Adds a line to a rotated file, and returns the number of bytes. It is one write to a file opened for appending, so lines of
  * processes side by side never mix. Throws the file system's error.
  */
-export function appendLine(path: string, text: string, rotation: Rotation): number {
+export function appendLine(path: string, text: string, rotation: JournalRotation): number {
   Deno.mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   rotate(path, rotation);
   using file = Deno.openSync(path, { read: true, append: true, create: true, mode: 0o600 });
@@ -52,7 +52,7 @@ function lacksFinalNewline(file: Deno.FsFile): boolean {
   return last[0] !== 0x0a;
 }
 
-function rotate(path: string, { maxBytes, keep }: Rotation): void {
+function rotate(path: string, { maxBytes, keep }: JournalRotation): void {
   if (sizeOf(path) < maxBytes) return;
   using lock = Deno.openSync(`${path}.lock`, { write: true, create: true, mode: 0o600 });
   if (!lock.tryLockSync(true)) return; // another process is rotating the file

@@ -7,11 +7,11 @@ import type { Effect } from "../../src/playbook/dsl/effect.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { World } from "../../src/sim/world.ts";
 import type { Managed } from "../lab/managed.ts";
-import type { Step } from "../../src/authoring/conformance/scene.ts";
+import type { ScenarioStep } from "../../src/authoring/conformance/scene.ts";
 import type { Traits } from "../../src/authoring/conformance/traits.ts";
 import type { Scenarios } from "./steps.ts";
 
-export interface Adapter extends Traits<Step> {
+export interface Adapter extends Traits<ScenarioStep> {
   readonly name: string;
   readonly keepsIds: boolean;
   /** Every other effect must occur in some scenario. */

@@ -14,7 +14,12 @@ import type { Adapter } from "./adapter.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { noteSettings } from "./settings.ts";
 import { Suite } from "./scene.ts";
-import type { Fault, LaterCheck, Result, Testbed } from "../../src/authoring/conformance/testbed.ts";
+import type {
+  InjectedFault,
+  LaterCheck,
+  Testbed,
+  TestbedResult,
+} from "../../src/authoring/conformance/testbed.ts";
 import { testNeeding } from "../needs.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
@@ -79,7 +84,9 @@ class RealHosts implements Testbed {
   // ---- faults ---------------------------------------------------------------------------------------------------------
 
   /** For each fault, what begins it and what ends it. */
-  #faults(host: string): Readonly<Record<Fault, readonly [begin: () => unknown, end?: () => unknown]>> {
+  #faults(
+    host: string,
+  ): Readonly<Record<InjectedFault, readonly [begin: () => unknown, end?: () => unknown]>> {
     const { site } = this;
     const { lab } = site;
     const unit = site.unitOn(host);
@@ -135,10 +142,10 @@ class RealHosts implements Testbed {
       oldData: [sh(`for day in 1 2; do mkdir -p ${data}.quorate-2020010\${day}T000000Z-c1-m1/member; done`)],
     };
   }
-  async cause(fault: Fault, host: string): Promise<void> {
+  async cause(fault: InjectedFault, host: string): Promise<void> {
     await this.#faults(host)[fault][0]();
   }
-  async end(fault: Fault, host: string): Promise<void> {
+  async end(fault: InjectedFault, host: string): Promise<void> {
     await (this.#faults(host)[fault][1] ?? assert.fail(`${fault} has no end`))();
   }
 
@@ -150,7 +157,7 @@ class RealHosts implements Testbed {
   switchManager(): void {
     this.site.forget();
   }
-  async run([command = "", ...args]: readonly string[]): Promise<Result> {
+  async run([command = "", ...args]: readonly string[]): Promise<TestbedResult> {
     const format = command === "status" || command === "wait" ? [] : ["-o", "json"];
     // The writer knows every host or follows the members, which Quorate cannot see while it stays connected to one (S31).
     const confirms = command === "apply" && typeof this.#client === "object" ? ["--clients-updated"] : [];

@@ -8,7 +8,7 @@ import { Managed } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
 import type { Scene } from "./scene.ts";
 import * as step from "./steps.ts";
-import { applies, asBefore, fault, scenario, type Scenarios, type Step, withSite } from "./steps.ts";
+import { applies, asBefore, fault, scenario, type Scenarios, type ScenarioStep, withSite } from "./steps.ts";
 
 /** How one service keeps its settings. In shell text, `$pid`, `$host` and `$address` are the member's. */
 interface Profile {
@@ -118,13 +118,13 @@ export async function noteSettings(
   };
 }
 
-const shell = (role: string, profile: Profile, script: string): Step =>
+const shell = (role: string, profile: Profile, script: string): ScenarioStep =>
   withSite(Managed, (site, s) => on(site, s.host(role), profile, script));
 const append = (lines: readonly string[]): string =>
   `text="${lines.join("\n")}" && mkdir -p \${file%/*} && printf '\\n%s\\n' "$text" >>$file`;
 
 /** An operator edits the file of each member, and restarts it. */
-const editsByHand = (profile: Profile): Step =>
+const editsByHand = (profile: Profile): ScenarioStep =>
   withSite(Managed, async (site, s) => {
     for (const host of s.members.toReversed()) {
       await on(site, host, profile, `${append(profile.byHand)} && systemctl restart ${site.unitOn(host)}`);
@@ -134,7 +134,7 @@ const editsByHand = (profile: Profile): Step =>
   });
 
 /** `apply` reports this of the member, or nothing. */
-const repairs = (kind: string, role: string, reported?: string): Step => async (scene: Scene) => {
+const repairs = (kind: string, role: string, reported?: string): ScenarioStep => async (scene: Scene) => {
   const { code, events, text } = await scene.bed.run(["apply"]);
   assert.ok(code === 0 && events.some((e) => e.event === "changeDone" && e.case === kind), text);
   const reports = events.flatMap((e) => e.event === "warned" && e.unplanned ? e.text : []);
@@ -179,7 +179,7 @@ function ownSettings(profile: Profile, isCombined: boolean): Scenarios {
 function configuredSettings(
   [option, key, good, typo, [badKey, badValue]]: NonNullable<Profile["configured"]>,
 ): Scenarios {
-  const sets = (name: string, value: string): Step =>
+  const sets = (name: string, value: string): ScenarioStep =>
     withSite(Managed, (site, s) => {
       const own: Readonly<Record<string, object | undefined>> = { ...site.defaultOptions };
       return step.config({ options: { [option]: { ...own[option], [name]: value } } })(s);

@@ -28,7 +28,7 @@ import { runCommand, valuesOf } from "../../src/sim/command_line.ts";
 import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import { withoutInput } from "../../src/sim/input.ts";
-import { Manager, type Run } from "../../src/sim/manager.ts";
+import { type Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { World } from "../../src/sim/world.ts";
@@ -36,7 +36,7 @@ import type { WatchedChange } from "../../src/authoring/conformance/effects.ts";
 import { watchChanges } from "../effects/watch.ts";
 import { type More, serviceConfig } from "../lab/managed.ts";
 import type { Adapter } from "./adapter.ts";
-import type { Fault, Result, Testbed } from "../../src/authoring/conformance/testbed.ts";
+import type { InjectedFault, Testbed, TestbedResult } from "../../src/authoring/conformance/testbed.ts";
 import { finished, newRun, switchOn } from "../sim/runs.ts";
 
 const HOUR_MS = 3_600_000;
@@ -47,7 +47,7 @@ export class Simulator implements Testbed {
   readonly hosts = ["n1", "n2", "n3", "n4", "n5"];
   readonly service = "simulated";
   #world!: World;
-  #manager = new Manager("manager");
+  #manager = new SimulatedManager("manager");
   /** The config, or its problems. */
   #chosen: Chosen | string = "there is no config";
   /** By host: puts the data back that a wipe has taken. */
@@ -127,7 +127,7 @@ export class Simulator implements Testbed {
   // ---- faults ---------------------------------------------------------------------------------------------------------
 
   /** For each fault, what begins it and what ends it. */
-  #faults(host: Host): { readonly [F in Fault]?: readonly [begin: () => void, end?: () => void] } {
+  #faults(host: Host): { readonly [F in InjectedFault]?: readonly [begin: () => void, end?: () => void] } {
     const world = this.#world;
     const { own } = host;
     const crash = () => world.end(host, "exit-code");
@@ -172,12 +172,12 @@ export class Simulator implements Testbed {
       oldData: [addOldData],
     };
   }
-  cause(fault: Fault, host: string): Promise<void> {
+  cause(fault: InjectedFault, host: string): Promise<void> {
     (this.#faults(this.#world.host(host))[fault] ?? assert.fail(`${fault} is not simulated`))[0]();
     this.#world.fault(host, fault, fault);
     return Promise.resolve();
   }
-  async end(fault: Fault, host: string): Promise<void> {
+  async end(fault: InjectedFault, host: string): Promise<void> {
     (this.#faults(this.#world.host(host))[fault]?.[1] ?? assert.fail(`${fault} has no end`))();
     this.#world.tell(host, `no longer ${fault}`);
     this.#world.lastRepair = this.#world.time.now;
@@ -187,7 +187,7 @@ export class Simulator implements Testbed {
   // ---- Quorate --------------------------------------------------------------------------------------------------------
 
   switchManager(): void {
-    this.#manager = new Manager("manager");
+    this.#manager = new SimulatedManager("manager");
   }
 
   /**
@@ -248,7 +248,7 @@ export class Simulator implements Testbed {
   async run(
     args: readonly string[],
     onEvent?: (happening: Happening, process: Run) => void,
-  ): Promise<Result> {
+  ): Promise<TestbedResult> {
     await this.#rest();
     await this.#adopt();
     this.#world.tell("operator", `quorate ${args.join(" ")}`);

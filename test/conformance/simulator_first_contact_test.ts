@@ -10,8 +10,13 @@ import { scenariosOf } from "./scenarios.ts";
 import { Suite } from "./scene.ts";
 import { Simulator } from "./simulator.ts";
 import * as step from "../../src/authoring/conformance/steps.ts";
-import { type Scenario, scenario, type Scenarios, type Step } from "../../src/authoring/conformance/steps.ts";
-import type { Fault, Result } from "../../src/authoring/conformance/testbed.ts";
+import {
+  type Scenario,
+  scenario,
+  type Scenarios,
+  type ScenarioStep,
+} from "../../src/authoring/conformance/steps.ts";
+import type { InjectedFault, TestbedResult } from "../../src/authoring/conformance/testbed.ts";
 
 const { applies, becomes, converges, fault, faultEnds, isFault, refuses, rejoined } = step;
 
@@ -27,20 +32,20 @@ class FirstContact extends Simulator {
   /** The number of times that the operator has run `quorate rebuild`. */
   rebuilds = 0;
   /** The last fault, if it has hit a member. */
-  met: { readonly fault: Fault; readonly host: string } | undefined;
+  met: { readonly fault: InjectedFault; readonly host: string } | undefined;
 
-  override cause(fault: Fault, host: string): Promise<void> {
+  override cause(fault: InjectedFault, host: string): Promise<void> {
     this.met = this.isMember(host) ? { fault, host } : undefined;
     if (this.met) this.forget();
     return super.cause(fault, host);
   }
 
   /** The fault recurs, and Quorate keeps what it knows. */
-  causeAgain(fault: Fault, host: string): Promise<void> {
+  causeAgain(fault: InjectedFault, host: string): Promise<void> {
     return super.cause(fault, host);
   }
 
-  override async run(...[args, onEvent]: Parameters<Simulator["run"]>): Promise<Result> {
+  override async run(...[args, onEvent]: Parameters<Simulator["run"]>): Promise<TestbedResult> {
     const first = await super.run(args, onEvent);
     const { code, events, text } = first;
     if (args.join() !== "apply") return first;
@@ -94,9 +99,9 @@ function otherRoutes(adapter: Adapter, bed: FirstContact): Scenarios {
 }
 
 /** ZooKeeper has no cluster id, and Quorate names an ensemble only if it can account for each voter. By key: what follows a fault. */
-function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<string, Step>> {
+function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<string, ScenarioStep>> {
   const refusal = (host: string) => `"what":"unnamed","nodes":\\["${host}"\\]`;
-  const confirmsLoss: Step = async (s) => {
+  const confirmsLoss: ScenarioStep = async (s) => {
     if (bed.met === undefined) return;
     const { host } = bed.met;
     const id = await bed.memberId(host);
@@ -105,7 +110,7 @@ function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<stri
     await s.bed.run(["apply"]);
     assert.doesNotMatch((await s.bed.run(["status"])).text, /has no name/);
   };
-  const isReachedOnce: Step = async (s) => {
+  const isReachedOnce: ScenarioStep = async (s) => {
     const { fault, host } = bed.met ?? assert.fail();
     await refuses("S22", refusal(host))(s);
     await bed.end(fault, host);
@@ -123,10 +128,10 @@ function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<stri
   };
 }
 
-function asFirstContact(bed: FirstContact, key: string, { steps }: Scenario): readonly Step[] {
+function asFirstContact(bed: FirstContact, key: string, { steps }: Scenario): readonly ScenarioStep[] {
   const first = steps.findIndex(isFault);
   const afterFault = beforeNaming(bed.adapter, bed)[key];
-  const begins: Step = () => {
+  const begins: ScenarioStep = () => {
     bed.rebuilds = 0;
     bed.forget();
   };

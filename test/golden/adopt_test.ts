@@ -5,7 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import type { Host } from "../../src/features/adopt/probe.ts";
+import type { ProbedHost } from "../../src/features/adopt/probe.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
 import { configFormat, plugins } from "../../src/manager/registry.ts";
 import { discoveryOf } from "../../src/released/adoption.ts";
@@ -80,7 +80,11 @@ function asksOf(plugin: Input["plugin"], name: string, said: HostInput["asks"]):
   );
 }
 
-function hostOf(plugin: Input["plugin"], name: string, { host, member, asks, trouble }: HostInput): Host {
+function hostOf(
+  plugin: Input["plugin"],
+  name: string,
+  { host, member, asks, trouble }: HostInput,
+): ProbedHost {
   return {
     name,
     place: { host: host ?? name, user: undefined, port: undefined },

@@ -9,12 +9,12 @@ import { until } from "../../lab/mod.ts";
 import { certificatesIn } from "../../src/features/certs/certificate.ts";
 import { x509 } from "../../src/features/certs/library.ts";
 import { signLocally } from "../../src/features/certs/local_ca.ts";
-import type { Listing } from "../../src/features/certs/listing.ts";
+import type { CertificateListing } from "../../src/features/certs/listing.ts";
 import { editConfig, type Managed } from "./managed.ts";
 
 export const THREE = ["n1", "n2", "n3"];
 
-export async function listed(site: Managed, config: string): Promise<Listing> {
+export async function listed(site: Managed, config: string): Promise<CertificateListing> {
   return JSON.parse((await site.exits(config, 0, "certs -o json")).out).services[0];
 }
 

@@ -5,7 +5,7 @@
  */
 import { clock } from "../../src/manager/compose.ts";
 import { shuffled, sideBySide } from "../../src/manager/parallel.ts";
-import { Etcd } from "../../src/lease/etcd.ts";
+import { EtcdConnection } from "../../src/lease/etcd.ts";
 import { EtcdLeases } from "../../src/lease/leases.ts";
 
 const [url = "", holder = "", count = "0"] = Deno.args;
@@ -16,7 +16,7 @@ const tell = (word: string, service: string, token = "-", at = Date.now()): void
 for (;;) {
   const leases = new EtcdLeases(
     { ttlMs: 3_000, prefix: "/test/", holder, clock },
-    () => Promise.resolve(new Etcd({ endpoints: [url] })),
+    () => Promise.resolve(new EtcdConnection({ endpoints: [url] })),
   );
   await sideBySide(shuffled(services), 5, clock, async (service) => {
     const reply = await leases.of(service, false).take();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { must, type Running, sh, spawn, until } from "../../lab/process.ts";
 import { clock } from "../../src/manager/compose.ts";
-import { Etcd, type EtcdAccess } from "../../src/lease/etcd.ts";
+import { type EtcdAccess, EtcdConnection } from "../../src/lease/etcd.ts";
 import { EtcdLeases } from "../../src/lease/leases.ts";
 import { Unreachable } from "../../src/lease/unreachable.ts";
 
@@ -45,7 +45,10 @@ async function etcdUp(dir: string, tls?: string): Promise<KeptEtcd> {
 }
 
 const leasesIn = (access: EtcdAccess, holder: string): EtcdLeases =>
-  new EtcdLeases({ ttlMs: 3_000, prefix: "/t/", holder, clock }, () => Promise.resolve(new Etcd(access)));
+  new EtcdLeases(
+    { ttlMs: 3_000, prefix: "/t/", holder, clock },
+    () => Promise.resolve(new EtcdConnection(access)),
+  );
 
 const CERTIFICATES = `
   cd $1
@@ -108,7 +111,7 @@ Deno.test("an etcd that keeps leases: over TLS by address and by name, and what 
       assert.ok(reply.kind === "held");
       Deno.kill(etcd.process.pid, "SIGSTOP");
       try {
-        const direct = new Etcd({ endpoints: [etcd.url], ...ours });
+        const direct = new EtcdConnection({ endpoints: [etcd.url], ...ours });
         await assert.rejects(direct.owner("/t/m", false), Unreachable);
         direct.close();
         assert.equal((await reply.lease.holds()).kind, "refused");

@@ -1,7 +1,7 @@
 /** Compares the reader of units with systemd itself. */
 import assert from "node:assert/strict";
 import { shellFor } from "../../src/node/shell.ts";
-import { startOf } from "../../src/playbook/checks/start.ts";
+import { parseMemberStart } from "../../src/playbook/checks/start.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 import { ENVIRONMENT_SAMPLES } from "../local/supervisors/environment_samples.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
@@ -28,9 +28,9 @@ furtherTest(
     for (const { form, text, value } of [...ENVIRONMENT_SAMPLES, CONTINUED_COMMENT]) {
       await test.step(form, async () => {
         await run(`printf %s ${quote(text)} >/srv/app.env`);
-        const real = startOf(await run(REAL));
+        const real = parseMemberStart(await run(REAL));
         assert.equal(real.variables.A, value);
-        assert.deepEqual(startOf(await run(PREDICTED)), real);
+        assert.deepEqual(parseMemberStart(await run(PREDICTED)), real);
       });
     }
   },

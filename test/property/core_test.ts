@@ -14,7 +14,7 @@ import type {
 } from "../../src/model/node.ts";
 import { type Observation, type Target, voters } from "../../src/model/observation.ts";
 import type { Tri } from "../../src/model/tri.ts";
-import { observe, type Reader } from "../../src/observe/observe.ts";
+import { observe, type ObservedService } from "../../src/observe/observe.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { sampleNode } from "../../src/plan/sample.ts";
 import { forbidsChange } from "../../src/rules/changes.ts";
@@ -121,7 +121,7 @@ const asideOn: fc.Arbitrary<Aside> = fc.record({
 }).map((a) => ({ ...a, path: `/data.quorate-${a.at}-${a.clusterId}-${a.memberId}` }));
 const uniquely = { selector: (aside: Aside) => aside.at, maxLength: 5 };
 
-const reader: Reader = { name: "kv", claims: fakeService.claims, caughtUp: fakeService.caughtUp };
+const reader: ObservedService = { name: "kv", claims: fakeService.claims, caughtUp: fakeService.caughtUp };
 const situation: fc.Arbitrary<Input> = fc.record({
   members: fc.subarray(all),
   asked: fc.option(fc.subarray(all, { minLength: 1 })),

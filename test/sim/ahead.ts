@@ -9,9 +9,9 @@ import type { Target } from "../../src/model/observation.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { planService } from "../../src/plan/plan.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 
 /** One change as it was planned, or as it ran: its steps by id, and those that had nothing to do. */
@@ -33,7 +33,7 @@ export interface Ahead {
 }
 
 /** A service as a config has it, and the same with one setting more. */
-export interface Fleet extends Subject {
+export interface Fleet extends SimulatedService {
   readonly withSetting: Service;
   /** Lets a host of a cluster that others built have settings of its own. */
   readonly prepare?: (node: HostNode, env: Map<string, string>) => void;
@@ -92,7 +92,7 @@ export async function lookAhead(fleet: Fleet, seed: number): Promise<Ahead> {
     random.pick(fleet.model.versions) ?? "",
     fleet.service.dataDir,
   );
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const some = (count: number): readonly HostNode[] => {
     const left = [...nodes];
     return Array.from({ length: count }, () => left.splice(random.int(0, left.length - 1), 1)).flat();

@@ -7,16 +7,16 @@ import { type Backups, localBackups } from "../../src/features/backup/records.ts
 import { takeBackup } from "../../src/features/backup/take.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { etcdOnFive, etcdOptions, monitorsOnFive, zookeeperOnFive } from "./subject.ts";
 
 const STEPS = ["snapshot", "follower", "verify", "fetch-snapshot", "read-contents", "clean-up"];
 
 /** Three members, and a manager that takes their backups. */
-async function cluster({ service, target, model }: Subject, version = "3.5.33") {
+async function cluster({ service, target, model }: SimulatedService, version = "3.5.33") {
   const world = new World(new Random(1), target.nodes, model, version, service.dataDir);
   world.cluster.form(target.desired);
   await world.settle(30_000);
@@ -32,7 +32,8 @@ async function cluster({ service, target, model }: Subject, version = "3.5.33") 
     ssh: {},
     readSnapshot: () => Promise.resolve({ revision: 7n, hash: undefined, damage: undefined }),
   };
-  const outside = new Run(world, new Manager("manager"), new Random(2), "1", target, () => true).outside();
+  const outside = new Run(world, new SimulatedManager("manager"), new Random(2), "1", target, () => true)
+    .outside();
   const { fleet } = outside;
   const lock: typeof fleet.lock = (node, path) => {
     locks.push(`${node} ${path}`);

@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { Ceph, modelFor } from "../../src/sim/ceph/model.ts";
-import { Store, storeOf } from "../../src/sim/ceph/store.ts";
+import { MonitorStore, storeOf } from "../../src/sim/ceph/store.ts";
 import type { Host } from "../../src/sim/host.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
@@ -37,7 +37,7 @@ class Scene {
   host(name: string): Host {
     return this.world.host(name);
   }
-  store(name: string): Store {
+  store(name: string): MonitorStore {
     return storeOf(this.host(name).volume.disk ?? assert.fail(`${name} has no store`));
   }
   /** Of the list that the leader has. */
@@ -78,7 +78,7 @@ class Scene {
   }
   /** An empty store with the map that another monitor has. */
   make(name: string, from: string): void {
-    this.host(name).volume.disk = new Store(name, this.store(from).map);
+    this.host(name).volume.disk = new MonitorStore(name, this.store(from).map);
   }
 }
 
@@ -140,7 +140,7 @@ Deno.test("a monitor joins by its start alone, once it has copied the data, and 
   assert.ok(self);
   const urls = ["v2:10.0.0.4:3300", "v1:10.0.0.4:6789"];
   const n4 = { ...self, id: "n4", name: "n4", peerUrls: urls, clientUrls: urls };
-  scene.host("n4").volume.disk = new Store("n4", { ...map, members: [...map.members, n4] });
+  scene.host("n4").volume.disk = new MonitorStore("n4", { ...map, members: [...map.members, n4] });
   scene.stop("n2 n3");
   await scene.rest(20_000);
   scene.start("n4");
@@ -218,7 +218,7 @@ Deno.test("an old monitor with a newer map brings the monitors back that were gi
     scene.start("n3");
     await scene.rest(20_000);
     assert.equal(scene.quorum, "n1", "who is alone asks nobody");
-    scene.host("n2").volume.disk = new Store("n2", { ...alone, members: old.map.members.slice(0, 2) });
+    scene.host("n2").volume.disk = new MonitorStore("n2", { ...alone, members: old.map.members.slice(0, 2) });
     scene.start("n2");
     await scene.rest(20_000);
     scene.writes();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { names, storeOf } from "../../src/sim/ceph/store.ts";
 import type { Host } from "../../src/sim/host.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { monitorsOnFive } from "./subject.ts";
@@ -12,7 +12,7 @@ import { applyIn, finished, newRun, switchOn } from "./runs.ts";
 /** Monitors on five hosts; at first n1 serves alone, or there is no cluster. */
 export class Scene {
   readonly #subject = monitorsOnFive();
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
   readonly world: World;
   readonly warnings: string[] = [];
   #runs = 0;

@@ -1,7 +1,7 @@
 /** A lone monitor has taken a second one into its list, and that one ends before their first election. */
 import assert from "node:assert/strict";
 import type { RecordedMember } from "../../src/model/node.ts";
-import { Store, storeOf } from "../../src/sim/ceph/store.ts";
+import { MonitorStore, storeOf } from "../../src/sim/ceph/store.ts";
 import { Scene } from "./ceph_scene.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { switchOn } from "./runs.ts";
@@ -37,7 +37,7 @@ async function addByHand(): Promise<Scene> {
   const n2 = world.host("n2");
   const urls = [world.model.peerUrl(n2.node)];
   const self: RecordedMember = { id: "n2", name: "n2", role: "voter", peerUrls: urls, clientUrls: urls };
-  n2.volume.disk = new Store("n2", { ...map, members: [...map.members, self] });
+  n2.volume.disk = new MonitorStore("n2", { ...map, members: [...map.members, self] });
   n2.unit.enabled = true;
   world.start(n2);
   return scene;

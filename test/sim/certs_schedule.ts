@@ -27,7 +27,7 @@ import { TrustWorld, withCommands } from "./certs/world.ts";
 import { pairs } from "../../src/sim/commands.ts";
 import { later, powerOff, switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { type Host, placeOf } from "../../src/sim/host.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { target as targetOf } from "../unit/core_samples.ts";
 import { recordStarts } from "./planned_starts.ts";
@@ -88,7 +88,7 @@ class Schedule {
   readonly subject: ReturnType<typeof subjectOf>;
   readonly world: TrustWorld;
   readonly story: Story;
-  readonly managers = [new Manager("manager"), new Manager("another")] as const;
+  readonly managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly clients = { trustNewCa: false, haveNewCertificates: false };
   readonly first: CaName;
   /** CAs in the members' file that no rotation concerns. */

@@ -6,7 +6,7 @@ import { removeMonitor } from "../../src/sim/ceph/commands.ts";
 import { Ceph } from "../../src/sim/ceph/model.ts";
 import { switchOff, wipe } from "../../src/sim/faults/random_faults.ts";
 import { diverge } from "../../src/sim/faults/lasting_faults.ts";
-import { Manager, type Run } from "../../src/sim/manager.ts";
+import { type Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { subjectOf } from "./generated_configs.ts";
@@ -17,7 +17,7 @@ const nodes = Object.fromEntries([1, 2, 3, 4].map((at) => [`n${at}`, { host: `10
 /** A cluster that was built by hand on these nodes. `apply` takes further keys of its service. */
 async function cluster(plugin: string, names: string, options: Record<string, unknown> = {}) {
   const members = names.split(" ");
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const random = new Random(1);
   const configured = (keys: object) =>
     subjectOf({ version: 1, nodes, services: { store: { plugin, members, options, ...keys } } });

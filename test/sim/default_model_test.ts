@@ -9,7 +9,7 @@ import { forgetCluster } from "../../src/engine/forget.ts";
 import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { erase } from "../../src/sim/host.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
@@ -140,7 +140,8 @@ Deno.test("a service without learners fits: a member votes by its start, and kee
 Deno.test("forget allows a new bootstrap, but only after the last disk is gone", async () => {
   const { service, model } = onDefaultModel(etcd, target);
   const world = new World(new Random(1), target.nodes, model, "1.0", service.dataDir);
-  const outside = new Run(world, new Manager("manager"), new Random(1), "1", target, () => true).outside();
+  const outside = new Run(world, new SimulatedManager("manager"), new Random(1), "1", target, () => true)
+    .outside();
   const run = { service, target, outside };
   const { signal } = new AbortController();
   const played = async <T>(work: Promise<T>): Promise<T> => {

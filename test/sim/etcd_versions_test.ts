@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Etcd } from "../../src/sim/etcd/cluster.ts";
 import { RunHistory } from "../../src/sim/checks/invariants.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Said } from "../../src/sim/shell.ts";
+import type { ShellResult } from "../../src/sim/shell.ts";
 import { World } from "../../src/sim/world.ts";
 import { etcdOnFive, passwordsOnFive } from "./subject.ts";
 
@@ -24,11 +24,11 @@ class Cluster {
     return this;
   }
   /** Through one member, with no other to turn to. */
-  async ctl(through: string, ...words: readonly string[]): Promise<Said> {
+  async ctl(through: string, ...words: readonly string[]): Promise<ShellResult> {
     const { world: w, etcd } = this;
     const { node } = w.host(through);
     const by = new RunHistory("test", etcdOnFive().target);
-    const said: { it?: Said } = {};
+    const said: { it?: ShellResult } = {};
     const run = etcd.commands(w.host(through), by).etcdctl;
     Promise.resolve(run?.(["etcdctl", `--endpoints=${w.model.clientUrl(node)}`, ...words], new Map())).then(
       (it) => Object.assign(said, { it }),
@@ -36,7 +36,7 @@ class Cluster {
     await w.time.pass(() => said.it !== undefined, w.time.now + 60_000);
     return said.it ?? assert.fail("it does not end");
   }
-  async add(name: string): Promise<Said> {
+  async add(name: string): Promise<ShellResult> {
     const url = this.world.model.peerUrl(this.world.host(name).node);
     return await this.ctl("n1", "member", "add", name, "--learner", `--peer-urls=${url}`);
   }

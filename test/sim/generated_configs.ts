@@ -5,7 +5,7 @@ import { stringify } from "yaml";
 import { parseConfig } from "../../src/config/read.ts";
 import { configFormat } from "../../src/manager/registry.ts";
 import { simulationFor } from "../../src/manager/simulator_models.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 
 export interface Generated {
   readonly version: 1;
@@ -229,7 +229,7 @@ export const generatedConfig = (seed: number): Generated =>
 export const yamlOf = (config: Generated): string => stringify(config, { aliasDuplicateObjects: false });
 
 /** What `quorate simulate` plays for a config. Throws if the config is invalid. */
-export function subjectOf(generated: Generated): Subject {
+export function subjectOf(generated: Generated): SimulatedService {
   const text = yamlOf(generated);
   const { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
   const [service] = config?.services ?? [];

@@ -1,5 +1,5 @@
 /** States which events of a schedule may still need an operator when the faults have ended, and for which harm. */
-import type { Schedule } from "../../src/sim/scenario.ts";
+import type { PlayedSchedule } from "../../src/sim/scenario.ts";
 import { type Harm, needlessAmong } from "../harms.ts";
 
 /** By the start of the event's name. Every other event needs nobody. */
@@ -29,7 +29,10 @@ const HARMS_IF_STATIC: Readonly<Record<string, readonly Harm[]>> = {
 };
 
 /** The calls for an operator that no event of the schedule justifies. */
-export function needlessCalls({ seed, faults, calls = [] }: Schedule, isStatic = false): readonly string[] {
+export function needlessCalls(
+  { seed, faults, calls = [] }: PlayedSchedule,
+  isStatic = false,
+): readonly string[] {
   const hasHappened = (event: string): boolean => Object.keys(faults).some((name) => name.startsWith(event));
   const stated = [...Object.entries(HARMS_OF_EVENTS), ...isStatic ? Object.entries(HARMS_IF_STATIC) : []];
   const expected = stated.flatMap(([event, harms]) => hasHappened(event) ? harms : []);

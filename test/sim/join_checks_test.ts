@@ -5,7 +5,7 @@ import type { PathQuery, PathResult } from "../../src/engine/facts/port_probe.ts
 import type { Happening } from "../../src/model/event.ts";
 import { diverge, setFirewall } from "../../src/sim/faults/lasting_faults.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { finished, newRun } from "./runs.ts";
@@ -28,7 +28,7 @@ async function withWipedMember({ size = 3, isDiverged = false } = {}) {
   const { service, model, target: all } = etcdOnFive();
   const target = { ...all, desired: all.nodes.slice(0, size) };
   const world = new World(random.fork(), all.nodes, model, model.versions[0] ?? "", service.dataDir);
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
 
   async function apply(
     { rejects, closedUntil, portTestMs = 0, stopAfter }: Conditions = {},

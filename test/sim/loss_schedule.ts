@@ -10,7 +10,7 @@
 import { applyService } from "../../src/engine/apply.ts";
 import { runRecovery } from "../../src/engine/recover_and_restore.ts";
 import { recoveryChange, type RecoveryMethod, restoreChange } from "../../src/engine/recovery_proposal.ts";
-import type { Applied } from "../../src/engine/run_lock.ts";
+import type { ApplyResult } from "../../src/engine/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
 import type { HostNode } from "../../src/model/node.ts";
@@ -20,10 +20,10 @@ import { judgeRecovery } from "../../src/rules/recovery/s19_recover_newest_disk.
 import { judgeRestore } from "../../src/rules/recovery/s19_restore.ts";
 import { erase, type Host } from "../../src/sim/host.ts";
 import { losesItsOnlyDisk, withOlderData } from "./second_loss.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { holds } from "../../src/sim/peer.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
 import { finished, newRun, switchOn } from "./runs.ts";
@@ -46,7 +46,7 @@ const SNAPSHOT = { path: "snapshot", sha256: "0".repeat(64) };
 export type Way = "recover" | "restore";
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
-export async function playLoss(subject: Subject, seed: number, way: Way = "recover"): Promise<Loss> {
+export async function playLoss(subject: SimulatedService, seed: number, way: Way = "recover"): Promise<Loss> {
   const played = new Played(subject, seed, way);
   await played.play();
   const { world } = played;
@@ -63,12 +63,12 @@ export async function playLoss(subject: Subject, seed: number, way: Way = "recov
 class Played {
   readonly world: World;
   readonly #random: Random;
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
   #target: Target;
   #deciding = false;
   lostAgain = false;
 
-  constructor(readonly subject: Subject, seed: number, readonly way: Way) {
+  constructor(readonly subject: SimulatedService, seed: number, readonly way: Way) {
     this.#random = new Random(seed);
     const { target, model, service } = subject;
     // In a restore, the last host joins late.
@@ -279,7 +279,7 @@ class Played {
 
   async #run(
     calm: boolean,
-    work: (run: ServiceRun, emit: (happening: Happening) => void, stop: AbortSignal) => Promise<Applied>,
+    work: (run: ServiceRun, emit: (happening: Happening) => void, stop: AbortSignal) => Promise<ApplyResult>,
   ): Promise<string> {
     const { world } = this;
     const random = this.#random.fork();

@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import type { Target } from "../../src/model/observation.ts";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { pausingOnFive, staticOnFive } from "./subject.ts";
@@ -18,7 +18,7 @@ async function play(seed: number, allowPause: boolean) {
   const { service, model, target: first } = allowPause ? pausingOnFive() : staticOnFive();
   const { nodes } = first;
   const world = new World(random.fork(), nodes, model, model.versions[0] ?? "", service.dataDir);
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const members = nodes.slice(0, random.percent(80) ? 3 : 4);
   let pauses = 0;
   world.begins = (_, effect) => {

@@ -7,9 +7,9 @@ import type { HostNode } from "../../src/model/node.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { switchOff, switchOn } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { type Harm, harmOf } from "../harms.ts";
 import { renumber, takeImage } from "./machine_life.ts";
@@ -27,9 +27,9 @@ class Scene {
   desired: readonly HostNode[];
   outcome: string | undefined;
   refusals: readonly Refusal[] = [];
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
 
-  constructor(readonly subject: Subject, readonly random: Random, mount: string) {
+  constructor(readonly subject: SimulatedService, readonly random: Random, mount: string) {
     const { service, model, target: { nodes } } = subject;
     const world = this.world = new World(
       random.fork(),
@@ -132,7 +132,11 @@ const events: readonly Event[] = [
   },
 ];
 
-async function play(subject: Subject, { mount = "/ /", harm, happen }: Event, seed: number): Promise<void> {
+async function play(
+  subject: SimulatedService,
+  { mount = "/ /", harm, happen }: Event,
+  seed: number,
+): Promise<void> {
   const scene = new Scene(subject, new Random(seed), mount);
   const { world } = scene;
   await scene.runTimer();

@@ -5,21 +5,21 @@
  */
 import { runHostWork } from "../../src/engine/steps/host_work.ts";
 import type { Request } from "../../src/model/request.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { playRange } from "./seeds.ts";
 
-export async function playMaintenance(subject: Subject, seed: number) {
+export async function playMaintenance(subject: SimulatedService, seed: number) {
   const random = new Random(seed);
   const { nodes, desired } = subject.target;
   const policy = { ...subject.target.policy, replaceAfterMs: 120_000 };
   const target = { ...subject.target, spares: nodes.slice(desired.length), policy };
   const version = random.pick(subject.model.versions) ?? "";
   const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
-  const managers = [new Manager("manager"), new Manager("another")] as const;
+  const managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   /** The nodes whose operators were told that they may go ahead. */
   const granted = new Set<string>();
   let grants = 0;
@@ -31,8 +31,9 @@ export async function playMaintenance(subject: Subject, seed: number) {
       world.violate("a node in maintenance is left alone", `${effect.does} on ${host.name}`);
     }
   };
-  const start = (manager: Manager) => newRun(world, manager, random.fork(), { ...target, desired: nodes });
-  const runOnce = async (manager: Manager, mayDie: boolean, request?: Request) => {
+  const start = (manager: SimulatedManager) =>
+    newRun(world, manager, random.fork(), { ...target, desired: nodes });
+  const runOnce = async (manager: SimulatedManager, mayDie: boolean, request?: Request) => {
     const run = start(manager);
     if (mayDie && random.percent(30)) run.diesAt = random.int(1, 80);
     const outcome = await applyIn(run, { service: subject.service, target, request }, (h) => {

@@ -5,7 +5,7 @@ import { checkReadOnly, inputOf } from "../../src/engine/read_only_check.ts";
 import type { Refusal } from "../../src/model/refusal.ts";
 import { EditedConfig } from "../../src/sim/faults/config_edits.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Operator } from "../../src/sim/operator.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
@@ -21,7 +21,7 @@ const ADVICE: Refusal = {
 
 async function follow(off: readonly string[], isJudged: boolean) {
   const { service, target, model } = etcdOnFive();
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const world = new World(new Random(1), target.nodes, model, "3.5.33", service.dataDir);
   const start = () => newRun(world, manager, new Random(2), target);
   world.cluster.form(target.desired);

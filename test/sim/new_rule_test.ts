@@ -21,7 +21,7 @@ import type { Rule } from "../../src/rules/rule.ts";
 import { rules } from "../../src/rules/rules.ts";
 import { runCommand } from "../../src/sim/command_line.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { planAndRenew } from "./certs_schedule.ts";
@@ -42,7 +42,7 @@ type Fault = (world: World) => void;
 /** An adopted cluster on n1 to n3 after a fault. Returns a function that runs a command against it. */
 async function cluster(fault?: Fault) {
   const { service, target, model } = etcdOnFive();
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const world = new World(new Random(1), target.nodes, model, "3.5.33", service.dataDir);
   const start = () => newRun(world, manager, new Random(2), target);
   world.cluster.form(target.desired);

@@ -10,10 +10,10 @@ import type { ServicePlan } from "../../src/model/plan.ts";
 import { planService } from "../../src/plan/plan.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import type { Host } from "../../src/sim/host.ts";
-import { Manager, Run } from "../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../src/sim/manager.ts";
 import type { Model } from "../../src/sim/model.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { type Generated, generatedConfig, subjectOf, yamlOf } from "./generated_configs.ts";
 
@@ -142,10 +142,10 @@ export async function planAndApply(seed: number): Promise<Compared> {
     version,
     before.service.dataDir,
   );
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const story = [yamlOf(configs[1]), `members ${configs[0].services.store.members} of ${version}`];
   let runs = 0;
-  const runOf = ({ service, target }: Subject) => ({
+  const runOf = ({ service, target }: SimulatedService) => ({
     service,
     target: { ...target, policy: { ...target.policy, deadlineMs: DAY_MS } },
     outside: new Run(world, manager, random.fork(), `${++runs}`, target, () => true).outside(),
@@ -157,7 +157,11 @@ export async function planAndApply(seed: number): Promise<Compared> {
     return await done;
   };
   const pass = (ms: number) => world.time.pass(() => false, world.time.now + ms);
-  const apply = (subject: Subject, signal = new AbortController().signal, onChange = (_: string) => {}) =>
+  const apply = (
+    subject: SimulatedService,
+    signal = new AbortController().signal,
+    onChange = (_: string) => {},
+  ) =>
     finish(applyService(runOf(subject), (h) => {
       if (h.event === "changeStarted") onChange(`${h.case} ${h.subject}`);
       if (h.event === "stepFailed") story.push(`failed: ${h.step.id}`);

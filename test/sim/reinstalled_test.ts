@@ -4,9 +4,9 @@
  */
 import assert from "node:assert/strict";
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { etcdOnFive, monitorsOnFive, zookeeperOnFive } from "./subject.ts";
@@ -27,7 +27,7 @@ const events = [
 ];
 
 async function play(
-  subject: Subject,
+  subject: SimulatedService,
   { mount, isNewMachine }: typeof events[number],
   seed: number,
 ): Promise<{ outcome: string; story: string }> {
@@ -37,7 +37,7 @@ async function play(
   const world = new World(random.fork(), target.nodes, model, model.versions.at(-1) ?? "", service.dataDir);
   const apply = async (mayDie: boolean): Promise<string> => {
     // Each run is that of a new manager.
-    const run = newRun(world, new Manager("manager"), random.fork(), target);
+    const run = newRun(world, new SimulatedManager("manager"), random.fork(), target);
     if (mayDie) run.diesAt = random.int(1, 120);
     return await finished(world, applyIn(run, { service, target })) ?? "";
   };

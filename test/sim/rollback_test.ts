@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Policy } from "../../src/model/observation.ts";
 import type { Request } from "../../src/model/request.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun, switchOn } from "./runs.ts";
@@ -12,8 +12,8 @@ import { etcdOnFive } from "./subject.ts";
 class Scene {
   readonly #subject = etcdOnFive();
   readonly #nodes = this.#subject.target.nodes.slice(0, 3);
-  readonly first = new Manager("first");
-  readonly second = new Manager("second");
+  readonly first = new SimulatedManager("first");
+  readonly second = new SimulatedManager("second");
   readonly world: World;
   /** Set for a plugin that searches its logs. */
   logs: "time out" | "lack the position" | undefined;
@@ -25,7 +25,7 @@ class Scene {
   }
 
   /** The rules that have refused the run, or "ok". */
-  async apply(manager: Manager, request?: Request): Promise<string> {
+  async apply(manager: SimulatedManager, request?: Request): Promise<string> {
     const { service, target: all } = this.#subject;
     const target = { ...all, desired: this.#nodes, policy: { ...all.policy, ...this.policy } };
     const rules: string[] = [];
@@ -46,7 +46,7 @@ class Scene {
     return [await this.apply(this.first), await this.apply(this.second)];
   }
 
-  accept(manager: Manager): Promise<string> {
+  accept(manager: SimulatedManager): Promise<string> {
     return this.apply(manager, { do: "acceptRollback", sinceMs: manager.clockMs + this.world.time.now });
   }
 
@@ -108,7 +108,7 @@ Deno.test("apply keeps the recorded position after a search of the logs has fail
 Deno.test("accept-rollback on a manager without a record ends the problem for the others", async () => {
   const { scene } = await rolledBack();
   assert.equal(await scene.apply(scene.first), "S32");
-  assert.equal(await scene.accept(new Manager("laptop")), "ok");
+  assert.equal(await scene.accept(new SimulatedManager("laptop")), "ok");
   assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
 });
 
@@ -120,7 +120,7 @@ Deno.test("a second rollback needs its own acceptance, whether or not it erases 
     assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
     rollBack();
     assert.deepEqual(await scene.applyBoth(), ["S32", "S32"]);
-    await scene.accept(new Manager("laptop"));
+    await scene.accept(new SimulatedManager("laptop"));
   }
   assert.deepEqual(await scene.applyBoth(), ["ok", "ok"]);
 });

@@ -8,14 +8,14 @@ import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening, Outcome } from "../../src/model/event.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { toRebuild } from "../../src/model/request.ts";
-import { type Manager, Run } from "../../src/sim/manager.ts";
+import { Run, type SimulatedManager } from "../../src/sim/manager.ts";
 import type { Random } from "../../src/sim/random.ts";
 import type { World } from "../../src/sim/world.ts";
 
 let runs = 0;
 
 /** A new process that may touch every host. The invariants judge it by `target`. */
-export const newRun = (world: World, manager: Manager, random: Random, target: Target): Run =>
+export const newRun = (world: World, manager: SimulatedManager, random: Random, target: Target): Run =>
   new Run(world, manager, random, `${++runs}`, target, () => true);
 
 /** Applies in this process. The caller must let time pass. */

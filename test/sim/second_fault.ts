@@ -9,9 +9,9 @@ import type { Happening } from "../../src/model/event.ts";
 import type { Target } from "../../src/model/observation.ts";
 import { wipe } from "../../src/sim/faults/random_faults.ts";
 import { applyService } from "../../src/engine/apply.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { finished, newRun } from "./runs.ts";
 
@@ -56,14 +56,14 @@ export interface Played {
 
 /** `during`: the wait that gets the second fault. */
 export async function playSecondFault(
-  subject: Subject,
+  subject: SimulatedService,
   fault: string,
   seed: number,
   during?: string,
 ): Promise<Played> {
   const { service, model } = subject;
   const random = new Random(seed);
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const policy = {
     ...subject.target.policy,
     stabilizeMs: 40_000,

@@ -5,12 +5,12 @@
  */
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";
-import type { Schedule, Subject } from "../../src/sim/scenario.ts";
+import type { PlayedSchedule, SimulatedService } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 import { reportFigures } from "../figures.ts";
 
-type Played = Pick<Schedule, "violation" | "trace">;
-type Play<T> = (subject: Subject, seed: number) => Promise<T>;
+type Played = Pick<PlayedSchedule, "violation" | "trace">;
+type Play<T> = (subject: SimulatedService, seed: number) => Promise<T>;
 
 export const upTo = (count: number, first = 1): readonly number[] =>
   Array.from({ length: count }, (_, i) => first + i);
@@ -19,7 +19,11 @@ export const upTo = (count: number, first = 1): readonly number[] =>
 export const freshSeeds = (count: number): readonly number[] => upTo(count, runSeed());
 
 /** Plays these seeds, and throws if one violates an invariant. The results have no traces. */
-export async function allHold<T extends Played>(play: Play<T>, subject: Subject, seeds: readonly number[]) {
+export async function allHold<T extends Played>(
+  play: Play<T>,
+  subject: SimulatedService,
+  seeds: readonly number[],
+) {
   const all: T[] = [];
   for (const seed of seeds) {
     const played = await play(subject, seed);

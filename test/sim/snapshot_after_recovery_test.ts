@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { runCommand } from "../../src/sim/command_line.ts";
 import { breakStarts, switchOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
@@ -14,7 +14,7 @@ async function recovered(isLastBroken: boolean) {
   const { service, model, target: all } = etcdOnFive();
   const { nodes } = all;
   const world = new World(random.fork(), nodes, model, model.versions[0] ?? "", service.dataDir);
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const first = { ...all, desired: nodes.slice(0, 3) };
   world.cluster.form(first.desired);
   await world.settle(20_000);

@@ -3,23 +3,23 @@
  * from the managers only. `deno run -A test/sim/spares_schedule.ts SERVICE FIRST LAST` plays a range.
  */
 import { powerOff } from "../../src/sim/faults/random_faults.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { playRange } from "./seeds.ts";
 
 const AFTER_MS = 120_000;
 
-export async function playSpares(subject: Subject, seed: number) {
+export async function playSpares(subject: SimulatedService, seed: number) {
   const random = new Random(seed);
   const { nodes, desired } = subject.target;
   const policy = { ...subject.target.policy, replaceAfterMs: AFTER_MS, replaceLimit: 9 };
   const target = { ...subject.target, spares: nodes.slice(desired.length), policy };
   const version = random.pick(subject.model.versions) ?? "";
   const world = new World(random.fork(), nodes, subject.model, version, subject.service.dataDir);
-  const managers = [new Manager("manager"), new Manager("another")];
+  const managers = [new SimulatedManager("manager"), new SimulatedManager("another")];
   const recorded = () =>
     nodes.filter((n) => world.record()?.some((m) => m.peerUrls.includes(world.model.peerUrl(n))));
   /** When each host died for long. */
@@ -37,7 +37,7 @@ export async function playSpares(subject: Subject, seed: number) {
     if (kind === "replace") replaced++;
     if (!isForDead) world.violate("a spare only replaces a member that was dead for long", `${kind} ${text}`);
   };
-  const runOnce = async (manager: Manager, mayDie: boolean) => {
+  const runOnce = async (manager: SimulatedManager, mayDie: boolean) => {
     const run = newRun(world, manager, random.fork(), { ...target, desired: nodes });
     if (mayDie && random.percent(40)) run.diesAt = random.int(1, 150);
     outcome = await applyIn(run, { service: subject.service, target }, (h) => {

@@ -10,7 +10,7 @@ import { modelOf } from "../../src/manager/simulator_models.ts";
 import type { Policy, Target } from "../../src/model/observation.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { bound } from "../../src/authoring/testing/subject.ts";
 import { target } from "../unit/core_samples.ts";
 
@@ -39,16 +39,17 @@ const onFive = (more: Partial<Policy> = {}): Target =>
     backup: { keep: 2 },
   });
 
-const etcdAs = (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): Subject => {
-  // Where passwords are asked for, a config that names an earlier version is refused.
-  const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
-  const options = { ...etcdOptions, ...more };
-  return {
-    service: etcd.bind({ name: t.service, options, nodes: t.nodes }),
-    target: t,
-    model: modelOf({ plugin: etcd, options }) ?? assert.fail(),
+const etcdAs =
+  (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): SimulatedService => {
+    // Where passwords are asked for, a config that names an earlier version is refused.
+    const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
+    const options = { ...etcdOptions, ...more };
+    return {
+      service: etcd.bind({ name: t.service, options, nodes: t.nodes }),
+      target: t,
+      model: modelOf({ plugin: etcd, options }) ?? assert.fail(),
+    };
   };
-};
 export const etcdOnFive = etcdAs();
 /** With authentication on. */
 export const passwordsOnFive = etcdAs({ ctlEnv: "/etc/etcdctl.env" });
@@ -78,7 +79,7 @@ const zookeeperAs = (
   membership: "dynamic" | "static",
   more: Partial<ZooKeeperOptions> = {},
 ) =>
-(): Subject => {
+(): SimulatedService => {
   const t = onFive();
   const options = { ...zookeeperOptions, ...more, membership };
   return {
@@ -91,7 +92,7 @@ export const zookeeperOnFive = zookeeperAs("dynamic");
 /** Its list of servers stands in their files. */
 export const staticOnFive = zookeeperAs("static");
 /** The same, and its hosts fail just when a change needs them. */
-export const worstOnFive = (): Subject => {
+export const worstOnFive = (): SimulatedService => {
   const { target: t, ...subject } = staticOnFive();
   return { ...subject, target: { ...t, desired: t.nodes.slice(0, 4) }, worst: true };
 };
@@ -116,7 +117,7 @@ export const cephOptions = {
   ),
 } as const satisfies CephMonOptions;
 
-export const monitorsOnFive = (): Subject => {
+export const monitorsOnFive = (): SimulatedService => {
   const t = onFive();
   return {
     service: withoutInput(cephMon.bind({ name: t.service, options: cephOptions, nodes: t.nodes })),
@@ -125,7 +126,7 @@ export const monitorsOnFive = (): Subject => {
   };
 };
 
-const controllersOnFive = (): Subject =>
+const controllersOnFive = (): SimulatedService =>
   onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive());
 
 /** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `pausing`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */

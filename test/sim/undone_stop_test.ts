@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import type { Happening } from "../../src/model/event.ts";
 import type { Request } from "../../src/model/request.ts";
-import { Manager } from "../../src/sim/manager.ts";
+import { SimulatedManager } from "../../src/sim/manager.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import { Random } from "../../src/sim/random.ts";
-import type { Subject } from "../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
 import { subjects } from "./subject.ts";
@@ -24,9 +24,9 @@ const faults: Readonly<Record<string, (world: World, a: string, b: string) => vo
   },
 };
 
-async function maintainWith({ service, model, target }: Subject, fault?: typeof faults[string]) {
+async function maintainWith({ service, model, target }: SimulatedService, fault?: typeof faults[string]) {
   const random = new Random(1);
-  const manager = new Manager("manager");
+  const manager = new SimulatedManager("manager");
   const world = new World(random.fork(), target.nodes, model, model.versions[0] ?? "", service.dataDir);
   const events: (Happening & { readonly at: number })[] = [];
   const apply = (request?: Request) =>
@@ -57,7 +57,7 @@ async function maintainWith({ service, model, target }: Subject, fault?: typeof 
   };
 }
 
-const declared = (): Subject => onDefaultModel(subjects.etcd().service, subjects.etcd().target);
+const declared = (): SimulatedService => onDefaultModel(subjects.etcd().service, subjects.etcd().target);
 const all = {
   etcd: subjects.etcd,
   zookeeper: subjects.zookeeper,

@@ -12,10 +12,10 @@ import {
   troubleWith,
 } from "./sshd.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
-import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 
 /** What a fresh fleet meets with these settings. */
-const meets = (sshd: Sshd, settings: SshSettings, around: Partial<Surroundings> = {}) =>
+const meets = (sshd: Sshd, settings: SshSettings, around: Partial<LocalEnvironment> = {}) =>
   troubleWith(sshd, { passphrase: () => undefined, ...settings }, {
     surroundings: { ...bare(sshd.directory), ...around },
   });

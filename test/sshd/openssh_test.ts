@@ -1,6 +1,6 @@
 /** What only the system's `ssh` can do, and which of the two clients is taken. */
 import assert from "node:assert/strict";
-import { readSurroundings, type Surroundings } from "../../src/ssh/config/endpoint.ts";
+import { type LocalEnvironment, readSurroundings } from "../../src/ssh/config/endpoint.ts";
 import {
   builtIn,
   children,
@@ -37,7 +37,7 @@ async function manager(sshd: Sshd, config: string, agent?: string): Promise<Mana
   const home = await Deno.makeTempDir({ dir: sshd.directory });
   await Deno.mkdir(`${home}/.ssh`, { mode: 0o700 });
   await Deno.writeTextFile(`${home}/.ssh/config`, config);
-  const surroundings: Surroundings = { ...readSurroundings(home), localUser: USER, agent };
+  const surroundings: LocalEnvironment = { ...readSurroundings(home), localUser: USER, agent };
   const fleet: Manager["fleet"] = (host, ssh = {}, options = {}) =>
     fleetOf([{ name: "n", host, ssh }], { surroundings, ...options });
   return {

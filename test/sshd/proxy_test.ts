@@ -19,7 +19,7 @@ import {
 } from "./sshd.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { SshOptions } from "../../src/ssh/config/ssh_config.ts";
-import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
 
 /** Copies both ways. As some versions of nc, it does not end when its input does. */
@@ -29,7 +29,7 @@ const RELAY = `bash -c 'exec 3<>/dev/tcp/"$0"/"$1" 4<&0; cat <&4 >&3 & exec cat 
 const markOf = (sshd: Sshd) => `QUORATE_TEST_PROXY=${sshd.directory}`;
 const marked = (sshd: Sshd, command: string) => `env ${markOf(sshd)} ${command}`;
 
-const around = (sshd: Sshd, options: Readonly<Record<string, SshOptions>>): Surroundings => ({
+const around = (sshd: Sshd, options: Readonly<Record<string, SshOptions>>): LocalEnvironment => ({
   ...bare(sshd.directory),
   options: (host) => Promise.resolve(options[host] ?? {}),
 });

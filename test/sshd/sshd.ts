@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 import { connect } from "node:net";
 import { userInfo } from "node:os";
 import { sshFleet, type SshFleetOptions } from "../../src/ssh/fleet.ts";
-import type { Surroundings } from "../../src/ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Fleet, Reply, Trouble } from "../../src/model/fleet.ts";
 
@@ -74,7 +74,7 @@ export interface Sshd extends AsyncDisposable {
 }
 
 /** Nothing of the machine's own SSH files or agent. */
-export const bare = (home: string): Surroundings => ({
+export const bare = (home: string): LocalEnvironment => ({
   home,
   localUser: USER,
   agent: undefined,

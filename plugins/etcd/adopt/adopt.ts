@@ -22,7 +22,7 @@ import { commonSchemes } from "./obstacles.ts";
 import { driftOf, optionsOf, sharedSettings } from "./settings.ts";
 import { isStandalone, peersOf, urlsOf } from "./urls.ts";
 import { isOn } from "../settings/sources.ts";
-import { versionSaid } from "../versions/version.ts";
+import { versionInOutput } from "../versions/version.ts";
 import { tlsOf } from "./tls.ts";
 import { hostOptions, type MemberHost, ownOptions } from "./host_options.ts";
 
@@ -31,7 +31,7 @@ export const adoptEtcd: Discovery = {
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unsupportedRelease(asks, wishes) {
     const one = findProcess("", asks, { called: "etcd", isUnit: () => true, acceptsNoUnit: true }, wishes);
-    const release = "kind" in one ? undefined : versionSaid(asks[`version.${one.pid}`]?.out);
+    const release = "kind" in one ? undefined : versionInOutput(asks[`version.${one.pid}`]?.out);
     return release === undefined || !/^(2|3\.[0-3])\./.test(release) ? undefined : {
       evidence:
         `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,

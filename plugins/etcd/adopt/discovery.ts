@@ -11,8 +11,8 @@ import {
   linesOf,
   obstacleOn,
   outputOf,
+  parseMemberStart,
   type SetupProblem,
-  startOf,
   type Unitless,
   type Wishes,
 } from "quorate";
@@ -72,7 +72,7 @@ export function findEtcd(
       "log in as root, or as a user who may become root: --from USER@HOST",
     );
   }
-  const start = startOf(linesOf(started).join("\n"));
+  const start = parseMemberStart(linesOf(started).join("\n"));
   const environment = Object.fromEntries(
     Object.entries(start.variables).filter(([key]) => /^ETCD_[A-Z0-9_]+$/.test(key)),
   );

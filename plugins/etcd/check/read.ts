@@ -39,7 +39,7 @@ import { inEffect } from "../settings/effective.ts";
 import type { EtcdSettings } from "../settings/sources.ts";
 import { hasKnownFormat } from "../recovery/verified_releases.ts";
 import { readSpace } from "../tasks/space.ts";
-import { versionSaid } from "../versions/version.ts";
+import { versionInOutput } from "../versions/version.ts";
 import { readDetails, readTold } from "./read_settings.ts";
 import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
@@ -67,7 +67,7 @@ export function readEtcd(
   const space = readSpace(status, settings);
   const details = configured && { ...readDetails(asks, options), revision, space };
   const view = viewOf(asks, status, node, options, settings);
-  const installed = versionSaid(outputOf(asks.version)) ?? textOf(status?.version);
+  const installed = versionInOutput(outputOf(asks.version)) ?? textOf(status?.version);
   return {
     view,
     disk,

@@ -9,7 +9,7 @@ import { readEnvFile } from "../settings/envfile.ts";
 import { listOf, objectOf, parseJson, textOf } from "./json.ts";
 import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
-import { versionSaid } from "../versions/version.ts";
+import { versionInOutput } from "../versions/version.ts";
 import {
   flagOf,
   FORCE,
@@ -85,7 +85,7 @@ export function readTold(asks: Asks, options: EtcdOptions): NodeReading["setting
 /** All details but the revision. */
 export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   ...downgradeIn(asks.status),
-  former: versionSaid(asks.former?.out),
+  former: versionInOutput(asks.former?.out),
   age: outputOf(asks.age)?.trim(),
   failed: outputOf(asks.failed)?.trimEnd(),
   // A shell exits with 127 if it finds no such binary.

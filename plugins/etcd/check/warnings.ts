@@ -14,8 +14,8 @@ import {
 } from "quorate";
 import { ONE_AT_A_TIME } from "../restart_advice.ts";
 import { type EtcdOptions, tlsFor } from "../options.ts";
-import { aloneBy } from "../settings/force_new_cluster.ts";
-import { movesBy } from "../settings/data_dir_moved.ts";
+import { forceNewClusterSource } from "../settings/force_new_cluster.ts";
+import { movedDataEvidence } from "../settings/data_dir_moved.ts";
 import { LISTEN_CLIENT, LISTEN_PEER } from "../settings/desired_settings.ts";
 import {
   configFileOf,
@@ -86,8 +86,8 @@ export function startFaults(
 ): readonly string[] {
   const { unit, envFile } = options;
   const version = parseVersion(program);
-  const forced = aloneBy(settings, options);
-  const mismatch = movesBy(settings, options);
+  const forced = forceNewClusterSource(settings, options);
+  const mismatch = movedDataEvidence(settings, options);
   const rejected = version === undefined ? [] : rejectedBy(version, settings);
   return [
     forced &&

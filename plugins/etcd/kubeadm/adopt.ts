@@ -20,13 +20,13 @@ import {
   type WrittenOptions,
 } from "quorate";
 import { hostIn } from "../options.ts";
-import { flawOf, isSealed, type Manifest, readManifest } from "./manifest.ts";
+import { flawOf, isSealed, type PodManifest, readManifest } from "./manifest.ts";
 
 const MANIFEST = "/etc/kubernetes/manifests/etcd.yaml";
 
 const hasUnit = (asks: Asks): boolean => processesOf(asks).some((p) => p.where === "host");
 
-function manifestOn({ asks = {} }: FoundHost): Manifest | undefined {
+function manifestOn({ asks = {} }: FoundHost): PodManifest | undefined {
   const text = outputOf(asks["pod-manifest"]);
   return text === undefined || hasUnit(asks) ? undefined : readManifest(text);
 }
@@ -86,7 +86,7 @@ function read(found: readonly FoundHost[]): Discovered {
 const DEFAULTS: Readonly<Record<string, number>> = { clientPort: 2379, peerPort: 2380 };
 
 /** The options of one node. `asPeer`: Quorate uses the peer certificate, instead of kubeadm's for health checks. */
-function optionsOf(manifest: Manifest, asPeer: boolean): WrittenOptions {
+function optionsOf(manifest: PodManifest, asPeer: boolean): WrittenOptions {
   const port = (flag: string) => Number(URL.parse(firstUrl(manifest, flag) ?? "")?.port) || undefined;
   const [ca, cert, key, peerCa, peerCert, peerKey] = CERTIFICATES.map((flag) => manifest.flags[flag]);
   const client = cert?.replace(/[^/]*$/, "healthcheck-client");
@@ -107,12 +107,12 @@ const CERTIFICATES = [
   "--peer-key-file",
 ];
 
-const firstUrl = (manifest: Manifest | undefined, flag: string): string | undefined =>
+const firstUrl = (manifest: PodManifest | undefined, flag: string): string | undefined =>
   manifest?.flags[flag]?.split(",")[0];
 
 /** A member whose host has no manifest is no obstacle: `kubeadm reset` may have failed to remove it. */
 function obstaclesOn(
-  { name, asks = {}, manifest }: FoundHost & { readonly manifest: Manifest | undefined },
+  { name, asks = {}, manifest }: FoundHost & { readonly manifest: PodManifest | undefined },
 ): readonly SetupProblem[] {
   const stop = obstacleOn(name);
   if (hasUnit(asks)) {

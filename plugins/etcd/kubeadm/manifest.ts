@@ -5,7 +5,7 @@
  */
 import { type EtcdSettings, isOn } from "../settings/sources.ts";
 
-export interface Manifest {
+export interface PodManifest {
   /** By their names with dashes, such as `--data-dir`. */
   readonly flags: EtcdSettings;
   /** From the tag of the image. */
@@ -20,7 +20,7 @@ export interface Manifest {
 }
 
 /** Never throws: what it does not understand is left out. */
-export function readManifest(text: string): Manifest {
+export function readManifest(text: string): PodManifest {
   const lines = text.split("\n").map((line) => line.replace(/\s#.*/, "").replace(/["']/g, "").trim());
   const values = (key: string): readonly string[] =>
     lines.map((line) => line.replace(/^- +/, "")).filter((line) => line.startsWith(`${key}: `))
@@ -39,7 +39,7 @@ export function readManifest(text: string): Manifest {
   };
 }
 
-function livenessOf(text: string): Pick<Manifest, "livenessSeconds"> {
+function livenessOf(text: string): Pick<PodManifest, "livenessSeconds"> {
   const probe = /^( +)livenessProbe:.*(?:\n\1 .*)*/m.exec(text)?.[0];
   if (probe === undefined) return {};
   // The defaults are those of Kubernetes.
@@ -52,13 +52,13 @@ function livenessOf(text: string): Pick<Manifest, "livenessSeconds"> {
 }
 
 /** On an empty disk etcd would exit: it has to join an existing cluster, and knows no other member to ask. */
-export const isSealed = ({ flags }: Manifest): boolean =>
+export const isSealed = ({ flags }: PodManifest): boolean =>
   flags["--initial-cluster-state"] === "existing" &&
   new Set(flags["--initial-cluster"]?.split(",").map((entry) => entry.split("=")[0])).size === 1;
 
 /** Why Quorate cannot stop, start or edit this pod safely; undefined if it can. */
 export function flawOf(
-  { flags, mounts, targets, hostNetwork }: Manifest,
+  { flags, mounts, targets, hostNetwork }: PodManifest,
   dataDir: string,
 ): string | undefined {
   const other = ["--config-file", "--wal-dir", "--discovery", "--discovery-srv"].find((flag) =>
@@ -75,4 +75,4 @@ export function flawOf(
 }
 
 /** At its next start etcd would remove all other members. */
-export const forcesNewCluster = ({ flags }: Manifest): boolean => isOn(flags["--force-new-cluster"]);
+export const forcesNewCluster = ({ flags }: PodManifest): boolean => isOn(flags["--force-new-cluster"]);

@@ -4,10 +4,10 @@
  * @module
  */
 import type { PodFacts } from "quorate";
-import type { Manifest } from "./manifest.ts";
+import type { PodManifest } from "./manifest.ts";
 
 export interface PodDetails extends Omit<PodFacts, "manifest"> {
-  readonly manifest: Manifest | undefined;
+  readonly manifest: PodManifest | undefined;
   /** The member id in the data of an impostor. The node's facts have that of the latch. */
   readonly impostorId?: string | undefined;
 }

@@ -35,14 +35,19 @@ import { writeUnit } from "../shared_steps.ts";
 import { initialSettings, settingWords } from "../settings/first_start.ts";
 import { ownSettings } from "../settings/desired_settings.ts";
 import { inEffect } from "../settings/effective.ts";
-import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "../settings/member_settings.ts";
+import {
+  nameToJoin,
+  peerUrlsToJoin,
+  type SettingsContext,
+  settingsToJoin,
+} from "../settings/member_settings.ts";
 import { versionToStart } from "../upgrade/version_to_install.ts";
 
-const clusterOfOne = (node: HostNode, cluster: Cluster): string =>
+const clusterOfOne = (node: HostNode, cluster: SettingsContext): string =>
   peerUrlsToJoin(node, cluster).map((url) => `${nameToJoin(node, cluster)}=${url}`).join(",");
 
 /** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
-function keptFiles(node: HostNode, cluster: Cluster): Settings {
+function keptFiles(node: HostNode, cluster: SettingsContext): Settings {
   const written = settingsToJoin(node, cluster, undefined);
   const present = cluster.seen.nodes[node.name]?.settings ?? {};
   return Object.fromEntries(
@@ -53,7 +58,7 @@ function keptFiles(node: HostNode, cluster: Cluster): Settings {
 }
 
 /** The URLs and the certificates with which a node is going to start. */
-export const settingsAtStart = (node: HostNode, cluster: Cluster): Settings => ({
+export const settingsAtStart = (node: HostNode, cluster: SettingsContext): Settings => ({
   ETCD_INITIAL_ADVERTISE_PEER_URLS: peerUrlsToJoin(node, cluster).join(","),
   ...settingsToJoin(node, cluster, undefined),
   ...keptFiles(node, cluster),

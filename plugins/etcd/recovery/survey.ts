@@ -25,7 +25,7 @@ import { toolsPath } from "../tools_dir.ts";
 import { failsTest } from "../check/damage.ts";
 import { type EtcdOptions, portsOn } from "../options.ts";
 import { storedMembers } from "../check/member_list.ts";
-import { versionSaid } from "../versions/version.ts";
+import { versionInOutput } from "../versions/version.ts";
 
 export const etcdSurvey = (options: EtcdOptions): Survey => ({
   ask: (_, silent) =>
@@ -122,7 +122,7 @@ function databaseOf(asks: Asks): Pick<Surveyed, "revision" | "database"> {
 function membersOf({ members, version }: Asks): Pick<Surveyed, "members"> {
   const stored = storedMembers(members);
   if (stored === undefined) return {};
-  const installed = parseVersion(versionSaid(version?.out));
+  const installed = parseVersion(versionInOutput(version?.out));
   const hasRoles = installed !== undefined && (below(installed, [3, 5, 1]) || !below(installed, [3, 5, 24]));
   return { members: hasRoles ? stored : stored.map((m) => ({ ...m, role: "voter" })) };
 }

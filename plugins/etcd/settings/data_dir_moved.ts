@@ -10,7 +10,7 @@ import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, MOVES } from "./sources.ts";
 
 /** What an operator has to correct; undefined if the next start finds the data. */
-export function movesBy(settings: EtcdSettings, { envFile }: EtcdOptions): string | undefined {
+export function movedDataEvidence(settings: EtcdSettings, { envFile }: EtcdOptions): string | undefined {
   const line = settings[MOVES];
   const file = configFileOf(settings) ?? envFile;
   return line && `${file} has ${line}, but the data of the running member is not at that path`;
@@ -20,7 +20,7 @@ export function movesBy(settings: EtcdSettings, { envFile }: EtcdOptions): strin
 export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   const name = start?.how === "restart" ? start.node.name : "";
-  const evidence = movesBy(seen.nodes[name]?.settings ?? {}, options);
+  const evidence = movedDataEvidence(seen.nodes[name]?.settings ?? {}, options);
   return evidence === undefined ? undefined : {
     rule: "node",
     evidence: `after a restart, etcd on ${name} would not find its data: ${evidence}`,

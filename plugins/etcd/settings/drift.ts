@@ -19,8 +19,8 @@ import {
   UNHEARD,
   UNREAD,
 } from "./sources.ts";
-import { isWritable, together } from "./force_new_cluster.ts";
-import { named, otherName } from "../versions/settings.ts";
+import { FORCE_OFF, isWritable } from "./force_new_cluster.ts";
+import { namedForVersion, otherName } from "../versions/settings.ts";
 import {
   ADVERTISE_CLIENT,
   INITIAL_CLUSTER,
@@ -51,7 +51,7 @@ export function etcdDrift(
     ...protectionFromEmptyStart(present, options, node, lost),
     // `etcd_set_keys` disables a variable when it is given the value of its flag.
     ...Object.fromEntries(shadowed(present).map((key) => [key, flagged(present, key) ?? ""])),
-    ...isWritable(present, options) && together,
+    ...isWritable(present, options) && FORCE_OFF,
   };
   const withoutRestart = Object.keys(firstStart).length > 0 ? { firstStart } : {};
   // No restart could bring a file into effect that the unit does not read.
@@ -59,7 +59,7 @@ export function etcdDrift(
 
   // If the file has no listening address, flags configure the member, unless the host has lost its settings.
   const isManagedFile = inFile(present) || lost;
-  const env = named(options.env, parseVersion(facts.view?.version ?? facts.installed), present);
+  const env = namedForVersion(options.env, parseVersion(facts.view?.version ?? facts.installed), present);
   const differing = Object.entries(ownSettings({ ...options, env }, node))
     .filter(([key, wanted]) => differs(present, key, wanted, isManagedFile))
     .map(([key, wanted]) => [key, keepingAddresses(key, present[key], wanted)]);

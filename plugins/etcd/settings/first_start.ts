@@ -6,9 +6,9 @@
 import { type Arg, type Command, type HostNode, sh, text, unitCommand, unitFilePath } from "quorate";
 import type { Context } from "../context.ts";
 import { sealed } from "./desired_settings.ts";
-import { needsMore } from "./join_wrapper.ts";
+import { needsJoinWrapper } from "./join_wrapper.ts";
 import { flagged } from "./sources.ts";
-import { type Cluster, nameToJoin, peerUrlsToJoin, settingsToJoin } from "./member_settings.ts";
+import { nameToJoin, peerUrlsToJoin, type SettingsContext, settingsToJoin } from "./member_settings.ts";
 import type { EtcdOptions } from "../options.ts";
 
 /**
@@ -17,7 +17,7 @@ import type { EtcdOptions } from "../options.ts";
  */
 export const initialSettings = (
   node: HostNode,
-  context: Cluster,
+  context: SettingsContext,
   state: "new" | "existing",
   cluster: string | Extract<Arg, { readonly late: string }>,
   program: string | undefined,
@@ -39,7 +39,7 @@ export const settingWords = (settings: Readonly<Record<string, string>>): readon
 export function sealCommand(node: HostNode, { seen, options }: Context): Command {
   const keys = sealed(options, node);
   const settings = seen.nodes[node.name]?.settings;
-  const envFileDecides = settings !== undefined && !needsMore(settings) &&
+  const envFileDecides = settings !== undefined && !needsJoinWrapper(settings) &&
     Object.keys(keys).every((key) => flagged(settings, key) === undefined);
   if (envFileDecides) return sh`quorate_set_keys ${options.envFile} ${settingWords(keys)}`;
   const words = settingWords({ ETCD_DATA_DIR: options.dataDir, ...keys });

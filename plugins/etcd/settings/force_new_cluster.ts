@@ -21,7 +21,7 @@ import { startOf } from "../versions/rules.ts";
 import { configFileOf, type EtcdSettings, FORCE, FORCED, isOn, OVERRULED, UNREAD } from "./sources.ts";
 
 /** The setting that turns it off. */
-export const together = { [FORCE]: "false" } as const;
+export const FORCE_OFF = { [FORCE]: "false" } as const;
 
 /** Whether the setting is on, and Quorate can turn it off in the environment file. */
 export function isWritable(settings: EtcdSettings, { configureMembers }: EtcdOptions): boolean {
@@ -32,7 +32,7 @@ export function isWritable(settings: EtcdSettings, { configureMembers }: EtcdOpt
 }
 
 /** Where an operator finds the setting. Undefined if the next start does not get it. */
-export function aloneBy(
+export function forceNewClusterSource(
   settings: EtcdSettings,
   { unit, envFile }: EtcdOptions,
 ): { readonly setting: string; readonly file: string } | undefined {
@@ -59,7 +59,7 @@ export function wouldLeave(options: EtcdOptions, change: Change, seen: Observati
     const settings = seen.nodes[name]?.settings;
     const source = settings === undefined || isWritable(settings, options)
       ? undefined
-      : aloneBy(settings, options);
+      : forceNewClusterSource(settings, options);
     if (source === undefined) continue;
     return {
       rule: "node",

@@ -35,7 +35,7 @@ const OF_ONE_START = [
 ];
 
 /** The environment file alone does not tell this node's etcd which cluster to join. */
-export const needsMore = (settings: EtcdSettings): boolean =>
+export const needsJoinWrapper = (settings: EtcdSettings): boolean =>
   configFileOf(settings) !== undefined || settings[UNREAD] !== undefined ||
   settings[OVERRULED] !== undefined ||
   OF_ONE_START.some((key) => flagged(settings, key) !== undefined);
@@ -43,7 +43,7 @@ export const needsMore = (settings: EtcdSettings): boolean =>
 /** Restarts a new member that needed the wrapper, this time by its unit alone. It has no vote yet, so the quorum is not affected. */
 export function restartWithoutWrapper(node: HostNode, { seen, options: { unit }, joinTimeoutMs }: Context) {
   const settings = seen.nodes[node.name]?.settings;
-  return given(settings !== undefined && needsMore(settings), () => [
+  return given(settings !== undefined && needsJoinWrapper(settings), () => [
     step(`start-itself:${node.name}`, run(sh`etcd_start_itself ${unit}`), {
       title: `restart etcd on ${node.name} with only the settings of ${unit}`,
       on: onNode(node),

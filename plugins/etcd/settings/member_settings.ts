@@ -20,7 +20,7 @@ import {
 import { detailsOf } from "../details.ts";
 import { type EtcdOptions, hostIn, isIp, memberName, peerUrl, withScheme } from "../options.ts";
 import { etcdOptions } from "../options_spec.ts";
-import { isVersioned, named, otherName } from "../versions/settings.ts";
+import { isVersioned, namedForVersion, otherName } from "../versions/settings.ts";
 import { ADVERTISE_CLIENT, LISTEN_CLIENT, LISTEN_PEER, ownSettings, sealed } from "./desired_settings.ts";
 import { inFile, keepingAddresses, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
@@ -35,7 +35,7 @@ import {
 import { configFileOf, type EtcdSettings, overriding, STALE, UNHEARD, UNREAD } from "./sources.ts";
 
 /** What a step or a check knows of the service. */
-export interface Cluster {
+export interface SettingsContext {
   readonly seen: Observation;
   readonly nodes: readonly HostNode[];
   readonly options: EtcdOptions;
@@ -48,11 +48,11 @@ const names = (urls: readonly string[], url: string): boolean =>
   urls.some((one) => withScheme(one, "http") === withScheme(url, "http"));
 
 /** The node's entry in the member list, unless the node has got another address since. */
-const entryOf = (node: HostNode, { seen, options }: Cluster): Member | undefined =>
+const entryOf = (node: HostNode, { seen, options }: SettingsContext): Member | undefined =>
   [memberOn(seen, node.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(node, options)));
 
 /** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
-export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: Cluster): boolean {
+export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: SettingsContext): boolean {
   const url = peerUrl(node, cluster.options);
   const advertised = inEffect(told, ADVERTISE_PEER)?.value;
   const listens = urlsIn(inEffect(told, LISTEN_PEER)?.value);
@@ -61,26 +61,27 @@ export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: Clus
 }
 
 /** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
-export function nameToJoin(n: HostNode, cluster: Cluster): string {
+export function nameToJoin(joiner: HostNode, cluster: SettingsContext): string {
   const { seen, options } = cluster;
   // The list of a new cluster has the names of the config.
-  if (seen.members.length === 0) return memberName(n.name, options);
-  const own = memberOn(seen, n.name);
-  const told = seen.nodes[n.name]?.settings ?? {};
-  const name = own?.name || (hasOwnSettings(n, told, cluster) && inEffect(told, "ETCD_NAME")?.value) || "";
+  if (seen.members.length === 0) return memberName(joiner.name, options);
+  const own = memberOn(seen, joiner.name);
+  const settings = seen.nodes[joiner.name]?.settings ?? {};
+  const name = own?.name ||
+    (hasOwnSettings(joiner, settings, cluster) && inEffect(settings, "ETCD_NAME")?.value) || "";
   // A member that has run without its settings has published the default name.
-  if (options.memberName !== undefined && told[UNHEARD] !== undefined) {
-    return memberName(n.name, options);
+  if (options.memberName !== undefined && settings[UNHEARD] !== undefined) {
+    return memberName(joiner.name, options);
   }
   const isTaken = seen.members.some((m) => m !== own && m.name === name) ||
-    Object.keys(seen.nodes).some((node) => node !== n.name && memberName(node, options) === name);
+    Object.keys(seen.nodes).some((node) => node !== joiner.name && memberName(node, options) === name);
   return new RegExp(etcdOptions.memberName.pattern).test(name) && !isTaken
     ? name
-    : memberName(n.name, options);
+    : memberName(joiner.name, options);
 }
 
 /** A member may have peer URLs in several networks. The node's own is the first. */
-export function peerUrlsToJoin(node: HostNode, cluster: Cluster): readonly string[] {
+export function peerUrlsToJoin(node: HostNode, cluster: SettingsContext): readonly string[] {
   const url = peerUrl(node, cluster.options);
   const told = cluster.seen.nodes[node.name]?.settings ?? {};
   const stated = entryOf(node, cluster)?.peerUrls ??
@@ -91,11 +92,15 @@ export function peerUrlsToJoin(node: HostNode, cluster: Cluster): readonly strin
 }
 
 /** All but the settings of the first start. `program` is the version that will start: some variables have other names in others. */
-export function settingsToJoin(node: HostNode, cluster: Cluster, program: string | undefined): Settings {
+export function settingsToJoin(
+  node: HostNode,
+  cluster: SettingsContext,
+  program: string | undefined,
+): Settings {
   const { seen, nodes, options: o } = cluster;
   const facts = seen.nodes[node.name];
   const told = facts?.settings ?? {};
-  const wanted = ownSettings({ ...o, env: named(o.env, parseVersion(program)) }, node);
+  const wanted = ownSettings({ ...o, env: namedForVersion(o.env, parseVersion(program)) }, node);
   const j: Joiner = { node, facts, peers: peersOf(node, seen, nodes), options: o };
   const entry = entryOf(node, cluster);
   const returns = entry !== undefined && entry.name !== "";
@@ -153,7 +158,7 @@ function lostWithFile(joiner: Joiner, told: EtcdSettings, wanted: Settings): Set
  * For a member that has its data, and gets an address to listen on from nowhere: all that it needs. Otherwise nothing. Without
  * `configureMembers`, the peers must show that the environment file is the place for these settings.
  */
-export function lostSettings(node: HostNode, cluster: Cluster): Settings {
+export function lostSettings(node: HostNode, cluster: SettingsContext): Settings {
   const { seen, nodes, options: o } = cluster;
   const facts = seen.nodes[node.name];
   const told = facts?.settings ?? {};

@@ -45,7 +45,7 @@ export function layoutProblem(
  * Refuses to remove a member from a node whose data directory cannot be renamed as a whole. Also refuses to start a member in a
  * directory that contains another etcd's.
  */
-export function notWhole(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+export function unmovableData(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const { leaving, joining } = touched(change);
   for (const { name } of [...leaving, ...joining]) {
     const problem = layoutProblem(seen.nodes[name]?.settings ?? {}, options);

@@ -26,10 +26,10 @@ import { isDefault, sameSetting } from "./drift.ts";
 import { inEffect } from "./effective.ts";
 import { initialSettings, sealCommand, settingWords } from "./first_start.ts";
 import {
-  type Cluster,
   hasOwnSettings,
   nameToJoin,
   peerUrlsToJoin,
+  type SettingsContext,
   settingsToJoin,
 } from "./member_settings.ts";
 import { otherName } from "../versions/settings.ts";
@@ -37,14 +37,14 @@ import { otherName } from "../versions/settings.ts";
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
 
 /** A container does not get the variables of its unit. */
-function keepsItsFiles(node: HostNode, cluster: Cluster): boolean {
+function keepsItsFiles(node: HostNode, cluster: SettingsContext): boolean {
   const facts = cluster.seen.nodes[node.name];
   return !cluster.options.container && facts?.unit.load !== "not-found" &&
     hasOwnSettings(node, facts?.settings ?? {}, cluster);
 }
 
 /** Of these settings, those that a join must write: a node's own spelling of a value stays. */
-export function toWrite(node: HostNode, cluster: Cluster, settings: Settings): Settings {
+export function toWrite(node: HostNode, cluster: SettingsContext, settings: Settings): Settings {
   if (!keepsItsFiles(node, cluster)) return settings;
   const present = cluster.seen.nodes[node.name]?.settings ?? {};
   function mustWrite(key: string, wanted: string): boolean {

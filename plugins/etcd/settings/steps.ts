@@ -27,7 +27,7 @@ import { FORMER, removeLeftovers } from "../upgrade/leftovers.ts";
 import { rollBackFrom } from "../upgrade/rollback.ts";
 import { otherName } from "../versions/settings.ts";
 import { updateOwnAddress } from "./address_change.ts";
-import { type Cluster, lostSettings, settingsToJoin } from "./member_settings.ts";
+import { lostSettings, type SettingsContext, settingsToJoin } from "./member_settings.ts";
 import { settingWords } from "./first_start.ts";
 import { unshadow } from "./flag_beside_variable.ts";
 import { clearForceNewCluster } from "./force_new_cluster.ts";
@@ -122,7 +122,7 @@ function writeSettings(
 }
 
 /** The settings that a change writes on a node, without those of a join's first start. */
-export function etcdWrites(change: Change, node: HostNode, cluster: Cluster): Settings {
+export function etcdWrites(change: Change, node: HostNode, cluster: SettingsContext): Settings {
   const { settings: present = {}, installed } = cluster.seen.nodes[node.name] ?? {};
   if (change.case === "repairConfig") {
     const { [FORMER]: _, ...settings } = change.settings;

@@ -38,7 +38,11 @@ function configured(change: Change, seen: Observation): readonly HostNode[] {
 }
 
 /** Why these nodes would not take their settings, or would exit at their start; undefined where nothing is known. */
-export function untold(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
+export function unwritableSettings(
+  options: EtcdOptions,
+  change: Change,
+  seen: Observation,
+): Refusal | undefined {
   return allObjections(
     configured(change, seen).map((node): Refusal | undefined => {
       const settings = seen.nodes[node.name]?.settings;

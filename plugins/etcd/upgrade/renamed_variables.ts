@@ -23,7 +23,7 @@ import { inFile } from "../settings/drift.ts";
 import type { EtcdOptions } from "../options.ts";
 import type { Context } from "../context.ts";
 import { configFileOf, type EtcdSettings } from "../settings/sources.ts";
-import { named, otherName } from "../versions/settings.ts";
+import { namedForVersion, otherName } from "../versions/settings.ts";
 
 /** The variables to rename before this version starts: the present name, and the one that it has then. */
 export function renames(
@@ -32,7 +32,7 @@ export function renames(
   version: Version | undefined,
 ): readonly (readonly [string, string])[] {
   if (!configureMembers || !inFile(settings) || configFileOf(settings) !== undefined) return [];
-  return Object.keys(named(env, version, settings)).flatMap((name) => {
+  return Object.keys(namedForVersion(env, version, settings)).flatMap((name) => {
     const former = otherName(name);
     if (former === undefined) return [];
     const hasOnlyFormerName = settings[former] !== undefined && settings[name] === undefined;

@@ -17,7 +17,7 @@ import { placeOf } from "../settings/effective.ts";
 import type { EtcdSettings } from "../settings/sources.ts";
 import { renamed, renames } from "../upgrade/renamed_variables.ts";
 import { startOf } from "./rules.ts";
-import { ignoredBy, named, rejectedBy } from "./settings.ts";
+import { ignoredBy, namedForVersion, rejectedBy } from "./settings.ts";
 
 /** Refuses a setting with which etcd would exit, before any member is changed. */
 export function rejectedSettingsForbid(
@@ -37,7 +37,7 @@ export function rejectedSettingsForbid(
   const keepsSettings = how === "start" || (how === "restart" && !options.configureMembers);
   const written = keepsSettings
     ? {}
-    : ownSettings({ ...options, env: named(options.env, version, present) }, node);
+    : ownSettings({ ...options, env: namedForVersion(options.env, version, present) }, node);
   const settings = { ...present, ...written };
   const [first] = rejectedBy(version, settings);
   if (first === undefined) {

@@ -63,7 +63,7 @@ function nameFor(version: Version, key: string, settings: EtcdSettings): string 
 }
 
 /** Variables of the config, each with the name that it has for this version. */
-export const named = (
+export const namedForVersion = (
   env: Readonly<Record<string, string>>,
   version: Version | undefined,
   settings: EtcdSettings = {},

@@ -1,3 +1,3 @@
 /** The version in the output of `etcd --version`. */
-export const versionSaid = (out: string | undefined): string | undefined =>
+export const versionInOutput = (out: string | undefined): string | undefined =>
   /etcd Version: (\S+)/.exec(out ?? "")?.[1];

@@ -12,9 +12,9 @@ import { type Metadata, metadataIn, minimumsIn } from "../wire/partitions.ts";
 import { describeMinimums } from "../wire/requests.ts";
 import { brokerListeners, isBroker, logDirsIn } from "./broker.ts";
 import {
-  type Finding,
   NO_SUCH_TOPIC,
   NOTHING_KNOWN,
+  type PartitionFinding,
   type Purpose,
   replicaVerdict,
 } from "./replica_verdict.ts";
@@ -148,7 +148,7 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
 const NAMED = 8;
 const refused = (evidence: string, unblock: string): Judgement => ({ is: "refused", evidence, unblock });
 
-function judgementOf({ kind, partitions }: Finding, question: Question): Judgement {
+function judgementOf({ kind, partitions }: PartitionFinding, question: Question): Judgement {
   const { node, attempt, addresses, error } = question;
   const more = partitions.length - NAMED;
   const names = partitions.slice(0, NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");

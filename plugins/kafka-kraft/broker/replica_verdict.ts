@@ -42,18 +42,18 @@ const KINDS = [
 ] as const;
 type Kind = typeof KINDS[number];
 
-export interface Finding {
+export interface PartitionFinding {
   readonly kind: Kind;
   /** Names such as `orders-0`. */
   readonly partitions: readonly string[];
 }
 
-export const NOTHING_KNOWN: Finding = { kind: "unknown", partitions: ["all topics"] };
+export const NOTHING_KNOWN: PartitionFinding = { kind: "unknown", partitions: ["all topics"] };
 
 const nameOf = ({ topic, index }: Partition): string => `${topic}-${index}`;
 
 /** The worst finding, with all partitions that it applies to. Undefined: nothing stands in the way. */
-export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): Finding | undefined {
+export function replicaVerdict(purpose: Purpose, facts: ReplicaFacts): PartitionFinding | undefined {
   const isPermitted = facts.minimums.some(({ topic, error }) =>
     topic === NO_SUCH_TOPIC && error !== TOPIC_AUTHORIZATION_FAILED
   );

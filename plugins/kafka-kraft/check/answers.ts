@@ -28,7 +28,7 @@ export interface Replica {
 }
 
 /** The leader's answer to DescribeQuorum. */
-export interface Quorum {
+export interface DescribedQuorum {
   readonly leader: number;
   readonly epoch: number;
   /** The offset after the last committed record. */
@@ -44,8 +44,8 @@ export interface Answers {
   /** The answer of the node's own controller. */
   readonly own: Leadership | undefined;
   /** The leader's answers before and after the wait for a new record. */
-  readonly first: Quorum | number | undefined;
-  readonly last: Quorum | number | undefined;
+  readonly first: DescribedQuorum | number | undefined;
+  readonly last: DescribedQuorum | number | undefined;
 }
 
 /** The command may have failed after its first answers. */
@@ -79,7 +79,7 @@ function readFetch(reader: Reader): Leadership {
 }
 
 /** DescribeQuorumResponse v2. */
-function readDescribeQuorum(reader: Reader): Quorum | number | undefined {
+function readDescribeQuorum(reader: Reader): DescribedQuorum | number | undefined {
   const replica = (): Replica => {
     const nodeId = reader.int32();
     const id = `${nodeId}:${reader.uuid()}`;

@@ -5,13 +5,13 @@
  * @module
  */
 import { type LogSearch, outputOf, type Position, type Tri } from "quorate";
-import type { Quorum } from "./answers.ts";
+import type { DescribedQuorum } from "./answers.ts";
 
 const WATERMARK = "high watermark";
 const EPOCH = "leader epoch";
 
 /** The leader must have committed a record during the check. The record before the high watermark then has its epoch. */
-export const committedPosition = ({ highWatermark, epoch }: Quorum): Position => ({
+export const committedPosition = ({ highWatermark, epoch }: DescribedQuorum): Position => ({
   [WATERMARK]: String(highWatermark),
   [EPOCH]: String(epoch),
 });

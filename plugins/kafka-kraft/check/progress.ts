@@ -9,25 +9,26 @@
  */
 import type { Asks, RecordedMember, Tri } from "quorate";
 import { staticIdOf } from "../static/ids.ts";
-import { type Answers, answersIn, type Quorum, type Replica } from "./answers.ts";
+import { type Answers, answersIn, type DescribedQuorum, type Replica } from "./answers.ts";
 
 /** Two answers of one leader, with the same voters. */
 interface Progress {
-  readonly first: Quorum;
-  readonly last: Quorum;
+  readonly first: DescribedQuorum;
+  readonly last: DescribedQuorum;
 }
 
 export function progressIn({ first, last }: Answers): Progress | undefined {
   if (typeof first !== "object" || typeof last !== "object") return undefined;
-  const keyOf = ({ epoch, voters }: Quorum): string => `${epoch} ${voters.map(({ id }) => id).sort()}`;
+  const keyOf = ({ epoch, voters }: DescribedQuorum): string =>
+    `${epoch} ${voters.map(({ id }) => id).sort()}`;
   return keyOf(first) === keyOf(last) && leaderOf(first) !== undefined ? { first, last } : undefined;
 }
 
 /** Undefined while the leader is removing itself. */
-export const leaderOf = ({ voters, leader }: Quorum): Replica | undefined =>
+export const leaderOf = ({ voters, leader }: DescribedQuorum): Replica | undefined =>
   voters.find(({ nodeId }) => nodeId === leader);
 
-export const replicaIn = ({ voters, observers }: Quorum, id: string): Replica | undefined =>
+export const replicaIn = ({ voters, observers }: DescribedQuorum, id: string): Replica | undefined =>
   [...voters, ...observers].find((replica) => replica.id === id) ??
     voters.find((voter) => voter.id === staticIdOf(id));
 
@@ -42,7 +43,7 @@ export const hasReached = (progress: Progress, id: string): boolean =>
 /** A live replica fetches at least every 500 ms. The leader lists a dead observer for five more minutes. */
 const FETCHING_MS = 1_000n;
 
-export function fetchingObservers(quorum: Quorum): readonly string[] {
+export function fetchingObservers(quorum: DescribedQuorum): readonly string[] {
   const now = leaderOf(quorum)?.lastFetch ?? 0n;
   return quorum.observers.filter(({ lastFetch }) => now - lastFetch < FETCHING_MS).map(({ id }) => id);
 }

@@ -18,7 +18,7 @@ import type { Unsupported } from "../details.ts";
 import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { staticIdOf } from "../static/ids.ts";
 import { ERRORS, errorText } from "../wire/errors.ts";
-import type { Answers, Quorum } from "./answers.ts";
+import type { Answers, DescribedQuorum } from "./answers.ts";
 import { committedPosition } from "./position.ts";
 import { hasCommitted, hasReached, leaderOf, progressIn, replicaIn } from "./progress.ts";
 
@@ -27,7 +27,7 @@ interface Decoded {
   readonly disk: NodeReading["disk"];
   readonly answers: Answers;
   /** The leader's latest usable answer. */
-  readonly quorum: Quorum | undefined;
+  readonly quorum: DescribedQuorum | undefined;
   readonly unsupported: Unsupported | undefined;
 }
 
@@ -74,7 +74,7 @@ function withoutData(asks: Asks, { port, unit, dataDir }: KafkaKraftOptions): Se
  */
 function viewOf(
   answers: Answers,
-  quorum: Quorum | undefined,
+  quorum: DescribedQuorum | undefined,
   identity: Identity,
   asked: Asked,
   options: KafkaKraftOptions,
@@ -133,7 +133,10 @@ const memberOf = (id: string, role: RecordedMember["role"], url: string | undefi
 };
 
 /** Observers are left out: the leader lists brokers, removed controllers and joining ones alike. */
-const membersOf = ({ voters, endpoints }: Quorum, options: KafkaKraftOptions): readonly RecordedMember[] =>
+const membersOf = (
+  { voters, endpoints }: DescribedQuorum,
+  options: KafkaKraftOptions,
+): readonly RecordedMember[] =>
   voters.toSorted((a, b) => a.nodeId - b.nodeId)
     .map(({ id, nodeId }) => memberOf(id, "voter", endpoints.get(nodeId)?.get(options.listener)));
 

@@ -23,7 +23,7 @@ import type { Context } from "../context.ts";
 import { endpoint, endpointOf, type KafkaKraftOptions } from "../options.ts";
 import { kafkaKraftOptions } from "../options_spec.ts";
 
-export type Cluster = Pick<Context, "seen" | "nodes" | "options">;
+export type PeersContext = Pick<Context, "seen" | "nodes" | "options">;
 
 /** The part of the node check that reads the properties which a controller could share. Only plain words and numbers leave the node. */
 export const shareableCheck = ({ config }: KafkaKraftOptions): string =>
@@ -36,14 +36,14 @@ export const withShareable = (reading: NodeReading, { shareable }: Asks): NodeRe
   settings: reading.settings && { ...settingsOf(shareable), ...reading.settings },
 });
 
-const dedicatedPeers = (node: HostNode, { seen, nodes }: Cluster) =>
+const dedicatedPeers = (node: HostNode, { seen, nodes }: PeersContext) =>
   peersOf(node, seen, nodes).filter(({ settings }) => !isBroker(settings));
 
 /**
  * A new controller listens on its node's address, or in the network of its peers. One that returns also gets their wildcard, and
  * advertises the endpoint that the quorum has recorded.
  */
-export function listenersLikePeers(node: HostNode, cluster: Cluster): Settings {
+export function listenersLikePeers(node: HostNode, cluster: PeersContext): Settings {
   const { seen, options } = cluster;
   const { listener, port } = options;
   const member = memberOn(seen, node.name);
@@ -63,7 +63,7 @@ export function listenersLikePeers(node: HostNode, cluster: Cluster): Settings {
 }
 
 /** The settings that the peers share, for a voter whose file is gone. */
-export function lostWithFile(node: HostNode, cluster: Cluster): Settings {
+export function lostWithFile(node: HostNode, cluster: PeersContext): Settings {
   const current = cluster.seen.nodes[node.name]?.settings;
   const isVoter = memberOn(cluster.seen, node.name)?.role === "voter";
   if (!isVoter || current?.["process.roles"] !== undefined) return {};

@@ -14,7 +14,7 @@ import { nodeIdIn } from "../options.ts";
 import { cannotJoin } from "../security/security.ts";
 import { keepsList } from "./bootstrap_servers.ts";
 import { identityDrift, NODE_ID } from "./drift.ts";
-import type { Cluster } from "./like_peers.ts";
+import type { PeersContext } from "./like_peers.ts";
 import { isStatic } from "../static/ids.ts";
 import { propertiesToRejoin } from "../static/rejoin.ts";
 import { VOTERS } from "../static/voter_list.ts";
@@ -23,7 +23,7 @@ import { rollback } from "../upgrade/steps.ts";
 const takeBack = (context: Context): Command =>
   sh`kafka_take_back ${context.service} ${context.options.config}`;
 
-const managed = (settings: Settings, { options }: Cluster): Settings =>
+const managed = (settings: Settings, { options }: PeersContext): Settings =>
   Object.fromEntries(
     Object.entries(settings).filter(([key]) => key === VOTERS || Object.hasOwn(options.settings, key)),
   );
@@ -58,7 +58,7 @@ export function reconfigure(node: HostNode, context: Context, { settings }: q.Ch
 }
 
 /** A dedicated voter of a dynamic quorum has its data, and no properties. With TLS or SASL, only an operator can write them. */
-function hasLostItsFile(node: HostNode, { seen, options }: Cluster): boolean {
+function hasLostItsFile(node: HostNode, { seen, options }: PeersContext): boolean {
   const { data, settings } = seen.nodes[node.name] ?? {};
   if (seen.state !== "held" || isStatic(seen) || data?.state !== "present") return false;
   if (settings?.["process.roles"] !== undefined || settings?.listeners !== undefined) return false;
@@ -68,7 +68,7 @@ function hasLostItsFile(node: HostNode, { seen, options }: Cluster): boolean {
 }
 
 /** The disk has the id, whatever the config says. */
-function lostProperties(node: HostNode, cluster: Cluster): Settings {
+function lostProperties(node: HostNode, cluster: PeersContext): Settings {
   const id = nodeIdIn(q.memberOn(cluster.seen, node.name)?.id ?? "");
   return { ...propertiesToJoin(node, cluster), "node.id": id };
 }
@@ -99,7 +99,7 @@ const restoreId = (node: HostNode, { seen, options }: Context) =>
   ]);
 
 /** The properties that a change writes on a node, without the list of voters. */
-export function controllerWrites(change: q.Change, node: HostNode, cluster: Cluster): Settings {
+export function controllerWrites(change: q.Change, node: HostNode, cluster: PeersContext): Settings {
   if (change.case === "repairConfig") {
     const id = change.settings[NODE_ID];
     return { ...managed(change.settings, cluster), ...id !== undefined && { [NODE_ID]: id } };

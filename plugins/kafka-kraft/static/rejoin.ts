@@ -14,16 +14,16 @@ import { joinCheck, topicDirs, unlessStarted, waitBroker } from "../broker/steps
 import { type Context, layout } from "../context.ts";
 import { activate, format, FORMAT_MS, propertiesToJoin, stage, writeUnit } from "../first_start.ts";
 import { endpointOf, nodeIdIn } from "../options.ts";
-import type { Cluster } from "../settings/like_peers.ts";
+import type { PeersContext } from "../settings/like_peers.ts";
 import { toLines } from "../settings/lines.ts";
-import { endpointsOf, moved, outdatedList, type Succession, voterList, VOTERS } from "./voter_list.ts";
+import { endpointsOf, moved, outdatedList, type SuccessorMark, voterList, VOTERS } from "./voter_list.ts";
 
 type Rejoin = ChangeOf<"repairWiped" | "replace">;
 
 const clusterId = q.derived("clusterId");
 
 /** The former and the new endpoint of a voter that moves to another host. */
-function successionOf(change: Rejoin, { seen, options }: Cluster): Succession | undefined {
+function successionOf(change: Rejoin, { seen, options }: PeersContext): SuccessorMark | undefined {
   if (change.case !== "replace") return undefined;
   const to = endpointOf(change.node, options);
   const former = new Set([...change.member.peerUrls, ...endpointsOf(nodeIdIn(change.member.id), seen)]);
@@ -32,7 +32,7 @@ function successionOf(change: Rejoin, { seen, options }: Cluster): Succession | 
 }
 
 /** A node keeps its own list, unless it has none, or takes the voter over from another host. */
-function listToRejoin(change: Rejoin, cluster: Cluster): string {
+function listToRejoin(change: Rejoin, cluster: PeersContext): string {
   const { seen } = cluster;
   const leadersList = voterList(seen) ?? "";
   const succession = successionOf(change, cluster);
@@ -43,7 +43,7 @@ function listToRejoin(change: Rejoin, cluster: Cluster): string {
 }
 
 /** The properties that the node lacks. A node that has kept its file needs none. */
-export function propertiesToRejoin(change: Rejoin, cluster: Cluster): Settings {
+export function propertiesToRejoin(change: Rejoin, cluster: PeersContext): Settings {
   const current = cluster.seen.nodes[change.node.name]?.settings ?? {};
   const hasFile = current["process.roles"] !== undefined && current[VOTERS] !== undefined;
   const wanted = {

@@ -22,13 +22,13 @@ import { type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 
 export const VOTERS = "controller.quorum.voters";
 
-export type Succession = NonNullable<NodeFacts["tookOver"]>;
+export type SuccessorMark = NonNullable<NodeFacts["tookOver"]>;
 
 /** The mark `successor`, if it is about this node id. `since` is the leader's offset at the start of this disk. */
 export function successionIn(
   mark: Asked | undefined,
   nodeId: string | undefined,
-): (Succession & { readonly since: number }) | undefined {
+): (SuccessorMark & { readonly since: number }) | undefined {
   const [voter, to, from = "", since = "0"] = ["voter", "to", "from", "since"]
     .map((key) => new RegExp(`^${key}=(.+)$`, "m").exec(outputOf(mark) ?? "")?.[1]);
   return to === undefined || voter !== nodeId
@@ -37,7 +37,7 @@ export function successionIn(
 }
 
 /** `list` with the entry of this node id at another endpoint, if it is at one of the former ones. */
-export const moved = (list: string, id: string, { from, to }: Succession): string =>
+export const moved = (list: string, id: string, { from, to }: SuccessorMark): string =>
   list.replace(/[^,\s]+/g, (entry) => from.some((old) => entry === `${id}@${old}`) ? `${id}@${to}` : entry);
 
 /** `list` after all moves that the voters' nodes have recorded. */

@@ -6,7 +6,7 @@
  */
 import * as q from "quorate";
 import { run, sh, step } from "quorate";
-import type { Quorum } from "../check/answers.ts";
+import type { DescribedQuorum } from "../check/answers.ts";
 import { fetchingObservers } from "../check/progress.ts";
 import type { Context } from "../context.ts";
 import { type ControllerDetails, detailsOf } from "../details.ts";
@@ -77,7 +77,7 @@ interface Features extends Pick<ControllerDetails, "metadataLevel" | "featuresVi
 /** Reads the last two answers of `kafka_quorum`. `address` is that of the controller that answered. */
 export function featuresIn(
   asks: q.Asks,
-  quorum: Quorum | undefined,
+  quorum: DescribedQuorum | undefined,
   address: string,
   tools: Tools,
 ): Features {

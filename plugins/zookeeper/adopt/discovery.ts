@@ -12,8 +12,8 @@ import {
   linesOf,
   obstacleOn,
   outputOf,
+  parseMemberStart,
   type SetupProblem,
-  startOf,
   type Wishes,
 } from "quorate";
 import { type FoundServer, trimmed } from "./server.ts";
@@ -84,7 +84,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
       `try again when \`systemctl show ${unit}\` answers`,
     );
   }
-  const { variables, words } = startOf(linesOf(started).join("\n"));
+  const { variables, words } = parseMemberStart(linesOf(started).join("\n"));
   const flags = javaFlags({ variables, words });
   const cwd = linesOf(answer("cwd"))[0] ?? "";
   const entries = linesOf(answer("jars"))[0] ?? classPathIn(flags) ?? variables.CLASSPATH;
@@ -131,7 +131,7 @@ export function findZooKeeper(host: string, asks: Asks, wishes: Wishes): FoundSe
 }
 
 /** In the order in which Java applies them. */
-function javaFlags({ variables, words }: ReturnType<typeof startOf>): readonly string[] {
+function javaFlags({ variables, words }: ReturnType<typeof parseMemberStart>): readonly string[] {
   const flagsIn = (name: string): readonly string[] => variables[name]?.split(" ") ?? [];
   const beforeMainClass = words.slice(1, Math.max(1, words.indexOf(MAIN)));
   return [

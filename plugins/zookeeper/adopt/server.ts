@@ -6,7 +6,7 @@
 import type { Unitless } from "quorate";
 import { hostIn, isWildcard, plainHost } from "../address.ts";
 import { isTrue, readServers } from "../check/member_list.ts";
-import type { Session } from "../check/session.ts";
+import type { ClientSession } from "../check/session.ts";
 import { hasWildcard, hostOf } from "../settings/wildcard_address.ts";
 
 /** One server. */
@@ -52,7 +52,7 @@ export interface FoundServer {
   readonly readOnlyFolder: boolean;
   /** `4lw.commands.whitelist`, of zoo.cfg or of Java's flags. */
   readonly words: string | undefined;
-  readonly session: Session | undefined;
+  readonly session: ClientSession | undefined;
   /** Clients must use one of these schemes, such as `sasl` or `x509`. Empty if they need no login. */
   readonly logins: readonly string[];
   /** The JAAS file that it was started with, and the modules of its sections. */

@@ -21,7 +21,7 @@ import {
   voters,
 } from "quorate";
 import { hostAndPort, type ZooKeeperOptions } from "../options.ts";
-import { packetsOf, type Session } from "./session.ts";
+import { type ClientSession, packetsOf } from "./session.ts";
 import { detailsOf } from "../details.ts";
 
 /** `DataTree.DIGEST_LOG_INTERVAL` */
@@ -45,7 +45,7 @@ const counted = (zxid: bigint, znodes: number): Fingerprint => ({
  * session changes no znode, so the count also holds at those zxids, where the check of the next server may find them.
  * Any other count is approximate: the sessions of the other servers' checks often come in between.
  */
-export function fingerprintsOf(srvr: string, session: Session): readonly Fingerprint[] {
+export function fingerprintsOf(srvr: string, session: ClientSession): readonly Fingerprint[] {
   const [, hex, count] = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m.exec(srvr) ?? [];
   if (hex === undefined || count === undefined) return [];
   const zxid = BigInt(hex);

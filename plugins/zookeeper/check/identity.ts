@@ -6,11 +6,11 @@
  */
 import { type Asked, type Asks, type Identity, type NodeReading, outputOf } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
-import { type Name, readName } from "./member_list.ts";
-import type { Session } from "./session.ts";
+import { type EnsembleRecord, readName } from "./member_list.ts";
+import type { ClientSession } from "./session.ts";
 
 /** The name of an ensemble. `given`: it comes from the options, because `/quorate` does not exist yet. */
-export interface Named extends Name {
+export interface EnsembleName extends EnsembleRecord {
   readonly given: boolean;
 }
 
@@ -20,11 +20,11 @@ export interface Named extends Name {
  */
 export function nameOf(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   written: NodeReading["disk"],
   options: ZooKeeperOptions,
-): Named | undefined {
-  const read = (text: string, given: boolean): Named | undefined => {
+): EnsembleName | undefined {
+  const read = (text: string, given: boolean): EnsembleName | undefined => {
     const name = readName(text);
     return name && { ...name, given };
   };
@@ -39,9 +39,9 @@ const isAbsent = (asked: Asked | undefined): boolean =>
 
 /** During a bootstrap, `/quorate` does not exist yet, so the name beside the data counts. */
 export function identityOf(
-  session: Session,
+  session: ClientSession,
   written: NodeReading["disk"],
-  name: Named | undefined,
+  name: EnsembleName | undefined,
 ): Identity | undefined {
   const memberId = session.server;
   if (name !== undefined) return { clusterId: name.ensemble, memberId };
@@ -57,7 +57,7 @@ export function identityOf(
  */
 export const lacksHistory = (
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   written: NodeReading["disk"],
 ): boolean =>
   session?.own === "none" && (typeof written === "object" || asks.latch?.code === 0) &&
@@ -83,9 +83,9 @@ const isUnnamed = (asks: Asks, written: NodeReading["disk"]): boolean =>
  */
 export function readDisk(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   written: NodeReading["disk"],
-  name: Named | undefined,
+  name: EnsembleName | undefined,
 ): NodeReading["disk"] {
   if (!isUnnamed(asks, written)) return written;
   if (session !== undefined) {

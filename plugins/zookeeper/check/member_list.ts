@@ -78,7 +78,7 @@ function readServer(
 }
 
 /** What `/quorate` says: `NAME HIGHEST`, and in a static ensemble the servers, `server.1=…`, once they were changed. */
-export interface Name {
+export interface EnsembleRecord {
   readonly ensemble: string;
   /** The highest id that a server of this ensemble was ever given. */
   readonly highest: number;
@@ -86,7 +86,7 @@ export interface Name {
   readonly servers: readonly string[];
 }
 
-export function readName(text: string): Name | undefined {
+export function readName(text: string): EnsembleRecord | undefined {
   const [, ensemble, highest, list = ""] =
     /^([0-9A-Za-z]{1,64}) (\d{1,3})((?: server\.\S+)*)\s*$/.exec(text) ?? [];
   return ensemble === undefined

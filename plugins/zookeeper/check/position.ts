@@ -5,10 +5,10 @@
  * @module
  */
 import { type LogSearch, outputOf, type Position, type Tri } from "quorate";
-import type { Session } from "./session.ts";
+import type { ClientSession } from "./session.ts";
 
 /** The session was a write, so the server has applied everything that was committed before it. */
-export const committedPosition = ({ zxid }: Session): Position => ({
+export const committedPosition = ({ zxid }: ClientSession): Position => ({
   zxid: `0x${BigInt(`0x${zxid}`).toString(16)}`,
 });
 

@@ -8,13 +8,13 @@ import { isStandalone } from "./standalone.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import type { Ensemble } from "./member_list.ts";
-import type { Session } from "./session.ts";
+import type { ClientSession } from "./session.ts";
 import { otherPortIn } from "./access.ts";
 import { hasStoppedServing, isNotServing, modeOf } from "./srvr.ts";
 
 export function troubleOf(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   ensemble: Ensemble | undefined,
   identity: Identity | undefined,
   { clientPort, quorumPort, electionPort }: ZooKeeperOptions,

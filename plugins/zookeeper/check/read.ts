@@ -23,7 +23,7 @@ import { failureOf } from "./damage.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
 import { zookeeperFaults } from "../versions/advisories.ts";
-import { identityOf, lacksHistory, type Named, nameOf, readDisk, writtenDisk } from "./identity.ts";
+import { type EnsembleName, identityOf, lacksHistory, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { idNotices } from "./myid.ts";
 import { committedPosition } from "./position.ts";
 import { slowSyncNotices } from "./slow_sync.ts";
@@ -32,7 +32,7 @@ import { NO_LOGIN } from "./sasl_login.ts";
 import { isStatic, peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { type Ensemble, isTrue, readEnsemble, readName, readProperties, readServers } from "./member_list.ts";
 import { listText } from "../static/server_list.ts";
-import { readSession, type Session } from "./session.ts";
+import { type ClientSession, readSession } from "./session.ts";
 import { votesIn, weighing } from "../settings/weights.ts";
 import type { ZooKeeperDetails } from "../details.ts";
 import { accessOf, otherPortIn } from "./access.ts";
@@ -128,7 +128,7 @@ function pathsOf(
 
 function ensembleOf(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   options: ZooKeeperOptions,
   isHost: (peerAddress: string) => boolean,
   node: HostNode | undefined,
@@ -150,7 +150,7 @@ const runningList = ({ conf }: Asks): string | undefined =>
  */
 function readLists(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   settings: Settings,
   options: ZooKeeperOptions,
   isHost: (peerAddress: string) => boolean,
@@ -181,10 +181,10 @@ function readLists(
  */
 function viewOf(
   asks: Asks,
-  session: Session | undefined,
+  session: ClientSession | undefined,
   ensemble: Ensemble | undefined,
   written: NodeReading["disk"],
-  name: Named | undefined,
+  name: EnsembleName | undefined,
   settings: Settings,
   options: ZooKeeperOptions,
 ): ServiceView | undefined {
@@ -232,7 +232,7 @@ function viewOf(
 }
 
 /** Opening a session is a write, which is answered only after a majority has stored it. */
-function linearizableOf(asks: Asks, session: Session | undefined, hasLocalSessions: boolean): Tri {
+function linearizableOf(asks: Asks, session: ClientSession | undefined, hasLocalSessions: boolean): Tri {
   if (session === undefined) return isNotServing(asks.srvr) ? "no" : "unknown";
   return hasStoppedServing(asks) || hasLocalSessions ? "unknown" : "yes";
 }
@@ -284,7 +284,7 @@ function readSettings(asked: Asked | undefined): Settings {
 }
 
 /** Ids end at 255, so this warns before a join fails. */
-const usedIdsNotices = (name: Named | undefined): readonly Notice[] =>
+const usedIdsNotices = (name: EnsembleName | undefined): readonly Notice[] =>
   name === undefined || name.highest < 240
     ? []
     : [{ code: "alarm", certainty: "proven", text: `${name.highest} of 255 server ids have been used` }];

@@ -14,7 +14,7 @@ interface Znode {
   readonly version: number;
 }
 
-export interface Session {
+export interface ClientSession {
   /** The id of the server that opened it, in decimal, as `server.N` has it. */
   readonly server: string;
   /** The last transaction that this server had applied, as hexadecimal digits. */
@@ -32,7 +32,7 @@ export interface Session {
 const NO_NODE = 0xffffff9b; // -101
 
 /** Reads hexadecimal digits; undefined unless a session was opened and both answers came. */
-export function readSession(hex: string): Session | undefined {
+export function readSession(hex: string): ClientSession | undefined {
   if (!/^([0-9a-f]{2})+$/.test(hex)) return undefined;
   const [hello, own, config, ...more] = packetsOf(hex);
   if (hello === undefined || own === undefined || config === undefined) return undefined;

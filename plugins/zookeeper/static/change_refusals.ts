@@ -18,23 +18,32 @@ import {
 } from "quorate";
 import { derive } from "../late_values.ts";
 import {
-  apartOnceTaken,
-  costs,
+  idReuseForbids,
   type Ids,
-  mayBeMissed,
-  missed,
   plus,
   type Roll,
+  rollingRestartForbids,
+  stopForbids,
+  unknownListForbidsFence,
   voterIds,
   without,
 } from "./quorum_cost.ts";
 import type { ZooKeeperOptions } from "../options.ts";
-import { canVacate, isLate, listText, retiredId, SERVERS, serving, unseen, vacated } from "./server_list.ts";
+import {
+  canVacate,
+  listText,
+  needsRecordedList,
+  retiredId,
+  SERVERS,
+  serving,
+  uncheckedNodes,
+  vacated,
+} from "./server_list.ts";
 import { FORMER } from "../upgrade/interrupted.ts";
 import { finishByHand, nameOf, orPause } from "./advice.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import { fencedFirst, fixed, halfway, type Membership, unreadyServers } from "./preconditions.ts";
-import { atLarge, lacksLeadersList, stillCounted } from "./reused_ids.ts";
+import { lacksLeadersList, stillCounted, unfencedIdForbids } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
 export function staticForbids(
@@ -73,24 +82,24 @@ function forbids(
     case "task":
       // A requested stop or restart tests this on the node (`mustBeSpare`).
       return change.disturbs && change.requested === undefined && seen.quorum.voters >= 3
-        ? missed(seen, change.member.id)
+        ? stopForbids(seen, change.member.id)
         : undefined;
     case "rebuild": {
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
       if (seen.quorum.voters < 3) return undefined;
-      const stop = missed(seen, change.member.id);
-      if (stop === undefined) return mayBeMissed(options, seen, change.member);
+      const stop = stopForbids(seen, change.member.id);
+      if (stop === undefined) return unknownListForbidsFence(options, seen, change.member);
       return { ...stop, unblock: finishByHand(options, seen, change.member) ?? stop.unblock };
     }
     case "repairConfig":
       if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(options, seen) : undefined;
       // With fewer than three voters, the general quorum rule gives better advice.
       if (change.settings[SERVERS] === undefined) {
-        return change.mayStop || seen.quorum.voters < 3 ? undefined : missed(seen, change.member.id);
+        return change.mayStop || seen.quorum.voters < 3 ? undefined : stopForbids(seen, change.member.id);
       }
       // It serves nothing, and joins with the list that the leader has (`listToJoin`).
       if (change.settings[SERVERS] !== listText(seen.members)) return undefined;
-      return costs(
+      return rollingRestartForbids(
         seen,
         [{
           list: voterIds(seen),
@@ -105,8 +114,8 @@ function forbids(
     case "replace":
       // An observer is in no list but its own, unless it reuses an id.
       if (change.case === "remove" && change.member.role !== "voter") {
-        return atLarge(change.member, seen) ?? missed(seen, change.member.id) ??
-          mayBeMissed(options, seen, change.member);
+        return unfencedIdForbids(change.member, seen) ?? stopForbids(seen, change.member.id) ??
+          unknownListForbidsFence(options, seen, change.member);
       }
       // The costs of a change can be computed only if the list of every server is known.
       return fixed(seen) ?? allObjections([
@@ -121,7 +130,7 @@ function forbids(
 /** The servers that still need the recorded list (`finishRoll`). */
 const lateIds = (seen: Observation, also?: Member): Ids =>
   new Set(
-    voters(seen).filter((member) => member.id === also?.id || isLate(seen, member)).map((member) =>
+    voters(seen).filter((member) => member.id === also?.id || needsRecordedList(seen, member)).map((member) =>
       member.id
     ),
   );
@@ -141,7 +150,7 @@ function rolls(
   const vacatedId = vacated(seen, nodes, options);
   const reusesId = joining === undefined && id === vacatedId &&
     (change.case === "add" || (change.case === "replace" && !change.dead));
-  const stop = reusesId ? apartOnceTaken(seen) : undefined;
+  const stop = reusesId ? idReuseForbids(seen) : undefined;
   if (stop !== undefined) return stop;
   const roll = (list: Ids, leaving?: Member): Roll => ({
     list,
@@ -149,12 +158,17 @@ function rolls(
   });
   const through = (up: Ids, ...next: readonly Roll[]) => {
     const first = vacatedId === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
-    return costs(seen, [...first, ...next], up, vacatedId);
+    return rollingRestartForbids(seen, [...first, ...next], up, vacatedId);
   };
   // A server that does not serve is fenced first, so the lists that still name it are harmless.
   const leaves = (member: Member): Refusal | undefined =>
     fencedFirst(change, seen)
-      ? costs(seen, [roll(without(now, member.id), member)], without(serve, member.id), member.id)
+      ? rollingRestartForbids(
+        seen,
+        [roll(without(now, member.id), member)],
+        without(serve, member.id),
+        member.id,
+      )
       : through(serve, roll(without(now, member.id), member));
   switch (change.case) {
     case "add":
@@ -175,11 +189,11 @@ function rolls(
       }
       // The new server reuses the id, so no list becomes shorter, and no earlier change has to be finished.
       if (canVacate(seen, member, oldNode, nodes)) {
-        return costs(seen, [{ list: now }], plus(serve, member.id), undefined);
+        return rollingRestartForbids(seen, [{ list: now }], plus(serve, member.id), undefined);
       }
       // Otherwise the dead server leaves first. If the list can shrink, it can also grow again.
       const stop = leaves(member);
-      const hosts = [nameOf(member), ...unseen(seen, nodes)];
+      const hosts = [nameOf(member), ...uncheckedNodes(seen, nodes)];
       return stop && {
         ...stop,
         unblock:

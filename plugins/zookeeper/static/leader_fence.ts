@@ -12,7 +12,7 @@ import { type HostNode, type Member, node, run, sh, starts, step, voters } from 
 import { isStatic } from "../options.ts";
 import { type Context, through } from "../context.ts";
 import { writeList } from "./rolling_restart.ts";
-import { isLate, vacated } from "./server_list.ts";
+import { needsRecordedList, vacated } from "./server_list.ts";
 
 /** An election that can succeed takes well under a second. */
 const ELECTION_SECONDS = 3;
@@ -21,7 +21,7 @@ const ELECTION_SECONDS = 3;
 function lateElectors(fenced: Member, { seen, nodes, options }: Context): readonly HostNode[] {
   if (!isStatic(options) || !fenced.leader || vacated(seen, nodes, options) !== undefined) return [];
   const late = voters(seen).filter((member) =>
-    member.id !== fenced.id && member.health === "healthy" && isLate(seen, member)
+    member.id !== fenced.id && member.health === "healthy" && needsRecordedList(seen, member)
   );
   return nodes.filter((n) => late.some((m) => m.node === n.name));
 }

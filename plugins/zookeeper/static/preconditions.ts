@@ -21,7 +21,7 @@ import { detailsOf } from "../details.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 import { restartsByHand } from "../restart_advice.ts";
 import { allowConf, confByHand, shrinkByHand, toLearnItsList } from "./advice.ts";
-import { hasRecordedList, hasTheList, isLate, vacated, withholdsList } from "./server_list.ts";
+import { hasRecordedList, hasTheList, needsRecordedList, vacated, withholdsList } from "./server_list.ts";
 
 export type Membership = Extract<Change, { readonly case: "add" | "remove" | "replace" }>;
 const leavingMember = (change: Membership): Member | undefined =>
@@ -197,7 +197,7 @@ function unfinished(
     ? undefined
     : among.find((member) =>
       member.id !== leaving?.id && member.health !== "healthy" && hasTheList(seen, member) !== "yes" &&
-      !isLate(seen, member)
+      !needsRecordedList(seen, member)
     );
   if (late !== undefined) {
     return {

@@ -42,7 +42,7 @@ export interface Roll {
  * Plays these rolling restarts in order, and refuses if one could split the ensemble or lose the quorum (S6).
  * `vacatedId` is an id that lists still count, but that no server has.
  */
-export function costs(
+export function rollingRestartForbids(
   seen: Observation,
   rolls: readonly Roll[],
   servingIds: Ids,
@@ -56,7 +56,7 @@ export function costs(
   const listInUse = listsInUse(seen);
   // A leader that is no longer a member is stopped first (`yieldStray`).
   const stray = seen.nodes[strayLeader(seen) ?? ""]?.view?.identity?.memberId;
-  const leaderRefusal = stray === undefined ? unknownLeaderForbids(seen) : missed(seen, stray);
+  const leaderRefusal = stray === undefined ? unknownLeaderForbids(seen) : stopForbids(seen, stray);
   // With a pause all members leave that leader, and elect one of them.
   if (leaderRefusal !== undefined && !rolls.every((roll) => roll.pauses)) return leaderRefusal;
   let servingThen = servingIds;
@@ -98,7 +98,7 @@ function listsInUse(seen: Observation): Map<string, Ids> {
  * but a reused one votes in every list that names it. An older list may then share no quorum with the recorded
  * one. So they must not both be in use, or in a zoo.cfg for the next start.
  */
-export function apartOnceTaken(seen: Observation): Refusal | undefined {
+export function idReuseForbids(seen: Observation): Refusal | undefined {
   const recorded = voterIds(seen);
   const written = voters(seen).filter((m) => knownLists(seen).has(m.id))
     .flatMap((m) => detailsOf(seen.nodes[m.node ?? ""]).written ?? []);
@@ -189,7 +189,7 @@ function unknownLeaderForbids(seen: Observation): Refusal | undefined {
 }
 
 /** Refuses to stop this server if another one would then lack a majority of its own list (S6). */
-export function missed(seen: Observation, id: string): Refusal | undefined {
+export function stopForbids(seen: Observation, id: string): Refusal | undefined {
   const up = without(voting(seen), id);
   const lists = [...knownLists(seen)].filter(([other]) => up.has(other)).map(([, list]): Ids =>
     new Set(idsIn(list))
@@ -217,10 +217,10 @@ export function missed(seen: Observation, id: string): Refusal | undefined {
 }
 
 /**
- * S24: `missed` judges only by the lists that are known. A restart is checked again on the node, but a fence is not. So no
+ * S24: `stopForbids` judges only by the lists that are known. A restart is checked again on the node, but a fence is not. So no
  * server that may run is fenced while another one may need its vote by an older list.
  */
-export function mayBeMissed(
+export function unknownListForbidsFence(
   options: ZooKeeperOptions,
   seen: Observation,
   member: Member,

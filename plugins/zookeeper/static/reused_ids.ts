@@ -77,7 +77,7 @@ export function lacksLeadersList(node: HostNode, seen: Observation): Refusal | u
  * Refuses to remove an unreachable server that has reused an id. It must stay recorded until it is fenced.
  * Otherwise another server could get the same id (`vacated`), and both would vote.
  */
-export function atLarge(member: Member, seen: Observation): Refusal | undefined {
+export function unfencedIdForbids(member: Member, seen: Observation): Refusal | undefined {
   const reached = member.node !== undefined && seen.nodes[member.node]?.reached === true;
   const name = member.node ?? `the host of server ${member.id}`;
   return reached || !isCounted(seen, member.id) ? undefined : {

@@ -36,7 +36,7 @@ import { setKeys } from "../settings/steps.ts";
 import { keysOf } from "../settings/first_start.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
 import { joinsWithOlderList } from "./reused_ids.ts";
-import { formerLeader, isLate, restartRank, strayLeader, vacated } from "./server_list.ts";
+import { formerLeader, needsRecordedList, restartRank, strayLeader, vacated } from "./server_list.ts";
 
 /**
  * Gives the list that is recorded by then to the servers that stay, and to a joined one that lacks it. Once per change, because
@@ -86,7 +86,7 @@ export function finishRoll(context: Context, also?: HostNode) {
   const hasVacatedId = vacated(context.seen, context.nodes, context.options) !== undefined;
   if (also === undefined && hasVacatedId) return [];
   const late = voters(context.seen).filter((leaving) =>
-    leaving.node !== undefined && (leaving.node === also?.name || isLate(context.seen, leaving))
+    leaving.node !== undefined && (leaving.node === also?.name || needsRecordedList(context.seen, leaving))
   ).sort(restartOrder(context));
   const nodes = late.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
   if (pauses(context)) {

@@ -188,7 +188,7 @@ export function restartRank(seen: Observation, id: string, serves: boolean): num
  * lack the leader in its list, and its restart costs no vote. One of unknown health may be serving, so it is left
  * alone.
  */
-export function isLate(seen: Observation, member: Member): boolean {
+export function needsRecordedList(seen: Observation, member: Member): boolean {
   const facts = member.node === undefined ? undefined : seen.nodes[member.node];
   const list = hasTheList(seen, member);
   if (member.health === "healthy") return list === "no";
@@ -213,7 +213,7 @@ export const canVacate = (
   if (facts?.reached !== true || facts.process === "unknown") return false;
   const hasOwnData = facts.data.state === "present" && typeof facts.data.identity === "object" &&
     facts.data.identity.memberId === member.id;
-  return hasOwnData && unseen(seen, nodes).length === 0 && freeIds(seen).length === 0;
+  return hasOwnData && uncheckedNodes(seen, nodes).length === 0 && freeIds(seen).length === 0;
 };
 
 /** Ids that some list counts, but that no recorded voter has. */
@@ -223,7 +223,7 @@ export const freeIds = (seen: Observation): readonly string[] => {
 };
 
 /** The nodes without a member whose data is unknown. One may have reused an id earlier, and still have that data. */
-export const unseen = (seen: Observation, nodes: readonly HostNode[]): readonly string[] =>
+export const uncheckedNodes = (seen: Observation, nodes: readonly HostNode[]): readonly string[] =>
   nodes.map((n) => n.name).filter((name) => {
     const facts = seen.nodes[name];
     return memberOn(seen, name) === undefined && (facts?.reached !== true || facts.data.state === "unknown");
@@ -287,7 +287,7 @@ function isRetired(
     facts.view?.identity?.memberId === id ||
     (typeof facts.data.identity === "object" && facts.data.identity.memberId === id)
   );
-  return isRetiredEverywhere && !isStillInUse && unseen(seen, nodes).length === 0;
+  return isRetiredEverywhere && !isStillInUse && uncheckedNodes(seen, nodes).length === 0;
 }
 
 /**

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import type { Target } from "../../model/observation.ts";
 import type { Sample } from "../../plan/sample.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
@@ -15,7 +15,7 @@ export interface Variant extends Sample {
   readonly steps: readonly Step[];
 }
 
-export interface Subject {
+export interface ServiceUnderCheck {
   /** Unguarded: its functions throw what the author's file throws. */
   readonly service: Service;
   readonly target: Target;
@@ -25,7 +25,8 @@ export interface Subject {
 }
 
 /** A problem whose position is not known yet. */
-export interface Finding extends Pick<Problem, "severity" | "message" | "hint" | "didYouMean"> {
+export interface AuthoringFinding
+  extends Pick<ConfigProblem, "severity" | "message" | "hint" | "didYouMean"> {
   /** Texts to search for in the author's files, the most exact first. Of several lines, the last is marked. */
   readonly near?: readonly string[];
   /** An exception, which has the position in its stack. Its text follows the message. */

@@ -13,13 +13,13 @@ import type { Probe } from "../../playbook/dsl/probe.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { assumeHealthy, project } from "../../playbook/projection.ts";
 import { contextOf } from "../load/samples.ts";
-import type { Finding, Subject, Variant } from "./finding.ts";
+import type { AuthoringFinding, ServiceUnderCheck, Variant } from "./finding.ts";
 
 export const isRefused = ({ steps }: Variant): boolean => steps.some(({ action }) => action.do === "refuse");
 
 /** At most one finding for each case. */
-export function goalFindings(subject: Subject): readonly Finding[] {
-  const findings = new Map<string, Finding>();
+export function goalFindings(subject: ServiceUnderCheck): readonly AuthoringFinding[] {
+  const findings = new Map<string, AuthoringFinding>();
   for (const variant of subject.variants.filter((one) => !isRefused(one))) {
     const row = variant.change.case === "task" ? variant.about : variant.change.case;
     const missed = missedGoal(variant, subject);
@@ -36,7 +36,7 @@ export function goalFindings(subject: Subject): readonly Finding[] {
 
 /** A plugin without backups refuses a change that needs a snapshot, so its steps are checked without one. */
 export function sampleSteps(
-  { service, target }: Pick<Subject, "service" | "target">,
+  { service, target }: Pick<ServiceUnderCheck, "service" | "target">,
   change: Change,
   seen: Observation,
 ): readonly Step[] {
@@ -45,7 +45,7 @@ export function sampleSteps(
   return needsSnapshot ? service.steps(change, { seen, ...contextOf(target, false) }) : steps;
 }
 
-function stepsOf(subject: Subject, change: Change, seen: Observation): readonly Step[] {
+function stepsOf(subject: ServiceUnderCheck, change: Change, seen: Observation): readonly Step[] {
   try {
     return sampleSteps(subject, change, seen);
   } catch {
@@ -56,7 +56,7 @@ function stepsOf(subject: Subject, change: Change, seen: Observation): readonly 
 const afterSteps = (seen: Observation, steps: readonly Step[]): Observation =>
   steps.reduce((state, { effect }) => project(state, effect), seen);
 
-function missedGoal(variant: Variant, subject: Subject): string | undefined {
+function missedGoal(variant: Variant, subject: ServiceUnderCheck): string | undefined {
   const { change, steps } = variant;
   const has = (node: string, ...kinds: readonly Effect["does"][]): boolean =>
     steps.some(({ effect }) => kinds.includes(effect.does) && "node" in effect && effect.node === node);
@@ -109,7 +109,11 @@ function missedGoal(variant: Variant, subject: Subject): string | undefined {
 }
 
 /** A learner makes the case due again, so a playbook may also promote it in a second round. */
-function missedVote({ change, seen, steps }: Variant, node: string, subject: Subject): string | undefined {
+function missedVote(
+  { change, seen, steps }: Variant,
+  node: string,
+  subject: ServiceUnderCheck,
+): string | undefined {
   const after = assumeHealthy(afterSteps(seen, steps), [node]);
   const role = memberOn(after, node)?.role;
   if (role === undefined) return `no step adds ${node} to the member list`;
@@ -144,7 +148,7 @@ function asksForEmptyData(probe: Probe): boolean {
 }
 
 /** A command that is the same for every member, and runs on another node, removes the wrong member or none. */
-function anonymousRemoval(subject: Subject): readonly Finding[] {
+function anonymousRemoval(subject: ServiceUnderCheck): readonly AuthoringFinding[] {
   const [one, other] = subject.target.desired.slice(-2).map((node) => {
     const { seen } = sampleCase(subject.target, "remove");
     const member = memberOn(seen, node.name);

@@ -7,7 +7,7 @@
 import { parse } from "unbash";
 import type { Template } from "../load/call_sites.ts";
 import { nodesIn } from "../load/shell_functions.ts";
-import type { Finding } from "./finding.ts";
+import type { AuthoringFinding } from "./finding.ts";
 
 const VALUE = "quorate_value";
 /** The innermost of these decides, because `$(…)` begins a new context for quotes. */
@@ -20,9 +20,9 @@ const CONTEXTS: readonly string[] = [
 ];
 
 /** No finding has a value, because it may be a secret. */
-export function quotingFindings({ parts, quoted, at }: Template): readonly Finding[] {
+export function quotingFindings({ parts, quoted, at }: Template): readonly AuthoringFinding[] {
   const contexts = nodesIn(parse(parts.join(VALUE))).filter(({ type }) => CONTEXTS.includes(type));
-  return [...quoted].flatMap((index): readonly Finding[] => {
+  return [...quoted].flatMap((index): readonly AuthoringFinding[] => {
     const before = parts.slice(0, index + 1).join(VALUE);
     const context = contexts.findLast(({ pos, end }) => pos <= before.length && before.length < end)?.type;
     if (context === undefined || context === "CommandExpansion") return [];

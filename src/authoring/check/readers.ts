@@ -9,9 +9,9 @@ import type { HostNode } from "../../model/node.ts";
 import { sampleCluster } from "../../plan/sample.ts";
 import { settingsTestsOf } from "../../playbook/contract/node_tests.ts";
 import type { Asked, Asks, NodeReading } from "../../playbook/contract/plugin.ts";
-import { isLate } from "../../playbook/dsl/malformed.ts";
+import { isPromise } from "../../playbook/dsl/malformed.ts";
 import { nodesIn } from "../load/shell_functions.ts";
-import type { Finding, Subject } from "./finding.ts";
+import type { AuthoringFinding, ServiceUnderCheck } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 import { commandsIn } from "./shell_calls.ts";
 
@@ -52,12 +52,12 @@ function reader<Result>(
     script,
     flaw(asks, failure) {
       const result = read(asks);
-      return isLate(result) ? "returns a promise instead of its result" : flawOf?.(result, failure);
+      return isPromise(result) ? "returns a promise instead of its result" : flawOf?.(result, failure);
     },
   };
 }
 
-function readersOf({ service, target, plugin }: Subject, node: HostNode): readonly Reader[] {
+function readersOf({ service, target, plugin }: ServiceUnderCheck, node: HostNode): readonly Reader[] {
   const { members } = sampleCluster(target, target.desired);
   const host = (asks: Asks) => ({ name: node.name, asks, member: undefined });
   return [
@@ -92,7 +92,10 @@ function flawOfReading(reading: Partial<NodeReading> | undefined, failure: Failu
 }
 
 /** At most one finding for each reader. */
-export function readerFindings(subject: Subject, scripts: readonly Script[]): readonly Finding[] {
+export function readerFindings(
+  subject: ServiceUnderCheck,
+  scripts: readonly Script[],
+): readonly AuthoringFinding[] {
   const [node] = subject.target.desired;
   if (subject.plugin === undefined || node === undefined) return [];
   const findings = readersOf(subject, node).flatMap((one) => {
@@ -108,7 +111,7 @@ export function readerFindings(subject: Subject, scripts: readonly Script[]): re
   }];
 }
 
-function firstFinding({ name, flaw }: Reader, script: SyntaxNode): Finding | undefined {
+function firstFinding({ name, flaw }: Reader, script: SyntaxNode): AuthoringFinding | undefined {
   for (const failure of FAILURES) {
     const about = {
       // The author may know that a command never succeeds without output.

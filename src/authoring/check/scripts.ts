@@ -12,7 +12,7 @@ import { renderCommand } from "../../playbook/dsl/render.ts";
 import { baseId } from "../../playbook/dsl/step.ts";
 import type { Where } from "../../playbook/dsl/where.ts";
 import { definitionsIn } from "../load/shell_functions.ts";
-import type { Finding, Subject } from "./finding.ts";
+import type { AuthoringFinding, ServiceUnderCheck } from "./finding.ts";
 
 export interface Script {
   /** Its name in messages: a function of the plugin, or a step. */
@@ -25,10 +25,10 @@ export interface Script {
 interface Collected {
   /** No text is listed twice. */
   readonly scripts: readonly Script[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly AuthoringFinding[];
 }
 
-export function collectScripts(subject: Subject): Collected {
+export function collectScripts(subject: ServiceUnderCheck): Collected {
   const { service, target, variants, plugin } = subject;
   const ofSteps = variants.flatMap(({ steps }) => steps)
     .flatMap((step) => commandsIn(step, `the step ${baseId(step.id)}`));
@@ -73,7 +73,7 @@ function functionsIn(shell: string): Collected {
       kind: "function",
       text: `${name}() ${body}`,
     })),
-    findings: definitions.others.map((text): Finding => {
+    findings: definitions.others.map((text): AuthoringFinding => {
       const [line = ""] = text.split("\n");
       return {
         severity: "warning",
@@ -90,7 +90,7 @@ function attempt(name: string, build: () => readonly Script[]): Collected {
     return { scripts: build(), findings: [] };
   } catch (thrown) {
     // Only the node check is built from the config alone. The others may need the ids, URLs or facts of the real service.
-    const finding: Finding = name === "check"
+    const finding: AuthoringFinding = name === "check"
       ? { severity: "error", message: "the node check cannot be built" }
       : { severity: "warning", message: `${name} is not checked, because it fails with sample members` };
     return { scripts: [], findings: [{ ...finding, thrown, near: [`${name}:`] }] };
@@ -104,7 +104,7 @@ const textOf = (name: string, kind: Script["kind"], build: () => unknown): Colle
     return [{ name, kind, text }];
   });
 
-function hooksOf({ service, target, plugin }: Subject): readonly Collected[] {
+function hooksOf({ service, target, plugin }: ServiceUnderCheck): readonly Collected[] {
   const seen = sampleCluster(target, target.desired);
   const questions = (name: string, build: () => unknown): Collected => textOf(name, "questions", build);
   const commands = (name: string, build: () => unknown): Collected =>

@@ -3,25 +3,25 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import { readStoredSecret } from "../../manager/secrets/sources.ts";
 import { isSecretName } from "../../model/secret.ts";
 import { secretsIn } from "../../playbook/dsl/secret.ts";
 import { environmentProblem } from "../load/environment_access.ts";
 import type { Modules } from "../load/modules.ts";
 import { spotAt, withoutText } from "../load/source_positions.ts";
-import type { Finding } from "./finding.ts";
+import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
 const READS_VARIABLE = /\b(?:process|Deno)\.env\b(?:(?:\.get\(|\[)["'`](\w+)["'`][\])]|\.(\w+)\b(?!\())?/g;
 
 /** Searches the text, because a run from source may read any variable. A secret is an error, or `check` itself would print it. */
-export function environmentProblems(modules: Modules, path: string): readonly Problem[] {
+export function environmentProblems(modules: Modules, path: string): readonly ConfigProblem[] {
   return [...modules.reach(path)].flatMap((file) => {
     const text = modules.textOf(file);
     const code = withoutText(text);
     const reads = [...text.matchAll(READS_VARIABLE)].filter(({ index }) => code[index] === text[index]);
-    return reads.flatMap((read): readonly Problem[] => {
+    return reads.flatMap((read): readonly ConfigProblem[] => {
       const name = read[1] ?? read[2];
       const isSecret = isSecretName(name ?? "");
       if (!isSecret && name?.startsWith("QUORATE_")) return [];
@@ -39,8 +39,8 @@ export function environmentProblems(modules: Modules, path: string): readonly Pr
 export async function missingSecrets(
   scripts: readonly Script[],
   folder: string,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+): Promise<readonly AuthoringFinding[]> {
+  const findings: AuthoringFinding[] = [];
   for (const source of secretsIn(scripts.map(({ text }) => text).join("\n")).values()) {
     const { error } = await readStoredSecret(source, folder);
     if (error === undefined) continue;

@@ -4,14 +4,14 @@
  * @module
  */
 import { SECRET_REFERENCE } from "../../playbook/dsl/secret.ts";
-import type { Finding } from "./finding.ts";
+import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
 /** `quote` splits each reference to a secret that it finds in a string. */
 const SPLIT_REFERENCE = `${SECRET_REFERENCE}'`;
 
 /** Reports only the first script, because a step repeats for each node. */
-export function serializedSecrets(scripts: readonly Script[]): readonly Finding[] {
+export function serializedSecrets(scripts: readonly Script[]): readonly AuthoringFinding[] {
   const script = scripts.find(({ text }) => text.includes(SPLIT_REFERENCE));
   if (script === undefined) return [];
   return [{

@@ -10,7 +10,7 @@ import { functionNames } from "../../node/shell.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { removedFunctions } from "../../released/shell_functions.ts";
 import { nodesIn, withNormalizedShell } from "../load/shell_functions.ts";
-import type { Finding } from "./finding.ts";
+import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
 /** The words of a simple command. A word with an expansion is undefined. */
@@ -99,7 +99,7 @@ interface Scope {
 }
 
 interface Calls {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly AuthoringFinding[];
   /** The names that are taken for binaries, except those that every node has. */
   readonly binaries: readonly string[];
 }
@@ -109,7 +109,7 @@ export function checkCalls(scripts: readonly Script[], service: Service): Calls 
   const functions = functionsByKind(scripts, service);
   const known = new Set(functions.function);
   const declared = [...service.programs ?? []].map((path) => path.slice(path.lastIndexOf("/") + 1));
-  const findings = new Map<string, Finding>();
+  const findings = new Map<string, AuthoringFinding>();
   const binaries = new Set<string>();
   for (const script of scripts) {
     const tree = parse(script.text);
@@ -160,8 +160,8 @@ function functionsByKind(
   };
 }
 
-function judgeCall({ name, as }: Call, { script, available, known }: Scope): Finding | undefined {
-  const error = (what: string, hint?: string): Finding => ({
+function judgeCall({ name, as }: Call, { script, available, known }: Scope): AuthoringFinding | undefined {
+  const error = (what: string, hint?: string): AuthoringFinding => ({
     severity: "error",
     message: `${script.name} calls ${name}, ${what}`,
     hint,

@@ -8,13 +8,13 @@ import { parse } from "unbash";
 import { here } from "../../manager/local_exec.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { nodesIn } from "../load/shell_functions.ts";
-import type { Finding } from "./finding.ts";
+import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
 interface Syntax {
   /** The shell that has parsed the scripts; undefined if none could run. */
   readonly shell: string | undefined;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly AuthoringFinding[];
 }
 
 interface Fault {
@@ -37,7 +37,7 @@ export async function checkSyntax(scripts: readonly Script[]): Promise<Syntax> {
   const reply = await here(PARSE + calls, { timeoutMs: 120_000 });
   const hasRun = reply.kind === "exited" && reply.code === 0;
   const [shell, ...errors] = hasRun ? new TextDecoder().decode(reply.stdout).split("\0") : [];
-  const findings = new Map<string, Finding>();
+  const findings = new Map<string, AuthoringFinding>();
   for (const [index, script] of scripts.entries()) {
     const fault = shellFault(errors[index] ?? "") ?? parserFault(script.text);
     if (fault !== undefined) findings.getOrInsert(script.name, findingOf(script, fault));
@@ -60,7 +60,7 @@ function parserFault(text: string): Fault | undefined {
   return fault && { line: text.slice(0, fault.pos).split("\n").length, message: fault.message };
 }
 
-function findingOf({ name, text, kind }: Script, { line, message }: Fault): Finding {
+function findingOf({ name, text, kind }: Script, { line, message }: Fault): AuthoringFinding {
   const lines = text.trimEnd().split("\n").slice(0, line).map((one) => one.trim());
   const last = lines.at(-1) ?? "";
   const key = `${name.split(/[. ]/).at(-1)}:`;

@@ -5,7 +5,7 @@
  * @module
  */
 import { dirname } from "node:path";
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import { caseNames } from "../../model/change.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { recordedTemplates } from "../load/call_sites.ts";
@@ -13,7 +13,7 @@ import type { Modules } from "../load/modules.ts";
 import { literal, spotOf, stackSpot, textOfError } from "../load/source_positions.ts";
 import { variantsOf } from "../load/samples.ts";
 import { spotOfRow } from "../load/validate_with_samples.ts";
-import type { Finding, Subject } from "./finding.ts";
+import type { AuthoringFinding, ServiceUnderCheck } from "./finding.ts";
 import { goalFindings, isRefused, sampleSteps } from "./goals.ts";
 import { quotingFindings } from "./quoted_values.ts";
 import { readerFindings } from "./readers.ts";
@@ -24,7 +24,7 @@ import { checkCalls } from "./shell_calls.ts";
 import { checkSyntax } from "./shell_syntax.ts";
 
 export interface Checked {
-  readonly problems: readonly Problem[];
+  readonly problems: readonly ConfigProblem[];
   /** Phrases for the summary. They hold only if no problem is an error. */
   readonly checked: readonly string[];
   readonly unchecked: readonly string[];
@@ -32,14 +32,14 @@ export interface Checked {
 
 /** The loader must have accepted the service. `paths` are its custom files, the one that the author has named first. */
 export async function checkWithoutHosts(
-  { service, target, plugin }: Omit<Subject, "variants">,
+  { service, target, plugin }: Omit<ServiceUnderCheck, "variants">,
   modules: Modules,
   paths: readonly [string, ...string[]],
   configFolder: string = dirname(paths[0]),
 ): Promise<Checked> {
   const variants = caseNames.flatMap((kind) => variantsOf(service, target, kind))
     .map((sample) => ({ ...sample, steps: sampleSteps({ service, target }, sample.change, sample.seen) }));
-  const subject: Subject = { service, target, plugin, variants };
+  const subject: ServiceUnderCheck = { service, target, plugin, variants };
   const { scripts, findings: ofHooks } = collectScripts(subject);
   const syntax = await checkSyntax(scripts);
   // A syntax error can hide the definition of any function.
@@ -95,7 +95,7 @@ function spotOfText(text: string, sought: string): ReturnType<typeof spotOf> {
   return spotOf(text, new RegExp(`(?<=${before})(?<!\\w)${lines.at(-1)}(?!\\B\\w)`));
 }
 
-function located(finding: Finding, modules: Modules, files: readonly string[]): Problem {
+function located(finding: AuthoringFinding, modules: Modules, files: readonly string[]): ConfigProblem {
   const { severity, thrown, row, near = [], hint, didYouMean } = finding;
   const places = [
     stackSpot(finding.at ?? thrown),

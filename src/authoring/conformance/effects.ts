@@ -38,7 +38,7 @@ const POLL_MS = 200;
 export const isComplete = (outcome: Outcome): boolean => outcome === "unfinished" || outcome === "converged";
 
 /** A command, with the observations before and after it. */
-export interface Comparison {
+export interface ObservedCommand {
   readonly effect: Effect;
   readonly on: string;
   readonly before: Observation;
@@ -49,7 +49,7 @@ interface WatchOptions {
   /** Ends the wait for an effect. No command is sent after it, also none that waits for its turn. */
   readonly stop?: AbortSignal;
   /** Selects the differences that are reported. Left out: all. */
-  readonly counts?: (difference: Difference, comparison: Comparison) => boolean;
+  readonly counts?: (difference: Difference, comparison: ObservedCommand) => boolean;
 }
 
 const NOT_SENT: Reply = {

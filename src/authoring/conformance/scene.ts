@@ -4,7 +4,7 @@
  * @module
  */
 import assert from "node:assert/strict";
-import type { More, Result, Testbed } from "./testbed.ts";
+import type { More, Testbed, TestbedResult } from "./testbed.ts";
 import type { Traits } from "./traits.ts";
 
 /** The state of one scenario. */
@@ -67,7 +67,7 @@ export class Suite {
   #isBroken = false;
   #isSpoilt = false;
 
-  constructor(readonly adapter: Traits<Step>, readonly bed: Testbed) {}
+  constructor(readonly adapter: Traits<ScenarioStep>, readonly bed: Testbed) {}
 
   /** Throws if the scenario fails. The next one then gets a new cluster. */
   async playOne(scenario: Scenario): Promise<void> {
@@ -131,10 +131,10 @@ export class Suite {
   }
 }
 
-export type Step = (scene: Scene) => void | Promise<void>;
+export type ScenarioStep = (scene: Scene) => void | Promise<void>;
 
 export interface Scenario {
-  readonly steps: readonly Step[];
+  readonly steps: readonly ScenarioStep[];
   /** The other testbed cannot play it. A comment in the table says why. */
   readonly only?: "simulator" | "hosts";
   /** The hosts have no cluster at first, or never get one. */
@@ -149,7 +149,7 @@ export interface Scenario {
 
 /** A command of Quorate has not done what a scenario expects. `what` is a clause about the command. */
 export class WrongResult extends Error {
-  constructor(readonly what: string, { text }: Pick<Result, "text">) {
+  constructor(readonly what: string, { text }: Pick<TestbedResult, "text">) {
     super(`the command ${what}\n${text}`);
   }
 }

@@ -6,41 +6,42 @@
  */
 import assert from "node:assert/strict";
 import { mismatches } from "./effects.ts";
-import { type Scenario, type Scene, type Step, WrongResult } from "./scene.ts";
-import type { Fault, More, Result } from "./testbed.ts";
-import type { Feature } from "./traits.ts";
+import { type Scenario, type ScenarioStep, type Scene, WrongResult } from "./scene.ts";
+import type { InjectedFault, More, TestbedResult } from "./testbed.ts";
+import type { OptionalFeature } from "./traits.ts";
 
-export { type Scenario, type Step, WrongResult };
+export { type Scenario, type ScenarioStep, WrongResult };
 
 /** By name. A name begins with a key and a colon. */
 export type Scenarios = Readonly<Record<string, Scenario>>;
 
-export const scenario = (...steps: readonly Step[]): Scenario => ({ steps });
-export const inTurn = (...steps: readonly Step[]): Step => async (scene) => {
+export const scenario = (...steps: readonly ScenarioStep[]): Scenario => ({ steps });
+export const inTurn = (...steps: readonly ScenarioStep[]): ScenarioStep => async (scene) => {
   for (const step of steps) await step(scene);
 };
 
-export const ifOnHosts = (step: Step): Step => (scene) => scene.bed.isReal && step(scene);
+export const ifOnHosts = (step: ScenarioStep): ScenarioStep => (scene) => scene.bed.isReal && step(scene);
 
 // ---- the config -------------------------------------------------------------------------------------------------------
 
-export const members = (roles: string): Step => (scene) => scene.configure(scene.hosts(roles), scene.more);
+export const members = (roles: string): ScenarioStep => (scene) =>
+  scene.configure(scene.hosts(roles), scene.more);
 /** Replaces all keys of the service but `members`. */
 export const config =
-  ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): Step => (scene) =>
+  ({ spares, ...more }: Omit<More, "spares"> & { readonly spares?: string }): ScenarioStep => (scene) =>
     scene.configure(scene.members, { ...more, ...spares && { spares: scene.hosts(spares) } });
 
-export const mayReplaceDeadHost: Step = (scene) =>
+export const mayReplaceDeadHost: ScenarioStep = (scene) =>
   scene.configure(scene.members, { ...scene.more, options: scene.suite.adapter.toReplaceDeadHost ?? {} });
 
 // ---- faults -----------------------------------------------------------------------------------------------------------
 
-const faultSteps = new WeakSet<Step>();
+const faultSteps = new WeakSet<ScenarioStep>();
 /** Marks a step that causes a fault. */
-const asFault = (step: Step): Step => (faultSteps.add(step), step);
-export const isFault = (step: Step): boolean => faultSteps.has(step);
+const asFault = (step: ScenarioStep): ScenarioStep => (faultSteps.add(step), step);
+export const isFault = (step: ScenarioStep): boolean => faultSteps.has(step);
 
-const HARMLESS: readonly Fault[] = [
+const HARMLESS: readonly InjectedFault[] = [
   "startedByHand",
   "startsLate",
   "unmanaged",
@@ -50,8 +51,8 @@ const HARMLESS: readonly Fault[] = [
 ];
 
 /** If a majority is left, it then acknowledges a write that these hosts miss. */
-export const fault = (kind: Fault, roles: string): Step => asFault(causes(kind, roles));
-const causes = (kind: Fault, roles: string): Step => async (scene) => {
+export const fault = (kind: InjectedFault, roles: string): ScenarioStep => asFault(causes(kind, roles));
+const causes = (kind: InjectedFault, roles: string): ScenarioStep => async (scene) => {
   const hosts = scene.hosts(roles);
   await Promise.all(hosts.map((host) => scene.bed.cause(kind, host)));
   if (HARMLESS.includes(kind) || scene.ids.size === 0) return;
@@ -62,22 +63,22 @@ const causes = (kind: Fault, roles: string): Step => async (scene) => {
   for (const host of serving) await scene.bed.until("writes stop", async () => !await scene.bed.write(host));
 };
 
-export const faultEnds = (kind: Fault, roles: string): Step => async (scene) => {
+export const faultEnds = (kind: InjectedFault, roles: string): ScenarioStep => async (scene) => {
   for (const host of scene.hosts(roles)) {
     await scene.bed.end(kind, host);
     scene.down.delete(host);
   }
 };
 
-export const anotherManager: Step = (scene) => scene.bed.switchManager();
+export const anotherManager: ScenarioStep = (scene) => scene.bed.switchManager();
 /** `apply` is killed when this step is done. The hosts of `cutOff` are cut off at once. */
-export const killedAfter = (step: string, cutOff = ""): Step => async (scene) => {
+export const killedAfter = (step: string, cutOff = ""): ScenarioStep => async (scene) => {
   assert.ok(scene.bed.killAfter, "this testbed cannot kill a run");
   await scene.bed.killAfter(scene.fill(step));
   for (const host of scene.hosts(cutOff)) await scene.bed.cause("cutOff", host);
 };
 /** The role `leader` goes to the host that leads now. */
-export const findLeader: Step = async (scene) => {
+export const findLeader: ScenarioStep = async (scene) => {
   const [before, now] = [scene.host("leader"), await scene.bed.leader(scene.members)];
   for (const [role, host] of scene.roles) if (host === now) scene.roles.set(role, before);
   scene.roles.set("leader", now);
@@ -85,7 +86,7 @@ export const findLeader: Step = async (scene) => {
 
 // ---- commands ---------------------------------------------------------------------------------------------------------
 
-async function run(scene: Scene, line: string): Promise<Result> {
+async function run(scene: Scene, line: string): Promise<TestbedResult> {
   const result = await scene.bed.run(
     [...scene.fill(line).matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word),
   );
@@ -96,7 +97,7 @@ async function run(scene: Scene, line: string): Promise<Result> {
   return result;
 }
 
-function expect(scene: Scene, result: Result, code: number, patterns: readonly string[]): void {
+function expect(scene: Scene, result: TestbedResult, code: number, patterns: readonly string[]): void {
   if (result.code !== code) throw new WrongResult(`exited with ${result.code}, not with ${code}`, result);
   const missing = patterns.map((pattern) => scene.fill(pattern)).find((pattern) =>
     !new RegExp(pattern, "s").test(result.text)
@@ -105,29 +106,32 @@ function expect(scene: Scene, result: Result, code: number, patterns: readonly s
 }
 
 /** The command exits with this code, and its output matches each pattern. */
-export const exits = (code: number, line: string, ...patterns: readonly string[]): Step => async (scene) =>
-  expect(scene, await run(scene, line), code, patterns);
+export const exits =
+  (code: number, line: string, ...patterns: readonly string[]): ScenarioStep => async (scene) =>
+    expect(scene, await run(scene, line), code, patterns);
 
 /** The same, and it changes nothing on any host. */
 export const leavesAlone =
-  (code: number, line: string, ...patterns: readonly string[]): Step => async (scene) => {
+  (code: number, line: string, ...patterns: readonly string[]): ScenarioStep => async (scene) => {
     const before = await scene.bed.fingerprint();
     await exits(code, line, ...patterns)(scene);
     assert.equal(await scene.bed.fingerprint(), before, `\`${scene.fill(line)}\` has changed a host`);
   };
 
 /** `apply` refuses by this rule, and changes nothing. */
-export const refuses = (rule: string, evidence: string): Step =>
+export const refuses = (rule: string, evidence: string): ScenarioStep =>
   leavesAlone(rule === "S19" ? 4 : 3, "apply", `"rule":"${rule}"`, evidence);
 
 /** If the plugin lacks this feature, the command is refused as its adapter declares. `cleanUp` then ends the scenario. */
-export const needs = (feature: Feature, line: string, ...cleanUp: readonly Step[]): Step => async (scene) => {
-  const [code, message] = scene.suite.adapter.lacks[feature] ?? [];
-  if (code === undefined || message === undefined) return;
-  await inTurn(leavesAlone(code, line, message), ...cleanUp)(scene);
-  scene.suite.seen.refused.add(feature);
-  scene.isOver = true;
-};
+export const needs =
+  (feature: OptionalFeature, line: string, ...cleanUp: readonly ScenarioStep[]): ScenarioStep =>
+  async (scene) => {
+    const [code, message] = scene.suite.adapter.lacks[feature] ?? [];
+    if (code === undefined || message === undefined) return;
+    await inTurn(leavesAlone(code, line, message), ...cleanUp)(scene);
+    scene.suite.seen.refused.add(feature);
+    scene.isOver = true;
+  };
 
 function mustBeCases(scene: Scene, done: readonly string[], expected: readonly string[], text: string): void {
   // A static ensemble restarts for its new member list, old data accumulates, and a replacement may end as its second half.
@@ -142,7 +146,7 @@ function mustBeCases(scene: Scene, done: readonly string[], expected: readonly s
   const [found, wanted] = [[...new Set(relevant)].join(", "), expected.join(", ")];
   if (found !== wanted) throw new WrongResult(`ran the cases [${found}], not [${wanted}]`, { text });
 }
-const casesOf = ({ events }: Result): string[] =>
+const casesOf = ({ events }: TestbedResult): string[] =>
   events.flatMap((event) => event.event === "changeDone" ? event.case : []);
 
 /** Makes at most so many of the due changes, if the testbed checks effects. Returns their cases. */
@@ -162,7 +166,7 @@ export async function watchChanges(scene: Scene, most = 30): Promise<readonly st
 }
 
 /** One `apply` reaches the config by changes of these cases, in this order. Each command has its declared effect. */
-export const applies = (...cases: readonly string[]): Step => async (scene) => {
+export const applies = (...cases: readonly string[]): ScenarioStep => async (scene) => {
   const watched = await watchChanges(scene);
   const result = await run(scene, "apply");
   expect(scene, result, 0, []);
@@ -171,7 +175,7 @@ export const applies = (...cases: readonly string[]): Step => async (scene) => {
 };
 
 /** Runs of `apply`, as a timer starts them, reach the config. These cases are among their changes. */
-export const converges = (...cases: readonly string[]): Step => async (scene) => {
+export const converges = (...cases: readonly string[]): ScenarioStep => async (scene) => {
   const done: string[] = [];
   let text = "";
   await scene.bed.until("apply reaches the config", async () => {
@@ -189,11 +193,11 @@ export const converges = (...cases: readonly string[]): Step => async (scene) =>
 };
 
 /** The config gets these members, and `apply` makes them the cluster by changes of these cases. */
-export const becomes = (roles: string, ...cases: readonly string[]): Step =>
+export const becomes = (roles: string, ...cases: readonly string[]): ScenarioStep =>
   inTurn(members(roles), applies(...cases), serve(roles));
 
 /** Each member is upgraded through all later versions of the adapter, or downgraded through all earlier ones. */
-export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (scene) => {
+export const changesVersion = (kind: "upgrade" | "downgrade"): ScenarioStep => async (scene) => {
   const versions = scene.suite.adapter.simulator?.versions ?? [];
   const policy = { upgrade: { downgrade: kind === "downgrade" } };
   const ordered = kind === "upgrade" ? versions : versions.toReversed();
@@ -210,18 +214,18 @@ export const changesVersion = (kind: "upgrade" | "downgrade"): Step => async (sc
 // ---- checks -----------------------------------------------------------------------------------------------------------
 
 /** Exactly these hosts have a voter, and each serves. */
-export const serve = (roles: string): Step => (scene) => scene.bed.mustBe(scene.hosts(roles));
-export const steady: Step = (scene) => scene.bed.mustBeSteady();
-export const writes: Step = (scene) => scene.write();
+export const serve = (roles: string): ScenarioStep => (scene) => scene.bed.mustBe(scene.hosts(roles));
+export const steady: ScenarioStep = (scene) => scene.bed.mustBeSteady();
+export const writes: ScenarioStep = (scene) => scene.write();
 
-export const leads = (role: string): Step => async (scene) =>
+export const leads = (role: string): ScenarioStep => async (scene) =>
   assert.equal(
     await scene.bed.leader(scene.members),
     scene.host(role),
     `${scene.host(role)} is not the leader`,
   );
 
-export const stopped = (role: string): Step => async (scene) => {
+export const stopped = (role: string): ScenarioStep => async (scene) => {
   assert.equal(
     await scene.bed.process(scene.host(role)),
     undefined,
@@ -231,14 +235,14 @@ export const stopped = (role: string): Step => async (scene) => {
 };
 
 /** The host is fenced, and has data that is set aside. */
-export const retired = (role: string): Step => async (scene) => {
+export const retired = (role: string): ScenarioStep => async (scene) => {
   const isFenced = inTurn(() => scene.bed.mustBeFenced(scene.host(role)), hasDataAside(role));
   await (scene.suite.adapter.mustBeReleased?.(role) ?? isFenced)(scene);
   scene.ids.delete(scene.host(role));
 };
 
 /** More data was set aside on the host during this scenario. */
-export const hasDataAside = (role: string): Step => async (scene) => {
+export const hasDataAside = (role: string): ScenarioStep => async (scene) => {
   const host = scene.host(role);
   const newest = (await scene.bed.setAside(host)).at(-1);
   assert.ok(
@@ -248,7 +252,7 @@ export const hasDataAside = (role: string): Step => async (scene) => {
 };
 
 /** The member has a new id, unless the service keeps ids. */
-export const rejoined = (role: string): Step => async (scene) => {
+export const rejoined = (role: string): ScenarioStep => async (scene) => {
   const host = scene.host(role);
   const before = scene.ids.get(host);
   const now = await scene.bed.memberId(host);
@@ -259,14 +263,14 @@ export const rejoined = (role: string): Step => async (scene) => {
   );
   scene.ids.set(host, now);
 };
-export const newCluster: Step = (scene) => scene.ids.clear();
+export const newCluster: ScenarioStep = (scene) => scene.ids.clear();
 
-export const remember: Step = async (scene) => {
+export const remember: ScenarioStep = async (scene) => {
   for (const host of scene.members) scene.processes.set(host, await scene.bed.process(host));
 };
 
 /** Since `remember`, exactly these of the members without a fault have a new process. */
-export const restarted = (roles: string): Step => async (scene) => {
+export const restarted = (roles: string): ScenarioStep => async (scene) => {
   for (const host of scene.members.filter((one) => !scene.down.has(one))) {
     const isNew = await scene.bed.process(host) !== scene.processes.get(host);
     assert.equal(isNew, scene.hosts(roles).includes(host), `${host} was ${isNew ? "" : "not "}restarted`);
@@ -274,15 +278,15 @@ export const restarted = (roles: string): Step => async (scene) => {
 };
 
 /** A write is acknowledged, and is gone after these steps. */
-export const losesAWrite = (...steps: readonly Step[]): Step => async (scene) => {
+export const losesAWrite = (...steps: readonly ScenarioStep[]): ScenarioStep => async (scene) => {
   const mustBeLost = await scene.bed.writeToLose?.(scene.host("leader"));
   await inTurn(...steps)(scene);
   await mustBeLost?.();
 };
 
 /** After these steps, the member has the same sockets and settings as before, if the testbed can read them. */
-export function asBefore(role: string, ...steps: readonly Step[]): Step {
-  const compared: Step = async (scene) => {
+export function asBefore(role: string, ...steps: readonly ScenarioStep[]): ScenarioStep {
+  const compared: ScenarioStep = async (scene) => {
     const mustBeSame = await scene.bed.noteSettings?.(scene.host(role));
     await inTurn(...steps)(scene);
     await mustBeSame?.();
@@ -290,7 +294,7 @@ export function asBefore(role: string, ...steps: readonly Step[]): Step {
   return steps.some(isFault) ? asFault(compared) : compared;
 }
 
-export const leavesNoBackupFiles: Step = async (scene) => {
+export const leavesNoBackupFiles: ScenarioStep = async (scene) => {
   for (const host of scene.members) {
     const remains = await scene.bed.backupRemains?.(host);
     assert.ok(remains === "", `the backup has left this on ${host}: ${remains}`);
@@ -298,7 +302,7 @@ export const leavesNoBackupFiles: Step = async (scene) => {
 };
 
 /** The command succeeds with one change on each member, and the former leader comes last. */
-export const rollsOver = (line: string): Step => async (scene) => {
+export const rollsOver = (line: string): ScenarioStep => async (scene) => {
   const result = await run(scene, line);
   expect(scene, result, 0, []);
   const subjects = result.events.flatMap((event) => event.event === "changeDone" ? event.subject : []);
@@ -313,7 +317,7 @@ export const rollsOver = (line: string): Step => async (scene) => {
 };
 
 /** `apply` deletes the older of the two directories of the fault `oldData`, and keeps the newest of each cluster. */
-export const prunes = (role: string): Step => async (scene) => {
+export const prunes = (role: string): ScenarioStep => async (scene) => {
   const [, newer, ...own] = await scene.bed.setAside(scene.host(role));
   await applies("prune")(scene);
   assert.deepEqual(await scene.bed.setAside(scene.host(role)), [newer, ...own.slice(-1)]);

@@ -17,7 +17,7 @@ export interface More {
 /** Throws unless something that was noted earlier has the expected state now. */
 export type LaterCheck = () => Promise<void>;
 
-export type Fault =
+export type InjectedFault =
   /** The service is stopped cleanly. */
   | "stopped"
   /** The process is killed, and systemd does not start it again. */
@@ -45,7 +45,7 @@ export type Fault =
   /** Two more data directories are set aside on the host. */
   | "oldData";
 
-export interface Result {
+export interface TestbedResult {
   readonly code: number;
   readonly events: readonly Happening[];
   /** All output. */
@@ -60,15 +60,15 @@ export interface Testbed {
 
   /** Makes all hosts empty. `version` is installed on simulated hosts. */
   reset(version?: string): Promise<void>;
-  cause(fault: Fault, host: string): Promise<void>;
-  end(fault: Fault, host: string): Promise<void>;
+  cause(fault: InjectedFault, host: string): Promise<void>;
+  end(fault: InjectedFault, host: string): Promise<void>;
   /** Waits for a condition, and throws if it does not come true. */
   until(what: string, holds: () => Promise<boolean>): Promise<void>;
 
   // Quorate
   configure(members: readonly string[], more: More): void;
   /** Runs Quorate with these arguments. */
-  run(args: readonly string[]): Promise<Result>;
+  run(args: readonly string[]): Promise<TestbedResult>;
   /** Kills `apply` when this step is done. */
   killAfter?(step: string): Promise<void>;
   /** Makes the due changes, and compares each command with its declared effect. Left out: effects are not checked. */

@@ -5,7 +5,7 @@
  */
 
 /** What a plugin may lack. */
-export type Feature =
+export type OptionalFeature =
   /** A member joins while Quorate cannot reach the host of another. */
   | "addWhileUnmanaged"
   | "backup"
@@ -22,7 +22,7 @@ export type Feature =
 
 export interface Traits<Step> {
   /** The exit code and the message with which Quorate refuses each feature that the plugin lacks. */
-  readonly lacks: { readonly [F in Feature]?: readonly [code: number, message: string] };
+  readonly lacks: { readonly [F in OptionalFeature]?: readonly [code: number, message: string] };
   /** Patterns of the differences between a step and its declared effect that are known, each with its reason. */
   readonly deviations?: readonly RegExp[];
   /** The options without which a dead host is not replaced. */

@@ -4,13 +4,13 @@
  * @module
  */
 import { neededCases } from "../../model/change.ts";
-import type { OwnFiles, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
+import type { ConfigProblem, OwnFiles, OwnPlaybook, OwnPlugin } from "../../config/config.ts";
 import { optionsSchema } from "../../config/options.ts";
 import type { OptionSpec } from "../../playbook/contract/options.ts";
 import type { Plugin } from "../../playbook/contract/define_plugin.ts";
 import { isCases } from "../../playbook/dsl/playbook.ts";
 import { guardPlaybook, guardPlugin } from "./runtime_errors.ts";
-import { Modules, type Running } from "./modules.ts";
+import { type LoadedModules, Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
 import { withReleasedHooks } from "../../released/plugin_hooks.ts";
 
@@ -22,12 +22,12 @@ export class CustomFiles implements OwnFiles {
   readonly modules: Modules;
   readonly #taken: readonly string[];
 
-  constructor(running: Running, plugins: readonly Plugin[]) {
+  constructor(running: LoadedModules, plugins: readonly Plugin[]) {
     this.modules = new Modules(running);
     this.#taken = plugins.map((p) => p.name);
   }
 
-  async playbook(path: string): Promise<OwnPlaybook | Problem> {
+  async playbook(path: string): Promise<OwnPlaybook | ConfigProblem> {
     const value = await this.#exported(path, "export default extend(playbook, { … });");
     if ("severity" in value) return value;
     const cases = value.default;
@@ -49,7 +49,7 @@ export class CustomFiles implements OwnFiles {
     });
   }
 
-  async plugin(path: string): Promise<OwnPlugin | Problem> {
+  async plugin(path: string): Promise<OwnPlugin | ConfigProblem> {
     const value = await this.#exported(path, "export default definePlugin({ … });");
     if ("severity" in value) return value;
     const wrong = (description: { readonly message: string; readonly expected: string }) =>
@@ -87,12 +87,12 @@ export class CustomFiles implements OwnFiles {
   }
 
   /** Loads a playbook or a plugin, depending on what the file exports. */
-  async either(path: string): Promise<OwnPlugin | OwnPlaybook | Problem> {
+  async either(path: string): Promise<OwnPlugin | OwnPlaybook | ConfigProblem> {
     const value = await this.modules.load(path);
     return !isProblem(value) && isPlugin(value.default) ? this.plugin(path) : this.playbook(path);
   }
 
-  async #exported(path: string, expected: string): Promise<{ readonly default: unknown } | Problem> {
+  async #exported(path: string, expected: string): Promise<{ readonly default: unknown } | ConfigProblem> {
     const value = await this.modules.load(path);
     if (isProblem(value)) return value;
     if ("default" in value) return { default: value.default };
@@ -100,7 +100,7 @@ export class CustomFiles implements OwnFiles {
   }
 }
 
-const isProblem = (value: Readonly<Record<string, unknown>> | Problem): value is Problem =>
+const isProblem = (value: Readonly<Record<string, unknown>> | ConfigProblem): value is ConfigProblem =>
   "severity" in value && "message" in value && "line" in value;
 
 const kinds: readonly OptionSpec["kind"][] = [

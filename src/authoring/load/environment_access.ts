@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 
-export function environmentProblem(name: string | undefined): Pick<Problem, "message" | "hint"> {
+export function environmentProblem(name: string | undefined): Pick<ConfigProblem, "message" | "hint"> {
   return {
     message:
       `the file reads ${
@@ -19,7 +19,7 @@ export function environmentProblem(name: string | undefined): Pick<Problem, "mes
 }
 
 /** The runtime's own message advises a flag that the executable does not have. */
-export function deniedVariable(error: unknown): Pick<Problem, "message"> | undefined {
+export function deniedVariable(error: unknown): Pick<ConfigProblem, "message"> | undefined {
   const denied = error instanceof Error ? /^Requires env access(?: to "(.*?)")?/.exec(error.message) : null;
   if (denied === null) return undefined;
   // The loader uses the hint to name the case.

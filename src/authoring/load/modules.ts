@@ -10,7 +10,7 @@ import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
 import process from "node:process";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import { nearest } from "../../model/did_you_mean.ts";
 import { decode } from "../../config/find_file.ts";
 import { NoSteps } from "../../playbook/dsl/malformed.ts";
@@ -22,7 +22,7 @@ import { fileOf, SCHEME, spotOfImport, spotOfKey, stackSpot, textOfError } from 
 import { distrustOf } from "./file_permissions.ts";
 
 /** The running modules, by the name under which they are imported. */
-export type Running = Readonly<Record<string, object>>;
+export type LoadedModules = Readonly<Record<string, object>>;
 
 const PLUGINS = "quorate/plugins/";
 const RUNNING = `${SCHEME}running/`;
@@ -33,7 +33,7 @@ const STUCK = "it does not finish loading: it is stuck on a top-level `await`";
 
 /** A problem that was found while the runtime resolved or loaded a module. */
 class LoadError extends Error {
-  constructor(readonly problem: Problem) {
+  constructor(readonly problem: ConfigProblem) {
     super(problem.message);
   }
 }
@@ -42,12 +42,12 @@ class LoadError extends Error {
 export class Modules {
   readonly #texts = new Map<string, string>();
   readonly #imports = new Map<string, Set<string>>();
-  readonly #running: Running;
-  #firstProblem: Problem | undefined;
+  readonly #running: LoadedModules;
+  #firstProblem: ConfigProblem | undefined;
   #generation = 0;
   #hasFailed = false;
 
-  constructor(running: Running) {
+  constructor(running: LoadedModules) {
     this.#running = Object.fromEntries(
       Object.entries(running).map(([name, module]) => [name, name === "quorate" ? located(module) : module]),
     );
@@ -102,7 +102,7 @@ export class Modules {
   }
 
   /** A file's exports, or the problem of the file or of one of its imports. Load one file at a time. */
-  async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | Problem> {
+  async load(path: string, limitMs = 60_000): Promise<Readonly<Record<string, unknown>> | ConfigProblem> {
     this.#firstProblem = undefined;
     const hooks = this.#hook();
     const timeout = Promise.withResolvers<never>();
@@ -136,7 +136,7 @@ export class Modules {
   }
 
   /** An error that a file has thrown, at its position. Without a position, the problem is about the whole file. */
-  problemOf(error: unknown, path: string): Problem {
+  problemOf(error: unknown, path: string): ConfigProblem {
     // The function has returned, so no stack names it.
     const at = error instanceof NoSteps
       ? { path, spot: spotOfKey(this.textOf(path), error.id, 1) }
@@ -148,8 +148,8 @@ export class Modules {
   problem(
     path: string,
     spot: Spot & { readonly endColumn?: number } | undefined,
-    description: Pick<Problem, "message" | "expected" | "didYouMean" | "hint">,
-  ): Problem {
+    description: Pick<ConfigProblem, "message" | "expected" | "didYouMean" | "hint">,
+  ): ConfigProblem {
     return {
       severity: "error",
       path,
@@ -254,7 +254,7 @@ export class Modules {
   }
 
   /** The runtime wraps the errors of hooks, so the first problem is stored here. */
-  #stop(problem: Problem): LoadError {
+  #stop(problem: ConfigProblem): LoadError {
     this.#firstProblem ??= problem;
     return new LoadError(problem);
   }

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Change } from "../../model/change.ts";
-import { isLate } from "../../playbook/dsl/malformed.ts";
+import { isPromise } from "../../playbook/dsl/malformed.ts";
 import type { NodeReading, Service, StepContext } from "../../playbook/contract/plugin.ts";
 import { refuse, type Step, step } from "../../playbook/dsl/step.ts";
 import { placeOfStep } from "./call_sites.ts";
@@ -21,11 +21,11 @@ import type { ReleasedHook } from "../../released/plugin_hooks.ts";
 
 type Kind = Extract<Refusal["rule"], "playbook" | "plugin">;
 
-const placeText = ({ path, line, column }: Problem): string =>
+const placeText = ({ path, line, column }: ConfigProblem): string =>
   line === 0 ? path : `${path}:${line}:${column}`;
 
 /** The refusal for a problem. */
-const refusalOf = (rule: Refusal["rule"], what: string, problem: Problem): Refusal => ({
+const refusalOf = (rule: Refusal["rule"], what: string, problem: ConfigProblem): Refusal => ({
   rule,
   evidence: `${placeText(problem)}: ${what}: ${problem.message}`,
   unblock: problem.hint ??
@@ -116,7 +116,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
       return [[name, (...args: readonly unknown[]): unknown => {
         try {
           const answer: unknown = hook.apply(hooks, args);
-          if (isLate(answer)) {
+          if (isPromise(answer)) {
             throw new TypeError("the function is async, but must return its result synchronously");
           }
           return answer;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import { type Case, caseNames, type Changes, isCase } from "../../model/change.ts";
 import { nearest } from "../../model/did_you_mean.ts";
 import type { Target } from "../../model/observation.ts";
@@ -26,7 +26,7 @@ export function unknownIds(
   target: Target,
   modules: Modules,
   path: string,
-): readonly Problem[] {
+): readonly ConfigProblem[] {
   const imported = modules.reach(path);
   return extended().flatMap(({ base, ids, places, at }) => {
     const callSite = modules.problemOf(at, path);
@@ -34,7 +34,7 @@ export function unknownIds(
     const service = isInThisPlaybook ? bindTo(base) : undefined;
     if (service === undefined) return [];
 
-    const unknownKey = (key: string, known: readonly string[], message: string): Problem =>
+    const unknownKey = (key: string, known: readonly string[], message: string): ConfigProblem =>
       modules.problem(callSite.path, spotOfKey(callSite.text ?? "", key, callSite.line), {
         message,
         expected: `one of ${known.join(", ")}`,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { flawOf } from "../../playbook/dsl/validate_step.ts";
 import { noList } from "../../playbook/dsl/malformed.ts";
@@ -15,7 +15,7 @@ import type { Modules } from "./modules.ts";
 import { spotOf } from "./source_positions.ts";
 
 export interface StepFault {
-  readonly problem: Problem;
+  readonly problem: ConfigProblem;
   /** The safety rule that it breaks, if any. */
   readonly rule?: Refusal["rule"];
 }
@@ -60,7 +60,7 @@ function problemAtStep(
   modules: Modules,
   path: string,
   description: { readonly message: string; readonly hint?: string },
-): Problem {
+): ConfigProblem {
   const made = typeof one === "object" && one !== null ? placeOfStep(one) : undefined;
   const at = made === undefined ? undefined : modules.problemOf(made, path);
   if (at !== undefined && at.line > 0) return { ...at, ...description };

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 import { type Case, caseNames, type Changes } from "../../model/change.ts";
 import type { Observation, Target } from "../../model/observation.ts";
 import { samplesOf } from "../../plan/sample.ts";
@@ -32,7 +32,7 @@ interface Rehearsal {
 }
 
 /** Returns at most one problem for each case. */
-export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Problem[] {
+export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly ConfigProblem[] {
   const { bind, bindTo, target, path } = rehearsal;
   let service: Service;
   try {
@@ -40,7 +40,7 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Probl
   } catch (error) {
     return [modules.problemOf(error, path)];
   }
-  const wrong = new Map<string, Problem>();
+  const wrong = new Map<string, ConfigProblem>();
   for (const kind of caseNames) {
     const problem = misorderedList(rehearsal, kind, modules) ??
       rehearseCase(service, target, kind, modules, path) ??
@@ -73,7 +73,7 @@ function misorderedList(
   { bindTo, playbook, target, path }: Rehearsal,
   kind: Case,
   modules: Modules,
-): Problem | undefined {
+): ConfigProblem | undefined {
   const backup = target.policy.backup !== false;
   const text = modules.textOf(path);
   for (const { variant, steps: forced } of rowOf(playbook?.[kind])?.lists ?? []) {
@@ -110,7 +110,7 @@ function incompleteList(
   service: Service,
   kind: Case,
   modules: Modules,
-): Problem | undefined {
+): ConfigProblem | undefined {
   if (rowOf(playbook?.[kind]) === undefined) return undefined;
   const context = contextOf(target, target.policy.backup !== false);
   const [message] = samplesOf(target, kind).filter(({ change }) => !replacesItself(change))
@@ -129,7 +129,7 @@ function rehearseCase(
   kind: Case,
   modules: Modules,
   path: string,
-): Problem | undefined {
+): ConfigProblem | undefined {
   const backup = target.policy.backup !== false;
   for (const { about, seen, change } of variantsOf(service, target, kind)) {
     const hint = `found in the case ${about}, with sample members`;

@@ -6,9 +6,9 @@
  */
 import { memberById, memberOn } from "../../model/observation.ts";
 import type { Difference } from "../conformance/differences.ts";
-import type { Comparison } from "../conformance/effects.ts";
+import type { ObservedCommand } from "../conformance/effects.ts";
 
-export function isDueToCommand(difference: Difference, comparison: Comparison): boolean {
+export function isDueToCommand(difference: Difference, comparison: ObservedCommand): boolean {
   const { effect, before, now } = comparison;
   const { about, name, fact } = difference;
   // `pauses` is also the stop for a maintenance, after which the member stays down.

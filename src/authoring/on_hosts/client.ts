@@ -17,7 +17,7 @@ interface ClientCommands {
 /** Few enough to be read within the time limit of one question. */
 const KEYS_PER_READ = 40;
 
-export class Client {
+export class WritingClient {
   /** The acknowledged keys of the present cluster. */
   keys: readonly string[] = [];
   /** Why the newest write has failed. */

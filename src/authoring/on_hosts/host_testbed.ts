@@ -14,9 +14,9 @@ import { type Command, sh } from "../../playbook/dsl/command.ts";
 import { TEST_SERVICE } from "../../rules/test_hosts.ts";
 import { type Watched, watchedFleet } from "../conformance/effects.ts";
 import { WrongResult } from "../conformance/steps.ts";
-import type { Fault, LaterCheck, More, Result, Testbed } from "../conformance/testbed.ts";
+import type { InjectedFault, LaterCheck, More, Testbed, TestbedResult } from "../conformance/testbed.ts";
 import { isDueToCommand } from "./attribution.ts";
-import type { Client } from "./client.ts";
+import type { WritingClient } from "./client.ts";
 import { partialFleet } from "./partial_fleet.ts";
 import { HostFailure, onEach, type TestHost } from "./test_host.ts";
 
@@ -25,7 +25,7 @@ const POLL_MS = 500;
 const MARKS = `/var/lib/quorate/${TEST_SERVICE}`;
 
 /** One command line of Quorate for the test cluster. */
-export interface Invocation {
+export interface TestInvocation {
   readonly args: readonly string[];
   readonly members: readonly string[];
   readonly more: More;
@@ -35,16 +35,16 @@ export interface Invocation {
   readonly stop: AbortSignal;
 }
 
-export interface Invoked extends Result {
+export interface Invoked extends TestbedResult {
   readonly events: readonly Event[];
 }
 
 export interface TestSite {
   readonly run: ServiceRun;
   readonly hosts: readonly TestHost[];
-  readonly client: Client | undefined;
+  readonly client: WritingClient | undefined;
   readonly stop: AbortSignal;
-  invoke(invocation: Invocation): Promise<Invoked>;
+  invoke(invocation: TestInvocation): Promise<Invoked>;
 }
 
 /** A command has succeeded, but has not done what its step declares. */
@@ -64,9 +64,9 @@ export class HostTestbed implements Testbed {
   compared = 0;
   /** The number of writes that were acknowledged in the background, and that each member has. */
   concurrentWrites = 0;
-  lastRun: Invoked & Pick<Invocation, "args"> | undefined;
+  lastRun: Invoked & Pick<TestInvocation, "args"> | undefined;
   readonly #down = new Set<string>();
-  #config: Pick<Invocation, "members" | "more"> = { members: [], more: {} };
+  #config: Pick<TestInvocation, "members" | "more"> = { members: [], more: {} };
   #manager = 0;
 
   constructor(readonly site: TestSite) {
@@ -80,9 +80,9 @@ export class HostTestbed implements Testbed {
     for (const host of this.hosts) await this.#host(host).restore();
   }
 
-  async cause(fault: Fault, name: string): Promise<void> {
+  async cause(fault: InjectedFault, name: string): Promise<void> {
     const host = this.#host(name);
-    const commands: Partial<Record<Fault, Command>> = {
+    const commands: Partial<Record<InjectedFault, Command>> = {
       stopped: sh`sv_stop "$unit" 120`,
       crashed: sh`fault_crash`,
       poweredOff: sh`fault_crash`,
@@ -112,7 +112,7 @@ export class HostTestbed implements Testbed {
     });
   }
 
-  async end(fault: Fault, host: string): Promise<void> {
+  async end(fault: InjectedFault, host: string): Promise<void> {
     assert.ok(fault === "poweredOff", `cannot end the fault ${fault}`);
     await this.#host(host).change("boot", sh`fault_boot`);
     this.#down.delete(host);
@@ -135,7 +135,7 @@ export class HostTestbed implements Testbed {
   }
 
   /** The run stops after the first command that differs from its declared effect. */
-  async run(args: readonly string[]): Promise<Result> {
+  async run(args: readonly string[]): Promise<TestbedResult> {
     this.site.stop.throwIfAborted();
     const mismatch = new AbortController();
     const stop = AbortSignal.any([this.site.stop, mismatch.signal]);

@@ -17,7 +17,7 @@ import { sampleNode } from "../../plan/sample.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { votesByItself } from "../../playbook/dsl/effect_traits.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
-import { Host, nodeOf, urlOf } from "./host.ts";
+import { FakeHostState, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface FakeFleetOptions extends Subject {
@@ -65,7 +65,7 @@ export class FakeFleet {
   onStep: (step: string, on: string) => string | undefined = () => undefined;
   readonly #service: Service;
   readonly #target: Target;
-  readonly #hosts: ReadonlyMap<string, Host>;
+  readonly #hosts: ReadonlyMap<string, FakeHostState>;
   #members: readonly RecordedMember[] = [];
   readonly #former = new Set<string>();
   #leader: string | undefined;
@@ -84,7 +84,7 @@ export class FakeFleet {
       derived: (key, seen, desired) => service.derived(key, seen, desired) ?? this.#inherited(key),
     };
     this.#target = target;
-    this.#hosts = new Map(target.nodes.map((node) => [node.name, new Host(node)]));
+    this.#hosts = new Map(target.nodes.map((node) => [node.name, new FakeHostState(node)]));
     if (of.formed ?? true) { for (const node of target.desired) this.#form(node.name); }
     for (const node of target.desired) this.#latch(node.name);
   }
@@ -133,7 +133,7 @@ export class FakeFleet {
     };
   }
 
-  #host(name: string): Host {
+  #host(name: string): FakeHostState {
     const found = this.#hosts.get(name);
     if (found === undefined) throw new RangeError(`Cannot find ${name}: it is not a node of this fleet`);
     return found;
@@ -259,7 +259,7 @@ export class FakeFleet {
 
   // ---- what the engine sees ----------------------------------------------------------------------------------------
 
-  #facts(host: Host): NodeFacts {
+  #facts(host: FakeHostState): NodeFacts {
     const { name } = host.node;
     const base = sampleNode(name);
     if (!host.reached) {

@@ -5,7 +5,7 @@
  */
 import type { HostNode, Intent, Latch, RecordedMember } from "../../model/node.ts";
 
-export class Host {
+export class FakeHostState {
   reached = true;
   running = false;
   fenced = false;

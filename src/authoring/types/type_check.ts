@@ -4,10 +4,10 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import type { Problem } from "../../config/config.ts";
+import type { ConfigProblem } from "../../config/config.ts";
 
 /** The compiler's errors for a file and its imports, with the settings of an author's folder. */
-export async function typeProblems(path: string): Promise<readonly Problem[]> {
+export async function typeProblems(path: string): Promise<readonly ConfigProblem[]> {
   const config = fileURLToPath(new URL("../../../deno.json", import.meta.url));
   const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
     args: ["check", "-q", "--no-lock", "--config", config, path],
@@ -24,7 +24,9 @@ export async function typeProblems(path: string): Promise<readonly Problem[]> {
 /** "TS2345 [ERROR]: …", explanations, the line, its marks, "    at file:///…:LINE:COLUMN". */
 const ERROR = /^(TS\d+) \[ERROR\]: ([\s\S]*?)\n {4}at (file:\/\/\S+):(\d+):(\d+)$/gm;
 
-async function problemOf([, code, said = "", url = "", line, column]: RegExpExecArray): Promise<Problem> {
+async function problemOf(
+  [, code, said = "", url = "", line, column]: RegExpExecArray,
+): Promise<ConfigProblem> {
   const path = fileURLToPath(url);
   const lines = said.split("\n");
   // One character is marked by ^, more of them by ~.

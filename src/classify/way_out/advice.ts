@@ -8,7 +8,7 @@ import { adviceOf, keyOf, needsOperator, type Refusal } from "../../model/refusa
 import type { Remedy } from "../../model/remedy.ts";
 import type { ClosedWay } from "../../model/way.ts";
 import type { Input } from "../input.ts";
-import type { Candidate } from "./candidate.ts";
+import type { CandidateWay } from "./candidate.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { tryRungs } from "./way_out.ts";
 import { type Advice, adviceText } from "./wording.ts";
@@ -53,19 +53,19 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
   };
 }
 
-function remediesOf(ways: readonly Candidate[]): readonly Remedy[] {
+function remediesOf(ways: readonly CandidateWay[]): readonly Remedy[] {
   const remedies = ways.flatMap((way) => way.remedies);
   return [...new Map(remedies.map((remedy) => [JSON.stringify(remedy), remedy])).values()];
 }
 
 /** A disk that is awaited may never return, so the list continues to the first way that does not depend on one. */
-function alternativesToName(ways: readonly Candidate[]): readonly Candidate[] {
+function alternativesToName(ways: readonly CandidateWay[]): readonly CandidateWay[] {
   const last = ways.findIndex(({ source }) => source !== "awaited");
   return last < 0 ? ways : ways.slice(0, last + 1);
 }
 
 /** The first rung that the plugin does not support, unless one of the ways already states that. */
-function unmentionedLimit(closed: readonly ClosedWay[], ways: readonly Candidate[]): Advice["limit"] {
+function unmentionedLimit(closed: readonly ClosedWay[], ways: readonly CandidateWay[]): Advice["limit"] {
   const mentioned = ways.flatMap(({ action }) => {
     if (action.kind === "liftObjections") return action.objections;
     return "toLift" in action ? action.toLift : [];

@@ -94,7 +94,7 @@ export type Obstacle =
     | { readonly kind: "other"; readonly advice: string }
   );
 
-export interface Candidate extends Omit<Way, "text" | "instruction" | "effect"> {
+export interface CandidateWay extends Omit<Way, "text" | "instruction" | "effect"> {
   readonly action: Action;
   /** The way adds nothing to the advice of its refusal. */
   readonly isOwnAdvice?: boolean;
@@ -103,7 +103,7 @@ export interface Candidate extends Omit<Way, "text" | "instruction" | "effect"> 
 }
 
 /** The result of trying one rung against the rules. */
-export type Attempt = Candidate | ClosedWay;
+export type Attempt = CandidateWay | ClosedWay;
 
-export const isOpen = (attempt: Attempt): attempt is Candidate => "action" in attempt;
+export const isOpen = (attempt: Attempt): attempt is CandidateWay => "action" in attempt;
 export const isClosed = (attempt: Attempt): attempt is ClosedWay => "objections" in attempt;

@@ -23,7 +23,7 @@ import { hostNode, type Input, isDesired } from "../input.ts";
 import { nodeObjection, objectionsTo, pauseObjections } from "../objections.ts";
 import { holdsNothing } from "../rebuild.ts";
 import { cannotRepair } from "../start_objection.ts";
-import { type Attempt, type Candidate, isClosed } from "./candidate.ts";
+import { type Attempt, type CandidateWay, isClosed } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 
@@ -125,9 +125,9 @@ function hostObjections({ seen }: Input, node: HostNode): readonly Refusal[] {
 const wayFor = (
   input: Input,
   node: HostNode,
-  rung: Candidate["rung"],
-  action: Candidate["action"],
-): Candidate => ({
+  rung: CandidateWay["rung"],
+  action: CandidateWay["action"],
+): CandidateWay => ({
   rung,
   action,
   node: node.name,

@@ -10,7 +10,7 @@ import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
 import { afterStopOf } from "../recovery.ts";
-import { type Attempt, type Candidate, isClosed, isOpen } from "./candidate.ts";
+import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
 import { awaitedDisks, isRecoveryRefusedFor, recoveries } from "./recover.ts";
@@ -57,7 +57,7 @@ const rulesOutRecovery = (refusal: Refusal): boolean =>
   preconditionsOf(refusal).some(({ kind }) => kind === "changedByHand");
 
 /** If every rung is closed, the way is to lift the objections to the first one that has data. It offers no command. */
-function liftObjections(attempts: readonly Attempt[]): readonly Candidate[] {
+function liftObjections(attempts: readonly Attempt[]): readonly CandidateWay[] {
   if (attempts.some(isOpen)) return [];
   const closed = attempts.filter(isClosed);
   const best = closed.find((way) => way.objections.every(({ reason }) => reason?.kind !== "noData")) ??

@@ -6,11 +6,11 @@
 import { memberOn } from "../../model/observation.ts";
 import { needsOperator, preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import type { Input } from "../input.ts";
-import type { Candidate, Obstacle } from "./candidate.ts";
+import type { CandidateWay, Obstacle } from "./candidate.ts";
 import { lossOfAdvice } from "./loss.ts";
 
 /** The way that the refusal itself asks for. */
-export const ownAdvice = (input: Input, refusal: Refusal): Candidate => ({
+export const ownAdvice = (input: Input, refusal: Refusal): CandidateWay => ({
   rung: needsOperator(refusal) ? "correct" : "wait",
   action: actionOf(input, refusal),
   isOwnAdvice: true,
@@ -20,7 +20,7 @@ export const ownAdvice = (input: Input, refusal: Refusal): Candidate => ({
   command: commandOf(refusal),
 });
 
-function actionOf(input: Input, refusal: Refusal): Candidate["action"] {
+function actionOf(input: Input, refusal: Refusal): CandidateWay["action"] {
   const advice = refusal.firstStep ?? refusal.unblock;
   const [precondition] = preconditionsOf(refusal);
   const node = precondition?.kind === "serviceWorks" ? precondition.node : undefined;
@@ -46,13 +46,13 @@ const DESTRUCTIVE: ReadonlySet<string | undefined> = new Set([
   "accept-rollback",
 ]);
 
-function commandOf({ remedies = [] }: Refusal): Candidate["command"] {
+function commandOf({ remedies = [] }: Refusal): CandidateWay["command"] {
   const [remedy] = remedies;
   return remedy?.do === "quorate" && !DESTRUCTIVE.has(remedy.args[0]) ? remedy.args : undefined;
 }
 
 /** Like `ownAdvice`, but hosts that have the same obstacle share one way. */
-export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refusal[]): Candidate {
+export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refusal[]): CandidateWay {
   const own = ownAdvice(input, refusal);
   const kind = obstacleIn(refusal)?.kind;
   const alike = all.filter((other) => obstacleIn(other)?.kind === kind);

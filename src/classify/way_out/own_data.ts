@@ -7,7 +7,7 @@ import type { HostNode } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { type Input, isDesired } from "../input.ts";
 import { restartOrLost } from "../lost_quorum.ts";
-import type { Candidate } from "./candidate.ts";
+import type { CandidateWay } from "./candidate.ts";
 import { UNKNOWN_LOSS } from "./loss.ts";
 
 const nodesWithData = ({ target, seen }: Input): readonly HostNode[] =>
@@ -19,7 +19,7 @@ export const isAboutOwnData = (input: Input, { rule, reason }: Refusal): boolean
   nodesWithData(input).some(({ name }) => name === reason.node);
 
 /** The edit of the config after which S1 no longer objects, if there is one. */
-export function claimData(input: Input): Candidate | undefined {
+export function claimData(input: Input): CandidateWay | undefined {
   const { target } = input;
   const holders = nodesWithData(input);
   const names = holders.map(({ name }) => name);

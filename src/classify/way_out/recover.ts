@@ -15,7 +15,7 @@ import { withStoredMembers } from "../../rules/recovery/s19_stored_member_list.t
 import { startsOf, toTestByStart } from "../../rules/recovery/s19_suspected_damage.ts";
 import { type Input, isDesired, lacks } from "../input.ts";
 import { chooseRecovery, judgeNewCluster, recoveryChange } from "../recovery.ts";
-import { type Attempt, type Candidate, isOpen, type Obstacle } from "./candidate.ts";
+import { type Attempt, type CandidateWay, isOpen, type Obstacle } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfRecovery, NOT_ON_DISK, withDroppedData } from "./loss.ts";
 import { dataObstacle, hostDown } from "./obstacles.ts";
@@ -87,7 +87,7 @@ export function isRecoveryRefusedFor(
 }
 
 /** If no disk is usable now: the ways to make one usable. They offer no command, because that disk has not been read yet. */
-export function awaitedDisks(input: Input, copies: Copies): readonly Candidate[] {
+export function awaitedDisks(input: Input, copies: Copies): readonly CandidateWay[] {
   if (lacks(input.judge, "survey") || input.target.policy.readOnly !== undefined) return [];
   const gone = hostsToGiveUp(input, copies, "recover");
   if (!isRecoveryRefusedFor("noData", input, copies, gone)) return [];
@@ -96,7 +96,7 @@ export function awaitedDisks(input: Input, copies: Copies): readonly Candidate[]
 
 const AWAITED = { rung: "recover", source: "awaited", loses: NOT_ON_DISK } as const;
 
-function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): readonly Candidate[] {
+function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): readonly CandidateWay[] {
   const { target, seen, memory } = input;
   const voters = votersOf(withStoredMembers(target, seen, surveyOf(input, copies), memory));
   const nodes = gone.filter((node) => voters.includes(node) || isDesired(input, node));
@@ -121,7 +121,7 @@ function unreadDisks(input: Input, copies: Copies, gone: readonly string[]): rea
 function suspectedDisks(
   { target, seen, memory, startedWithoutQuorum = [] }: Input,
   gone: readonly string[],
-): readonly Candidate[] {
+): readonly CandidateWay[] {
   const suspects = toTestByStart(seen, memory.former).filter(({ node }) =>
     !startedWithoutQuorum.includes(node)
   );

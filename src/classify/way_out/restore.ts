@@ -9,7 +9,7 @@ import { recoverFrom } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { judgeRestore } from "../../rules/recovery/s19_restore.ts";
 import { type Input, lacks } from "../input.ts";
 import { judgeNewCluster, restoreChange } from "../recovery.ts";
-import type { Attempt, Candidate } from "./candidate.ts";
+import type { Attempt, CandidateWay } from "./candidate.ts";
 import { type Copies, hostsToGiveUp, surveyOf, withoutDryRun } from "./copies.ts";
 import { lossOfDatabase, SINCE_SNAPSHOT, withDroppedData } from "./loss.ts";
 
@@ -30,7 +30,7 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   });
   if (objections.length > 0) return [{ rung: "restore", objections }];
 
-  const fromDatabases = memberDatabases(seen, surveyed, gone).map((database): Candidate => ({
+  const fromDatabases = memberDatabases(seen, surveyed, gone).map((database): CandidateWay => ({
     ...restoreWith(restoreArgs(target.service, gone, database.file)),
     node: database.node,
     source: "database",
@@ -50,7 +50,7 @@ export function restores(input: Input, copies: Copies): readonly Attempt[] {
   }];
 }
 
-const restoreWith = (args: readonly string[]): Omit<Candidate, "loses"> => ({
+const restoreWith = (args: readonly string[]): Omit<CandidateWay, "loses"> => ({
   rung: "restore",
   action: { kind: "newCluster", args, toLift: [] },
   preconditions: [],
@@ -58,7 +58,7 @@ const restoreWith = (args: readonly string[]): Omit<Candidate, "loses"> => ({
   command: withoutDryRun(args),
 });
 
-function snapshotWay(input: Input, copies: Copies, args: readonly string[]): Omit<Candidate, "loses"> {
+function snapshotWay(input: Input, copies: Copies, args: readonly string[]): Omit<CandidateWay, "loses"> {
   const way = restoreWith(args);
   // Damaged data may have a usable log or database, and `restore` then refuses the snapshot. Only a survey shows that.
   const nodes = Object.values(input.seen.nodes).filter(({ data }) => data.state === "damaged").map((

@@ -13,7 +13,7 @@ import { votersOf } from "../../model/voters.ts";
 import { notAVoter } from "../../rules/recovery/s19_not_a_voter.ts";
 import type { Input } from "../input.ts";
 import { objectionsToRunning } from "../objections.ts";
-import type { Candidate } from "./candidate.ts";
+import type { CandidateWay } from "./candidate.ts";
 import { lossInSameCluster } from "./loss.ts";
 import { displacedMember, obstaclesOf } from "./obstacles.ts";
 
@@ -21,7 +21,7 @@ import { displacedMember, obstaclesOf } from "./obstacles.ts";
 export function startAgain(
   input: Input,
   { missing, needed, voters }: Reason<"quorumLost">,
-): Candidate | undefined {
+): CandidateWay | undefined {
   const { seen, target } = input;
   const members = memberNodes(input, missing);
   const hasNoVote = (facts: NodeFacts): boolean =>

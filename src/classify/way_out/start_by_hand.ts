@@ -7,12 +7,12 @@
 import type { NodeFacts } from "../../model/node.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Input } from "../input.ts";
-import type { Candidate } from "./candidate.ts";
+import type { CandidateWay } from "./candidate.ts";
 import { FORMER_CLUSTER } from "./loss.ts";
 import { toWork } from "./own_errors.ts";
 
 /** Undefined if the refusal is not about such a member. The way is the same for all of them. */
-export function startByHand({ target, seen }: Input, { rule, reason }: Refusal): Candidate | undefined {
+export function startByHand({ target, seen }: Input, { rule, reason }: Refusal): CandidateWay | undefined {
   if (!target.policy.existing || rule !== "S1") return undefined;
   const nodes = target.desired.map(({ name }) => name).filter((name) =>
     seen.nodes[name]?.data.state === "blank"

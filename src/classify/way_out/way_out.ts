@@ -14,7 +14,7 @@ import { quorate } from "../../model/remedy.ts";
 import { type ClosedWay, type Rung, rungs, type WayOut } from "../../model/way.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
-import { type Attempt, type Candidate, isClosed, isOpen } from "./candidate.ts";
+import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import type { Copies } from "./copies.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
@@ -40,7 +40,7 @@ export function tryRungs(
   input: Input,
   verdict: Verdict,
   copies: Copies = {},
-): { readonly open: readonly Candidate[]; readonly closed: readonly ClosedWay[] } {
+): { readonly open: readonly CandidateWay[]; readonly closed: readonly ClosedWay[] } {
   const attempts = attemptsFor(input, verdict, copies);
   const unique = new Map(attempts.filter(isOpen).map((way) => [actionKey(way), way]));
   return {
@@ -49,7 +49,7 @@ export function tryRungs(
   };
 }
 
-const actionKey = ({ action }: Candidate): string =>
+const actionKey = ({ action }: CandidateWay): string =>
   JSON.stringify(action, (_key, value) => typeof value === "bigint" ? String(value) : value);
 
 function attemptsFor(input: Input, verdict: Verdict, copies: Copies): readonly Attempt[] {
@@ -60,7 +60,7 @@ function attemptsFor(input: Input, verdict: Verdict, copies: Copies): readonly A
       return forPendingChange(input, verdict.change, copies);
     case "wait": {
       const action = { kind: "wait", why: verdict.why } as const;
-      const wait: Candidate = {
+      const wait: CandidateWay = {
         rung: "wait",
         action,
         loses: lossInSameCluster(input),
@@ -102,7 +102,7 @@ function forPendingChange(input: Input, change: Change, copies: Copies): readonl
     moved: [],
   } as const;
   const command = ["apply", target.service];
-  const apply: Candidate = {
+  const apply: CandidateWay = {
     rung: RUNG_OF[change.case] ?? "correct",
     action,
     loses: lossInSameCluster(input),
@@ -178,7 +178,7 @@ function withoutQuorum(input: Input, refusal: Refusal, copies: Copies): readonly
 function forLostQuorum(
   input: Input,
   { voters, missing, needed }: Reason<"quorumLost">,
-  start: Candidate | undefined,
+  start: CandidateWay | undefined,
   copies: Copies,
 ): readonly Attempt[] {
   // Members with expired certificates may still serve their clients, so nothing that stops them is advised.
@@ -193,11 +193,11 @@ function forLostQuorum(
 }
 
 /** While the quorum is unknown, the cluster may be serving. So the only way is to let Quorate see these nodes. */
-function restoreView({ seen }: Input, own: Candidate, nodes: readonly string[]): Candidate {
+function restoreView({ seen }: Input, own: CandidateWay, nodes: readonly string[]): CandidateWay {
   const renewal = renewalOf(toRenew(seen, Math.floor((nodes.length - 1) / 2)));
   if (renewal !== undefined) return { ...own, ...renewal, isOwnAdvice: false };
   const causes = causesIn(seen);
-  const way: Candidate = { ...own, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
+  const way: CandidateWay = { ...own, loses: causes?.loses ?? UNKNOWN_LOSS, restoresView: true };
   const failed = failedAmong(seen, nodes);
   if (causes !== undefined || failed.length === 0) return way;
   return { ...way, action: { kind: "fixErrors", failed }, preconditions: toWork(failed), isOwnAdvice: false };
@@ -205,7 +205,7 @@ function restoreView({ seen }: Input, own: Candidate, nodes: readonly string[]):
 
 function renewalOf(
   renewal: ReturnType<typeof toRenew>,
-): Pick<Candidate, "action" | "preconditions"> | undefined {
+): Pick<CandidateWay, "action" | "preconditions"> | undefined {
   return renewal &&
     { action: { kind: "follow", advice: renewal.text }, preconditions: renewal.preconditions };
 }

@@ -16,13 +16,13 @@ import type { ClosedWay, Way } from "../../model/way.ts";
 import { testByStartText } from "../../rules/recovery/s19_suspected_damage.ts";
 import { stopText } from "../../rules/recovery/s19_unqueried.ts";
 import type { Input } from "../input.ts";
-import type { Actions, Candidate, Obstacle } from "./candidate.ts";
+import type { Actions, CandidateWay, Obstacle } from "./candidate.ts";
 import { mayCarryQuorum } from "./manual_advice.ts";
 import { failedAmong, ownErrorOf } from "./own_errors.ts";
 
 type Words = Pick<Way, "text" | "instruction" | "effect" | "condition">;
 
-export function worded(input: Input, candidate: Candidate): Way {
+export function worded(input: Input, candidate: CandidateWay): Way {
   const { action: _action, isOwnAdvice: _isOwnAdvice, toStop = [], ...way } = candidate;
   const words = withoutRestarts(input, candidate, wordsOf(input, candidate));
   if (toStop.length === 0) return { ...way, ...words };
@@ -32,7 +32,7 @@ export function worded(input: Input, candidate: Candidate): Way {
 }
 
 /** An operator who is asked to repair a member is likely to restart it. */
-function withoutRestarts({ seen }: Input, { preconditions }: Candidate, words: Words): Words {
+function withoutRestarts({ seen }: Input, { preconditions }: CandidateWay, words: Words): Words {
   const isAtStake = preconditions.some((one) =>
     one.kind === "serviceWorks" && mayCarryQuorum(seen, one.node)
   );
@@ -50,7 +50,7 @@ const listed = (nodes: readonly string[]): string => nodes.join(", ");
 const objectionsText = (objections: readonly Refusal[]): string =>
   objections.map(({ evidence, unblock }) => `${evidence}: ${unblock}`).join("; and ");
 
-function wordsOf(input: Input, way: Candidate): Words {
+function wordsOf(input: Input, way: CandidateWay): Words {
   const { seen, target: { service } } = input;
   const { action } = way;
   switch (action.kind) {
@@ -148,7 +148,7 @@ const findSnapshot = (service: string): string =>
 const outageWait = ({ target }: Input): string =>
   `${durationText(target.policy.deadAfterMs)} (policy.deadAfter)`;
 
-function sourceText({ source, node }: Candidate): string {
+function sourceText({ source, node }: CandidateWay): string {
   if (source === "snapshot") return "the newest snapshot";
   if (source === "database") return `the database on ${node}`;
   return node === undefined ? "the newest disk" : `the disk of ${node}`;
@@ -360,7 +360,7 @@ function obstacleStep(seen: Observation, obstacle: Obstacle, nodes: readonly str
 /** What the `unblock` of a refusal says. */
 export interface Advice {
   /** The recommended way, and its alternatives. */
-  readonly ways: readonly [Candidate, ...Candidate[]];
+  readonly ways: readonly [CandidateWay, ...CandidateWay[]];
   readonly hasNoUsableData: boolean;
   /** A rung that the plugin does not support, with the manual steps that replace it. */
   readonly limit: { readonly rung: ClosedWay["rung"]; readonly objection: Refusal } | undefined;
@@ -380,13 +380,13 @@ export function adviceText(
   return `${text}. Quorate cannot ${rung} it: ${evidence}. What helps: ${unblock}`;
 }
 
-function textWithCost(input: Input, way: Candidate): string {
+function textWithCost(input: Input, way: CandidateWay): string {
   const { text } = worded(input, way);
   return way.loses === null || way.source === undefined ? text : `${text}. That loses ${way.loses}`;
 }
 
 /** Advice that begins with a new cluster says why no cheaper way is left. */
-function recommendation(input: Input, way: Candidate, hasNoUsableData: boolean): string {
+function recommendation(input: Input, way: CandidateWay, hasNoUsableData: boolean): string {
   const text = textWithCost(input, way);
   const { withoutData } = input.judge;
   if (way.source === undefined || way.source === "awaited") return text;
@@ -395,7 +395,12 @@ function recommendation(input: Input, way: Candidate, hasNoUsableData: boolean):
   return way.action.kind === "surveyDisks" ? text : `no member has usable data, so ${text}`;
 }
 
-function withAlternative(input: Input, advice: string, first: Candidate, alternative: Candidate): string {
+function withAlternative(
+  input: Input,
+  advice: string,
+  first: CandidateWay,
+  alternative: CandidateWay,
+): string {
   const text = textWithCost(input, alternative);
   switch (alternative.rung) {
     case "correct":

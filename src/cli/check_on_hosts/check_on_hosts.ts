@@ -5,7 +5,7 @@
  */
 import { dirname } from "node:path";
 import { answerLines } from "../../authoring/on_hosts/answers.ts";
-import { Client } from "../../authoring/on_hosts/client.ts";
+import { WritingClient } from "../../authoring/on_hosts/client.ts";
 import type { TestSite } from "../../authoring/on_hosts/host_testbed.ts";
 import { play, type Played } from "../../authoring/on_hosts/play.ts";
 import {
@@ -141,7 +141,7 @@ async function prove(check: Check, { service }: Chosen, keys: readonly string[])
   if (!flags.yesDestroyData) await requireEmpty(check);
 
   const { write, read } = flags;
-  const client = write === undefined || read === undefined ? undefined : new Client({ write, read });
+  const client = write === undefined || read === undefined ? undefined : new WritingClient({ write, read });
   const stop = stopSignals(
     cli.signals,
     () =>

@@ -3,16 +3,16 @@
  *
  * @module
  */
-import type { Invocation, Invoked } from "../../authoring/on_hosts/host_testbed.ts";
+import type { Invoked, TestInvocation } from "../../authoring/on_hosts/host_testbed.ts";
 import type { Event } from "../../model/event.ts";
 import type { Cli, Stream } from "../cli.ts";
 import { runLine } from "../main.ts";
-import type { Signals } from "../process/process_env.ts";
+import type { ProcessSignals } from "../process/process_env.ts";
 
 /** `folder` is temporary, and gets the config and the state directories. */
 export async function invoke(
   cli: Cli,
-  { args, manager, fleet, stop }: Invocation,
+  { args, manager, fleet, stop }: TestInvocation,
   { folder, config, onEvent }: {
     readonly folder: string;
     readonly config: string;
@@ -51,7 +51,7 @@ export async function invoke(
 }
 
 /** The command gets SIGTERM when `stop` aborts, and so ends after its current step. */
-const signalsOf = (stop: AbortSignal): Signals => ({
+const signalsOf = (stop: AbortSignal): ProcessSignals => ({
   on(signal, listener) {
     if (signal !== "SIGTERM") return () => {};
     if (stop.aborted) queueMicrotask(listener);

@@ -4,7 +4,7 @@
  * @module
  */
 import { resolve } from "node:path";
-import { deliver, type Launch, placeOf } from "../../alerts/delivery.ts";
+import { type CommandWrapper, deliver, placeOf } from "../../alerts/delivery.ts";
 import { CHANNELS } from "../../alerts/incident.ts";
 import { testMessage } from "../../alerts/message.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError, warningLine } from "../cli.ts";
@@ -66,7 +66,7 @@ export async function launcher(
   flags: GlobalFlags,
   config: string,
   timeoutMs: number,
-): Promise<Launch | undefined> {
+): Promise<CommandWrapper | undefined> {
   if (timerOf(resolve(cli.cwd, config))?.kind !== "systemd") return undefined;
   const launch = Deno.uid() === 0 ? await underLimits(timeoutMs) : "only root can apply those restrictions";
   if (typeof launch !== "string") return launch;

@@ -7,7 +7,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import { environmentProblems } from "../../authoring/check/secrets.ts";
 import { type Checked, checkWithoutHosts } from "../../authoring/check/without_hosts.ts";
 import { typeProblems } from "../../authoring/types/type_check.ts";
-import type { Chosen, OwnPlaybook, OwnPlugin, Problem } from "../../config/config.ts";
+import type { Chosen, ConfigProblem, OwnPlaybook, OwnPlugin } from "../../config/config.ts";
 import { parseConfig } from "../../config/read.ts";
 import { renderProblem } from "../../config/error_text.ts";
 import { targetIn } from "../../config/targets.ts";
@@ -37,7 +37,7 @@ export default command("check", check, {
 export async function check(cli: Cli, flags: HostFlags, file: string): Promise<number> {
   requireConsistent(flags);
   const path = isAbsolute(file) ? file : join(cli.cwd, file);
-  const printProblems = (problems: readonly Problem[]): number => {
+  const printProblems = (problems: readonly ConfigProblem[]): number => {
     const colour = coloured(cli, cli.err, flags);
     for (const problem of problems) cli.err.write(`${renderProblem(problem, "", { colour })}\n`);
     return EXIT.config;
@@ -109,7 +109,7 @@ async function inConfig(cli: Cli, flags: GlobalFlags, path: string, file: string
 function onSamples(
   path: string,
   loaded: OwnPlugin | OwnPlaybook,
-): Chosen | { readonly problems: readonly Problem[] } {
+): Chosen | { readonly problems: readonly ConfigProblem[] } {
   const named = "plugin" in loaded
     ? { plugins: new Map([[path, loaded]]), playbooks: new Map() }
     : { plugins: new Map(), playbooks: new Map([[path, loaded]]) };

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Host, whyNot, withRequest } from "../../features/maintenance/host.ts";
+import { MaintainedHost, whyNot, withRequest } from "../../features/maintenance/host.ts";
 import type { HostWork } from "../../model/request.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { duration } from "../../model/duration.ts";
@@ -56,7 +56,7 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
   const read = await allServices(cli, flags);
   const node = hostNamed(read, name);
   return await withRequester(cli, flags, read.services, async (requester) => {
-    const host = new Host(requester, node);
+    const host = new MaintainedHost(requester, node);
     if (flags.done && !flags.dryRun) return await end(host);
     if (flags.done) {
       const runs = host.services().map(({ run, node }) => withRequest(run, { do: "resume", node }));
@@ -97,7 +97,7 @@ function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: numb
   return flags.extend && words.length > 0 ? "--extend cannot be combined with a command" : undefined;
 }
 
-async function end(host: Host, token?: string): Promise<number> {
+async function end(host: MaintainedHost, token?: string): Promise<number> {
   const code = await host.resume(token);
   if (code === 0) host.requester.note(`${host.node.name} is in service, and its members are healthy`);
   return code;
@@ -107,7 +107,7 @@ async function end(host: Host, token?: string): Promise<number> {
 async function around(
   cli: Cli,
   flags: MaintainFlags,
-  host: Host,
+  host: MaintainedHost,
   work: HostWork<"runOnHost">,
   { boot, token }: { readonly boot: string; readonly token: string },
 ): Promise<number> {

@@ -5,7 +5,7 @@
  */
 import { definitions, wrap } from "../../report/wrap.ts";
 import { type Cli, EXIT, type GlobalFlags } from "../cli.ts";
-import { type Row, usageLines } from "../help/layout.ts";
+import { type HelpRow, usageLines } from "../help/layout.ts";
 import { allCommands, exits, files, variables } from "../help/manual_sections.ts";
 import { VERSION } from "../version.ts";
 import { command } from "../command.ts";
@@ -24,7 +24,7 @@ interface Section {
   readonly text?: string;
   /** Lines that are not broken. */
   readonly lines?: readonly string[];
-  readonly rows?: readonly Row[];
+  readonly rows?: readonly HelpRow[];
 }
 
 async function pages(): Promise<readonly Section[]> {
@@ -45,7 +45,7 @@ async function pages(): Promise<readonly Section[]> {
       isPart: true,
       text: `${brief}.`,
       lines: usageLines(name, usage, 72).map((line) => line.trimStart() === line ? line : line.slice(2)),
-      rows: [...own, ...examples.map(([line, what]): Row => [`quorate ${line}`, what])],
+      rows: [...own, ...examples.map(([line, what]): HelpRow => [`quorate ${line}`, what])],
     })),
     { heading: "FLAGS OF EVERY COMMAND", rows: commands[0]?.shared ?? [] },
     { heading: "EXIT STATUS", rows: exits },

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Host, hostsOf } from "../../features/maintenance/host.ts";
+import { hostsOf, MaintainedHost } from "../../features/maintenance/host.ts";
 import { rebootHosts } from "../../features/maintenance/reboot.ts";
 import { progressFile, progressLock } from "../../features/maintenance/reboot_progress.ts";
 import { type Cli, Exit, isVerbose, stateDir } from "../cli.ts";
@@ -56,12 +56,15 @@ async function reboot(cli: Cli, flags: RebootFlags, ...names: string[]): Promise
         hosts: hostsOf(requester, nodes),
         areNamed: names.length > 0,
         ifNeeded,
-        show: !dryRun
-          ? undefined
-          : (host, request) =>
-            isVerbose(flags)
-              ? showRuns(cli, flags, read.services, new Host(requester, host.node).maintenanceRuns(request))
-              : Promise.resolve(0),
+        show: !dryRun ? undefined : (host, request) =>
+          isVerbose(flags)
+            ? showRuns(
+              cli,
+              flags,
+              read.services,
+              new MaintainedHost(requester, host.node).maintenanceRuns(request),
+            )
+            : Promise.resolve(0),
         by: operatorOf(cli),
         token: newToken(),
         nowMs: Date.now(),

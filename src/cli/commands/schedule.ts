@@ -13,16 +13,21 @@ import { lastRun } from "../../features/schedule/cron.ts";
 import {
   differs,
   find,
-  type Found,
+  type FoundFile,
   isFolder,
   kindOf,
   put,
   runsCron,
   runsSystemd,
 } from "../../features/schedule/machine.ts";
-import type { Machine } from "../../features/protection_sources.ts";
+import type { ManagementNode } from "../../features/protection_sources.ts";
 import { runsOf } from "../../features/schedule/runs.ts";
-import { type Asked, askedIn, type Kind, type Wanted } from "../../features/schedule/schedule.ts";
+import {
+  askedIn,
+  type DesiredFile,
+  type SchedulerKind,
+  type ScheduleSettings,
+} from "../../features/schedule/schedule.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError } from "../cli.ts";
 import { readConfigs } from "../config.ts";
 import { buildChoiceParser } from "@stricli/core";
@@ -40,7 +45,7 @@ const scheduleActions = ["install", "show", "remove"] as const;
 type ScheduleAction = typeof scheduleActions[number];
 type ScheduleFlags = GlobalFlags & {
   readonly every?: string;
-  readonly with?: Kind;
+  readonly with?: SchedulerKind;
   readonly listen?: string;
   readonly dryRun: boolean;
 };
@@ -147,9 +152,9 @@ async function install(cli: Cli, flags: ScheduleFlags): Promise<number> {
 export function settingsOf(
   cli: Cli,
   flags: ScheduleFlags,
-  kind: Kind,
-  installed: Asked | undefined,
-): Omit<Asked, "config"> {
+  kind: SchedulerKind,
+  installed: ScheduleSettings | undefined,
+): Omit<ScheduleSettings, "config"> {
   const everyMs = flags.every === undefined
     ? installed?.everyMs ?? DEFAULT_INTERVAL_MS
     : parseInterval(flags.every);
@@ -223,12 +228,15 @@ async function show(cli: Cli, flags: ScheduleFlags): Promise<number> {
 }
 
 /** The command that installs the same timer again, whatever the environment of its caller is. */
-export const installing = ({ config, state, everyMs, cache, listen }: Asked, kind: Kind): string =>
+export const installing = (
+  { config, state, everyMs, cache, listen }: ScheduleSettings,
+  kind: SchedulerKind,
+): string =>
   `${cache === undefined ? "" : `QUORATE_CACHE=${quote(cache)} `}quorate schedule install --with ${kind} ` +
   `--every ${everyMs / 1000}s -c ${quote(config)} --state ${quote(state)}` +
   (listen === undefined ? "" : ` --listen ${quote(listen)}`);
 
-function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
+function stateOf(one: FoundFile, wanted: readonly DesiredFile[] | string): Line {
   if (typeof wanted === "string") return [": not compared: ", ["yellow", wanted]];
   if (!differs(one)) return [": as `install` writes it"];
   return [": ", [
@@ -241,7 +249,7 @@ function stateOf(one: Found, wanted: readonly Wanted[] | string): Line {
 async function changeFiles(
   cli: Cli,
   flags: ScheduleFlags,
-  found: readonly Found[],
+  found: readonly FoundFile[],
   before: () => Promise<void>,
   after: () => Promise<readonly string[]> | readonly string[],
 ): Promise<number> {
@@ -266,12 +274,12 @@ async function changeFiles(
 }
 
 /** The settings with which Quorate wrote this file. Undefined for a file of another tool. */
-const askedOf = (one: Found): Asked | undefined =>
+const askedOf = (one: FoundFile): ScheduleSettings | undefined =>
   one.ours && one.text !== undefined ? askedIn(one.text) : undefined;
 
 /** Folders for metrics that do not exist. */
 export const withoutFolder = (
-  { root }: Pick<Machine, "root">,
+  { root }: Pick<ManagementNode, "root">,
   configs: readonly Config[],
 ): readonly string[] =>
   metricsFolders(configs).filter((folder) => !isFolder(`${root}${folder}`))

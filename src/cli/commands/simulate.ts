@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { playSchedule, type Schedule } from "../../sim/scenario.ts";
+import { type PlayedSchedule, playSchedule } from "../../sim/scenario.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../../sim/tally.ts";
 import type { Line } from "../../report/lines.ts";
 import { duration } from "../../model/duration.ts";
@@ -78,7 +78,7 @@ export async function simulate(cli: Cli, flags: SimulateFlags, name?: string): P
   return EXIT.ok;
 }
 
-const verdict = ({ seed, violation, outcome }: Schedule): Line =>
+const verdict = ({ seed, violation, outcome }: PlayedSchedule): Line =>
   violation === undefined
     ? [["green", `seed ${seed}: every invariant held`], `; the last run ended ${outcome}`]
     : [["red", `seed ${seed}: ${violation.invariant}`], `: ${violation.story}`];

@@ -8,22 +8,22 @@ import { definitions, wrap } from "../../report/wrap.ts";
 import type { Cli } from "../cli.ts";
 import { globalFlags } from "../flags.ts";
 import { groups } from "./groups.ts";
-import { type Described, manual, type Name, purpose } from "./texts.ts";
+import { type CommandHelp, type CommandName, manual, purpose } from "./texts.ts";
 
 /** A name and its description. */
-export type Row = readonly [name: string, meaning: string];
+export type HelpRow = readonly [name: string, meaning: string];
 
 /** The parts of a command's help and man page. */
-interface Parts extends Described {
-  readonly args: readonly Row[];
+interface Parts extends CommandHelp {
+  readonly args: readonly HelpRow[];
   /** Flags of this command alone. */
-  readonly own: readonly Row[];
+  readonly own: readonly HelpRow[];
   /** Flags that every command has. */
-  readonly shared: readonly Row[];
+  readonly shared: readonly HelpRow[];
 }
 
 /** Replaces the parser's help of a command, which does not wrap long lines. */
-export const shown = <C extends Command<Cli>>(name: Name, command: C): C => ({
+export const shown = <C extends Command<Cli>>(name: CommandName, command: C): C => ({
   ...command,
   formatUsageLine: ({ prefix }: { readonly prefix: readonly string[] }) =>
     [...prefix, manual[name].usage].join(" ").trimEnd(),
@@ -66,7 +66,7 @@ function commandLines(): readonly string[] {
 }
 
 /** Reads the arguments and flags of a command from its parser. */
-export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "parameters">): Parts {
+export function partsOf(name: CommandName, { parameters }: Pick<Command<Cli>, "parameters">): Parts {
   const { flags = {}, aliases = {}, positional } = parameters;
   const letters = new Map(Object.entries(aliases).map(([letter, flag]) => [String(flag), letter]));
   const rows = Object.entries(flags).map(([flag, about]) => ({
@@ -82,7 +82,10 @@ export function partsOf(name: Name, { parameters }: Pick<Command<Cli>, "paramete
   };
 }
 
-const helpOf = (name: Name, { usage, brief, examples, args, own, shared }: Parts): readonly string[] => [
+const helpOf = (
+  name: CommandName,
+  { usage, brief, examples, args, own, shared }: Parts,
+): readonly string[] => [
   `${brief}.`,
   "",
   "USAGE",
@@ -95,7 +98,7 @@ const helpOf = (name: Name, { usage, brief, examples, args, own, shared }: Parts
   ...section("FLAGS OF EVERY COMMAND", shared),
 ];
 
-const section = (heading: string, rows: readonly Row[]): readonly string[] =>
+const section = (heading: string, rows: readonly HelpRow[]): readonly string[] =>
   rows.length === 0 ? [] : ["", heading, ...definitions(rows)];
 
 /** The usage of a command, wrapped between its parts. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { appFor, isName } from "../app.ts";
-import { partsOf, type Row } from "./layout.ts";
+import { type HelpRow, partsOf } from "./layout.ts";
 
 /** Every command, with the parts of its help. */
 export async function allCommands(): Promise<
@@ -17,7 +17,7 @@ export async function allCommands(): Promise<
   );
 }
 
-export const exits: readonly Row[] = [
+export const exits: readonly HelpRow[] = [
   ["0", "The members are as the config says."],
   ["1", "A step failed, or the state directory cannot be used. The next run continues."],
   [
@@ -41,7 +41,7 @@ export const exits: readonly Row[] = [
   ],
 ];
 
-export const variables: readonly Row[] = [
+export const variables: readonly HelpRow[] = [
   ["QUORATE_CONFIG", "The config, if there is no -c."],
   ["QUORATE_STATE", "The state directory, unless --state is given."],
   [
@@ -55,7 +55,7 @@ export const variables: readonly Row[] = [
   ["NO_COLOR", "Turns colours off."],
 ];
 
-export const files: readonly Row[] = [
+export const files: readonly HelpRow[] = [
   ["/etc/quorate/quorate.yaml", "The config."],
   ["/etc/quorate/conf.d", "A folder of configs, which is used if /etc/quorate/quorate.yaml does not exist."],
   [

@@ -4,7 +4,7 @@
  * @module
  */
 
-export interface Described {
+export interface CommandHelp {
   /** Behind `quorate NAME`. */
   readonly usage: string;
   /** One line; the full stop is added where it is a sentence of its own. */
@@ -361,8 +361,8 @@ export const manual = {
       ["completion fish > ~/.config/fish/completions/quorate.fish", ""],
     ],
   },
-} as const satisfies Readonly<Record<string, Described>>;
+} as const satisfies Readonly<Record<string, CommandHelp>>;
 
-export type Name = keyof typeof manual;
+export type CommandName = keyof typeof manual;
 
 export const purpose = "Keeps the members of quorum services in line with one config file, over SSH.";

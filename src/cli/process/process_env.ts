@@ -5,7 +5,7 @@
  * @module
  */
 import type { Fleet } from "../../model/fleet.ts";
-import type { Surroundings } from "../../ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { crash } from "./uncaught_errors.ts";
 import { type Stream, streamTo } from "./streams.ts";
 
@@ -14,18 +14,18 @@ export interface Around {
   readonly err: Stream;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly cwd: string;
-  readonly signals: Signals;
+  readonly signals: ProcessSignals;
   /** Prompts for a line. Undefined without a terminal. */
   readonly ask: ((question: string) => string | null) | undefined;
   /** The files and variables that SSH uses. Default: those of the user. */
-  readonly ssh?: Surroundings;
+  readonly ssh?: LocalEnvironment;
   /** The connections to the nodes, for a command that runs within another one. Default: it opens its own. */
   readonly fleet?: Fleet;
   /** Where such a command finds the secrets of playbooks. Default: the folder of its config. */
   readonly secretsFolder?: string | undefined;
 }
 
-export interface Signals {
+export interface ProcessSignals {
   /** Calls `listener` for each such signal. Returns a function that removes the listener. */
   on(signal: Deno.Signal, listener: () => void): () => void;
   /** Exits the process immediately. */

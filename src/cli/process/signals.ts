@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Signals } from "./process_env.ts";
+import type { ProcessSignals } from "./process_env.ts";
 import { EXIT } from "../cli.ts";
 
 const STOP_SIGNALS: readonly Deno.Signal[] = ["SIGINT", "SIGTERM", "SIGHUP"];
@@ -17,7 +17,7 @@ interface Stop {
 }
 
 /** Listens for signals until closed. `notify` receives the messages for the operator. */
-export function stopSignals(signals: Signals, notify: (text: string) => void): Stop {
+export function stopSignals(signals: ProcessSignals, notify: (text: string) => void): Stop {
   const stop = new AbortController();
   let timer: ReturnType<typeof setTimeout> | undefined;
   let isStopping = false;

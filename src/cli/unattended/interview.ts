@@ -6,7 +6,7 @@
 import { type Choices, withChoices } from "../../features/adopt/unattended_config.ts";
 import type { Chosen } from "../../config/config.ts";
 import { missingFiles } from "../../config/local_files.ts";
-import { type Named, parseConfig } from "../../config/read.ts";
+import { type LoadedFiles, parseConfig } from "../../config/read.ts";
 import type { Said } from "../../config/source_positions.ts";
 import { mistakesIn } from "../../manager/config_review.ts";
 import { configFormat } from "../../manager/registry.ts";
@@ -76,7 +76,7 @@ export class Interview {
     readonly flags: Flags,
     readonly adopted: string,
     readonly file: string,
-    readonly named?: Named,
+    readonly named?: LoadedFiles,
   ) {
     this.isInteractive = missingFlags(flags).length > 0;
   }

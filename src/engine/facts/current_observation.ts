@@ -10,7 +10,7 @@ import type { Stability } from "../../model/stability.ts";
 import type { Tri } from "../../model/tri.ts";
 import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observe/manual_restore.ts";
 import { type Inspection, observe } from "../../observe/observe.ts";
-import { FactCache, type Known } from "./fact_cache.ts";
+import { type CachedCheck, FactCache } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
 
 type Peers = Readonly<Record<string, Tri>>;
@@ -103,7 +103,7 @@ export class CurrentObservation {
     return this.#newest.seen;
   }
 
-  #observe(known: readonly Known[], peers: Peers): Observation {
+  #observe(known: readonly CachedCheck[], peers: Peers): Observation {
     const { service, target, accepted, request } = this.run;
     // The order is the config's, because no verdict or message may depend on which node answered first.
     const ordered = target.nodes.flatMap(({ name }) => known.filter((entry) => entry.facts.node === name));

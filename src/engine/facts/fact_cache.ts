@@ -32,7 +32,7 @@ import { project } from "../../playbook/projection.ts";
 import type { Clock } from "../outside.ts";
 
 /** The result of one check of one node. */
-export interface Known {
+export interface CachedCheck {
   readonly facts: NodeFacts;
   /** When the check began and ended, by the monotonic clock. */
   readonly at: number;
@@ -60,7 +60,7 @@ type Patch = Partial<NodeFacts>;
 const OUTDATED = -1;
 
 export class FactCache {
-  readonly #known = new Map<string, Known>();
+  readonly #known = new Map<string, CachedCheck>();
   #epoch = 0;
   /** The epoch of the last event that other members notice. */
   #lastNoticed = 0;
@@ -91,12 +91,12 @@ export class FactCache {
     return this.#version;
   }
 
-  get known(): readonly Known[] {
+  get known(): readonly CachedCheck[] {
     return [...this.#known.values()];
   }
 
   /** The facts of all nodes, without the member lists that were read before the last membership change. */
-  get current(): readonly Known[] {
+  get current(): readonly CachedCheck[] {
     return this.known.map((known) => ({ ...known, facts: this.#current(known) }));
   }
 
@@ -266,7 +266,7 @@ export class FactCache {
     return this.#record?.on === node && this.#record.epoch >= this.#lastListChange ? this.#record : undefined;
   }
 
-  #current({ facts, epoch }: Known): NodeFacts {
+  #current({ facts, epoch }: CachedCheck): NodeFacts {
     if (facts.view === undefined) return facts;
     const replied = this.#listRepliedBy(facts.node);
     if (replied !== undefined && epoch < replied.epoch) {

@@ -14,7 +14,7 @@ import type { ServiceRun } from "../outside.ts";
 import type { RunMemory } from "../run_memory.ts";
 import { afterComparison } from "../stored_memory.ts";
 import { stopsVoter } from "../../rules/s28_network.ts";
-import type { Candidate, DataAndNetworkResult } from "../inspections.ts";
+import type { DataAndNetworkResult, NextChange } from "../inspections.ts";
 import {
   checkNetwork,
   compareData,
@@ -57,7 +57,7 @@ export class Findings {
 
   /** Compares the data and tests the network, if the change depends on that and no earlier result applies. `listen`: see `PathQuery`. */
   async inspect(
-    { run, change, seen, steps }: Candidate,
+    { run, change, seen, steps }: NextChange,
     joiners: readonly HostNode[],
     listen: boolean,
   ): Promise<DataAndNetworkResult> {

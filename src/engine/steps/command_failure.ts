@@ -10,11 +10,11 @@ import { shortened } from "../../node/last_error.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import { quote } from "../../playbook/dsl/render.ts";
-import type { Source } from "./piped_input.ts";
+import type { InputCommand } from "./piped_input.ts";
 import { lastLines } from "./step_context.ts";
 
 /** The failure of `command`, unless the reply names another one, such as the command that supplies its input. */
-export function failureOf(command: Source, reply: Reply, output: string): Failure {
+export function failureOf(command: InputCommand, reply: Reply, output: string): Failure {
   const { on, text } = reply.of ?? command;
   const origin = { on, command: text, cause: reply.kind };
   // An error of the management node's own disk is the whole reason, and alerts have no room for further output.

@@ -20,7 +20,7 @@ import { excerptOf, failureOf, outputOf, provisionFailure } from "./command_fail
 import { checkEffect, type SentCommand } from "./effect_check.ts";
 import { preflightRefusal, warningsOf } from "./failed_preflight.ts";
 import { guarded, prepare, type Ready, VERIFY_MS } from "./guard_and_rules.ts";
-import { shown, type Source } from "./piped_input.ts";
+import { type InputCommand, shown } from "./piped_input.ts";
 import { progressOf } from "./progress.ts";
 import { maybeRebooting, untilRebooted, wasSent, withRebootMark } from "./reboot.ts";
 import { send } from "./send.ts";
@@ -48,7 +48,7 @@ type AttemptEnd = StepEnd | "tryAgain";
 interface Sessions {
   /** Undefined: the step runs on the management node. */
   readonly own: Session | undefined;
-  readonly alongside: readonly (readonly [Session, Source])[];
+  readonly alongside: readonly (readonly [Session, InputCommand])[];
 }
 
 /** Runs the step, with as many attempts as its own `retry` and lost connections allow. */
@@ -303,7 +303,7 @@ class CommandStep {
 async function openSessions(execution: Execution, ready: Ready): Promise<Sessions | StepEnd> {
   const own = ready.on === "management" ? undefined : await sessionOn(execution, ready.on);
   if (own !== undefined && "kind" in own) return own;
-  const alongside: [Session, Source][] = [];
+  const alongside: [Session, InputCommand][] = [];
   for (const other of ready.alongside) {
     const session = await sessionOn(execution, other.on);
     if ("kind" in session) return session;

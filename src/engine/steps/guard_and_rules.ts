@@ -19,7 +19,7 @@ import { type Acting, type Step, transferText } from "../../playbook/dsl/step.ts
 import { forbidsEffect, forbidsWithoutQuorum } from "../../rules/effects.ts";
 import { keepsNobody } from "../../rules/s10_move_all.ts";
 import { forbidsStopForRebuild } from "../../rules/s15_set_aside.ts";
-import { type Source, sourceOf } from "./piped_input.ts";
+import { type InputCommand, sourceOf } from "./piped_input.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
@@ -82,8 +82,8 @@ export interface Ready {
   readonly text: string;
   /** The command as it is sent, with the values of the change, such as a certificate. */
   readonly filled: string;
-  readonly source: Source | "none";
-  readonly alongside: readonly Source[];
+  readonly source: InputCommand | "none";
+  readonly alongside: readonly InputCommand[];
   /** The observation that the rules have judged. */
   readonly seen: Observation;
 }

@@ -12,14 +12,14 @@ import type { Observation } from "../../model/observation.ts";
 import { quiet, sideBySide, touchesVotes } from "../../playbook/dsl/effect_traits.ts";
 import { baseId, type Step, titleOf } from "../../playbook/dsl/step.ts";
 
-export interface Named {
+export interface NamedStep {
   readonly step: Step;
   readonly name: StepName;
 }
 
 /** Groups consecutive steps that may run in parallel into stages. Each stage waits for the one before it. */
-export function stagesOf(steps: readonly Step[]): readonly (readonly Named[])[] {
-  const stages: Named[][] = [];
+export function stagesOf(steps: readonly Step[]): readonly (readonly NamedStep[])[] {
+  const stages: NamedStep[][] = [];
   for (const [at, step] of steps.entries()) {
     const name = { id: step.id, title: titleOf(step), index: at + 1, total: steps.length };
     const last = stages.at(-1);
@@ -40,8 +40,8 @@ function runsBeside(earlier: Step, later: Step): boolean {
 }
 
 /** The lanes of a stage, each in the order of the list. */
-export function lanesOf(stage: readonly Named[], seen: Observation): readonly (readonly Named[])[] {
-  const lanes = new Map<string, Named[]>();
+export function lanesOf(stage: readonly NamedStep[], seen: Observation): readonly (readonly NamedStep[])[] {
+  const lanes = new Map<string, NamedStep[]>();
   for (const one of stage) {
     // A step without a lane gets one of its own.
     const lane = one.step.lane ?? ` ${one.step.id}`;

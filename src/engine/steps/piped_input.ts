@@ -12,7 +12,7 @@ import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "./step_context.ts";
 
 /** A command and the node that it runs on. */
-export interface Source {
+export interface InputCommand {
   readonly on: string;
   readonly text: string;
 }
@@ -21,7 +21,11 @@ export interface Source {
  * The command that supplies the input of a step. `none`: the step has no input. Undefined: its node or a late value is
  * unknown.
  */
-export function sourceOf(action: Acting, seen: Observation, run: ServiceRun): Source | "none" | undefined {
+export function sourceOf(
+  action: Acting,
+  seen: Observation,
+  run: ServiceRun,
+): InputCommand | "none" | undefined {
   if (action.do !== "run" || action.input === undefined) return "none";
   const on = resolveWhere(action.input.on, seen);
   const text = filledIn(action.input.of, seen, run);
@@ -29,13 +33,13 @@ export function sourceOf(action: Acting, seen: Observation, run: ServiceRun): So
 }
 
 /** The command as events and errors show it. */
-export const shown = (text: string, source: Source | "none"): string =>
+export const shown = (text: string, source: InputCommand | "none"): string =>
   source === "none" ? text : withInputText(text, source.text, source.on);
 
 /** Returns the script with its input, or the reply of the other node if that has failed. */
 export async function withInput(
   body: string,
-  source: Source,
+  source: InputCommand,
   run: ServiceRun,
   timeoutMs: number,
 ): Promise<string | Reply> {

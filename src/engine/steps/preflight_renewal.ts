@@ -7,7 +7,7 @@
 import { type Effect, preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import { isActing } from "../../playbook/dsl/step.ts";
 import { runCommandStep } from "./command_step.ts";
-import type { Named } from "./parallel_lanes.ts";
+import type { NamedStep } from "./parallel_lanes.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
 /** An older preflight is repeated. That takes half a second, and few changes are slow enough to need it. */
@@ -17,12 +17,12 @@ const MAX_AGE_MS = 5_000;
 const RENEWALS = 3;
 
 export class PreflightRenewal {
-  readonly #passed = new Map<string, { readonly preflight: Named; readonly at: number }>();
+  readonly #passed = new Map<string, { readonly preflight: NamedStep; readonly at: number }>();
 
   constructor(readonly execution: Execution) {}
 
   /** A step has succeeded. */
-  done(named: Named): void {
+  done(named: NamedStep): void {
     const { effect } = named.step;
     const node = effect.does === "nothing" && effect.once ? undefined : preflightNodeOf(effect);
     if (node !== undefined) this.#passed.set(node, { preflight: named, at: this.#now() });
@@ -56,7 +56,7 @@ export class PreflightRenewal {
   }
 
   /** Returns how the preflight ended, unless it passed. */
-  async #repeat(preflight: Named): Promise<StepEnd | undefined> {
+  async #repeat(preflight: NamedStep): Promise<StepEnd | undefined> {
     const { action } = preflight.step;
     if (!isActing(action)) return undefined;
     const end = await runCommandStep(this.execution, preflight.step, action, preflight.name);

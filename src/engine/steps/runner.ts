@@ -14,7 +14,7 @@ import { needsNetwork } from "../../rules/s28_network.ts";
 import { runCommandStep } from "./command_step.ts";
 import { recordHooks } from "./hook_results.ts";
 import { runWaitStep } from "./wait_step.ts";
-import { lanesOf, type Named, stagesOf } from "./parallel_lanes.ts";
+import { lanesOf, type NamedStep, stagesOf } from "./parallel_lanes.ts";
 import { type EarlyEnd, type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
@@ -84,7 +84,7 @@ class Runner {
   }
 
   /** Runs the steps of a lane in order, until a step of any lane ends the stage. */
-  async #runLane(lane: readonly Named[], stage: Stage): Promise<void> {
+  async #runLane(lane: readonly NamedStep[], stage: Stage): Promise<void> {
     const begun: Step[] = [];
     for (const named of lane) {
       const objection = stage.earlyEnd ?? await this.execution.parallelChecks?.before(named.step);
@@ -108,7 +108,7 @@ class Runner {
     }
   }
 
-  async #runAndRecord(named: Named): Promise<StepEnd> {
+  async #runAndRecord(named: NamedStep): Promise<StepEnd> {
     const { execution, steps } = this;
     const { clock } = execution.run.outside;
     const { effect, action } = named.step;
@@ -219,7 +219,7 @@ const deadlineAdvice = ({ stop, run: { target } }: Execution, downloadMs: number
 
 async function runStep(
   execution: Execution,
-  { step, name }: Named,
+  { step, name }: NamedStep,
   next: Step | undefined,
   preflights: PreflightRenewal,
 ): Promise<StepEnd> {

@@ -8,7 +8,7 @@ import { irreversible, isJoint, writesCertificates } from "../../playbook/dsl/ef
 import type { Acting, Step } from "../../playbook/dsl/step.ts";
 import { fetchFile } from "./download.ts";
 import { runJudged } from "./judged_command.ts";
-import { type Source, withInput } from "./piped_input.ts";
+import { type InputCommand, withInput } from "./piped_input.ts";
 import type { Progress } from "./progress.ts";
 import { type Execution, script } from "./step_context.ts";
 import { putFile } from "./upload.ts";
@@ -24,7 +24,7 @@ interface Delivery {
   readonly session: Session | undefined;
   readonly text: string;
   /** The command on another node whose output is this command's input. */
-  readonly source: Source | "none";
+  readonly source: InputCommand | "none";
   readonly progress: Progress;
 }
 

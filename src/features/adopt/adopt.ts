@@ -12,7 +12,7 @@ import { serviceName } from "./names.ts";
 import { checkNotes, identityNotes } from "./notes.ts";
 import { managerProbe, otherManagers } from "./other_managers.ts";
 import { hostOf, isSame, type Search } from "./peers.ts";
-import { type Host, needsRoot, notSeen, type Probed, probeHosts, type SshLogin } from "./probe.ts";
+import { needsRoot, notSeen, type Probed, type ProbedHost, probeHosts, type SshLogin } from "./probe.ts";
 import { checkProvisionally } from "./provisional.ts";
 import type { Adopting, Adoption, From, Refused } from "./types.ts";
 import { otherServices, whichService } from "./which_service.ts";
@@ -46,7 +46,7 @@ export async function adopt(outside: Adopting, from: readonly From[], wishes: Wi
 async function adoptService(
   outside: Adopting,
   search: Search,
-  named: readonly Host[],
+  named: readonly ProbedHost[],
   probed: readonly Probed[],
 ): Promise<Adoption> {
   const members = await findMembers(outside, search, named);

@@ -7,7 +7,7 @@
 import type { Search } from "./peers.ts";
 import type { Discovered, SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Adopter, From } from "./types.ts";
-import type { Host, SshLogin } from "./probe.ts";
+import type { ProbedHost, SshLogin } from "./probe.ts";
 import { namesFor, serviceName, shortName } from "./names.ts";
 import { type AdoptedNode, adoptedText } from "./render.ts";
 import { forCluster, isNowhere } from "../../playbook/checks/discovery.ts";
@@ -23,7 +23,7 @@ interface CandidateConfigs {
   readonly names: readonly string[];
   readonly remarks: readonly SetupProblem[];
   /** The stopped hosts that get the options of the others, each with what is wrong with its own set-up. */
-  readonly guessed: ReadonlyMap<Host, readonly SetupProblem[]>;
+  readonly guessed: ReadonlyMap<ProbedHost, readonly SetupProblem[]>;
 }
 
 /** Pure. `unconfirmed` says where the members come from, if no quorum has confirmed them. */
@@ -31,7 +31,7 @@ export function candidateConfigs(
   plugin: Adopter,
   from: readonly From[],
   login: SshLogin,
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   wishes: Wishes,
   unconfirmed?: string,
 ): CandidateConfigs {
@@ -85,7 +85,7 @@ export function candidateConfigs(
  */
 export function provisionalConfigs(
   search: Search,
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   unit: string,
 ): Pick<CandidateConfigs, "names" | "texts"> {
   const { plugin, from, login, wishes } = search;
@@ -116,7 +116,7 @@ export function provisionalConfigs(
 /** What the plugin finds on these hosts under these names, without the answers of the `guessed` hosts. */
 function readHosts(
   { plugin, wishes }: Pick<Search, "plugin" | "wishes">,
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   names: readonly string[],
   guessed?: CandidateConfigs["guessed"],
 ): Discovered {
@@ -130,7 +130,7 @@ function readHosts(
 
 const nodeNames = (
   from: readonly From[],
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   addresses: Discovered["addresses"],
 ): readonly string[] =>
   namesFor(hosts.map(({ asks, member, place }, index) => [
@@ -141,7 +141,7 @@ const nodeNames = (
     place.host,
   ]));
 
-function commentOf({ member, trouble, isStopped }: Host, isGuessed: boolean): string {
+function commentOf({ member, trouble, isStopped }: ProbedHost, isGuessed: boolean): string {
   const identity = identityText(member);
   if (isGuessed) return `${identity}; NOT RUNNING, so it has the options of the other members`;
   if (isStopped) return `${identity}; NOT RUNNING, so its options come from its unit`;
@@ -150,7 +150,7 @@ function commentOf({ member, trouble, isStopped }: Host, isGuessed: boolean): st
     : `${identity}; NOT CHECKED over SSH, so this is a guess from its peer URL`;
 }
 
-function identityText(member: Host["member"]): string {
+function identityText(member: ProbedHost["member"]): string {
   if (member === undefined) return "UNCONFIRMED member";
   return member.name === "" ? `member ${member.id}, never started` : `member ${member.name}, ${member.id}`;
 }

@@ -16,7 +16,7 @@ import { movedNote, withNewAddresses } from "./moved_hosts.ts";
 import { shortName } from "./names.ts";
 import { asNote } from "./notes.ts";
 import { OTHER_ADDRESS_ADVICE, type Search } from "./peers.ts";
-import type { Host } from "./probe.ts";
+import type { ProbedHost } from "./probe.ts";
 import { otherUnit, stoppedNote } from "./stopped_member.ts";
 import type { Adopter, Adopting, Refused } from "./types.ts";
 import { versionNotes } from "./versioned_paths.ts";
@@ -94,9 +94,9 @@ export async function chooseConfig(
 }
 
 /** Sorts n2 before n10. The member list is ordered by id. */
-export function sortedByName(hosts: readonly Host[]): readonly Host[] {
+export function sortedByName(hosts: readonly ProbedHost[]): readonly ProbedHost[] {
   const collator = new Intl.Collator("en", { numeric: true });
-  const nameOf = ({ asks, member, name }: Host): string =>
+  const nameOf = ({ asks, member, name }: ProbedHost): string =>
     shortName(asks?.hostname?.out) ?? (member?.name || name);
   return hosts.toSorted((first, second) => collator.compare(nameOf(first), nameOf(second)));
 }

@@ -6,12 +6,12 @@
 import type { Fleet } from "../../model/fleet.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
 
-export interface Connections extends AsyncDisposable {
+export interface HostConnections extends AsyncDisposable {
   /** A fleet that can only run scripts. Its `close` leaves the connections open. */
   fleet(targets: readonly SshTarget[]): Fleet;
 }
 
-export function connections(open: (targets: readonly SshTarget[]) => Fleet): Connections {
+export function connections(open: (targets: readonly SshTarget[]) => Fleet): HostConnections {
   const opened = new Map<string, { readonly fleet: Fleet; readonly name: string }>();
   const connectionTo = (target: SshTarget) => {
     const { host, ssh: { user, port, become } } = target;

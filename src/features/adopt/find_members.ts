@@ -16,13 +16,13 @@ import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
 import { addressOf, hostsOfMembers, isAt, refusedLogins, type Search, withPeers } from "./peers.ts";
-import type { Host } from "./probe.ts";
+import type { ProbedHost } from "./probe.ts";
 import { newestList, ONLY_SETTINGS, storedLists, unconfirmedNotes } from "./unconfirmed.ts";
 import { unsupportedReleases } from "./which_service.ts";
 
 /** The hosts of the members. */
 export interface FoundMembers {
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly ProbedHost[];
   readonly notes: readonly SetupProblem[];
   readonly areMembersGuessed?: boolean;
   /** Why members may be missing. */
@@ -35,17 +35,17 @@ export interface FoundMembers {
 interface Progress {
   readonly search: Search;
   /** All probed hosts. Those that the operator has named come first. */
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly ProbedHost[];
   readonly namedCount: number;
   /** The host's name in the config of the last check. */
-  nodeOf(host: Host): string;
+  nodeOf(host: ProbedHost): string;
 }
 
 /** Searches outwards from the named hosts, until a quorum answers or no list names a new host. */
 export async function findMembers(
   outside: Adopting,
   search: Search,
-  named: readonly Host[],
+  named: readonly ProbedHost[],
 ): Promise<FoundMembers | Refused> {
   const { plugin, from, login, wishes } = search;
   const tooOld = unsupportedReleases(search, named);
@@ -63,7 +63,7 @@ export async function findMembers(
       hosts = widened;
       continue;
     }
-    const nodeOf = (host: Host): string =>
+    const nodeOf = (host: ProbedHost): string =>
       configs.names[reached.findIndex(({ place }) => place === host.place)] ?? "";
     const progress: Progress = { search, hosts, namedCount: named.length, nodeOf };
     const record = await readRecord(outside, plugin, configs.texts);
@@ -80,7 +80,7 @@ export async function findMembers(
   }
 }
 
-const isReached = ({ asks }: Host): boolean => asks !== undefined;
+const isReached = ({ asks }: ProbedHost): boolean => asks !== undefined;
 
 /** `earlier` is the first check, if that has found no quorum. */
 async function fromQuorum(
@@ -90,7 +90,7 @@ async function fromQuorum(
 ): Promise<FoundMembers | Refused> {
   const { hosts, namedCount, nodeOf } = progress;
   // A member that has moved to another address may show no id: it does not answer, and its data may be unreadable. S3 checks it later.
-  const memberOn = (host: Host): Member | undefined =>
+  const memberOn = (host: ProbedHost): Member | undefined =>
     members.find(({ node }) => node === nodeOf(host)) ??
       members.find(({ node, name }) => host.isStopped && node === undefined && name === nodeOf(host));
   const named = hosts.slice(0, namedCount);
@@ -115,7 +115,7 @@ async function withoutQuorum(
     return refusedLogins(hosts) ?? { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
   }
   const { members, nodes } = stored;
-  const memberOn = (host: Host) =>
+  const memberOn = (host: ProbedHost) =>
     members.find((member) => hostOfStored(progress, seen, members, member) === host);
   const unconfirmed = `the member list stored on ${nodes.join(", ")}`;
   return await fromList(progress, members, memberOn, { notes, unconfirmed });
@@ -127,15 +127,15 @@ function hostOfStored(
   seen: Observation,
   list: readonly RecordedMember[],
   member: RecordedMember,
-): Host | undefined {
-  const idOn = (host: Host): string | undefined => {
+): ProbedHost | undefined {
+  const idOn = (host: ProbedHost): string | undefined => {
     const { view, data } = seen.nodes[nodeOf(host)] ?? {};
     const identity = view?.identity ?? data?.identity;
     return typeof identity === "object" && data?.state !== "pristine" ? identity.memberId : undefined;
   };
-  const hasAddressOf = (host: Host, listed: RecordedMember): boolean =>
+  const hasAddressOf = (host: ProbedHost, listed: RecordedMember): boolean =>
     isAt(search, host, addressOf(search, listed));
-  const isUnidentified = (host: Host): boolean =>
+  const isUnidentified = (host: ProbedHost): boolean =>
     host.isStopped === true && idOn(host) === undefined && !list.some((listed) => hasAddressOf(host, listed));
   return hosts.find((host) => isReached(host) && hasAddressOf(host, member)) ??
     hosts.find((host) => idOn(host) === member.id) ??
@@ -147,7 +147,7 @@ function hostOfStored(
 async function fromList(
   { search, hosts, namedCount }: Progress,
   members: readonly RecordedMember[],
-  memberOn: (host: Host) => RecordedMember | undefined,
+  memberOn: (host: ProbedHost) => RecordedMember | undefined,
   about: Omit<FoundMembers, "hosts">,
 ): Promise<FoundMembers | Refused> {
   const strangers = hosts.slice(0, namedCount).filter((host) => memberOn(host) === undefined);
@@ -176,7 +176,7 @@ const outNote = (seen: Observation): SetupProblem => ({
 });
 
 /** Either side may be the stray one: a new member that has started alone, or a named host that was removed. */
-function servesWithout(named: readonly Host[], members: readonly Member[]): SetupProblem {
+function servesWithout(named: readonly ProbedHost[], members: readonly Member[]): SetupProblem {
   const given = named.map(({ name }) => name).join(", ");
   const serving = members.map((m) => m.node ?? (m.name || `member ${m.id}`)).join(", ");
   return {
@@ -190,7 +190,7 @@ function servesWithout(named: readonly Host[], members: readonly Member[]): Setu
   };
 }
 
-const noMember = ({ name, isStopped }: Host, members: readonly RecordedMember[]): SetupProblem => ({
+const noMember = ({ name, isStopped }: ProbedHost, members: readonly RecordedMember[]): SetupProblem => ({
   kind: "stop",
   ...!isStopped && { comesFirst: true },
   host: name,

@@ -8,7 +8,7 @@ import type { Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { Search } from "./peers.ts";
-import { type Host, probeHosts } from "./probe.ts";
+import { type ProbedHost, probeHosts } from "./probe.ts";
 
 /**
  * Sets `newAddress` for each host that has lost its member's address, and has another one in the same network. An address in another
@@ -17,10 +17,10 @@ import { type Host, probeHosts } from "./probe.ts";
  */
 export function withNewAddresses(
   { fleet, login }: Search,
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   names: readonly string[],
   seen: Observation,
-): Promise<readonly Host[]> {
+): Promise<readonly ProbedHost[]> {
   return Promise.all(hosts.map(async (host, index) => {
     const former = seen.nodes[names[index] ?? ""]?.staleAddress ?? "";
     if (isIP(former) === 0) return host;

@@ -7,7 +7,7 @@ import type { RecordedMember } from "../../model/node.ts";
 import type { Wishes } from "../../playbook/contract/adopt.ts";
 import { isNowhere, processesOf } from "../../playbook/checks/discovery.ts";
 import type { Adopter, Adopting, From, Refused } from "./types.ts";
-import { type Host, hostForPlugin, notSeen, type Probed, probeHosts, type SshLogin } from "./probe.ts";
+import { hostForPlugin, notSeen, type Probed, type ProbedHost, probeHosts, type SshLogin } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
 /** How the hosts of a cluster are checked. */
@@ -25,7 +25,7 @@ export const OTHER_ADDRESS_ADVICE =
   "if SSH reaches that host at another address, run init again with that address as an additional --from HOST";
 
 /** A probed host, with the answers for the service. */
-export function hostOf({ plugin: { name, adopt }, wishes }: Search, probed: Probed): Host {
+export function hostOf({ plugin: { name, adopt }, wishes }: Search, probed: Probed): ProbedHost {
   const host = hostForPlugin(name, probed);
   const { asks } = host;
   if (asks === undefined) return host;
@@ -40,20 +40,20 @@ export const addressOf = ({ plugin, wishes }: Search, member: RecordedMember): s
   plugin.adopt.read([{ name: member.name, asks: undefined, member }], wishes, readYaml).addresses[0];
 
 /** What the settings of one host say: its own address, and those of its peers. */
-const settingsOf = ({ plugin, wishes }: Search, { name, asks }: Host) =>
+const settingsOf = ({ plugin, wishes }: Search, { name, asks }: ProbedHost) =>
   plugin.adopt.read([{ name, asks, member: undefined }], wishes, readYaml);
 
 /** Whether this host is known under this address. */
-export const isAt = (search: Search, host: Host, address: string | undefined): boolean =>
+export const isAt = (search: Search, host: ProbedHost, address: string | undefined): boolean =>
   address !== undefined &&
   [host.place.host, ...host.aliases ?? [], settingsOf(search, host).addresses[0]].includes(address);
 
 /** The known hosts, followed by the new ones at the `listed` addresses and at the peers in their settings. */
 export async function withPeers(
   search: Search,
-  known: readonly Host[],
+  known: readonly ProbedHost[],
   listed: readonly (string | undefined)[] = [],
-): Promise<readonly Host[]> {
+): Promise<readonly ProbedHost[]> {
   const addresses = new Set([...listed, ...known.flatMap((host) => settingsOf(search, host).peers ?? [])]);
   const isNew = (address: string): boolean =>
     !isNowhere(address) && !known.some((host) => isAt(search, host, address));
@@ -71,7 +71,7 @@ export async function withPeers(
 async function probe(
   search: Search,
   places: readonly { readonly name: string; readonly address: string }[],
-): Promise<readonly Host[]> {
+): Promise<readonly ProbedHost[]> {
   const { fleet, plugin: { name, adopt }, login, from } = search;
   const targets = places.map(({ name, address }) => ({
     name,
@@ -83,7 +83,7 @@ async function probe(
 }
 
 /** One host may be reached by a name and by an address. */
-export function isSame({ asks: first }: Host, { asks: second }: Host): boolean {
+export function isSame({ asks: first }: ProbedHost, { asks: second }: ProbedHost): boolean {
   if (first?.hostname === undefined) return false;
   return first.hostname.out === second?.hostname?.out && first.machine?.out === second.machine?.out;
 }
@@ -94,9 +94,9 @@ export function isSame({ asks: first }: Host, { asks: second }: Host): boolean {
  */
 export async function hostsOfMembers(
   search: Search,
-  known: readonly Host[],
+  known: readonly ProbedHost[],
   members: readonly RecordedMember[],
-): Promise<readonly Host[] | Refused> {
+): Promise<readonly ProbedHost[] | Refused> {
   const unprobed = members.filter((m) => !known.some((host) => host.member?.id === m.id));
   const withoutAddress = unprobed.filter((m) => addressOf(search, m) === undefined);
   if (withoutAddress.length > 0) {
@@ -124,7 +124,7 @@ export async function hostsOfMembers(
 }
 
 /** A problem that the operator can fix at once, such as a host key or a login, stops the search. */
-export function refusedLogins(hosts: readonly Host[]): Refused | undefined {
+export function refusedLogins(hosts: readonly ProbedHost[]): Refused | undefined {
   const refusing = hosts.filter((host) => host.trouble !== undefined && host.trouble.code !== "unreachable");
   return refusing.length === 0 ? undefined : {
     kind: "unreached",

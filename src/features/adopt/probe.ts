@@ -18,17 +18,17 @@ export interface SshLogin {
 }
 
 /** The destination of an SSH connection. */
-export interface Place {
+export interface SshDestination {
   readonly host: string;
   readonly user: string | undefined;
   readonly port: number | undefined;
 }
 
 /** A host with the answers of one probe, or with the reason why there are none. */
-export interface Host {
+export interface ProbedHost {
   /** Its name in messages. */
   readonly name: string;
-  readonly place: Place;
+  readonly place: SshDestination;
   readonly asks: Asks | undefined;
   readonly trouble: Trouble | undefined;
   /** Its entry in the member list, once that is known. */
@@ -42,7 +42,7 @@ export interface Host {
 }
 
 /** A host with the answers of several probes, by plugin. */
-export interface Probed extends Pick<Host, "name" | "place" | "trouble"> {
+export interface Probed extends Pick<ProbedHost, "name" | "place" | "trouble"> {
   readonly answers: ReadonlyMap<string, Asks>;
 }
 
@@ -57,7 +57,7 @@ export async function probeHosts(
   open: (targets: readonly SshTarget[]) => Fleet,
   probes: readonly ProbeOf[],
   { user, become }: SshLogin,
-  hosts: readonly Pick<Host, "name" | "place">[],
+  hosts: readonly Pick<ProbedHost, "name" | "place">[],
 ): Promise<readonly Probed[]> {
   if (hosts.length === 0) return [];
   const fleet = open(hosts.map(({ name, place }) => {
@@ -89,7 +89,7 @@ export const needsRoot = ({ answers }: Probed): boolean =>
   [...answers.values()].some(({ uid }) => uid?.code === 0 && uid.out.trim() !== "0");
 
 /** The host with the answers of one plugin's probe. */
-export const hostForPlugin = (plugin: string, { answers, ...host }: Probed): Host => ({
+export const hostForPlugin = (plugin: string, { answers, ...host }: Probed): ProbedHost => ({
   ...host,
   asks: answers.get(plugin),
 });
@@ -104,7 +104,7 @@ function troubleOf(reply: Reply): Trouble {
   };
 }
 
-export const notSeen = ({ name, trouble }: Pick<Host, "name" | "trouble">): readonly SetupProblem[] =>
+export const notSeen = ({ name, trouble }: Pick<ProbedHost, "name" | "trouble">): readonly SetupProblem[] =>
   trouble === undefined ? [] : [{
     kind: "stop",
     comesFirst: true,

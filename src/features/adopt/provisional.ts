@@ -10,13 +10,13 @@ import { findProcess } from "../../playbook/checks/discovery.ts";
 import type { Adopting, ProvisionalCheck } from "./types.ts";
 import { provisionalConfigs } from "./candidate_configs.ts";
 import { type Search, withPeers } from "./peers.ts";
-import type { Host } from "./probe.ts";
+import type { ProbedHost } from "./probe.ts";
 
 /** Undefined if no host shows which unit or process is meant, or if the operator's own options are invalid. */
 export async function checkProvisionally(
   outside: Adopting,
   search: Search,
-  known: readonly Host[],
+  known: readonly ProbedHost[],
 ): Promise<ProvisionalCheck | undefined> {
   const [unit] = known.flatMap((host) => unitOn(search, host) ?? []);
   if (unit === undefined) return undefined;
@@ -32,7 +32,7 @@ export async function checkProvisionally(
   return undefined;
 }
 
-function unitOn({ plugin, wishes }: Search, { name, asks = {} }: Host): string | undefined {
+function unitOn({ plugin, wishes }: Search, { name, asks = {} }: ProbedHost): string | undefined {
   const sought = { called: plugin.name, isUnit: () => true, acceptsNoUnit: true };
   const process = findProcess(name, asks, sought, wishes);
   return "kind" in process ? undefined : process.unit;

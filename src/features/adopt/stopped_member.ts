@@ -13,7 +13,7 @@ import type {
   SetupProblem,
   Wishes,
 } from "../../playbook/contract/adopt.ts";
-import type { Host } from "./probe.ts";
+import type { ProbedHost } from "./probe.ts";
 import { readYaml } from "./yaml.ts";
 
 /**
@@ -22,17 +22,17 @@ import { readYaml } from "./yaml.ts";
  */
 export function guessedHosts(
   adopt: Discovery,
-  hosts: readonly Host[],
+  hosts: readonly ProbedHost[],
   wishes: Wishes,
-): ReadonlyMap<Host, readonly SetupProblem[]> {
+): ReadonlyMap<ProbedHost, readonly SetupProblem[]> {
   const stopped = hosts.filter(({ isStopped }) => isStopped);
   if (stopped.length === 0) return new Map();
   const read = (found: readonly FoundHost[]): Discovered => adopt.read(found, wishes, readYaml);
-  const stopsOn = ({ name, asks, member }: Host): readonly SetupProblem[] =>
+  const stopsOn = ({ name, asks, member }: ProbedHost): readonly SetupProblem[] =>
     stopsIn(read([{ name, asks, member }]));
-  const hasPackageDefaults = ({ name, asks }: Host): boolean =>
+  const hasPackageDefaults = ({ name, asks }: ProbedHost): boolean =>
     isNowhere(read([{ name, asks, member: undefined }]).addresses[0] ?? "");
-  const hasConfigWithout = (ignored: readonly Host[]): boolean => {
+  const hasConfigWithout = (ignored: readonly ProbedHost[]): boolean => {
     const discovered = read(
       hosts.map((host) => ({
         name: host.name,
@@ -67,7 +67,7 @@ export const stoppedNote = (node: string): SetupProblem => ({
  */
 export function otherUnit(
   node: string,
-  { asks = {} }: Host,
+  { asks = {} }: ProbedHost,
   reasons: readonly SetupProblem[],
   seen: Observation,
 ): readonly SetupProblem[] {

@@ -10,7 +10,7 @@ import type { Readiness } from "../../model/readiness.ts";
 import type { Discovery, SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
-import type { Host, Place } from "./probe.ts";
+import type { ProbedHost, SshDestination } from "./probe.ts";
 
 /** A plugin that can adopt an existing cluster. */
 export interface Adopter {
@@ -33,7 +33,7 @@ export interface Adopting {
 }
 
 /** One `--from`, as typed and as parsed. */
-export interface From extends Place {
+export interface From extends SshDestination {
   readonly text: string;
 }
 
@@ -44,7 +44,7 @@ export interface Refused {
   readonly service?: string;
   readonly remarks: readonly SetupProblem[];
   /** The hosts that the search had found. Left out: only those that the operator has named. */
-  readonly hosts?: readonly Host[];
+  readonly hosts?: readonly ProbedHost[];
   readonly provisional?: ProvisionalCheck | undefined;
 }
 

@@ -8,7 +8,7 @@ import type { SetupProblem, Wishes } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { Adopter, Refused } from "./types.ts";
 import type { Search } from "./peers.ts";
-import type { Host, Probed } from "./probe.ts";
+import type { Probed, ProbedHost } from "./probe.ts";
 
 /** The one plugin whose service runs on these hosts. If none runs, an enabled or failed unit counts, and then any unit. */
 export function whichService(plugins: readonly Adopter[], hosts: readonly Probed[]): Adopter | SetupProblem {
@@ -62,7 +62,10 @@ function stoppedUnitNotes({ name, answers }: Probed, plugin: string): readonly S
 }
 
 /** An old release fails later checks for reasons that would mislead, so it is named first. */
-export function unsupportedReleases({ plugin, wishes }: Search, hosts: readonly Host[]): Refused | undefined {
+export function unsupportedReleases(
+  { plugin, wishes }: Search,
+  hosts: readonly ProbedHost[],
+): Refused | undefined {
   const remarks = hosts.flatMap(({ name, asks }): readonly SetupProblem[] => {
     const problem = asks && plugin.adopt.unsupportedRelease?.(asks, wishes);
     return problem === undefined ? [] : [{ kind: "stop", host: name, ...problem }];

@@ -22,9 +22,9 @@ import { type Examined, reassess } from "./examine.ts";
 import { patchDay, powerLoss } from "./host_restarts.ts";
 import { certificateExpiry, databaseFull } from "./limits.ts";
 import { diskLoss, hostLoss, processCrash, zoneLoss } from "./member_failures.ts";
-import { type Situation, votersOf } from "./situation.ts";
+import { type AuditInput, votersOf } from "./situation.ts";
 
-const ROWS: Readonly<Record<AuditEvent, (situation: Situation) => readonly AuditFinding[]>> = {
+const ROWS: Readonly<Record<AuditEvent, (situation: AuditInput) => readonly AuditFinding[]>> = {
   processCrash,
   diskLoss,
   hostLoss,
@@ -38,7 +38,7 @@ const ROWS: Readonly<Record<AuditEvent, (situation: Situation) => readonly Audit
 };
 
 /** `verdict` is that of the service as it is now. */
-export function auditOf(situation: Situation, verdict: Verdict): Audit {
+export function auditOf(situation: AuditInput, verdict: Verdict): Audit {
   const { seen } = situation.checked;
   const { name, plugin } = situation.run.service;
   const { state } = seen;
@@ -99,7 +99,7 @@ function rowOf(event: AuditEvent, found: readonly AuditFinding[]): AuditRow {
   return { event, outcome: findings[0]?.outcome ?? "unknown", findings };
 }
 
-function managementText({ management, run: { target: { policy } }, checked: { seen } }: Situation): string {
+function managementText({ management, run: { target: { policy } }, checked: { seen } }: AuditInput): string {
   if (management === undefined) {
     const isAdopted = Object.values(seen.nodes).some(({ latch }) => typeof latch !== "string");
     if (isAdopted) {
@@ -121,7 +121,7 @@ function managementText({ management, run: { target: { policy } }, checked: { se
 }
 
 function nextCommand(
-  { management, run: { target: { policy } }, checked: { seen } }: Situation,
+  { management, run: { target: { policy } }, checked: { seen } }: AuditInput,
 ): string | undefined {
   const isLatched = voters(seen).every(({ node = "" }) => seen.nodes[node]?.latch !== "none");
   if (!isLatched && policy.readOnly === undefined) return "quorate apply";

@@ -6,12 +6,19 @@
 import type { AuditFinding } from "../../model/audit.ts";
 import { problemsIn } from "../../model/readiness.ts";
 import { emptyStartOf, guardFix } from "./member_failures.ts";
-import { adviceOf, type Management, needsOperator, notReady, type Situation, votersOf } from "./situation.ts";
+import {
+  adviceOf,
+  type AuditInput,
+  type Management,
+  needsOperator,
+  notReady,
+  votersOf,
+} from "./situation.ts";
 
 const BACKUP = "policy.backup: { every: 6h, copyTo: [URL] }";
 const minute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16).replace("T", " ")}Z`;
 
-export function totalLoss(situation: Situation): readonly AuditFinding[] {
+export function totalLoss(situation: AuditInput): readonly AuditFinding[] {
   const starts = votersOf(situation).filter(({ tests }) => tests).map((voter) =>
     emptyStartOf(situation, voter).does
   );
@@ -28,7 +35,7 @@ export function totalLoss(situation: Situation): readonly AuditFinding[] {
 }
 
 /** Backups do not lift such a limit, so it is reported with or without them. */
-const restoreLimit = ({ readiness }: Situation): readonly AuditFinding[] =>
+const restoreLimit = ({ readiness }: AuditInput): readonly AuditFinding[] =>
   problemsIn(readiness).filter(({ byDesign, neededFor }) => byDesign && neededFor.includes("restore")).slice(
     0,
     1,
@@ -40,7 +47,7 @@ const restoreLimit = ({ readiness }: Situation): readonly AuditFinding[] =>
     }));
 
 /** A restore always needs an operator (S19), so at best there is an alert. */
-function restore(situation: Situation): readonly AuditFinding[] {
+function restore(situation: AuditInput): readonly AuditFinding[] {
   const { management, run: { backups, service, target: { policy } }, checked: { seen } } = situation;
   const unprotected = (
     evidence: string,
@@ -99,7 +106,7 @@ function restore(situation: Situation): readonly AuditFinding[] {
 
 /** A dead management node sends no alert, and Quorate sees neither its peers nor the operator's monitoring. */
 export function managerLoss(
-  { management, run: { service }, checked: { seen } }: Situation,
+  { management, run: { service }, checked: { seen } }: AuditInput,
 ): readonly AuditFinding[] {
   if (management === undefined) return [{ outcome: "notApplicable", evidence: "there is none" }];
   const ca = service.certificates?.issue?.ca;

@@ -10,7 +10,7 @@ import { inputOf } from "../../engine/read_only_check.ts";
 import type { AuditFinding } from "../../model/audit.ts";
 import { startFaults, withoutMargin } from "./member_failures.ts";
 import type { HostTests } from "./host_tests.ts";
-import { type Audited, cannotAct, forVoters, type Situation, unanswered, unlessGap } from "./situation.ts";
+import { type Audited, type AuditInput, cannotAct, forVoters, unanswered, unlessGap } from "./situation.ts";
 
 /** Why the member would not come back after a boot. */
 const bootFaults = (
@@ -59,7 +59,7 @@ function mountFaults({ mounts }: HostTests): readonly AuditFinding[] {
   });
 }
 
-function withRestart({ run, checked: { seen, memory } }: Situation, change: string): string {
+function withRestart({ run, checked: { seen, memory } }: AuditInput, change: string): string {
   const advice = {
     evidence: "",
     unblock: `${change}, which needs a restart`,
@@ -68,7 +68,7 @@ function withRestart({ run, checked: { seen, memory } }: Situation, change: stri
   return assessAdvice(inputOf(run, seen, memory, false), advice).unblock;
 }
 
-export const powerLoss = (situation: Situation): readonly AuditFinding[] =>
+export const powerLoss = (situation: AuditInput): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
     const { tests, outlook: { unflushed } } = voter;
     if (tests === undefined) return [unanswered(voter)];
@@ -90,7 +90,7 @@ export const powerLoss = (situation: Situation): readonly AuditFinding[] =>
 
 const REBOOT = "policy.reboot: { window: 02:00-05:00 }";
 
-export const patchDay = (situation: Situation): readonly AuditFinding[] =>
+export const patchDay = (situation: AuditInput): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
     const { tests } = voter;
     const { seen } = situation.checked;
@@ -121,7 +121,7 @@ export const patchDay = (situation: Situation): readonly AuditFinding[] =>
 
 /** What the rules say against taking this member out of service. */
 function cannotStop(
-  { run, checked: { seen, wallMs } }: Situation,
+  { run, checked: { seen, wallMs } }: AuditInput,
   voter: Audited,
 ): Problem | undefined {
   const { member, node, facts } = voter;

@@ -9,9 +9,9 @@ import { bytes } from "../../report/format.ts";
 import { expiriesIn, expiring } from "../../model/certificate_expiry.ts";
 import { sharedCertificates } from "../../model/owner.ts";
 import { lacks, planAfter } from "./prediction.ts";
-import { cannotAct, forVoters, needsOperator, type Situation, unlessGap, votersOf } from "./situation.ts";
+import { type AuditInput, cannotAct, forVoters, needsOperator, unlessGap, votersOf } from "./situation.ts";
 
-export function databaseFull(situation: Situation): readonly AuditFinding[] {
+export function databaseFull(situation: AuditInput): readonly AuditFinding[] {
   const { seen } = situation.checked;
   const voters = votersOf(situation);
   const warnings = forVoters(
@@ -73,7 +73,7 @@ const FAR_OFF_MS = 3653 * 86_400_000;
 
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-export function certificateExpiry(situation: Situation): readonly AuditFinding[] {
+export function certificateExpiry(situation: AuditInput): readonly AuditFinding[] {
   const { seen } = situation.checked;
   const expiries = expiriesIn(seen);
   const [first] = expiries;
@@ -113,7 +113,7 @@ export function certificateExpiry(situation: Situation): readonly AuditFinding[]
 }
 
 /** Why Quorate would not renew the certificates. `foreignPath` is one that it does not issue. */
-function renewalGap(situation: Situation, foreignPath: string | undefined): Parameters<typeof unlessGap>[1] {
+function renewalGap(situation: AuditInput, foreignPath: string | undefined): Parameters<typeof unlessGap>[1] {
   if (situation.run.service.certificates?.issue === undefined) {
     const isShared = sharedCertificates(situation.checked.seen).length > 0;
     return {

@@ -16,12 +16,12 @@ import { lacks, limitOf, planAfter } from "./prediction.ts";
 import {
   adviceOf,
   type Audited,
+  type AuditInput,
   cannotAct,
   forVoters,
   laterGap,
   needsOperator,
   notReady,
-  type Situation,
   unanswered,
   unlessGap,
   UNMANAGED,
@@ -64,7 +64,7 @@ export function startFaults({ tests, outlook }: Audited): readonly AuditFinding[
 /** A panic and an uncaught exception end with an exit code, after which `on-abnormal` and `on-abort` restart nothing. */
 const RESTARTS = ["always", "on-failure"];
 
-export const processCrash = (situation: Situation): readonly AuditFinding[] =>
+export const processCrash = (situation: AuditInput): readonly AuditFinding[] =>
   forVoters(situation, (voter) => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
@@ -103,7 +103,7 @@ export const processCrash = (situation: Situation): readonly AuditFinding[] =>
   });
 
 /** What the member does at a start on an empty disk. */
-export function emptyStartOf(situation: Situation, { tests, outlook }: Audited): EmptyStart {
+export function emptyStartOf(situation: AuditInput, { tests, outlook }: Audited): EmptyStart {
   if (tests?.hasGuard) return { does: "exits", why: "the start guard keeps it from starting empty" };
   return outlook.emptyStart ??
     (situation.run.service.dataFiles === undefined
@@ -112,7 +112,7 @@ export function emptyStartOf(situation: Situation, { tests, outlook }: Audited):
 }
 
 /** How to keep a member from starting on an empty disk. */
-export const guardFix = ({ management, run }: Situation): string =>
+export const guardFix = ({ management, run }: AuditInput): string =>
   run.target.policy.readOnly !== undefined
     ? "change those settings by hand: Quorate cannot change this set-up"
     : `${management ? "" : "adopt the cluster; "}\`quorate apply\` adds a start guard`;
@@ -140,7 +140,7 @@ function emptyStartFindings(does: EmptyStart["does"], unblock: string): readonly
   }
 }
 
-export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
+export const diskLoss = (situation: AuditInput): readonly AuditFinding[] =>
   forVoters(situation, (voter): readonly AuditFinding[] => {
     const { node, facts, tests } = voter;
     if (tests === undefined) return [unanswered(voter)];
@@ -170,7 +170,7 @@ export const diskLoss = (situation: Situation): readonly AuditFinding[] =>
 const SPARES = "spares: [NODE]";
 
 /** The audit starts nothing, so only a drill can show that the service does not start on a spare. */
-function failedPreflight({ management, run: { service } }: Situation, spare: string): Problem | undefined {
+function failedPreflight({ management, run: { service } }: AuditInput, spare: string): Problem | undefined {
   const failed = management?.drill?.checks.find(({ subject, result }) =>
     subject === preflightSubject(spare) && result === "failed"
   );
@@ -180,7 +180,7 @@ function failedPreflight({ management, run: { service } }: Situation, spare: str
   };
 }
 
-export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
+export const hostLoss = (situation: AuditInput): readonly AuditFinding[] =>
   forVoters(situation, ({ node }) => {
     const { checked: { seen }, run: { target: { spares = [], policy } } } = situation;
     const after = afterFailure(seen, [lostHost(node)]);
@@ -210,7 +210,7 @@ export const hostLoss = (situation: Situation): readonly AuditFinding[] =>
     return unlessGap(situation, gap, handled, otherwise);
   });
 
-function whyNoSpare(situation: Situation): Problem | undefined {
+function whyNoSpare(situation: AuditInput): Problem | undefined {
   const { seen, memory, wallMs } = situation.checked;
   const { spares = [], policy: { replaceLimit = Infinity } } = situation.run.target;
   if (recentReplacements(memory, wallMs).length >= replaceLimit) {
@@ -228,7 +228,7 @@ function whyNoSpare(situation: Situation): Problem | undefined {
   return notReady(situation, "replace", isFree) ?? drillFailure;
 }
 
-export function zoneLoss(situation: Situation): readonly AuditFinding[] {
+export function zoneLoss(situation: AuditInput): readonly AuditFinding[] {
   const { seen } = situation.checked;
   const all = voters(seen);
   const nodes = situation.run.target.nodes.filter(({ name }) => memberOn(seen, name)?.role === "voter");

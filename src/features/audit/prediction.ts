@@ -15,7 +15,7 @@ import type { ServicePlan } from "../../model/plan.ts";
 import { planService } from "../../plan/plan.ts";
 import type { ServiceTask } from "../../playbook/dsl/task.ts";
 import { withSpares } from "../../classify/spares/desired.ts";
-import type { Situation } from "./situation.ts";
+import type { AuditInput } from "./situation.ts";
 
 interface Assumed {
   /** The time for which a member must be down has passed, and these spares may replace it. */
@@ -25,7 +25,7 @@ interface Assumed {
 
 /** The policy's switches are left out, because `cannotAct` reports them. So is other pending work, which comes after repairs. */
 function imagine(
-  { run, checked }: Situation,
+  { run, checked }: AuditInput,
   seen: Observation,
   { spares, tasks = [] }: Assumed = {},
 ): Input {
@@ -41,11 +41,11 @@ function imagine(
 }
 
 /** The limit of the service that rules this change out on any host. */
-export const limitOf = (situation: Situation, change: Change): Problem | undefined =>
+export const limitOf = (situation: AuditInput, change: Change): Problem | undefined =>
   assessChange(imagine(situation, situation.checked.seen), change).find(({ isLimit }) => isLimit);
 
 /** The plan for an imagined observation. */
-export function planAfter(situation: Situation, seen: Observation, assumed: Assumed = {}): ServicePlan {
+export function planAfter(situation: AuditInput, seen: Observation, assumed: Assumed = {}): ServicePlan {
   const imagined = imagine(situation, seen, assumed);
   const service = { ...situation.run.service, tasks: assumed.tasks ?? [] };
   const assessment = assess(imagined);

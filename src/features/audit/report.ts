@@ -12,7 +12,7 @@ import {
   type AuditRow,
   type DataCopy,
 } from "../../model/audit.ts";
-import { type Assessed, firstScreen } from "../../report/first_screen.ts";
+import { firstScreen, type ScreenInput } from "../../report/first_screen.ts";
 import { blank, columns, cut, type Line, type Span, type Style } from "../../report/lines.ts";
 import { COLUMNS, wrap } from "../../report/wrap.ts";
 import type { Invocation } from "../../report/next_action.ts";
@@ -95,7 +95,7 @@ const isBroken = ({ assessment, quorum }: Audit): boolean =>
   assessment.availability !== "serving" || quorum.healthy < quorum.voters;
 
 /** An audit has a next command of its own, so routine work that is due is left out. */
-export const assessedIn = ({ name, state, quorum, assessment, diagnoses }: Audit): Assessed => ({
+export const assessedIn = ({ name, state, quorum, assessment, diagnoses }: Audit): ScreenInput => ({
   seen: { service: name, state, quorum },
   assessment: assessment.problems.length === 0 ? { ...assessment, ways: [] } : assessment,
   diagnoses,

@@ -34,7 +34,7 @@ export interface Management {
   readonly drill: Drill | undefined;
 }
 
-export interface Situation {
+export interface AuditInput {
   readonly run: ReadinessRun;
   readonly checked: Pick<CheckResult, "seen" | "memory" | "wallMs">;
   /** Undefined while a member is unhealthy. */
@@ -51,7 +51,7 @@ export interface Audited extends Voter {
   readonly outlook: Outlook;
 }
 
-export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly Audited[] =>
+export const votersOf = ({ run, checked: { seen }, hosts }: AuditInput): readonly Audited[] =>
   run.target.nodes.flatMap((node) => {
     const member = memberOn(seen, node.name);
     const facts = seen.nodes[node.name];
@@ -62,7 +62,7 @@ export const votersOf = ({ run, checked: { seen }, hosts }: Situation): readonly
 
 /** The findings of each voter. Those that are the same on several voters become one. */
 export function forVoters(
-  situation: Situation,
+  situation: AuditInput,
   of: (voter: Audited) => readonly AuditFinding[],
 ): readonly AuditFinding[] {
   const voters = votersOf(situation);
@@ -96,7 +96,7 @@ export const adviceOf = ({ unblock }: Problem): Pick<Problem, "unblock"> =>
 
 /** Why Quorate would not even try this kind of work without an operator. */
 export function cannotAct(
-  { management, run: { target: { policy } } }: Situation,
+  { management, run: { target: { policy } } }: AuditInput,
   kind: WorkKind,
 ): Gap | undefined {
   if (management === undefined) return UNMANAGED;
@@ -112,7 +112,7 @@ export function cannotAct(
 
 /** The first readiness check for this emergency that has not passed, on one of these nodes. */
 export function notReady(
-  { readiness }: Situation,
+  { readiness }: AuditInput,
   emergency: Emergency,
   isAbout: (node: string) => boolean = () => true,
 ): Gap | undefined {
@@ -129,7 +129,7 @@ export function notReady(
 const ALERTS = "alerts: { webhook: URL }";
 
 /** Why nobody would get an alert of this kind. */
-function unalerted({ management }: Situation, kind: Alerts["on"][number]): Gap | undefined {
+function unalerted({ management }: AuditInput, kind: Alerts["on"][number]): Gap | undefined {
   if (management === undefined) return { ...UNMANAGED, unblock: ALERTS };
   const { alertsOn, broken, scheduler } = management;
   if (alertsOn === undefined) return { evidence: "the config has no alerts", unblock: ALERTS };
@@ -141,7 +141,7 @@ function unalerted({ management }: Situation, kind: Alerts["on"][number]): Gap |
 
 /** An operator has to act. The outcome depends on whether one gets an alert. */
 export function needsOperator(
-  situation: Situation,
+  situation: AuditInput,
   evidence: string,
   unblock?: string,
   kind: Alerts["on"][number] = "refusal",
@@ -164,7 +164,7 @@ export function needsOperator(
 
 /** The findings for work that Quorate does unless there is a gap. `otherwise` says what happens without that work. */
 export function unlessGap(
-  situation: Situation,
+  situation: AuditInput,
   gap: Gap | undefined,
   handled: string,
   otherwise: string,

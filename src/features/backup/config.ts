@@ -11,7 +11,7 @@ import type { ServiceConfig } from "../../config/config.ts";
 import { file, flag, integer, interval, path, setting, text } from "../../config/value_types.ts";
 import { AS_WRITTEN } from "../../config/pasted_characters.ts";
 import { isMap, keyProblems } from "../../config/unknown_keys.ts";
-import type { Finding, Place } from "../../config/source_positions.ts";
+import type { ConfigFinding, Place } from "../../config/source_positions.ts";
 
 const about = v.description;
 const optional = v.exactOptional;
@@ -120,20 +120,20 @@ function backupOf(
 }
 
 /** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
-function* bucketProblems(written: unknown, place: Place): Generator<Finding> {
+function* bucketProblems(written: unknown, place: Place): Generator<ConfigFinding> {
   const targets = isMap(written) ? written["copyTo"] : undefined;
   for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {
     if (isMap(one)) yield* keyProblems(bucketSchema, one, [...place, "backup", "copyTo", at]);
   }
 }
 
-function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<Finding> {
+function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<ConfigFinding> {
   const { everyMs, copyTo = [], encryptTo, retain } = policy.backup || {};
-  const warn = (keys: Place, message: string, hint: string): Finding => ({
+  const warn = (keys: Place, message: string, hint: string): ConfigFinding => ({
     ...at(keys, message, hint),
     severity: "warning",
   });
-  const at = (keys: Place, message: string, hint: string): Finding => (
+  const at = (keys: Place, message: string, hint: string): ConfigFinding => (
     { place: [...place, ...keys], on: "key", said: { message, hint } }
   );
   if (everyMs !== undefined && plugin.backup === undefined) {

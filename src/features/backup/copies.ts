@@ -20,7 +20,7 @@ import {
   parseManifest,
   takenMs,
 } from "./manifest.ts";
-import type { Backups, Progress } from "./records.ts";
+import type { BackupProgress, Backups } from "./records.ts";
 import { DAY_MS, expired } from "./retention.ts";
 import type { SnapshotSource } from "./snapshot_source.ts";
 
@@ -40,7 +40,7 @@ export async function storeCopy(
   nowMs: number,
   warn: (text: string) => void,
   stop: AbortSignal,
-): Promise<Pick<Progress, "mount">> {
+): Promise<Pick<BackupProgress, "mount">> {
   await using destination = await openDestination(backups, target, stop);
   const { mount, warning } = await destination.check?.() ?? {};
   if (warning !== undefined) warn(warning);
@@ -108,7 +108,7 @@ async function manifestsIn(destination: Destination, files: readonly string[]): 
   return found;
 }
 
-export interface Listing {
+export interface CopyListing {
   readonly copies: readonly Copy[];
   /** Names the targets and the manifests that cannot be read. */
   readonly errors: readonly string[];
@@ -119,7 +119,7 @@ export interface Listing {
 }
 
 /** The copies at all targets. */
-export async function listCopies(backups: Backups): Promise<Listing> {
+export async function listCopies(backups: Backups): Promise<CopyListing> {
   const errors: string[] = [];
   const damaged: string[] = [];
   const unlisted: string[] = [];

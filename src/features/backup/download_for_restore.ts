@@ -6,7 +6,7 @@
 import { basename, join } from "node:path";
 import type { HashedPrefix } from "../../state/snapshot_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
-import { downloadCopy, type Listing } from "./copies.ts";
+import { type CopyListing, downloadCopy } from "./copies.ts";
 import { takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import { isFuture } from "./retention.ts";
@@ -30,7 +30,7 @@ type Retrieved = {
 /** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
 export async function retrieve(
   backups: Backups,
-  { copies, damaged }: Listing,
+  { copies, damaged }: CopyListing,
   selection: Selection,
   nowMs: number,
 ): Promise<Retrieved | undefined> {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Chosen } from "../../config/config.ts";
-import type { Surroundings } from "../../ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";
 
@@ -12,7 +12,7 @@ import type { Backups } from "./records.ts";
 export function backupsOf(
   { config, service }: Chosen,
   stateDir: string,
-  surroundings?: Surroundings,
+  surroundings?: LocalEnvironment,
 ): Backups | undefined {
   const { name, plugin } = service;
   const { backup, readSnapshot } = plugin;

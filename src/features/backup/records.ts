@@ -9,7 +9,7 @@ import * as v from "valibot";
 import type { BackupPolicy } from "../../model/backup_policy.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
-import type { Surroundings } from "../../ssh/config/endpoint.ts";
+import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import type { SshSettings } from "../../ssh/config/settings.ts";
 import { storedRecord } from "../../state/record.ts";
 import { isManifest, type Manifest, parseManifest } from "./manifest.ts";
@@ -25,7 +25,7 @@ export interface Backups {
   readonly lockFile: string;
   /** For `ssh://` targets. */
   readonly ssh: SshSettings;
-  readonly surroundings?: Surroundings | undefined;
+  readonly surroundings?: LocalEnvironment | undefined;
   /** Whether no backup may expire now, because the cluster's data was rolled back (S32). */
   keepsAll?(): boolean;
   readSnapshot(file: SnapshotBytes): Promise<SnapshotSight>;
@@ -40,7 +40,7 @@ const progress = v.object({
   /** For a copy in a directory: the mount point of the share. */
   mount: v.optional(v.string()),
 });
-export type Progress = v.InferOutput<typeof progress>;
+export type BackupProgress = v.InferOutput<typeof progress>;
 
 const schema = v.object({ backup: progress, copies: v.record(v.string(), progress) });
 type BackupRecord = v.InferOutput<typeof schema>;

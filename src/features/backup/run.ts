@@ -15,10 +15,10 @@ import { reasonOf } from "../../state/state_error.ts";
 import { lostBy } from "./rebuilt_cluster.ts";
 import { type Manifest, nameIn } from "./manifest.ts";
 import {
+  type BackupProgress,
   type Backups,
   localBackups,
   manifestPath,
-  type Progress,
   readRecord,
   snapshotPath,
   writeRecord,
@@ -77,18 +77,21 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
   const isRequested = job.request?.do === "backup";
   let record = readRecord(backups);
   let written = Promise.resolve();
-  const recordProgress = (target: CopyTarget | undefined, next: (progress: Progress) => Progress) => {
+  const recordProgress = (
+    target: CopyTarget | undefined,
+    next: (progress: BackupProgress) => BackupProgress,
+  ) => {
     record = target === undefined
       ? { ...record, backup: next(record.backup) }
       : { ...record, copies: { ...record.copies, [target.url]: next(record.copies[target.url] ?? {}) } };
     // Copies end in any order, and an older record must not replace a newer one.
     return written = written.catch(() => {}).then(() => writeRecord(backups, record));
   };
-  const started = (progress: Progress): Progress => ({
+  const started = (progress: BackupProgress): BackupProgress => ({
     ...progress,
     sinceMs: Math.min(progress.sinceMs ?? Infinity, clock.wall()),
   });
-  const failed = ({ outcome, why }: Unsuccessful) => (progress: Progress): Progress =>
+  const failed = ({ outcome, why }: Unsuccessful) => (progress: BackupProgress): BackupProgress =>
     outcome === "unfinished"
       ? progress
       : { ...progress, failure: { count: (progress.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
@@ -167,7 +170,7 @@ async function resultOf(
   { backups, stop }: Job,
   { name }: Manifest,
   end: CopyEnd,
-): Promise<Unsuccessful | Progress> {
+): Promise<Unsuccessful | BackupProgress> {
   if ("stored" in end) return { ...end.stored, name };
   if (stop.aborted) return { outcome: "unfinished", why: whyStopped(stop) };
   // A snapshot without a manifest does not count as a backup, so a new backup is due.
@@ -180,7 +183,7 @@ async function report(
   { clock, emit }: Job,
   target: CopyTarget,
   backup: Manifest,
-  ended: Promise<{ readonly result: Unsuccessful | Progress; readonly warnings: readonly string[] }>,
+  ended: Promise<{ readonly result: Unsuccessful | BackupProgress; readonly warnings: readonly string[] }>,
 ): Promise<Unsuccessful | undefined> {
   const began = clock.now();
   const change = { case: "task", subject: `copy to ${target.url}` };

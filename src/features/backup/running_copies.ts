@@ -7,12 +7,12 @@ import type { Clock } from "../../engine/outside.ts";
 import type { CopyTarget } from "../../model/backup_policy.ts";
 import { storeCopy } from "./copies.ts";
 import type { Manifest } from "./manifest.ts";
-import { type Backups, type Progress, snapshotPath } from "./records.ts";
+import { type BackupProgress, type Backups, snapshotPath } from "./records.ts";
 import { SnapshotSource } from "./snapshot_source.ts";
 
 export type CopyEnd =
   & { readonly warnings: readonly string[] }
-  & ({ readonly stored: Pick<Progress, "mount"> } | { readonly error: unknown });
+  & ({ readonly stored: Pick<BackupProgress, "mount"> } | { readonly error: unknown });
 
 /** The copies of one download. */
 interface Attempt {

@@ -7,7 +7,7 @@ import { backoffMs } from "../../model/backoff.ts";
 import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
-import { type Backups, localBackups, type Progress, readRecord } from "./records.ts";
+import { type BackupProgress, type Backups, localBackups, readRecord } from "./records.ts";
 import { newestFirst } from "./retention.ts";
 
 interface Schedule extends BackupStatus {
@@ -37,14 +37,14 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
   const verified = all.find((one) => one.verified);
   const timeOf = (name: string | undefined) => name === undefined ? undefined : takenMs(name);
   const newestMs = timeOf(newest?.name);
-  const mayTry = ({ failure }: Progress = {}): boolean => {
+  const mayTry = ({ failure }: BackupProgress = {}): boolean => {
     if (everyMs === Infinity) return false;
     if (failure === undefined) return true;
     const wasClockSetBack = nowMs < failure.lastMs;
     return wasClockSetBack || nowMs - failure.lastMs >= Math.min(backoffMs(failure.count), everyMs);
   };
   const problem = (
-    { sinceMs, failure }: Progress,
+    { sinceMs, failure }: BackupProgress,
     goodMs: number | undefined,
     target?: string,
   ): readonly Refusal[] => {

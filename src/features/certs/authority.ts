@@ -6,7 +6,7 @@
 import type { Outside } from "../../engine/outside.ts";
 import type { Certificate } from "./certificate.ts";
 
-export interface Identity {
+export interface CertificateIdentity {
   /** A common name, or the certificate whose subject is kept. */
   readonly subject: string | Certificate;
   /** The name is an organisational unit instead, because etcd's HTTP gateway may reject a common name. */
@@ -18,8 +18,8 @@ export interface Identity {
   readonly keyType: "ec" | "rsa";
 }
 
-export interface Order {
-  readonly identity: Identity;
+export interface CertificateOrder {
+  readonly identity: CertificateIdentity;
   readonly lifetimeMs: number;
   readonly nowMs: number;
   /** For a command. @default 30 s */
@@ -41,9 +41,9 @@ export interface Authority {
   /** Those of them that nodes have to trust. */
   readonly anchors: readonly Certificate[];
   /** The argument of `openssl req -subj`. */
-  subject(identity: Identity): Promise<string>;
+  subject(identity: CertificateIdentity): Promise<string>;
   /** Signs a request in PEM format, and returns a checked chain. Throws CertificateError. */
-  certify(order: Order, request: string): Promise<readonly Certificate[]>;
+  certify(order: CertificateOrder, request: string): Promise<readonly Certificate[]>;
 }
 
 export interface Signer extends Omit<Authority, "subject" | "certify"> {

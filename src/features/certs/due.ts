@@ -9,15 +9,15 @@ import type { Refusal } from "../../model/refusal.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
 import { certificateStep } from "../../playbook/certificates.ts";
 import { titleOf } from "../../playbook/dsl/step.ts";
-import { needsRestart, type NodeWork, type Situation, workOf, workText } from "./due_files.ts";
+import { type CertificateSituation, needsRestart, type NodeWork, workOf, workText } from "./due_files.ts";
 import { refusalOf } from "./error.ts";
 import { inventoriesIn, loadedUntil, rotationLine, rotationMark } from "./inventory.ts";
 import { allow } from "./rotation.ts";
 import { type ManagedRun, situationOf } from "./situation.ts";
 
-export interface Due {
+export interface DueCertificates {
   /** As it is after `marks`. Undefined if the signer cannot be read, or the requested phase is not allowed yet. */
-  readonly situation?: Situation;
+  readonly situation?: CertificateSituation;
   /** They record the requested phase of a rotation before any file changes. One such mark is enough to resume. */
   readonly marks: readonly CertificateStep[];
   readonly nodes: readonly NodeWork[];
@@ -26,7 +26,11 @@ export interface Due {
   readonly refusals: readonly Refusal[];
 }
 
-export function dueOn(run: ManagedRun, seen: Observation, inventories = inventoriesIn(run, seen)): Due {
+export function dueOn(
+  run: ManagedRun,
+  seen: Observation,
+  inventories = inventoriesIn(run, seen),
+): DueCertificates {
   try {
     const found = situationOf(run, inventories, seen);
     const { request, certificates } = found;
@@ -53,7 +57,7 @@ export function dueOn(run: ManagedRun, seen: Observation, inventories = inventor
 }
 
 /** One line for each mark, file and restart. */
-export const dueText = (due: Due): readonly string[] => [
+export const dueText = (due: DueCertificates): readonly string[] => [
   ...due.marks.map(titleOf),
   ...workText(due),
   ...due.expired.map(({ name }) => `restart the service on ${name}: it runs with expired certificates`),

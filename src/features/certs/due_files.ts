@@ -23,9 +23,9 @@ import {
   issuersOf,
   loadedUntil,
   pathOn,
-  type Phase,
   PHASES,
   type Rotation,
+  type RotationPhase,
 } from "./inventory.ts";
 import { sharesAlike } from "./node_paths.ts";
 import type { Authority } from "./authority.ts";
@@ -33,7 +33,7 @@ import type { Authority } from "./authority.ts";
 /** New files that were taken back are not tried again for this long, unless the old ones have expired. */
 const HOLD_MS = 3_600_000;
 
-export interface Situation {
+export interface CertificateSituation {
   readonly service: string;
   readonly certificates: Certificates;
   readonly issue: Issue;
@@ -44,7 +44,7 @@ export interface Situation {
   readonly unreadNodes: readonly string[];
   readonly nowMs: number;
   /** An operator has asked for this run; `renew`: for new certificates on all nodes. */
-  readonly request?: "renew" | Phase | undefined;
+  readonly request?: "renew" | RotationPhase | undefined;
 }
 
 interface Bundle {
@@ -77,7 +77,7 @@ interface Work {
 export const isUrgent = ({ renewals }: NodeWork): boolean => renewals.some(({ urgent }) => urgent);
 
 /** The latest phase that any node has recorded for this signer. */
-export const rotationOf = ({ inventories, signer }: Situation): Rotation | undefined =>
+export const rotationOf = ({ inventories, signer }: CertificateSituation): Rotation | undefined =>
   inventories.flatMap(({ rotation }) => rotation && rotation.to === signer.anchors[0]?.id ? rotation : [])
     .toSorted((a, b) => PHASES.indexOf(b.phase) - PHASES.indexOf(a.phase))[0];
 
@@ -101,7 +101,7 @@ export const hasLoaded = (certificates: Certificates, on: Inventory, ca: Certifi
 export const requiredNames = ({ use }: Leaf, node: HostNode, { names = [] }: Issue): readonly string[] =>
   use === "server" ? [node.address, ...names].map(nameFor) : [];
 
-export function workOf(situation: Situation): Work {
+export function workOf(situation: CertificateSituation): Work {
   const wrong = wrongConfig(situation);
   if (wrong !== undefined) return { nodes: [], refusals: [wrong] };
   const found = situation.inventories.map((on) => workOn(situation, on));
@@ -154,14 +154,14 @@ export function wrongOptions(certificates: Certificates, issue: Issue): Refusal 
   return undefined;
 }
 
-const wrongConfig = ({ certificates, issue, signer, nowMs }: Situation): Refusal | undefined =>
+const wrongConfig = ({ certificates, issue, signer, nowMs }: CertificateSituation): Refusal | undefined =>
   wrongOptions(certificates, issue) ??
     (endOf(signer.cas) > nowMs
       ? undefined
       : configRefusal(`${signer.name} expired on ${timeText(endOf(signer.cas))}`, NEW_CA));
 
 /** The members that would reject a certificate from the new CA. One that runs with expired files is restarted anyway. */
-function lagging(situation: Situation, rotation: Rotation): readonly string[] {
+function lagging(situation: CertificateSituation, rotation: Rotation): readonly string[] {
   const { certificates, signer, inventories, nowMs } = situation;
   const late = inventories.filter((one) =>
     one.running && loadedUntil(certificates, one) > nowMs &&
@@ -171,7 +171,7 @@ function lagging(situation: Situation, rotation: Rotation): readonly string[] {
   return [...late.map(({ node }) => node.name), ...rotation.phase === "trust" ? situation.unreadMembers : []];
 }
 
-function workOn(situation: Situation, on: Inventory): NodeWork {
+function workOn(situation: CertificateSituation, on: Inventory): NodeWork {
   const { certificates } = situation;
   const rotation = rotationOf(situation);
   const bundles = bundlesOf(certificates).flatMap((path) => bundleOn(situation, on, path, rotation) ?? []);
@@ -208,14 +208,17 @@ const nextCas = ({ on, bundles }: BundleWork, path: string): readonly Certificat
   bundles.find((bundle) => bundle.path === path)?.cas ?? on.files.get(path) ?? [];
 
 /** The valid CAs through which that file will trust the signer. */
-const signerRoots = ({ signer, nowMs }: Situation, work: BundleWork, path: string): readonly Certificate[] =>
-  rootsOf(signer.cas, nextCas(work, path)).filter(({ until }) => until > nowMs);
+const signerRoots = (
+  { signer, nowMs }: CertificateSituation,
+  work: BundleWork,
+  path: string,
+): readonly Certificate[] => rootsOf(signer.cas, nextCas(work, path)).filter(({ until }) => until > nowMs);
 
 /** An operator has confirmed that the clients trust the new CA. */
-const isPastTrustPhase = (situation: Situation): boolean =>
+const isPastTrustPhase = (situation: CertificateSituation): boolean =>
   (rotationOf(situation)?.phase ?? "trust") !== "trust";
 
-function differentSharing({ certificates }: Situation, { own }: Inventory): Refusal | undefined {
+function differentSharing({ certificates }: CertificateSituation, { own }: Inventory): Refusal | undefined {
   if (own === undefined || sharesAlike(certificates, own.certificates)) return undefined;
   return configRefusal(
     "two TLS options share one file on some nodes, but name separate files on other nodes",
@@ -223,7 +226,7 @@ function differentSharing({ certificates }: Situation, { own }: Inventory): Refu
   );
 }
 
-function unknownTrust({ certificates, inventories, unreadNodes }: Situation): Refusal | undefined {
+function unknownTrust({ certificates, inventories, unreadNodes }: CertificateSituation): Refusal | undefined {
   const unseen = bundlesOf(certificates).find((path) => !inventories.some(({ files }) => files.has(path)));
   if (unseen === undefined || unreadNodes.length === 0) return undefined;
   return configRefusal(
@@ -232,7 +235,7 @@ function unknownTrust({ certificates, inventories, unreadNodes }: Situation): Re
   );
 }
 
-function untrustedSigner(situation: Situation, work: BundleWork): Refusal | undefined {
+function untrustedSigner(situation: CertificateSituation, work: BundleWork): Refusal | undefined {
   const { service, certificates, signer } = situation;
   if (signer.cas.length === 0) return undefined;
   const file = bundlesOf(certificates).find((path) => signerRoots(situation, work, path).length === 0);
@@ -243,7 +246,7 @@ function untrustedSigner(situation: Situation, work: BundleWork): Refusal | unde
   );
 }
 
-function newCaNotLoaded(situation: Situation, work: NodeWork): Refusal | undefined {
+function newCaNotLoaded(situation: CertificateSituation, work: NodeWork): Refusal | undefined {
   const rotation = rotationOf(situation);
   const issuesNow = isUrgent(work) || (work.renewals.length > 0 && isPastTrustPhase(situation));
   if (rotation === undefined || !issuesNow) return undefined;
@@ -256,7 +259,10 @@ function newCaNotLoaded(situation: Situation, work: NodeWork): Refusal | undefin
   return { ...refusal, reason: { kind: "newCaNotLoaded" }, preconditions: [{ kind: "serviceWorks" }] };
 }
 
-function revertedByOtherTool({ service }: Situation, { on, renewals }: NodeWork): Refusal | undefined {
+function revertedByOtherTool(
+  { service }: CertificateSituation,
+  { on, renewals }: NodeWork,
+): Refusal | undefined {
   const timesReplaced = ({ cert }: Leaf): number =>
     on.former.filter((id) => id === on.files.get(cert)?.[0]?.id).length;
   const reverted = renewals.find(({ leaf }) => timesReplaced(leaf) >= 2);
@@ -269,7 +275,7 @@ function revertedByOtherTool({ service }: Situation, { on, renewals }: NodeWork)
 }
 
 function recentFailure(
-  { service, inventories, nowMs }: Situation,
+  { service, inventories, nowMs }: CertificateSituation,
   { bundles, renewals }: NodeWork,
 ): Refusal | undefined {
   const failed = inventories.find(({ failedMs = -Infinity }) => Math.abs(nowMs - failedMs) < HOLD_MS);
@@ -281,7 +287,7 @@ function recentFailure(
 }
 
 /** Holds back renewals that clients might not trust yet, and those that the signer cannot extend. */
-function limitedBySigner(situation: Situation, work: NodeWork): NodeWork {
+function limitedBySigner(situation: CertificateSituation, work: NodeWork): NodeWork {
   const { service, signer, request } = situation;
   const { on, bundles, renewals } = work;
   if (signer.cas.length === 0) return work;
@@ -310,7 +316,7 @@ function limitedBySigner(situation: Situation, work: NodeWork): NodeWork {
 }
 
 function bundleOn(
-  situation: Situation,
+  situation: CertificateSituation,
   on: Inventory,
   path: string,
   rotation?: Rotation,
@@ -340,7 +346,7 @@ function bundleOn(
 }
 
 function renewalOf(
-  situation: Situation,
+  situation: CertificateSituation,
   on: Inventory,
   leaf: Leaf,
   next: readonly Certificate[],
@@ -371,7 +377,7 @@ function renewalOf(
 }
 
 /** Worth a warning, although nothing is due. */
-export const warningsOf = ({ signer, nowMs, service }: Situation): readonly Refusal[] =>
+export const warningsOf = ({ signer, nowMs, service }: CertificateSituation): readonly Refusal[] =>
   endOf(signer.cas) > nowMs && endOf(signer.cas) - nowMs < EXPIRY_WARNING_MS
     ? [
       configRefusal(

@@ -12,7 +12,7 @@ import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts"
 import { type Command, derived, sh } from "../../playbook/dsl/command.ts";
 import { refuse, step } from "../../playbook/dsl/step.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf, rootsOf, timeText } from "./certificate.ts";
-import { hasLoaded, type NodeWork, renewalTime, rotationOf, type Situation } from "./due_files.ts";
+import { type CertificateSituation, hasLoaded, type NodeWork, renewalTime, rotationOf } from "./due_files.ts";
 import { CertificateError, refusalOf } from "./error.ts";
 import { loadedUntil, pathOn, rotationMark } from "./inventory.ts";
 import { filesOn, type ManagedRun } from "./situation.ts";
@@ -35,7 +35,7 @@ const contentOf = (path: string): string => `new ${path}`;
 
 export async function installation(
   run: ManagedRun,
-  situation: Situation,
+  situation: CertificateSituation,
   work: NodeWork,
   seen: Clocks,
 ): Promise<{ readonly steps: readonly CertificateStep[] } & Pick<Execution, "sign" | "values">> {
@@ -92,7 +92,7 @@ export async function installation(
 
 /** Signs a request, and checks that the members would accept the result. Throws CertificateError. */
 export async function issueFor(
-  situation: Situation,
+  situation: CertificateSituation,
   { on, bundles }: NodeWork,
   leaf: Leaf,
   request: string,
@@ -146,7 +146,7 @@ export async function issueFor(
 const FORMER_KEPT = 6;
 
 /** Records which certificates were replaced, to notice if another tool keeps putting them back. */
-function noteFormer({ service }: Situation, { on, renewals }: NodeWork): Command {
+function noteFormer({ service }: CertificateSituation, { on, renewals }: NodeWork): Command {
   const replaced = renewals.flatMap(({ leaf }) => on.files.get(leaf.cert)?.[0]?.id ?? []);
   const all = [...on.former, ...new Set(replaced)].slice(-FORMER_KEPT);
   return replaced.length === 0
@@ -155,7 +155,7 @@ function noteFormer({ service }: Situation, { on, renewals }: NodeWork): Command
 }
 
 /** The command that replaces the files. */
-function installCommand(situation: Situation, { on, bundles, renewals }: NodeWork): Command {
+function installCommand(situation: CertificateSituation, { on, bundles, renewals }: NodeWork): Command {
   const { certificates, service } = situation;
   const own = on.own?.certificates ?? certificates;
   const rotation = rotationOf(situation);

@@ -10,14 +10,14 @@ import { CERTIFICATES, filesOf } from "../../playbook/certificates.ts";
 import { type Certificate, certificatesIn, endOf, pathOf, rootsOf } from "./certificate.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { type Command, sh } from "../../playbook/dsl/command.ts";
-import { type OwnFiles, ownFiles } from "./node_paths.ts";
+import { type NodeCertificateFiles, ownFiles } from "./node_paths.ts";
 
 export const PHASES = ["trust", "reissue", "drop"] as const;
-export type Phase = typeof PHASES[number];
+export type RotationPhase = typeof PHASES[number];
 
 /** The phase of a CA rotation that an operator has allowed. The files show how far it has come. */
 export interface Rotation {
-  readonly phase: Phase;
+  readonly phase: RotationPhase;
   /** Fingerprints of the new CA, and of those that it replaces. */
   readonly to: string;
   readonly from: readonly string[];
@@ -43,7 +43,7 @@ export interface Inventory {
   readonly former: readonly string[];
   readonly rotation: Rotation | undefined;
   /** Set if the options differ between nodes. */
-  readonly own?: OwnFiles;
+  readonly own?: NodeCertificateFiles;
 }
 
 export function readInventory(node: HostNode, output: string): Inventory {
@@ -111,7 +111,7 @@ export const rotationLine = ({ phase, to, from }: Rotation): string =>
 export const rotationMark = (service: string, rotation: Rotation): Command =>
   sh`quorate_mark ${service} certificates-rotation ${rotationLine(rotation)}`;
 
-function byCommonPaths(found: Inventory, own: OwnFiles | undefined): Inventory {
+function byCommonPaths(found: Inventory, own: NodeCertificateFiles | undefined): Inventory {
   if (own === undefined) return found;
   const having = (real: { has(path: string): boolean }): readonly string[] =>
     [...own.paths].flatMap(([common, path]) => real.has(path) ? common : []);

@@ -8,14 +8,20 @@ import { type Certificate, certificatesIn, pathOf, timeText } from "./certificat
 import { CertificateError } from "./error.ts";
 import { attributesOf, namesIn, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 import { signLocally } from "./local_ca.ts";
-import type { Authority, Identity, Order, Signer, SigningCommand } from "./authority.ts";
+import type {
+  Authority,
+  CertificateIdentity,
+  CertificateOrder,
+  Signer,
+  SigningCommand,
+} from "./authority.ts";
 
 const COMMAND_MS = 30_000;
 /** Attributes that OpenSSL names differently. */
 const OPENSSL: Readonly<Record<string, string>> = { E: "emailAddress", G: "GN", I: "initials", T: "title" };
 
 /** The argument of `openssl req -subj`. */
-export const subjectArgument = (identity: Identity): string =>
+export const subjectArgument = (identity: CertificateIdentity): string =>
   "/" +
   attributesOf(subjectOf(identity)).map(([type, value]) =>
     `${OPENSSL[type] ?? type}=${value.replace(/[\\/+]/g, "\\$&")}`
@@ -25,7 +31,7 @@ export const subjectArgument = (identity: Identity): string =>
 export async function issue(
   signer: Signer,
   requestPem: string,
-  order: Order,
+  order: CertificateOrder,
 ): Promise<readonly Certificate[]> {
   const { identity, lifetimeMs, nowMs } = order;
   const request = await checkedRequest(requestPem, identity);
@@ -45,7 +51,7 @@ export async function issue(
 /** Creates a key on this machine, and its certificate. */
 export async function issueWithKey(
   signer: Authority,
-  order: Order,
+  order: CertificateOrder,
 ): Promise<{ readonly key: string; readonly chain: readonly Certificate[] }> {
   const { keys, pem } = await newKey();
   const request = await x509.Pkcs10CertificateRequestGenerator.create({
@@ -66,7 +72,10 @@ const subjectText = (name: x509.Name, only?: readonly string[]): string =>
 const HARMLESS = ["2.5.29.14", "2.5.29.15", "2.5.29.37"];
 
 /** An external signer may copy whatever a request has, so it must have only what the manager asked for. */
-async function checkedRequest(pem: string, identity: Identity): Promise<x509.Pkcs10CertificateRequest> {
+async function checkedRequest(
+  pem: string,
+  identity: CertificateIdentity,
+): Promise<x509.Pkcs10CertificateRequest> {
   try {
     const request = new x509.Pkcs10CertificateRequest(pem);
     const hasHarmlessExtensions = request.extensions.every((one) =>
@@ -89,7 +98,7 @@ async function signByCommand(
   name: string,
   { command, cwd, here }: SigningCommand,
   request: string,
-  { lifetimeMs, identity, timeoutMs = COMMAND_MS }: Order,
+  { lifetimeMs, identity, timeoutMs = COMMAND_MS }: CertificateOrder,
 ): Promise<string> {
   const variables = `QUORATE_LIFETIME=${Math.ceil(lifetimeMs / 1000)}s QUORATE_USAGE=${
     identity.serves ? "server" : "client"
@@ -111,7 +120,11 @@ async function signByCommand(
   throw failure(`exited with code ${reply.code}: ${lastError}`);
 }
 
-function flawOf(leaf: Certificate, key: x509.PublicKey, { identity, nowMs }: Order): string | undefined {
+function flawOf(
+  leaf: Certificate,
+  key: x509.PublicKey,
+  { identity, nowMs }: CertificateOrder,
+): string | undefined {
   const cert = new x509.X509Certificate(leaf.pem);
   if (!cert.publicKey.equal(key)) return "a certificate for another key";
   if (leaf.x509.ca) return "a CA certificate";

@@ -7,13 +7,15 @@
 import "reflect-metadata";
 import * as x509 from "@peculiar/x509";
 import { nameFor } from "./certificate.ts";
-import type { Identity } from "./authority.ts";
+import type { CertificateIdentity } from "./authority.ts";
 
 export { x509 };
 
 const TYPES = { DNS: "dns", IP: "ip", URI: "url", email: "email" } as const;
 
-export const subjectOf = ({ subject, withoutCn }: Pick<Identity, "subject" | "withoutCn">): x509.Name =>
+export const subjectOf = (
+  { subject, withoutCn }: Pick<CertificateIdentity, "subject" | "withoutCn">,
+): x509.Name =>
   typeof subject === "string"
     ? new x509.Name([{ [withoutCn ? "OU" : "CN"]: [{ utf8String: subject }] }])
     : new x509.X509Certificate(subject.pem).subjectName;
@@ -39,7 +41,7 @@ export const namesIn = (extensions: readonly x509.Extension[]): readonly string[
       type === "ip" ? nameFor(value) : `${Object.entries(TYPES).find(([, it]) => it === type)?.[0]}:${value}`,
   );
 
-export const usagesOf = ({ serves }: Identity): readonly x509.ExtendedKeyUsage[] => [
+export const usagesOf = ({ serves }: CertificateIdentity): readonly x509.ExtendedKeyUsage[] => [
   ...serves ? [x509.ExtendedKeyUsage.serverAuth] : [],
   x509.ExtendedKeyUsage.clientAuth,
 ];

@@ -13,7 +13,7 @@ import { type Certificate, timeText } from "./certificate.ts";
 import { dueOn, dueText } from "./due.ts";
 import { hasSigner } from "./job.ts";
 import { inventoriesIn, type Inventory, pathOn } from "./inventory.ts";
-import { type Progress, progressOf } from "./rotation.ts";
+import { progressOf, type RotationProgress } from "./rotation.ts";
 import type { CertificateRun } from "./situation.ts";
 import { renewalTime, warningsOf } from "./due_files.ts";
 
@@ -34,7 +34,7 @@ interface Listed {
   readonly renewAt?: string;
 }
 
-export interface Listing {
+export interface CertificateListing {
   readonly name: string;
   /** It has a signer. */
   readonly managed: boolean;
@@ -45,12 +45,12 @@ export interface Listing {
   readonly due: readonly string[];
   readonly refusals: readonly Refusal[];
   readonly warnings: readonly Refusal[];
-  readonly rotation?: Progress | undefined;
+  readonly rotation?: RotationProgress | undefined;
   /** The certificates of `certs client` whose expiry is tracked, and where they were written. Left out: none. */
   readonly clients?: readonly { readonly name: string; readonly notAfter: string; readonly folder: string }[];
 }
 
-export function listingOf(run: CertificateRun, seen: Observation): Listing {
+export function listingOf(run: CertificateRun, seen: Observation): CertificateListing {
   const { service: { name, certificates }, target } = run;
   const inventories = inventoriesIn(run, seen);
   const nowMs = run.outside.clock.wall();
@@ -120,7 +120,7 @@ function otherFiles(
   ];
 }
 
-export function listingText(listing: Listing, nowMs: number): readonly Line[] {
+export function listingText(listing: CertificateListing, nowMs: number): readonly Line[] {
   const { name, managed, certificates, unread, rotation, clients = [] } = listing;
   const daysLeft = ({ state, notAfter = "" }: Pick<Listed, "state" | "notAfter">): Span => {
     const days = Math.floor((Date.parse(notAfter) - nowMs) / DAY_MS);
@@ -146,7 +146,7 @@ export function listingText(listing: Listing, nowMs: number): readonly Line[] {
 }
 
 /** What the next run writes, and what is in its way. */
-export const pendingText = ({ due, refusals, warnings }: Listing): readonly Line[] => [
+export const pendingText = ({ due, refusals, warnings }: CertificateListing): readonly Line[] => [
   ...due.map((text): Line => [["green", "  + "], text]),
   ...[...refusals, ...warnings].flatMap(({ evidence, unblock }): readonly Line[] => [
     [["yellow", "  ! "], evidence],

@@ -5,7 +5,7 @@
  */
 import { readCaKey } from "./ca_key.ts";
 import { type Certificate, endOf, isIssuedBy, pemOf } from "./certificate.ts";
-import type { Identity } from "./authority.ts";
+import type { CertificateIdentity } from "./authority.ts";
 import { namesExtension, newKey, subjectOf, usagesOf, x509 } from "./library.ts";
 
 /** A certificate is valid from a little earlier, for clocks that are behind. */
@@ -37,7 +37,7 @@ export async function createCa(
 export async function signLocally(
   { keyFile, cas }: { readonly keyFile: string; readonly cas: readonly Certificate[] },
   publicKey: x509.PublicKey,
-  identity: Identity,
+  identity: CertificateIdentity,
   lifetimeMs: number,
   nowMs: number,
 ): Promise<string> {

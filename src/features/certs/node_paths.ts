@@ -9,14 +9,14 @@ import type { Certificates } from "../../playbook/contract/capabilities/certific
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 
-export interface OwnFiles {
+export interface NodeCertificateFiles {
   readonly certificates: Certificates;
   /** The node's own path for each common one. */
   readonly paths: ReadonlyMap<string, string>;
 }
 
 /** Undefined if all nodes have the same options. */
-export function ownFiles(service: Service, node: HostNode): OwnFiles | undefined {
+export function ownFiles(service: Service, node: HostNode): NodeCertificateFiles | undefined {
   const { certificates } = placedOn(service, node);
   if (certificates === undefined || certificates === service.certificates) return undefined;
   const paths = (service.certificates?.leaves ?? []).flatMap((common, at) =>

@@ -11,7 +11,7 @@ import { eachOf, keyOf } from "../../model/refusal.ts";
 import { planStep } from "../../plan/steps.ts";
 import { CERTIFICATES } from "../../playbook/certificates.ts";
 import type { ShownPlan } from "../../report/impact.ts";
-import { type Due, dueOn, dueText } from "./due.ts";
+import { type DueCertificates, dueOn, dueText } from "./due.ts";
 import { needsRestart } from "./due_files.ts";
 import { restartStep } from "./expired_restart.ts";
 import { installation } from "./installation.ts";
@@ -51,7 +51,7 @@ export async function planWithCertificates(
 /** Whether expired members are restarted together is decided only after the installation, so each has its own step here. */
 export async function plannedSteps(
   run: ManagedRun,
-  due: Due,
+  due: DueCertificates,
   seen: Observation,
 ): Promise<readonly PlannedStep[]> {
   const { situation, marks, nodes, expired } = due;
@@ -70,7 +70,7 @@ export async function plannedSteps(
 /** The result of a check, as it will be after the installation and the restarts of expired members. */
 function afterInstallation(
   run: ManagedRun,
-  { situation, nodes: work, expired }: Due,
+  { situation, nodes: work, expired }: DueCertificates,
   checked: CheckResult,
 ): CheckResult {
   const certificates = run.service.certificates;

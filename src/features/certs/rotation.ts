@@ -9,11 +9,11 @@ import { memberText } from "../../model/observation.ts";
 import { bundlesOf, leavesOf } from "../../playbook/certificates.ts";
 import { type Certificate, has, pathOf, rootsOf } from "./certificate.ts";
 import { CertificateError } from "./error.ts";
-import { type Inventory, issuersOf, type Phase, PHASES, type Rotation } from "./inventory.ts";
-import { rotationOf, type Situation } from "./due_files.ts";
+import { type Inventory, issuersOf, PHASES, type Rotation, type RotationPhase } from "./inventory.ts";
+import { type CertificateSituation, rotationOf } from "./due_files.ts";
 
 /** The nodes that have not completed the allowed phase. */
-function behind(situation: Situation, { phase, from }: Rotation): readonly string[] {
+function behind(situation: CertificateSituation, { phase, from }: Rotation): readonly string[] {
   const { certificates, signer: { anchors } } = situation;
   const isDone = ({ files, restart, running }: Inventory): boolean => {
     if (running && restart !== undefined) return false;
@@ -31,7 +31,7 @@ function behind(situation: Situation, { phase, from }: Rotation): readonly strin
 }
 
 /** What to record on the nodes to allow this phase. Throws CertificateError if it is too early. */
-export function allow(situation: Situation, phase: Phase, seen: Observation): Rotation {
+export function allow(situation: CertificateSituation, phase: RotationPhase, seen: Observation): Rotation {
   const { service, signer } = situation;
   const current = rotationOf(situation);
   const [anchor] = signer.anchors;
@@ -70,7 +70,7 @@ export function allow(situation: Situation, phase: Phase, seen: Observation): Ro
 }
 
 /** The ids of the CAs that a new rotation replaces. Throws CertificateError if that would be useless or unsafe. */
-function casToReplace(situation: Situation): readonly string[] {
+function casToReplace(situation: CertificateSituation): readonly string[] {
   const { service, signer, certificates } = situation;
   // Other CAs in the same files, such as one for clients, stay.
   const issuers = certificates.leaves.map((leaf) => [
@@ -112,7 +112,9 @@ function casToReplace(situation: Situation): readonly string[] {
 }
 
 /** A trusted CA that has the subject of a new one, but another key. Java ignores the case in the aliases of a key store. */
-const twinOf = ({ inventories, certificates, signer: { anchors } }: Situation): Certificate | undefined =>
+const twinOf = (
+  { inventories, certificates, signer: { anchors } }: CertificateSituation,
+): Certificate | undefined =>
   inventories.flatMap(({ files }) => bundlesOf(certificates).flatMap((path) => files.get(path) ?? [])).find((
     old,
   ) =>
@@ -121,7 +123,7 @@ const twinOf = ({ inventories, certificates, signer: { anchors } }: Situation): 
     )
   );
 
-const commandOf = (service: string, phase: Phase | undefined): string =>
+const commandOf = (service: string, phase: RotationPhase | undefined): string =>
   `\`quorate certs rotate ${service} ${phase}${phase === "trust" ? "" : " --clients-ready"}\``;
 
 /** What clients need before a phase. */
@@ -130,15 +132,15 @@ export const CLIENTS_NEED = {
   drop: "all clients must have certificates from the new CA (`quorate certs client`)",
 } as const;
 
-export interface Progress {
-  readonly phase: Phase;
+export interface RotationProgress {
+  readonly phase: RotationPhase;
   /** The nodes that have not completed it. */
   readonly behind: readonly string[];
   readonly text: string;
 }
 
 /** Undefined if no rotation to this signer has begun. */
-export function progressOf(situation: Situation): Progress | undefined {
+export function progressOf(situation: CertificateSituation): RotationProgress | undefined {
   const rotation = rotationOf(situation);
   if (rotation === undefined) return undefined;
   const { phase } = rotation;
@@ -146,7 +148,7 @@ export function progressOf(situation: Situation): Progress | undefined {
   return { phase, behind: late, text: progressText(situation.service, phase, late) };
 }
 
-function progressText(service: string, phase: Phase, late: readonly string[]): string {
+function progressText(service: string, phase: RotationPhase, late: readonly string[]): string {
   const subject = `the ${phase} phase of the CA rotation`;
   if (late.length > 0) {
     return `${subject} is not complete on ${late.join(", ")}; \`quorate apply\` continues it`;

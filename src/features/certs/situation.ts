@@ -16,7 +16,7 @@ import { renderCommand } from "../../playbook/dsl/render.ts";
 import type { Inventory } from "./inventory.ts";
 import type { Authority } from "./authority.ts";
 import { authorityOf, signerOf } from "./signer.ts";
-import type { Situation } from "./due_files.ts";
+import type { CertificateSituation } from "./due_files.ts";
 import type { HostNode } from "../../model/node.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 
@@ -61,7 +61,7 @@ export function situationOf(
   run: ManagedRun,
   inventories: readonly Inventory[],
   seen?: Observation,
-): Situation {
+): CertificateSituation {
   const { certificates } = run.service;
   const isUnread = (name: string): boolean => !inventories.some(({ node }) => node.name === name);
   const serving = seen?.state === "held"

@@ -5,12 +5,12 @@
  * @module
  */
 import type { Leaf } from "../../playbook/contract/capabilities/certificates.ts";
-import type { Identity } from "./authority.ts";
+import type { CertificateIdentity } from "./authority.ts";
 import { type Certificate, covers, nameFor, pathOf, rootsOf } from "./certificate.ts";
 import type { Inventory } from "./inventory.ts";
-import { agreedCas, requiredNames, type Situation } from "./due_files.ts";
+import { agreedCas, type CertificateSituation, requiredNames } from "./due_files.ts";
 
-export function identityOf(situation: Situation, on: Inventory, leaf: Leaf): Identity {
+export function identityOf(situation: CertificateSituation, on: Inventory, leaf: Leaf): CertificateIdentity {
   const trusted = [...situation.signer.cas, ...agreedCas(situation.inventories, leaf.ca)];
   const verified = ({ files }: Inventory): readonly Certificate[] => {
     const path = pathOf(files.get(leaf.cert) ?? []);

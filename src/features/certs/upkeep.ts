@@ -6,7 +6,7 @@
  */
 import { runLoop } from "../../engine/apply.ts";
 import type { RecoveryMethod } from "../../engine/recovery_proposal.ts";
-import { type Applied, begin, type End } from "../../engine/run_lock.ts";
+import { type ApplyResult, begin, type End } from "../../engine/run_lock.ts";
 import { approving } from "../../model/allowed_work.ts";
 import type { Happening } from "../../model/event.ts";
 import { guarded } from "./change_guard.ts";
@@ -19,7 +19,7 @@ export const applyWithCertificates = (
   run: ManagedRun,
   emit: (happening: Happening) => void,
   stop: AbortSignal,
-): Promise<Applied> =>
+): Promise<ApplyResult> =>
   begin(run, emit, async (held): Promise<End> => {
     const pass = new CertificatePass(run, held, emit, stop);
     const isRequested = run.request?.do === "certs";

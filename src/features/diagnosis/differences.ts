@@ -7,7 +7,14 @@ import { type IndexedHost, indexHost, neutralKey, sideOf, type Sides } from "./c
 import { differenceText, valueText } from "./difference_text.ts";
 import { type Fact, factKey, isoTime } from "./fact.ts";
 import type { Ranked } from "./ranking.ts";
-import { type Comparison, isInconclusive, isWorthReporting, scoreOf, type Signs, signsOf } from "./signs.ts";
+import {
+  type ComparedHosts,
+  isInconclusive,
+  isWorthReporting,
+  scoreOf,
+  type Signs,
+  signsOf,
+} from "./signs.ts";
 
 const MOST_PER_TOPIC = 5;
 /** A second difference of one topic says less than the first of another. */
@@ -19,7 +26,7 @@ interface Difference extends Sides {
 }
 
 /** One finding for each group of similar differences, and only the first few of each topic. */
-export function differencesOf(comparison: Comparison): readonly Ranked[] {
+export function differencesOf(comparison: ComparedHosts): readonly Ranked[] {
   const { isOutage = false } = comparison;
   const all = comparedFacts(comparison).flatMap((sides): readonly Difference[] => {
     const signs = signsOf(comparison, sides);
@@ -37,7 +44,7 @@ export function differencesOf(comparison: Comparison): readonly Ranked[] {
 }
 
 /** The facts that the host has, and those that only its peers or its healthy state have. */
-function comparedFacts(comparison: Comparison): readonly Sides[] {
+function comparedFacts(comparison: ComparedHosts): readonly Sides[] {
   const own = indexHost(comparison.own);
   const peers = comparison.peers.map(indexHost);
   const before = comparison.healthy && indexHost(comparison.healthy);
@@ -84,7 +91,11 @@ function groupKey({ about, own: { fact } }: Difference): string {
   return groupsByValue ? `${topic} ${fact?.owner ?? valueText(about, fact)}` : factKey(about);
 }
 
-function findingOf(comparison: Comparison, difference: Difference, similar: readonly Difference[]): Ranked {
+function findingOf(
+  comparison: ComparedHosts,
+  difference: Difference,
+  similar: readonly Difference[],
+): Ranked {
   const { about, own: { fact }, signs, score } = difference;
   const similarNames = similar.map((other) => other.about.name);
   return {

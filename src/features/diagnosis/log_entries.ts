@@ -6,7 +6,7 @@
 import { scrubbed } from "../../model/scrub.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 
-export interface Entry {
+export interface LogEntry {
   readonly from: "log" | "supervisor" | "kernel";
   readonly text: string;
   /** The exception that is printed below the text, and its innermost cause. */
@@ -21,8 +21,8 @@ const EXCEPTION = /^(Caused by: )?[\w.$]+(Exception|Error)(:|$)/;
 const HEADING = /\b(WARN(ING)?|ERROR|FATAL|SEVERE)\b/;
 
 /** Java prints an entry's exception, and each of its causes, on further lines. */
-export function withExceptions(lines: readonly Entry[]): readonly Entry[] {
-  const entries: Entry[] = [];
+export function withExceptions(lines: readonly LogEntry[]): readonly LogEntry[] {
+  const entries: LogEntry[] = [];
   for (const line of lines) {
     const last = entries.at(-1);
     if (last === undefined || !continues(last, line)) {
@@ -35,7 +35,7 @@ export function withExceptions(lines: readonly Entry[]): readonly Entry[] {
   return entries;
 }
 
-function continues(entry: Entry, line: Entry): boolean {
+function continues(entry: LogEntry, line: LogEntry): boolean {
   if (entry.from !== "log" || line.from !== "log" || !EXCEPTION.test(line.text)) return false;
   if (line.text.startsWith("Caused by: ")) return entry.thrown !== undefined;
   return entry.thrown === undefined && HEADING.test(entry.text);
@@ -81,13 +81,13 @@ export const thrownText = (thrown: readonly string[]): string =>
 export const withoutWriter = (line: string): string =>
   line.replace(/^\[\S+\] ([A-Z]{4,5}) +[\w.$]+ - /, "$1 ").replace(/^[\da-f]{12} +-?\d+ /, "");
 
-export function lineOf({ text, thrown }: Entry): string {
+export function lineOf({ text, thrown }: LogEntry): string {
   const heading = condensed(withoutWriter(withoutPrefix(text).replaceAll('\\"', '"')));
   return thrown === undefined ? heading : `${condensed(thrownText(thrown))} (${heading})`;
 }
 
 /** What the variants of one error have in common: its innermost exception, or else its words before the first printed object. */
-export function gistOf({ text, thrown }: Entry): string {
+export function gistOf({ text, thrown }: LogEntry): string {
   if (thrown !== undefined) return thrownText(thrown.slice(-1));
   const line = withoutWriter(withoutPrefix(text));
   const at = line.search(/ [A-Z]\w+\(\w+=/);

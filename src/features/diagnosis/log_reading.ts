@@ -4,17 +4,18 @@
  * @module
  */
 import { type Gathered, sectionsOf } from "./gather.ts";
-import type { Entry } from "./log_entries.ts";
+import type { LogEntry } from "./log_entries.ts";
 
 /** Lines that are older than this, counted from the end of their log, are about another incident. */
 const WINDOW_MS = 600_000;
 /** The checks of Quorate connect over loopback, from an ephemeral port. An unhealthy member complains about each of them. */
 const OWN_REQUEST = /(127\.0\.0\.1|\[::1\]|0:0:0:0:0:0:0:1\]?):[3-6]\d{4}\b/;
 
-export const allLines = (host: Gathered): readonly Entry[] => readLogs(host, Infinity, (journal) => journal);
+export const allLines = (host: Gathered): readonly LogEntry[] =>
+  readLogs(host, Infinity, (journal) => journal);
 
 /** The lines of the last start and of the present incident, without those that Quorate's own checks have caused. */
-export function recentLines(host: Gathered): readonly Entry[] {
+export function recentLines(host: Gathered): readonly LogEntry[] {
   // In a crash loop, the last start may not have failed yet, so the one before it counts too.
   const starts = /^NRestarts=[1-9]/m.test(host.asks.state?.out ?? "") ? 2 : 1;
   const lines = readLogs(host, WINDOW_MS, (journal) => lastStarts(journal, starts));
@@ -24,11 +25,11 @@ export function recentLines(host: Gathered): readonly Entry[] {
 function readLogs(
   { asks }: Gathered,
   windowMs: number,
-  selectFromJournal: (journal: readonly Entry[]) => readonly Entry[],
-): readonly Entry[] {
+  selectFromJournal: (journal: readonly LogEntry[]) => readonly LogEntry[],
+): readonly LogEntry[] {
   const sections = sectionsOf(asks, "logs");
   const urgentTimes = new Set(sections.get("urgent"));
-  return [...sections].flatMap(([source, lines]): readonly Entry[] => {
+  return [...sections].flatMap(([source, lines]): readonly LogEntry[] => {
     switch (source) {
       case "urgent":
       case "paths":
@@ -52,7 +53,7 @@ function readJournal(
   lines: readonly string[],
   urgentTimes: ReadonlySet<string>,
   windowMs: number,
-): readonly Entry[] {
+): readonly LogEntry[] {
   const entries = lines.flatMap((line) => {
     const [, seconds, writer = "", text = ""] = JOURNAL_LINE.exec(line) ?? [];
     if (seconds === undefined) return [];
@@ -65,7 +66,7 @@ function readJournal(
 
 const LEADING_TIME = /^\[?(\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d)/;
 
-function readLogFile(lines: readonly string[], windowMs: number): readonly Entry[] {
+function readLogFile(lines: readonly string[], windowMs: number): readonly LogEntry[] {
   const times = lines.map((line) => Date.parse(LEADING_TIME.exec(line)?.[1] ?? ""));
   const endMs = times.findLast((ms) => ms > 0) ?? 0;
   const firstRecent = times.findIndex((ms) => ms > endMs - windowMs);
@@ -73,7 +74,7 @@ function readLogFile(lines: readonly string[], windowMs: number): readonly Entry
 }
 
 /** For a unit of the type `simple`, systemd may log only "Started". */
-function lastStarts(journal: readonly Entry[], count: number): readonly Entry[] {
+function lastStarts(journal: readonly LogEntry[], count: number): readonly LogEntry[] {
   const positionsOf = (word: string): readonly number[] =>
     journal.flatMap(({ from, text }, index) => from === "supervisor" && text.startsWith(word) ? index : []);
   const starting = positionsOf("Starting ");
@@ -81,7 +82,7 @@ function lastStarts(journal: readonly Entry[], count: number): readonly Entry[] 
   return journal.slice(starts.at(-count) ?? 0);
 }
 
-function isAboutOwnRequest({ text }: Entry, previous: Entry | undefined): boolean {
+function isAboutOwnRequest({ text }: LogEntry, previous: LogEntry | undefined): boolean {
   if (OWN_REQUEST.test(text)) return true;
   // Java prints the exception of an entry on the next line.
   return /^[\w.$]+Exception\b/.test(text) && OWN_REQUEST.test(previous?.text ?? "");

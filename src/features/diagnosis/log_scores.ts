@@ -4,7 +4,7 @@
  * @module
  */
 import { LEVELS } from "../../node/activity.ts";
-import type { Entry } from "./log_entries.ts";
+import type { LogEntry } from "./log_entries.ts";
 
 export const ERROR_SCORE = 70;
 
@@ -18,7 +18,7 @@ const UNIT_FAILED = /Failed with result|Failed to start|Main process exited|repe
 const [ERROR_LEVEL, WARNING_LEVEL] = LEVELS;
 
 /** 0: the entry is never quoted. `process` is the name of the service's process. */
-export function scoreOf(entry: Entry, process: string): number {
+export function scoreOf(entry: LogEntry, process: string): number {
   const { from, text } = entry;
   switch (from) {
     case "kernel":
@@ -33,7 +33,7 @@ export function scoreOf(entry: Entry, process: string): number {
   }
 }
 
-function scoreOfMemberEntry({ text, thrown, isUrgent }: Entry): number {
+function scoreOfMemberEntry({ text, thrown, isUrgent }: LogEntry): number {
   if (ROUTINE.test(text) || STACK_FRAME.test(text)) return 0;
   if (isUrgent) return 80;
   if (thrown !== undefined || ERROR_LEVEL?.test(text)) return ERROR_SCORE;
@@ -42,7 +42,7 @@ function scoreOfMemberEntry({ text, thrown, isUrgent }: Entry): number {
 }
 
 /** An adjustment among entries of one score: a fatal error comes first, and an exception names a cause. */
-export function emphasisOf({ from, text, thrown }: Entry): number {
+export function emphasisOf({ from, text, thrown }: LogEntry): number {
   if (from !== "log") return 0;
   if (WARNING_LEVEL?.test(text)) {
     if (thrown !== undefined) return -5;

@@ -8,7 +8,7 @@ import type { FatalLine, Service } from "../../playbook/contract/plugin.ts";
 import { isoTime } from "./fact.ts";
 import { type Gathered, linesOf, propertiesOf } from "./gather.ts";
 import { ownNamesOf } from "./host_state.ts";
-import { condensed, type Entry, gistOf, lineOf, withExceptions, withoutWriter } from "./log_entries.ts";
+import { condensed, gistOf, lineOf, type LogEntry, withExceptions, withoutWriter } from "./log_entries.ts";
 import { allLines, recentLines } from "./log_reading.ts";
 import { emphasisOf, ERROR_SCORE, FATAL, ROUTINE, scoreOf, STACK_FRAME } from "./log_scores.ts";
 import type { Ranked } from "./ranking.ts";
@@ -28,7 +28,7 @@ type HealthyPeriod = Pick<HealthyState, "startedMs" | "atMs">;
 
 /** Entries that differ only in details, and the one quote that stands for them. */
 interface Group {
-  readonly variants: readonly Entry[];
+  readonly variants: readonly LogEntry[];
   readonly quote: Ranked;
 }
 
@@ -71,7 +71,7 @@ export function quotesOf(
 interface UsualLines {
   /** Lines that differ only in hosts and numbers have the same shape. */
   shapeOf(text: string): string;
-  has(entry: Pick<Entry, "text" | "thrown">): boolean;
+  has(entry: Pick<LogEntry, "text" | "thrown">): boolean;
 }
 
 function usualLines(
@@ -101,11 +101,11 @@ function usualLines(
 }
 
 /** The groups that are worth quoting. */
-function groupsOf(entries: readonly Entry[], usual: UsualLines, process: string): readonly Group[] {
+function groupsOf(entries: readonly LogEntry[], usual: UsualLines, process: string): readonly Group[] {
   const hasOwnError = entries.some((entry) =>
     entry.from === "log" && scoreOf(entry, process) >= ERROR_SCORE && !usual.has(entry)
   );
-  const bestLast = (left: Entry, right: Entry): number =>
+  const bestLast = (left: LogEntry, right: LogEntry): number =>
     Number(usual.has(right)) - Number(usual.has(left)) || emphasisOf(left) - emphasisOf(right);
   const byShape = Map.groupBy(entries, (entry) => usual.shapeOf(gistOf(entry)));
   return [...byShape.values()].flatMap((variants) => {
@@ -126,7 +126,7 @@ function groupsOf(entries: readonly Entry[], usual: UsualLines, process: string)
 function exitLineOf(
   { pid, facts }: Gathered,
   service: Pick<Service, "fatalLine">,
-  lines: readonly Entry[],
+  lines: readonly LogEntry[],
 ): FatalLine | undefined {
   const hasExited = pid === undefined || facts.activity?.crashLoop !== undefined;
   const exit = hasExited ? service.fatalLine?.(lines.map(({ text }) => text).join("\n")) : undefined;
@@ -140,13 +140,13 @@ function exitLineOf(
 function besideExitLine(
   exitText: string,
   groups: readonly Group[],
-  entries: readonly Entry[],
+  entries: readonly LogEntry[],
 ): readonly Ranked[] {
-  const isExitLine = (entry: Entry): boolean => lineOf(entry).includes(exitText.slice(-60));
+  const isExitLine = (entry: LogEntry): boolean => lineOf(entry).includes(exitText.slice(-60));
   const exitIndex = entries.findIndex(isExitLine);
-  const followsExit = (entry: Entry): boolean =>
+  const followsExit = (entry: LogEntry): boolean =>
     entry.from === "log" && exitIndex >= 0 && entries.indexOf(entry) > exitIndex;
-  const isOnlyUrgent = ({ from, isUrgent, text }: Entry): boolean =>
+  const isOnlyUrgent = ({ from, isUrgent, text }: LogEntry): boolean =>
     from === "log" && isUrgent === true && !FATAL.test(text);
   return groups.filter(({ variants }) => !variants.some(isExitLine)).map(({ variants, quote }) => {
     const staysBelow = variants.every(followsExit) || variants.some(isOnlyUrgent);
@@ -155,7 +155,7 @@ function besideExitLine(
 }
 
 const quoteOf = (
-  { from, timeMs }: Omit<Entry, "text">,
+  { from, timeMs }: Omit<LogEntry, "text">,
   line: string,
   score: number,
   isUsual = false,

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Finding, Lead } from "../../model/diagnosis.ts";
+import type { DiagnosisFinding, Lead } from "../../model/diagnosis.ts";
 import type { Fact } from "./fact.ts";
 
-export interface Ranked extends Finding {
+export interface Ranked extends DiagnosisFinding {
   /** Higher is more likely the cause. */
   readonly score: number;
   /** A shorter form of `text`. For a log line, it is the line alone. */
@@ -38,7 +38,7 @@ export const errorsIn = (says: readonly Ranked[]): readonly string[] =>
   );
 
 /** By score, but the first two are a difference and a statement of the member, so that a wrong guess cannot hide either. */
-export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly Finding[] {
+export function inOrder(differs: readonly Ranked[], says: readonly Ranked[]): readonly DiagnosisFinding[] {
   const [difference] = byScore(differs);
   const [statement] = byScore(says);
   const isLikely = difference !== undefined && difference.score >= LIKELY;

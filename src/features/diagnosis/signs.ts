@@ -8,7 +8,7 @@ import { isSame, type Side, type Sides } from "./counterparts.ts";
 import { type Fact, factKey, type HostState, MISSING, WEIGHTS, withoutSecret } from "./fact.ts";
 import type { HealthyState } from "./record.ts";
 
-export interface Comparison {
+export interface ComparedHosts {
   readonly own: HostState;
   readonly peers: readonly HostState[];
   /** The peers are not healthy either, so what they have in common with this host proves nothing. */
@@ -43,7 +43,7 @@ export interface Signs {
   readonly isNew: boolean;
 }
 
-export function signsOf(comparison: Comparison, { about, own, peers, before }: Sides): Signs {
+export function signsOf(comparison: ComparedHosts, { about, own, peers, before }: Sides): Signs {
   const { healthy, errors, nowMs } = comparison;
   const { fact } = own;
   const changedMs = fact?.changedMs;
@@ -114,7 +114,7 @@ export function isWorthReporting(
 
 /** Whether healthy members have such a difference too, or members are unhealthy without it. */
 export function isInconclusive(
-  { healthy, isOutage, isMajorityRunning = false }: Comparison,
+  { healthy, isOutage, isMajorityRunning = false }: ComparedHosts,
   { about, own, peers }: Sides,
   signs: Signs,
 ): boolean {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ServiceRun } from "../../engine/outside.ts";
-import type { Diagnosis, Finding, Rates } from "../../model/diagnosis.ts";
+import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/diagnosis.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
@@ -77,7 +77,7 @@ export function withRates(
   return [...diagnoses, ...added].map((one) => {
     const rates = all.get(one.node);
     if (rates === undefined) return one;
-    const found = rates.bottlenecks.map(({ subject, evidence }): Finding => ({
+    const found = rates.bottlenecks.map(({ subject, evidence }): DiagnosisFinding => ({
       kind: "differs",
       topic: "rate",
       text: `${subject}, over ${rates.seconds} s: ${evidence}`,

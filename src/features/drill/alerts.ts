@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { deliver, type Launch, placeOf } from "../../alerts/delivery.ts";
-import { type Channel, CHANNELS } from "../../alerts/incident.ts";
+import { type CommandWrapper, deliver, placeOf } from "../../alerts/delivery.ts";
+import { type AlertChannel, CHANNELS } from "../../alerts/incident.ts";
 import { type Message, testMessage } from "../../alerts/message.ts";
 import type { Receivers } from "../../config/alerts.ts";
 import type { Chosen } from "../../config/config.ts";
@@ -14,15 +14,15 @@ import { failed, passed, withoutOutput } from "./test_run.ts";
 export type AlertTest = (alerts: Receivers | undefined) => Promise<readonly DrillCheck[]>;
 
 /** Returns the test for one service. A channel that several of these services share gets one message. `dir` is the state directory. */
-export function alertTest(services: readonly Chosen[], dir: string, launch?: Launch): AlertTest {
+export function alertTest(services: readonly Chosen[], dir: string, launch?: CommandWrapper): AlertTest {
   const sent = new Map<string, Promise<DrillCheck>>();
-  const keyOf = (channel: Channel, alerts: Receivers | undefined): string =>
+  const keyOf = (channel: AlertChannel, alerts: Receivers | undefined): string =>
     JSON.stringify([
       channel,
       alerts?.[channel],
       channel === "webhook" && [alerts?.format, alerts?.routingKeyFile],
     ]);
-  const once = (channel: Channel, alerts: Receivers): Promise<DrillCheck> => {
+  const once = (channel: AlertChannel, alerts: Receivers): Promise<DrillCheck> => {
     const key = keyOf(channel, alerts);
     const names = services.flatMap(({ config, service }) =>
       keyOf(channel, config.alerts) === key ? service.name : []
@@ -43,11 +43,11 @@ export function alertTest(services: readonly Chosen[], dir: string, launch?: Lau
 }
 
 async function send(
-  channel: Channel,
+  channel: AlertChannel,
   alerts: Receivers,
   test: Message,
   dir: string,
-  launch: Launch | undefined,
+  launch: CommandWrapper | undefined,
 ): Promise<DrillCheck> {
   // PagerDuty opens an incident for any alert. A change event uses the same key, and pages nobody.
   const isChange = channel === "webhook" && alerts.format === "pagerduty";

@@ -8,9 +8,9 @@ import { disturbanceText } from "../../model/stability.ts";
 import { stateText, votersText } from "../../report/format.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, MemberState } from "./record.ts";
-import type { Entry } from "./types.ts";
+import type { TimelineEntry } from "./types.ts";
 
-type Untimed = Omit<Entry, "atMs">;
+type Untimed = Omit<TimelineEntry, "atMs">;
 
 /** "2026-01-31 14:05:02", in UTC. */
 export const timeText = (ms: number): string => new Date(ms).toISOString().slice(0, 19).replace("T", " ");

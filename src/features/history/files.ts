@@ -6,11 +6,11 @@
  */
 import { dirname } from "node:path";
 import * as v from "valibot";
-import { appendLine, type Rotation, sizeOf } from "../../state/journal.ts";
+import { appendLine, type JournalRotation, sizeOf } from "../../state/journal.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { type HistoryRecord, type LastCheck, lastCheckSchema } from "./record.ts";
 
-export const ROTATION: Rotation = { maxBytes: 1024 * 1024, keep: 7 };
+export const ROTATION: JournalRotation = { maxBytes: 1024 * 1024, keep: 7 };
 
 /** Empty if it is missing, damaged or unreadable. */
 export function readLastCheck(dir: string, service: string): LastCheck {
@@ -35,7 +35,7 @@ export function updateHistory(
   dir: string,
   service: string,
   decide: (last: LastCheck, isCurrent: boolean) => Update,
-  rotation: Rotation = ROTATION,
+  rotation: JournalRotation = ROTATION,
 ): void {
   const paths = servicePaths(dir, service);
   const before = readLastCheck(dir, service);

@@ -5,7 +5,7 @@
  */
 import { healthText, isFaulty, timeText } from "./entries.ts";
 import type { CheckRecord } from "./record.ts";
-import type { Entry, Incident, QuorumSpan } from "./types.ts";
+import type { Incident, QuorumSpan, TimelineEntry } from "./types.ts";
 
 type State = QuorumSpan["state"];
 
@@ -22,7 +22,7 @@ interface Draft {
   readonly diagnoses: Map<string, string>;
   readonly evidence: string | undefined;
   readonly spent: Record<State, number>;
-  readonly entries: Entry[];
+  readonly entries: TimelineEntry[];
 }
 
 const isFullyHealthy = ({ unstable }: CheckRecord, state: State): boolean =>
@@ -34,7 +34,7 @@ export class IncidentLog {
   /** Nothing is an incident before the cluster exists, and neither are the steps of its bootstrap. */
   #phase: "unseen" | "forming" | "formed" = "unseen";
   /** The start of the change that is in progress, and the incident that has ended during that change. */
-  #change: Entry | undefined;
+  #change: TimelineEntry | undefined;
   #endedInChange: Draft | undefined;
 
   constructor(readonly service: string) {}
@@ -98,12 +98,12 @@ export class IncidentLog {
     this.#open.toMs = toMs;
   }
 
-  note(entry: Entry): void {
+  note(entry: TimelineEntry): void {
     if (entry.kind !== "backup" || entry.failed) this.#open?.entries.push(entry);
   }
 
   /** The end of a repair belongs to its incident, although the members are healthy before it. */
-  onChange(entry: Entry, isStart: boolean): void {
+  onChange(entry: TimelineEntry, isStart: boolean): void {
     if (entry.kind === "backup") return;
     if (!isStart) this.#endedInChange?.entries.push(entry);
     if (entry.failed && this.#open) this.#open.planned = false;

@@ -8,7 +8,7 @@ import { differences, entryOf, isFaulty, lengthText, quorumText, timeText, UNCHE
 import { IncidentLog } from "./incidents.ts";
 import { originText } from "./origin.ts";
 import type { CheckRecord, HistoryRecord, LastCheck, MemberState } from "./record.ts";
-import type { Entry, History, Mark, MemberSpan, Period, QuorumSpan } from "./types.ts";
+import type { History, MemberSpan, Period, QuorumSpan, TimelineEntry, TimelineMark } from "./types.ts";
 
 type Unended<T extends Period> = T & { toMs: number };
 
@@ -33,7 +33,7 @@ export function replay(
     lanes: [...replayed.lanes].map(([member, spans]) => ({ member, spans: cut(spans) }))
       .filter(({ spans }) => spans.length > 0),
     quorum: cut(replayed.quorum),
-    marks: entries.filter((one): one is Mark =>
+    marks: entries.filter((one): one is TimelineMark =>
       !NO_MARKS.includes(one.kind) && !replayed.completions.has(one)
     ),
     incidents: replayed.incidents.all(toMs).filter((one) => one.toMs >= fromMs),
@@ -46,14 +46,14 @@ export function replay(
     },
   };
 }
-const NO_MARKS: readonly Entry["kind"][] = ["member", "quorum", "unchecked"];
+const NO_MARKS: readonly TimelineEntry["kind"][] = ["member", "quorum", "unchecked"];
 
 class Replay {
   readonly lanes = new Map<string, Unended<MemberSpan>[]>();
   readonly quorum: Unended<QuorumSpan>[] = [];
-  readonly entries: Entry[] = [];
+  readonly entries: TimelineEntry[] = [];
   /** A change that was completed has one mark, at its start. */
-  readonly completions = new Set<Entry>();
+  readonly completions = new Set<TimelineEntry>();
   readonly incidents: IncidentLog;
   check: CheckRecord | undefined;
   /** The time of the last record. A clock that was set back does not reorder the history. */
@@ -195,7 +195,7 @@ class Replay {
     });
   }
 
-  #note(entry: Entry): void {
+  #note(entry: TimelineEntry): void {
     insert(this.entries, entry);
     this.incidents.note(entry);
   }
@@ -210,5 +210,5 @@ function open<T extends Period>(spans: T[], span: T, isSame: (last: T) => boolea
 }
 
 /** An unchecked time is only known at its end, when later entries may exist. */
-const insert = (entries: Entry[], entry: Entry): void =>
+const insert = (entries: TimelineEntry[], entry: TimelineEntry): void =>
   void entries.splice(entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1, 0, entry);

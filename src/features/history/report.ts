@@ -7,7 +7,7 @@ import { count } from "../../report/format.ts";
 import { blank, type Line, type Style } from "../../report/lines.ts";
 import { wrap } from "../../report/wrap.ts";
 import { lengthText, timeText, UNCHECKED } from "./entries.ts";
-import type { Entry, History, Incident, Period } from "./types.ts";
+import type { History, Incident, Period, TimelineEntry } from "./types.ts";
 
 /** In a list, a longer incident is shown with its first and its last entries. */
 const MOST_ENTRIES = 30;
@@ -58,15 +58,15 @@ function hanging(head: string, text: string, width: number, style?: Style): read
   ]);
 }
 
-const withRun = ({ text, run, kind }: Entry): string =>
+const withRun = ({ text, run, kind }: TimelineEntry): string =>
   run !== undefined && kind === "change" && text.startsWith("`") ? `${text} (run ${run})` : text;
 
-const styleOf = ({ failed }: Entry): Style | undefined => failed ? "red" : undefined;
+const styleOf = ({ failed }: TimelineEntry): Style | undefined => failed ? "red" : undefined;
 
 export function incidentText(incident: Incident, width: number, isWhole = true): readonly Line[] {
   const { id, service, fromMs, entries } = incident;
   const omitted = isWhole ? 0 : entries.length - MOST_ENTRIES;
-  const lines = (some: readonly Entry[]): readonly Line[] =>
+  const lines = (some: readonly TimelineEntry[]): readonly Line[] =>
     some.flatMap((item) =>
       hanging(`  ${laterTime(fromMs, item.atMs)}  `, withRun(item), width, styleOf(item))
     );
@@ -96,7 +96,7 @@ export function historyText(histories: readonly History[], most: number, width: 
   ).toSorted((a, b) => a.atMs - b.atMs);
   if (incidents.length + events.length === 0) return [];
   const shown = [...incidents.slice(-most), ...events.slice(-5 * most)];
-  const timeOf = (item: Incident | Entry): number => "id" in item ? item.fromMs : item.atMs;
+  const timeOf = (item: Incident | TimelineEntry): number => "id" in item ? item.fromMs : item.atMs;
   // An event at the start of an incident, such as the end of an unchecked time, comes before it.
   const items = shown.toSorted((a, b) => timeOf(a) - timeOf(b) || Number("id" in a) - Number("id" in b));
   const omission = shown.length < incidents.length + events.length

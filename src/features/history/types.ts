@@ -39,7 +39,7 @@ export interface QuorumSpan extends Period {
 }
 
 /** Something that happened at one time. */
-export interface Mark {
+export interface TimelineMark {
   readonly atMs: number;
   /**
    * `change`, `backup`: Quorate began one. `refusal`: it did not act. `config`: a run found an edited config. `command`: Quorate
@@ -56,8 +56,8 @@ export interface Mark {
 }
 
 /** One line of a timeline: a mark, or a change of a member or of the quorum. */
-export interface Entry extends Omit<Mark, "kind"> {
-  readonly kind: Mark["kind"] | "member" | "quorum" | "unchecked";
+export interface TimelineEntry extends Omit<TimelineMark, "kind"> {
+  readonly kind: TimelineMark["kind"] | "member" | "quorum" | "unchecked";
 }
 
 /** From the first check that found a voter unhealthy or the service unstable, until all was healthy and stable again. */
@@ -81,7 +81,7 @@ export interface Incident extends Period {
   readonly lostMs: number;
   readonly unknownMs: number;
   /** What happened, and what Quorate and the operators did, the oldest first. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly TimelineEntry[];
 }
 
 /** All lists have the oldest item first. Spans are cut to the period; incidents that overlap it are whole. */
@@ -90,10 +90,10 @@ export interface History extends Period {
   readonly lanes: readonly Lane[];
   /** They cover the period without a gap. None: nothing is recorded. */
   readonly quorum: readonly QuorumSpan[];
-  readonly marks: readonly Mark[];
+  readonly marks: readonly TimelineMark[];
   readonly incidents: readonly Incident[];
   /** Every line of the timeline, in incidents and between them. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly TimelineEntry[];
   /** The newest check, and the quorum that it found. Left out: nothing is recorded. */
   readonly lastCheck?: { readonly atMs: number; readonly text: string };
 }

@@ -48,15 +48,15 @@ export const withRequest = <R extends ServiceRun, Q extends Request>(
 export const hostsOf = <R extends ServiceRun>(
   requester: Requester<R>,
   nodes: readonly HostNode[],
-): readonly Host<R>[] =>
+): readonly MaintainedHost<R>[] =>
   nodes.filter((node, at) =>
     requester.runs().every((run) => {
       const name = nameIn(run, node);
       return name === undefined || nodes.slice(0, at).every((earlier) => nameIn(run, earlier) !== name);
     })
-  ).map((node) => new Host(requester, node));
+  ).map((node) => new MaintainedHost(requester, node));
 
-export class Host<R extends ServiceRun = ServiceRun> {
+export class MaintainedHost<R extends ServiceRun = ServiceRun> {
   constructor(readonly requester: Requester<R>, readonly node: HostNode) {}
 
   /** The services that may have a member here. Every manager takes them in the same order, so that one of two requests wins. */

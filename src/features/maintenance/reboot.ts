@@ -9,19 +9,19 @@ import { maybeRebooting } from "../../engine/steps/reboot.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Tri } from "../../model/tri.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import { type Host, type Maintain, nameIn, whyNot } from "./host.ts";
+import { type Maintain, type MaintainedHost, nameIn, whyNot } from "./host.ts";
 import type { Requester } from "../requester.ts";
-import type { Progress, ProgressFile } from "./reboot_progress.ts";
+import type { ProgressFile, RebootProgress } from "./reboot_progress.ts";
 import { askUnprotected, rebootAdvice, type Unprotected, unprotectedIn } from "./unprotected.ts";
 
 interface RebootRequest {
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly MaintainedHost[];
   /** The operator has named the hosts, so none of them may be skipped. */
   readonly areNamed: boolean;
   /** Only the hosts on which an update asks for it. */
   readonly ifNeeded: boolean;
   /** For a dry run: shows the plan for the first host, and returns the exit code. */
-  readonly show?: ((host: Host, request: Maintain) => Promise<number>) | undefined;
+  readonly show?: ((host: MaintainedHost, request: Maintain) => Promise<number>) | undefined;
   readonly by: string;
   readonly token: string;
   readonly nowMs: number;
@@ -41,7 +41,7 @@ export async function rebootHosts(
   const begun = await continuation(requester, earlier, request) ??
     await begin(requester, earlier?.token ?? request.token, request);
   if (typeof begun === "number") return begun;
-  for (let progress: Progress = begun;;) {
+  for (let progress: RebootProgress = begun;;) {
     const { pending, current, token } = progress;
     const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
     const [host] = left;
@@ -76,7 +76,7 @@ export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeed
   JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
 
 /** A dead spare, or a dead host that a spare has replaced, does not keep the others from their updates. */
-async function isSkipped(host: Host, why: string, { areNamed }: RebootRequest): Promise<boolean> {
+async function isSkipped(host: MaintainedHost, why: string, { areNamed }: RebootRequest): Promise<boolean> {
   if (areNamed || !await host.isUnused()) return false;
   host.requester.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
   return true;
@@ -85,9 +85,9 @@ async function isSkipped(host: Host, why: string, { areNamed }: RebootRequest): 
 /** The progress of the same request, or the exit code while another one keeps a host in maintenance. */
 async function continuation(
   requester: Requester,
-  earlier: Progress | undefined,
+  earlier: RebootProgress | undefined,
   request: RebootRequest,
-): Promise<Progress | number | undefined> {
+): Promise<RebootProgress | number | undefined> {
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
   const since = new Date(earlier.startedMs).toISOString();
   const left = Object.keys(earlier.pending).join(", ");
@@ -114,7 +114,7 @@ interface Answer {
 }
 
 /** The answer, or why the host gives none. Without `ifNeeded`, every host needs a reboot. */
-export async function answerOf(host: Host, ifNeeded: boolean): Promise<Answer | string> {
+export async function answerOf(host: MaintainedHost, ifNeeded: boolean): Promise<Answer | string> {
   const units = host.services().map(({ run, node: name }) =>
     placedOn(run.service, { ...host.node, name }).unit
   );
@@ -141,7 +141,7 @@ async function begin(
   requester: Requester,
   token: string,
   request: RebootRequest,
-): Promise<Progress | number> {
+): Promise<RebootProgress | number> {
   const { hosts, ifNeeded, nowMs } = request;
   const answers = await Promise.all(
     hosts.map(async (host) => [host, await answerOf(host, ifNeeded)] as const),
@@ -182,14 +182,14 @@ async function begin(
 /** The host that was begun comes first, and hosts that lead more services come later. */
 export async function inOrder(
   requester: Requester,
-  hosts: readonly Host[],
+  hosts: readonly MaintainedHost[],
   current: string | undefined,
-): Promise<readonly Host[]> {
+): Promise<readonly MaintainedHost[]> {
   if (hosts.length < 2) return hosts;
   const checks = await Promise.all(
     requester.runs().map(async (run) => ({ run, ...await checkReadOnly(run) })),
   );
-  const rank = ({ node }: Host): number =>
+  const rank = ({ node }: MaintainedHost): number =>
     node.name === current
       ? -1
       : checks.filter(({ run, seen }) =>
@@ -198,7 +198,11 @@ export async function inOrder(
   return hosts.toSorted((a, b) => rank(a) - rank(b));
 }
 
-const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "by">): Maintain => ({
+const maintenanceFor = (
+  host: MaintainedHost,
+  boot: string,
+  by: Pick<Maintain, "token" | "by">,
+): Maintain => ({
   ...by,
   why: "reboot",
   forMs: host.patienceMs + MARK_MARGIN_MS,
@@ -210,7 +214,7 @@ const maintenanceFor = (host: Host, boot: string, by: Pick<Maintain, "token" | "
  * returns "unfinished" while the host or one of its members is down.
  */
 export async function rebootOne(
-  host: Host,
+  host: MaintainedHost,
   before: string,
   { token, by, unattended, waits, forUpdate }: Pick<Maintain, "token" | "by" | "unattended"> & {
     readonly waits: boolean;

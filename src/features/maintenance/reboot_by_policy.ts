@@ -8,36 +8,36 @@ import { backoffMs } from "../../model/backoff.ts";
 import { exitCodeOf } from "../../model/exit_codes.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import type { Requester } from "../requester.ts";
-import type { Host } from "./host.ts";
+import type { MaintainedHost } from "./host.ts";
 import { answerOf, CONTINUE_MS, inOrder, keyOf, rebootOne, unknownRebootText } from "./reboot.ts";
-import type { Progress, ProgressFile } from "./reboot_progress.ts";
+import type { ProgressFile, RebootProgress } from "./reboot_progress.ts";
 import { rebootAdvice, type Unprotected } from "./unprotected.ts";
 
-export type Failure = Pick<Refusal, "evidence" | "unblock">;
+export type RebootFailure = Pick<Refusal, "evidence" | "unblock">;
 
 interface Policy {
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly MaintainedHost[];
   readonly by: string;
   readonly token: string;
   readonly nowMs: number;
-  isAllowed(host: Host): boolean;
+  isAllowed(host: MaintainedHost): boolean;
   /** Whether all services are healthy, and nothing else is due. */
   isCalm(): Promise<boolean>;
   /** The first refusal or error since the last call. */
-  takeFailure(): Failure | undefined;
+  takeFailure(): RebootFailure | undefined;
   warn(text: string): void;
 }
 
 /** Less than a day, so that the next day's window starts a new round. */
 const WINDOW_GAP_MS = 72_000_000;
 
-const needsOperator = (kind: Unprotected): Failure => ({
+const needsOperator = (kind: Unprotected): RebootFailure => ({
   evidence: `it has ${kind.name}, and Quorate only protects ${kind.protects}`,
   unblock: rebootAdvice(kind),
 });
 
 /** Nothing has failed, so such a host needs no back-off in its next window. */
-const MISSED: Failure & { readonly isMissed: true } = {
+const MISSED: RebootFailure & { readonly isMissed: true } = {
   isMissed: true,
   evidence: "the window ended, or changes were paused, before its turn",
   unblock:
@@ -53,7 +53,7 @@ export async function rebootUnattended(
   const { hosts, nowMs, by } = policy;
   const earlier = await file.read();
   const startsRound = isRoundOver(earlier, policy) && hosts.some(policy.isAllowed) && await policy.isCalm();
-  const start: Progress | undefined = startsRound
+  const start: RebootProgress | undefined = startsRound
     ? {
       // A host that an earlier window has left in maintenance can then be finished.
       token: earlier?.token ?? policy.token,
@@ -72,7 +72,7 @@ export async function rebootUnattended(
   if (JSON.stringify(progress) !== JSON.stringify(earlier)) await file.write(progress);
 
   const untried = new Set(asked);
-  function isReady(host: Host): boolean {
+  function isReady(host: MaintainedHost): boolean {
     const { name } = host.node;
     if (name === progress.current) return true;
     if (!(name in progress.pending) || !policy.isAllowed(host)) return false;
@@ -127,19 +127,19 @@ export async function rebootUnattended(
 }
 
 /** A host that is still pending after its window has a problem. */
-function withMissedWindows(start: Progress, { hosts, isAllowed, nowMs }: Policy): Progress {
+function withMissedWindows(start: RebootProgress, { hosts, isAllowed, nowMs }: Policy): RebootProgress {
   const pending = hosts.filter(({ node }) => node.name in start.pending);
   const due = pending.filter((host) => isAllowed(host) || start.due?.includes(host.node.name));
-  const isWaiting = ({ node: { name } }: Host): boolean =>
+  const isWaiting = ({ node: { name } }: MaintainedHost): boolean =>
     name !== start.current && start.delayed?.[name]?.problem === undefined;
-  return due.filter((host) => !isAllowed(host) && isWaiting(host)).reduce<Progress>(
+  return due.filter((host) => !isAllowed(host) && isWaiting(host)).reduce<RebootProgress>(
     (progress, host) => delay(progress, host, nowMs, MISSED),
     { ...start, due: due.map(({ node }) => node.name) },
   );
 }
 
 /** Whether all hosts are to be asked again. The finished list is kept until then, so that no host is rebooted twice a day. */
-function isRoundOver(earlier: Progress | undefined, { hosts, nowMs }: Policy): boolean {
+function isRoundOver(earlier: RebootProgress | undefined, { hosts, nowMs }: Policy): boolean {
   if (earlier === undefined) return true;
   const ageMs = Math.abs(nowMs - earlier.startedMs);
   return hosts.some(({ node }) => node.name === earlier.current)
@@ -148,7 +148,7 @@ function isRoundOver(earlier: Progress | undefined, { hosts, nowMs }: Policy): b
 }
 
 /** A host with a problem is also asked outside the window, because a reboot by an operator ends that problem. */
-function isDueAgain({ delayed, current }: Progress, host: Host, policy: Policy): boolean {
+function isDueAgain({ delayed, current }: RebootProgress, host: MaintainedHost, policy: Policy): boolean {
   const entry = delayed?.[host.node.name];
   return entry !== undefined && host.node.name !== current &&
     (entry.problem !== undefined || policy.isAllowed(host)) &&
@@ -156,10 +156,10 @@ function isDueAgain({ delayed, current }: Progress, host: Host, policy: Policy):
 }
 
 async function withAnswers(
-  start: Progress,
-  hosts: readonly Host[],
+  start: RebootProgress,
+  hosts: readonly MaintainedHost[],
   { nowMs, warn }: Policy,
-): Promise<Progress> {
+): Promise<RebootProgress> {
   const answers = await Promise.all(hosts.map(async (host) => [host, await answerOf(host, true)] as const));
   const unsure = answers.filter(([, answer]) => typeof answer !== "string" && answer.needs === "unknown");
   if (unsure.length > 0) warn(unknownRebootText(unsure.map(([host]) => host.node.name)));
@@ -178,7 +178,12 @@ async function withAnswers(
   }, start);
 }
 
-function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure): Progress {
+function delay(
+  progress: RebootProgress,
+  host: MaintainedHost,
+  lastMs: number,
+  failure?: RebootFailure,
+): RebootProgress {
   const { name } = host.node;
   const before = progress.delayed?.[name];
   const service = host.services().find(({ run }) => run.target.policy.reboot)?.run.service.name ?? "";
@@ -187,13 +192,13 @@ function delay(progress: Progress, host: Host, lastMs: number, failure?: Failure
   return { ...progress, delayed: { ...progress.delayed, [name]: entry } };
 }
 
-function withoutHost(progress: Progress, name: string): Progress {
+function withoutHost(progress: RebootProgress, name: string): RebootProgress {
   const { [name]: _boot, ...pending } = progress.pending;
   const { [name]: _entry, ...delayed } = progress.delayed ?? {};
   return { ...progress, pending, delayed };
 }
 
-const withoutFormerHosts = (progress: Progress, hosts: readonly Host[]): Progress =>
+const withoutFormerHosts = (progress: RebootProgress, hosts: readonly MaintainedHost[]): RebootProgress =>
   Object.keys(progress.delayed ?? {}).filter((name) => hosts.every(({ node }) => node.name !== name)).reduce(
     withoutHost,
     progress,

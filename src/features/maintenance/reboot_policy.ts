@@ -9,8 +9,8 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import type { Event } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { inTimeWindow } from "../../model/time_window.ts";
-import { type Host, hostsOf } from "./host.ts";
-import { type Failure, rebootUnattended } from "./reboot_by_policy.ts";
+import { hostsOf, type MaintainedHost } from "./host.ts";
+import { type RebootFailure, rebootUnattended } from "./reboot_by_policy.ts";
 import { BY_POLICY, progressFile, progressLock } from "./reboot_progress.ts";
 import type { HostPass } from "../job.ts";
 
@@ -19,7 +19,7 @@ export async function rebootByPolicy(pass: HostPass): Promise<number> {
   const { dir, clock, stop } = pass;
   await using local = await progressLock(dir);
   if (local === undefined || stop.aborted) return 0;
-  let failure: Failure | undefined;
+  let failure: RebootFailure | undefined;
   const asOperator = pass.requester(
     (event) => failure ??= failureIn(event),
     (text) => failure ??= { evidence: text, unblock: "check that host" },
@@ -52,7 +52,7 @@ export async function rebootByPolicy(pass: HostPass): Promise<number> {
   });
 }
 
-function failureIn(event: Event): Failure | undefined {
+function failureIn(event: Event): RebootFailure | undefined {
   if (event.event === "refused") return event.refusals[0];
   if (event.event !== "stepFailed") return undefined;
   const { what, output, on } = event.failure;
@@ -61,7 +61,7 @@ function failureIn(event: Event): Failure | undefined {
 
 const listed = ({ target }: ServiceRun): readonly HostNode[] => [...target.desired, ...target.spares ?? []];
 
-const policiesOn = (host: Host): readonly ServiceRun["target"]["policy"][] =>
+const policiesOn = (host: MaintainedHost): readonly ServiceRun["target"]["policy"][] =>
   host.services().filter(({ run, node }) => listed(run).some((n) => n.name === node)).map(({ run }) =>
     run.target.policy
   );

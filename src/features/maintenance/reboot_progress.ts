@@ -38,12 +38,12 @@ const schema = v.object({
     }),
   )),
 });
-export type Progress = v.InferOutput<typeof schema>;
+export type RebootProgress = v.InferOutput<typeof schema>;
 
 export interface ProgressFile {
-  read(): Promise<Progress | undefined>;
+  read(): Promise<RebootProgress | undefined>;
   /** Undefined deletes it. */
-  write(progress: Progress | undefined): Promise<void>;
+  write(progress: RebootProgress | undefined): Promise<void>;
 }
 
 export const BY_POLICY = "rebootByPolicy";
@@ -84,5 +84,5 @@ export const delayedReboots = (
   );
 
 /** The next call of the policy reports a file that cannot be read. */
-const progressAt = (dir: string): Progress | undefined =>
+const progressAt = (dir: string): RebootProgress | undefined =>
   storedRecord(statePaths(dir).rebootByPolicy, schema).read().value;

@@ -6,7 +6,7 @@
  */
 import { quote } from "../../playbook/dsl/render.ts";
 import { statePaths } from "../../state/paths.ts";
-import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
+import { type DesiredFile, GRACE_S, heading, jitterS, type Schedule, words } from "./schedule.ts";
 
 export const CRON_FILE = "/etc/cron.d/quorate";
 
@@ -17,7 +17,7 @@ const LONGEST = 960;
 export const lastRun = (state: string): string => statePaths(state).cronLock;
 
 /** The file, or why cron cannot run this schedule. */
-export function cronFile(schedule: Schedule): Wanted | string {
+export function cronFile(schedule: Schedule): DesiredFile | string {
   const times = timesOf(schedule.everyMs);
   if (times === undefined) {
     return "cron needs an interval that divides an hour or a day evenly: --every 1m, 2m, 3m, 4m, 5m, 6m, 10m, 12m, 15m, " +

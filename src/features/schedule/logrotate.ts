@@ -4,12 +4,12 @@
  *
  * @module
  */
-import { heading, type Schedule, type Wanted } from "./schedule.ts";
+import { type DesiredFile, heading, type Schedule } from "./schedule.ts";
 
 export const LOGROTATE_FILE = "/etc/logrotate.d/quorate";
 
 /** Uncompressed files with numbered names, regardless of the machine's defaults, because `quorate journal` reads them. */
-export const logrotate = (schedule: Schedule): Wanted => ({
+export const logrotate = (schedule: Schedule): DesiredFile => ({
   path: LOGROTATE_FILE,
   text: `${heading(schedule, "Do not edit: install it anew.")}
 "${schedule.state.replaceAll(/[*?[\]{}]/g, "?")}/journal.jsonl" {

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import type { Machine } from "../protection_sources.ts";
+import type { ManagementNode } from "../protection_sources.ts";
 import { dirname } from "node:path";
 import { writeAside } from "../../state/atomic_write.ts";
 import { CRON_FILE } from "./cron.ts";
 import { LOGROTATE_FILE } from "./logrotate.ts";
-import { isOurs, type Kind, type Wanted } from "./schedule.ts";
+import { type DesiredFile, isOurs, type SchedulerKind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 /** A file on the machine, and its desired state. */
-export interface Found {
+export interface FoundFile {
   readonly path: string;
   /** Undefined if the file does not exist. */
   readonly text?: string;
   readonly ours: boolean;
-  readonly wanted?: Wanted;
+  readonly wanted?: DesiredFile;
 }
 
 const TIMER_FILE = `/etc/systemd/system/${TIMER}`;
@@ -33,16 +33,17 @@ const FILES = [
 ] as const;
 
 /** The test of sd_booted(3). */
-export const runsSystemd = (machine: Machine): boolean => isFolder(`${machine.root}/run/systemd/system`);
+export const runsSystemd = (machine: ManagementNode): boolean =>
+  isFolder(`${machine.root}/run/systemd/system`);
 
 /**
  * Whether logrotate can rotate the journal. Under SELinux it may rename nothing below /var/lib (selinux-policy, logrotate.te),
  * and fails each night; the journal bounds itself there.
  */
-export const hasLogrotate = ({ root }: Machine): boolean =>
+export const hasLogrotate = ({ root }: ManagementNode): boolean =>
   isFolder(`${root}${dirname(LOGROTATE_FILE)}`) &&
   !/^\s*SELINUX=(?:enforcing|permissive)\b/m.test(textOf(`${root}/etc/selinux/config`) ?? "");
-export const hasCron = (machine: Machine): boolean => isFolder(`${machine.root}${dirname(CRON_FILE)}`);
+export const hasCron = (machine: ManagementNode): boolean => isFolder(`${machine.root}${dirname(CRON_FILE)}`);
 
 /** /proc also lists the processes of containers, whose cron reads other files. Only root can distinguish them. */
 const CRON_RUNS =
@@ -51,11 +52,11 @@ const CRON_RUNS =
   "done 2>/dev/null; if systemctl is-active --quiet cron.target 2>/dev/null; then echo yes; fi";
 
 /** Whether anything reads /etc/cron.d: a daemon, or systemd-cron. */
-export const runsCron = async (machine: Machine): Promise<boolean> =>
+export const runsCron = async (machine: ManagementNode): Promise<boolean> =>
   (await machine.sh(CRON_RUNS)).trim() === "yes";
 
 /** Reads every file that a schedule may have. */
-export const find = (machine: Machine, wanted: readonly Wanted[]): readonly Found[] =>
+export const find = (machine: ManagementNode, wanted: readonly DesiredFile[]): readonly FoundFile[] =>
   FILES.map((path) => {
     const text = textOf(`${machine.root}${path}`);
     const file = wanted.find((one) => one.path === path);
@@ -68,10 +69,10 @@ export const find = (machine: Machine, wanted: readonly Wanted[]): readonly Foun
   });
 
 /** Whether the file has to be written or removed. */
-export const differs = ({ text, ours, wanted }: Found): boolean =>
+export const differs = ({ text, ours, wanted }: FoundFile): boolean =>
   wanted === undefined ? ours : text !== wanted.text;
 
-export const kindOf = (found: readonly Found[]): Kind | undefined => {
+export const kindOf = (found: readonly FoundFile[]): SchedulerKind | undefined => {
   const has = (path: string): boolean => found.some((one) => one.path === path && one.ours);
   if (has(WATCH_FILE)) return "watch";
   if (has(TIMER_FILE)) return "systemd";
@@ -86,7 +87,7 @@ const AWAIT_END = `n=0; while [ "$(systemctl is-active ${SERVICE})" = activating
  * Brings the files to their desired state, and starts the systemd timer or `watch`. Files that Quorate has not written
  * are not touched. The previous schedule is removed last, so it keeps running if a step fails.
  */
-export async function put(machine: Machine, found: readonly Found[]): Promise<void> {
+export async function put(machine: ManagementNode, found: readonly FoundFile[]): Promise<void> {
   const changes = found.filter(differs);
   for (const { path, wanted } of changes) {
     if (wanted !== undefined) await writeAside(`${machine.root}${path}`, wanted.text, wanted.mode);

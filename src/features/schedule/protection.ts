@@ -6,9 +6,9 @@
 import { dirname, resolve } from "node:path";
 import type { Outside } from "../../engine/outside.ts";
 import { find, kindOf } from "./machine.ts";
-import type { Machine, ProtectedRun, Sources } from "../protection_sources.ts";
+import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { lastLogged, runsOf } from "./runs.ts";
-import { type Asked, askedIn, type Kind } from "./schedule.ts";
+import { askedIn, type SchedulerKind, type ScheduleSettings } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
@@ -17,7 +17,7 @@ import { servicePaths } from "../../state/paths.ts";
 const SH_MS = 10_000;
 
 /** The management node. It runs each line only once, so use it for one pass or one command. */
-export function localMachine(here: Outside["here"]): Machine {
+export function localMachine(here: Outside["here"]): ManagementNode {
   const answers = new Map<string, Promise<string>>();
   const run = async (line: string): Promise<string> => {
     const reply = await here(line, { timeoutMs: SH_MS });
@@ -37,14 +37,14 @@ export function localMachine(here: Outside["here"]): Machine {
 }
 
 export interface Installed {
-  readonly kind: Kind;
-  readonly asked: Asked;
+  readonly kind: SchedulerKind;
+  readonly asked: ScheduleSettings;
   /** One of its files. */
   readonly path: string;
 }
 
 /** The scheduler that applies this config, or the folder that it is in. `config` is absolute. */
-export function installedFor(config: string, on: Machine): Installed | undefined {
+export function installedFor(config: string, on: ManagementNode): Installed | undefined {
   let found: ReturnType<typeof find>;
   try {
     found = find(on, []);
@@ -63,12 +63,13 @@ export function installedFor(config: string, on: Machine): Installed | undefined
 }
 
 /** How each kind is started, and where its log is. */
-const KINDS: Readonly<Record<Kind, { readonly name: string; readonly unit: string; readonly log: string }>> =
-  {
-    systemd: { name: TIMER, unit: TIMER, log: `-u ${SERVICE}` },
-    cron: { name: "the cron daemon", unit: "cron", log: "-t quorate" },
-    watch: { name: WATCH, unit: WATCH, log: `-u ${WATCH}` },
-  };
+const KINDS: Readonly<
+  Record<SchedulerKind, { readonly name: string; readonly unit: string; readonly log: string }>
+> = {
+  systemd: { name: TIMER, unit: TIMER, log: `-u ${SERVICE}` },
+  cron: { name: "the cron daemon", unit: "cron", log: "-t quorate" },
+  watch: { name: WATCH, unit: WATCH, log: `-u ${WATCH}` },
+};
 
 /** A run may exceed `policy.deadline` by this much before it is killed. */
 const OVERRUN_MS = 900_000;
@@ -131,7 +132,7 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
 }
 
 /** Spares each run of the timer the calls of `systemctl`. */
-const isScheduledRun = async (machine: Machine): Promise<boolean> =>
+const isScheduledRun = async (machine: ManagementNode): Promise<boolean> =>
   /\/quorate\.service$/m.test(await machine.sh("cat /proc/self/cgroup"));
 
 function writtenMs(path: string): number | undefined {

@@ -5,8 +5,8 @@
  */
 import { lastRun } from "./cron.ts";
 import { runsCron } from "./machine.ts";
-import type { Machine } from "../protection_sources.ts";
-import type { Asked, Kind } from "./schedule.ts";
+import type { ManagementNode } from "../protection_sources.ts";
+import type { SchedulerKind, ScheduleSettings } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 interface Runs {
@@ -18,19 +18,24 @@ interface Runs {
 }
 
 /** Reads the runs from systemd, or from the file that the cron job writes. */
-export function runsOf(machine: Machine, kind: Kind, asked: Asked, now: Date): Promise<Runs> {
+export function runsOf(
+  machine: ManagementNode,
+  kind: SchedulerKind,
+  asked: ScheduleSettings,
+  now: Date,
+): Promise<Runs> {
   if (kind === "watch") return byWatch(machine);
   return kind === "systemd" ? bySystemd(machine, now) : byCron(machine, asked, now);
 }
 
 /** A clause with the last line that these arguments of journalctl select. Empty if there is none. */
-export async function lastLogged(machine: Machine, selection: string): Promise<string> {
+export async function lastLogged(machine: ManagementNode, selection: string): Promise<string> {
   const line = (await machine.sh(`journalctl -q -n 1 --no-pager -o cat ${selection} 2>/dev/null || :`))
     .trim();
   return line === "" ? "" : `; the last line of its log: ${line.slice(0, 300)}`;
 }
 
-async function byWatch(machine: Machine): Promise<Runs> {
+async function byWatch(machine: ManagementNode): Promise<Runs> {
   const state = (await machine.sh(`systemctl show -p ActiveState --value ${WATCH}`)).trim();
   const stopped = state !== "active";
   const next = stopped
@@ -39,7 +44,7 @@ async function byWatch(machine: Machine): Promise<Runs> {
   return { next, last: "see `quorate journal`", stopped };
 }
 
-async function bySystemd(machine: Machine, now: Date): Promise<Runs> {
+async function bySystemd(machine: ManagementNode, now: Date): Promise<Runs> {
   const propertiesOf = async (
     unit: string,
     ...names: readonly string[]
@@ -77,7 +82,11 @@ async function bySystemd(machine: Machine, now: Date): Promise<Runs> {
   return { next: nextRun(), last: previousRun(), stopped };
 }
 
-async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): Promise<Runs> {
+async function byCron(
+  machine: ManagementNode,
+  { state, everyMs }: ScheduleSettings,
+  now: Date,
+): Promise<Runs> {
   const { root } = machine;
   const stopped = !await runsCron(machine);
   const next = stopped
@@ -104,14 +113,14 @@ async function byCron(machine: Machine, { state, everyMs }: Asked, now: Date): P
 }
 
 /** cron counts from the full hour in the machine's time zone, which may differ from that of the operator's shell. */
-async function nextCronRun(machine: Machine, everyMs: number, now: Date): Promise<string> {
+async function nextCronRun(machine: ManagementNode, everyMs: number, now: Date): Promise<string> {
   if (everyMs > 3_600_000) return `every ${everyMs / 3_600_000} h from midnight on`;
   const localMs = now.getTime() + await offsetMs(machine, now);
   return inTime(now, everyMs - localMs % everyMs);
 }
 
 /** The offset of local time from UTC. */
-async function offsetMs(machine: Machine, at: Date): Promise<number> {
+async function offsetMs(machine: ManagementNode, at: Date): Promise<number> {
   const output = await machine.sh(`env -u TZ date -d @${Math.floor(at.getTime() / 1000)} +%z`);
   const [, sign, hours, minutes] = /^([+-])(\d\d)(\d\d)$/.exec(output.trim()) ?? [];
   return (Number(hours ?? 0) * 60 + Number(minutes ?? 0)) * (sign === "-" ? -60_000 : 60_000);

@@ -25,7 +25,7 @@ export interface Schedule {
 }
 
 /** The desired state of a file. */
-export interface Wanted {
+export interface DesiredFile {
   readonly path: string;
   readonly text: string;
   readonly mode: number;
@@ -33,7 +33,7 @@ export interface Wanted {
 
 const KINDS = ["systemd", "cron", "watch"] as const;
 /** What starts the runs. */
-export type Kind = typeof KINDS[number];
+export type SchedulerKind = typeof KINDS[number];
 
 /** How long a running step may take to finish after the run was asked to stop. */
 export const GRACE_S = 600;
@@ -55,7 +55,7 @@ export const words = ({ program, config, state }: Schedule, command = "apply"): 
 export const jitterS = ({ everyMs }: Pick<Schedule, "everyMs">): number => Math.floor(everyMs / 10_000);
 
 /** The settings of an installation. Each generated file records them in its second line. */
-export interface Asked {
+export interface ScheduleSettings {
   readonly config: string;
   readonly state: string;
   readonly everyMs: number;
@@ -67,13 +67,13 @@ export interface Asked {
 const MADE = "Made by `quorate schedule install`, taken away by `quorate schedule remove`.";
 
 /** The first lines of every generated file. A file without them is not Quorate's. */
-export const heading = ({ config, state, everyMs, cache, listen }: Asked, hint: string): string =>
+export const heading = ({ config, state, everyMs, cache, listen }: ScheduleSettings, hint: string): string =>
   `# ${MADE} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache, listen })}\n`;
 
 export const isOurs = (text: string): boolean => text.startsWith(`# ${MADE}`);
 
 /** The settings that a generated file records; undefined if they cannot be parsed. */
-export function askedIn(text: string): Asked | undefined {
+export function askedIn(text: string): ScheduleSettings | undefined {
   const line = text.split("\n", 2)[1] ?? "";
   try {
     const { config, state, everyMs, cache, listen } = JSON.parse(line.slice(2));
@@ -95,7 +95,7 @@ export function askedIn(text: string): Asked | undefined {
 const UNWRITABLE = /[\x00-\x1f\x7f\\"]/;
 
 /** Why no file can be written for this schedule; undefined if one can. */
-export function flawOf(schedule: Schedule, kind: Kind): string | undefined {
+export function flawOf(schedule: Schedule, kind: SchedulerKind): string | undefined {
   const { program, config, state, writes, cache } = schedule;
   const named = [...program, config, state, ...writes, ...cache === undefined ? [] : [cache]];
   const odd = named.find((one) => UNWRITABLE.test(one));

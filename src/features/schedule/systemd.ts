@@ -4,7 +4,7 @@
  * @module
  */
 import { unitCommand, unitWord } from "../../playbook/formats/unit_text.ts";
-import { GRACE_S, heading, jitterS, type Schedule, type Wanted, words } from "./schedule.ts";
+import { type DesiredFile, GRACE_S, heading, jitterS, type Schedule, words } from "./schedule.ts";
 
 export const SERVICE = "quorate.service";
 export const TIMER = "quorate.timer";
@@ -12,13 +12,13 @@ export const WATCH = "quorate-watch.service";
 const FOLDER = "/etc/systemd/system";
 
 /** Both units. */
-export const units = (schedule: Schedule): readonly Wanted[] => [
+export const units = (schedule: Schedule): readonly DesiredFile[] => [
   { path: `${FOLDER}/${SERVICE}`, text: service(schedule, SERVICE, oneRun(schedule)), mode: 0o644 },
   { path: `${FOLDER}/${TIMER}`, text: timer(schedule), mode: 0o644 },
 ];
 
 /** The service that runs `quorate watch`, in place of both. */
-export const watchUnit = (schedule: Schedule): Wanted => ({
+export const watchUnit = (schedule: Schedule): DesiredFile => ({
   path: `${FOLDER}/${WATCH}`,
   text: `${service(schedule, WATCH, watching(schedule))}\n[Install]\nWantedBy=multi-user.target\n`,
   mode: 0o644,

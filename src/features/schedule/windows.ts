@@ -7,7 +7,7 @@ import { resolve } from "node:path";
 import { inTimeWindow, windowLengthMs, zoneOffset } from "../../model/time_window.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import { cronStarts } from "./cron.ts";
-import type { Machine, ProtectedRun, Sources } from "../protection_sources.ts";
+import type { ManagementNode, ProtectedRun, Sources } from "../protection_sources.ts";
 import { jitterS } from "./schedule.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { type ProtectionProblem, spanText } from "../../model/protection.ts";
@@ -34,7 +34,7 @@ function missed(
   window: string,
   run: ProtectedRun,
   dir: string,
-  machine: Machine,
+  machine: ManagementNode,
 ): readonly ProtectionProblem[] {
   const installed = installedFor(resolve(run.configPath), machine);
   const watch = runningWatch(
@@ -66,7 +66,7 @@ async function otherOffset(
   key: string,
   window: string,
   nowMs: number,
-  machine: Machine,
+  machine: ManagementNode,
 ): Promise<readonly ProtectionProblem[]> {
   const own = zoneOffset(window, nowMs);
   if (own === undefined) return [];

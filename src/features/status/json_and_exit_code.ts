@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Unsent } from "../../alerts/sent_record.ts";
+import type { Unsent } from "../../alerts/sent_format.ts";
 import type { Assessment } from "../../model/assessment.ts";
 import type { Verdict } from "../../model/change.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";

@@ -9,7 +9,7 @@ import type { Span, Style } from "../../report/lines.ts";
 import { type CheckedService, membersOf, type MemberStatus, unitText } from "./json_and_exit_code.ts";
 
 /** The first row is the heading. */
-export type Table = readonly (readonly Span[])[];
+export type TextTable = readonly (readonly Span[])[];
 
 const MEASURES = ["DB/QUOTA", "LAG", "UP"];
 const dash: Span = ["dim", "-"];
@@ -21,7 +21,7 @@ const healthStyle: Readonly<Record<MemberStatus["health"], Style>> = {
 };
 
 /** `verbose` adds the ids. */
-export function memberTable({ target, seen, uptimes }: CheckedService, verbose: boolean): Table {
+export function memberTable({ target, seen, uptimes }: CheckedService, verbose: boolean): TextTable {
   const isListKnown = seen.members.length > 0 || seen.state === "never-formed";
   const members = membersOf(target, seen, uptimes).toSorted((a, b) => compareNames(nameOf(a), nameOf(b)));
   return [
@@ -30,7 +30,7 @@ export function memberTable({ target, seen, uptimes }: CheckedService, verbose: 
   ];
 }
 
-export const nodeTable = ({ target, seen }: CheckedService): Table => [
+export const nodeTable = ({ target, seen }: CheckedService): TextTable => [
   head("NODE", "SSH", "UNIT", "DATA", "DISK FREE"),
   ...target.nodes.map(({ name }) => nodeRow(name, seen.nodes[name])),
 ];

@@ -21,14 +21,14 @@ import { PAUSED, warningLines } from "../../report/warning_text.ts";
 import type { CheckedService } from "./json_and_exit_code.ts";
 import { brokenIn, protectionFacts, withProtectionNotices } from "./protections.ts";
 import { clientLines } from "./clients.ts";
-import { compareNames, memberTable, nodeTable, shortAge, type Table } from "./tables.ts";
+import { compareNames, memberTable, nodeTable, shortAge, type TextTable } from "./tables.ts";
 
 /** The parts of one service's status. */
 interface StatusParts {
   /** Labels and values. */
   readonly facts: readonly (readonly [string, Span])[];
-  readonly members: Table;
-  readonly nodes: Table;
+  readonly members: TextTable;
+  readonly nodes: TextTable;
   readonly warnings: readonly Warning[];
   /** What keeps Quorate from acting or from alerting. */
   readonly operation: readonly (readonly [string, Span])[];

@@ -10,7 +10,7 @@ import type { Observation } from "../../model/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { aliasOf, holdsOnlyCluster, whyNotReplaced } from "../../classify/replaced_line.ts";
-import type { Composition, Origin } from "../compose.ts";
+import type { Composition, RunIngredients } from "../compose.ts";
 import { withFormerHost } from "./fleet.ts";
 import { isOwnCluster, type KnownHost, memberOf } from "./record.ts";
 
@@ -20,7 +20,7 @@ const RETURN_TIMEOUT_MS = 3_000;
 /** Checks the nodes of the config, and decides on each of these hosts, which the config no longer has. */
 export async function admit(
   run: Composition,
-  origin: Origin,
+  origin: RunIngredients,
   hosts: readonly KnownHost[],
 ): Promise<Composition> {
   const seen = await viewOf(run).observe(true);
@@ -63,7 +63,7 @@ async function hasReturned(run: Composition, host: KnownHost, seen: Observation)
   return holdsOnlyCluster(facts, host.clusterId);
 }
 
-function extended(run: Composition, origin: Origin, hosts: readonly KnownHost[]): Composition {
+function extended(run: Composition, origin: RunIngredients, hosts: readonly KnownHost[]): Composition {
   let { config, service } = origin.chosen;
   let { fleet } = run.outside;
   for (const known of hosts) {

@@ -5,14 +5,14 @@
  */
 import { type Client, type ClientRecord, listedAmong, type StartList } from "../../model/clients.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
-import type { ConfigReading } from "../../node/new_client.ts";
-import { type Cluster, hostsOfNode } from "../../rules/clients/lists.ts";
+import type { ClientConfigReading } from "../../node/new_client.ts";
+import { hostsOfNode, type ObservedTarget } from "../../rules/clients/lists.ts";
 import { clientName } from "./connected.ts";
 import { canonicalIp } from "../../playbook/formats/ip_address.ts";
 import type { HostNode } from "../../model/node.ts";
 
 /** By node, for those that were asked. */
-export type ConfigReadings = Readonly<Record<string, ConfigReading | undefined>>;
+export type ConfigReadings = Readonly<Record<string, ClientConfigReading | undefined>>;
 
 export const configOn = ({ clients }: ClientRecord, node: string): Client | undefined =>
   clients.find((client) => client.node === node && client.config !== undefined);
@@ -31,7 +31,7 @@ export function isConfigUntested(record: ClientRecord, seen: Observation, node: 
 
 export function configClients(
   record: ClientRecord,
-  { target, seen, wallMs }: Cluster & { readonly wallMs: number },
+  { target, seen, wallMs }: ObservedTarget & { readonly wallMs: number },
   readings: ConfigReadings = {},
 ): readonly Client[] {
   return target.nodes.flatMap((node) => {
@@ -49,7 +49,7 @@ export function configClients(
 function afterReading(
   record: ClientRecord,
   node: HostNode,
-  reading: ConfigReading,
+  reading: ClientConfigReading,
   wallMs: number,
 ): Client | undefined {
   const { list, setting, mayBeLocal, result } = reading;

@@ -7,7 +7,7 @@
 import { type Client, type ClientRecord, listedAmong } from "../../model/clients.ts";
 import { memberOn, memberText } from "../../model/observation.ts";
 import { isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
-import { addressOf, type Cluster, hostsOfNode, remoteHosts } from "../../rules/clients/lists.ts";
+import { addressOf, hostsOfNode, type ObservedTarget, remoteHosts } from "../../rules/clients/lists.ts";
 
 export type Sighting = Pick<Client, "name" | "node" | "unit" | "connectedTo"> & {
   readonly usesLoopback?: boolean;
@@ -17,7 +17,7 @@ export const clientName = (program: string, node: string): string => `${program}
 
 /** `hasLease`: the managers themselves may be connected, for the lease of `lock:`. */
 export function connectedClients(
-  cluster: Cluster,
+  cluster: ObservedTarget,
   record: ClientRecord,
   hasLease: boolean,
 ): readonly Sighting[] {
@@ -30,7 +30,7 @@ export function connectedClients(
   return [...byName.values()];
 }
 
-function programs(cluster: Cluster, { addresses }: ClientRecord): readonly Sighting[] {
+function programs(cluster: ObservedTarget, { addresses }: ClientRecord): readonly Sighting[] {
   const members = cluster.seen.members.map((member) => addressOf(member, cluster, addresses));
   return Object.values(cluster.seen.nodes).flatMap(({ node, connections }) => {
     const local = memberOn(cluster.seen, node) === undefined ? [] : [node];
@@ -45,7 +45,7 @@ function programs(cluster: Cluster, { addresses }: ClientRecord): readonly Sight
 }
 
 function otherHosts(
-  cluster: Cluster,
+  cluster: ObservedTarget,
   { addresses, voters }: ClientRecord,
   hasLease: boolean,
 ): readonly Sighting[] {
@@ -70,7 +70,7 @@ function otherHosts(
 }
 
 /** Whether this check would have shown a connection of the client. */
-export function wouldBeSeen({ seen }: Pick<Cluster, "seen">, { node }: Sighting): boolean {
+export function wouldBeSeen({ seen }: Pick<ObservedTarget, "seen">, { node }: Sighting): boolean {
   if (node !== undefined) return seen.nodes[node]?.connections !== undefined;
   return seen.members.every((member) =>
     member.health === "unhealthy" || seen.nodes[member.node ?? ""]?.connections?.isTruncated === false

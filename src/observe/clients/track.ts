@@ -19,9 +19,9 @@ import type { SurveyedUnit } from "../../node/client_units.ts";
 import {
   addressOf,
   assumedHosts,
-  type Cluster,
   desiredAddress,
   needsAddress,
+  type ObservedTarget,
   remoteHosts,
   seenAddressesOf,
 } from "../../rules/clients/lists.ts";
@@ -36,7 +36,7 @@ const AFTERMATH_MS = 600_000;
 const KEEP_REGULAR_MS = 7 * 86_400_000;
 const KEEP_OTHERS_MS = 3_600_000;
 
-export interface ClientCheck extends Cluster {
+export interface ClientCheck extends ObservedTarget {
   readonly wallMs: number;
   /** The config has `publish:`. */
   readonly publishes: boolean;
@@ -316,7 +316,7 @@ function isKept(client: Client, interval: Interval): boolean {
  * The operator says that all clients have the desired members, and that none is awaited. A list that was read stays as it is, and its
  * process then counts as having loaded it.
  */
-export function afterUpdate(record: ClientRecord, { target }: Cluster): ClientRecord {
+export function afterUpdate(record: ClientRecord, { target }: ObservedTarget): ClientRecord {
   const hosts = assumedHosts(target.desired.map((node) => desiredAddress(node, record)), target);
   const clients = record.clients.map((client): Client => {
     const usesOwnMember = client.list.isLocal && target.desired.some(({ name }) => name === client.node);

@@ -15,10 +15,10 @@ export interface MemberStart {
  * Parses the output of the shell function `quorate_process_start`. Text without a line `--` has neither part.
  *
  * ```ts
- * startOf("A=1\n--\netcd\n--name\nn1\n"); // { variables: { A: "1" }, words: ["etcd", "--name", "n1"] }
+ * parseMemberStart("A=1\n--\netcd\n--name\nn1\n"); // { variables: { A: "1" }, words: ["etcd", "--name", "n1"] }
  * ```
  */
-export function startOf(text: string): MemberStart {
+export function parseMemberStart(text: string): MemberStart {
   const lines = text.replace(/\n$/, "").split("\n");
   const separator = lines.indexOf("--");
   if (separator < 0) return { variables: {}, words: [] };

@@ -10,7 +10,7 @@ import type { Asks } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 import { unitCommand } from "../formats/unit_text.ts";
 import { outputOf } from "./answers.ts";
-import { startOf } from "./start.ts";
+import { parseMemberStart } from "./start.ts";
 
 /** A running member that has no unit of its own. */
 export interface Unitless {
@@ -41,7 +41,7 @@ function unitLines(
   { asks, pid, forUnit }: Unitless,
   envFile: string,
 ): readonly string[] | undefined {
-  const { variables, words } = startOf(outputOf(asks[`unitless.${pid}`]) ?? "");
+  const { variables, words } = parseMemberStart(outputOf(asks[`unitless.${pid}`]) ?? "");
   const { ExecStart: binary, ...directives } = variables;
   if (!binary?.startsWith("/")) return undefined;
   const args = forUnit?.(words) ?? words;

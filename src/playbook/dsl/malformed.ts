@@ -20,7 +20,7 @@ export class NoSteps extends TypeError {
 }
 
 /** Whether this is the result of an async function. Nothing awaits it, so its rejection is kept from ending the process. */
-export function isLate(given: unknown): boolean {
+export function isPromise(given: unknown): boolean {
   if (!(given instanceof Promise)) return false;
   given.catch(() => {});
   return true;
@@ -28,7 +28,7 @@ export function isLate(given: unknown): boolean {
 
 /** Explains why a function's result is not a list of steps. */
 export const noList = (given: unknown): string =>
-  isLate(given)
+  isPromise(given)
     ? "the function is async, but must return its steps synchronously: remove async and await"
     : "the function must return a list: [step(…)]";
 

@@ -13,8 +13,8 @@ import { secondsFor } from "./timeouts.ts";
 type On = OnNode<BaseOptions>;
 
 /** Why a question has no answer, and what an operator has to do if the login was refused. */
-export type Failure = Pick<ServiceView, "trouble" | "toQuery" | "missingPathOption">;
-export type Answer = { readonly status: RaftStatus } | { readonly failure: Failure };
+export type QuestionFailure = Pick<ServiceView, "trouble" | "toQuery" | "missingPathOption">;
+export type StatusAnswer = { readonly status: RaftStatus } | { readonly failure: QuestionFailure };
 
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
@@ -30,7 +30,7 @@ export const lacking = (field: keyof RaftStatus): string =>
   `\`parse\` of the plugin returned no valid \`${field}\``;
 
 /** `name` is the author's function. */
-export function failureOf(spec: Spec, name: string, asked: Asked | undefined, on: On): Failure {
+export function failureOf(spec: Spec, name: string, asked: Asked | undefined, on: On): QuestionFailure {
   if (hasTimedOut(asked)) {
     const seconds = secondsFor("status", spec, on.options);
     return { trouble: `\`${name}\` of the plugin timed out after ${seconds} s (options.statusTimeout)` };
@@ -42,7 +42,7 @@ export function failureOf(spec: Spec, name: string, asked: Asked | undefined, on
   };
 }
 
-function loginAdvice(spec: Spec, output: string, { options }: On): Omit<Failure, "trouble"> {
+function loginAdvice(spec: Spec, output: string, { options }: On): Omit<QuestionFailure, "trouble"> {
   const { refused = REFUSED_LOGIN, option } = spec.login ?? {};
   if (output.search(refused) === -1) return {};
   if (option === undefined) return { toQuery: "give the plugin's commands a login that the service accepts" };
@@ -55,7 +55,7 @@ function loginAdvice(spec: Spec, output: string, { options }: On): Omit<Failure,
   };
 }
 
-export function answerOf(spec: Spec, asked: Asked | undefined, on: On): Answer {
+export function answerOf(spec: Spec, asked: Asked | undefined, on: On): StatusAnswer {
   if (asked?.code !== 0) return { failure: failureOf(spec, "status", asked, on) };
   try {
     const status = spec.parse(asked.out, on);

@@ -7,7 +7,7 @@ import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts"
 import { known, type Tri } from "../../model/tri.ts";
 import type { Asked, Asks, NodeReading, Service } from "../contract/plugin.ts";
 import { quote, quoteScript } from "../dsl/render.ts";
-import { type Answer, answerOf, failureOf, lacking } from "./answer.ts";
+import { answerOf, failureOf, lacking, type StatusAnswer } from "./answer.ts";
 import { askAttributes, readAttributes } from "./attributes.ts";
 import { onNode, socketOf } from "./endpoints.ts";
 import { assignedClusterId, DISK_ID, isId, readDisk, recordsIds } from "./identity.ts";
@@ -89,7 +89,7 @@ const NO_ANSWER: ServiceView = {
   pristine: "no", trouble: undefined,
 };
 
-function viewOf(spec: Spec, answer: Answer, asks: Asks, on: On): ServiceView {
+function viewOf(spec: Spec, answer: StatusAnswer, asks: Asks, on: On): ServiceView {
   if ("failure" in answer) return { ...NO_ANSWER, ...answer.failure };
   const { status } = answer;
   const { memberId = "", leaderId } = status;

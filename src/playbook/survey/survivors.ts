@@ -24,7 +24,7 @@ export interface Survivor {
 export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
 
 /** What this manager remembers of the service, since the hosts that have the same facts may be gone. */
-export type Known = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
+export type RememberedCluster = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
 
 interface Survivors {
   /** Disks with data of the lost cluster, the most advanced first. */
@@ -37,7 +37,7 @@ export function survivorsOf(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  { former = [] }: Known = {},
+  { former = [] }: RememberedCluster = {},
 ): Survivors {
   const replacedIds = new Set([...formerClusters(seen.nodes), ...former]);
   const bySuspicion = (first: Survivor, second: Survivor): number =>
@@ -67,7 +67,11 @@ function survivorOn(
 }
 
 /** The surviving logs of a lost cluster whose ends the node checks have read, the most advanced first. */
-export function checkedSurvivors(target: Target, seen: Observation, known?: Known): readonly Survivor[] {
+export function checkedSurvivors(
+  target: Target,
+  seen: Observation,
+  known?: RememberedCluster,
+): readonly Survivor[] {
   if (seen.state !== "lost") return [];
   const logs = Object.values(seen.nodes).map(({ node, logEnd }): readonly [string, Surveyed] => [
     node,

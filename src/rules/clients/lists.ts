@@ -12,7 +12,7 @@ import { canonicalHost } from "../../node/client_lists.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { RuleInput } from "../rule.ts";
 
-export type Cluster = Pick<RuleInput, "target" | "seen">;
+export type ObservedTarget = Pick<RuleInput, "target" | "seen">;
 type Addresses = ClientRecord["addresses"];
 
 /** The distinct hosts among these that another host can connect to. */
@@ -31,7 +31,7 @@ export const hostsOfNode = (node: HostNode, addresses: Addresses): readonly stri
 /** The hosts by which clients are assumed to know these members. A name that is only for SSH may pass to another machine. */
 export function assumedHosts(
   members: readonly VoterAddress[],
-  { nodes }: Cluster["target"],
+  { nodes }: ObservedTarget["target"],
 ): readonly string[] {
   const sshNames = nodes.filter(({ host, address }) => host !== address && canonicalIp(host) === undefined)
     .map(({ host }) => canonicalHost(host));
@@ -54,7 +54,11 @@ export function desiredAddress(
   return voter ?? addressOfNode(node, addresses);
 }
 
-export function addressOf(member: Member, { target, seen }: Cluster, addresses: Addresses): VoterAddress {
+export function addressOf(
+  member: Member,
+  { target, seen }: ObservedTarget,
+  addresses: Addresses,
+): VoterAddress {
   const node = target.nodes.find(({ name }) => name === member.node);
   const recorded = [...member.clientUrls, ...member.peerUrls].flatMap((url) => endpointIn(url)?.host ?? []);
   const ofNode = node === undefined ? [] : hostsOfNode(node, addresses);

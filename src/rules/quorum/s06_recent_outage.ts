@@ -10,9 +10,9 @@ import { type Change, disturbs } from "../../model/change.ts";
 import type { NodeFacts, Notice } from "../../model/node.ts";
 import {
   type Member,
+  type MemberOutage,
   type Memory,
   type Observation,
-  type Outage,
   type Policy,
   takesPart,
   voters,
@@ -61,7 +61,7 @@ export function countOutages(history: History, isQuiet = true): Memory {
   if (seen.state !== "held") return memory;
   const keepMs = probationMs(history, 2);
   const countsNewOutages = isQuiet && keepMs > 0 && !voters(seen).some((member) => member.maintenance);
-  const outageOf = (member: Member, node: string): Outage | undefined => {
+  const outageOf = (member: Member, node: string): MemberOutage | undefined => {
     const stored = before[node];
     const ageMs = stored === undefined ? NaN : wallMs - stored.atMs;
     // A time in the future means that the clock was set back.

@@ -6,7 +6,7 @@
 import type { HostNode } from "../../model/node.ts";
 import { formerClusters, type Observation, type Target } from "../../model/observation.ts";
 import { distinct, type Refusal } from "../../model/refusal.ts";
-import type { Known } from "../../playbook/survey/survivors.ts";
+import type { RememberedCluster } from "../../playbook/survey/survivors.ts";
 import { full, heldByPerson, noRoomForMarks, unfit } from "../node_fit.ts";
 import { clusterIdsOn } from "../s03_identity.ts";
 import { namesake } from "../s03_namesake.ts";
@@ -18,7 +18,7 @@ export interface RecoveryOptions {
   readonly from?: string;
   /** Hosts and voters that will never return with their data. */
   readonly gone: readonly string[];
-  readonly known?: Known;
+  readonly known?: RememberedCluster;
 }
 
 /** Every cluster that the data or latches on these hosts name, apart from `excluded`. Clusters that were replaced earlier come last. */

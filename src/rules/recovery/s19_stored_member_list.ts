@@ -7,7 +7,7 @@ import type { RecordedMember } from "../../model/node.ts";
 import type { Member, Observation, Target } from "../../model/observation.ts";
 import { votersOf } from "../../model/voters.ts";
 import type { Surveyed } from "../../playbook/contract/plugin.ts";
-import { type Known, survivorsOf } from "../../playbook/survey/survivors.ts";
+import { type RememberedCluster, survivorsOf } from "../../playbook/survey/survivors.ts";
 
 /**
  * Without a quorum the latches name the voters, but an operator may have changed the members since they were written. The list
@@ -17,7 +17,7 @@ export function withStoredMembers(
   target: Target,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
-  known: Known | undefined,
+  known: RememberedCluster | undefined,
 ): Observation {
   const [best] = survivorsOf(target, seen, surveyed, known).current;
   const stored = best === undefined ? undefined : surveyed[best.node.name]?.members;

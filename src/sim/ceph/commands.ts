@@ -5,7 +5,7 @@
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { delayed, pairs, preflight, stage, startNew } from "../commands.ts";
-import { failed, ok, type Said } from "../shell.ts";
+import { failed, ok, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
@@ -13,7 +13,7 @@ import type { Commands } from "../model.ts";
 import type { Entry } from "../peer.ts";
 import type { Ceph } from "./model.ts";
 import { type Mon, monitorAt } from "./monitor.ts";
-import { type MonMap, names, Store, storeOf } from "./store.ts";
+import { MonitorStore, type MonMap, names, storeOf } from "./store.ts";
 
 /** The timeout of a command to the cluster. It ends before a new quorum can form, which takes more than 10 s. */
 const COMMAND_MS = 8_000;
@@ -64,7 +64,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       // A bootstrap that was broken off has not enabled the unit either.
       if (!host.marks.has("latch")) host.stoppedByPerson = undefined;
       const members = names(map, id) ? map.members : [...map.members, monitorAt(id, addresses)];
-      host.volume.disk = new Store(id, names(map, id) ? map : { ...map, members });
+      host.volume.disk = new MonitorStore(id, names(map, id) ? map : { ...map, members });
       return ok;
     }),
     ceph_joined: soon(() => {
@@ -88,7 +88,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       if (map === undefined) return failed("the first map and the key did not come");
       host.marks.set("seed", pairs([`map=${map.fsid}`]));
       const said = await startNew(world, host);
-      if (said.code === 0) host.volume.disk = new Store(id, map);
+      if (said.code === 0) host.volume.disk = new MonitorStore(id, map);
       return said;
     }),
     ceph_do: async ([, monitors = "", , verb, id = ""]) => {
@@ -164,7 +164,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
 }
 
 /** `LAST 1 PROPOSAL` where one more write was accepted than it knows to be committed; else `LAST 0`. */
-function logEnd({ volume: { disk } }: Host): Said {
+function logEnd({ volume: { disk } }: Host): ShellResult {
   if (disk === undefined) return { code: 1 };
   const { joined, copying, log, commit } = storeOf(disk);
   if (!joined) return failed("it has never been in a quorum", 2);
@@ -228,7 +228,7 @@ export async function removeMonitor(
   leader: Mon,
   id: string,
   by: RunHistory | undefined,
-): Promise<Said> {
+): Promise<ShellResult> {
   const { world, paxos } = ceph;
   const { members } = leader;
   if (!names(leader.map, id)) return { code: 0, err: `mon.${id} does not exist or has already been removed` };
@@ -248,10 +248,10 @@ export async function removeMonitor(
 interface StoreContents {
   readonly log: Entry;
   readonly map: MonMap;
-  readonly gaps?: Store["gaps"];
+  readonly gaps?: MonitorStore["gaps"];
 }
 
-function ofStore({ volume: { disk } }: Host): Store | undefined {
+function ofStore({ volume: { disk } }: Host): MonitorStore | undefined {
   const store = disk === undefined ? undefined : storeOf(disk);
   return store === undefined || store.copying || store.damage !== undefined ? undefined : store;
 }
@@ -265,8 +265,13 @@ function ofCopy({ copies }: Ceph, log: Entry | undefined): StoreContents | undef
 const AHEAD = 1_000;
 
 /** The store of a single-monitor cluster with these contents. */
-function successorOf({ log, map, gaps }: StoreContents, self: RecordedMember, created: string): Store {
-  const next = new Store(self.id, { fsid: map.fsid, created, epoch: map.epoch + AHEAD, members: [self] });
+function successorOf({ log, map, gaps }: StoreContents, self: RecordedMember, created: string): MonitorStore {
+  const next = new MonitorStore(self.id, {
+    fsid: map.fsid,
+    created,
+    epoch: map.epoch + AHEAD,
+    members: [self],
+  });
   next.joined = true;
   next.gaps = gaps;
   next.term = log.term + 1;

@@ -9,7 +9,7 @@ import { known } from "../checks/invariants.ts";
 import { judgeMemberChange, quorumAround } from "../checks/member_changes.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
-import type { Store } from "./store.ts";
+import type { MonitorStore } from "./store.ts";
 import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 
@@ -38,7 +38,7 @@ export function judgeDifference(world: World, one: Mon, other: Mon): void {
 }
 
 /** A run starts a monitor that has never been in a quorum: from its join on its vote counts. */
-export function judgeStart(ceph: Ceph, host: Host, { joined, map, memberId }: Store): void {
+export function judgeStart(ceph: Ceph, host: Host, { joined, map, memberId }: MonitorStore): void {
   const { world } = ceph;
   const last = ceph.lastBy.get(host.name);
   ceph.lastBy.delete(host.name);

@@ -14,7 +14,7 @@ import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { judgeElection, judgeStart } from "./invariants.ts";
 import { Mon, monitorAt } from "./monitor.ts";
-import { type Medium, Paxos } from "./paxos.ts";
+import { Paxos, type PaxosMedium } from "./paxos.ts";
 import { Releases, releases } from "./releases.ts";
 import { clusterOf, type MonMap, names, storeOf } from "./store.ts";
 import { detailsOf, viewOf } from "./view.ts";
@@ -41,7 +41,7 @@ export function modelFor(options: CephMonOptions): Model {
   };
 }
 
-export class Ceph extends Cluster<Mon> implements Medium {
+export class Ceph extends Cluster<Mon> implements PaxosMedium {
   readonly called = "the monitor";
   readonly notifies = false;
   override readonly namesMembers = true;

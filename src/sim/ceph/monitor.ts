@@ -4,8 +4,8 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { Peer } from "../peer.ts";
-import { type MonMap, names, type Store } from "./store.ts";
+import { SimulatedPeer } from "../peer.ts";
+import { type MonitorStore, type MonMap, names } from "./store.ts";
 
 export interface Reign {
   readonly leader: Mon;
@@ -16,7 +16,7 @@ export interface Reign {
 }
 
 /** A running monitor. */
-export class Mon extends Peer {
+export class Mon extends SimulatedPeer {
   /** The newest list that it has heard of. */
   map: MonMap;
   reign: Reign | undefined;
@@ -27,7 +27,7 @@ export class Mon extends Peer {
 
   constructor(
     host: string,
-    readonly store: Store,
+    readonly store: MonitorStore,
     listensAt: number,
     fetchMs: number,
     /** The time from which the others answer it; never if its release is too old. */

@@ -11,7 +11,7 @@ import { leaderFrom, removeMonitor, stamp } from "./commands.ts";
 import type { Ceph } from "./model.ts";
 import type { Mon } from "./monitor.ts";
 import { releases } from "./releases.ts";
-import { Store } from "./store.ts";
+import { MonitorStore } from "./store.ts";
 import { CONFIG } from "./view.ts";
 
 /** A storage cluster whose monitors have run for a while. */
@@ -23,7 +23,7 @@ export function form(ceph: Ceph, nodes: readonly HostNode[]): void {
   const log = { term: 1, index: 1, prev: undefined, config: members };
   for (const node of nodes) {
     const host = world.host(node.name);
-    const store = new Store(ceph.monitorOf(node).id, map);
+    const store = new MonitorStore(ceph.monitorOf(node).id, map);
     store.log = store.commit = log;
     store.term = 1;
     store.joined = true;
@@ -85,7 +85,7 @@ async function add(ceph: Ceph, host: Host, tell: (what: string) => void): Promis
   const { map } = leader;
   const own = ceph.monitorOf(host.node);
   const members = map.members.some((member) => member.id === own.id) ? map.members : [...map.members, own];
-  host.volume.disk = new Store(own.id, { ...map, members });
+  host.volume.disk = new MonitorStore(own.id, { ...map, members });
   host.unit.enabled = true;
   ceph.lastBy.delete(host.name);
   world.start(host);

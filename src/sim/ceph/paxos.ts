@@ -7,14 +7,14 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { emptyLog, holds, type Peer } from "../peer.ts";
+import { emptyLog, holds, type SimulatedPeer } from "../peer.ts";
 import { type Mon, type Reign, takesFrom } from "./monitor.ts";
 import { isSame, next } from "./store.ts";
 import { type BaseMedium, Consensus } from "../consensus.ts";
 import { judgeDifference } from "./invariants.ts";
 
 /** What the protocol needs from the simulated service. */
-export interface Medium extends BaseMedium {
+export interface PaxosMedium extends BaseMedium {
   /** The list does not name it any more. */
   expelled(mon: Mon): void;
 }
@@ -28,9 +28,9 @@ const DRIFT = 10;
 /** A monitor that is further behind than this empties its store first. In Ceph, the limit is at least 500 writes. */
 const HISTORY = 40;
 
-export class Paxos extends Consensus<Mon, Medium> {
+export class Paxos extends Consensus<Mon, PaxosMedium> {
   /** The leader of this monitor's quorum, if the whole quorum answers. */
-  leaderOf(peer: Peer): Mon | undefined {
+  leaderOf(peer: SimulatedPeer): Mon | undefined {
     this.catchUp();
     const mon = [...this.peers].find((member) => member === peer);
     const leader = mon?.reign?.leader;

@@ -33,7 +33,7 @@ export const next = (map: MonMap, members: readonly RecordedMember[]): MonMap =>
   members,
 });
 
-export class Store implements Disk {
+export class MonitorStore implements Disk {
   /** The highest number of a proposal that it has promised to follow. */
   term = 0;
   log: Entry = emptyLog;
@@ -69,7 +69,7 @@ export class Store implements Disk {
   }
 }
 
-export function storeOf(disk: Disk): Store {
-  if (disk instanceof Store) return disk;
+export function storeOf(disk: Disk): MonitorStore {
+  if (disk instanceof MonitorStore) return disk;
   throw new TypeError("Cannot start a monitor on the data of another service");
 }

@@ -7,7 +7,7 @@ import type { RecordedMember } from "../../model/node.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
 import { differs } from "../inspections.ts";
-import { emptyLog, isVoter, type Peer, votersOf } from "../peer.ts";
+import { emptyLog, isVoter, type SimulatedPeer, votersOf } from "../peer.ts";
 import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 import { known, type RunHistory } from "./invariants.ts";
@@ -22,7 +22,7 @@ export function judgeMemberChange(
   world: World,
   by: RunHistory,
   what: string,
-  leader: Peer,
+  leader: SimulatedPeer,
   before: readonly RecordedMember[],
   after: readonly RecordedMember[],
   has = quorumAround(world, leader, after),
@@ -103,14 +103,14 @@ function judgeWithoutSnapshot(
 }
 
 /** The leader hears the member, and the member can write. */
-export const serves = (world: World, leader: Peer, member: RecordedMember): boolean =>
+export const serves = (world: World, leader: SimulatedPeer, member: RecordedMember): boolean =>
   [...world.cluster.peers].some((peer) =>
     peer.id === member.id && peer.disk.realm === leader.disk.realm && peer.listensAt <= world.time.now &&
     (peer === leader || (!peer.cannotLog && world.linked(peer.host, leader.host)))
   );
 
 /** Voters of a configuration that this leader can hear. */
-export const quorumAround = (world: World, leader: Peer, config: readonly RecordedMember[]) =>
+export const quorumAround = (world: World, leader: SimulatedPeer, config: readonly RecordedMember[]) =>
   quorumOf(
     votersOf(config).length,
     [...world.cluster.peers].filter((peer) =>
@@ -148,7 +148,7 @@ function judgeRemoval(
   world: World,
   by: RunHistory,
   what: string,
-  leader: Peer,
+  leader: SimulatedPeer,
   removed: RecordedMember,
   before: readonly RecordedMember[],
 ): void {

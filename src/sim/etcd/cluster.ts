@@ -8,14 +8,14 @@ import type { HostNode, RecordedMember, ServiceView } from "../../model/node.ts"
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
-import { type Disk, diskWith, emptyLog, type Peer, votersOf } from "../peer.ts";
+import { type Disk, diskWith, emptyLog, type SimulatedPeer, votersOf } from "../peer.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
 import { commandsOf } from "./commands.ts";
 import { changeByHand, form } from "./operator.ts";
 import { newVoter, RaftCluster, realmOf } from "../raft/cluster.ts";
 import { EtcdPrograms } from "./programs.ts";
-import { endsOn, minorOf, tooOld, type Upgrade, upgrades, usersDiffer } from "./versions.ts";
+import { endsOn, minorOf, type SimulatedUpgrade, tooOld, upgrades, usersDiffer } from "./versions.ts";
 import { detailsOf, viewOf } from "./view.ts";
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
 
@@ -27,7 +27,7 @@ export class Etcd extends RaftCluster {
   readonly handsOver = true;
   readonly exitsWhenRemoved = true;
   /** What people install in place of the first version, and the hosts where they have done so. */
-  upgrade: Upgrade | undefined;
+  upgrade: SimulatedUpgrade | undefined;
   readonly upgraded = new Set<string>();
   readonly programs: EtcdPrograms;
 
@@ -78,7 +78,7 @@ export class Etcd extends RaftCluster {
     return all.toSorted((one, other) => minorOf(one) - minorOf(other))[0] ?? this.programs.first;
   }
   /** The leader learns the version of each voter. Called for each write, and for each read of the cluster version. */
-  agree(leader: Peer): void {
+  agree(leader: SimulatedPeer): void {
     const voters = votersOf(leader.electorate);
     const up = [...this.peers].filter((peer) =>
       peer.disk.realm === leader.disk.realm && peer.ready && voters.some((member) => member.id === peer.id) &&
@@ -101,7 +101,7 @@ export class Etcd extends RaftCluster {
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  override write(leader: Peer): boolean {
+  override write(leader: SimulatedPeer): boolean {
     this.agree(leader);
     return this.consensus.propose(leader);
   }
@@ -114,7 +114,7 @@ export class Etcd extends RaftCluster {
     if (ends !== undefined) return ends;
     // A leader that remembers the member's log sends it a commit index beyond its end. Any other leader counts its vote,
     // although it has no data.
-    const knows = (peer: Peer) =>
+    const knows = (peer: SimulatedPeer) =>
       peer.leads && peer.disk.realm === found.realm && peer.followers.has(found.memberId) &&
       this.world.linked(host.name, peer.host);
     return found.log === emptyLog && [...this.peers].some(knows)
@@ -137,7 +137,8 @@ export class Etcd extends RaftCluster {
       urls.includes(world.model.peerUrl(world.host(peer.host).node))
     );
     if (env.get("ETCD_INITIAL_CLUSTER_STATE") === "existing") {
-      const isDowngrading = (peer: Peer): boolean => this.programs.goesBackTo(peer.disk.realm) !== undefined;
+      const isDowngrading = (peer: SimulatedPeer): boolean =>
+        this.programs.goesBackTo(peer.disk.realm) !== undefined;
       // The leader ends a finished downgrade within seconds, also if nobody writes.
       for (const leader of others.filter((peer) => peer.reigns && isDowngrading(peer))) this.agree(leader);
       if (others.some(isDowngrading)) return TOO_OLD;
@@ -197,7 +198,7 @@ export class Etcd extends RaftCluster {
   }
 }
 
-function join(urls: readonly string[], own: string, others: readonly Peer[]): Disk | string {
+function join(urls: readonly string[], own: string, others: readonly SimulatedPeer[]): Disk | string {
   const remote = others.find((peer) => peer.members.length > 0);
   if (remote === undefined) return "cannot fetch cluster info from peer urls";
   const theirs = remote.members.flatMap((member) => member.peerUrls);

@@ -5,7 +5,7 @@
  */
 import { delayed, loadUnit, pairs, preflight, programs, setKeys, stage, startNew } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
-import { failed, ok, type Said } from "../shell.ts";
+import { failed, ok, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
@@ -17,7 +17,7 @@ import { successorOf } from "../raft/cluster.ts";
 export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
   const { world } = etcd;
   const soon = delayed(world);
-  const putBack = async (program: string): Promise<Said> => {
+  const putBack = async (program: string): Promise<ShellResult> => {
     if (!etcd.programs.putBack(host.name)) return failed("there is no former program");
     const said = heldNow(host) ?? await systemctl(world, host, ["restart"]);
     if (said.code === 0) etcd.programs.failed.set(host.name, program);

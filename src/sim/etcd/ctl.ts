@@ -7,12 +7,12 @@
 import type { RecordedMember } from "../../model/node.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { RunHistory } from "../checks/invariants.ts";
-import { type Peer, votersOf } from "../peer.ts";
-import type { Said } from "../shell.ts";
+import { type SimulatedPeer, votersOf } from "../peer.ts";
+import type { ShellResult } from "../shell.ts";
 import type { Etcd } from "./cluster.ts";
 import { addsBesideDead, followersPromote, minorOf, silentMs } from "./versions.ts";
 
-const failed = (err: string): Said => ({ code: 1, err: `Error: ${err}` });
+const failed = (err: string): ShellResult => ({ code: 1, err: `Error: ${err}` });
 const HEALTHY_FOR_MS = 5_000;
 
 /** Runs one etcdctl command on a host. `by` is undefined for an operator. */
@@ -22,7 +22,7 @@ export async function etcdctl(
   endpoints: readonly string[],
   words: readonly string[],
   by: RunHistory | undefined,
-): Promise<Said> {
+): Promise<ShellResult> {
   const { world, consensus: raft } = etcd;
   await world.time.sleep(world.random.int(10, 30));
   // During the move to TLS, one port serves both schemes.
@@ -81,11 +81,11 @@ const named = (config: readonly RecordedMember[]): number =>
 /** `member add`, `remove`, `promote`, `update`. */
 function change(
   etcd: Etcd,
-  peer: Peer,
-  leader: Peer,
+  peer: SimulatedPeer,
+  leader: SimulatedPeer,
   words: readonly string[],
   by: RunHistory | undefined,
-): Said {
+): ShellResult {
   const { world } = etcd;
   const config = leader.members;
   const [, verb = "", subject = ""] = words;
@@ -129,7 +129,7 @@ function change(
 }
 
 /** The response as `-w json` prints it: ids are bare 64-bit numbers. */
-function answer({ disk, id }: Peer, members: readonly RecordedMember[]): string {
+function answer({ disk, id }: SimulatedPeer, members: readonly RecordedMember[]): string {
   const whole = (hex: string) => BigInt(`0x${hex}`);
   const texts = members.map((member) => {
     const rest = {
@@ -146,17 +146,17 @@ function answer({ disk, id }: Peer, members: readonly RecordedMember[]): string 
 
 // ---- server/etcdserver/server.go: mayAddMember, mayRemoveMember, mayPromoteMember --------------------------------
 
-const connectedSince = (etcd: Etcd, peer: Peer, id: string): number | undefined =>
+const connectedSince = (etcd: Etcd, peer: SimulatedPeer, id: string): number | undefined =>
   etcd.consensus.connectedSince(peer, id, silentMs(etcd.programs.of(peer)));
 
-function connected(etcd: Etcd, peer: Peer, id: string): boolean {
+function connected(etcd: Etcd, peer: SimulatedPeer, id: string): boolean {
   const since = connectedSince(etcd, peer, id);
   return since !== undefined && etcd.world.time.now - since >= HEALTHY_FOR_MS;
 }
 
 function mayAdd(
   etcd: Etcd,
-  peer: Peer,
+  peer: SimulatedPeer,
   config: readonly RecordedMember[],
   urls: readonly string[],
   learner: boolean,
@@ -184,7 +184,7 @@ function mayAdd(
 
 function mayRemove(
   etcd: Etcd,
-  peer: Peer,
+  peer: SimulatedPeer,
   config: readonly RecordedMember[],
   own: RecordedMember,
 ): string | undefined {
@@ -198,14 +198,19 @@ function mayRemove(
   return active - 1 < needed ? "unhealthy cluster" : undefined;
 }
 
-function mayPromote(etcd: Etcd, leader: Peer, own: RecordedMember | undefined): string | undefined {
+function mayPromote(etcd: Etcd, leader: SimulatedPeer, own: RecordedMember | undefined): string | undefined {
   if (own?.role !== "learner") return "can only promote a learner member";
   return etcd.inSync(leader, own.id)
     ? undefined
     : "can only promote a learner member which is in sync with leader";
 }
 
-async function moveLeader(etcd: Etcd, peers: readonly Peer[], leader: Peer, to: string): Promise<Said> {
+async function moveLeader(
+  etcd: Etcd,
+  peers: readonly SimulatedPeer[],
+  leader: SimulatedPeer,
+  to: string,
+): Promise<ShellResult> {
   if (!peers.includes(leader)) return failed("no leader endpoint given at");
   await etcd.world.time.sleep(etcd.world.random.int(20, 120));
   const heir = leader.leads ? etcd.inSync(leader, to) : undefined;

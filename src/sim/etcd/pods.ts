@@ -6,7 +6,7 @@
  * @module
  */
 import type { EtcdDetails } from "../../../plugins/etcd/details.ts";
-import type { Manifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
+import type { PodManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";
 import type { HostNode, Identity, NodeFacts } from "../../model/node.ts";
 import { delayed } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
@@ -161,7 +161,7 @@ export class EtcdInPods extends Etcd {
     const flags = [...host.env].map((
       [key, value],
     ) => [`--${key.slice(5).toLowerCase().replaceAll("_", "-")}`, value]);
-    const manifest: Manifest = {
+    const manifest: PodManifest = {
       flags: { ...Object.fromEntries(flags), "--data-dir": dataDir },
       version: this.installed(host),
       mounts: [dataDir],

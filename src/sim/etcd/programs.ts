@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Peer } from "../peer.ts";
+import type { SimulatedPeer } from "../peer.ts";
 import { Programs } from "../programs.ts";
 import { minorOf } from "./versions.ts";
 
@@ -24,7 +24,7 @@ export class EtcdPrograms extends Programs {
   }
 
   /** Called while all voters run: the cluster version rises to their oldest minor version. It only falls by a downgrade. */
-  agree(realm: string, voters: readonly Peer[]): void {
+  agree(realm: string, voters: readonly SimulatedPeer[]): void {
     const back = this.#back.get(realm);
     if (back !== undefined) {
       if (voters.every((p) => minorOf(this.of(p)) === back)) this.#back.delete(realm);

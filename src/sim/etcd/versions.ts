@@ -9,13 +9,13 @@ import type { Entry } from "../peer.ts";
 /** Each schedule draws one: the newest patch of each minor version, and an old one. */
 export const versions: readonly string[] = ["3.4.45", "3.5.12", "3.5.33", "3.6.17", "3.7.4"];
 
-export interface Upgrade {
+export interface SimulatedUpgrade {
   readonly to: string;
   /** The version that an operator installs if another one does not start. */
   readonly instead?: string;
 }
 /** What people install over a version, on one node after the other. */
-export const upgrades: Readonly<Record<string, readonly Upgrade[]>> = {
+export const upgrades: Readonly<Record<string, readonly SimulatedUpgrade[]>> = {
   "3.4.45": [{ to: "3.5.33" }],
   "3.5.12": [{ to: "3.5.33" }, { to: "3.6.17", instead: "3.5.33" }],
   "3.5.33": [{ to: "3.6.17" }, { to: "3.6.2", instead: "3.6.17" }],

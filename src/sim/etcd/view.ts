@@ -5,7 +5,7 @@
  */
 import type { ServiceView } from "../../model/node.ts";
 import type { Host } from "../host.ts";
-import type { Peer } from "../peer.ts";
+import type { SimulatedPeer } from "../peer.ts";
 import { ageOf } from "../programs.ts";
 import type { Etcd } from "./cluster.ts";
 import { listsAlone, minorOf } from "./versions.ts";
@@ -36,7 +36,7 @@ function formOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
 
 const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
 
-export function viewOf(etcd: Etcd, peer: Peer | undefined): ServiceView {
+export function viewOf(etcd: Etcd, peer: SimulatedPeer | undefined): ServiceView {
   if (peer === undefined || peer.listensAt > etcd.world.time.now) return silent;
   // It listens from the beginning, and serves once it has heard of a leader.
   const view = etcd.servingView(peer);

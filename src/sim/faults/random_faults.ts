@@ -6,7 +6,7 @@
  */
 import { quorumOf } from "../../model/quorum.ts";
 import { erase, type Host, UNIT_LIMIT_MS } from "../host.ts";
-import type { Manager } from "../manager.ts";
+import type { SimulatedManager } from "../manager.ts";
 import { emptyLog } from "../peer.ts";
 import type { World } from "../world.ts";
 
@@ -236,31 +236,33 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
 ];
 
 /** Faults of a manager and of its paths to the hosts. They affect no voter. */
-const managerFaults:
-  readonly (readonly [weight: number, name: string, (world: World, manager: Manager, host: Host) => void])[] =
-    [
-      [3, "cannot reach a host", (world, manager, host) => {
-        cutBoth(world, manager.name, host.name, true);
-        later(world, 1_000, 120_000, () => cutBoth(world, manager.name, host.name, false));
-      }],
-      [3, "hears nothing from a host", (world, manager, host) => {
-        world.cut(host.name, manager.name, true);
-        later(world, 1_000, 60_000, () => world.cut(host.name, manager.name, false));
-      }],
-      [2, "cannot send to a host", (world, manager, host) => {
-        world.cut(manager.name, host.name, true);
-        later(world, 1_000, 60_000, () => world.cut(manager.name, host.name, false));
-      }],
-      [1, "has its clock set back", (_, manager) => {
-        manager.clockMs -= 3_600_000;
-      }],
-      [1, "has its clock set forward", (_, manager) => {
-        manager.clockMs += 3_600_000;
-      }],
-    ];
+const managerFaults: readonly (readonly [
+  weight: number,
+  name: string,
+  (world: World, manager: SimulatedManager, host: Host) => void,
+])[] = [
+  [3, "cannot reach a host", (world, manager, host) => {
+    cutBoth(world, manager.name, host.name, true);
+    later(world, 1_000, 120_000, () => cutBoth(world, manager.name, host.name, false));
+  }],
+  [3, "hears nothing from a host", (world, manager, host) => {
+    world.cut(host.name, manager.name, true);
+    later(world, 1_000, 60_000, () => world.cut(host.name, manager.name, false));
+  }],
+  [2, "cannot send to a host", (world, manager, host) => {
+    world.cut(manager.name, host.name, true);
+    later(world, 1_000, 60_000, () => world.cut(manager.name, host.name, false));
+  }],
+  [1, "has its clock set back", (_, manager) => {
+    manager.clockMs -= 3_600_000;
+  }],
+  [1, "has its clock set forward", (_, manager) => {
+    manager.clockMs += 3_600_000;
+  }],
+];
 
 /** Injects one random fault. */
-export function injectFault(world: World, managers: readonly Manager[]): void {
+export function injectFault(world: World, managers: readonly SimulatedManager[]): void {
   const hosts = [...world.hosts.values()];
   const host = world.random.pick(hosts);
   const other = world.random.pick(hosts.filter((other) => other !== host));

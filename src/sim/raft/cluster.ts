@@ -10,11 +10,20 @@ import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";
 import { countOf } from "../inspections.ts";
 import { Cluster, noAnswer } from "../model.ts";
-import { type Disk, diskWith, drawFetchMs, emptyLog, type Entry, following, isVoter, Peer } from "../peer.ts";
+import {
+  type Disk,
+  diskWith,
+  drawFetchMs,
+  emptyLog,
+  type Entry,
+  following,
+  isVoter,
+  SimulatedPeer,
+} from "../peer.ts";
 import { idOf } from "../random.ts";
-import { type Medium, Raft } from "./protocol.ts";
+import { Raft, type RaftMedium } from "./protocol.ts";
 
-export abstract class RaftCluster extends Cluster implements Medium {
+export abstract class RaftCluster extends Cluster implements RaftMedium {
   readonly returnsEmpty = false;
   readonly consensus: Raft = new Raft(this);
   abstract readonly exitsWhenRemoved: boolean;
@@ -37,10 +46,10 @@ export abstract class RaftCluster extends Cluster implements Medium {
   started(member: RecordedMember): boolean {
     return member.name !== "";
   }
-  protected launch(host: Host, disk: Disk): Peer {
+  protected launch(host: Host, disk: Disk): SimulatedPeer {
     const { random, time } = this.world;
     const patience = 1_000 + random.int(0, 1_000);
-    return new Peer(host.name, disk, time.now + 50, this.fetchMs(random), patience);
+    return new SimulatedPeer(host.name, disk, time.now + 50, this.fetchMs(random), patience);
   }
 
   /** The data that a founding member of a new cluster creates at its first start. */
@@ -53,7 +62,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
   }
 
   /** What a member that has heard of a leader reports about itself. */
-  servingView(peer: Peer): ServiceView {
+  servingView(peer: SimulatedPeer): ServiceView {
     const { disk } = peer;
     const leader = this.leaderOf(peer);
     const follows = peer.leads || peer.hearing || this.world.time.now - peer.heard < 1_000;
@@ -78,7 +87,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
 
   /** Changes the member list; true once that is committed. The change is judged if a run (`by`) has asked for it. */
   reconfigure(
-    leader: Peer,
+    leader: SimulatedPeer,
     next: readonly RecordedMember[],
     what: string,
     by: RunHistory | undefined,
@@ -92,7 +101,7 @@ export abstract class RaftCluster extends Cluster implements Medium {
   }
 
   /** The process of a member, if it has the leader's whole log and can reach the leader. */
-  inSync(leader: Peer, id: string | undefined): Peer | undefined {
+  inSync(leader: SimulatedPeer, id: string | undefined): SimulatedPeer | undefined {
     const peer = [...this.peers].find((peer) => peer.id === id && peer.disk.realm === leader.disk.realm);
     return peer?.disk.log === leader.disk.log && this.linked(peer.host, leader.host) ? peer : undefined;
   }

@@ -20,11 +20,11 @@ import { anyVoter } from "../../playbook/dsl/where.ts";
 import * as shared from "../../playbook/standard/fence_latch_steps.ts";
 import * as starting from "../../playbook/standard/start_steps.ts";
 import type { Feature, Model } from "../model.ts";
-import type { Subject } from "../scenario.ts";
+import type { SimulatedService } from "../scenario.ts";
 import { defaultModel, urlOf } from "./model.ts";
 
 /** The service on the default model. The plugin's node check is not run, so its settings, versions and URLs are unknown. */
-export function onDefaultModel(plugin: Service, target: Target): Subject {
+export function onDefaultModel(plugin: Service, target: Target): SimulatedService {
   const { placeOn: _placeOn, prelude: _prelude, recordIn: _recordIn, ...rest } = plugin;
   const layout = { ...rest, service: plugin.name, diskId: "disk_id" };
   const service: Service = {

@@ -10,10 +10,10 @@ import type { Service } from "../../playbook/contract/plugin.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { addsVoter } from "../checks/member_changes.ts";
 import { preflight } from "../commands.ts";
-import { failed, ok, type Program, type Said } from "../shell.ts";
+import { failed, ok, type Program, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import { type Commands, type Feature, type Model, noAnswer } from "../model.ts";
-import { type Disk, diskWith, emptyLog, type Entry, type Peer, votersOf } from "../peer.ts";
+import { type Disk, diskWith, emptyLog, type Entry, type SimulatedPeer, votersOf } from "../peer.ts";
 import { Programs } from "../programs.ts";
 import { idOf } from "../random.ts";
 import type { World } from "../world.ts";
@@ -44,7 +44,7 @@ const FIRST_START = "first start";
 const TIMEOUT = failed("the request timed out");
 
 /** The data of a member that has copied it before it votes. */
-const copyOf = ({ disk }: Peer, memberId: string): Disk => ({ ...disk, memberId });
+const copyOf = ({ disk }: SimulatedPeer, memberId: string): Disk => ({ ...disk, memberId });
 
 class DefaultRaft extends RaftCluster {
   readonly called = "the service";
@@ -91,7 +91,7 @@ class DefaultRaft extends RaftCluster {
     return own ? diskWith(emptyLog, leader.disk.clusterId, own.id) : "no cluster expects this member";
   }
   /** The process copies the data, and asks for its vote until it has got it once. */
-  #joinAsVoter(host: Host, source: Peer): Disk {
+  #joinAsVoter(host: Host, source: SimulatedPeer): Disk {
     const member: RecordedMember = { ...this.#newLearner(host), ...this.nameOf(host.name), role: "voter" };
     const disk = copyOf(source, member.id);
     const ask = (): void => {
@@ -106,7 +106,7 @@ class DefaultRaft extends RaftCluster {
     return disk;
   }
   /** No command has registered this learner, so it leaves the list when its process exits. */
-  #joinAsLearner(host: Host, leader: Peer): void {
+  #joinAsLearner(host: Host, leader: SimulatedPeer): void {
     const learner = this.#newLearner(host);
     const others = leader.members.filter((member) =>
       member.role !== "learner" || this.world.nodeOf(member) !== host.node
@@ -144,7 +144,7 @@ class DefaultRaft extends RaftCluster {
     return realmOf(this.#founders(host));
   }
   /** The leader that a client on this host reaches through any member. */
-  #leaderFrom(host: Host): Peer | undefined {
+  #leaderFrom(host: Host): SimulatedPeer | undefined {
     return [...this.peers].filter((peer) => this.world.connects(host.name, peer.host))
       .map((peer) => this.leaderOf(peer)).find((leader) => leader !== undefined);
   }
@@ -168,21 +168,22 @@ class DefaultRaft extends RaftCluster {
   /** The commands that `declared_effects.ts` puts in the place of the plugin's own. */
   commands(host: Host, by: RunHistory | undefined): Commands {
     const { world } = this;
-    const viaLeader = (act: (leader: Peer, ...args: string[]) => Said): Program => async ([, ...args]) => {
-      await world.time.sleep(world.random.int(10, 30));
-      const leader = this.#leaderFrom(host);
-      if (leader !== undefined) return act(leader, ...args);
-      await world.time.sleep(5_000);
-      return TIMEOUT;
-    };
+    const viaLeader =
+      (act: (leader: SimulatedPeer, ...args: string[]) => ShellResult): Program => async ([, ...args]) => {
+        await world.time.sleep(world.random.int(10, 30));
+        const leader = this.#leaderFrom(host);
+        if (leader !== undefined) return act(leader, ...args);
+        await world.time.sleep(5_000);
+        return TIMEOUT;
+      };
     // A leader that removes itself commits that, and then steps down.
-    const change = (leader: Peer, what: string, next: readonly RecordedMember[]): Said =>
+    const change = (leader: SimulatedPeer, what: string, next: readonly RecordedMember[]): ShellResult =>
       this.reconfigure(leader, next, what, by) || leader.members === next ? ok : TIMEOUT;
-    const remove = (leader: Peer, id?: string): Said =>
+    const remove = (leader: SimulatedPeer, id?: string): ShellResult =>
       leader.members.some((member) => member.id === id)
         ? change(leader, `remove ${id}`, leader.members.filter((member) => member.id !== id))
         : ok;
-    const learnerOn = ({ members }: Peer, name: string): RecordedMember | undefined =>
+    const learnerOn = ({ members }: SimulatedPeer, name: string): RecordedMember | undefined =>
       members.find((member) => member.role === "learner" && world.nodeOf(member)?.name === name);
     return {
       raft_preflight: () => preflight(world, host),

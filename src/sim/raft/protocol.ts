@@ -6,11 +6,11 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { emptyLog, following, isVoter, majority, newer, type Peer, votersOf } from "../peer.ts";
+import { emptyLog, following, isVoter, majority, newer, type SimulatedPeer, votersOf } from "../peer.ts";
 import { type BaseMedium, Elections } from "../consensus.ts";
 
 /** What Raft needs from the simulated service. */
-export interface Medium extends BaseMedium {
+export interface RaftMedium extends BaseMedium {
   /** A member's process exits when the member learns of its removal. */
   readonly exitsWhenRemoved: boolean;
   /** What the member on this host publishes about itself after its first start. */
@@ -19,15 +19,15 @@ export interface Medium extends BaseMedium {
 
 const ELECTION_MS = 1_000;
 
-export class Raft extends Elections<Peer, Medium> {
+export class Raft extends Elections<SimulatedPeer, RaftMedium> {
   protected readonly timeoutMs = ELECTION_MS;
 
-  protected mayStand(peer: Peer): boolean {
+  protected mayStand(peer: SimulatedPeer): boolean {
     return isVoter(peer.members, peer.id);
   }
 
   /** The leader of this peer's cluster, if it has a majority and the peer can hear it. */
-  leaderOf(peer: Peer): Peer | undefined {
+  leaderOf(peer: SimulatedPeer): SimulatedPeer | undefined {
     this.catchUp();
     if (peer.leads) return peer.lostSince === undefined ? peer : undefined;
     if (!peer.hearing) return undefined;
@@ -38,7 +38,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** Appends to a leader's log: true when a majority holds it, false when that is not known yet. */
-  propose(leader: Peer, config?: readonly RecordedMember[]): boolean {
+  propose(leader: SimulatedPeer, config?: readonly RecordedMember[]): boolean {
     const { disk } = leader;
     // One change of members at a time: the last one has to be committed first.
     if (config !== undefined && disk.commit !== disk.log) return false;
@@ -50,7 +50,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** Transfers leadership: `heir` starts an election at once, and the others wait for it. */
-  handOver(leader: Peer, heir: Peer): void {
+  handOver(leader: SimulatedPeer, heir: SimulatedPeer): void {
     this.change(() => {
       this.stepDown(leader, this.medium.world.time.now);
       for (const peer of this.peers) {
@@ -63,7 +63,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** Since when a peer counts another member as connected. etcd's strict reconfiguration check uses this. */
-  connectedSince(peer: Peer, id: string, silentMs: number): number | undefined {
+  connectedSince(peer: SimulatedPeer, id: string, silentMs: number): number | undefined {
     if (peer.id === id) return 0;
     const contact = peer.contacts.get(id);
     if (contact === undefined) return undefined;
@@ -89,7 +89,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** One round of a leader; true if it has changed something that needs another round. */
-  #lead(leader: Peer, up: readonly Peer[], now: number): boolean {
+  #lead(leader: SimulatedPeer, up: readonly SimulatedPeer[], now: number): boolean {
     const { disk } = leader;
     if (!leader.leads) return false;
     const group = up.filter((peer) =>
@@ -140,7 +140,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** A running member publishes its name through the log. From then on it counts as started. */
-  #publish(leader: Peer, group: readonly Peer[]): boolean {
+  #publish(leader: SimulatedPeer, group: readonly SimulatedPeer[]): boolean {
     const { disk } = leader;
     const nameless = group.find((peer) =>
       peer.disk.log === disk.log &&
@@ -155,7 +155,7 @@ export class Raft extends Elections<Peer, Medium> {
   }
 
   /** Pre-vote and vote in one: a voter votes for a candidate that is not behind it, unless it hears a leader. */
-  #stand(peer: Peer, up: readonly Peer[], now: number): boolean {
+  #stand(peer: SimulatedPeer, up: readonly SimulatedPeer[], now: number): boolean {
     if (!this.mayStand(peer)) return false;
     const voters = up.filter((other) =>
       other !== peer && other.disk.realm === peer.disk.realm && isVoter(peer.members, other.id) &&

@@ -5,7 +5,7 @@
  */
 import { delayed, loadUnit, pairs, preflight, setKeys, stage, startNew } from "../commands.ts";
 import { heldNow, systemctl } from "../systemd.ts";
-import { failed, ok, type Said } from "../shell.ts";
+import { failed, ok, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import type { Commands } from "../model.ts";
@@ -60,14 +60,14 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     back.delete(host.name);
     if (failed !== undefined) programs.failed.set(host.name, failed);
   };
-  const keepId = async (ensemble: string, id: string): Promise<Said> => {
+  const keepId = async (ensemble: string, id: string): Promise<ShellResult> => {
     const highest = () => Number(readNote(leader()?.disk.commit.note)?.highest ?? 0);
     if (await role("0") === undefined) return failed("the record cannot be read back");
     if (highest() >= Number(id)) return ok;
     await note(`${ensemble} ${id}`);
     return highest() >= Number(id) ? ok : failed("its id was not written down");
   };
-  const begins = (next: Disk | undefined, lines: readonly string[]): Said => {
+  const begins = (next: Disk | undefined, lines: readonly string[]): ShellResult => {
     if (next === undefined) return failed("all 255 ids of servers were given");
     host.next = {
       ...next,
@@ -76,7 +76,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     return ok;
   };
 
-  const name = async (text: string): Promise<Said> => {
+  const name = async (text: string): Promise<ShellResult> => {
     if (leader()?.disk.log.note === undefined) await note(text);
     if (await role("0") === undefined) return failed("the record cannot be read back");
     const own = readNote(text)?.name;
@@ -95,7 +95,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     return ok;
   });
 
-  const saveSnapshot = async (file: string): Promise<Said> => {
+  const saveSnapshot = async (file: string): Promise<ShellResult> => {
     const list = await record();
     const server = zk.on(host);
     if (list === undefined || server === undefined) return failed("the server here serves no read");

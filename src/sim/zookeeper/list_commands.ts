@@ -5,7 +5,7 @@
  * @module
  */
 import { heldNow, systemctl } from "../systemd.ts";
-import { failed, ok, type Said } from "../shell.ts";
+import { failed, ok, type ShellResult } from "../shell.ts";
 import type { Host } from "../host.ts";
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
@@ -18,7 +18,7 @@ import { judgeId } from "./reconfig.ts";
 import type { List, Server } from "./zab.ts";
 
 /** `zk_keeps_log` */
-export const lacksLog = ({ volume }: Host): Said | undefined =>
+export const lacksLog = ({ volume }: Host): ShellResult | undefined =>
   volume.disk?.torn === true
     ? failed("there is no log any more: the next run repairs this server")
     : undefined;
@@ -39,7 +39,7 @@ async function depose(zk: ZooKeeper, host: Host, own: Server, forMs: number): Pr
 }
 
 /** `zk_restart`; `spared`: if it leads, another one can. */
-export async function restart(zk: ZooKeeper, host: Host, spared: boolean): Promise<Said> {
+export async function restart(zk: ZooKeeper, host: Host, spared: boolean): Promise<ShellResult> {
   const not = lacksLog(host) ?? heldNow(host);
   if (not !== undefined) return not;
   const own = zk.on(host);
@@ -154,7 +154,7 @@ function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
 }
 
 /** `set -v` of /quorate. */
-function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: RunHistory): Said {
+function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: RunHistory): ShellResult {
   const { world, consensus: zab } = zk;
   const was = readNote(leader.disk.log.note);
   if (was !== undefined && String(was.version) !== version) {

@@ -16,7 +16,7 @@ import { commandsOf } from "./commands.ts";
 import { changeByHand, finishingOfList, form, removalOfObserver } from "./operator.ts";
 import { readList, readNote, SERVERS, versionIn, voterText, writeList } from "./list.ts";
 import { detailsOf, viewOf } from "./view.ts";
-import { type Medium, Server, Zab } from "./zab.ts";
+import { Server, Zab, type ZabMedium } from "./zab.ts";
 import type { ZooKeeperDetails } from "../../../plugins/zookeeper/details.ts";
 import {
   clientAddress,
@@ -43,7 +43,7 @@ export const modelFor = (options: ZooKeeperOptions, on: (node: string) => ZooKee
     ),
 });
 
-export class ZooKeeper extends Cluster<Server> implements Medium {
+export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   readonly called = "java";
   readonly notifies = false;
   readonly handsOver = false;

@@ -7,7 +7,7 @@
 import type { RunHistory } from "../checks/invariants.ts";
 import { judgeMemberChange } from "../checks/member_changes.ts";
 import type { Host } from "../host.ts";
-import { failed, type Said } from "../shell.ts";
+import { failed, type ShellResult } from "../shell.ts";
 import type { ZooKeeper } from "./model.ts";
 import { readServer, writeServer } from "./list.ts";
 import type { List, Server } from "./zab.ts";
@@ -27,7 +27,7 @@ export async function reconfigure(
   host: Host,
   wish: Wish,
   by: RunHistory | undefined,
-): Promise<Said> {
+): Promise<ShellResult> {
   const { world } = zk;
   await world.time.sleep(world.random.int(200, 700));
   const server = zk.on(host);
@@ -44,7 +44,7 @@ export async function reconfigure(
 }
 
 /** PrepRequestProcessor, OpCode.reconfig. */
-function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | undefined): Said {
+function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | undefined): ShellResult {
   const { world, consensus: zab } = zk;
   const { list } = leader;
   if (zab.changing(leader)) return failed("Another reconfiguration is in progress");

@@ -7,13 +7,22 @@
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
-import { type Disk, emptyLog, type Entry, following, isVoter, majority, newer, Peer } from "../peer.ts";
+import {
+  type Disk,
+  emptyLog,
+  type Entry,
+  following,
+  isVoter,
+  majority,
+  newer,
+  SimulatedPeer,
+} from "../peer.ts";
 import { type BaseMedium, Elections } from "../consensus.ts";
 
 export type List = readonly RecordedMember[];
 
 /** What the protocol needs from the simulated service. */
-export interface Medium extends BaseMedium {
+export interface ZabMedium extends BaseMedium {
   /** The list that a server has received. It is stored beside the config, not with the data. */
   listed(server: Server): void;
   /** It has all that its leader has, for the first time since it was started. */
@@ -30,7 +39,7 @@ export const SILENT_MS = 2_000;
 const SYNC_MS = 10_000;
 
 /** A running server. */
-export class Server extends Peer {
+export class Server extends SimulatedPeer {
   /** While it leads: it has brought its history to a majority since it was elected. */
   established = false;
   follows: Server | undefined;
@@ -65,13 +74,13 @@ export class Server extends Peer {
   }
 }
 
-export class Zab extends Elections<Server, Medium> {
+export class Zab extends Elections<Server, ZabMedium> {
   protected readonly timeoutMs = SILENT_MS;
   /** The transaction that brought a list; a list that was only ever in a file has none. */
   readonly #versions = new WeakMap<List, number>();
 
   /** `fixed`: the lists are static, so the servers do not exchange them. */
-  constructor(medium: Medium, readonly fixed = false) {
+  constructor(medium: ZabMedium, readonly fixed = false) {
     super(medium);
   }
 
@@ -85,7 +94,7 @@ export class Zab extends Elections<Server, Medium> {
   }
 
   /** The leader of this server, if the server reaches it and it has a majority. */
-  leaderOf(peer: Peer): Server | undefined {
+  leaderOf(peer: SimulatedPeer): Server | undefined {
     this.catchUp();
     const server = [...this.peers].find((other) => other === peer);
     if (server === undefined || !(server.leads || server.hearing)) return undefined;

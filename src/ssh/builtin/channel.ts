@@ -6,7 +6,7 @@
 import { constants } from "node:os";
 // @ts-types="@types/ssh2"
 import type { ClientChannel } from "ssh2";
-import type { Channel, Ending, OutputSink } from "../client.ts";
+import type { Channel, CommandEnd, OutputSink } from "../client.ts";
 
 /** The exit status of a command. Create it as soon as the command starts, or the status may be missed. */
 export class ExitStatus {
@@ -24,11 +24,11 @@ export function channelOf(
   receiver: OutputSink,
   onGone: (listener: (detail: string) => void) => () => void,
 ): Channel {
-  const ended = Promise.withResolvers<Ending>();
+  const ended = Promise.withResolvers<CommandEnd>();
   let readToEnd = false;
-  const exited = (otherwise: string): Ending =>
+  const exited = (otherwise: string): CommandEnd =>
     status.code === undefined ? { kind: "lost", detail: otherwise } : { kind: "exited", code: status.code };
-  const settle = (ending: Ending) => {
+  const settle = (ending: CommandEnd) => {
     stopListening();
     ended.resolve(ending);
   };

@@ -15,7 +15,7 @@ import { login } from "./login.ts";
 import { ProxySocket, startProxy } from "./proxy_socket.ts";
 import { messageOf } from "../trouble.ts";
 import type { Channel, Connection, ConnectionLifetime, OutputSink } from "../client.ts";
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import { KeyFiles } from "./private_keys.ts";
 import { SessionSlots } from "../max_sessions.ts";
 import type { Trouble } from "../../model/fleet.ts";
@@ -141,7 +141,7 @@ export class BuiltIn implements Connection {
 
 /** Opens a connection, through `via` if that is given. The endpoint's timeout covers all phases. */
 export async function connect(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   via: BuiltIn | undefined,
   resources: SharedResources,
 ): Promise<BuiltIn | Trouble> {
@@ -154,7 +154,7 @@ export async function connect(
 }
 
 async function attempt(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   via: BuiltIn | undefined,
   resources: SharedResources,
   types: readonly string[],
@@ -237,7 +237,7 @@ function skipHostKeyProofs(client: Client): void {
 }
 
 /** ssh2 never disables Nagle's algorithm, with which a command on an open connection takes 90 ms instead of 5 ms. */
-function openSocket({ host, port }: Endpoint): Duplex {
+function openSocket({ host, port }: SshEndpoint): Duplex {
   const sock = tcpConnect({ host, port });
   sock.setNoDelay(true);
   return withCombinedWrites(sock);

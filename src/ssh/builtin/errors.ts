@@ -4,7 +4,7 @@
  * @module
  */
 import type { Trouble } from "../../model/fleet.ts";
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { allowForwarding, codeOf, messageOf, NO_COMMON_ALGORITHM, SLOW } from "../trouble.ts";
 import type { ProxySocket } from "./proxy_socket.ts";
@@ -19,7 +19,7 @@ export function isRefusal(thrown: unknown): boolean {
     /too many authentication/i.test(thrown.message);
 }
 
-export function explain(endpoint: Endpoint, phase: ConnectPhase, thrown: unknown): Trouble {
+export function explain(endpoint: SshEndpoint, phase: ConnectPhase, thrown: unknown): Trouble {
   const from = endpoint.jump === undefined ? "" : ` through ${endpoint.jump.name}`;
   const [said, unblock] = endpoint.jump !== undefined && isProhibited(thrown)
     ? ["forwarding is administratively prohibited there", allowForwarding(endpoint.jump.name)]
@@ -32,7 +32,7 @@ const isProhibited = (thrown: unknown): boolean =>
   thrown instanceof Error && "reason" in thrown && thrown.reason === 1;
 
 /** The ProxyCommand of ssh_config did not reach an SSH server. */
-export function proxyTrouble(endpoint: Endpoint, { said }: ProxySocket, thrown: unknown): Trouble {
+export function proxyTrouble(endpoint: SshEndpoint, { said }: ProxySocket, thrown: unknown): Trouble {
   const message = messageOf(thrown);
   const proxyOutput = said === "" || message.includes(said) ? "" : `; ProxyCommand says: ${said}`;
   return {
@@ -44,7 +44,7 @@ export function proxyTrouble(endpoint: Endpoint, { said }: ProxySocket, thrown: 
   };
 }
 
-const addressText = ({ name, host, port }: Endpoint): string =>
+const addressText = ({ name, host, port }: SshEndpoint): string =>
   host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
 
 function describeError(thrown: unknown, phase: ConnectPhase): readonly [said: string, unblock: string] {

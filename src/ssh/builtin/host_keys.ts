@@ -17,7 +17,7 @@ import {
   parseKnownHosts,
 } from "./known_hosts.ts";
 import { shellWord } from "../trouble.ts";
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
 /** In the order of OpenSSH 9. SHA-1 signatures (`ssh-rsa`) are rejected, as in OpenSSH since 8.8. */
@@ -42,12 +42,12 @@ export class HostKeys {
   }
 
   /** The known key types of an endpoint, from the lines that are not hashed. */
-  types(endpoint: Endpoint): readonly string[] {
+  types(endpoint: SshEndpoint): readonly string[] {
     return this.#of(endpoint).plainTypes(nameOf(endpoint));
   }
 
   /** Verifies a key in wire format. `asked`: the types that were requested first. */
-  judge(endpoint: Endpoint, key: Uint8Array, asked: readonly string[]): Judgement {
+  judge(endpoint: SshEndpoint, key: Uint8Array, asked: readonly string[]): Judgement {
     const verdict = this.#of(endpoint).verdict(nameOf(endpoint), key);
     if (verdict.kind === "known") return "known";
     if (verdict.kind === "unknown" && verdict.otherTypes.some((type) => !asked.includes(type))) {
@@ -57,16 +57,16 @@ export class HostKeys {
   }
 
   /** The file that has a `@cert-authority` line for the endpoint. */
-  authority(endpoint: Endpoint): string | undefined {
+  authority(endpoint: SshEndpoint): string | undefined {
     return this.#of(endpoint).authority(nameOf(endpoint))?.file;
   }
 
   /** Whether a key of the endpoint itself is known. */
-  knows(endpoint: Endpoint): boolean {
+  knows(endpoint: SshEndpoint): boolean {
     return this.#of(endpoint).knows(nameOf(endpoint));
   }
 
-  #of({ knownHosts: files }: Endpoint): KnownHosts {
+  #of({ knownHosts: files }: SshEndpoint): KnownHosts {
     const id = files.join("\n");
     const known = this.#known.get(id) ?? knownHosts(files.flatMap(readKnownHosts));
     this.#known.set(id, known);
@@ -88,7 +88,7 @@ export function fingerprint(key: Uint8Array): string {
   return `SHA256:${createHash("sha256").update(key).digest("base64").replace(/=+$/, "")}`;
 }
 
-function nameOf({ host, port, hostKeyAlias }: Endpoint): HostName {
+function nameOf({ host, port, hostKeyAlias }: SshEndpoint): HostName {
   return hostKeyAlias === undefined ? { host, port } : { host, port, alias: hostKeyAlias };
 }
 
@@ -101,7 +101,7 @@ function readKnownHosts(file: string) {
 }
 
 function trouble(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   key: Uint8Array,
   verdict: Exclude<HostVerdict, { kind: "known" }>,
 ): Trouble {

@@ -11,7 +11,7 @@ import ssh2 from "ssh2";
 import type { AnyAuthMethod, AuthHandlerMiddleware, BaseAgent } from "ssh2";
 import { fingerprint } from "./host_keys.ts";
 import { shellWord, UNLOCK } from "../trouble.ts";
-import type { Endpoint, Identity } from "../config/endpoint.ts";
+import type { IdentityFile, SshEndpoint } from "../config/endpoint.ts";
 import type { KeyFiles } from "./private_keys.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
@@ -23,11 +23,11 @@ interface Login {
 }
 
 /** Prepares a login. Each key file is read only when it is about to be offered. */
-export function login(endpoint: Endpoint, files: KeyFiles): Login {
+export function login(endpoint: SshEndpoint, files: KeyFiles): Login {
   const offered: Buffer[] = [];
   /** The keys that were offered, and the agents that had none. The texts are built only if the login is rejected. */
   const asked: (() => string)[] = [];
-  const unusable: { readonly identity: Identity; readonly why: string; readonly unblock: string }[] = [];
+  const unusable: { readonly identity: IdentityFile; readonly why: string; readonly unblock: string }[] = [];
   /** The key file that was offered first. */
   let firstKeyFile: string | undefined;
   let remainingMethods: readonly string[] = [];
@@ -43,7 +43,7 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
     }
     yield* keyFiles(endpoint.identities.filter((identity) => identity.from === "default"));
   }
-  function* keyFiles(identities: readonly Identity[]): Generator<AnyAuthMethod> {
+  function* keyFiles(identities: readonly IdentityFile[]): Generator<AnyAuthMethod> {
     for (const identity of identities) {
       const file = files.read(identity, endpoint.passphrase);
       if (file.kind === "key") {
@@ -148,7 +148,7 @@ export function login(endpoint: Endpoint, files: KeyFiles): Login {
 
 /** The command that installs a key, if the server accepts a password. */
 function copyCommand(
-  { name, port, user, jump }: Endpoint,
+  { name, port, user, jump }: SshEndpoint,
   file: string | undefined,
   methods: readonly string[],
 ): string {

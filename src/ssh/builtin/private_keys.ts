@@ -10,7 +10,7 @@ import ssh2 from "ssh2";
 import type { ParsedKey } from "ssh2";
 import { withFullScalar } from "./sec1.ts";
 import { codeOf, messageOf, unlockKey } from "../trouble.ts";
-import type { Endpoint, Identity } from "../config/endpoint.ts";
+import type { IdentityFile, SshEndpoint } from "../config/endpoint.ts";
 
 /** The result of reading a key file. */
 type KeyFile =
@@ -23,14 +23,14 @@ export class KeyFiles {
   readonly #read = new Map<string, KeyFile>();
 
   /** Reads a key file, or returns the cached result. */
-  read({ path }: Identity, passphrase: Endpoint["passphrase"]): KeyFile {
+  read({ path }: IdentityFile, passphrase: SshEndpoint["passphrase"]): KeyFile {
     const found = this.#read.get(path) ?? readKey(path, passphrase);
     this.#read.set(path, found);
     return found;
   }
 
   /** The public key in wire format, from `PATH.pub` or the file itself. It is available even if the private key is unusable. */
-  publicHalf(identity: Identity): Buffer | undefined {
+  publicHalf(identity: IdentityFile): Buffer | undefined {
     const known = this.#read.get(identity.path);
     if (known?.kind === "key") return known.key.getPublicSSH();
     for (const path of [`${identity.path}.pub`, identity.path]) {
@@ -45,7 +45,7 @@ export class KeyFiles {
   }
 }
 
-function readKey(path: string, passphrase: Endpoint["passphrase"]): KeyFile {
+function readKey(path: string, passphrase: SshEndpoint["passphrase"]): KeyFile {
   let text: string;
   try {
     text = Deno.readTextFileSync(path);

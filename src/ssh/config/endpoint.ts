@@ -20,14 +20,14 @@ import type { SshSettings } from "./settings.ts";
 import type { Trouble } from "../../model/fleet.ts";
 
 /** A key file to offer. */
-export interface Identity {
+export interface IdentityFile {
   readonly path: string;
   /** `default`: one of OpenSSH's default file names, which may be missing. */
   readonly from: "settings" | "sshConfig" | "default";
 }
 
 /** One SSH server to log in to. */
-export interface Endpoint {
+export interface SshEndpoint {
   /** The name for messages: the config's `host`, or the hop in `jump`. */
   readonly name: string;
   readonly host: string;
@@ -37,7 +37,7 @@ export interface Endpoint {
   readonly hostKeyAlias: string | undefined;
   /** The user's own files come first. A new key would be added to the first file. */
   readonly knownHosts: readonly string[];
-  readonly identities: readonly Identity[];
+  readonly identities: readonly IdentityFile[];
   /** The agent's socket. */
   readonly agent: string | undefined;
   /** The agent's keys are offered only if they are among `identities`. */
@@ -45,7 +45,7 @@ export interface Endpoint {
   readonly connectTimeoutMs: number;
   readonly passphrase: () => string | undefined;
   /** The jump host. */
-  readonly jump: Endpoint | undefined;
+  readonly jump: SshEndpoint | undefined;
   /** `ProxyCommand` of ssh_config, with its tokens expanded. Never set together with `jump`. */
   readonly proxy: string | undefined;
   /** The settings of the config. They must be passed to `ssh`, which reads only ssh_config. */
@@ -59,7 +59,7 @@ export interface Endpoint {
 }
 
 /** The local environment that endpoints are resolved in. The ssh_config files are read once. */
-export interface Surroundings {
+export interface LocalEnvironment {
   /** The ssh_config options of a host. A problem is returned, not thrown. */
   options(host: string): Promise<SshOptions | Trouble>;
   readonly home: string;
@@ -73,7 +73,7 @@ const SYSTEM_KNOWN_HOSTS = ["/etc/ssh/ssh_known_hosts", "/etc/ssh/ssh_known_host
 const DEFAULT_CONNECT_TIMEOUT_MS = 10_000;
 
 /** Reads the environment now, and the user's and the system's ssh_config on first use. */
-export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): Surroundings {
+export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): LocalEnvironment {
   let configs: readonly SshConfig[] | undefined;
   return {
     home,
@@ -98,8 +98,8 @@ export function readSurroundings(home = Deno.env.get("HOME") ?? homedir()): Surr
 export async function findEndpoint(
   host: string,
   settings: SshSettings,
-  local: Surroundings,
-): Promise<Endpoint | Trouble> {
+  local: LocalEnvironment,
+): Promise<SshEndpoint | Trouble> {
   const options = await local.options(host);
   if ("code" in options) return options;
   const direct = hop(host, settings, options, local);
@@ -117,7 +117,7 @@ export const passesConnection = ({ proxycommand, proxyusefdpass }: SshOptions): 
   isSet(proxycommand) && isYes(proxyusefdpass);
 
 /** The endpoint with the command that ssh_config sets for it. */
-function withProxy(endpoint: Endpoint, options: SshOptions): Endpoint | Trouble {
+function withProxy(endpoint: SshEndpoint, options: SshOptions): SshEndpoint | Trouble {
   const { name, host, port, user, hostKeyAlias } = endpoint;
   if (passesConnection(options) && endpoint.given.client !== "built-in") return endpoint;
   const tokens = { h: host, k: hostKeyAlias ?? name, n: name, p: String(port), r: user };
@@ -129,10 +129,10 @@ function withProxy(endpoint: Endpoint, options: SshOptions): Endpoint | Trouble 
 async function findJump(
   hops: readonly string[],
   settings: SshSettings,
-  local: Surroundings,
+  local: LocalEnvironment,
   depth: number,
-): Promise<Endpoint | Trouble> {
-  let before: Endpoint | undefined;
+): Promise<SshEndpoint | Trouble> {
+  let before: SshEndpoint | undefined;
   for (const text of hops) {
     const named = parseHop(text);
     if (named === undefined || depth > 8) {
@@ -189,9 +189,9 @@ function hop(
   name: string,
   settings: SshSettings,
   options: SshOptions,
-  local: Surroundings,
+  local: LocalEnvironment,
   userElse?: string,
-): Endpoint {
+): SshEndpoint {
   const first = (keyword: keyof SshOptions) => options[keyword]?.[0];
   const user = settings.user ?? first("user") ?? userElse ?? local.localUser;
   const port = settings.port ?? Number(first("port") ?? 22);
@@ -208,7 +208,7 @@ function hop(
     L: hostname().split(".")[0] ?? "",
   };
   const path = (text: string) => expand(text.replace(/^~(?=\/|$)/, local.home), tokens);
-  const identities: Identity[] = [
+  const identities: IdentityFile[] = [
     ...(settings.identityFiles ?? []).map((file) => ({ path: path(file), from: "settings" as const })),
     ...(options.identityfile ?? []).map((file) => ({ path: path(file), from: "sshConfig" as const })),
     ...DEFAULT_IDENTITIES.map((file) => ({ path: `${local.home}/.ssh/${file}`, from: "default" as const })),
@@ -245,7 +245,7 @@ function hop(
 /** `IdentityAgent` of ssh_config: a path, `none`, or a variable by its name; left out: `$SSH_AUTH_SOCK`. */
 function agentSocket(
   value: string | undefined,
-  local: Surroundings,
+  local: LocalEnvironment,
   path: (text: string) => string,
 ): string | undefined {
   if (value === undefined || value === "SSH_AUTH_SOCK") return local.agent;

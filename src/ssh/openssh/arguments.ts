@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import { shellWord } from "../trouble.ts";
 
 /** The control socket and the options file of a shared connection. */
@@ -25,7 +25,7 @@ interface Seconds {
  * that exist. `hasAskpass`: a program supplies the passphrase.
  */
 export function masterConfig(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   home: string,
   seconds: Seconds,
   defaults: readonly string[],
@@ -75,7 +75,7 @@ export function masterConfig(
  * started to listen.
  */
 export function masterArgs(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   place: MasterFiles,
   via: MasterFiles | undefined,
 ): readonly string[] {

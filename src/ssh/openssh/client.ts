@@ -8,7 +8,7 @@ import { Buffer } from "node:buffer";
 import { agentKeys } from "../builtin/agent.ts";
 import { readCertificate, readCertificateFile } from "../builtin/user_certificate.ts";
 import type { Channel, Connection, OutputSink, Spawned } from "../client.ts";
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import type { Masters } from "./masters.ts";
 import { Mux } from "./mux.ts";
 import { commandArgs, masterArgs, masterConfig, type MasterFiles } from "./arguments.ts";
@@ -32,7 +32,7 @@ const ENGLISH = { LC_ALL: "C" };
 
 /** Opens a connection, through `via` if that is given. The endpoint's timeout covers all phases. */
 export async function connect(
-  endpoint: Endpoint,
+  endpoint: SshEndpoint,
   via: OpenSsh | undefined,
   masters: Masters,
 ): Promise<OpenSsh | Trouble> {
@@ -82,7 +82,7 @@ export async function connect(
 }
 
 /** Collects further evidence about a failed login. */
-async function cluesOf({ identities, agent, passphrase }: Endpoint): Promise<Clues> {
+async function cluesOf({ identities, agent, passphrase }: SshEndpoint): Promise<Clues> {
   const keys = agent === undefined ? undefined : await agentKeys(agent);
   const certificates = [
     ...identities.map(({ path }) => `${path}-cert.pub`).map((file) =>

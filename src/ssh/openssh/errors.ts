@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Endpoint } from "../config/endpoint.ts";
+import type { SshEndpoint } from "../config/endpoint.ts";
 import { TURNED_AWAY } from "../retry_dropped_logins.ts";
 import { stderrLines } from "../stderr.ts";
 import { allowForwarding, shellWord, SLOW, UNLOCK, unlockKey } from "../trouble.ts";
@@ -26,7 +26,7 @@ export const OWN_FOLDER =
   "make /tmp on this machine writable and executable for this user, or set XDG_RUNTIME_DIR to a writable and executable folder";
 
 /** Explains why `ssh` could not connect. `said`: its whole output. */
-export function troubleOf(endpoint: Endpoint, said: string, clues: Clues = {}): Trouble {
+export function troubleOf(endpoint: SshEndpoint, said: string, clues: Clues = {}): Trouble {
   const { name, host, port, user } = endpoint;
   const who = host === name ? `${host}:${port}` : `${name} (${host}:${port})`;
   const lines = stderrLines(said);
@@ -131,7 +131,7 @@ export function wordsOf(said: string): string {
 const FOLLOW_UP = /\bUNKNOWN port \d+|^kex_exchange_identification: (Connection closed|read|write)\b/;
 
 /** How an operator accepts a host key. A key that is written to /dev/null is lost. */
-function accept({ name, knownHosts }: Endpoint): string {
+function accept({ name, knownHosts }: SshEndpoint): string {
   if (knownHosts[0] !== "/dev/null") {
     return `connect once by hand: \`ssh ${shellWord(name)}\``;
   }

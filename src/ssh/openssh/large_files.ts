@@ -7,8 +7,8 @@
 import type { Reply } from "../../model/fleet.ts";
 import {
   type Channel,
+  type CommandEnd,
   type Connection,
-  type Ending,
   lost,
   type OutputSink,
   type Spawned,
@@ -30,7 +30,7 @@ export const overPipes = (connection: Connection, spawn: Spawn): Connection => (
 
 function channelOver({ process, kill }: Spawned, receiver: OutputSink): Channel {
   const input = process.stdin.getWriter();
-  const ended = Promise.withResolvers<Ending>();
+  const ended = Promise.withResolvers<CommandEnd>();
   const abandon = (detail: string): void => {
     ended.resolve({ kind: "lost", detail });
     kill();

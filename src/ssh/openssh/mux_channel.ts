@@ -5,7 +5,7 @@
  */
 import type { Buffer } from "node:buffer";
 import { signalCode } from "../builtin/channel.ts";
-import type { Channel, Ending, OutputSink } from "../client.ts";
+import type { Channel, CommandEnd, OutputSink } from "../client.ts";
 import { field, fieldAt, MESSAGE, uint32 } from "./wire.ts";
 
 /** The receive window and the largest message, in bytes. OpenSSH uses the same values. */
@@ -15,11 +15,11 @@ const PACKET = 32 * 1024;
 type Send = (type: number, ...fields: readonly Uint8Array[]) => void;
 
 export class MuxChannel implements Channel {
-  readonly ended: Promise<Ending>;
+  readonly ended: Promise<CommandEnd>;
   /** Resolves when the server has refused or closed the session. Until then it counts for `MaxSessions`. */
   readonly released: Promise<"refused" | "closed">;
   readonly #release: (how: "refused" | "closed") => void;
-  readonly #settle: (ending: Ending) => void;
+  readonly #settle: (ending: CommandEnd) => void;
   readonly #begun = Promise.withResolvers<void>();
   readonly #command: string;
   readonly #receiver: OutputSink;
@@ -44,7 +44,7 @@ export class MuxChannel implements Channel {
 
   /** `id`: our id of this channel, which the server's messages carry. */
   constructor(id: number, command: string, receiver: OutputSink, send: Send) {
-    const ended = Promise.withResolvers<Ending>();
+    const ended = Promise.withResolvers<CommandEnd>();
     this.ended = ended.promise;
     this.#settle = ended.resolve;
     const released = Promise.withResolvers<"refused" | "closed">();

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { type Answer, AnswerReader, type PartialAnswer } from "./reply_frames.ts";
-import { type Channel, type Connection, type Ending, lost, timedOut } from "../client.ts";
-import { type Input, KILL_AFTER_MS, newTag, runInput } from "./login_shell_and_sudo.ts";
+import { AnswerReader, type PartialAnswer, type ReplyStreams } from "./reply_frames.ts";
+import { type Channel, type CommandEnd, type Connection, lost, timedOut } from "../client.ts";
+import { KILL_AFTER_MS, newTag, runInput, type ShellInput } from "./login_shell_and_sudo.ts";
 import { NextShell } from "./next_shell.ts";
 import { messageOf } from "../trouble.ts";
 import type { Reply, Trouble } from "../../model/fleet.ts";
@@ -39,7 +39,7 @@ export class RemoteShell {
   /** Starts a program, without sending its input yet. A `Trouble` means that nothing has run on the node. */
   static async open(
     connection: Connection,
-    input: Input,
+    input: ShellInput,
     settings: ExecSettings,
     timeoutMs: number,
   ): Promise<RemoteShell | Trouble> {
@@ -56,7 +56,7 @@ export class RemoteShell {
   }
 
   /** Sends bytes and waits for the reply. Abandons the channel after `timeoutMs`. */
-  async ask(reader: AnswerReader, bytes: Uint8Array, timeoutMs: number): Promise<Answer | Ending> {
+  async ask(reader: AnswerReader, bytes: Uint8Array, timeoutMs: number): Promise<ReplyStreams | CommandEnd> {
     this.#listener.reader = reader;
     const timer = setTimeout(
       () => this.channel.abandon(`there was no answer within ${Math.round(timeoutMs / 1000)} s`),
@@ -118,7 +118,12 @@ export async function runScript(
 }
 
 /** Converts an answer to a reply. `begun`: when the script was sent. */
-export function replyOf(answer: Answer, begun: number, timeoutMs: number, settings: ExecSettings): Reply {
+export function replyOf(
+  answer: ReplyStreams,
+  begun: number,
+  timeoutMs: number,
+  settings: ExecSettings,
+): Reply {
   const { code, stdout, stderr } = answer;
   if (answer.late) return { kind: "timedOut", stdout: new Uint8Array(), stderr };
   if (answer.tooLong) return lost(`it wrote more than ${settings.maxOutput} bytes, which were not kept`);
@@ -129,7 +134,7 @@ export function replyOf(answer: Answer, begun: number, timeoutMs: number, settin
 
 /** Interprets the exit of a program that has sent no answer. */
 export function withoutAnswer(
-  ending: Ending,
+  ending: CommandEnd,
   heard: Pick<PartialAnswer, "stdout" | "stderr"> & Partial<PartialAnswer>,
   settings: ExecSettings,
 ): Reply | Trouble {

@@ -4,11 +4,11 @@
  * @module
  */
 import { AnswerReader } from "./reply_frames.ts";
-import { type Connection, type Ending, lost } from "../client.ts";
+import { type CommandEnd, type Connection, lost } from "../client.ts";
 import { agentInput, BUSY, newTag, pingFrame, quitFrame, runFrame } from "./login_shell_and_sudo.ts";
 import { type ExecSettings, GRACE_MS, keepShellReady, RemoteShell, replyOf, withoutAnswer } from "./exec.ts";
 import { isTrouble, unreachable } from "../trouble.ts";
-import type { Answer } from "./reply_frames.ts";
+import type { ReplyStreams } from "./reply_frames.ts";
 import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts";
 
 /** The timeout for taking a lock. A lock that is busy is not waited for. */
@@ -69,7 +69,7 @@ class AgentSession implements Session {
   #uptime = 0;
   #repliedAt = 0;
 
-  constructor(node: string, shell: RemoteShell, first: Answer, settings: ExecSettings) {
+  constructor(node: string, shell: RemoteShell, first: ReplyStreams, settings: ExecSettings) {
     this.node = node;
     this.found = new TextDecoder().decode(first.stdout).trim();
     this.#shell = shell;
@@ -135,7 +135,7 @@ class AgentSession implements Session {
     frame: (tag: string) => Uint8Array,
     timeoutMs: number,
     maxOutput = this.#settings.maxOutput,
-  ): Promise<Answer | Ending | Trouble> {
+  ): Promise<ReplyStreams | CommandEnd | Trouble> {
     this.#pending++;
     const asked = this.#turn.then(async () => {
       try {
@@ -156,13 +156,13 @@ class AgentSession implements Session {
     return asked;
   }
 
-  #synchronise({ uptime }: Answer): void {
+  #synchronise({ uptime }: ReplyStreams): void {
     this.#uptime = uptime;
     this.#repliedAt = performance.now();
   }
 }
 
-const endingText = (ending: Ending): string =>
+const endingText = (ending: CommandEnd): string =>
   ending.kind === "lost" ? ending.detail : `the process that held the lock exited with code ${ending.code}`;
 
 const sessionEnded = (node: string, why: string): Trouble => ({

@@ -50,13 +50,13 @@ one() {
 `;
 
 /** Input for a script that runs at once: the program, its one frame, and the script. Its command line is always the same. */
-export function runInput(tag: string, script: string, timeoutMs: number): Input {
+export function runInput(tag: string, script: string, timeoutMs: number): ShellInput {
   const body = scriptBody(tag, script);
   return input(`one ${tag} ${timeoutMs / 1000} 0 ${body.length}`.padEnd(100), body);
 }
 
 /** Input that prints a line with the tag, and then a file. */
-export function fetchInput(tag: string, path: string, timeoutMs: number): Input {
+export function fetchInput(tag: string, path: string, timeoutMs: number): ShellInput {
   const seconds = timeoutMs / 1000;
   return input(
     `echo ${tag}; exec $limit -k ${KILL_AFTER_MS / 1000} ${seconds} cat -- ${shellWord(path)}`,
@@ -65,7 +65,7 @@ export function fetchInput(tag: string, path: string, timeoutMs: number): Input 
 }
 
 /** Input that prints the tag, and then the tag and `$said` for each line, after the script's function `answer` has got that line. */
-export const dialogInput = (tag: string, script: string): Input =>
+export const dialogInput = (tag: string, script: string): ShellInput =>
   input(
     `${ENVIRONMENT}\n${script}\necho ${tag}; while read -r asked; do said=''; answer "$asked"; printf '%s\\n' "${tag}$said"; done`,
     Buffer.alloc(0),
@@ -76,7 +76,12 @@ export const dialogInput = (tag: string, script: string): Input =>
  * holds the lock, and it waits for its script. So a running script keeps the lock after its manager has died, but a daemon that
  * the script started does not. The line in the lock file shows whether another manager has held the lock in between.
  */
-export function agentInput(tag: string, lockPath: string, holder: string, patienceS = PATIENCE_S): Input {
+export function agentInput(
+  tag: string,
+  lockPath: string,
+  holder: string,
+  patienceS = PATIENCE_S,
+): ShellInput {
   const lock = shellWord(lockPath);
   const directory = shellWord(lockPath.replace(/\/[^/]*$/, "") || "/");
   const word = shellWord(holder);
@@ -131,13 +136,13 @@ export const pingFrame = (tag: string): Buffer => Buffer.from(`ping ${tag}\n`);
 export const quitFrame = (tag: string): Buffer => Buffer.from(`quit ${tag}\n`);
 
 /** A program with the command line that reads and starts it. */
-export interface Input {
+export interface ShellInput {
   /** Works in any login shell: sh, fish and csh parse the quoted text in the same way. `sudo -n` never asks for a password. */
   command(become: boolean): string;
   readonly bytes: Buffer;
 }
 
-function input(last: string, body: Buffer): Input {
+function input(last: string, body: Buffer): ShellInput {
   // Only the last line starts anything, so a truncated program does nothing.
   const program = Buffer.from(FUNCTIONS + last);
   // The startup files of the login shell may have consumed some input. The rest of a script must not run.

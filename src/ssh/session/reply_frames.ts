@@ -6,7 +6,7 @@
 import { Buffer } from "node:buffer";
 
 /** The two streams of one answer, without the surrounding output. */
-export interface Answer {
+export interface ReplyStreams {
   /** The script's exit code, or the code that `say` was given. */
   readonly code: number;
   /** The node's uptime when it ended, in hundredths of a second. */
@@ -33,7 +33,7 @@ export class AnswerReader {
   readonly #out: StreamReader;
   readonly #err: StreamReader;
   readonly #late: string;
-  readonly #done = Promise.withResolvers<Answer>();
+  readonly #done = Promise.withResolvers<ReplyStreams>();
 
   /** `limit`: how many bytes of output are kept, both streams together. */
   constructor(tag: string, limit: number) {
@@ -43,7 +43,7 @@ export class AnswerReader {
   }
 
   /** Resolves when the end line has arrived on both streams. */
-  get answer(): Promise<Answer> {
+  get answer(): Promise<ReplyStreams> {
     return this.#done.promise;
   }
 

@@ -22,7 +22,7 @@ quorate_process_variable() {
 	quorate_process_variables "$1" | sed -n "s/^$2=//p"
 }
 
-# ID NAMES: prints the variables whose names match this expression, a line "--", and the words. `startOf` parses that.
+# ID NAMES: prints the variables whose names match this expression, a line "--", and the words. `parseMemberStart` parses that.
 quorate_process_start() {
 	quorate_process_variables "$1" | sed -nE "/^($2)=/p" && echo -- && quorate_process_words "$1"
 }

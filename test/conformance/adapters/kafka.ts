@@ -10,7 +10,7 @@ import { Controllers, kafkaOptions } from "../../lab/kafka_kit.ts";
 import { CombinedWithLoad, ControllersWithBroker } from "../../lab/kafka_load.ts";
 import type { Adapter } from "../adapter.ts";
 import * as step from "../steps.ts";
-import { scenario, type Scenarios, type Step, withSite } from "../steps.ts";
+import { scenario, type Scenarios, type ScenarioStep, withSite } from "../steps.ts";
 
 const {
   applies,
@@ -27,14 +27,14 @@ const {
 } = step;
 
 /** Runs shell text on the host of a role. */
-const on = (role: string, script: (site: Controllers) => string): Step =>
+const on = (role: string, script: (site: Controllers) => string): ScenarioStep =>
   withSite(Controllers, (site, s) => site.lab.must(s.host(role), script(site)));
 
 const DROP_INS = "/etc/systemd/system/kafka-controller.service.d";
 const DROP_IN = `${DROP_INS}/format.conf`;
 
 /** The unit formats an empty disk before each start, as many set-ups do. `how` gives the flags, from the member's ids. */
-const formatsAtStart = (how: (voter: string) => string): Step =>
+const formatsAtStart = (how: (voter: string) => string): ScenarioStep =>
   withSite(Controllers, async (site, s) => {
     const host = s.host("follower");
     const cluster = await site.meta(host, "cluster.id");
@@ -56,7 +56,7 @@ const startIsStopped = on(
 );
 
 /** A quorum that a scenario starts by hand would acknowledge writes of the clients, and the scenario then deletes it. */
-const hidesFromClients = (verb: "add" | "del"): Step =>
+const hidesFromClients = (verb: "add" | "del"): ScenarioStep =>
   on("follower", (site) => `ip route ${verb} blackhole ${site.address("n1").replace(/\d+$/, "2")}`);
 
 const guardStops = (flag: string) =>
@@ -243,7 +243,7 @@ export const simulatedKafka: Adapter = {
 };
 
 /** A former voter keeps its data and its unit, and its broker runs unless a fault has stopped it. */
-const keepsBroker = (role: string): Step =>
+const keepsBroker = (role: string): ScenarioStep =>
   withSite(Controllers, async ({ lab, unit, data, service }, s) => {
     const host = s.host(role);
     assert.equal((await s.bed.setAside(host)).at(-1), s.newestAside.get(host));

@@ -6,8 +6,8 @@ import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import {
-  isLate,
   listText,
+  needsRecordedList,
   SERVERS,
   serving,
   shareQuorum,
@@ -190,8 +190,8 @@ Deno.test("one that was started with the recorded list and serves nothing is not
   const latches = ["n1", "n2", "n4"].reduce((seen, name) => withNode(seen, name, { latch: "none" }), four);
   const started = (details: ZooKeeperDetails) => withNode(latches, "n3", { details });
   assert.match(why(remove(four, 4), started(there)) ?? "", /^S7: listNotSeen member=3$/);
-  assert.ok(isLate(started({ ...there, restartDue: true }), memberOf(four, 3)));
-  assert.ok(!isLate(started(there), memberOf(four, 3)));
+  assert.ok(needsRecordedList(started({ ...there, restartDue: true }), memberOf(four, 3)));
+  assert.ok(!needsRecordedList(started(there), memberOf(four, 3)));
 });
 
 Deno.test("nothing is begun that could not be finished, or whose lists are not known", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readEtcd } from "../../../plugins/etcd/check/read.ts";
-import { notWhole } from "../../../plugins/etcd/settings/nested_data.ts";
+import { unmovableData } from "../../../plugins/etcd/settings/nested_data.ts";
 import type { Change } from "../../../src/model/change.ts";
 import type { RecordedMember } from "../../../src/model/node.ts";
 import { askScript, checkScript, withoutElectionWait } from "../../../src/node/check.ts";
@@ -286,7 +286,7 @@ Deno.test("another etcd whose data lies inside this member's is told, and the me
   assert.equal(facts.settings.ETCD_DATA_DIR, undefined, "what the other one runs with is not this member's");
   assert.ok(facts.notices.some((n) => n.text.includes(`with its data in ${inner}`)));
   const told = (change: Change) =>
-    notWhole(host.options(), change, { nodes: { n1: facts } } as unknown as Observation);
+    unmovableData(host.options(), change, { nodes: { n1: facts } } as unknown as Observation);
   assert.match(told({ case: "retire", node: n1 })?.unblock ?? "", /^on n1: stop that other etcd, move/);
   assert.equal(told({ case: "restart", nodes: [n1] }), undefined);
 });
@@ -309,7 +309,7 @@ Deno.test("a member whose data the config seeks one folder above is itself, and 
 Deno.test("a member with its log outside of its data directory is told, and not removed", () => {
   const refused = (wal: string, change: Change) => {
     const settings = { ETCD_WAL_DIR: wal };
-    return notWhole(options, change, { nodes: { n1: { settings } } } as unknown as Observation)?.reason;
+    return unmovableData(options, change, { nodes: { n1: { settings } } } as unknown as Observation)?.reason;
   };
   const reason = { kind: "unsupported", what: "logElsewhere", node: "n1" };
   assert.deepEqual(refused("/wal", { case: "retire", node: n1 }), reason);

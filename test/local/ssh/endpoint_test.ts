@@ -1,16 +1,16 @@
 import assert from "node:assert/strict";
 import {
   findEndpoint,
+  type LocalEnvironment,
   parseHop,
   readSurroundings,
-  type Surroundings,
 } from "../../../src/ssh/config/endpoint.ts";
 import { isTrouble } from "../../../src/ssh/trouble.ts";
 import type { SshOptions } from "../../../src/ssh/config/ssh_config.ts";
 import type { SshSettings } from "../../../src/ssh/config/settings.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 
-const around = (options: Readonly<Record<string, SshOptions>> = {}): Surroundings => ({
+const around = (options: Readonly<Record<string, SshOptions>> = {}): LocalEnvironment => ({
   home: "/home/op",
   localUser: "op",
   agent: "/run/agent",

@@ -4,16 +4,16 @@ import { AnswerReader } from "../../../src/ssh/session/reply_frames.ts";
 import {
   agentInput,
   fetchInput,
-  type Input,
   newTag,
   pingFrame,
   runFrame,
   runInput,
+  type ShellInput,
 } from "../../../src/ssh/session/login_shell_and_sudo.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 
 /** Runs a program as a login shell would, with so much of its bytes. */
-async function run(input: Input, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {
+async function run(input: ShellInput, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {
   const shell = new Deno.Command("sh", {
     args: ["-c", input.command(false)],
     stdin: "piped",

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import etcdProbe from "../../../plugins/etcd/adopt/probe.sh" with { type: "text" };
 import { readEnvFile } from "../../../plugins/etcd/settings/envfile.ts";
 import { shellFor } from "../../../src/node/shell.ts";
-import { startOf } from "../../../src/playbook/checks/start.ts";
+import { parseMemberStart } from "../../../src/playbook/checks/start.ts";
 import { Host } from "../../unit/node/host.ts";
 import { ENVIRONMENT_SAMPLES } from "./environment_samples.ts";
 
@@ -17,7 +17,7 @@ for (const { form, text, value } of ENVIRONMENT_SAMPLES) {
   Deno.test(`the reader of environment files reads ${form} as systemd does`, async () => {
     await using host = new Host();
     const printed = await output(host, `start_file_variables '${host.write("my env", text)}'; echo --`);
-    assert.equal(startOf(printed).variables.A, value);
+    assert.equal(parseMemberStart(printed).variables.A, value);
     // envfile_test.ts has the one intended difference.
     if (form === "a quote that is never closed") return;
     assert.equal(readEnvFile(text).A?.replaceAll("\n", " "), value);
@@ -40,7 +40,7 @@ Deno.test("quorate_process_start prints only the chosen variables, and keeps eac
   await using host = new Host();
   host.write("01/environ", "KV_A=1\0OTHER=x\nKV_B=2\0");
   host.write("01/cmdline", "kv\0\0--\0a\nb\0");
-  assert.deepEqual(startOf(await output(host, "quorate_process_start 01 'KV_.'")), {
+  assert.deepEqual(parseMemberStart(await output(host, "quorate_process_start 01 'KV_.'")), {
     variables: { KV_A: "1" },
     words: ["kv", "", "--", "a b"],
   });

@@ -14,9 +14,9 @@ import { simulationFor } from "../../../src/manager/simulator_models.ts";
 import type { Event } from "../../../src/model/event.ts";
 import { valuesOf } from "../../../src/sim/command_line.ts";
 import type { Host } from "../../../src/sim/host.ts";
-import { Manager, Run } from "../../../src/sim/manager.ts";
+import { Run, SimulatedManager } from "../../../src/sim/manager.ts";
 import { Random } from "../../../src/sim/random.ts";
-import type { Subject } from "../../../src/sim/scenario.ts";
+import type { SimulatedService } from "../../../src/sim/scenario.ts";
 import { World } from "../../../src/sim/world.ts";
 import type { Blindness } from "../blind/blindness.ts";
 import { SETTLE_MS } from "../blind/cluster_states.ts";
@@ -78,9 +78,9 @@ function configOf({ service, seed }: Scenario, size: number): string {
   });
 }
 
-const subjects = new Map<string, Subject>();
+const subjects = new Map<string, SimulatedService>();
 
-function subjectOf(text: string): Subject {
+function subjectOf(text: string): SimulatedService {
   const known = subjects.get(text);
   if (known !== undefined) return known;
   const { config, problems } = parseConfig(text, "quorate.yaml", configFormat);
@@ -119,10 +119,10 @@ class Process extends Run {
 export class Site implements Disposable {
   readonly world: World;
   readonly #dir = Deno.makeTempDirSync({ prefix: "quorate-agreement-" });
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
   readonly #random: Random;
   readonly #config: string;
-  readonly #subject: Subject;
+  readonly #subject: SimulatedService;
   readonly #blindness = new Map<string, Blindness>();
   #commands = 0;
   /** The injected faults, for the message of a failed test. */

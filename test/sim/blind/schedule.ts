@@ -21,10 +21,10 @@ import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_di
 import { judgeRestore } from "../../../src/rules/recovery/s19_restore.ts";
 import { runCommand, valuesOf } from "../../../src/sim/command_line.ts";
 import type { Host } from "../../../src/sim/host.ts";
-import { Manager, type Run } from "../../../src/sim/manager.ts";
+import { type Run, SimulatedManager } from "../../../src/sim/manager.ts";
 import type { Entry } from "../../../src/sim/peer.ts";
 import { Random } from "../../../src/sim/random.ts";
-import type { Schedule, Subject } from "../../../src/sim/scenario.ts";
+import type { PlayedSchedule, SimulatedService } from "../../../src/sim/scenario.ts";
 import { World } from "../../../src/sim/world.ts";
 import { finished, newRun } from "../runs.ts";
 import { playRange } from "../seeds.ts";
@@ -47,12 +47,14 @@ import { statementsOf } from "./statements.ts";
 
 /** How often a healthy cluster was hidden, a lost quorum was reported, and a new cluster was refused or confirmed. */
 export const counts = ["hidden", "lost", "refused", "confirmed"] as const;
-export type Blinded = Pick<Schedule, "violation" | "trace"> & Readonly<Record<typeof counts[number], number>>;
+export type Blinded =
+  & Pick<PlayedSchedule, "violation" | "trace">
+  & Readonly<Record<typeof counts[number], number>>;
 
 const SNAPSHOT = { path: "snapshot", sha256: "0".repeat(64) };
 
 /** Plays one seed. With `only`, the other invariants of `judge.ts` do not end the schedule. */
-export async function playBlinded(subject: Subject, seed: number, only?: string): Promise<Blinded> {
+export async function playBlinded(subject: SimulatedService, seed: number, only?: string): Promise<Blinded> {
   const played = new Played(subject, seed, only);
   await played.play();
   return { violation: played.world.violation, trace: played.world.trace, ...played.counts };
@@ -64,7 +66,7 @@ class Played {
   readonly #random: Random;
   readonly #target: Target;
   readonly #members: readonly Host[];
-  readonly #manager = new Manager("manager");
+  readonly #manager = new SimulatedManager("manager");
   readonly #blindness = new Map<string, Blindness>();
   readonly #blindnessOf = (node: string): Blindness => this.#blindness.get(node) ?? {};
   #isIdle = false;
@@ -72,7 +74,7 @@ class Played {
   /** The members have changed, so `#members` no longer describes the voters. */
   #isReconfigured = false;
 
-  constructor(readonly subject: Subject, seed: number, readonly only: string | undefined) {
+  constructor(readonly subject: SimulatedService, seed: number, readonly only: string | undefined) {
     const random = this.#random = new Random(seed);
     const { target, model, service } = subject;
     const size = random.pick([1, 2, 3, 3, 3, 3, 4, 5].filter((count) => count >= (model.fewest ?? 1))) ?? 3;

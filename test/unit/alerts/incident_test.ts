@@ -6,7 +6,7 @@ import { quorumOf } from "../../../src/model/quorum.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import type { RunSummary } from "../../../src/alerts/run_summary.ts";
 import type { AlertOptions } from "../../../src/alerts/alert_options.ts";
-import { afterDelivery, type Incident, SERVICE } from "../../../src/alerts/incident.ts";
+import { afterDelivery, type AlertIncident, SERVICE } from "../../../src/alerts/incident.ts";
 import { sentRecordSchema } from "../../../src/alerts/sent_format.ts";
 import { serviceAlerts } from "../../../src/alerts/service_alerts.ts";
 import { missedAfter, type MissedChanges } from "../../../src/alerts/undelivered.ts";
@@ -40,7 +40,7 @@ const command: AlertOptions = { ...all, channels: ["command"] };
 const fingerprintOf = (summary: RunSummary): string => problemsOf(summary)[0]?.key ?? "none";
 
 /** The incident in a file with this content. */
-const stored = (content: object): Incident =>
+const stored = (content: object): AlertIncident =>
   v.parse(sentRecordSchema, content).incidents[SERVICE] ?? assert.fail();
 
 /** The alerts that arrive in a series of runs. `reached` says whether a channel accepts them. */
@@ -48,9 +48,9 @@ function alertsIn(
   summaries: readonly RunSummary[],
   options = all,
   reached: (channel: string, run: number) => boolean = () => true,
-): { readonly sent: readonly string[]; readonly left: Incident | undefined } {
+): { readonly sent: readonly string[]; readonly left: AlertIncident | undefined } {
   const sent: string[] = [];
-  let left: Incident | undefined;
+  let left: AlertIncident | undefined;
   let late: MissedChanges = {};
   summaries.forEach((summary, run) => {
     const transition = serviceAlerts(left, summary, { ...options, missed: late });

@@ -13,7 +13,7 @@ import type { ServiceRun } from "../../../src/engine/outside.ts";
 import { unhealthyNodes, withPaths } from "../../../src/features/diagnosis/unhealthy.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Memory, Observation } from "../../../src/model/observation.ts";
-import { observe, type Reader } from "../../../src/observe/observe.ts";
+import { observe, type ObservedService } from "../../../src/observe/observe.ts";
 import { warningsOf } from "../../../src/classify/warnings.ts";
 import { cannotBeginOn } from "../../../src/rules/recovery/s19_new_cluster.ts";
 import {
@@ -37,7 +37,7 @@ Deno.test("a member whose map was overwritten is not called a failed join, and i
   const t = target("n1 n2 n3");
   const fsid = "5d1c7a527a0e4c0b9d550c2f3e1a9b40";
   const members = t.nodes.map(({ name }) => recorded(name, name));
-  const reader: Reader = {
+  const reader: ObservedService = {
     name: "storage",
     claims: (m, n) => m.name === n.name,
     caughtUp: () => "yes",

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import type { Problem } from "../../../src/config/config.ts";
+import type { ConfigProblem } from "../../../src/config/config.ts";
 import { renderProblem } from "../../../src/config/error_text.ts";
 
-const problem: Problem = {
+const problem: ConfigProblem = {
   severity: "error",
   path: "q.yaml",
   line: 2,
@@ -10,7 +10,8 @@ const problem: Problem = {
   endColumn: 5,
   message: "wrong",
 };
-const plain = (problem: Problem, text: string) => renderProblem(problem, text, { colour: false }).split("\n");
+const plain = (problem: ConfigProblem, text: string) =>
+  renderProblem(problem, text, { colour: false }).split("\n");
 
 Deno.test("a problem shows its place, its line and the one before, and what was expected", () => {
   assert.deepEqual(plain({ ...problem, expected: "x", didYouMean: "y", hint: "z" }, "one\ntwo 2\nthree\n"), [

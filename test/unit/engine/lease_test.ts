@@ -1,15 +1,15 @@
 /** What a run does with its lease: taken before it looks, asked for before each effect, let go at the end. */
 import assert from "node:assert/strict";
-import { type Hold, type Leases, nodeLocksOnly } from "../../../src/engine/lease.ts";
+import { type LeaseHold, type Leases, nodeLocksOnly } from "../../../src/engine/lease.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import { target } from "../core_samples.ts";
 import { World } from "./world.ts";
 
 const untold: Refusal = { rule: "S20", evidence: "it does not tell", unblock: "mend it" };
-const lost: Hold = { kind: "lost", holder: "other:7" };
+const lost: LeaseHold = { kind: "lost", holder: "other:7" };
 
 /** A lease that is as `hold` says the nth time that somebody asks, from 1. */
-function leased(hold: (nth: number) => Hold) {
+function leased(hold: (nth: number) => LeaseHold) {
   const told = { asked: 0, open: 0 };
   const leases: Leases = {
     take() {
@@ -46,7 +46,9 @@ Deno.test("the lease is checked before each effect, and released at the end", as
   assert.deepEqual(w.events[0], { event: "leased", token: "5" });
 });
 
-for (const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", refusal: untold } as Hold })) {
+for (
+  const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", refusal: untold } as LeaseHold })
+) {
   Deno.test(`a lease that is ${name} before any step: no effect after it`, async () => {
     const all = world(leased(() => ({ kind: "held" })).leases);
     await all.apply();
@@ -64,7 +66,7 @@ for (const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", re
 }
 
 Deno.test("a manager that has lost the lease reports neither a refusal nor a lost quorum", async () => {
-  const told = async (hold: Hold, change: (world: World) => void) => {
+  const told = async (hold: LeaseHold, change: (world: World) => void) => {
     const w = new World(target("n1 n2 n3", "n1 n2 n3 n4 n5"), "n1 n2 n3");
     w.leases = leased(() => hold).leases;
     change(w);
@@ -80,7 +82,7 @@ Deno.test("a manager that has lost the lease reports neither a refusal nor a los
       world.kill(n);
       world.data.delete(n);
     });
-  const held: Hold = { kind: "held" };
+  const held: LeaseHold = { kind: "held" };
   for (const [change, outcome] of [[dead, "refused"], [gone, "quorumLost"]] as const) {
     assert.deepEqual(await told(held, change), [outcome, 1]);
     assert.deepEqual(await told(lost, change), ["yielded", 0]);

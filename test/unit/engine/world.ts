@@ -5,7 +5,7 @@ import { StateError } from "../../../src/state/state_error.ts";
 import type { Leases } from "../../../src/engine/lease.ts";
 import type { Outside, ServiceRun } from "../../../src/engine/outside.ts";
 import { applyService } from "../../../src/engine/apply.ts";
-import type { Applied } from "../../../src/engine/run_lock.ts";
+import type { ApplyResult } from "../../../src/engine/run_lock.ts";
 import type { Happening } from "../../../src/model/event.ts";
 import type { Reply, Session, SessionReply } from "../../../src/model/fleet.ts";
 import type { HostNode, NodeFacts, RecordedMember } from "../../../src/model/node.ts";
@@ -95,7 +95,7 @@ export class World {
     this.leader = this.members[0]?.id;
   }
 
-  apply(run = this.run): Promise<Applied> {
+  apply(run = this.run): Promise<ApplyResult> {
     this.log.length = 0;
     this.events.length = 0;
     return applyService(run, (h) => this.events.push(h), this.stop.signal);

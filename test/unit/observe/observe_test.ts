@@ -4,7 +4,7 @@ import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/
 import { memberOn, type Observation } from "../../../src/model/observation.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { servesNow } from "../../../src/rules/recovery/s19_split_brain.ts";
-import { observe, type Reader, toAskPeers } from "../../../src/observe/observe.ts";
+import { observe, type ObservedService, toAskPeers } from "../../../src/observe/observe.ts";
 import {
   cluster,
   clusterId,
@@ -23,7 +23,7 @@ import {
 type Nodes = Readonly<Record<string, Partial<NodeFacts>>>;
 const all = "n1 n2 n3 n4";
 const t = target("n1 n2 n3", all);
-const reader: Reader = {
+const reader: ObservedService = {
   name: "kv",
   claims: (m, n) => m.peerUrls.includes(`http://${n.address}:2380`),
   caughtUp: (l, leader) => {

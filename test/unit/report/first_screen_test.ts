@@ -6,9 +6,9 @@ import { ASSESSED, type Happening } from "../../../src/model/event.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import { isRefusal } from "../../../src/model/refusal.ts";
 import {
-  type Assessed,
   firstScreen,
   screenBody,
+  type ScreenInput,
   type ScreenOptions,
 } from "../../../src/report/first_screen.ts";
 import { firstScreenHtml } from "../../../src/report/first_screen_html.ts";
@@ -45,7 +45,7 @@ function outage(nodes: Readonly<Record<string, Partial<NodeFacts>>>, areMembersG
   };
 }
 
-const screen = (assessed: Assessed, options?: ScreenOptions): string =>
+const screen = (assessed: ScreenInput, options?: ScreenOptions): string =>
   ink(firstScreen(assessed, options), false);
 const lost = outage({ n1: data("a1"), n2: data("a2"), n3: empty, n4: unreachable, n5: unreachable });
 

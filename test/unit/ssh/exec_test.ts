@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
-import type { Connection, Ending, OutputSink } from "../../../src/ssh/client.ts";
+import type { CommandEnd, Connection, OutputSink } from "../../../src/ssh/client.ts";
 import { runScript } from "../../../src/ssh/session/exec.ts";
 
 /** A connection whose node gives this answer to a script. `TAG` stands for the script's tag. */
@@ -10,7 +10,7 @@ function answering(stdout: string, stderr: string, code: number): Connection {
     gone: undefined,
     full: false,
     exec(_command: string, receiver: OutputSink) {
-      const ended = Promise.withResolvers<Ending>();
+      const ended = Promise.withResolvers<CommandEnd>();
       return Promise.resolve({
         ended: ended.promise,
         write(bytes: Uint8Array) {

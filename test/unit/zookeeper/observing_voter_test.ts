@@ -1,6 +1,6 @@
 /** A recorded voter of a static ensemble that runs as an observer, because it joined with the leader's older list. */
 import assert from "node:assert/strict";
-import { missed } from "../../../plugins/zookeeper/static/quorum_cost.ts";
+import { stopForbids } from "../../../plugins/zookeeper/static/quorum_cost.ts";
 import { listToJoin } from "../../../plugins/zookeeper/static/server_list.ts";
 import { add, detail, joining, list, memberOf, remove, seenOf, stepsOf, unwell } from "./lists.ts";
 
@@ -19,7 +19,7 @@ Deno.test("a server gets the leader's list if the recorded list has a majority o
 });
 
 Deno.test("an observer does not make up for a voter that stops", () => {
-  assert.equal(missed(detail(seen, "n3", { running: list(1, 2, 3, 4) }), "2")?.rule, "S6");
+  assert.equal(stopForbids(detail(seen, "n3", { running: list(1, 2, 3, 4) }), "2")?.rule, "S6");
 });
 
 Deno.test("a server that joins with the leader's list gets the recorded one before the leader", () => {

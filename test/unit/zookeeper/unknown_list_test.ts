@@ -1,7 +1,7 @@
 /** No static server is fenced while another one may need its vote by a list that is unknown. */
 import assert from "node:assert/strict";
 import { zookeeperForecast } from "../../../plugins/zookeeper/settings/forecast.ts";
-import { mayBeMissed } from "../../../plugins/zookeeper/static/quorum_cost.ts";
+import { unknownListForbidsFence } from "../../../plugins/zookeeper/static/quorum_cost.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import {
   detail,
@@ -60,7 +60,8 @@ Deno.test("a server is not rebuilt while the leader's list is unknown", () => {
 });
 
 Deno.test("the advice depends on why the list is unknown, and lets no diverged server win an election", () => {
-  const advice = (seen: Observation) => mayBeMissed(options, seen, memberOf(seen, 3))?.unblock ?? "";
+  const advice = (seen: Observation) =>
+    unknownListForbidsFence(options, seen, memberOf(seen, 3))?.unblock ?? "";
   const silent = detail(latchedWith(seenOf([1, 2, 3]), []), "n1", { running: undefined });
   assert.match(advice(unreachable(silent, "n1")), /^make n1 reachable/);
   assert.match(advice(silent), /^try again/);

@@ -16,12 +16,12 @@ import {
   splitAt,
 } from "./links.ts";
 import { FACTOR, type Rate, RATE_LIST, type RateName } from "./rates.ts";
-import type { Reading } from "./reading.ts";
+import type { RateReading } from "./reading.ts";
 
 /** The rates of each of `nodes`. A node without a reading has no values, but its peers may have measured its links. */
 export function compareRates(
   nodes: readonly string[],
-  readings: readonly Reading[],
+  readings: readonly RateReading[],
   owners: Owners,
   seconds: number,
 ): ReadonlyMap<string, Rates> {
@@ -38,9 +38,9 @@ export function compareRates(
 }
 
 /** Whether a brief reading, or the time before it, justifies a whole measurement. */
-export function showsSymptom(readings: readonly Reading[], owners: Owners): boolean {
+export function showsSymptom(readings: readonly RateReading[], owners: Owners): boolean {
   const earlier = readings.map((reading) => ({ ...reading, ...reading.earlier }));
-  const hasOutlier = (all: readonly Reading[], rates: typeof RATE_LIST): boolean =>
+  const hasOutlier = (all: readonly RateReading[], rates: typeof RATE_LIST): boolean =>
     all.some((own) => rates.some(([name, rate]) => outlier(name, rate, own, all).length > 0));
   return hasOutlier(readings, RATE_LIST.filter(([, { isIndirect }]) => !isIndirect)) ||
     hasOutlier(earlier, RATE_LIST) ||
@@ -48,10 +48,10 @@ export function showsSymptom(readings: readonly Reading[], owners: Owners): bool
     linksOf(earlier, owners).some(isLossy);
 }
 
-const valuesOf = (name: RateName, readings: readonly Reading[]): readonly (readonly [string, number])[] =>
+const valuesOf = (name: RateName, readings: readonly RateReading[]): readonly (readonly [string, number])[] =>
   readings.flatMap(({ node, rates: { [name]: value } }) => value === undefined ? [] : [[node, value]]);
 
-function measured(name: RateName, rate: Rate, readings: readonly Reading[]): MeasuredRate {
+function measured(name: RateName, rate: Rate, readings: readonly RateReading[]): MeasuredRate {
   const { resource, label, unit, floor } = rate;
   const values = valuesOf(name, readings);
   const high = values.filter(([, value]) => value >= floor).map(([node]) => node);
@@ -71,7 +71,12 @@ function resent(nodes: readonly string[], links: readonly Link[]): MeasuredRate 
 }
 
 /** Compares with the lower median of the peers, so that a second slow member does not hide the first. */
-function outlier(name: RateName, rate: Rate, own: Reading, all: readonly Reading[]): readonly Bottleneck[] {
+function outlier(
+  name: RateName,
+  rate: Rate,
+  own: RateReading,
+  all: readonly RateReading[],
+): readonly Bottleneck[] {
   const value = own.rates[name];
   const peers = valuesOf(name, all.filter((reading) => reading !== own));
   const usual = peers.map(([, one]) => one).sort((a, b) => a - b)[Math.floor((peers.length - 1) / 2)] ??

@@ -4,7 +4,7 @@
  * @module
  */
 import { FACTOR } from "./rates.ts";
-import { type Reading, sum } from "./reading.ts";
+import { type RateReading, sum } from "./reading.ts";
 
 /** The traffic between two members, in both directions. */
 export interface Link {
@@ -20,7 +20,7 @@ const LEAST_RESENT = 3;
 export const LEAST_SHARE = 0.02;
 
 export function linksOf(
-  readings: readonly Pick<Reading, "node" | "traffic">[],
+  readings: readonly Pick<RateReading, "node" | "traffic">[],
   owners: Owners,
 ): readonly Link[] {
   const flows = readings.flatMap(({ node, traffic }) =>

@@ -15,7 +15,7 @@ import { inTime } from "../time_limit.ts";
 import { compareRates, showsSymptom } from "./compare.ts";
 import functions from "./counters.sh" with { type: "text" };
 import type { Owners } from "./links.ts";
-import { type Reading, readingOf } from "./reading.ts";
+import { type RateReading, readingOf } from "./reading.ts";
 
 /** Long enough to see a stall that is in progress. */
 const BRIEF_SECONDS = 0.2;
@@ -55,7 +55,7 @@ function ownersOf(nodes: readonly HostNode[], seen: Observation): Owners {
   return new Map(pairs.filter(([ip, name]) => pairs.every((other) => other[0] !== ip || other[1] === name)));
 }
 
-async function readAll(run: ServiceRun, seen: Observation, seconds: number): Promise<readonly Reading[]> {
+async function readAll(run: ServiceRun, seen: Observation, seconds: number): Promise<readonly RateReading[]> {
   const { service, outside } = run;
   const nodes = measuredNodes(run, seen);
   const limitMs = seconds * 1000 + GRACE_MS;

@@ -15,14 +15,14 @@ interface Traffic {
 }
 
 /** One member during one interval. */
-export interface Reading {
+export interface RateReading {
   readonly node: string;
   readonly rates: { readonly [Name in RateName]?: number | undefined };
   /** The longest wait of one thread for the disk. The true value may be up to two samples longer. */
   readonly longestStallMs: number;
   readonly traffic: readonly Traffic[];
   /** What the kernel remembers of the time before the interval. It can justify a measurement, but never names a cause. */
-  readonly earlier: Pick<Reading, "rates" | "traffic">;
+  readonly earlier: Pick<RateReading, "rates" | "traffic">;
 }
 
 type Row = readonly string[];
@@ -53,7 +53,7 @@ function share(part?: number, whole?: number): number | undefined {
 }
 
 /** Undefined if the answer is incomplete, as after an exit of the process. */
-export function readingOf(node: string, asks: Asks): Reading | undefined {
+export function readingOf(node: string, asks: Asks): RateReading | undefined {
   const [before, after] = [asks.before, asks.after].map((one) =>
     countersOf(one?.out.replaceAll("/schedstat:", " ").replaceAll(/\w+=/g, ""))
   );

@@ -7,7 +7,7 @@
 import { scaleUtc } from "d3-scale";
 import { duration } from "../../../model/duration.ts";
 import { escaped } from "../../../report/html.ts";
-import type { History, Mark, MemberSpan, Period, QuorumSpan } from "../../history/types.ts";
+import type { History, MemberSpan, Period, QuorumSpan, TimelineMark } from "../../history/types.ts";
 
 /** "2026-01-31", in UTC. */
 export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
@@ -48,7 +48,9 @@ const SIGNS = {
 } as const;
 type Sign = keyof typeof SIGNS;
 
-const signOf = ({ kind, failed }: Pick<Mark, "failed"> & { readonly kind: string }): Sign | undefined =>
+const signOf = (
+  { kind, failed }: Pick<TimelineMark, "failed"> & { readonly kind: string },
+): Sign | undefined =>
   failed && kind !== "refusal" ? "failed" : (Object.keys(SIGNS) as Sign[]).find((sign) => sign === kind);
 
 /** The sign that the chart has for an entry of the timeline, if it has one. */
@@ -127,7 +129,7 @@ const barsHtml = (bars: readonly Bar[], scale: Scale): string =>
     return `<i class="bar ${bar.state}" ${place(bar, scale)} title="${escaped(title)}">${label}</i>`;
   }).join("");
 
-function marksHtml(marks: readonly Mark[], scale: Scale): string {
+function marksHtml(marks: readonly TimelineMark[], scale: Scale): string {
   const places = Map.groupBy(marks, (mark) => `${signOf(mark)} ${Math.round(scale(mark.atMs) / GRAIN / 4)}`);
   return [...places.values()].flatMap(([mark, ...more]) => {
     if (mark === undefined) return [];
@@ -207,7 +209,7 @@ function contentOf(history: History, period: Period) {
   };
 }
 
-function rowOf({ kind }: Mark): string {
+function rowOf({ kind }: TimelineMark): string {
   if (kind === "backup") return "Backups";
   return kind === "change" ? "Changes" : "Events";
 }

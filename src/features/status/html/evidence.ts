@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Diagnosis, Finding } from "../../../model/diagnosis.ts";
+import type { Diagnosis, DiagnosisFinding } from "../../../model/diagnosis.ts";
 import { cellOf, faultOf, isAnswered, type PathMatrix } from "../../../model/path_matrix.ts";
 import { escaped, spanHtml } from "../../../report/html.ts";
 import { pathCellText, pathFindings } from "../../../report/path_matrix.ts";
@@ -12,7 +12,7 @@ import type { CheckedService } from "../json_and_exit_code.ts";
 const FINDINGS = 6;
 const plainTime = (iso: string): string => iso.replace("T", " ").replace(/(\.\d+)?Z$/, "");
 
-const findingHtml = ({ topic, text, time }: Finding): string =>
+const findingHtml = ({ topic, text, time }: DiagnosisFinding): string =>
   `<li><span class="dim">${escaped(topic)}</span><span>${escaped(text)}${
     time === undefined ? "" : ` <time class="dim">${escaped(plainTime(time))}</time>`
   }</span></li>\n`;

@@ -5,7 +5,7 @@
  */
 import { escaped, spanHtml } from "../../../report/html.ts";
 import { plainText } from "../../../report/lines.ts";
-import type { Table } from "../tables.ts";
+import type { TextTable } from "../tables.ts";
 
 /** The cells of `rows` are HTML. */
 export function gridHtml(
@@ -22,7 +22,7 @@ export function gridHtml(
   }</tr></thead>\n${rows.map(row).join("")}</table>\n`;
 }
 
-export const tableHtml = (kind: string, [heading = [], ...rows]: Table): string =>
+export const tableHtml = (kind: string, [heading = [], ...rows]: TextTable): string =>
   gridHtml(
     kind,
     heading.map((cell) => plainText([cell])),

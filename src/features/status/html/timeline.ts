@@ -7,7 +7,7 @@
 import { duration } from "../../../model/duration.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, spanHtml, withCode } from "../../../report/html.ts";
-import type { Entry, History, Incident, Period } from "../../history/types.ts";
+import type { History, Incident, Period, TimelineEntry } from "../../history/types.ts";
 import { chartHtml, clockOf, dayOf, legendHtml, overlaps, periodText, signHtml, timeOf } from "./chart.ts";
 import { gridHtml } from "./table.ts";
 
@@ -82,11 +82,11 @@ export function historyHtml(history: History | undefined): string {
 const omittedHtml = (what: string, command: string): string =>
   `<p class="dim">Not shown: ${what}. Run <code>${escaped(command)}</code>.</p>\n`;
 
-const isRoutine = (entry: Entry): boolean => entry.kind === "backup" && !entry.failed;
+const isRoutine = (entry: TimelineEntry): boolean => entry.kind === "backup" && !entry.failed;
 
 /** Hourly backups would bury the other lines. */
-function withoutRepeats(entries: readonly Entry[]): readonly Entry[] {
-  const groups: [Entry, ...Entry[]][] = [];
+function withoutRepeats(entries: readonly TimelineEntry[]): readonly TimelineEntry[] {
+  const groups: [TimelineEntry, ...TimelineEntry[]][] = [];
   for (const entry of entries) {
     const group = groups.at(-1);
     if (group !== undefined && isRoutine(group[0]) && isRoutine(entry)) group.push(entry);
@@ -100,7 +100,7 @@ function withoutRepeats(entries: readonly Entry[]): readonly Entry[] {
 }
 
 /** A line has its date if that differs from the line before it. `day` is the date that the reader has already seen. */
-function linesHtml(entries: readonly Entry[], day?: string): string {
+function linesHtml(entries: readonly TimelineEntry[], day?: string): string {
   const lines = entries.map((entry, index) => {
     const before = entries[index - 1];
     const today = dayOf(entry.atMs);
@@ -145,7 +145,7 @@ function incidentHtml(history: History, incident: Incident, number: number): str
 export function timelineHtml(history: History | undefined): string {
   if (history === undefined) return "";
   const { incidents, period } = shownOf(history);
-  const key = ({ atMs, text }: Entry): string => `${atMs} ${text}`;
+  const key = ({ atMs, text }: TimelineEntry): string => `${atMs} ${text}`;
   const listed = new Set(incidents.flatMap(({ entries }) => entries.map(key)));
   const others = history.entries.filter((entry) => entry.atMs >= period.fromMs && !listed.has(key(entry)));
   if (others.length + incidents.length === 0) return "";

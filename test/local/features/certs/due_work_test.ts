@@ -6,7 +6,7 @@ import { readInventory } from "../../../../src/features/certs/inventory.ts";
 import { allow, progressOf } from "../../../../src/features/certs/rotation.ts";
 import type { Signer } from "../../../../src/features/certs/authority.ts";
 import { authorityOf } from "../../../../src/features/certs/signer.ts";
-import { type Situation, workOf, workText } from "../../../../src/features/certs/due_files.ts";
+import { type CertificateSituation, workOf, workText } from "../../../../src/features/certs/due_files.ts";
 import type { Leaf } from "../../../../src/playbook/contract/capabilities/certificates.ts";
 import { sh } from "../../../../src/playbook/dsl/command.ts";
 import { cluster, target } from "../../../unit/core_samples.ts";
@@ -18,7 +18,7 @@ const issue = { lifetime: 90 * DAY };
 const holding = (cas: string, chain: readonly Certificate[], marks = ""): string =>
   `pid=7\n${marks}\n/ca.crt\n${cas}\n/own.crt\n${pemOf(chain)}\n/own.key\nkey\n`;
 
-const situation = (signer: Signer, ...outputs: readonly string[]): Situation => ({
+const situation = (signer: Signer, ...outputs: readonly string[]): CertificateSituation => ({
   service: "kv",
   certificates: { issue, leaves: [leaf], ports: [], reloads: true, user: "kv", restart: () => sh`:` },
   issue,
@@ -30,7 +30,7 @@ const situation = (signer: Signer, ...outputs: readonly string[]): Situation => 
   ),
   nowMs: NOW,
 });
-const outcome = (situation: Situation): string => {
+const outcome = (situation: CertificateSituation): string => {
   const work = workOf(situation);
   return [...workText(work), ...work.refusals.map((r) => `${r.evidence}; ${r.unblock}`)].join("\n");
 };

@@ -1,10 +1,10 @@
 /** counters.sh reads a real process. */
 import assert from "node:assert/strict";
 import { ratesScript } from "../../../../src/features/diagnosis/rates/measure.ts";
-import { type Reading, readingOf } from "../../../../src/features/diagnosis/rates/reading.ts";
+import { type RateReading, readingOf } from "../../../../src/features/diagnosis/rates/reading.ts";
 import { Host } from "../../../unit/node/host.ts";
 
-async function read(pid: number, setUp = ":"): Promise<Reading | undefined> {
+async function read(pid: number, setUp = ":"): Promise<RateReading | undefined> {
   await using node = new Host();
   const file = node.write("answers", "");
   const { out } = await node.sh(`cd "$(dirname ${file})" || exit; ${setUp}

@@ -7,7 +7,7 @@ import {
   put,
   runsCron,
 } from "../../../../src/features/schedule/machine.ts";
-import type { Machine } from "../../../../src/features/protection_sources.ts";
+import type { ManagementNode } from "../../../../src/features/protection_sources.ts";
 import { runsOf } from "../../../../src/features/schedule/runs.ts";
 import type { Schedule } from "../../../../src/features/schedule/schedule.ts";
 import { cronFile } from "../../../../src/features/schedule/cron.ts";
@@ -26,7 +26,7 @@ const schedule: Schedule = {
 const timer = [...units(schedule), logrotate(schedule)];
 const cron = [cronFile(schedule)].flatMap((file) => typeof file === "string" ? [] : [file]);
 
-type MachineTest = (machine: Machine, told: string[]) => Promise<void>;
+type MachineTest = (machine: ManagementNode, told: string[]) => Promise<void>;
 
 /** A machine in a folder, with a log of what it was told to run. `cron`: what it says of a cron daemon. */
 async function onMachine(test: MachineTest, daemon = "yes\n"): Promise<void> {
@@ -143,7 +143,7 @@ Deno.test("under SELinux logrotate is left out: it may not rename the journal, w
 const NOW = new Date("2026-11-27T08:30:20Z");
 
 Deno.test("systemd tells when it runs next, and how the last run ended", async () => {
-  const said = (state: string, next: string, timer = "active"): Machine => ({
+  const said = (state: string, next: string, timer = "active"): ManagementNode => ({
     root: "",
     sh: (line) =>
       Promise.resolve(

@@ -6,7 +6,7 @@ import { windowLengthMs, zoneOffset } from "../../../../src/model/time_window.ts
 import { localMachine } from "../../../../src/features/schedule/protection.ts";
 import { protectionsOf } from "../../../../src/manager/protections.ts";
 import { CRON_FILE } from "../../../../src/features/schedule/cron.ts";
-import type { Machine } from "../../../../src/features/protection_sources.ts";
+import type { ManagementNode } from "../../../../src/features/protection_sources.ts";
 import { heading } from "../../../../src/features/schedule/schedule.ts";
 import { announceWatch } from "../../../../src/state/watch_presence.ts";
 import { cluster, target } from "../../../unit/core_samples.ts";
@@ -22,7 +22,7 @@ const kv = target("n1 n2 n3");
 async function problems(
   dir: string,
   window: string,
-  sh: Machine["sh"] = () => Promise.resolve(""),
+  sh: ManagementNode["sh"] = () => Promise.resolve(""),
 ): Promise<string> {
   const { run } = world("n1 n2 n3", "n1 n2 n3");
   const defrag = { unusedPercent: 45, minSizeMiB: 0, compact: false, window };

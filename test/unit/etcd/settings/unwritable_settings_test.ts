@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { untold } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
+import { unwritableSettings } from "../../../../plugins/etcd/settings/unwritable_settings.ts";
 import type { Change } from "../../../../src/model/change.ts";
 import type { NodeFacts } from "../../../../src/model/node.ts";
 import { n1 } from "../../node/host.ts";
@@ -8,7 +8,7 @@ import { seeing } from "../sample_member.ts";
 
 const add: Change = { case: "add", node: n1 };
 const on = (settings: NodeFacts["settings"], change: Change = add, env = {}) =>
-  untold({ ...options, env }, change, seeing({ settings }));
+  unwritableSettings({ ...options, env }, change, seeing({ settings }));
 
 Deno.test("a node joins whatever form its settings have", () => {
   assert.equal(on({}), undefined);
@@ -20,7 +20,8 @@ Deno.test("a node joins whatever form its settings have", () => {
   assert.equal(on({ "--config-file": "/etc/e.yaml" }), undefined);
   assert.equal(on({ unread: "/etc/default/etcd" }), undefined);
   assert.match(
-    untold(options, add, seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } }))?.evidence ?? "",
+    unwritableSettings(options, add, seeing({ settings: {}, details: { noCertificate: "/pki/n.crt" } }))
+      ?.evidence ?? "",
     /^n1 has no certificate \/pki\/n\.crt/,
   );
 });

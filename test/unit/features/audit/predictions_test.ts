@@ -12,7 +12,7 @@ import type { Rule } from "../../../../src/rules/rule.ts";
 import { patchDay } from "../../../../src/features/audit/host_restarts.ts";
 import type { HostTests } from "../../../../src/features/audit/host_tests.ts";
 import { diskLoss, hostLoss, processCrash } from "../../../../src/features/audit/member_failures.ts";
-import { type Situation, votersOf } from "../../../../src/features/audit/situation.ts";
+import { type AuditInput, votersOf } from "../../../../src/features/audit/situation.ts";
 import { afterFailure, stopped } from "../../../../src/features/readiness/failures.ts";
 import {
   recoveryResults,
@@ -38,7 +38,7 @@ const host: HostTests = {
   unprotected: undefined,
 };
 
-const situationOf = (seen: Observation): Situation => ({
+const situationOf = (seen: Observation): AuditInput => ({
   run: {
     service: { ...service, forbids: () => undefined, drift: () => ({ settings: {} }) },
     target,

@@ -1,5 +1,11 @@
 /** A service with a night of incidents, and a fleet of such services, for the status page. */
-import type { Entry, History, Incident, Lane, MemberSpan } from "../../../../src/features/history/types.ts";
+import type {
+  History,
+  Incident,
+  Lane,
+  MemberSpan,
+  TimelineEntry,
+} from "../../../../src/features/history/types.ts";
 import type { CheckedService } from "../../../../src/features/status/json_and_exit_code.ts";
 import type { StatusPage } from "../../../../src/features/status/page.ts";
 import type { PathMatrix } from "../../../../src/model/path_matrix.ts";
@@ -30,7 +36,7 @@ export function night(service: string, said = "it exited with code 2: SIGQUIT: q
       span.health === "unhealthy" ? { ...span, evidence: said } : span
     ),
   });
-  const entry = (clock: string, kind: Entry["kind"], text: string): Entry => ({
+  const entry = (clock: string, kind: TimelineEntry["kind"], text: string): TimelineEntry => ({
     atMs: at(clock),
     kind,
     text,

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Entry, History } from "../../../../src/features/history/types.ts";
+import type { History, TimelineEntry } from "../../../../src/features/history/types.ts";
 import { chartHtml } from "../../../../src/features/status/html/chart.ts";
 import { pathFaultsHtml, pathsHtml } from "../../../../src/features/status/html/evidence.ts";
 import { historyHtml, timelineHtml } from "../../../../src/features/status/html/timeline.ts";
@@ -37,7 +37,7 @@ Deno.test("the timeline has each entry once and in order, and joins routine back
 });
 
 Deno.test("a failed backup keeps its own line, and a planned stop is no incident", () => {
-  const entries = history.entries.map((entry): Entry =>
+  const entries = history.entries.map((entry): TimelineEntry =>
     entry.atMs === at("22:00:00") ? { ...entry, failed: true, text: "the disk is full" } : entry
   );
   const incidents = history.incidents.map((one, i) => ({ ...one, planned: i === 0 }));

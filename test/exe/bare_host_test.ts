@@ -60,7 +60,7 @@ const LAB = "exe-bare";
 const MGMT = "mg";
 const NODES = ["n1", "n2", "n3"];
 
-Deno.test("copied alone to a bare host, it is installed and keeps a cluster as docs/install.md says", async (t) => {
+Deno.test("the executable installs itself on a bare host, and manages a cluster as docs/install.md says", async (t) => {
   await provide({ nftables: "counts the connections of a management node" });
   const exe = await build(scratch());
   await using lab = await labUp({ name: LAB, hosts: [MGMT, ...NODES, "n4"] });
@@ -137,7 +137,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
   });
 
   await t.step(
-    "elsewhere, an agent and a Match block of ssh_config serve as they do for OpenSSH",
+    "an SSH agent and a Match block of ssh_config work as they do for OpenSSH",
     async () => {
       const home = scratch();
       const agent = `${home}/agent`;
@@ -196,7 +196,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
     assert.deepEqual(members(await lab.must("n1", "ETCDCTL_API=3 etcdctl member list")), ["n1", "n2", "n4"]);
   });
 
-  await t.step("a timer of systemd runs it, with nothing unpacked and little that it may write", async () => {
+  await t.step("a systemd timer runs the executable with an empty cache and few writable paths", async () => {
     await lab.must("n2", "systemctl stop etcd");
     assert.match(
       await type("A timer"),
@@ -217,7 +217,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
     );
   });
 
-  await t.step("it is upgraded, and removed without a trace", async () => {
+  await t.step("the executable is upgraded, and then removed completely", async () => {
     assert.match(await type("Upgrade"), /^quorate [\s\S]* in sync, nothing to do/);
     const seen = await counted();
     assert.deepEqual([seen["others"], seen["local"]], [0, 0], "connections to others than sshd of the nodes");
@@ -228,7 +228,7 @@ Deno.test("copied alone to a bare host, it is installed and keeps a cluster as d
     assert.equal(left, "");
   });
 
-  await t.step("the filter counts what goes elsewhere", async () => {
+  await t.step("the packet filter counts traffic to other destinations", async () => {
     const [n1 = { address: "" }] = nodes;
     await lab.must(MGMT, `bash -c 'echo >/dev/udp/${n1.address}/53'`);
     await lab.on(MGMT, `timeout 5 bash -c ': </dev/tcp/${n1.address}/2379'`);

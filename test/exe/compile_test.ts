@@ -30,7 +30,7 @@ const both = (() => {
     })();
 })();
 
-Deno.test("a DENORT_BIN that is no denort is noticed, and a file that works is made all the same", async (t) => {
+Deno.test("compile reports an invalid DENORT_BIN, and still builds a working executable", async (t) => {
   const name = `quorate-${version}-linux-${here().name}`;
   const deb = `quorate_${version}_${here().name === "x86_64" ? "amd64" : "arm64"}.deb`;
   const out = scratch();
@@ -79,25 +79,28 @@ Deno.test("a DENORT_BIN that is no denort is noticed, and a file that works is m
   });
 });
 
-furtherTest("the file for the other machine says so on this one, and holds a runtime for it", async () => {
-  const { folder: out, out: said } = await both();
-  const other = here().name === "arm64" ? "x86_64" : "arm64";
-  assert.match(said, /\n {2}not run: this machine is /);
-  const file = `${out}/quorate-${version}-linux-${other}`;
-  const cache = { QUORATE_CACHE: `${out}/cache` };
-  mustRefuse(
-    await run(file, { args: ["--version"], env: cache }),
-    /this file is for \w+, and this machine is \w+/,
-  );
+furtherTest(
+  "an executable for another architecture contains that runtime, and reports the mismatch here",
+  async () => {
+    const { folder: out, out: said } = await both();
+    const other = here().name === "arm64" ? "x86_64" : "arm64";
+    assert.match(said, /\n {2}not run: this machine is /);
+    const file = `${out}/quorate-${version}-linux-${other}`;
+    const cache = { QUORATE_CACHE: `${out}/cache` };
+    mustRefuse(
+      await run(file, { args: ["--version"], env: cache }),
+      /this file is for \w+, and this machine is \w+/,
+    );
 
-  const script = `begin=$(sed -n '/^size=/{s/.*begin=//;s/ .*//;p;q}' "$1")
+    const script = `begin=$(sed -n '/^size=/{s/.*begin=//;s/ .*//;p;q}' "$1")
     code=$(sed -n '/^size=/{s/.*code=//;s/ .*//;p;q}' "$1")
     tail -c +$((begin + code + 1)) "$1" | tar -xzO package/deno | head -c 20 | od -An -tu1`;
-  const { out: head } = await run("sh", { args: ["-euc", script, "sh", file] });
-  const bytes = head.trim().split(/\s+/).map(Number);
-  assert.deepEqual(bytes.slice(0, 4), [0x7f, 0x45, 0x4c, 0x46]);
-  assert.equal(bytes[18], other === "arm64" ? 183 : 62);
-});
+    const { out: head } = await run("sh", { args: ["-euc", script, "sh", file] });
+    const bytes = head.trim().split(/\s+/).map(Number);
+    assert.deepEqual(bytes.slice(0, 4), [0x7f, 0x45, 0x4c, 0x46]);
+    assert.equal(bytes[18], other === "arm64" ? 183 : 62);
+  },
+);
 
 Deno.test("deno compile embeds no key for a code cache, which it would load from /tmp", async () => {
   const folder = scratch();
@@ -117,13 +120,13 @@ Deno.test("a release takes no denort without a checksum, and needs a smoke test"
   assert.equal((await compile(scratch(), ["--release", "--arch", other])).code, 64);
 });
 
-furtherTest("a kind whose smoke test fails is built for neither machine", async () => {
+furtherTest("a kind of executable whose smoke test fails is built for neither architecture", async () => {
   const { code, out, err } = await compile(scratch(), [], { DENORT_BIN: Deno.execPath() });
   assert.equal(code, 0, err);
   assert.equal(out.match(/self-extracting, because what deno compile made does not work/g)?.length, 2);
 });
 
-Deno.test("an architecture that there is no file for is named with those that there are", async () => {
+Deno.test("compile rejects an unsupported architecture, and lists the supported ones", async () => {
   const { code, err } = await compile(scratch(), ["--arch", "mips"]);
   assert.equal(code, 64);
   assert.match(err, /There is no --arch mips: name some of x86_64, arm64/);

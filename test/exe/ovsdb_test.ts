@@ -54,7 +54,7 @@ async function mustHave(lab: Lab, members: readonly string[], switches: readonly
 }
 
 furtherTest(
-  "the example adopts a cluster that was made by hand, repairs it, and brings it back",
+  "the OVSDB example adopts a cluster that was built by hand, repairs it, and recovers it",
   async () => {
     // Without that capability, `explain` cannot read the packet filter of a host that has nft.
     await using lab = await labUp({ name: "short-ovsdb", hosts: 4, netAdmin: true });
@@ -113,7 +113,7 @@ const CLIENT = [
 const checkOn = ({ hosts }: Lab): string =>
   `check ovsdb.ts --on ${hosts.map(({ address }) => `root@${address}`).join()} --yes-destroy-data`;
 
-furtherTest("the example passes check --on under a writing client", async () => {
+furtherTest("the OVSDB example passes check --on under a writing client", async () => {
   await using lab = await labUp({ name: "short-ovsdb", hosts: 4 });
   const quorate = await authorAt(scratch(), lab);
   const output = await quorate(0, checkOn(lab), ...CLIENT);

@@ -20,14 +20,14 @@ function mustWork({ code, out, err }: Ran): void {
 
 const cache = fresh();
 
-Deno.test("the first start unpacks, and the next ones start no other program", async () => {
+Deno.test("the executable unpacks at its first start, and runs no helper program at later starts", async () => {
   mustWork(await start(cache));
   assert.equal(builds(cache)?.length, 1);
   // Whatever a shell would have to find is not there any more.
   mustWork(await start(cache, { env: { PATH: "/nowhere" } }));
 });
 
-Deno.test("it is found by a relative path, through a link, and by PATH", async () => {
+Deno.test("the executable starts by a relative path, through a link, and from PATH", async () => {
   mustWork(await run("./quorate", { args: ["--version"], cwd: folder, env: { QUORATE_CACHE: cache } }));
   const bin = `${folder}/bin`;
   Deno.mkdirSync(bin);
@@ -38,7 +38,7 @@ Deno.test("it is found by a relative path, through a link, and by PATH", async (
   mustWork(await run("sh", { args: ["-c", "cd /; quorate --version"], env: cold }));
 });
 
-Deno.test("arguments arrive as they were typed", async () => {
+Deno.test("the executable passes its arguments on unchanged", async () => {
   const { code, err } = await start(cache, { args: ["validate", "-c", "/no such/*/$HOME 'x'"] });
   assert.equal(code, 78);
   assert.ok(err.includes("/no such/*/$HOME 'x'"), err);
@@ -56,7 +56,7 @@ Deno.test("a plugin's Python is in its steps, and in the library for authors", a
   assert.equal(Deno.readTextFileSync(`${folder}/author/.quorate/${path}`), text);
 });
 
-Deno.test("the process has few permissions, is told where its file is, and keeps the umask", async () => {
+Deno.test("the executable runs with few permissions, knows its own path, and keeps the umask", async () => {
   const config = `${folder}/quorate.yaml`;
   const made = await run("sh", {
     args: ["-c", `umask 022; exec ${exe} init ${config}`],
@@ -94,7 +94,7 @@ Deno.test("the process has few permissions, is told where its file is, and keeps
   }
 });
 
-Deno.test("a command that is not to write cannot, and says who tried", async () => {
+Deno.test("a read-only command cannot write files, and its error names the code that tried", async () => {
   const dir = Deno.makeTempDirSync({ dir: folder });
   const config = `${dir}/quorate.yaml`;
   const written = `${dir}/written`;
@@ -115,7 +115,7 @@ export default etcdPlaybook;
   assert.equal(listed(dir)?.includes("written"), false);
 });
 
-Deno.test("a folder that was opened to others since is told, and nothing is done", async () => {
+Deno.test("the executable refuses to run if other users have gained access to its cache", async () => {
   const cache = fresh();
   mustWork(await start(cache));
   Deno.chmodSync(cache, 0o777);
@@ -131,7 +131,7 @@ Deno.test("twelve first starts at once all work, and leave one build", async () 
   assert.equal(builds(cache)?.length, 1);
 });
 
-Deno.test("a damaged file says so, and unpacks nothing", async (t) => {
+Deno.test("a damaged executable reports the damage, and unpacks nothing", async (t) => {
   const whole = Deno.readFileSync(exe);
   const begin = Number(
     /^size=\d+ begin=(\d+) /m.exec(new TextDecoder().decode(whole.subarray(0, 16_384)))?.[1],

@@ -19,7 +19,7 @@ function mustWork({ code, out, err }: Ran): void {
   assert.match(out, STARTED);
 }
 
-Deno.test("without flock, first starts at once work as well", async () => {
+Deno.test("concurrent first starts of the executable work without flock", async () => {
   const cache = fresh();
   const bin = `${folder}/no-flock`;
   Deno.mkdirSync(bin);
@@ -36,55 +36,62 @@ Deno.test("without flock, first starts at once work as well", async () => {
   mustRefuse(await start(fresh(), { env: { PATH: bin } }), /^quorate: install tar here: /);
 });
 
-Deno.test("a file for another machine or another libc says so", async () => {
+Deno.test("an executable for another architecture or libc reports the mismatch", async () => {
   const other = await buildLight(Deno.makeTempDirSync({ dir: folder }), { uname: "s390x" });
   mustRefuse(await start(fresh(), {}, other), /^quorate: this file is for s390x, and this machine is /);
   const musl = await buildLight(Deno.makeTempDirSync({ dir: folder }), { loader: "/lib/ld-none.so.1" });
   mustRefuse(await start(fresh(), {}, musl), /there is no \/lib\/ld-none\.so\.1 here: .*glibc/, /musl/);
 });
 
-rootTest("a folder that is not one's own is refused, unpacked or not", async (t) => {
-  const refused = async (name: string, prepare: (cache: string) => void | Promise<void>, said: RegExp) =>
-    await t.step(name, async () => {
-      for (const before of ["nothing", "this build"]) {
-        const cache = fresh();
-        if (before === "nothing") Deno.mkdirSync(cache);
-        else mustWork(await start(cache));
-        await prepare(cache);
-        mustRefuse(await start(cache), said, /\nquorate: make one that is yours alone, .* QUORATE_CACHE\n$/);
-      }
+rootTest(
+  "the executable refuses a cache folder of another user, even if a build is unpacked there",
+  async (t) => {
+    const refused = async (name: string, prepare: (cache: string) => void | Promise<void>, said: RegExp) =>
+      await t.step(name, async () => {
+        for (const before of ["nothing", "this build"]) {
+          const cache = fresh();
+          if (before === "nothing") Deno.mkdirSync(cache);
+          else mustWork(await start(cache));
+          await prepare(cache);
+          mustRefuse(
+            await start(cache),
+            said,
+            /\nquorate: make one that is yours alone, .* QUORATE_CACHE\n$/,
+          );
+        }
+      });
+    await refused(
+      "of another user",
+      (c) => Deno.chownSync(c, 61234, 61234),
+      /belongs to another user, or is a link/,
+    );
+    await refused("a link", (c) => {
+      Deno.renameSync(c, `${c}-real`);
+      Deno.symlinkSync(`${c}-real`, c);
+    }, /belongs to another user, or is a link/);
+    await t.step("a folder that others can write is refused", async () => {
+      const cache = fresh();
+      Deno.mkdirSync(cache);
+      Deno.chmodSync(cache, 0o777);
+      mustRefuse(await start(cache), /others may write there: chmod go-w '.*'\n/);
     });
-  await refused(
-    "of another user",
-    (c) => Deno.chownSync(c, 61234, 61234),
-    /belongs to another user, or is a link/,
-  );
-  await refused("a link", (c) => {
-    Deno.renameSync(c, `${c}-real`);
-    Deno.symlinkSync(`${c}-real`, c);
-  }, /belongs to another user, or is a link/);
-  await t.step("writable by others", async () => {
-    const cache = fresh();
-    Deno.mkdirSync(cache);
-    Deno.chmodSync(cache, 0o777);
-    mustRefuse(await start(cache), /others may write there: chmod go-w '.*'\n/);
-  });
-  await t.step("a planted build", async () => {
-    const cache = fresh();
-    mustWork(await start(cache));
-    const [name = ""] = builds(cache) ?? [];
-    Deno.chownSync(`${cache}/${name}`, 61234, 61234);
-    // It is put out of the way, and unpacked anew.
-    mustWork(await start(cache));
-    assert.equal(Deno.statSync(`${cache}/${name}`).uid, Deno.uid());
-  });
-});
+    await t.step("a build that another user has planted is refused", async () => {
+      const cache = fresh();
+      mustWork(await start(cache));
+      const [name = ""] = builds(cache) ?? [];
+      Deno.chownSync(`${cache}/${name}`, 61234, 61234);
+      // It is put out of the way, and unpacked anew.
+      mustWork(await start(cache));
+      assert.equal(Deno.statSync(`${cache}/${name}`).uid, Deno.uid());
+    });
+  },
+);
 
 const AS = `
   mkdir /var/tmp/home; chown 61234 /var/tmp/home
   run() { as 61234 env -u QUORATE_CACHE HOME=/var/tmp/home "$EXE" --version; }`;
 
-mountTest("a folder that will not do is passed over, and said once", async (t) => {
+mountTest("the executable skips an unusable cache folder, and reports it once", async (t) => {
   const next = "/var/tmp/quorate-61234";
   const passed = async (name: string, script: string, said: RegExp, where = next) =>
     await t.step(name, async () => {
@@ -124,7 +131,7 @@ mountTest("a folder that will not do is passed over, and said once", async (t) =
   );
 });
 
-mountTest("root's own folder is /var/cache/quorate, and another user's home is none for root", async () => {
+mountTest("root unpacks into /var/cache/quorate, and never into another user's home", async () => {
   const script = `${AS}
     HOME=/var/tmp/home "$EXE" --version; ls -d /var/cache/quorate/0.0.0-test-*; ls -A /var/tmp/home
     umount /var/cache; mount -t tmpfs -o ro none /var/cache
@@ -156,7 +163,7 @@ mountTest("if no folder is usable, the error names each and a fix", async () => 
   }
 });
 
-Deno.test("a build that has lost a file is unpacked anew", async () => {
+Deno.test("a cached build that has lost a file is unpacked again", async () => {
   const cache = fresh();
   mustWork(await start(cache));
   const [name = ""] = builds(cache) ?? [];
@@ -166,7 +173,7 @@ Deno.test("a build that has lost a file is unpacked anew", async () => {
   assert.ok(Deno.statSync(`${cache}/${name}/${piece}`).isFile);
 });
 
-Deno.test("unpacking takes away builds that nobody has started for a week, and nothing else", async () => {
+Deno.test("unpacking deletes only the builds that have not been started for a week", async () => {
   const cache = fresh();
   const days = (n: number): Date => new Date(Date.now() - n * 86_400_000);
   for (const [name, age] of [["0.0.1-old", 8], ["0.0.2-young", 6], ["part.killed", 1]] as const) {

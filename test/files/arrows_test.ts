@@ -33,7 +33,7 @@ const pure = [
   "plugins/zookeeper",
 ];
 
-Deno.test("the import lines are read: many of them, and all that are ours exist", () => {
+Deno.test("the import scanner finds the imports, and each local import exists", () => {
   assert.ok(imports.length > 200);
   const ours = imports.filter((i) => i.to.startsWith("src/") || i.to.startsWith("plugins/"));
   assert.deepEqual(listed(ours.filter((i) => i.to.endsWith(".ts") && !files.includes(i.to))), []);
@@ -88,7 +88,7 @@ Deno.test("mod.ts lists its exports by name, and no plugin or example imports a 
   assert.deepEqual(uses, []);
 });
 
-Deno.test("nothing imports the command line but the executable, and no plugin but three folders", () => {
+Deno.test("only the executable imports the command line, and only three folders import plugins", () => {
   const into = (folder: string) =>
     imports.filter((i) => i.to.startsWith(folder) && !i.from.startsWith(folder));
   assert.deepEqual([...new Set(into("src/cli/").map((i) => i.from))], ["src/main.ts"]);
@@ -124,7 +124,7 @@ for (
     { called: "etcd", words: /etcd/i, may: [...bound, ...locks] },
   ]
 ) {
-  Deno.test(`${called} is named in src only where it has to be, comments apart`, () => {
+  Deno.test(`the code in src names ${called} only in the permitted files`, () => {
     const ours = files.filter((f) => f.startsWith("src/") && !f.startsWith("src/sim/"));
     assert.deepEqual(ours.filter((f) => words.test(codeOf(f))).toSorted(), may.toSorted());
   });
@@ -135,7 +135,7 @@ Deno.test("the adapters for released interfaces import only the model and the pl
   assert.deepEqual(listed(ours.filter(({ to }) => !/^src\/(released|model|playbook)\//.test(to))), []);
 });
 
-Deno.test("SSH knows the model only", () => {
+Deno.test("src/ssh imports only the model", () => {
   const ours = imports.filter((i) => i.from.startsWith("src/ssh/") && files.includes(i.to));
   assert.deepEqual(listed(ours.filter((i) => !/^src\/(ssh|model)\//.test(i.to))), []);
 });

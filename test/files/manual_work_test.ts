@@ -36,7 +36,7 @@ function unsafeIn(source: string): readonly string[] {
   );
 }
 
-Deno.test("advice that lacks its condition is found", () => {
+Deno.test("the check of manual advice detects advice that lacks its condition", () => {
   for (
     const advice of [
       "give all members the same list",

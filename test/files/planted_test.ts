@@ -17,13 +17,13 @@ const bugs = [
 ];
 
 for (const mutant of [...bugs, ...cephMutants]) {
-  Deno.test(`can still be planted: ${mutant.name}`, () => {
+  Deno.test(`the planted bug still applies to the source: ${mutant.name}`, () => {
     assert.ok(edited(mutant).size > 0);
     assert.deepEqual(mutant.edits.filter(({ find, plant }) => find === plant), []);
   });
 }
 
-Deno.test("a text that is not there, or there twice, is refused", () => {
+Deno.test("a planted bug is rejected if its text is missing or occurs twice", () => {
   const bug = (find: string) => ({ name: "a bug", edits: [{ file: "mod.ts", find, plant: "" }] });
   assert.throws(() => edited(bug("no such text")), /mod\.ts has this text 0 times/);
   assert.throws(() => edited(bug("export")), /mod\.ts has this text \d+ times/);

@@ -175,7 +175,7 @@ export async function liveKafka(
     assert.deepEqual(await auditUntouched(site, busy), fleet.traps);
   });
   if (onlyAudit) return;
-  const isAdopted = await step("it is taken over as it is", async () => {
+  const isAdopted = await step("the cluster is adopted unchanged", async () => {
     const said = (await site.adopted()).replaceAll(/\s+/g, " ");
     for (const note of notes) assert.match(said, new RegExp(note));
     assert.doesNotMatch(await Deno.readTextFile(site.config), /2\.13-4\.4\.0|secret/);

@@ -61,7 +61,7 @@ export async function live(
   if (onlyAudit) return;
   if (fleet.readOnly !== undefined) {
     const reason = new RegExp(fleet.readOnly, "s");
-    await step("it is observed and backed up, and never changed", async () => {
+    await step("the cluster is observed and backed up, and never changed", async () => {
       const before = await site.traces(THREE);
       const made = await site.exits(0, "init --from n1");
       assert.match(made.err, reason);
@@ -74,7 +74,7 @@ export async function live(
     });
     return;
   }
-  await step("it is taken over as it is", async () => {
+  await step("the cluster is adopted unchanged", async () => {
     await site.adopted(adoption);
     await Promise.all(lab.hosts.map((h) => lab.must(h.name, `set -e\n${filled(noted, h.name, lab)}`)));
     await follow?.();
@@ -152,7 +152,7 @@ export async function live(
     await serves(THREE);
   });
   if (fleet.fixedMembers) {
-    await step("it is backed up, and its members are not changed", async () => {
+    await step("the cluster is backed up, and a change of its members is refused", async () => {
       assert.match(await must("backup", site.plugin), /verified: /);
       await site.edit(...THREE, "n4");
       const { code, err } = await site.quorate("apply", "-c", site.config);
@@ -160,7 +160,7 @@ export async function live(
     });
     return;
   }
-  if (whole) await step("it grows, one host takes another's place, it shrinks", () => site.lives());
+  if (whole) await step("a member is added, one is replaced, and one is removed", () => site.lives());
   if (!whole) return;
   const lose = (host: string) =>
     lab.must(
@@ -178,7 +178,7 @@ export async function live(
       await must("recover", site.plugin, "--yes-lose-writes");
       await serves(["n5"]);
     });
-    await step("it is lost, too, and is restored", async () => {
+    await step("the cluster is restored after the loss of its last member", async () => {
       await lose("n5");
       await must("restore", site.plugin, "--yes-lose-writes");
       await serves(["n5"]);

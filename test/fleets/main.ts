@@ -6,6 +6,6 @@ import { fleets, live } from "./life.ts";
 
 const asked = Deno.args.filter((a) => !a.startsWith("-"));
 for (const name of asked.length === 0 ? fleets : asked) {
-  Deno.test(`fleet: ${name}`, (t) =>
+  Deno.test(`the fleet ${name} is audited, adopted and managed`, (t) =>
     live(name, (title, run) => t.step(title, run), true, Deno.args.includes("--audit")));
 }

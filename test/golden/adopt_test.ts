@@ -107,7 +107,7 @@ function hostOf(
 
 const folder = new URL("./adopt/", import.meta.url);
 for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.name ? -1 : 1)) {
-  Deno.test(`adopt: ${name}`, () => {
+  Deno.test(`the adoption of ${name} matches its golden file`, () => {
     // The file is ours: its shape is the interface above.
     const input: Input = parse(Deno.readTextFileSync(new URL(`${name}/input.yaml`, folder)), { merge: true });
     const plugin = plugins.find((p) => p.name === (input.plugin ?? "etcd"));

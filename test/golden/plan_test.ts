@@ -36,7 +36,7 @@ interface Input {
 
 const folder = new URL("./plan/", import.meta.url);
 for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.name ? -1 : 1)) {
-  Deno.test(`plan: ${name}`, () => {
+  Deno.test(`the plan for ${name} matches its golden file`, () => {
     const input = read(Deno.readTextFileSync(new URL(`${name}/input.yaml`, folder)));
     const golden = new URL(`${name}/plan.txt`, folder);
     const plan = planned(input);

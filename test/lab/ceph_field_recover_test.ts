@@ -8,7 +8,7 @@ import { furtherTest } from "./scope.ts";
 const STORAGE = { n1: "172.29.7.11", n2: "172.29.7.12", n3: "172.29.7.13" };
 
 for (const [release, options] of Object.entries(RELEASES)) {
-  furtherTest(`Ceph ${release}: an intact disk leads back to three monitors`, async (t) => {
+  furtherTest(`Ceph ${release}: recover rebuilds three monitors from one intact disk`, async (t) => {
     await using site = await FieldMonitors.field("ceph-lost", 3, options);
     const { lab } = site;
     for (const [host, address] of Object.entries(STORAGE)) await site.link("add", host, address);

@@ -10,7 +10,7 @@ import { furtherTest } from "./scope.ts";
 
 const ROUNDS = 3;
 
-furtherTest("Ceph monitors begin again from one disk, with every write that was acknowledged", async (t) => {
+furtherTest("Ceph monitors are recovered from one disk, with every acknowledged write", async (t) => {
   await using site = await Monitors.up("ceph-again", 3);
   const { lab } = site;
   const config = await site.formed(THREE, { policy: { deadAfter: "0s", stabilize: "0s" } });

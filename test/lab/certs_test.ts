@@ -146,7 +146,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
   await run("apply");
   await ctl("n1", "put kept yes");
 
-  await t.step("the certificates: no restart is needed", async () => {
+  await t.step("expired certificates are renewed without a restart", async () => {
     await outage(tls.cert, tls.peerCert);
     const started = await starts();
     assert.match((await run("apply -v")).err, /it expired on/);
@@ -154,7 +154,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     assert.deepEqual(await starts(), started);
   });
 
-  await t.step("the CA too", async () => {
+  await t.step("apply also replaces an expired CA", async () => {
     await outage(tls.cert, tls.peerCert, tls.ca);
     await run(`ca init ${lab.dir}/long`);
     setIssue(config, { ca: "long" });

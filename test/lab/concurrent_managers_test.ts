@@ -34,7 +34,7 @@ case "$*" in *"member add"*) echo "Error: etcdserver: unhealthy cluster" >&2; ex
 exec /usr/bin/etcdctl "$@"
 `;
 
-furtherTest("managers that meet, stop, die or lose their connections do no harm", async (t) => {
+furtherTest("concurrent, stopped, killed or disconnected managers do not harm the cluster", async (t) => {
   await using site = await Site.up("managers", { hosts: 4 });
   const { lab } = site;
   const three: Goal = { config: site.config(THREE, { policy }), hosts: THREE };
@@ -101,7 +101,7 @@ furtherTest("managers that meet, stop, die or lose their connections do no harm"
     },
   );
 
-  await t.step("who loses says nothing at all where nobody looks", async () => {
+  await t.step("the manager that loses the lock prints nothing when it runs unattended", async () => {
     await using first = apply(four.config);
     await first.says(/"changeStarted"/, 60_000);
     site.forget();

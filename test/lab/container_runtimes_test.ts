@@ -5,7 +5,7 @@ import { until } from "../../lab/mod.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("etcd under Docker and ctr", async (t) => {
+furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (t) => {
   await using site = await TheirEtcd.up("runtimes", "3.5", () => "", undefined, { hosts: 3, netAdmin: true });
   const { lab } = site;
   await installContainers(lab, "docker", "etcd", ["n1", "n2"]);

@@ -72,7 +72,7 @@ furtherTest("status, a failed step, the alert and explain name a fault's cause, 
     assert.match(await prints(0, "explain n3"), /n3 is healthy[^]*its own healthy state of/);
   });
 
-  await t.step("a limit in a drop-in", async () => {
+  await t.step("a limit in a drop-in is named as the cause", async () => {
     await lab.must(
       "n3",
       `systemctl stop etcd; printf '[Service]\\nLimitNOFILE=12\\n' >${DROP_INS}/site.conf

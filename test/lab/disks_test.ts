@@ -7,7 +7,7 @@ import { provide } from "../../lab/setup.ts";
 import { DATA, Site } from "./kit.ts";
 import { LOOP_DISKS } from "./loop_disks.ts";
 
-Deno.test("a disk that is not mounted is never taken for a wiped one, and a new one in its place is", async () => {
+Deno.test("an unmounted disk does not count as wiped, but a new disk in its place does", async () => {
   await provide({ e2fsprogs: "ext4 on disks of the hosts", xfsprogs: "XFS on disks of the hosts" });
   await using site = await Site.up("disks", { hosts: 3 });
   const { lab } = site;

@@ -8,7 +8,7 @@ import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
 import { releaseTest } from "./scope.ts";
 
-Deno.test("no vote of an empty disk loses a write: the one that has it is started, and the empty one joins anew", async () => {
+Deno.test("after a wipe and an outage, the member with the last write starts, and the empty one rejoins", async () => {
   await using site = await Site.up("empty-disk", { hosts: 3 });
   const { lab } = site;
   const config = site.config(["n1", "n2", "n3"]);

@@ -45,7 +45,7 @@ async function authenticated(etcd: EtcdVersion, test: Deno.TestContext): Promise
     await site.mustBeSteady(three, "n1", "n2", "n3");
   });
 
-  await test.step("without ctlEnv it is told that authentication is on, and nothing is touched", async () => {
+  await test.step("without ctlEnv, Quorate reports that authentication is on, and changes nothing", async () => {
     await site.refuses(site.config(hosts), "S24", /authentication is on.*options\.ctlEnv/);
   });
 }

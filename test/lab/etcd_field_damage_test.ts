@@ -17,7 +17,7 @@ const damages: Readonly<Record<string, string>> = {
 };
 
 for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
-  furtherTest(`etcd ${etcd} with damaged data`, async (t) => {
+  furtherTest(`etcd ${etcd}: a member with damaged data is repaired`, async (t) => {
     await using site = await Site.up("etcd-damage", { hosts: 3, etcd });
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { repairTries: 10, backup: { keep: 10 } } });

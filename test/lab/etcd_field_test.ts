@@ -4,7 +4,7 @@ import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./et
 import { DATA, Site } from "./kit.ts";
 import { furtherStep } from "./scope.ts";
 
-Deno.test("etcd with faults from the field", async (t) => {
+Deno.test("etcd survives diverged data, damaged data, a dependent unit and a firewall", async (t) => {
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const three = await site.formed(THREE);

@@ -36,7 +36,7 @@ systemctl enable -q --now etcd`,
     const env = { ETCD_QUOTA_BACKEND_BYTES: "8589934592", ETCD_HEARTBEAT_INTERVAL: "150" };
     const config = site.config(three, { options: { env } });
 
-    await t.step("what a flag says stays with the flag, and each member starts again", async () => {
+    await t.step("settings from flags get no variables, and each member starts again", async () => {
       await site.apply(config);
       for (const host of three) {
         await lab.must(host, "grep -q HEARTBEAT_INTERVAL=150 /etc/default/etcd");

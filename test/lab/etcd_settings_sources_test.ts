@@ -122,7 +122,7 @@ furtherTest("members of any form come back, and none is removed for a node that 
   }
 
   await t.step(
-    "a dead member keeps its seat while the node that is to take it has a certificate of another CA",
+    "a dead member is not removed while its successor has a certificate of another CA",
     async () => {
       await lab.must("n3", "systemctl disable -q --now ssh; systemctl stop etcd");
       await site.serving("n1");

@@ -8,7 +8,7 @@ import { furtherStep } from "./scope.ts";
 const DEPENDENT = (needs: string) =>
   `[Unit]\nAfter=${needs}\nRequires=${needs}\n[Service]\nExecStart=/bin/sleep infinity\n`;
 
-Deno.test("blocked ports and dependent units", async (t) => {
+Deno.test("a change is refused if a port is blocked, or if it would stop a dependent unit", async (t) => {
   await provide({ iptables: "a firewall that rejects connections" });
   await using site = await Site.up("network", { hosts: 4 });
   const { lab } = site;

@@ -2,7 +2,7 @@ import { frozenManagers } from "./frozen.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest(
-  "an etcd keeps its own lock; two management hosts, one frozen and thawed at random, never have two effects at once, and none twice",
+  "two managers with a lock in etcd never overlap or repeat a step, although one is frozen at random",
   () =>
     frozenManagers({
       name: "frozen",

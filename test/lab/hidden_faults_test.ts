@@ -25,17 +25,21 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   const restore = "cp /root/env /etc/default/etcd";
 
   await t.step(
-    "a setting that etcd rejects",
+    "a member is not stopped if etcd would reject a setting",
     refused(/does not start.*heartbeat/is, "echo ETCD_SNAPSHOT_COUNT=heartbeat >>/etc/default/etcd", restore),
   );
   await t.step(
-    "a log that belongs to root",
+    "a member is not stopped if its log belongs to root",
     refused(/may not use.*\.wal/s, `chown root ${DATA}/member/wal/*.wal`, `chown -R etcd ${DATA}`),
   );
-  await furtherStep(t, "settings that are gone", refused(/etcd on n\d/, ": >/etc/default/etcd", restore));
   await furtherStep(
     t,
-    "a binary that is not executable",
+    "a member is not stopped if its settings are gone",
+    refused(/etcd on n\d/, ": >/etc/default/etcd", restore),
+  );
+  await furtherStep(
+    t,
+    "a member is not stopped if its binary is not executable",
     refused(/missing or not executable/, "chmod a-x /usr/bin/etcd", "chmod a+x /usr/bin/etcd"),
   );
 

@@ -37,7 +37,7 @@ function owner(name: string, then: string): Running {
   return spawn(["deno", "eval", "--no-check", program], { cwd, env: { NO_COLOR: "1" } });
 }
 
-Deno.test("a lab in use is refused, and of another name is one up beside it", async () => {
+Deno.test("a lab name that is in use is refused, and a lab with another name starts beside it", async () => {
   await using lab = await labUp({ name: "ends-one", hosts: 1 });
   await assert.rejects(labUp({ name: "ends-one", hosts: 1 }), /in use by process \d+/);
   await using other = await labUp({ name: "ends-two", hosts: ["one", "two"] });
@@ -46,7 +46,7 @@ Deno.test("a lab in use is refused, and of another name is one up beside it", as
   assert.equal((await lab.ssh("root@n1", "hostname")).stdout, "n1\n");
 });
 
-Deno.test("after down nothing is left, whatever state its hosts were in", async () => {
+Deno.test("Lab.down() leaves nothing behind, whatever state the hosts are in", async () => {
   const lab = await labUp({ name: "ends-one", hosts: 4, etcd: "3.5" });
   const program = lab.spawn(["sleep", "987"]);
   await lab.freeze("n1");
@@ -62,7 +62,7 @@ Deno.test("after down nothing is left, whatever state its hosts were in", async 
   assert.equal((await program.exited).signal, "SIGKILL");
 });
 
-furtherTest("a host that cannot boot is an error with its console", async () => {
+furtherTest("a host that cannot boot causes an error with its console output", async () => {
   await using lab = await labUp({ name: "ends-one", hosts: 1 });
   await lab.must("n1", "rm /usr/lib/systemd/systemd /usr/sbin/init");
   await lab.kill("n1");
@@ -74,7 +74,7 @@ Deno.test("a lab that does not come up leaves nothing", async () => {
   assert.deepEqual(await traces("ends-one"), []);
 });
 
-Deno.test("what a SIGKILL left is taken away by the next lab of that name", async () => {
+Deno.test("the remains of a killed lab are removed by the next lab of that name", async () => {
   await using first = owner("ends-stale", "lab.spawn(['sleep', '987']); setInterval(() => {}, 1000);");
   await first.says(/up/, 120_000);
   first.kill("SIGKILL");
@@ -96,7 +96,7 @@ for (
     ["its last line", ""],
   ])
 ) {
-  test(`an owner that ends by ${way} leaves nothing`, async () => {
+  test(`a lab is removed if its process ends by ${way}`, async () => {
     await using process = owner("ends-exit", then);
     await process.says(/up/, 120_000);
     if (signal) process.kill(signal);
@@ -106,7 +106,7 @@ for (
 }
 
 for (const ms of [60, 150, 300, 600]) {
-  furtherTest(`an owner that is interrupted ${ms} ms after it began to come up leaves nothing`, async () => {
+  furtherTest(`a lab is removed if its process is interrupted ${ms} ms into the start`, async () => {
     const program = `import { labUp } from "./lab/mod.ts";
       console.log("begun");
       await labUp({ name: "ends-early", hosts: 3 });

@@ -3,7 +3,7 @@ import { installTls, labUp } from "../../lab/mod.ts";
 
 const lab = await labUp({ name: "hosts-etcd", hosts: 3 });
 
-Deno.test("etcd is installed, neither enabled nor started, without data", async () => {
+Deno.test("a new test host has etcd installed, but disabled, stopped and without data", async () => {
   assert.match(await lab.must("n1", "etcd --version; etcdctl version"), /^etcd Version: 3\.4\./);
   assert.equal((await lab.on("n1", "systemctl is-enabled etcd")).stdout, "disabled\n");
   assert.equal((await lab.on("n1", "systemctl is-active etcd")).stdout, "inactive\n");

@@ -33,7 +33,7 @@ Deno.test("a host has a name, an address, an id and a systemd of its own", async
   await reach("greets", ["n1", "n3"], ["mgmt", "n2"]);
 });
 
-Deno.test("a host shows nothing of the machine but Debian", async () => {
+Deno.test("a test host sees only the Debian system files of the machine", async () => {
   const top = (await lab.must("n1", "ls /")).split("\n");
   assert.deepEqual(
     top.filter((name) =>
@@ -58,7 +58,7 @@ Deno.test("OpenSSH logs in as root, as ops with sudo and as nosudo without, host
   assert.match(nosudo.stderr, /password is required/);
 });
 
-Deno.test("reset brings back what was killed, frozen, cut, written, enabled and started", async () => {
+Deno.test("Lab.reset() undoes kills, freezes, cuts, writes and changes of units", async () => {
   const runner = lab.spawn(["sleep", "600"]);
   await Promise.all([
     lab.must("n1", "systemctl enable -q --now etcd 2>/dev/null"),
@@ -79,7 +79,7 @@ Deno.test("reset brings back what was killed, frozen, cut, written, enabled and 
   assert.equal((await runner.exited).signal, "SIGKILL");
 });
 
-Deno.test("a cut host is silent to all, and heal undoes it", async () => {
+Deno.test("Lab.cut() makes a host unreachable for all, and heal() undoes that", async () => {
   await lab.cut("n1");
   await reach("silent", ["mgmt", "n1"], ["n2", "n1"], ["n1", "n2"]);
   await reach("greets", ["n2", "n3"]);
@@ -88,7 +88,7 @@ Deno.test("a cut host is silent to all, and heal undoes it", async () => {
   await reach("greets", ["mgmt", "n1"], ["n2", "n1"], ["n1", "n2"]);
 });
 
-Deno.test("an isolated host is silent to hosts and open to the management side", async () => {
+Deno.test("Lab.isolate() cuts a host off from other hosts, but not from the management side", async () => {
   await lab.isolate("n1");
   await reach("silent", ["n2", "n1"], ["n1", "n3"]);
   await reach("greets", ["mgmt", "n1"], ["n2", "n3"]);
@@ -96,7 +96,7 @@ Deno.test("an isolated host is silent to hosts and open to the management side",
   await reach("greets", ["n2", "n1"], ["n1", "n3"]);
 });
 
-Deno.test("a host without management is open to hosts", async () => {
+Deno.test("Lab.cutManagement() leaves a host reachable for other hosts", async () => {
   await lab.cutManagement("n1");
   await reach("silent", ["mgmt", "n1"]);
   await reach("greets", ["n2", "n1"], ["n1", "n2"], ["mgmt", "n2"]);
@@ -115,7 +115,7 @@ async function arrives(from: string, to: string, ms = 500): Promise<boolean> {
   );
 }
 
-Deno.test("a pair is cut both ways", async () => {
+Deno.test("Lab.cutPair() blocks both directions between two hosts", async () => {
   await lab.cutPair("n1", "n2");
   assert.deepEqual([await arrives("n1", "n2"), await arrives("n2", "n1")], [false, false]);
   await reach("greets", ["n1", "n3"], ["n3", "n2"], ["mgmt", "n2"]);
@@ -123,7 +123,7 @@ Deno.test("a pair is cut both ways", async () => {
   await reach("greets", ["n1", "n2"], ["n2", "n1"]);
 });
 
-Deno.test("one direction is cut, the other open", async () => {
+Deno.test("Lab.cutOneWay() blocks one direction, and leaves the other open", async () => {
   await lab.cutOneWay("n1", "n2");
   assert.equal(await arrives("n1", "n2"), false);
   assert.equal(await arrives("n2", "n1", 20_000), true);
@@ -166,7 +166,7 @@ Deno.test("a reboot keeps the disk and starts what is enabled", async () => {
   );
 });
 
-Deno.test("a frozen host does not serve and goes on once thawed, and so does what was started there over SSH", async () => {
+Deno.test("Lab.freeze() suspends a host and its SSH commands until thaw()", async () => {
   const counting = lab.sshSpawn(
     "root@n2",
     "touch /run/go; while [ -e /run/go ]; do echo $((n += 1)); sleep 0.05; done",
@@ -186,7 +186,7 @@ Deno.test("a frozen host does not serve and goes on once thawed, and so does wha
   assert.equal((await counting.exited).code, 0);
 });
 
-Deno.test("a wiped folder is empty, a fresh disk is another one with the same host key", async () => {
+Deno.test("Lab.wipe() empties a folder, and freshDisk() replaces the disk but keeps the host key", async () => {
   await lab.must("n3", "cd /var/lib/etcd && mkdir -p d/.e && touch .f d/.e/g && echo x >/etc/written");
   await lab.wipe("n3", "/var/lib/etcd");
   assert.equal(await lab.must("n3", "ls -A /var/lib/etcd; stat -c %U /var/lib/etcd"), "etcd");
@@ -202,7 +202,7 @@ Deno.test("a wiped folder is empty, a fresh disk is another one with the same ho
 for (
   const [where, before] of [["its disk", "true"], ["a disk of its own", "mount -t tmpfs data /var/lib/etcd"]]
 ) {
-  Deno.test(`a folder on ${where} is full, with its data readable, until freed`, async () => {
+  Deno.test(`Lab.fillDisk() fills a folder on ${where} until freeDisk(), and its data stays readable`, async () => {
     await lab.must("n1", `${before}; echo old >/var/lib/etcd/old; stat -f -c %i /var/lib/etcd`);
     await lab.fillDisk("n1", "/var/lib/etcd");
     const write = await lab.on("n1", "head -c 100000 /dev/zero >/var/lib/etcd/new");
@@ -213,7 +213,7 @@ for (
   });
 }
 
-Deno.test("a read-only folder takes no write until it is writable", async () => {
+Deno.test("Lab.readOnly() blocks writes to a folder until writable()", async () => {
   await lab.readOnly("n2", "/var/lib/etcd");
   assert.match((await lab.on("n2", "touch /var/lib/etcd/x")).stderr, /Read-only file system/);
   await lab.writable("n2", "/var/lib/etcd");
@@ -227,14 +227,14 @@ Deno.test("a program on the management side is killed by its own pid", async () 
   assert.equal((await program.exited).signal, "SIGKILL");
 });
 
-Deno.test("a program gets its input and environment, and one that is late is an error", async () => {
+Deno.test("a program in the lab gets its input and environment, and a timeout is an error", async () => {
   const { stdout } = await lab.exec(["sh", "-c", "cat; echo $WORD"], { stdin: "in ", env: { WORD: "out" } });
   assert.equal(stdout, "in out\n");
   await assert.rejects(lab.exec(["sleep", "600"], { timeoutMs: 100 }), /sleep 600: no end within 100 ms/);
   await assert.rejects(lab.on("n1", "sleep 600", { timeoutMs: 100 }), /n1: no end within 100 ms/);
 });
 
-Deno.test("a host that is not there and a bad name are errors that say so", async () => {
+Deno.test("the lab reports an unknown host and an invalid name clearly", async () => {
   await assert.rejects(async () => await lab.kill("n9"), /No host "n9" in lab "hosts-test": n1 n2 n3/);
   await assert.rejects(lab.add("n1"), /the lab has one/);
   await assert.rejects(lab.add("N 1"), /Cannot name a host "N 1"/);

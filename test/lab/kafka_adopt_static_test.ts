@@ -4,7 +4,7 @@ import { CombinedNodes } from "./kafka_combined_kit.ts";
 import { mustExit, runTool, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("a static quorum with metadata.version 3.6 is first met after the loss of a disk", async () => {
+furtherTest("init and status explain a lost disk in a static quorum with metadata.version 3.6", async () => {
   await using site = await CombinedNodes.up("kafka-met", 3, "4.4");
   const { lab, unit, data, properties } = site;
   const home = `${lab.dir}/home`;

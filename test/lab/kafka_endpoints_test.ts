@@ -105,59 +105,62 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
   });
 });
 
-furtherTest("combined nodes whose certificates have only their advertised names", async (t) => {
-  await using site = await CombinedNodes.up("kafka-names", 3, "4.4");
-  const { lab, unit, data, properties } = site;
-  const addresses = THREE.map((host) => site.address(host));
-  await givePrivateNames(site);
-  const pem = await lab.must(
-    "n1",
-    "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=broker -addext subjectAltName=DNS:n1,DNS:n2,DNS:n3 " +
-      "-keyout /root/key -out /root/crt && cat /root/key /root/crt",
-  );
-  const provision = (host: string) =>
-    site.provision(
-      host,
-      `listeners=INNER://${site.address(host)}:9092,CONTROLLER://:9093`,
-      `advertised.listeners=INNER://${host}:9092`,
-      "listener.security.protocol.map=INNER:SSL,CONTROLLER:PLAINTEXT",
-      "inter.broker.listener.name=INNER",
-      ...["keystore", "truststore"].flatMap((
-        store,
-      ) => [`ssl.${store}.type=PEM`, `ssl.${store}.location=/etc/kafka/own.pem`]),
+furtherTest(
+  "combined nodes are repaired and promoted although their certificates have only advertised names",
+  async (t) => {
+    await using site = await CombinedNodes.up("kafka-names", 3, "4.4");
+    const { lab, unit, data, properties } = site;
+    const addresses = THREE.map((host) => site.address(host));
+    await givePrivateNames(site);
+    const pem = await lab.must(
+      "n1",
+      "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=broker -addext subjectAltName=DNS:n1,DNS:n2,DNS:n3 " +
+        "-keyout /root/key -out /root/crt && cat /root/key /root/crt",
     );
-  for (const host of THREE) {
-    await provision(host);
-    await lab.must(host, "cat >/etc/kafka/own.pem", { stdin: `${pem}\n` });
-  }
-  const config = await site.formed(THREE);
+    const provision = (host: string) =>
+      site.provision(
+        host,
+        `listeners=INNER://${site.address(host)}:9092,CONTROLLER://:9093`,
+        `advertised.listeners=INNER://${host}:9092`,
+        "listener.security.protocol.map=INNER:SSL,CONTROLLER:PLAINTEXT",
+        "inter.broker.listener.name=INNER",
+        ...["keystore", "truststore"].flatMap((
+          store,
+        ) => [`ssl.${store}.type=PEM`, `ssl.${store}.location=/etc/kafka/own.pem`]),
+      );
+    for (const host of THREE) {
+      await provision(host);
+      await lab.must(host, "cat >/etc/kafka/own.pem", { stdin: `${pem}\n` });
+    }
+    const config = await site.formed(THREE);
 
-  await t.step("a wiped one returns, and advertises its address for the controller", async () => {
-    const host = await site.follower();
-    const before = await site.memberId(host);
-    await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
-    await provision(host);
-    await site.apply(config);
-    assert.notEqual(await site.memberId(host), before);
-    assert.equal(
-      await lab.must(host, `grep ^advertised.listeners ${properties}`),
-      `advertised.listeners=INNER://${host}:9092,CONTROLLER://${site.address(host)}:9093`,
-    );
-    assert.deepEqual(await recorded(site), addresses);
-  });
+    await t.step("a wiped one returns, and advertises its address for the controller", async () => {
+      const host = await site.follower();
+      const before = await site.memberId(host);
+      await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
+      await provision(host);
+      await site.apply(config);
+      assert.notEqual(await site.memberId(host), before);
+      assert.equal(
+        await lab.must(host, `grep ^advertised.listeners ${properties}`),
+        `advertised.listeners=INNER://${host}:9092,CONTROLLER://${site.address(host)}:9093`,
+      );
+      assert.deepEqual(await recorded(site), addresses);
+    });
 
-  await t.step("a broker that was migrated from ZooKeeper gets a vote", async () => {
-    const host = await site.follower();
-    const id = await site.memberId(host);
-    await site.formed(THREE.filter((one) => one !== host));
-    await lab.must(
-      host,
-      `systemctl stop ${unit} && sed -i 's/^version=1/version=0/; s/^node.id/broker.id/' ${data}/meta.properties &&
+    await t.step("a broker that was migrated from ZooKeeper gets a vote", async () => {
+      const host = await site.follower();
+      const id = await site.memberId(host);
+      await site.formed(THREE.filter((one) => one !== host));
+      await lab.must(
+        host,
+        `systemctl stop ${unit} && sed -i 's/^version=1/version=0/; s/^node.id/broker.id/' ${data}/meta.properties &&
       systemctl start ${unit}`,
-    );
-    await site.applied(config, 240_000);
-    assert.equal(`${await site.meta(host, "broker.id")}:${await site.meta(host, "directory.id")}`, id);
-    assert.deepEqual(await recorded(site), addresses);
-    await site.mustBeSteady(config);
-  });
-});
+      );
+      await site.applied(config, 240_000);
+      assert.equal(`${await site.meta(host, "broker.id")}:${await site.meta(host, "directory.id")}`, id);
+      assert.deepEqual(await recorded(site), addresses);
+      await site.mustBeSteady(config);
+    });
+  },
+);

@@ -34,7 +34,7 @@ async function play(test: Deno.TestContext, version: KafkaVersion): Promise<void
       ["meta.properties", zeroMeta],
     ] as const
   ) {
-    await test.step(`a garbled ${file}`, async () => {
+    await test.step(`a controller with a garbled ${file} is repaired`, async () => {
       const before = await site.memberId(repaired);
       await lab.must(repaired, damage);
       await site.applied(config);

@@ -65,7 +65,7 @@ const CERTIFICATES = `
   cd ..; cp ca.pem elsewhere/
   sign elsewhere/server serverAuth,clientAuth IP:127.9.9.9`;
 
-Deno.test("an etcd that keeps leases: over TLS by address and by name, and what is wrong with it is said in time", async (t) => {
+Deno.test("leases work over TLS by address and by name, and faults of their etcd are reported promptly", async (t) => {
   const dir = await Deno.makeTempDir();
   try {
     await sh(CERTIFICATES, [dir]);
@@ -88,7 +88,7 @@ Deno.test("an etcd that keeps leases: over TLS by address and by name, and what 
         "the next endpoint is asked",
       );
     });
-    await t.step("not let in", async () => {
+    await t.step("a rejected client gets an error", async () => {
       const strange = { ...ours, ca: await pem("other/ca.pem") };
       assert.match(
         await said({ endpoints: [etcd.url], ...strange }),
@@ -105,22 +105,25 @@ Deno.test("an etcd that keeps leases: over TLS by address and by name, and what 
         /127\.0\.0\.1 is not in the cert's list: 127\.9\.9\.9/,
       );
     });
-    await t.step("hung: an error with a deadline, for a held lease as well; then it goes on", async () => {
-      const leases = leasesIn({ endpoints: [etcd.url], ...ours }, "a:1");
-      const reply = await leases.of("m", false).take();
-      assert.ok(reply.kind === "held");
-      Deno.kill(etcd.process.pid, "SIGSTOP");
-      try {
-        const direct = new EtcdConnection({ endpoints: [etcd.url], ...ours });
-        await assert.rejects(direct.owner("/t/m", false), Unreachable);
-        direct.close();
-        assert.equal((await reply.lease.holds()).kind, "refused");
-      } finally {
-        Deno.kill(etcd.process.pid, "SIGCONT");
-      }
-      await until("a lease again", async () => (await leases.of("n", false).take()).kind === "held");
-      await leases.close();
-    });
+    await t.step(
+      "a hanging etcd causes a timeout, also for a held lease, and leases work again afterwards",
+      async () => {
+        const leases = leasesIn({ endpoints: [etcd.url], ...ours }, "a:1");
+        const reply = await leases.of("m", false).take();
+        assert.ok(reply.kind === "held");
+        Deno.kill(etcd.process.pid, "SIGSTOP");
+        try {
+          const direct = new EtcdConnection({ endpoints: [etcd.url], ...ours });
+          await assert.rejects(direct.owner("/t/m", false), Unreachable);
+          direct.close();
+          assert.equal((await reply.lease.holds()).kind, "refused");
+        } finally {
+          Deno.kill(etcd.process.pid, "SIGCONT");
+        }
+        await until("a lease again", async () => (await leases.of("n", false).take()).kind === "held");
+        await leases.close();
+      },
+    );
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
@@ -134,7 +137,7 @@ interface Said {
   readonly token: number;
 }
 
-Deno.test("three managers over thirty services: all are served, none by two at once; a dead or frozen one's are taken up", async () => {
+Deno.test("three managers share thirty services without overlap, and take over from a dead or frozen one", async () => {
   const dir = await Deno.makeTempDir();
   const managers: Running[] = [];
   try {

@@ -22,141 +22,144 @@ async function bootCounter(site: Managed, hosts: readonly string[]) {
   return async () => (await onAll("wc -l </root/boots")).map(Number);
 }
 
-furtherTest("planned work on three etcd members", async (t) => {
-  await using site = await Site.up("maintain", { hosts: 3 });
-  const config = await site.formed(THREE);
-  const must = commandsOf(site, config);
-  const running = async () => (await site.running()).map(({ name }) => name);
+furtherTest(
+  "maintenance, reboots and leadership transfers keep the quorum of three etcd members",
+  async (t) => {
+    await using site = await Site.up("maintain", { hosts: 3 });
+    const config = await site.formed(THREE);
+    const must = commandsOf(site, config);
+    const running = async () => (await site.running()).map(({ name }) => name);
 
-  await t.step("leadership moves to the named node, and a reboot takes the leader last", async () => {
-    await must(0, "move-leader", "metadata", "n3");
-    await must(0, "move-leader", "metadata", "n1");
-    assert.equal(await site.leader(THREE), "n1");
-    assert.match(await must(0, "reboot", "--dry-run"), /n2, n3, n1/);
-    const boots = await bootCounter(site, THREE);
-    await site.lab.must("n1", "touch /run/reboot-required");
-    await must(0, "reboot", "--if-needed");
-    assert.deepEqual(await boots(), [1, 0, 0]);
-    await site.mustBe(...THREE);
-  });
+    await t.step("leadership moves to the named node, and a reboot takes the leader last", async () => {
+      await must(0, "move-leader", "metadata", "n3");
+      await must(0, "move-leader", "metadata", "n1");
+      assert.equal(await site.leader(THREE), "n1");
+      assert.match(await must(0, "reboot", "--dry-run"), /n2, n3, n1/);
+      const boots = await bootCounter(site, THREE);
+      await site.lab.must("n1", "touch /run/reboot-required");
+      await must(0, "reboot", "--if-needed");
+      assert.deepEqual(await boots(), [1, 0, 0]);
+      await site.mustBe(...THREE);
+    });
 
-  await t.step("a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
-    await site.lab.must(
-      "n2",
-      "mkdir -p /run/systemd/shutdown /var/lib/ceph/x/osd.1 && touch /run/systemd/shutdown/scheduled",
-    );
-    assert.match(await must(3, "maintain", "n1"), /a shutdown of n2 is scheduled/);
-    assert.match(await must(3, "reboot"), /Ceph OSDs on n2/);
-    await site.lab.must("n2", "rm -r /run/systemd/shutdown/scheduled /var/lib/ceph");
-  });
-
-  await t.step("a mark expires, and the member is started", async () => {
-    await must(0, "maintain", "n3", "--for", "2s");
-    await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
-    await site.reaches(config, ...THREE);
-  });
-
-  await t.step("a command runs in between, and may reboot the host or fail", async () => {
-    assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
-    const before = await site.bootId("n1");
-    await must(0, "maintain", "n1", "--", "systemctl", "reboot");
-    assert.notEqual(await site.bootId("n1"), before);
-    assert.match(await must(1, "maintain", "n1", "--", "sh", "-c", "exit 7"), /exit code 7/);
-    await must(64, "maintain", "n1", "n2");
-    await site.mustBe(...THREE);
-  });
-
-  await t.step("of five requests at once, from five managers, exactly one succeeds", async () => {
-    const nodes = ["n1", "n2", "n3", "n1", "n2"];
-    const ends = await Promise.all(
-      nodes.map((node) => (site.forget(), site.start(config, "maintain", node).exited)),
-    );
-    assert.deepEqual(ends.map(({ code }) => code).sort(), [0, 3, 3, 3, 3]);
-    assert.equal((await running()).length, 2);
-    await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)]!, "--done");
-  });
-
-  await t.step("policy.reboot takes the hosts that ask for it, within its window and once", async () => {
-    const boots = await bootCounter(site, THREE);
-    const window = (hours: number) =>
-      [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
-        .join("-");
-    const [later, now] = [
-      site.config(THREE, { policy: { reboot: { window: window(6) } } }),
-      site.config(THREE, { policy: { reboot: { window: window(0) } } }),
-    ];
-    for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
-    await site.mustBeSteady(later);
-    await until("both are rebooted", async () => {
-      await site.apply(now);
-      return (await Deno.readTextFile(`${site.state}/reboot-by-policy.json`)).includes('"pending":{}');
-    }, 120_000);
-    await must(0, "wait");
-    await site.lab.must("n1", "touch /run/reboot-required");
-    await site.mustBeSteady(now);
-    assert.deepEqual(await boots(), [1, 0, 1]);
-  });
-
-  await t.step("hosts warns about automatic restarts", async () => {
-    await site.lab.must(
-      "n1",
-      `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
-    );
-    await site.lab.must(
-      "n2",
-      `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
-    );
-    const codes = async (): Promise<HostProblem[][]> =>
-      JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }: HostStatus) =>
-        notices.filter(({ code }) => code.startsWith("automatic"))
+    await t.step("a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
+      await site.lab.must(
+        "n2",
+        "mkdir -p /run/systemd/shutdown /var/lib/ceph/x/osd.1 && touch /run/systemd/shutdown/scheduled",
       );
-    const found = await codes();
-    assert.deepEqual(found.map((all) => all.map(({ code }) => code)), [["automaticRestart"], [
-      "automaticReboot",
-    ], []]);
-    await site.lab.must(
-      "n1",
-      `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
-    );
-    assert.deepEqual((await codes())[0], []);
-  });
+      assert.match(await must(3, "maintain", "n1"), /a shutdown of n2 is scheduled/);
+      assert.match(await must(3, "reboot"), /Ceph OSDs on n2/);
+      await site.lab.must("n2", "rm -r /run/systemd/shutdown/scheduled /var/lib/ceph");
+    });
 
-  await t.step("a reboot that is killed at each step reboots no host twice", async () => {
-    const boots = await bootCounter(site, THREE);
-    const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
-    // Each run gets one event further than the one before it, until a host is finished.
-    let kills = 0;
-    for (let events = 1, finished = 0;; events++) {
-      const run = site.start(config, "reboot", "-o", "json");
-      const reached = run.says(new RegExp(`(?:${STEP.source}[^]*?){${events}}`), 120_000).then(
-        () => true,
-        () => false,
+    await t.step("a mark expires, and the member is started", async () => {
+      await must(0, "maintain", "n3", "--for", "2s");
+      await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
+      await site.reaches(config, ...THREE);
+    });
+
+    await t.step("a command runs in between, and may reboot the host or fail", async () => {
+      assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
+      const before = await site.bootId("n1");
+      await must(0, "maintain", "n1", "--", "systemctl", "reboot");
+      assert.notEqual(await site.bootId("n1"), before);
+      assert.match(await must(1, "maintain", "n1", "--", "sh", "-c", "exit 7"), /exit code 7/);
+      await must(64, "maintain", "n1", "n2");
+      await site.mustBe(...THREE);
+    });
+
+    await t.step("of five requests at once, from five managers, exactly one succeeds", async () => {
+      const nodes = ["n1", "n2", "n3", "n1", "n2"];
+      const ends = await Promise.all(
+        nodes.map((node) => (site.forget(), site.start(config, "maintain", node).exited)),
       );
-      if (!await Promise.race([reached, run.exited.then(() => false)])) {
-        assert.equal((await run.exited).code, 0);
-        break;
+      assert.deepEqual(ends.map(({ code }) => code).sort(), [0, 3, 3, 3, 3]);
+      assert.equal((await running()).length, 2);
+      await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)]!, "--done");
+    });
+
+    await t.step("policy.reboot takes the hosts that ask for it, within its window and once", async () => {
+      const boots = await bootCounter(site, THREE);
+      const window = (hours: number) =>
+        [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
+          .join("-");
+      const [later, now] = [
+        site.config(THREE, { policy: { reboot: { window: window(6) } } }),
+        site.config(THREE, { policy: { reboot: { window: window(0) } } }),
+      ];
+      for (const host of ["n1", "n3"]) await site.lab.must(host, "touch /run/reboot-required");
+      await site.mustBeSteady(later);
+      await until("both are rebooted", async () => {
+        await site.apply(now);
+        return (await Deno.readTextFile(`${site.state}/reboot-by-policy.json`)).includes('"pending":{}');
+      }, 120_000);
+      await must(0, "wait");
+      await site.lab.must("n1", "touch /run/reboot-required");
+      await site.mustBeSteady(now);
+      assert.deepEqual(await boots(), [1, 0, 1]);
+    });
+
+    await t.step("hosts warns about automatic restarts", async () => {
+      await site.lab.must(
+        "n1",
+        `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
+      );
+      await site.lab.must(
+        "n2",
+        `ln -s true /usr/bin/unattended-upgrade && echo 'Unattended-Upgrade::Automatic-Reboot "true"; APT::Periodic::Unattended-Upgrade "1";' >/etc/apt/apt.conf.d/50test`,
+      );
+      const codes = async (): Promise<HostProblem[][]> =>
+        JSON.parse(await must(0, "hosts", "-o", "json")).hosts.map(({ notices }: HostStatus) =>
+          notices.filter(({ code }) => code.startsWith("automatic"))
+        );
+      const found = await codes();
+      assert.deepEqual(found.map((all) => all.map(({ code }) => code)), [["automaticRestart"], [
+        "automaticReboot",
+      ], []]);
+      await site.lab.must(
+        "n1",
+        `echo '${/`(\$nr.*?)`/.exec(found[0]![0]!.unblock)?.[1]}' >/etc/needrestart/conf.d/quorate.conf`,
+      );
+      assert.deepEqual((await codes())[0], []);
+    });
+
+    await t.step("a reboot that is killed at each step reboots no host twice", async () => {
+      const boots = await bootCounter(site, THREE);
+      const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
+      // Each run gets one event further than the one before it, until a host is finished.
+      let kills = 0;
+      for (let events = 1, finished = 0;; events++) {
+        const run = site.start(config, "reboot", "-o", "json");
+        const reached = run.says(new RegExp(`(?:${STEP.source}[^]*?){${events}}`), 120_000).then(
+          () => true,
+          () => false,
+        );
+        if (!await Promise.race([reached, run.exited.then(() => false)])) {
+          assert.equal((await run.exited).code, 0);
+          break;
+        }
+        run.kill("SIGKILL");
+        await run.exited;
+        kills++;
+        const progress = await Deno.readTextFile(`${site.state}/reboot.json`).catch(() => undefined);
+        if (progress === undefined) break;
+        const now = 3 - Object.keys(JSON.parse(progress).pending).length;
+        if (now > finished) [finished, events] = [now, 0];
       }
-      run.kill("SIGKILL");
-      await run.exited;
-      kills++;
-      const progress = await Deno.readTextFile(`${site.state}/reboot.json`).catch(() => undefined);
-      if (progress === undefined) break;
-      const now = 3 - Object.keys(JSON.parse(progress).pending).length;
-      if (now > finished) [finished, events] = [now, 0];
-    }
-    console.log(`${kills} runs were killed`);
-    assert.deepEqual(await boots(), [1, 1, 1]);
-    await must(0, "wait");
-  });
+      console.log(`${kills} runs were killed`);
+      assert.deepEqual(await boots(), [1, 1, 1]);
+      await must(0, "wait");
+    });
 
-  await t.step("recover ends the maintenance of the only host that is left", async () => {
-    await must(0, "maintain", "n2");
-    for (const host of ["n1", "n3"]) await site.lab.kill(host);
-    const alone = site.config(["n2"], { policy: { deadAfter: "1s" } });
-    await site.exits(alone, 0, "recover metadata --gone n1 --gone n3 --yes-lose-writes");
-    await site.mustBe("n2");
-  });
-});
+    await t.step("recover ends the maintenance of the only host that is left", async () => {
+      await must(0, "maintain", "n2");
+      for (const host of ["n1", "n3"]) await site.lab.kill(host);
+      const alone = site.config(["n2"], { policy: { deadAfter: "1s" } });
+      await site.exits(alone, 0, "recover metadata --gone n1 --gone n3 --yes-lose-writes");
+      await site.mustBe("n2");
+    });
+  },
+);
 
 furtherTest("five hosts that share etcd and ZooKeeper are rebooted under writers", async () => {
   await using site = await Ensemble.up("reboots", 5);

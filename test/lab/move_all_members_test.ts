@@ -38,7 +38,7 @@ Deno.test("a config that moves all members is refused, unless it says so", async
     await site.reaches(old, ...before);
   });
 
-  await t.step("it says so: they move one by one, with the keys", async () => {
+  await t.step("with moveAll, the members move one by one and keep the keys", async () => {
     const all = site.config(after, { policy: { moveAll: true } });
     await site.converges(all, ...after);
     assert.equal(await site.get("n6", "kept"), "yes");

@@ -7,7 +7,7 @@ import { inFolder } from "../files/cli/run.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("the output of a night with a dead host and a lost quorum", async (t) => {
+furtherTest("the output guides an operator through a dead host and a lost quorum", async (t) => {
   await using site = await Site.up("operator", { hosts: 4 });
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;

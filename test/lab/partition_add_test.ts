@@ -50,7 +50,7 @@ async function addWhileThirdIsSilent(
   await writer.judged(["n1"]);
 }
 
-furtherTest("an add while the third member is silent, on etcd 3.5", async (t) => {
+furtherTest("an add keeps the quorum while the third member is silent, on etcd 3.5", async (t) => {
   await using site = await Site.up("partition35", { hosts: 4, etcd: "3.5" });
   // etcd takes a member for connected until five seconds have passed.
   await addWhileThirdIsSilent(site, t, [[5, "cut"], [8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [
@@ -71,7 +71,7 @@ furtherTest("an add while the third member is silent, on etcd 3.5", async (t) =>
   });
 });
 
-furtherTest("an add while the third member is silent, on Debian's etcd 3.4", async (t) => {
+furtherTest("an add keeps the quorum while the third member is silent, on Debian's etcd 3.4", async (t) => {
   await using site = await Site.up("partition34", { hosts: 4, etcd: "3.4" });
   await addWhileThirdIsSilent(site, t, [[0, "cut"], [5, "cut"]]);
 });

@@ -13,7 +13,7 @@ const BEHIND = `LD_PRELOAD=${LIBRARY} FAKETIME=-30 FAKETIME_DONT_FAKE_MONOTONIC=
   "FAKETIME_FORCE_MONOTONIC_FIX=0 FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1";
 const CLOCK = "/etc/systemd/system/ceph-mon@.service.d/clock.conf";
 
-furtherTest("Ceph: a wrong clock, a failed join and a full disk", async (t) => {
+furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", async (t) => {
   await provide({ libfaketime: "gives a host's programs another time" });
   await using site = await Monitors.up("past-faults", 4);
   const { lab } = site;

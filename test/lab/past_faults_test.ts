@@ -10,7 +10,7 @@ import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const DROP_INS = "/etc/systemd/system/etcd.service.d";
 
-furtherTest("etcd: a crash loop, and the certificates of another host", async (t) => {
+furtherTest("etcd: a crash loop and the certificates of another host are detected", async (t) => {
   await using site = await Site.up("past-faults", { hosts: 3, tls: true });
   const { lab } = site;
   const config = await site.formed(THREE);
@@ -43,88 +43,91 @@ furtherTest("etcd: a crash loop, and the certificates of another host", async (t
 
 const LOG = "/srv/txnlog";
 
-furtherTest("ZooKeeper: a crash loop, a chown, a loopback name and a full log disk", async (t) => {
-  await using site = await Ensemble.up("past-faults", 3, "static", "3.8", { dataLogDir: LOG });
-  const { lab } = site;
-  await lab.each(THREE, `mkdir -p ${LOG} && mount -t tmpfs -o size=16m,mode=755 log ${LOG}`);
-  const config = await site.formed(THREE);
-  const counts = (): Promise<void> =>
-    until(
-      "all voters count",
-      async () => /tolerates 1/.test((await site.quorate(config, "status")).out),
-      120_000,
+furtherTest(
+  "ZooKeeper: a crash loop, a chown, a loopback name and a full log disk are detected",
+  async (t) => {
+    await using site = await Ensemble.up("past-faults", 3, "static", "3.8", { dataLogDir: LOG });
+    const { lab } = site;
+    await lab.each(THREE, `mkdir -p ${LOG} && mount -t tmpfs -o size=16m,mode=755 log ${LOG}`);
+    const config = await site.formed(THREE);
+    const counts = (): Promise<void> =>
+      until(
+        "all voters count",
+        async () => /tolerates 1/.test((await site.quorate(config, "status")).out),
+        120_000,
+      );
+    /** The margin is gone, and no run stops the leader. */
+    const mustNotCount = async (checks: number): Promise<void> => {
+      for (let i = 0; i < checks; i++) {
+        assert.doesNotMatch((await site.quorate(config, "status")).out, /tolerates 1 failure/);
+      }
+      const leader = await site.leader(THREE);
+      await site.exits(config, 3, "maintain", leader);
+      assert.ok(await site.note(leader, crypto.randomUUID()), "writes continue");
+    };
+
+    // https://issues.apache.org/jira/browse/ZOOKEEPER-2561
+    await t.step(
+      "a server that serves for a moment between its crashes never counts",
+      () =>
+        mustNotCountCrashLoop(
+          site,
+          config,
+          "(exec 3<>/dev/tcp/127.0.0.1/2181; echo srvr >&3; grep -q ^Mode <&3)",
+        ),
     );
-  /** The margin is gone, and no run stops the leader. */
-  const mustNotCount = async (checks: number): Promise<void> => {
-    for (let i = 0; i < checks; i++) {
-      assert.doesNotMatch((await site.quorate(config, "status")).out, /tolerates 1 failure/);
-    }
-    const leader = await site.leader(THREE);
-    await site.exits(config, 3, "maintain", leader);
-    assert.ok(await site.note(leader, crypto.randomUUID()), "writes continue");
-  };
 
-  // https://issues.apache.org/jira/browse/ZOOKEEPER-2561
-  await t.step(
-    "a server that serves for a moment between its crashes never counts",
-    () =>
-      mustNotCountCrashLoop(
-        site,
-        config,
-        "(exec 3<>/dev/tcp/127.0.0.1/2181; echo srvr >&3; grep -q ^Mode <&3)",
-      ),
-  );
+    // https://github.com/TOSIT-IO/tdp-collection/issues/754
+    await t.step("a server that writes only through its open files does not count", async () => {
+      const host = await site.follower();
+      await lab.must(host, `chown -R root: ${DATA} ${LOG}`);
+      await mustNotCount(1).finally(() => lab.must(host, `chown -R zookeeper: ${DATA} ${LOG}`));
+      await counts();
+    });
 
-  // https://github.com/TOSIT-IO/tdp-collection/issues/754
-  await t.step("a server that writes only through its open files does not count", async () => {
-    const host = await site.follower();
-    await lab.must(host, `chown -R root: ${DATA} ${LOG}`);
-    await mustNotCount(1).finally(() => lab.must(host, `chown -R zookeeper: ${DATA} ${LOG}`));
-    await counts();
-  });
+    await t.step("a server whose directory is read-only does not count", async () => {
+      const host = await site.follower();
+      const epochs = `${DATA}/version-2`;
+      const inUnit = "nsenter -m -t $(systemctl show -p MainPID --value zookeeper)";
+      await lab.must(host, `${inUnit} mount --bind -o ro ${epochs} ${epochs}`);
+      await mustNotCount(1).finally(() => lab.must(host, `${inUnit} umount -l ${epochs}`));
+      await counts();
+    });
 
-  await t.step("nor does one whose directory is read-only for another reason", async () => {
-    const host = await site.follower();
-    const epochs = `${DATA}/version-2`;
-    const inUnit = "nsenter -m -t $(systemctl show -p MainPID --value zookeeper)";
-    await lab.must(host, `${inUnit} mount --bind -o ro ${epochs} ${epochs}`);
-    await mustNotCount(1).finally(() => lab.must(host, `${inUnit} umount -l ${epochs}`));
-    await counts();
-  });
-
-  // https://github.com/confluentinc/cp-ansible/issues/263
-  await t.step("a server that listens on its loopback name", async () => {
-    const host = await site.follower();
-    const address = site.address(host);
-    await lab.must(
-      host,
-      `sed 's/^${address} /127.0.1.1 /' /etc/hosts >/root/hosts; mount --bind /root/hosts /etc/hosts
+    // https://github.com/confluentinc/cp-ansible/issues/263
+    await t.step("a server that listens on its loopback name", async () => {
+      const host = await site.follower();
+      const address = site.address(host);
+      await lab.must(
+        host,
+        `sed 's/^${address} /127.0.1.1 /' /etc/hosts >/root/hosts; mount --bind /root/hosts /etc/hosts
     sed -i 's/=${address}:/=${host}:/' /etc/zookeeper/quorate/zoo.cfg`,
-    );
-    assert.match(await site.prints(config, 3, "maintain", host), /resolves its own name n\d to a loopback/);
-    await lab.must(host, "systemctl restart zookeeper");
-    await lab.awaits(host, "ss -Hltn | grep -q '127.0.1.1]\\?:3888'");
-    assert.match(
-      (await site.quorate(config, "explain", host)).out,
-      /peer port 3888 is open only on the loopback address 127\.0\.1\.1/,
-    );
-    await lab.must(host, "umount /etc/hosts; systemctl restart zookeeper");
-    await counts();
-  });
+      );
+      assert.match(await site.prints(config, 3, "maintain", host), /resolves its own name n\d to a loopback/);
+      await lab.must(host, "systemctl restart zookeeper");
+      await lab.awaits(host, "ss -Hltn | grep -q '127.0.1.1]\\?:3888'");
+      assert.match(
+        (await site.quorate(config, "explain", host)).out,
+        /peer port 3888 is open only on the loopback address 127\.0\.1\.1/,
+      );
+      await lab.must(host, "umount /etc/hosts; systemctl restart zookeeper");
+      await counts();
+    });
 
-  // https://github.com/soabase/exhibitor/issues/131
-  await t.step("a server whose log disk is full does not count", async () => {
-    const host = await site.follower();
-    const others = THREE.filter((name) => name !== host);
-    await lab.on(host, `cat /dev/zero >${LOG}/filler`);
-    await site.shell(others, ...Array<string>(5).fill(`create -s /load ${"0".repeat(20_000)}`));
-    await mustNotCount(4);
-    assert.match(
-      (await site.quorate(config, "explain", host)).out,
-      new RegExp(`space for ${LOG}\\S* is used up`),
-    );
-  });
-});
+    // https://github.com/soabase/exhibitor/issues/131
+    await t.step("a server whose log disk is full does not count", async () => {
+      const host = await site.follower();
+      const others = THREE.filter((name) => name !== host);
+      await lab.on(host, `cat /dev/zero >${LOG}/filler`);
+      await site.shell(others, ...Array<string>(5).fill(`create -s /load ${"0".repeat(20_000)}`));
+      await mustNotCount(4);
+      assert.match(
+        (await site.quorate(config, "explain", host)).out,
+        new RegExp(`space for ${LOG}\\S* is used up`),
+      );
+    });
+  },
+);
 
 // https://github.com/bitnami/containers/issues/80381
 furtherTest("Kafka: a controller that follows for a moment between its crashes never counts", async () => {

@@ -55,7 +55,7 @@ async function missing(site: Site, writer: Writer, host: string) {
   return { lost, first };
 }
 
-Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", async (t) => {
+Deno.test("recover survives the loss of two of three hosts, which then rejoin one by one (etcd 3.4)", async (t) => {
   const { site, config } = await up("rc34", 3, "3.4");
   await using _site = site;
   const { lab } = site;
@@ -63,7 +63,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
   await writer.goesOn("at first");
 
   await t.step(
-    "while a lost host is not accounted for, nothing is touched",
+    "recover changes nothing until exactly the lost hosts are declared gone",
     async () => {
       await lab.kill("n2");
       await lab.kill("n3");
@@ -82,7 +82,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
 
   await furtherStep(
     t,
-    "one comes back before it is decided: the old cluster goes on, and nothing is lost",
+    "a host that returns before the commit brings back the old cluster without loss",
     async () => {
       await killedAfter(site, config, "ready:n1", GONE);
       await lab.boot("n2");
@@ -118,7 +118,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
 
   let received = 0;
   let acknowledged = 0;
-  await t.step("it begins again with what one disk holds, and says what that never received", async () => {
+  await t.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
     received = writer.count;
     await until("n1 has them", async () => (await site.etcdctl("n1", "get any")).code === 0);
     // Off, not cut off: what a leader's host still held for it would reach it after all.
@@ -144,7 +144,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await killedAfter(site, config, "succeed:n1", GONE);
   });
 
-  await t.step("one comes back after it is decided: it is fenced, and apply goes on", async () => {
+  await t.step("a host that returns after the commit is fenced, and rejoins", async () => {
     await lab.boot("n2");
     const { err } = await site.apply(config, 5);
     assert.match(err, /restart n1[\s\S]*retire n2[\s\S]*add n2/);
@@ -152,7 +152,7 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
     await writer.goesOn("in the new cluster");
   });
 
-  await t.step("the other one comes back when all is well: it is retired and joins anew", async () => {
+  await t.step("the last host returns to a healthy cluster, is retired, and rejoins", async () => {
     await lab.boot("n3");
     const { err } = await site.apply(config);
     assert.match(err, /retire n3/);
@@ -169,54 +169,57 @@ Deno.test("two of three hosts are lost, and come back one by one (etcd 3.4)", as
 });
 
 // `deno task loss --hosts 5` plays the same with deaths in between.
-furtherTest("three of five hosts are lost, and come back all at once (etcd 3.5)", async (t) => {
-  const { site, config } = await up("rc35", 5, "3.5");
-  await using _site = site;
-  const { lab } = site;
-  await using writer = await site.driver.writer(5);
-  await writer.goesOn("at first");
-  const lostHosts = ["n3", "n4", "n5"];
-  const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
-  let acknowledged = 0;
+furtherTest(
+  "recover survives the loss of three of five hosts, which then rejoin together (etcd 3.5)",
+  async (t) => {
+    const { site, config } = await up("rc35", 5, "3.5");
+    await using _site = site;
+    const { lab } = site;
+    await using writer = await site.driver.writer(5);
+    await writer.goesOn("at first");
+    const lostHosts = ["n3", "n4", "n5"];
+    const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
+    let acknowledged = 0;
 
-  await t.step("of two disks the one that goes further is taken, with all that is in its log", async () => {
-    await lab.kill("n1");
-    await writer.goesOn("without n1");
-    // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
-    await until("n2 has it, too", async () => (await site.etcdctl("n2", "get any")).code === 0);
-    await Promise.all(lostHosts.map((host) => lab.kill(host)));
-    await lab.kill("n2");
-    acknowledged = writer.count;
-    await lab.boot("n2");
-    await lab.boot("n1");
-    const said = await recovered(site, config, ...lostHosts.flatMap((host) => ["--gone", host]));
-    assert.match(said, /begins with {2}the disk of n2, .*; the other logs: n1 ends at term/);
-    assert.match(said, /fenced {7}n1/);
-    assert.match(
-      said,
-      /S20 {4}the lock on n\d could not be taken/,
-      "two of five nodes are no majority to grow with",
+    await t.step("recover takes the newer of two disks, with its whole log", async () => {
+      await lab.kill("n1");
+      await writer.goesOn("without n1");
+      // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
+      await until("n2 has it, too", async () => (await site.etcdctl("n2", "get any")).code === 0);
+      await Promise.all(lostHosts.map((host) => lab.kill(host)));
+      await lab.kill("n2");
+      acknowledged = writer.count;
+      await lab.boot("n2");
+      await lab.boot("n1");
+      const said = await recovered(site, config, ...lostHosts.flatMap((host) => ["--gone", host]));
+      assert.match(said, /begins with {2}the disk of n2, .*; the other logs: n1 ends at term/);
+      assert.match(said, /fenced {7}n1/);
+      assert.match(
+        said,
+        /S20 {4}the lock on n\d could not be taken/,
+        "two of five nodes are no majority to grow with",
+      );
+      assert.match(said, /and n3, n4, n5 are not\. Replace hosts that are gone for good/);
+      await site.reaches(two, "n1", "n2");
+      await writer.goesOn("in the new cluster");
+    });
+
+    await t.step(
+      "a returning majority of the old cluster is fenced, and rejoins",
+      async () => {
+        await Promise.all(lostHosts.map((host) => lab.boot(host)));
+        await site.serving("n3");
+        await site.applied(config);
+        await site.mustBeSteady(config, "n1", "n2", "n3", "n4", "n5");
+      },
     );
-    assert.match(said, /and n3, n4, n5 are not\. Replace hosts that are gone for good/);
-    await site.reaches(two, "n1", "n2");
-    await writer.goesOn("in the new cluster");
-  });
 
-  await t.step(
-    "a majority of the old cluster comes back: one run fences it and takes it in anew",
-    async () => {
-      await Promise.all(lostHosts.map((host) => lab.boot(host)));
-      await site.serving("n3");
-      await site.applied(config);
-      await site.mustBeSteady(config, "n1", "n2", "n3", "n4", "n5");
-    },
-  );
-
-  const { lost, first } = await missing(site, writer, "n1");
-  // What n2 had received is there; of the last moments it may not have received what the three others acknowledged.
-  assert.ok(
-    lost.every((n) => n > first && n <= acknowledged),
-    `lost: ${lost}; ${first} of ${acknowledged}`,
-  );
-  assert.ok(lost.length <= 3, `lost: ${lost}`);
-});
+    const { lost, first } = await missing(site, writer, "n1");
+    // What n2 had received is there; of the last moments it may not have received what the three others acknowledged.
+    assert.ok(
+      lost.every((n) => n > first && n <= acknowledged),
+      `lost: ${lost}; ${first} of ${acknowledged}`,
+    );
+    assert.ok(lost.length <= 3, `lost: ${lost}`);
+  },
+);

@@ -8,7 +8,7 @@ import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
 for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
-  furtherTest(`etcd ${etcd} begins again from a disk`, async (t) => {
+  furtherTest(`etcd ${etcd} is recovered from one disk`, async (t) => {
     await using site = await Site.up("again", { hosts: 3, etcd });
     const { lab } = site;
     const config = site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
@@ -40,29 +40,32 @@ for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
       });
     }
 
-    await t.step("from the disk that is left, with every write", async () => {
+    await t.step("recover keeps every write of the remaining disk", async () => {
       const { code, err } = await recover();
       assert.equal(code, 5, err);
       assert.equal(await site.get("n1", "early"), "x".repeat(1000));
     });
 
-    await t.step("its one voter loses its disk: a person may go back to what another host has", async () => {
-      await lab.must("n1", `systemctl stop etcd && rm -rf ${DATA}/member`);
-      const none = await recover();
-      assert.equal(none.code, 3, none.err);
-      assert.match(none.err, /no disk holds usable data of the service/);
-      await lab.boot("n2");
-      off = ["n3"];
-      await until("n2 is seen to have older data", async () => {
-        const { code, err } = await recover();
-        assert.equal(code, 3, err);
-        return /n2 holds data of cluster \w+, which was replaced[^]* --from n2/.test(err);
-      }, 30_000);
-      const { err } = await recover("--from", "n2");
-      assert.match(err, /begins with {2}the disk of n2[^]*ALL WRITES since cluster \w+ was replaced/);
-      await site.mustBe("n1", "n2");
-      assert.equal(await site.get("n1", "early"), "x".repeat(1000));
-    });
+    await t.step(
+      "after the recovered voter loses its disk, an operator may recover from an older disk",
+      async () => {
+        await lab.must("n1", `systemctl stop etcd && rm -rf ${DATA}/member`);
+        const none = await recover();
+        assert.equal(none.code, 3, none.err);
+        assert.match(none.err, /no disk holds usable data of the service/);
+        await lab.boot("n2");
+        off = ["n3"];
+        await until("n2 is seen to have older data", async () => {
+          const { code, err } = await recover();
+          assert.equal(code, 3, err);
+          return /n2 holds data of cluster \w+, which was replaced[^]* --from n2/.test(err);
+        }, 30_000);
+        const { err } = await recover("--from", "n2");
+        assert.match(err, /begins with {2}the disk of n2[^]*ALL WRITES since cluster \w+ was replaced/);
+        await site.mustBe("n1", "n2");
+        assert.equal(await site.get("n1", "early"), "x".repeat(1000));
+      },
+    );
 
     await t.step("the others join when they are back", async () => {
       await Promise.all(off.map((host) => lab.boot(host)));

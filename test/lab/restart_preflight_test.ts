@@ -13,98 +13,111 @@ const WRONG = "echo ETCD_SNAPSHOT_COUNT=many >>/etc/default/etcd";
 const withLines = (...lines: readonly string[]) =>
   `printf '%s\\n' ${lines.map((line) => `'${line}'`).join(" ")} >${DROP_IN}; systemctl daemon-reload`;
 
-furtherTest("etcd 3.7 under a unit that an operator has changed", async (t) => {
-  await using site = await Site.up("can-return", { hosts: 3, etcd: "3.7" });
-  const { lab } = site;
-  const config = await site.formed(THREE);
-  await site.lead("n1", THREE);
-  await lab.must("n2", "cp /etc/default/etcd /root/env");
-  const undo = () =>
-    lab.must("n2", `rm -f ${DROP_IN}; cp /root/env /etc/default/etcd; systemctl daemon-reload`);
-  const refused = (cause: RegExp, edit: string) => async () => {
-    const pid = await lab.must("n2", `${edit}; ${PID}`);
-    const { code, err } = await site.quorate(config, "maintain", "n2");
-    await undo();
-    if (code === 0) await site.prints(config, 0, "maintain n2 --done");
-    assert.equal(code, 3, err);
-    assert.match(err, cause);
-    assert.match(err, /policy\.startCheck/);
-    assert.equal(await lab.must("n2", PID), pid);
-    await site.mustBe(...THREE);
-  };
+furtherTest(
+  "the restart preflight of etcd 3.7 finds faults in a unit that an operator has changed",
+  async (t) => {
+    await using site = await Site.up("can-return", { hosts: 3, etcd: "3.7" });
+    const { lab } = site;
+    const config = await site.formed(THREE);
+    await site.lead("n1", THREE);
+    await lab.must("n2", "cp /etc/default/etcd /root/env");
+    const undo = () =>
+      lab.must("n2", `rm -f ${DROP_IN}; cp /root/env /etc/default/etcd; systemctl daemon-reload`);
+    const refused = (cause: RegExp, edit: string) => async () => {
+      const pid = await lab.must("n2", `${edit}; ${PID}`);
+      const { code, err } = await site.quorate(config, "maintain", "n2");
+      await undo();
+      if (code === 0) await site.prints(config, 0, "maintain n2 --done");
+      assert.equal(code, 3, err);
+      assert.match(err, cause);
+      assert.match(err, /policy\.startCheck/);
+      assert.equal(await lab.must("n2", PID), pid);
+      await site.mustBe(...THREE);
+    };
 
-  await t.step(
-    "a wrong setting is found although the unit has a command of its own before etcd",
-    refused(
-      /starts it: failed to verify flags.*many/,
-      `${withLines("[Service]", "ExecStartPre=/bin/true")}; ${WRONG}`,
-    ),
-  );
-  await t.step(
-    "a required unit that is gone",
-    refused(/requires gone\.service/, withLines("[Unit]", "Requires=gone.service")),
-  );
-  // The restart for https://github.com/confluentinc/cp-ansible/issues/2081 follows such an edit.
-  await t.step(
-    "an edit of the unit that systemd has not loaded yet",
-    refused(/requires gone\.service/, `printf '%s\\n' '[Unit]' Requires=gone.service >${DROP_IN}`),
-  );
-  // https://github.com/TOSIT-IO/tdp-collection/issues/754
-  await t.step("another member that cannot write its data is named, and is not relied on", async () => {
-    // etcd lists these directories every 30 s, and exits if it cannot read them.
-    await lab.must("n3", `chmod -R go+rX ${DATA}; chown -R root: ${DATA}`);
-    const status = await site.quorate(config, "status", "--check");
-    const stop = await site.quorate(config, "maintain", "n2");
-    await lab.must("n3", `chown -R etcd: ${DATA}; chmod -R go= ${DATA}`);
-    assert.match(status.out, /n3: the member cannot write to/);
-    assert.match(status.out, /3 of 3 voters healthy\. It tolerates no failure/);
-    assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);
-    assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
-    assert.match(stop.err, /has 3 of 3 voters and cannot lose any/);
-  });
-  await t.step("`audit` does not load such an edit", async () => {
-    await lab.must("n2", `printf '%s\\n' '[Unit]' Description=edited >${DROP_IN}`);
-    await site.quorate(config, "audit");
-    assert.equal(await lab.must("n2", "systemctl show -p NeedDaemonReload --value etcd"), "yes");
-    await undo();
-  });
-  await t.step(
-    "a condition that fails",
-    refused(/ConditionPathExists=\/etc\/gone failed/, withLines("[Unit]", "ConditionPathExists=/etc/gone")),
-  );
-  await t.step("a start script reaches neither the running member nor a home directory", async () => {
-    await refused(
-      /does not start/,
-      `install -d -o etcd /home/etcd; touch /home/etcd/pid
+    await t.step(
+      "a wrong setting is found although the unit has a command of its own before etcd",
+      refused(
+        /starts it: failed to verify flags.*many/,
+        `${withLines("[Service]", "ExecStartPre=/bin/true")}; ${WRONG}`,
+      ),
+    );
+    await t.step(
+      "a required unit that is gone",
+      refused(/requires gone\.service/, withLines("[Unit]", "Requires=gone.service")),
+    );
+    // The restart for https://github.com/confluentinc/cp-ansible/issues/2081 follows such an edit.
+    await t.step(
+      "an edit of the unit that systemd has not loaded yet",
+      refused(/requires gone\.service/, `printf '%s\\n' '[Unit]' Requires=gone.service >${DROP_IN}`),
+    );
+    // https://github.com/TOSIT-IO/tdp-collection/issues/754
+    await t.step("another member that cannot write its data is named, and is not relied on", async () => {
+      // etcd lists these directories every 30 s, and exits if it cannot read them.
+      await lab.must("n3", `chmod -R go+rX ${DATA}; chown -R root: ${DATA}`);
+      const status = await site.quorate(config, "status", "--check");
+      const stop = await site.quorate(config, "maintain", "n2");
+      await lab.must("n3", `chown -R etcd: ${DATA}; chmod -R go= ${DATA}`);
+      assert.match(status.out, /n3: the member cannot write to/);
+      assert.match(status.out, /3 of 3 voters healthy\. It tolerates no failure/);
+      assert.deepEqual([status.code, stop.code], [3, 3], status.out + stop.err);
+      assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
+      assert.match(stop.err, /has 3 of 3 voters and cannot lose any/);
+    });
+    await t.step("`audit` does not load such an edit", async () => {
+      await lab.must("n2", `printf '%s\\n' '[Unit]' Description=edited >${DROP_IN}`);
+      await site.quorate(config, "audit");
+      assert.equal(await lab.must("n2", "systemctl show -p NeedDaemonReload --value etcd"), "yes");
+      await undo();
+    });
+    await t.step(
+      "a condition that fails",
+      refused(/ConditionPathExists=\/etc\/gone failed/, withLines("[Unit]", "ConditionPathExists=/etc/gone")),
+    );
+    await t.step("a start script reaches neither the running member nor a home directory", async () => {
+      await refused(
+        /does not start/,
+        `install -d -o etcd /home/etcd; touch /home/etcd/pid
       printf '%s\\n' '#!/bin/sh' 'exec 3>&2 2>/dev/null' 'rm -f /home/etcd/pid' 'kill -9 $(pgrep -x etcd)' 'exec /usr/bin/etcd 2>&3' >/opt/start
       chmod +x /opt/start; ${withLines("[Service]", "ExecStart=", "ExecStart=/opt/start")}; ${WRONG}`,
-    )();
-    await lab.must("n2", "test -e /home/etcd/pid");
-  });
-  await t.step("a test start that proves nothing is reported", async () => {
-    await lab.must(
-      "n2",
-      withLines("[Unit]", "ConditionPathExists=/etc", "[Service]", "ExecStart=", "ExecStart=+/usr/bin/etcd"),
-    );
-    const said = await site.prints(config, 0, "maintain n2");
-    await undo();
-    await site.prints(config, 0, "maintain n2 --done");
-    assert.match(said, /warning: whether etcd would start again on n2 is not known/);
-  });
+      )();
+      await lab.must("n2", "test -e /home/etcd/pid");
+    });
+    await t.step("a test start that proves nothing is reported", async () => {
+      await lab.must(
+        "n2",
+        withLines(
+          "[Unit]",
+          "ConditionPathExists=/etc",
+          "[Service]",
+          "ExecStart=",
+          "ExecStart=+/usr/bin/etcd",
+        ),
+      );
+      const said = await site.prints(config, 0, "maintain n2");
+      await undo();
+      await site.prints(config, 0, "maintain n2 --done");
+      assert.match(said, /warning: whether etcd would start again on n2 is not known/);
+    });
 
-  await t.step("the guard follows data that an operator has moved", async () => {
-    const moved = "/var/lib/etcd/moved";
-    await lab.each(["n1", "n3"], `ln -s default ${moved}`);
-    await lab.must("n2", `systemctl stop etcd; mv ${DATA} ${moved}`);
-    const edited = site.config(THREE, { options: { dataDir: moved } });
-    assert.match((await site.apply(edited, 5)).err, /the service uses/);
-    assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "its settings name the empty path");
-    await lab.must("n2", `systemctl stop etcd; sed -i s,${DATA},${moved}, /etc/default/etcd`);
-    await site.reaches(edited, ...THREE);
-    await lab.must("n2", `systemctl stop etcd; mv ${moved} /var/lib/etcd/gone`);
-    assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "the new path is guarded");
-  });
-});
+    await t.step("the guard follows data that an operator has moved", async () => {
+      const moved = "/var/lib/etcd/moved";
+      await lab.each(["n1", "n3"], `ln -s default ${moved}`);
+      await lab.must("n2", `systemctl stop etcd; mv ${DATA} ${moved}`);
+      const edited = site.config(THREE, { options: { dataDir: moved } });
+      assert.match((await site.apply(edited, 5)).err, /the service uses/);
+      assert.notEqual(
+        (await lab.on("n2", "systemctl start etcd")).code,
+        0,
+        "its settings name the empty path",
+      );
+      await lab.must("n2", `systemctl stop etcd; sed -i s,${DATA},${moved}, /etc/default/etcd`);
+      await site.reaches(edited, ...THREE);
+      await lab.must("n2", `systemctl stop etcd; mv ${moved} /var/lib/etcd/gone`);
+      assert.notEqual((await lab.on("n2", "systemctl start etcd")).code, 0, "the new path is guarded");
+    });
+  },
+);
 
 furtherTest("a ZooKeeper server is not stopped without the files that the test start replaces", async () => {
   await using site = await Ensemble.up("can-return", 3);

@@ -194,7 +194,7 @@ for (const subject of subjects) {
       const oldBackup = subject.hasBackups ? scene.addExpiredBackup("first") : undefined;
       await scene.rollBack();
 
-      await t.step("it is the first problem, and both managers alert", async () => {
+      await t.step("the rollback is the first problem, and both managers alert", async () => {
         const screen = await scene.run("first", "status --check", 3);
         assert.match(screen, /^Problem +The cluster's data was rolled back/m);
         for (const manager of ["first", "second"]) {
@@ -206,11 +206,14 @@ for (const subject of subjects) {
         assert.deepEqual([keys.has("kept"), keys.has("lost0")], [true, false]);
       });
 
-      await t.step("it stays after the cluster has passed the recorded position", async () => {
-        await scene.pass(recorded);
-        assert.match(await scene.run("first", "apply", 3), ROLLED_BACK);
-        if (subject.searchesLogs) assert.match(await scene.run("late", "apply", 3), /continued without it/);
-      });
+      await t.step(
+        "the rollback is still reported after the cluster has passed the recorded position",
+        async () => {
+          await scene.pass(recorded);
+          assert.match(await scene.run("first", "apply", 3), ROLLED_BACK);
+          if (subject.searchesLogs) assert.match(await scene.run("late", "apply", 3), /continued without it/);
+        },
+      );
 
       await t.step(
         "data and backups stay, while starts and the repair of an empty member continue",
@@ -229,7 +232,7 @@ for (const subject of subjects) {
         },
       );
 
-      await t.step("one command ends it for all managers", async () => {
+      await t.step("one command accepts the rollback for all managers", async () => {
         await scene.run("first", "accept-rollback --dry-run");
         assert.match(await scene.run("second", "apply", 3), ROLLED_BACK);
         await scene.run("first", "accept-rollback", 0);

@@ -48,7 +48,7 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     assert.deepEqual(steps?.filter((id) => !id.startsWith("latch:")) ?? [], []);
   };
 
-  await t.step("nobody runs it as a whole by accident", async () => {
+  await t.step("a runbook that is run as a whole stops before its first step", async () => {
     const { out } = await site.quorate(three, "plan", "-o", "sh");
     const { code, stderr } = await lab.on("n1", "sh -s", { stdin: out });
     assert.equal(code, 64);
@@ -66,7 +66,7 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     await site.mustBeSteady(four, "n1", "n2", "n3", "n4");
   });
 
-  await furtherStep(t, "remove the leader", async () => {
+  await furtherStep(t, "the runbook removes the leader", async () => {
     await site.lead("n4", ["n1", "n2", "n3", "n4"]);
     await type(three);
     await site.mustBeSteady(three, "n1", "n2", "n3");

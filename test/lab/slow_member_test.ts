@@ -15,7 +15,7 @@ furtherTest("status and audit name the follower with a stalling disk or a lossy 
   const screen = async (command: string, ...args: readonly string[]): Promise<string> =>
     (await site.quorate(config, command, ...args)).out.replaceAll(/\s+/g, " ");
 
-  await t.step("a stalling disk", async () => {
+  await t.step("the follower with a stalling disk is named", async () => {
     const host = await site.follower();
     {
       await using _fault = await slowFlushes(400)(site, host);
@@ -28,7 +28,7 @@ furtherTest("status and audit name the follower with a stalling disk or a lossy 
     assert.doesNotMatch(explained, /its I\/O was stalled/, "a stall that has ended is not reported");
   });
 
-  await t.step("a lossy link", async () => {
+  await t.step("the follower with a lossy link is named", async () => {
     const host = await site.follower();
     await using _fault = await packetLoss(0.15, "both")(site, host);
     await site.lab.awaits(

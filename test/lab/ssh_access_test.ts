@@ -118,7 +118,7 @@ const anew = (starts: boolean) =>
 sed -i /^ETCD_/d /etc/default/etcd; systemctl daemon-reload; systemctl enable -q ${starts ? "--now" : ""} etcd
 sed -i '/^HostCertificate/d; /^TrustedUserCAKeys/d' /etc/ssh/sshd_config`;
 
-Deno.test("every way in leads from a bootstrap to the repair of a host that was installed anew", async (t) => {
+Deno.test("each kind of SSH access supports a bootstrap and the repair of a reinstalled host", async (t) => {
   await using site = await Site.up("ways", { hosts: ["n1", "n2", "n3", "n4", GATE] });
   const { lab } = site;
   const nodes = ["n1", "n2", "n3", "n4"];

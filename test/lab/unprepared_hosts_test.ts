@@ -15,7 +15,7 @@ const HARDENED = `mv /usr/bin/etcdctl /usr/local/bin/ && rm -rf /var/lib/etcd
 printf 'Defaults secure_path="/sbin:/bin:/usr/sbin:/usr/bin"\\nDefaults umask=0077\\n' >/etc/sudoers.d/hardened
 chmod 440 /etc/sudoers.d/hardened`;
 
-Deno.test("hosts names what is missing on each host, and apply works once that is repaired", async (t) => {
+Deno.test("`hosts` names what each host lacks, and apply works after that is fixed", async (t) => {
   await using site = await Site.up("evening", { hosts: 5 });
   const { lab } = site;
   const members = ["n1", "n3", "n5"];
@@ -61,7 +61,7 @@ Deno.test("hosts names what is missing on each host, and apply works once that i
     assert.match(out, /^5 hosts: 5 can be managed\n/);
   });
 
-  await t.step("apply meets nothing else", async () => {
+  await t.step("apply succeeds on the repaired hosts", async () => {
     await site.apply(path);
     await site.mustBeSteady(path, ...members);
     assert.equal(await lab.must("n3", "stat -c %a /var/lib/etcd"), "755");

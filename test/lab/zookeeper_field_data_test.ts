@@ -82,7 +82,7 @@ furtherTest("a ZooKeeper server with damaged or diverged data gets the data of t
 });
 
 furtherTest(
-  "a static ensemble with a log directory and a log file, on which hash is not allowed",
+  "damage and divergence are found in a static ensemble that does not allow `hash`",
   async (t) => {
     const logs = "/srv/txnlog";
     await using site = await Ensemble.up("zfstatic", 4, "static", "3.8", {

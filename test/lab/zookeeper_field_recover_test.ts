@@ -13,64 +13,67 @@ async function recovers(site: Ensemble, config: string, ...args: readonly string
 }
 
 for (const membership of ["dynamic", "static"] as const) {
-  furtherTest(`recover after damage, a changed list and new addresses: ${membership}`, async (t) => {
-    await using site = await Ensemble.up(`zfr-${membership}`, 3, membership, "3.8", OPTIONS);
-    const { lab } = site;
-    const config = await site.formed(THREE, { policy });
+  furtherTest(
+    `a ${membership} ensemble is recovered after damage, a changed list and new addresses`,
+    async (t) => {
+      await using site = await Ensemble.up(`zfr-${membership}`, 3, membership, "3.8", OPTIONS);
+      const { lab } = site;
+      const config = await site.formed(THREE, { policy });
 
-    await t.step("two servers are damaged, and the log of the third has a hole", async () => {
-      await site.shell(["n1"], "create /kept x", "create /hole x", "create /behind x");
-      await editLog(lab, "n1", "zero", "/hole");
-      for (const host of ["n2", "n3"]) await editLog(lab, host, "flip", "/kept");
-      for (const host of ["n2", "n3"]) await startAndFail(lab, host);
-      assert.match((await site.apply(config, 4)).err, /CRC check failed[^]*quorate recover/);
-      assert.match(await recovers(site, config), /the log on n1: transactions are missing after/);
-      await site.mustBe(...THREE);
-      assert.match(await site.shell(["n3"], "ls /"), /^\[kept, quorate, zookeeper\]$/m);
-    });
-
-    await t.step(
-      "an operator has added servers that do not exist, so that those that run are no majority",
-      async () => {
-        const net = site.address("n1").replace(/\d+$/, "");
-        const lines = [41, 42, 43, 44].map((id) => `server.${id}=${net}${id}:2888:3888`).join(" ");
-        const file = membership === "static"
-          ? "/etc/zookeeper/quorate/zoo.cfg"
-          : "$(sed -n 's/^dynamicConfigFile=//p' /etc/zookeeper/quorate/zoo.cfg)";
-        for (const host of THREE) await lab.must(host, "systemctl stop zookeeper");
-        for (const host of THREE) {
-          await lab.must(host, `printf '\\n%s' ${lines} >>${file}; systemctl start zookeeper`);
-        }
-        await recovers(site, config, ...[41, 42, 43, 44].flatMap((id) => ["--gone", `server.${id}`]));
+      await t.step("two servers are damaged, and the log of the third has a hole", async () => {
+        await site.shell(["n1"], "create /kept x", "create /hole x", "create /behind x");
+        await editLog(lab, "n1", "zero", "/hole");
+        for (const host of ["n2", "n3"]) await editLog(lab, host, "flip", "/kept");
+        for (const host of ["n2", "n3"]) await startAndFail(lab, host);
+        assert.match((await site.apply(config, 4)).err, /CRC check failed[^]*quorate recover/);
+        assert.match(await recovers(site, config), /the log on n1: transactions are missing after/);
         await site.mustBe(...THREE);
-        assert.match(
-          await site.shell(["n2"], "get /quorate"),
-          /^\w+ 56\b/m,
-          "no id of that list is used again",
-        );
-      },
-    );
+        assert.match(await site.shell(["n3"], "ls /"), /^\[kept, quorate, zookeeper\]$/m);
+      });
 
-    await t.step("all hosts get new addresses at once", async () => {
-      const moved = (text: string): string => text.replaceAll(/(10\.\d+\.\d+)\.1([123])\b/g, "$1.2$2");
-      await zkServe(lab, ...THREE);
-      for (const host of THREE) {
-        const old = site.address(host);
-        await lab.must(
-          host,
-          `systemctl stop zookeeper; ip addr del ${old}/24 dev eth0; ip addr add ${moved(old)}/24 dev eth0`,
-        );
-      }
-      for (const file of [config, `${lab.dir}/known_hosts`]) {
-        await Deno.writeTextFile(file, moved(await Deno.readTextFile(file)));
-      }
-      assert.match((await site.apply(config, 4)).err, /no longer has[^]*quorate recover/);
-      assert.doesNotMatch(await recovers(site, config), /transactions are missing/);
-      for (const host of THREE) {
-        const said = await zkShell(lab, [moved(site.server(host))], "get /kept");
-        assert.match(said, /^x$/m, host);
-      }
-      assert.match((await site.quorate(config, "status")).out, /3 of 3 voters healthy/);
-    });
-  });
+      await t.step(
+        "an operator has added servers that do not exist, so that those that run are no majority",
+        async () => {
+          const net = site.address("n1").replace(/\d+$/, "");
+          const lines = [41, 42, 43, 44].map((id) => `server.${id}=${net}${id}:2888:3888`).join(" ");
+          const file = membership === "static"
+            ? "/etc/zookeeper/quorate/zoo.cfg"
+            : "$(sed -n 's/^dynamicConfigFile=//p' /etc/zookeeper/quorate/zoo.cfg)";
+          for (const host of THREE) await lab.must(host, "systemctl stop zookeeper");
+          for (const host of THREE) {
+            await lab.must(host, `printf '\\n%s' ${lines} >>${file}; systemctl start zookeeper`);
+          }
+          await recovers(site, config, ...[41, 42, 43, 44].flatMap((id) => ["--gone", `server.${id}`]));
+          await site.mustBe(...THREE);
+          assert.match(
+            await site.shell(["n2"], "get /quorate"),
+            /^\w+ 56\b/m,
+            "no id of that list is used again",
+          );
+        },
+      );
+
+      await t.step("all hosts get new addresses at once", async () => {
+        const moved = (text: string): string => text.replaceAll(/(10\.\d+\.\d+)\.1([123])\b/g, "$1.2$2");
+        await zkServe(lab, ...THREE);
+        for (const host of THREE) {
+          const old = site.address(host);
+          await lab.must(
+            host,
+            `systemctl stop zookeeper; ip addr del ${old}/24 dev eth0; ip addr add ${moved(old)}/24 dev eth0`,
+          );
+        }
+        for (const file of [config, `${lab.dir}/known_hosts`]) {
+          await Deno.writeTextFile(file, moved(await Deno.readTextFile(file)));
+        }
+        assert.match((await site.apply(config, 4)).err, /no longer has[^]*quorate recover/);
+        assert.doesNotMatch(await recovers(site, config), /transactions are missing/);
+        for (const host of THREE) {
+          const said = await zkShell(lab, [moved(site.server(host))], "get /kept");
+          assert.match(said, /^x$/m, host);
+        }
+        assert.match((await site.quorate(config, "status")).out, /3 of 3 voters healthy/);
+      });
+    },
+  );
 }

@@ -21,7 +21,7 @@ gone() { umount $2; losetup -j $1 -n -O NAME | xargs -r losetup -d; rm -f $1; }
 `;
 
 for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
-  test(`a ${membership} ensemble has its log on a disk of its own, and loses either disk alone`, async (t) => {
+  test(`a ${membership} ensemble with a separate log disk is repaired after the loss of either disk`, async (t) => {
     await provide({ e2fsprogs: "ext4 on disks of the hosts" });
     await using site = await Ensemble.up(`zklog-${membership}`, long ? 4 : 3, membership);
     const { lab } = site;
@@ -45,7 +45,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
       const [one = "", other = ""] = await followers(all);
 
       await t.step(
-        "the disk of the log is lost: what is left is not started, and the others bring it back",
+        "a server that has lost its log disk is not started, and gets its data from the others",
         async () => {
           await on(one, `${crash}; umount ${LOG}`);
           const { out, err } = await site.quorate(config(...all), "plan");
@@ -66,7 +66,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
         },
       );
 
-      await furtherStep(t, "the disk of the data is lost", async () => {
+      await furtherStep(t, "a server that has lost its data disk is repaired", async () => {
         await on(other, `${crash}; rm -rf ${DATA}/*`);
         await become(...all);
         await on(other, `ls -d ${LOG}/.quorate-*/version-2/log.* && ls -d ${DATA}/version-2/snapshot.*`);
@@ -94,7 +94,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
       if (membership === "static") return;
       await furtherStep(
         t,
-        "two of three hosts are lost: it begins again with what is left, and then with a snapshot",
+        "after the loss of two hosts, the ensemble is recovered, and then restored from a snapshot",
         async () => {
           const [left = ""] = await followers(members);
           const gone = members.filter((h) => h !== left);

@@ -37,7 +37,7 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
   const [left = "", other = ""] = all.filter((h) => h !== leader);
   const gone = [leader, other];
 
-  await test.step("it begins again with what one disk holds, and says what that never received", async () => {
+  await test.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
     // A ZooKeeper that does not know of nodes that expire deletes them.
     await site.shell([left], "create -t 900000000 /late x");
     // Off, not cut off: what a leader's host still held for it would reach it after all.
@@ -61,7 +61,7 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
   });
 
   await test.step(
-    "a former server beside it loses nothing, and is no part of it, until a run fences it",
+    "a returning server keeps its data and stays outside the new ensemble until it is fenced",
     async () => {
       await lab.boot(other);
       await until(
@@ -122,7 +122,7 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
     mustHaveRefusal(await site.exits(naming(left, other), 3, line), "S19", { kind: "quorumHeld" });
   });
 
-  await test.step("it begins again with a snapshot on a bare host, over what is left on others", async () => {
+  await test.step("restore starts on a bare host, and replaces the data that is left on the others", async () => {
     await site.shell([left], "create /after x");
     await lab.each([left, other], "systemctl stop zookeeper");
     const args = ["coordination", "--yes-lose-writes", "--gone", leader];
@@ -143,7 +143,7 @@ const loses = async (test: Deno.TestContext, membership: "dynamic" | "static"): 
 
 for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
   test(
-    `two of three hosts are lost, and come back one by one; then all is lost but a snapshot: ${membership}`,
+    `a ${membership} ensemble is recovered after the loss of two hosts, and restored after a total loss`,
     (t) => loses(t, membership),
   );
 }

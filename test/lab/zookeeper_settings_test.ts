@@ -7,7 +7,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 
-furtherTest("the settings of ZooKeeper", async (t) => {
+furtherTest("Quorate knows which settings ZooKeeper reads, and where a new server must listen", async (t) => {
   await using site = await Ensemble.up("zk-settings", 4, "dynamic", "3.9");
   const { lab } = site;
   await site.formed(THREE);

@@ -23,7 +23,7 @@ async function writeAlone(site: Ensemble, writers: readonly string[], key: strin
   }
 }
 
-furtherTest("stopped servers that have run standalone", async (t) => {
+furtherTest("stopped servers that have run standalone are started without losing their writes", async (t) => {
   await using site = await Ensemble.up("zkalone", 3, "static");
   const config = await site.formed(THREE);
 

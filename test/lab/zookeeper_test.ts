@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { policy } from "./managed.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
-Deno.test("one server becomes two beside an etcd on the same nodes (ZooKeeper 3.9)", async (t) => {
+Deno.test("a ZooKeeper 3.9 ensemble grows from one server to two, beside etcd on the same nodes", async (t) => {
   await using site = await Ensemble.up("zk-one", 2, "dynamic", "3.9");
   const { lab } = site;
   const metadata = { plugin: "etcd", members: ["n1", "n2"], policy };
 
-  await t.step("what one service is refused stops no other", async () => {
+  await t.step("a refusal for one service does not stop another", async () => {
     await lab.must("n2", "mkdir -p /var/lib/etcd/default && touch /var/lib/etcd/default/mine");
     const { err } = await site.apply(site.config(["n1"], { others: { metadata } }), 3);
     assert.match(err, /holds what is not etcd's: mine/);
@@ -22,7 +22,7 @@ Deno.test("one server becomes two beside an etcd on the same nodes (ZooKeeper 3.
   });
 
   await t.step(
-    "one becomes two: its leader counts no observer, so who joins follows without a vote first",
+    "a second server follows without a vote before it is added",
     () => site.becomes("n1", "n2"),
   );
 });

@@ -62,7 +62,7 @@ for (const membership of ["dynamic", "static"] as const) {
         }:3888 -CAfile ${files.ca} </dev/null 2>&1`;
         return (await lab.on("n4", ask)).stdout.includes("BEGIN CERTIFICATE");
       };
-      await t.step("it is turned on, and no server takes anything else in the end", async () => {
+      await t.step("TLS is turned on, and in the end no server accepts plaintext", async () => {
         assert.equal(await speaks("n1"), false);
         settings = { ...sasl, ...tls };
         await become("n1", "n2", "n3");
@@ -98,7 +98,7 @@ for (const membership of ["dynamic", "static"] as const) {
   // The other one has its clients log in as well.
   const jaas = membership === "static" ? undefined : `${DIR}/jaas.conf`;
   furtherTest(
-    `a ${membership} ensemble whose clients need TLS is formed, grows, and begins again`,
+    `a ${membership} ensemble whose clients need TLS is formed, grown and recovered`,
     async () => {
       await using site = await Ensemble.up(`zkcl-${membership}`, 4, membership);
       const { lab } = site;

@@ -11,22 +11,22 @@ import { ruleNames } from "../../src/model/refusal.ts";
 const root = new URL("../../", import.meta.url);
 const read = (path: string): string => Deno.readTextFileSync(new URL(path, root));
 
-Deno.test("what is made of the program is as it would be made now: else run `deno task docs`", async () => {
+Deno.test("the generated docs are current: otherwise run `deno task docs`", async () => {
   for (const [name, text] of Object.entries(await pages())) {
     assert.equal(read(`docs/${name}`), text, `docs/${name} is not current: run deno task docs`);
   }
 });
 
-Deno.test("what a case does goes on where the page begins a sentence with it", () => {
+Deno.test("the description of each case begins with a verb", () => {
   for (const [name, { does }] of Object.entries(cases)) assert.match(does, /^[a-z]{3,}s\b/, name);
 });
 
-Deno.test("every rule is explained, and nothing that is no rule", () => {
+Deno.test("the manual explains every rule, and no rule that does not exist", () => {
   const headings = [...read("docs/refusals.md").matchAll(/^### (\S+)$/gm)].map(([, name]) => name);
   assert.deepEqual(headings.toSorted(), ruleNames.toSorted());
 });
 
-Deno.test("what is said never to be said is never said, and the rest is", () => {
+Deno.test("the manual marks exactly those rules as never reported that no refusal names", () => {
   const sections = read("docs/refusals.md").split(/^### /m).slice(1);
   const silent = sections.filter((s) =>
     /No\srefusal\snames\sthis\srule\.\s*$/.test(s.split(/^## /m)[0] ?? "")
@@ -68,7 +68,7 @@ Deno.test("the reference names durations, and the words that a list accepts", ()
   assert.match(values.get("alerts.on") ?? "", /^list of `change`, `refusal`/);
 });
 
-Deno.test("the example of a refusal is one", () => {
+Deno.test("the manual's example of a refusal matches a real refusal", () => {
   const golden = read("test/golden/plan/bootstrap-refused-unreachable/plan.txt");
   assert.ok(read("docs/refusals.md").includes(`\`\`\`text\n${golden.trimEnd()}\n\`\`\``));
 });
@@ -79,7 +79,7 @@ const anchors = (text: string): readonly string[] =>
     heading.toLowerCase().replace(/[^a-z0-9 _-]/g, "").replaceAll(" ", "-")
   );
 
-Deno.test("links between pages lead somewhere", () => {
+Deno.test("all links between pages have a target", () => {
   const pages = [...Deno.readDirSync(new URL("docs", root))].filter((e) => e.name.endsWith(".md"));
   for (
     const page of [

@@ -9,7 +9,7 @@ import { adviceRanges } from "./ranges.ts";
 
 for (const [service, own] of Object.entries(habits)) {
   for (const range of adviceRanges(own)) {
-    Deno.test(`${service}: advice for ${range.name}`, () => {
+    Deno.test(`${service}: the advice leads past each refusal in ${range.name}`, () => {
       const sample = Math.ceil((range.sample ?? 1) / (long ? 20 : 1));
       const part = runSeed() % sample;
       const { cases, ends, wrong } = checkAdvice(range.cases(), sample, part, own);

@@ -12,7 +12,7 @@ import { long } from "../lab/scope.ts";
 
 for (const [service, own] of Object.entries(habits)) {
   for (const range of rangesOf(own).small) {
-    Deno.test(`${service}: ${range.name}`, () => {
+    Deno.test(`${service}: the planner keeps its invariants in ${range.name}`, () => {
       const sample = (range.sample ?? 1) * (long ? 1 : 3);
       const part = runSeed() % sample;
       const { cases, ends, wrong } = check(range.cases(), sample, part, own);

@@ -117,7 +117,7 @@ function testAdoption(
   member: ReturnType<typeof memberAt>,
   peerUrl: (index: number) => string,
 ): void {
-  Deno.test(`whatever hosts answer of ${plugin.name} becomes a reason to stop, or a config that the loader takes`, () => {
+  Deno.test(`adoption of ${plugin.name} turns any answers of hosts into a valid config or a reason to stop`, () => {
     const adopt = discoveryOf(plugin.adopt ?? assert.fail(`${plugin.name} takes over clusters`));
     let configs = 0;
     forAll(1_000, [fc.array(fc.record({ asks, member }), { minLength: 1, maxLength: 3 })], (all) => {
@@ -157,7 +157,7 @@ function testAdoption(
   });
 }
 
-Deno.test("text of any kind stays inside its comment or its value", () => {
+Deno.test("arbitrary text cannot escape its comment or value in a generated config", () => {
   forAll(2_000, [text, text, text], (evidence, unblock, value) => {
     const made = adoptedText({
       from: [evidence],
@@ -179,7 +179,7 @@ Deno.test("text of any kind stays inside its comment or its value", () => {
   });
 });
 
-Deno.test("names are valid and all different, and no host gets what another could be called as well", () => {
+Deno.test("generated node names are valid, distinct and unambiguous", () => {
   const name = fc.oneof(
     fc.constantFrom("n1", "n2", "node1", "node2", "localhost"),
     text,

@@ -25,7 +25,7 @@ function problemsOf(text: string): readonly string[] {
   });
 }
 
-Deno.test("any text gives a config or errors inside it", () => {
+Deno.test("any text yields either a config or errors with positions inside that text", () => {
   const words = ["version: 1\n", "nodes:", "services:", "n1", "host", "é", "~"];
   const syntax = [..."{}[]\"'|>#", "- ", ": ", ", ", "&a ", "*a", "<<: ", "!!x ", "---\n"];
   const invisible = ["\n", "  ", "\t", "\r\n", "\u0000", "\uFEFF"];
@@ -33,7 +33,7 @@ Deno.test("any text gives a config or errors inside it", () => {
   forAll(1000, [fc.oneof(fc.string({ unit: "binary" }), pieces)], (text) => void problemsOf(text));
 });
 
-Deno.test("a valid config with one piece cut out, put in or moved never ends the reader", () => {
+Deno.test("the config reader never crashes if a piece is deleted, inserted or moved", () => {
   forAll(
     release ? 1000 : 250,
     [fc.constantFrom(...valid), fc.nat(), fc.nat(60), fc.string({ maxLength: 4 })],

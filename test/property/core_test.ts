@@ -199,7 +199,7 @@ const changeOf = (input: Input): Change | undefined => {
   return v.kind === "change" ? v.change : undefined;
 };
 
-Deno.test("the situations are of all kinds: every case and every kind of verdict comes up", () => {
+Deno.test("the generated situations cover every case and every kind of verdict", () => {
   const kinds = [
     "steady",
     "wait",
@@ -245,7 +245,7 @@ holds("the same situation gives the same verdict, and a refusal says why and wha
 });
 
 holds(
-  "nothing is proposed that a rule forbids, nor while something contradicts itself or the service is paused",
+  "classify() proposes no forbidden change, and none during a conflict or a pause",
   (i) => {
     const change = changeOf(i);
     if (change === undefined) return;
@@ -288,7 +288,7 @@ function path(seen: Observation, change: Change): readonly Observation[] {
 }
 
 holds(
-  "S6, S7: no proposed change goes through a moment without a quorum, nor spends safety beside another loss",
+  "S6, S7: no proposed change loses the quorum, or lowers the margin while another voter is down",
   (i) => {
     const change = changeOf(i);
     if (change === undefined) return;
@@ -311,7 +311,7 @@ holds(
 );
 
 holds(
-  "S1: a bootstrap starts nobody as new who was started before, and only where every host was seen",
+  "S1: a bootstrap needs every host checked, and starts no node as new a second time",
   (i) => {
     const change = changeOf(i);
     if (change?.case !== "bootstrap") return;
@@ -336,7 +336,7 @@ holds("S3: a member is repaired as wiped only where its data is proven to be gon
   assert.ok(typeof f?.latch !== "string" || typeof f?.started !== "string");
 });
 
-holds("only who is recorded and not desired is removed, and never a node that is desired", (i) => {
+holds("only members that the config no longer lists are removed", (i) => {
   const change = changeOf(i);
   const desired = (name: string | undefined) => i.target.desired.some((n) => n.name === name);
   if (change?.case === "remove") {

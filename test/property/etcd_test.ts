@@ -23,7 +23,7 @@ const changed = (asks: Asks, name: string, change: (out: string) => string): Ask
 };
 const LIMIT = 256 * 1024;
 
-Deno.test("an answer of etcd that was cut off anywhere tells the same, or nothing", () => {
+Deno.test("a truncated answer of etcd yields either the same facts or none", () => {
   const names = ["status", "get", "members", "disk", "used"];
   forAll(2_000, [answers, fc.constantFrom(...names), fc.nat()], (asks, name, at) => {
     const whole = readEtcd(asks, n1, options);
@@ -47,7 +47,7 @@ const anyJson = fc.oneof(
   fc.constantFrom(null, "", 0, -1, 2 ** 63, 1e400, [], {}, "0", [null], [[]]),
 );
 
-Deno.test("a member of the list that is damaged does not make the list shorter, nor anybody else of it", () => {
+Deno.test("a damaged entry neither shortens etcd's member list nor changes another member", () => {
   const fields = ["ID", "name", "peerURLs", "clientURLs", "isLearner"];
   forAll(1_000, [answers, fc.nat(2), fc.constantFrom(...fields), anyJson], (asks, which, field, value) => {
     const whole = readEtcd(asks, n1, options).view?.members ?? [];
@@ -94,7 +94,7 @@ const huge = fc.tuple(piece, piece, fc.boolean()).map(([a, b, mixed]) =>
   mixed ? `${a}${b}`.repeat(LIMIT / (a.length + b.length)) : a.repeat(LIMIT / a.length - 1) + b
 );
 
-Deno.test("an answer as long as an answer can be, of anything, is read", () => {
+Deno.test("an arbitrary answer of etcd with the maximum length is read without an error", () => {
   const names = "status get members env told unit version disk used port cert.0".split(" ");
   const member = { id: "1f", name: "x", role: "voter", peerUrls: ["http://x:1"], clientUrls: [] } as const;
   forAll(60, [answers, fc.constantFrom(...names), huge, fc.boolean()], (asks, name, text, bad) => {
@@ -108,7 +108,7 @@ Deno.test("an answer as long as an answer can be, of anything, is read", () => {
   });
 });
 
-Deno.test("JSON of any kind has whole numbers as they are written, or is none", () => {
+Deno.test("any JSON is either parsed with exact integers or rejected", () => {
   const bare = (value: Json): unknown =>
     typeof value === "bigint"
       ? Number(value)
@@ -132,7 +132,7 @@ Deno.test("JSON of any kind has whole numbers as they are written, or is none", 
   });
 });
 
-Deno.test("an environment file of any text has variables, and the last assignment counts", () => {
+Deno.test("any text is read as an environment file, in which the last assignment wins", () => {
   const part = fc.constantFrom(..."AB_ =\"'\\\n#;\t$é".split(""), "ETCD_NAME=", "export ", "\r\n", "\\\n");
   forAll(1_000, [
     fc.array(part, { maxLength: 60 }),
@@ -155,7 +155,7 @@ const logs = [
   "040000000000008408041000000000001f00000000000081080110b3b192eb0e1a1508dac39dd4f7c2e29f71108bf8aeb9e1a5c08fa901000e00000000000082",
 ].map((hex) => Uint8Array.fromHex(hex));
 
-Deno.test("a log with any damage names ids or is not told, and never counts as no data", async () => {
+Deno.test("a damaged etcd log yields its ids or is unknown, and never counts as no data", async () => {
   await using host = new Host();
   const log = fc.constantFrom(...logs);
   const damaged = fc.oneof(

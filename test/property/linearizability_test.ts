@@ -58,7 +58,7 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ start: time, takes: fc.constant(null), does: unanswered }) },
 ).map(({ start, takes, does }) => ({ start, end: takes === null ? null : start + takes, does }));
 
-Deno.test("tiny histories are judged as by trying every order", () => {
+Deno.test("the linearizability checker agrees with brute force on tiny histories", () => {
   let good = 0;
   let bad = 0;
   forAll(4_000, [fc.array(operation, { maxLength: 6 })], (history) => {
@@ -98,11 +98,11 @@ const real: fc.Arbitrary<readonly Operation[]> = fc.array(
   });
 });
 
-Deno.test("what a real register does is accepted", () => {
+Deno.test("the linearizability checker accepts the histories of a real register", () => {
   forAll(500, [real], (history) => assert.deepEqual(judge(history), { is: "linearizable" }));
 });
 
-Deno.test("a read at the end of what was overwritten before it is found", () => {
+Deno.test("the linearizability checker detects a final read of an overwritten value", () => {
   let told = 0;
   forAll(2_000, [real, fc.nat()], (history, pick) => {
     const puts = history.filter((op) => "put" in op.does && op.end !== null);

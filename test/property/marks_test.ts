@@ -26,7 +26,7 @@ const textOf = (value: object): string =>
   }`;
 
 for (const [name, { read, value }] of Object.entries(marks)) {
-  Deno.test(`${name}: what was written is read; torn anywhere, with a line twice or with noise it is unknown`, () => {
+  Deno.test(`the mark ${name} is read back, and is unknown if it is torn, has a duplicate line or has noise`, () => {
     const written: fc.Arbitrary<object> = value;
     forAll(500, [written, fc.nat(), fc.string({ unit: "binary" })], (mark, at, noise) => {
       const text = textOf(mark);
@@ -43,7 +43,7 @@ for (const [name, { read, value }] of Object.entries(marks)) {
   });
 }
 
-Deno.test("bytes of any kind are no mark, and do not prove that there is none", () => {
+Deno.test("arbitrary bytes are read neither as a mark nor as its absence", () => {
   const keys = ["dataPath=", "fsId=", "fsUuid=", "mount=", "voters=", "token=", "members=", "unit="];
   const text = fc.oneof(
     fc.string({ unit: "binary", maxLength: 300 }),

@@ -34,17 +34,17 @@ const proofs = (facts: NodeFacts): readonly string[] => [
   ...(facts.started === "none" ? ["started"] : []),
 ];
 
-Deno.test("the undamaged document proves what it says", () => {
+Deno.test("an undamaged check document yields its facts", () => {
   assert.deepEqual(proofs(read(real)), ["process", "data", "identity", "latch", "intent", "started"]);
 });
 
-Deno.test("a document that was cut off anywhere proves nothing", () => {
+Deno.test("a truncated check document proves nothing", () => {
   forAll(300, [fc.nat(real.length - 2)], (length) => {
     assert.deepEqual(proofs(read(real.subarray(0, length))), []);
   });
 });
 
-Deno.test("a document with a piece missing does not make something into nothing", async () => {
+Deno.test("a check document with a missing piece never reports existing things as absent", async () => {
   await using full = new Host();
   const place = "dataPath=/d\nfsId=f\n";
   full.write("state/metadata/latch", `quorate=1\n${place}clusterId=c1\nmemberId=a1\nvoters=n1\n`);
@@ -60,7 +60,7 @@ Deno.test("a document with a piece missing does not make something into nothing"
   });
 });
 
-Deno.test("bytes of any kind are read without an error, and prove nothing", () => {
+Deno.test("arbitrary bytes as a check document cause no error, and prove nothing", () => {
   const noise = fc.oneof(
     fc.uint8Array({ maxLength: 2000 }),
     fc.string({ maxLength: 500, unit: "binary" }).map((s) => new TextEncoder().encode(`\n{"quorate":1,${s}`)),
@@ -74,7 +74,7 @@ Deno.test("bytes of any kind are read without an error, and prove nothing", () =
   forAll(500, [noise], (bytes) => assert.deepEqual(proofs(read(bytes)), []));
 });
 
-Deno.test("a path as long as an answer can be is read, whatever it is made of", () => {
+Deno.test("a path of the maximum length is read, whatever its characters", () => {
   const sight = { ...etcd.read({}, n1), disk: "none" as const };
   for (const path of ["/".repeat(262_144) + "x", "/x" + "/".repeat(262_144), "/" + "x/".repeat(131_072)]) {
     const far: Service = { ...etcd, dataDir: "/d", read: () => ({ ...sight, dataPath: path }) };

@@ -10,7 +10,7 @@ const text = fc.oneof(
   fc.array(fc.constantFrom(...controls, "ok", "é")).map((parts) => parts.join("")),
 );
 
-Deno.test("text of any kind stays in its line, and carries no control character", () => {
+Deno.test("arbitrary text in a report stays on one line, without control characters", () => {
   forAll(1_000, [text, fc.integer({ min: 2, max: 120 })], (said, columns) => {
     const line = ["seen: ", ["red", said]] as const;
     for (const rendered of [ink([line], false), ink([cut(line, columns)], false)]) {

@@ -28,7 +28,7 @@ Deno.test("known_hosts of any text never throws, and no text makes a host known 
   });
 });
 
-Deno.test("a key of any bytes has a type or none", () => {
+Deno.test("reading the type of an arbitrary SSH key never throws", () => {
   forAll(100, [fc.uint8Array()], (bytes) => {
     const type = keyTypeOf(bytes);
     assert.ok(type === undefined || type.length > 0);
@@ -45,14 +45,14 @@ Deno.test("ssh_config of any text never throws", () => {
   });
 });
 
-Deno.test("a hop of any text is read as a host, or not at all", () => {
+Deno.test("arbitrary text as a jump host is either parsed or rejected", () => {
   forAll(100, [nearly("@", ":", "[", "]", "22", "ssh://", "/")], (text) => {
     const hop = parseHop(text);
     assert.ok(hop === undefined || hop.host.length > 0);
   });
 });
 
-Deno.test("patterns match as the same regular expression does", () => {
+Deno.test("SSH host patterns match like the equivalent regular expression", () => {
   const glob = fc.string({ unit: fc.constantFrom("a", "b", "*", "?"), maxLength: 8 });
   const text = fc.string({ unit: fc.constantFrom("a", "b"), maxLength: 8 });
   forAll(2_000, [text, glob], (text, pattern) => {
@@ -71,7 +71,7 @@ function readInPieces(stdout: Buffer, stderr: Buffer, size: number, limit: numbe
   return reader.answer;
 }
 
-Deno.test("an answer is cut out exactly, in whatever pieces it comes and whatever stands around it", async () => {
+Deno.test("a script's answer is extracted exactly, however it is chunked and whatever surrounds it", async () => {
   const bytes = fc.uint8Array({ maxLength: 300 });
   const sizes = fc.integer({ min: 1, max: 97 });
   const [begin, end] = [Buffer.from(`${TAG} begin\n`), Buffer.from(`${TAG} end 7 123456\n`)];
@@ -86,7 +86,7 @@ Deno.test("an answer is cut out exactly, in whatever pieces it comes and whateve
   );
 });
 
-Deno.test("an answer of any length is whole, or is told to be too long; its exit code is right all the same", async () => {
+Deno.test("a script's answer is complete or reported as too long, and keeps its exit code", async () => {
   const limit = 500;
   const sizes = fc.integer({ min: 1, max: 700 });
   await fc.assert(
@@ -108,7 +108,7 @@ Deno.test("an answer of any length is whole, or is told to be too long; its exit
   );
 });
 
-Deno.test("lines of any kind in known_hosts neither lift a revocation nor change whose key a key is", () => {
+Deno.test("arbitrary lines in known_hosts neither lift a revocation nor reassign a key", () => {
   const key = Buffer.from(KEY, "base64");
   const other = Buffer.from(key);
   other.fill(7, other.length - 32);

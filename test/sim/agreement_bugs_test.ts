@@ -58,7 +58,7 @@ Deno.test("the bugs that make commands disagree can still be planted", () => {
   for (const mutant of bugs) assert.equal(edited(mutant).size, 1);
 });
 
-furtherTest("a disagreement or a broken promise is found", async (t) => {
+furtherTest("the agreement check detects each planted disagreement or broken promise", async (t) => {
   using copy = new Copy();
   const hunt = () => copy.deno("run", "-A", "--no-check", "test/sim/agreement/hunt.ts", "1", "10", "etcd");
   assert.equal((await hunt()).code, 0, "these seeds must pass without a bug");

@@ -4,7 +4,7 @@ import { Scene } from "./ceph_scene.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { switchOn } from "./runs.ts";
 
-Deno.test("it joins the others with their map and key, and founds no cluster of its own", async () => {
+Deno.test("a monitor that is late for the bootstrap joins with the others' map and key, and founds no cluster", async () => {
   const scene = new Scene();
   const n3 = scene.world.host("n3");
   const look = (): void => {

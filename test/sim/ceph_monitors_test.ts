@@ -93,7 +93,7 @@ Deno.test("the quorum waits for a silent monitor for 10 s, and elects without it
   assert.equal(scene.quorum, "n1 n2 n3");
 });
 
-Deno.test("a removed monitor ends by itself, and knows of it at its next start", async () => {
+Deno.test("a removed monitor exits, and remembers its removal at the next start", async () => {
   const scene = await Scene.begin();
   await scene.remove("n3");
   const n3 = scene.host("n3");
@@ -105,7 +105,7 @@ Deno.test("a removed monitor ends by itself, and knows of it at its next start",
   assert.match(scene.world.trace.join("\n"), /n3 +exits: .*must have been removed/);
 });
 
-Deno.test("a monitor that was removed while it was down asks the others, and ends", async () => {
+Deno.test("a monitor that was removed while it was down learns that from the others, and exits", async () => {
   const scene = await Scene.begin();
   scene.stop("n3");
   await scene.rest(20_000);
@@ -152,7 +152,7 @@ Deno.test("a monitor joins by its start alone, once it has copied the data, and 
   assert.equal(scene.store("n4").log, scene.store("n1").log);
 });
 
-Deno.test("a wiped monitor that is made anew beside one that is behind loses a write, and that is noticed", async () => {
+Deno.test("the simulator detects the lost write if a wiped monitor is recreated beside a lagging one", async () => {
   const scene = await Scene.begin();
   scene.stop("n3");
   assert.ok(await scene.stall() > 0);
@@ -182,7 +182,7 @@ Deno.test("the write that a lone survivor has only accepted is kept by two monit
   }
 });
 
-Deno.test("monitors that were given up and never fenced are a second cluster, and that is noticed", async () => {
+Deno.test("the simulator detects a second cluster of replaced monitors that were never fenced", async () => {
   const scene = await Scene.begin();
   await scene.rest(1_000);
   scene.stop("n1 n2 n3");
@@ -199,7 +199,7 @@ Deno.test("monitors that were given up and never fenced are a second cluster, an
   assert.equal(scene.world.violation?.invariant, "never two clusters");
 });
 
-Deno.test("an old monitor with a newer map brings the monitors back that were given up, as soon as another one joins", async () => {
+Deno.test("an old monitor with a newer map revives the replaced monitors when another one joins", async () => {
   for (const epoch of [3, 1_000_003]) {
     const scene = await Scene.begin();
     await scene.rest(1_000);

@@ -6,7 +6,7 @@ import { Scene } from "./ceph_scene.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
 import { switchOn } from "./runs.ts";
 
-Deno.test("the next run starts it again", async () => {
+Deno.test("the next run restarts a second monitor that exited during its join", async () => {
   const scene = await Scene.begin();
   await scene.breakJoin();
   assert.deepEqual(await scene.apply("n1", "n2"), [
@@ -17,7 +17,7 @@ Deno.test("the next run starts it again", async () => {
   ]);
 });
 
-Deno.test("while another host is silent, the run says what keeps it from that", async () => {
+Deno.test("a run reports that a silent host prevents the restart of the second monitor", async () => {
   const scene = await Scene.begin();
   await scene.breakJoin();
   const n3 = scene.world.host("n3");
@@ -43,7 +43,7 @@ async function addByHand(): Promise<Scene> {
   return scene;
 }
 
-Deno.test("a run that stops what joins at that moment by another hand leaves monitors that serve", async () => {
+Deno.test("the monitors keep serving if a run stops one that an operator is just adding", async () => {
   const untouched = await addByHand();
   const since = untouched.world.time.now;
   let joinsAfterMs = Infinity;

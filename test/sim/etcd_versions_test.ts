@@ -76,7 +76,7 @@ Deno.test("with passwords a follower promotes since 3.5.28 and 3.6.6", async () 
   }
 });
 
-Deno.test("a program that was exchanged ends on the data that it finds, or goes on with it", async () => {
+Deno.test("in the etcd model, a replaced binary exits or starts depending on its data", async () => {
   const of = async (version: string, to: string) =>
     await (await new Cluster(version, 3).rest()).exchange("n2", to);
   assert.match(await of("3.5.12", "3.6.17"), /too many learner members/);
@@ -86,7 +86,7 @@ Deno.test("a program that was exchanged ends on the data that it finds, or goes 
   }
 });
 
-Deno.test("3.6.0 to 3.6.3 end where a member that was promoted has been removed", async () => {
+Deno.test("in the etcd model, 3.6.0 to 3.6.3 exit if a promoted member has been removed", async () => {
   const one = await new Cluster("3.5.33", 3).rest();
   const id = () => one.world.record()?.find((m) => m.role === "learner" || m.name === "n4")?.id ?? "";
   assert.equal((await one.add("n4")).code, 0);
@@ -106,7 +106,7 @@ Deno.test("3.6.0 to 3.6.3 end where a member that was promoted has been removed"
   assert.equal(await one.exchange("n3", "3.6.17"), "");
 });
 
-Deno.test("with passwords 3.5 does no good beside 3.4", async () => {
+Deno.test("in the etcd model, 3.5 does not work beside 3.4 if passwords are on", async () => {
   const one = await new Cluster("3.4.45", 3, passwordsOnFive()).rest();
   one.etcd.programs.install("n2", "3.5.33");
   assert.match(one.etcd.unsuited(one.world.host("n2")) ?? "", /differ in their users/);

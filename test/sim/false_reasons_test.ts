@@ -49,11 +49,11 @@ const lies: readonly Mutant[] = [
   },
 ];
 
-Deno.test("the false reasons can still be planted", () => {
+Deno.test("the planted false reasons still apply to the source", () => {
   for (const lie of lies) assert.equal(edited(lie).size, 1);
 });
 
-furtherTest("a refusal that gives a reason which is not so is found", async (t) => {
+furtherTest("the simulator detects a refusal with a false reason", async (t) => {
   using copy = new Copy();
   for (const lie of lies) {
     await t.step(lie.name, async () => {

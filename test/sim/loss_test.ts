@@ -16,7 +16,7 @@ const allEnd = (name: keyof typeof subjects, way: Way, seeds: readonly number[])
 
 for (const name of ["etcd", "zookeeper", "static"] as const) {
   for (const way of ["recover", "restore"] as const) {
-    Deno.test(`${name}, ${way}: one cluster is left in the seeds 1 to ${FIXED}, and they are worth something`, async () => {
+    Deno.test(`${name}, ${way}: seeds 1 to ${FIXED} each end with one cluster, and enough of them recover`, async () => {
       const played = [...await allEnd(name, way, upTo(FIXED))];
       const countBegun = () => played.filter((one) => one.begun).length;
       // In most schedules the old cluster returns first, and any change of timing draws them again.

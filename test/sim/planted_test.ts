@@ -43,7 +43,7 @@ const bugs = [
   ...blindMutants.filter(({ tests }) => tests === undefined),
 ];
 
-Deno.test("every bug can still be planted", () => {
+Deno.test("every planted bug still applies to the source", () => {
   for (const mutant of [...bugs, ...cephMutants, ...ruleMutants]) {
     assert.ok(edited(mutant).size > 0, mutant.name);
   }

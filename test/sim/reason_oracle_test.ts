@@ -6,7 +6,7 @@ import { untrue } from "../../src/sim/checks/refusal_reasons.ts";
 import { World } from "../../src/sim/world.ts";
 import { staticOnFive, zookeeperOnFive } from "./subject.ts";
 
-Deno.test("a restart that is due is a true reason, also where the file has the new settings already", () => {
+Deno.test("the reason oracle accepts a pending restart, even if the file already has the new settings", () => {
   const { target, model, service } = zookeeperOnFive();
   const world = new World(new Random(1), target.nodes, model, "3.9.3", service.dataDir);
   const refusal: Refusal = {
@@ -29,7 +29,7 @@ Deno.test("a restart that is due is a true reason, also where the file has the n
   assert.equal(said(), undefined);
 });
 
-Deno.test("a downgrade is asked for where a newer version is installed, also on a host that is down", () => {
+Deno.test("the reason oracle accepts a downgrade if a newer version is installed, even on a host that is down", () => {
   const { target, model, service } = zookeeperOnFive();
   const said = (installed: string, version: string) => {
     const world = new World(new Random(1), target.nodes, model, installed, service.dataDir);
@@ -42,7 +42,7 @@ Deno.test("a downgrade is asked for where a newer version is installed, also on 
   assert.notEqual(said("3.8.0", "3.9.6"), undefined);
 });
 
-Deno.test("lists that share no quorum are a true reason only where a server works with the one, and the record has the other", () => {
+Deno.test("the reason oracle accepts disjoint lists only if a server runs one and the record has the other", () => {
   const { target, model, service } = staticOnFive();
   const world = new World(new Random(1), target.nodes, model, "3.9.3", service.dataDir);
   const lists = [["1", "2", "3"], ["1", "3", "4"]] as const;

@@ -55,7 +55,7 @@ const pinned: readonly (readonly [keyof typeof subjects, number, string])[] = [
 ];
 
 for (const [service, seed, situation] of pinned) {
-  Deno.test(`${service}, seed ${seed}: ${situation}`, async () => {
+  Deno.test(`${service}, seed ${seed}: the invariants hold: ${situation}`, async () => {
     await allHold(playSchedule, subjects[service](), [seed]);
   });
 }

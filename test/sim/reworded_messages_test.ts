@@ -10,7 +10,7 @@ import { furtherTest } from "../lab/scope.ts";
 const SEEDS = 12;
 
 furtherTest(
-  "refusals are judged by their reasons: with all texts replaced runs, alerts and exit codes are the same",
+  "rewording all refusals changes no run, alert or exit code",
   async () => {
     using copy = new Copy();
     const changed = await copy.deno("run", "-A", "test/sim/reword.ts");
@@ -33,7 +33,7 @@ furtherTest(
   },
 );
 
-Deno.test("what is replaced is text, whole, and nothing else", () => {
+Deno.test("the rewording tool replaces whole texts, and nothing else", () => {
   const { text, count } = reword(
     "x.ts",
     'const why = "a";\nconst r = { evidence: `b ${why}`, why, rule: "S1" };\n',

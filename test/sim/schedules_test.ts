@@ -51,7 +51,7 @@ const ADVICE = ["rebuild", "recover", "set ", "opens a port", "chooses the right
 for (const { name, of, fixed, fresh, same } of services) {
   const subject = subjects[of]();
   const test = ["disks", "tls", "adopted"].includes(of) ? furtherTest : Deno.test;
-  test(`${name}: every invariant holds in the seeds 1 to ${fixed}, and they are worth something`, async () => {
+  test(`${name}: every invariant holds in the seeds 1 to ${fixed}, which cover the expected cases`, async () => {
     const played = await allHold(playSchedule, subject, upTo(fixed));
     assert.deepEqual(played.flatMap((schedule) => needlessCalls(schedule, of === "static")), []);
     const faults = played.map(tallyOf).reduce(together, noTally).faults;

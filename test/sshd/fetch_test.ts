@@ -4,7 +4,7 @@ import { bothClients, text, until } from "./sshd.ts";
 
 const timeoutMs = 30_000;
 
-bothClients.test("a file comes whole and byte by byte, whatever its name", async ({ sshd, fleet }) => {
+bothClients.test("a download returns the file byte for byte, whatever its name", async ({ sshd, fleet }) => {
   const path = `${sshd.directory}/it's a "big" $file !`;
   const bytes = new Uint8Array(20_000_000).map((_, i) => i * 31 + (i >> 8));
   await Deno.writeFile(path, bytes);
@@ -22,7 +22,7 @@ bothClients.test("a file comes whole and byte by byte, whatever its name", async
   assert.equal(hash.digest("hex"), createHash("sha256").update(bytes).digest("hex"));
 });
 
-bothClients.test("a slow taker slows the sender down", async ({ sshd, fleet }) => {
+bothClients.test("a slow receiver slows a download down", async ({ sshd, fleet }) => {
   const path = `${sshd.directory}/big`;
   await Deno.writeFile(path, new Uint8Array(30_000_000));
   const first = Promise.withResolvers<void>();
@@ -45,7 +45,7 @@ bothClients.test("a slow taker slows the sender down", async ({ sshd, fleet }) =
   assert.equal(taken, 30_000_000);
 });
 
-bothClients.test("an empty file, and one that is not there", async ({ sshd, fleet }) => {
+bothClients.test("a download handles an empty file, and reports a missing one", async ({ sshd, fleet }) => {
   await Deno.writeFile(`${sshd.directory}/empty`, new Uint8Array());
   const pieces: Uint8Array[] = [];
   const empty = await fleet.fetch("n", `${sshd.directory}/empty`, (piece) => void pieces.push(piece), {
@@ -60,7 +60,7 @@ bothClients.test("an empty file, and one that is not there", async ({ sshd, flee
   assert.deepEqual(pieces, []);
 });
 
-bothClients.test("a file that does not come in time is timed out", async ({ fleet }) => {
+bothClients.test("a download that exceeds its deadline times out", async ({ fleet }) => {
   const reply = await fleet.fetch("n", "/dev/zero", () => {}, { timeoutMs: 300 });
   assert.equal(reply.kind, "timedOut");
 });
@@ -68,7 +68,7 @@ bothClients.test("a file that does not come in time is timed out", async ({ flee
 // ssh2 leaves the decipher of a packet that was cut short to the garbage collector.
 const cutShort = { sanitizeResources: false } as const;
 bothClients.test(
-  "a file that is cut short by a lost connection is lost, not shorter",
+  "a download whose connection drops is reported as lost, not as a shorter file",
   async ({ sshd, fleet }) => {
     let taken = 0;
     const fetching = fleet.fetch("n", "/dev/zero", (piece) => void (taken += piece.length), { timeoutMs });
@@ -79,7 +79,7 @@ bothClients.test(
   cutShort,
 );
 
-bothClients.test("what a sink throws is the caller's, and the connection stays usable", async ({ sshd, fleet }) => {
+bothClients.test("an error of a download's sink reaches the caller, and the connection stays usable", async ({ sshd, fleet }) => {
   await assert.rejects(
     fleet.fetch("n", "/dev/zero", () => Promise.reject(new Error("disk full")), { timeoutMs }),
     /disk full/,

@@ -50,13 +50,13 @@ builtIn.test("a certificate authority does not vouch for a host, and the reason 
   assert.match(trouble.detail, /only the system's `ssh` can use its @cert-authority line/);
 });
 
-builtIn.test("every key of a host will do, however the host would order them", async ({ sshd }) => {
+builtIn.test("any known key of a host is accepted, whatever the host's order of keys", async ({ sshd }) => {
   for (const type of ["ed25519", "ecdsa", "rsa"] as const) {
     assert.equal(await meets(sshd, [await sshd.hostKeyLine(type)]), undefined, type);
   }
 }, { hostKeys: ["ed25519", "ecdsa", "rsa"] });
 
-builtIn.test("every key of a host will do when its name is hashed, too", async ({ sshd }) => {
+builtIn.test("any known key of a host is accepted if its name is hashed", async ({ sshd }) => {
   for (const type of ["ed25519", "ecdsa", "rsa"] as const) {
     const file = `${sshd.directory}/hashed`;
     await Deno.writeTextFile(file, `${await sshd.hostKeyLine(type)}\n`);

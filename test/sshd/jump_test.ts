@@ -50,7 +50,7 @@ bothClients.test("nodes with settings of their own share a jump host that these 
   assert.equal(hop.sessions().length, 1);
 });
 
-bothClients.test("hops in a row are gone through in their order, even when only one may connect at a time", async ({ client, sshd: first }) => {
+bothClients.test("several jump hosts are used in order, even with a limit of one connection at a time", async ({ client, sshd: first }) => {
   await using second = await startSshd({ client });
   await using node = await startSshd({ client });
   const ssh = { ...await sharedLogin(first, second, node), port: node.port };
@@ -87,7 +87,7 @@ bothClients.test("what a jump host cannot reach is reported with its name", asyn
   assert.match(reply.trouble.detail, /^127\.0\.0\.1:1 through 127\.0\.0\.1: .*refused/i);
 });
 
-bothClients.test("a jump host that is lost loses what runs behind it, and is connected again", async ({ client, sshd: hop }) => {
+bothClients.test("the loss of a jump host fails the scripts behind it, and the next use reconnects", async ({ client, sshd: hop }) => {
   await using node = await startSshd({ client });
   await using fleet = behind(hop, { ...await sharedLogin(hop, node), port: node.port });
   const running = fleet.run("n", "sleep 60", { timeoutMs: 60_000 });

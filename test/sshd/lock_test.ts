@@ -53,7 +53,7 @@ builtIn.test("a script in a session can raise the limit of its output", async ({
   await session.close();
 });
 
-builtIn.test("a lock's file is made for root's eyes only, and scripts have a umask of 022", async ({ sshd, fleet }) => {
+builtIn.test("only root can read a lock's file, and scripts have a umask of 022", async ({ sshd, fleet }) => {
   const plain = await fleet.run("n", "umask", { timeoutMs });
   const session = await take(fleet, sshd);
   const { mode } = await Deno.stat(lockIn(sshd));
@@ -84,7 +84,7 @@ bothClients.test("scripts of a session answer byte-exactly, one after the other"
 });
 
 bothClients.test(
-  "a session goes on after a script that passed its deadline or said too much",
+  "a lock session survives a script that times out or exceeds the output limit",
   async ({ sshd, fleet }) => {
     const session = await take(fleet, sshd);
     const slow = await session.run("echo said; sleep 60", { timeoutMs: 2_000 });
@@ -160,7 +160,7 @@ bothClients.test("the lock is free again when the manager is killed", async ({ s
   await until("the lock is free", () => isFree(sshd));
 });
 
-builtIn.test("a script that would start after its time does not start", async ({ sshd, fleet }) => {
+builtIn.test("a script is not started after its start deadline", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const agents = sshd.sessions().flatMap((pid) => descendants(pid));
   assert.ok(agents.length > 0);
@@ -175,7 +175,7 @@ builtIn.test("a script that would start after its time does not start", async ({
   assert.ok(next.kind === "exited");
 });
 
-builtIn.test("a script that waits for its turn does not start after its time either", async ({ sshd, fleet }) => {
+builtIn.test("a queued script is not started after its start deadline", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const [slow, late, next] = await Promise.all([
     session.run("sleep 0.5", { timeoutMs }),
@@ -186,7 +186,7 @@ builtIn.test("a script that waits for its turn does not start after its time eit
   assert.ok(!exists(`${sshd.directory}/ran`));
 });
 
-bothClients.test("a script that nobody waits for any more does not start: the session is over", async ({ sshd, fleet }) => {
+bothClients.test("a script that the manager has given up does not start, and its session ends", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   const agents = sshd.sessions().flatMap((pid) => descendants(pid));
   agents.forEach((pid) => kill(pid, "SIGSTOP"));
@@ -286,7 +286,7 @@ function timePassed(ms: number): () => boolean {
   return () => performance.now() > end;
 }
 
-builtIn.test("a lock that is let go tells since when, and the next session tells what it found", async ({ sshd }) => {
+builtIn.test("a released lock records the time, which the next session reports", async ({ sshd }) => {
   await using one = sshd.fleet({}, { holder: "alpha:1" });
   await using two = sshd.fleet({}, { holder: "beta:2" });
   const first = await take(one, sshd);
@@ -305,7 +305,7 @@ builtIn.test("a lock that is let go tells since when, and the next session tells
   );
 });
 
-bothClients.test("an agent that works is there without an answer; one whose connection is lost is not", async ({ sshd, fleet }) => {
+bothClients.test("a busy lock agent counts as alive, and a disconnected one does not", async ({ sshd, fleet }) => {
   const session = await take(fleet, sshd);
   assert.ok(await session.alive(0), "it answers");
   const { directory } = sshd;

@@ -44,7 +44,7 @@ builtIn.test("keys of every type log in, in OpenSSH's form and in PEM", async ({
   }
 });
 
-builtIn.test("an encrypted key logs in with its passphrase, is asked for it once, and tells when it has none", async ({ sshd }) => {
+builtIn.test("the passphrase of an encrypted key is asked for once, and a missing one is reported", async ({ sshd }) => {
   const key = await authorizedKey(sshd, "locked", "ed25519", "-N", "open sesame");
   let asked = 0;
   await using fleet = sshd.fleet({ identityFiles: [key], passphrase: () => (asked++, "open sesame") });
@@ -108,13 +108,13 @@ builtIn.test("with IdentitiesOnly, of the agent's keys only the named ones are o
   assert.equal(await meets(sshd, { identityFiles: [] }, { agent: agent.socket, options }), undefined);
 }, { config: () => ["MaxAuthTries 2"] });
 
-builtIn.test("an agent that is not there does not stand in the way of a key file", async ({ sshd }) => {
+builtIn.test("a missing SSH agent does not prevent the login with a key file", async ({ sshd }) => {
   await Deno.mkdir(`${sshd.directory}/.ssh`);
   await Deno.copyFile(sshd.key, `${sshd.directory}/.ssh/id_ed25519`);
   assert.equal(await meets(sshd, { identityFiles: [] }, { agent: `${sshd.directory}/none` }), undefined);
 });
 
-builtIn.test("a refused login tells what was offered", async ({ sshd }) => {
+builtIn.test("a refused login reports the keys that were offered", async ({ sshd }) => {
   const key = `${sshd.directory}/stranger`;
   await keygen(key, "ed25519");
   const trouble = await meets(sshd, { identityFiles: [key], user: "root" });
@@ -150,7 +150,7 @@ builtIn.test("no key at all, and a key file that is not there, are reported", as
 });
 
 builtIn.test(
-  "a server with which nothing can be agreed on is unreachable, and the other client is named",
+  "a server without a common algorithm is reported as unreachable, with OpenSSH as the fix",
   async ({ sshd }) => {
     const trouble = await meets(sshd, {});
     assert.equal(trouble?.code, "unreachable");

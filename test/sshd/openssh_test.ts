@@ -106,7 +106,7 @@ builtIn.test(
 );
 
 builtIn.test(
-  "the passphrase of a key with a certificate comes from where that of any key does",
+  "a key with a certificate gets its passphrase like any other key",
   async ({ sshd }) => {
     const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
     const key = `${ours.home}/.ssh/id_ed25519`;
@@ -149,7 +149,7 @@ builtIn.test(
   userCa,
 );
 
-Deno.test("one line for a host CA accepts every host, one that was set up anew as well", async () => {
+Deno.test("one known_hosts line for a host CA accepts every host, including a reinstalled one", async () => {
   const certify = async (directory: string) => {
     await command("ssh-keygen", [
       ...["-q", "-s", `${directory}/host-ca`, "-I", "db", "-h", "-n", "127.0.0.1,db"],
@@ -219,7 +219,7 @@ builtIn.test("KnownHostsCommand gives the key of a host", async ({ sshd }) => {
   assert.deepEqual(why, ["ssh_config sets KnownHostsCommand"]);
 });
 
-builtIn.test("a host that asks for nothing special is the built-in client's, and no process is started", async ({ sshd }) => {
+builtIn.test("a host without special SSH settings uses the built-in client, and starts no process", async ({ sshd }) => {
   const ours = await manager(
     sshd,
     db(sshd, `IdentityFile ${sshd.key}`, `UserKnownHostsFile ${sshd.knownHosts}`),
@@ -256,7 +256,7 @@ builtIn.test(
   userCa,
 );
 
-builtIn.test("a plain key that is refused is still told how to be let in, if `ssh` is refused as well", async ({ sshd }) => {
+builtIn.test("if both clients are refused, the advice still says how to authorize the plain key", async ({ sshd }) => {
   const ours = await manager(sshd, db(sshd, `UserKnownHostsFile ${sshd.knownHosts}`));
   await keygen(`${sshd.directory}/user-ca`, "ed25519");
   await certified(sshd, `${ours.home}/.ssh/id_ed25519`);
@@ -281,7 +281,7 @@ builtIn.test("host keys that ssh_config sends to /dev/null are named, with a fil
 });
 
 for (const client of ["built-in", "openssh"] as const) {
-  builtIn.test(`a bastion by ProxyJump and by ProxyCommand, and one that does not forward: ${client}`, async ({ sshd: hop }) => {
+  builtIn.test(`a bastion works by ProxyJump and by ProxyCommand, and a refused forwarding is reported: ${client}`, async ({ sshd: hop }) => {
     await using closed = await startSshd({ config: () => ["AllowTcpForwarding no"] });
     await using node = await startSshd();
     for (const sshd of [closed, node]) {
@@ -353,7 +353,7 @@ openSsh.test("hosts are connected again after the runtime folder went with the u
   assert.equal(reply.kind, "exited", JSON.stringify(reply));
 });
 
-openSsh.test("a master that dies in the middle of a step makes it lost, and nothing runs it twice", async ({ sshd }) => {
+openSsh.test("a step is reported as lost if the SSH master dies, and is not run twice", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = sshd.fleet();
   const taken = await fleet.lock("n", `${sshd.directory}/lock`);
@@ -374,7 +374,7 @@ openSsh.test("a master that dies in the middle of a step makes it lost, and noth
   assert.deepEqual(ourProcesses(before), []);
 });
 
-openSsh.test("nothing is left even if somebody killed the shell that ends `ssh`", async ({ sshd }) => {
+openSsh.test("no `ssh` process is left even if its supervising shell was killed", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = sshd.fleet();
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");

@@ -79,7 +79,7 @@ builtIn.test("a hop is reached through its own ProxyCommand", async ({ sshd: hop
   assert.ok(processesWith(markOf(hop)).length > 0);
 });
 
-builtIn.test("the command may be OpenSSH's own client", async ({ sshd: hop }) => {
+builtIn.test("a ProxyCommand may be OpenSSH's own client", async ({ sshd: hop }) => {
   const ssh =
     `ssh -F none -i ${hop.key} -o UserKnownHostsFile=${hop.knownHosts} -p ${hop.port} -W %h:%p 127.0.0.1`;
   await using node = await startSshd();
@@ -92,14 +92,14 @@ builtIn.test("the command may be OpenSSH's own client", async ({ sshd: hop }) =>
   assert.match(closed.detail, /ProxyCommand ended with exit code 255: .*refused/i);
 });
 
-bothClients.test("why a command fails is reported in its own words", async ({ sshd }) => {
+bothClients.test("a failed ProxyCommand is reported with its own error", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /: nc: connection refused$/);
   assert.match(refused.unblock, /[`"]ssh 127\.0\.0\.1[`"] works here/);
 });
 
-builtIn.test("the last words of a command that fails are reported", async ({ sshd }) => {
+builtIn.test("a failed ProxyCommand is reported with the end of its output", async ({ sshd }) => {
   const refused = await meets(sshd, "sh -c 'echo nc: connection refused >&2; exit 3'");
   assert.equal(refused.code, "unreachable");
   assert.match(refused.detail, /ProxyCommand ended with exit code 3: nc: connection refused$/);
@@ -114,7 +114,7 @@ builtIn.test("the last words of a command that fails are reported", async ({ ssh
   assert.match(endless.detail, /does not lead to an SSH server: .*login:/);
 });
 
-bothClients.test("a command that never answers is ended at the deadline, even if it takes no signal", async ({ sshd }) => {
+bothClients.test("a silent ProxyCommand is killed at the deadline, even if it ignores signals", async ({ sshd }) => {
   const stubborn = "sh -c 'trap \"\" TERM HUP; echo waiting for a token >&2; while :; do sleep 1; done'";
   const trouble = await meets(sshd, stubborn, { connectTimeoutMs: 3_000 });
   assert.match(trouble.detail, /no answer within 3 s/);
@@ -129,7 +129,7 @@ bothClients.test("lines before the SSH protocol do no harm, in whatever pieces t
   assert.ok(reply.kind === "exited", JSON.stringify(reply));
 });
 
-bothClients.test("a command that ends in the middle of a script loses it, and the next one starts it again", async ({ client, sshd }) => {
+bothClients.test("a script is lost if its ProxyCommand exits, and the next script starts a new proxy", async ({ client, sshd }) => {
   await using fleet = behind(sshd, `sh -c '"$@"; echo the tunnel broke >&2; exit 9' sh ${RELAY}`);
   const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
   await until("the script runs", () => exists(`${sshd.directory}/runs`));
@@ -155,7 +155,7 @@ for (const signal of ["SIGINT", "SIGKILL"] as const) {
   });
 }
 
-builtIn.test("a proxy ends with its connection even if somebody killed the shell that ends it", async ({ sshd }) => {
+builtIn.test("a proxy exits with its connection even if its supervising shell was killed", async ({ sshd }) => {
   const before = children(Deno.pid);
   const fleet = behind(sshd, `sh -c '"$@"; sleep 60' sh ${RELAY}`);
   assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");

@@ -55,14 +55,14 @@ builtIn.test("a script's commands find an empty standard input, and no secret in
   assert.deepEqual(exited(await fleet.run("n", script, { timeoutMs })).stdout, "after\n0\n");
 });
 
-builtIn.test("a script gets nothing from our wrapper: no arguments, and its own exit by a signal counts", async ({ fleet }) => {
+builtIn.test("a script gets no arguments from its wrapper, and its death by a signal is reported", async ({ fleet }) => {
   assert.equal(exited(await fleet.run("n", 'echo "$#"', { timeoutMs })).stdout, "0\n");
   assert.equal(exited(await fleet.run("n", "kill -TERM $$", { timeoutMs })).code, 143);
 });
 
 const says = "Please login as the user ubuntu rather than the user root.";
 bothClients.test(
-  "a login that runs another command instead is reported with what that says",
+  "a login with a forced command is reported with that command's output",
   async ({ fleet }) => {
     const reply = await fleet.run("n", "true", { timeoutMs });
     assert.ok(reply.kind === "unreachable", JSON.stringify(reply));
@@ -72,7 +72,7 @@ bothClients.test(
   { config: () => [`ForceCommand echo '${says}'; exit 142`] },
 );
 
-bothClients.test("what the login shell prints stays out", async ({ fleet }) => {
+bothClients.test("the login shell's own output is not part of a script's output", async ({ fleet }) => {
   const reply = await fleet.run("n", "echo out", { timeoutMs });
   assert.deepEqual(exited(reply), { code: 0, stdout: "out\n", stderr: "" });
 }, { config: () => ['ForceCommand echo noise; echo noise >&2; exec bash -c "$SSH_ORIGINAL_COMMAND"'] });
@@ -96,7 +96,7 @@ builtIn.test("a script's own exit code 124 is not a passed deadline", async ({ f
   assert.equal(exited(await fleet.run("n", "timeout 0.1 sleep 5", { timeoutMs })).code, 124);
 });
 
-bothClients.test("a daemon that keeps the streams open keeps nobody waiting", async ({ fleet }) => {
+bothClients.test("a daemon that keeps the output streams open does not delay the script's result", async ({ fleet }) => {
   const reply = await fleet.run("n", "sleep 45 & echo $!", { timeoutMs });
   assert.match(exited(reply).stdout, /^\d+\n$/);
   assert.ok(exists(`/proc/${exited(reply).stdout.trim()}/exe`), "the daemon still runs");
@@ -111,7 +111,7 @@ builtIn.test("more output than the limit is an error, never a shorter output", a
   assert.deepEqual([fits.stdout.length, fits.stderr.length], [8_000_000, 1_000]);
 });
 
-bothClients.test("much on both streams at once does not block", async ({ fleet }) => {
+bothClients.test("large output on both streams at once does not block", async ({ fleet }) => {
   const script = "head -c 5000000 /dev/zero >&2 & head -c 5000000 /dev/zero; wait";
   const reply = await fleet.run("n", script, { timeoutMs });
   assert.ok(reply.kind === "exited", reply.kind);
@@ -135,7 +135,7 @@ bothClients.test("a server that takes fewer sessions gets more connections", asy
   assert.deepEqual(replies.map((reply) => exited(reply).stdout), ["0\n", "1\n", "2\n", "3\n", "4\n", "5\n"]);
 }, { config: () => ["MaxSessions 2"] });
 
-bothClients.test("a connection that is lost while a script runs makes it lost, and the next one opens a new one", async ({ sshd, fleet }) => {
+bothClients.test("a script is lost with its connection, and the next script reconnects", async ({ sshd, fleet }) => {
   const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 60_000 });
   await until("the script runs", () => exists(`${sshd.directory}/runs`));
   sshd.signalSessions();
@@ -143,7 +143,7 @@ bothClients.test("a connection that is lost while a script runs makes it lost, a
   assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
 });
 
-bothClients.test("a connection that broke while nobody looked does not cost the next script", async ({ sshd, fleet }) => {
+bothClients.test("a connection that broke while idle does not fail the next script", async ({ sshd, fleet }) => {
   await fleet.run("n", "true", { timeoutMs });
   sshd.signalSessions();
   assert.equal(exited(await fleet.run("n", "echo back", { timeoutMs })).stdout, "back\n");
@@ -163,7 +163,7 @@ bothClients.test(
 );
 
 bothClients.test(
-  "a kept connection that is found dead is opened anew: nothing was sent over it",
+  "a pooled connection that is found dead before use is reopened",
   async ({ sshd, fleet }) => {
     await fleet.run("n", "true", { timeoutMs });
     sshd.signalSessions("SIGSTOP");
@@ -173,7 +173,7 @@ bothClients.test(
 );
 
 bothClients.test(
-  "a node that is frozen does not hang a run for longer than its deadline and a little",
+  "a script on a frozen node returns soon after its deadline",
   async ({ sshd, fleet }) => {
     const running = fleet.run("n", `touch ${sshd.directory}/runs; sleep 60`, { timeoutMs: 3_000 });
     await until("the script runs", () => exists(`${sshd.directory}/runs`));
@@ -183,7 +183,7 @@ bothClients.test(
   { fleet: { keepaliveMs: NEVER_MS } },
 );
 
-Deno.test("a host that does not answer, refuses, or has no name is unreachable, and the reason is told", async () => {
+Deno.test("a host that is silent, refuses or cannot be resolved is reported as unreachable, with the reason", async () => {
   using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const port = silent.addr.transport === "tcp" ? silent.addr.port : 0;
   const hold = silent.accept();
@@ -214,12 +214,12 @@ bothClients.test("a host that is too slow to log in is reported with the setting
   assert.match(reply.trouble.unblock, /`ssh\.connectTimeout`/);
 });
 
-Deno.test("a name that is not among the targets is an error of the caller", async () => {
+Deno.test("running a script on an unknown target throws", async () => {
   await using fleet = fleetOf([], { surroundings: bare("/nonexistent") });
   await assert.rejects(fleet.run("n", "true", { timeoutMs }), RangeError);
 });
 
-bothClients.test("closing ends what runs and what is being opened, at once", async ({ sshd }) => {
+bothClients.test("closing the fleet ends running scripts and pending connections at once", async ({ sshd }) => {
   using silent = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const port = silent.addr.transport === "tcp" ? silent.addr.port : 0;
   const hold = silent.accept();
@@ -236,7 +236,7 @@ bothClients.test("closing ends what runs and what is being opened, at once", asy
   (await hold).close();
 });
 
-builtIn.test("only so many connections are opened at a time", async ({ sshd }) => {
+builtIn.test("the number of connections that are opened at a time is limited", async ({ sshd }) => {
   const names = ["a", "b", "c", "d", "e", "f"];
   await using fleet = fleetOf(
     names.map((name) => ({ name, host: "127.0.0.1", ssh: sshd.ssh })),

@@ -32,7 +32,7 @@ async function connected(client: Client, sshd: Sshd): Promise<AsyncDisposable & 
 }
 
 bothClients.test(
-  "sudo that asks for a password, or is not there, is told as that; one that lets in is used",
+  "a missing sudo and one that asks for a password are reported, and a working sudo is used",
   async ({ client, sshd }) => {
     const bin = `${sshd.directory}/bin`;
     await Deno.mkdir(bin);
@@ -75,7 +75,7 @@ bothClients.test("a command that ends before its input is written leaves the con
   assert.equal(exited(next).stdout, "ran\n");
 });
 
-bothClients.test("a host that started commands too late takes as many as before once it answers again", async ({ client, sshd }) => {
+bothClients.test("a slow host gets its former session limit back when it answers again", async ({ client, sshd }) => {
   await using open = await connected(client, sshd);
   const { connection } = open;
   const start = (ms: number) => connection.exec("cat", { stdout() {}, stderr() {} }, ms);
@@ -89,7 +89,7 @@ bothClients.test("a host that started commands too late takes as many as before 
   await until("one more would fit", () => !connection.full);
 });
 
-bothClients.test("a script whose shell is killed may go on: its end is not known", async ({ client, sshd }) => {
+bothClients.test("the result of a script is unknown if its shell is killed", async ({ client, sshd }) => {
   await using open = await connected(client, sshd);
   const parent = (pid: string) => `$(awk '{ print $4 }' /proc/${pid}/stat)`;
   const script = `of=${parent("$$")}; kill -9 ${parent("$of")}; sleep 0.5; touch ${sshd.directory}/done`;

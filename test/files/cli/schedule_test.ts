@@ -17,13 +17,13 @@ emptyFolder.test("a folder for metrics that does not exist is named", async ({ d
   assert.deepEqual(withoutFolder({ root: dir }, [config]), []);
 });
 
-Deno.test("show has the command that installs the same timer again", () =>
+Deno.test("`schedule show` prints the command that installs the same timer again", () =>
   assert.equal(
     installing({ config: "/etc/it's.yaml", state: "/srv/state", everyMs: 300_000 }, "cron"),
     "quorate schedule install --with cron --every 300s -c '/etc/it'\\''s.yaml' --state /srv/state",
   ));
 
-Deno.test("install keeps each installed setting that no flag names", () => {
+Deno.test("`schedule install` keeps each installed setting that no flag overrides", () => {
   const cli = cliOf(aroundNobody(piped(() => {}), piped(() => {}), "/"));
   const flags = { quiet: false, color: "never", noInput: false, dryRun: false } as const;
   const installed = { config: "/etc/q.yaml", state: "/srv/state", everyMs: 30_000, listen: "9463" };

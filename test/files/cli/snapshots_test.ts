@@ -37,13 +37,13 @@ emptyFolder.test("snapshots lists what is kept, the newest first, and names what
   assert.doesNotMatch(text, /notes\.txt/);
 });
 
-withConfig.test("where nothing is kept it says so, and a service that is none is wrong usage", async (folder) => {
+withConfig.test("snapshots reports an empty list, and rejects an unknown service as a usage error", async (folder) => {
   const out = "metadata (etcd): no snapshot is kept\n";
   assert.deepEqual(await folder.run("snapshots"), { code: 0, out, err: "" });
   assert.equal((await folder.run("snapshots", "other")).code, 64);
 });
 
-emptyFolder.test("policy.backup.dir is where it looks, where the config names it", async (folder) => {
+emptyFolder.test("snapshots reads policy.backup.dir if the config sets it", async (folder) => {
   const dir = await withSnapshots(folder);
   await Deno.rename(`${folder.dir}/state/snapshots`, `${folder.dir}/backups`);
   const config = unreachable.replace("policy: { ", `policy: { backup: { dir: ${folder.dir}/backups }, `);

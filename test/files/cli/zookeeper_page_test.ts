@@ -29,7 +29,7 @@ emptyFolder.test("explain shows the steps of a dynamic and a static ensemble", a
   assert.match((await run("explain", "add", "coordination")).out, /write the list of servers into zoo\.cfg/);
 });
 
-emptyFolder.test("init --service with a name that no plugin has says which there are", async ({ run }) => {
+emptyFolder.test("init --service rejects an unknown plugin, and lists the known ones", async ({ run }) => {
   const { code, err } = await run("init", "--service", "zookeper", "-");
   assert.equal(code, 64);
   assert.match(
@@ -38,7 +38,7 @@ emptyFolder.test("init --service with a name that no plugin has says which there
   );
 });
 
-emptyFolder.test("the help names the plugins that there are", async ({ run }) => {
+emptyFolder.test("the help lists the built-in plugins", async ({ run }) => {
   assert.match(
     (await run("init", "--help")).out,
     /etcd, zookeeper, ceph-mon, kafka-kraft[^[]+\[default:\s+etcd;\s+with/,

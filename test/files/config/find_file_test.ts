@@ -35,7 +35,7 @@ Deno.test("the config of the working directory wins over that of the user", asyn
   assert.equal((await loadConfig(wanted, configFormat)).config?.path, "quorate.yaml");
 });
 
-Deno.test("without a config, every place that was looked at is said, and how to start", async () => {
+Deno.test("the error for a missing config lists the searched paths, and says how to create one", async () => {
   const { problems } = await loadConfig({ env: { HOME: "/nowhere" }, cwd: "/nowhere" }, configFormat);
   const [problem] = problems;
   assert.equal(problem?.message, "no config was found");
@@ -46,7 +46,7 @@ Deno.test("without a config, every place that was looked at is said, and how to 
   assert.match(problem?.hint ?? "", /quorate init/);
 });
 
-Deno.test("a file that was named is not replaced by another one", async () => {
+Deno.test("a config file that was named explicitly has no fallback", async () => {
   using folder = tempFolder({ "quorate.yaml": GOOD });
   const named = await loadConfig({ path: "other.yaml", env: {}, cwd: folder.path }, configFormat);
   assert.equal(named.config, undefined);
@@ -62,12 +62,12 @@ Deno.test("a byte order mark is no part of the config", () => {
   assert.deepEqual(decode(new Uint8Array([0xef, 0xbb, 0xbf, 0x61]), "q.yaml"), { text: "a" });
 });
 
-Deno.test("bytes that are no UTF-8 are placed", () => {
+Deno.test("invalid UTF-8 in a config is reported with its position", () => {
   const bytes = new Uint8Array([...new TextEncoder().encode("version: 1\n# gr"), 0xfc, 0x6e]);
   const { problem } = decode(bytes, "q.yaml");
   assert.deepEqual([problem?.line, problem?.column, problem?.message], [2, 5, "the file is not UTF-8"]);
 });
 
-Deno.test("UTF-16 is named", () => {
+Deno.test("a config in UTF-16 is rejected with the name of that encoding", () => {
   assert.match(decode(new Uint8Array([0xff, 0xfe, 0x61, 0]), "q.yaml").problem?.hint ?? "", /UTF-16/);
 });

@@ -20,7 +20,7 @@ async function read(files: Readonly<Record<string, string>>) {
   }));
 }
 
-Deno.test("a folder is its *.yaml and *.yml, in the order of their names, and nothing else in it", async () => {
+Deno.test("a config folder yields only its *.yaml and *.yml files, sorted by name", async () => {
   const files = await read({
     "b.yml": file("b", "b"),
     "a.yaml": file("a", "a"),
@@ -34,7 +34,7 @@ Deno.test("a folder is its *.yaml and *.yml, in the order of their names, and no
   ]);
 });
 
-Deno.test("a broken file is told with its position, and the others are read", async () => {
+Deno.test("a broken file in a config folder is reported with its position, and the other files are read", async () => {
   const files = await read({ "a.yaml": file("a", "a"), "b.yaml": file("b", "b").replace("n3]", "n4]") });
   assert.deepEqual(files, [
     { path: "conf.d/a.yaml", services: ["a"], said: [] },
@@ -42,7 +42,7 @@ Deno.test("a broken file is told with its position, and the others are read", as
   ]);
 });
 
-Deno.test("a folder or a link to nothing that is called like a config is told as one of the folder's", async () => {
+Deno.test("a subfolder or a dangling link with the name of a config is reported as an error", async () => {
   using cwd = tempFolder();
   await Deno.mkdir(`${cwd.path}/conf.d/a.yaml`, { recursive: true });
   await Deno.symlink("nowhere", `${cwd.path}/conf.d/b.yaml`);
@@ -55,7 +55,7 @@ Deno.test("a folder or a link to nothing that is called like a config is told as
   ]);
 });
 
-Deno.test("a service name that two files use takes both of them out, and no third one", async () => {
+Deno.test("a service name that two config files use disables those two, and no other file", async () => {
   const files = await read({ "a.yaml": file("m", "a"), "b.yaml": file("m", "b"), "c.yaml": file("c", "c") });
   assert.deepEqual(files, [
     {
@@ -83,7 +83,7 @@ Deno.test("services of two files that would break each other on a host are found
   }
 });
 
-Deno.test("what a broken file keeps stays its own: a slip in it hands its hosts to no other file", async () => {
+Deno.test("the hosts of a broken config file stay reserved, so no other file takes them over", async () => {
   const copy = file("copy");
   for (const slip of ["version: 1\ntypo: 1", "version: [1", "version: 1\nssh: { port: none }"]) {
     const files = await read({

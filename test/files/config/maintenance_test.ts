@@ -41,7 +41,7 @@ for (
     ["defrag: true", /zookeeper does not support defragmentation/, "zookeeper"],
   ] as const
 ) {
-  Deno.test(`${policy} is an error`, () => {
+  Deno.test(`the config rejects the policy ${policy}`, () => {
     const { config, problems } = read(policy, plugin);
     assert.equal(config, undefined);
     assert.match(problems.map((one) => one.message).join("\n"), message);

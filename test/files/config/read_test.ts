@@ -232,10 +232,10 @@ services:
 ];
 
 for (const [what, text, problems] of wrong) {
-  Deno.test(`parseConfig() places ${what}`, () => assert.deepEqual(seen(text), problems));
+  Deno.test(`parseConfig() reports the position of ${what}`, () => assert.deepEqual(seen(text), problems));
 }
 
-Deno.test("parseConfig() reads who is told of what", () => {
+Deno.test("parseConfig() reads the receivers and the kinds of alerts", () => {
   const read = (more: string) =>
     parseConfig(`${service("  x: 1", "etcd").replace("  x: 1", "")}${more}`, "q.yaml", configFormat);
   const { config, problems } = read(
@@ -262,7 +262,7 @@ Deno.test("parseConfig() reads who is told of what", () => {
   ]);
 });
 
-Deno.test("parseConfig() gives no config with an error, and one with a warning", () => {
+Deno.test("parseConfig() returns a config despite a warning, but not after an error", () => {
   assert.equal(parseConfig(service("  x: 1"), "q.yaml", configFormat).config, undefined);
   assert.ok(parseConfig(service("  policy: { backup: false }"), "q.yaml", configFormat).config);
 });
@@ -375,7 +375,7 @@ Deno.test("parseConfig() sees a data directory inside another service's, in eith
   assert.deepEqual(inside("/d", "/dx"), []);
 });
 
-Deno.test("members that are all on this host may be called so", () => {
+Deno.test("the config accepts local addresses if all members are on this host", () => {
   const text = `version: 1
 nodes: { n1: { host: localhost }, n2: { host: 127.0.0.2 }, n3: { host: "::1" }, n4: { host: h4 } }
 services: { a: { plugin: etcd, members: [n1, n2, n3] } }

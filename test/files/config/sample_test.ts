@@ -21,7 +21,7 @@ for (const { name } of [...Deno.readDirSync(examples)].filter((one) => one.name.
 }
 
 for (const plugin of plugins) {
-  Deno.test(`the sample for ${plugin.name} is valid as it is, and with every line taken in`, () => {
+  Deno.test(`the sample config for ${plugin.name} is valid as it is, and with every line uncommented`, () => {
     const sample = sampleConfig([plugin]);
     const bare = parseConfig(sample, "quorate.yaml", { ...configFormat, plugins: [plugin] });
     assert.deepEqual(bare.problems, []);

@@ -8,7 +8,7 @@ import { configFormat } from "./plugins.ts";
 const seen = (text: string) =>
   parseConfig(text, "q.yaml", configFormat).problems.map((p) => `${p.line}:${p.column} ${p.message}`);
 
-Deno.test("a file without end of brackets is an error, not a crash", () => {
+Deno.test("deeply nested brackets in a config cause an error, not a crash", () => {
   assert.deepEqual(seen("[".repeat(100_000)), ["1:1 the file cannot be read: it is nested too deeply"]);
 });
 
@@ -46,7 +46,7 @@ ${
   assert.equal(config?.services.at(-1)?.policy.deadAfterMs, 10_000);
 });
 
-Deno.test("a problem behind an alias is told once, where it is written", () => {
+Deno.test("an error in an aliased YAML node is reported once, at its definition", () => {
   const text = `version: 1
 nodes: { n1: { host: h1 }, n2: { host: h2 }, n3: { host: h3 }, n4: { host: h4 }, n5: { host: h5 }, n6: { host: h6 } }
 services:
@@ -56,7 +56,7 @@ services:
   assert.deepEqual(seen(text), ["4:69 stabilize cannot be soon"]);
 });
 
-Deno.test("keys are text, also where they look like numbers or nothing", () => {
+Deno.test("YAML keys are read as strings, even if they look like numbers or null", () => {
   const text = `version: 1
 nodes: { 1: { host: h1 }, 02: { host: h2 }, null: { host: h3 } }
 services: { 1e3: { plugin: etcd, members: ["1", "02", "null"] } }
@@ -67,14 +67,14 @@ services: { 1e3: { plugin: etcd, members: ["1", "02", "null"] } }
   assert.deepEqual(config?.services.map((s) => s.name), ["1e3"]);
 });
 
-Deno.test("lines end with a carriage return as well", () => {
+Deno.test("a config may have carriage returns in its line endings", () => {
   assert.deepEqual(seen("version: 1\r\nnodes:\r\n  n1: { hosst: h1 }\r\nservices: {}\r\n"), [
     '3:9 unknown key "hosst" in n1',
     "4:11 services cannot be an empty map",
   ]);
 });
 
-Deno.test("YAML of other kinds is refused in plain words", () => {
+Deno.test("unsupported YAML constructs are rejected with a plain message", () => {
   assert.deepEqual(seen("version: 1\n---\nversion: 1\n"), [
     "2:1 the file contains more than one YAML document",
   ]);

@@ -54,7 +54,7 @@ const slips: readonly (readonly [what: string, text: string, at: string, says: s
 ];
 
 for (const [what, text, at, says] of slips) {
-  Deno.test(`the config has ${what}`, () => {
+  Deno.test(`a typing mistake in the config is reported: ${what}`, () => {
     const [first, ...more] = seen(text).problems;
     assert.equal(`${first?.line}:${first?.column}`, at);
     assert.ok([first?.message, first?.expected, first?.hint].join(" ").includes(says), JSON.stringify(first));
@@ -62,13 +62,13 @@ for (const [what, text, at, says] of slips) {
   });
 }
 
-Deno.test("words that are given to others as they are may have any character", () => {
+Deno.test("config values that are passed on verbatim may contain any character", () => {
   const text = GOOD.replace("10.0.0.11 }", "10.0.0.11, labels: { hall: “Nord”, cost: $5 } }") +
     "alerts: { command: [/bin/sh, -c, 'echo “$HOME” ${X}'] } # “so”\n";
   assert.deepEqual(seen(text).problems, []);
 });
 
-Deno.test("a key that starts with x- is the author's own, for anchors", () => {
+Deno.test("config keys that start with x- are ignored, so they can hold anchors", () => {
   const text = `x-ssh: &ssh { user: ops }\n${GOOD}ssh: *ssh\n`;
   const { config, problems } = seen(text);
   assert.deepEqual(problems, []);

@@ -28,7 +28,7 @@ const viewIn = (name: string, more: Asks = {}, o = options): ServiceView => {
 };
 
 for (const version of ["3.4.23", "3.5.30"]) {
-  Deno.test(`etcd ${version}: a healthy member tells who it is and who the others are`, () => {
+  Deno.test(`etcd ${version}: a healthy member reports its identity and the member list`, () => {
     const seen = sight(`${version}-healthy`);
     const { view } = seen;
     assert.deepEqual(view?.identity, { clusterId: "c8592717c8217af", memberId: "c43a67ce07cdef7a" });
@@ -68,7 +68,7 @@ for (const version of ["3.4.23", "3.5.30"]) {
     ]);
   });
 
-  Deno.test(`etcd ${version}: a package's default is pristine until something is written or it is ours`, () => {
+  Deno.test(`etcd ${version}: a package's default instance is pristine until it is written to or managed`, () => {
     assert.equal(viewIn(`${version}-pristine`).pristine, "yes");
     const status = asks[`${version}-pristine`]?.status;
     const written = answered(status?.out.replace('"revision":1,', '"revision":2,') ?? "");
@@ -78,7 +78,7 @@ for (const version of ["3.4.23", "3.5.30"]) {
     assert.equal(viewIn(`${version}-pristine`, { get: answered("", 1) }).pristine, "unknown");
   });
 
-  Deno.test(`etcd ${version}: a password that is missing is told, and is neither yes nor no`, () => {
+  Deno.test(`etcd ${version}: a missing password is reported, and leaves the member's health unknown`, () => {
     const view = viewIn(`${version}-auth`);
     assert.equal(view.linearizable, "unknown");
     assert.match(
@@ -97,7 +97,7 @@ for (const version of ["3.4.23", "3.5.30"]) {
   });
 }
 
-Deno.test("etcd 3.6 says more in its status, and the same besides", () => {
+Deno.test("the status of etcd 3.6 yields its additional fields, and all fields of earlier versions", () => {
   const status = asks["3.5.30-healthy"]?.status?.out
     .replace('"version":"3.5.30"', '"version":"3.6.5"')
     .replace("}}]", ',"storageVersion":"3.6.0","dbSizeQuota":25000,"downgradeInfo":{}}}]');
@@ -108,7 +108,7 @@ Deno.test("etcd 3.6 says more in its status, and the same besides", () => {
   ]);
 });
 
-Deno.test("a quota that is negative is none, and 0 is the default", () => {
+Deno.test("a negative quota of etcd means no quota, and 0 means the default", () => {
   const full = asks["3.5.30-healthy"]?.status?.out.replace(/"dbSize":\d+/, '"dbSize":1900000000') ?? "";
   const told = (more: string, set?: string) =>
     sight("3.5.30-healthy", {
@@ -119,12 +119,12 @@ Deno.test("a quota that is negative is none, and 0 is the default", () => {
   assert.deepEqual([told(',"dbSizeQuota":-1'), told(',"dbSizeQuota":2000000000', "-1")], [0, 1]);
 });
 
-Deno.test("a user that may not see the status is told to need the role root", () => {
+Deno.test("an etcd user that may not read the status is advised to get the role root", () => {
   const status = answered("", 1, "Error: etcdserver: permission denied\n");
   assert.match(viewIn("3.5.30-healthy", { status }).trouble ?? "", /only to a user with the role root/);
 });
 
-Deno.test("alarms are read from the status and told, and are no reason to call a member unwell", () => {
+Deno.test("etcd's alarms are reported, and do not make a member unhealthy", () => {
   const status = asks["3.5.30-healthy"]?.status?.out
     .replace("}}]", ',"errors":["memberID:14139728114674954106 alarm:NOSPACE "]}}]');
   const seen = sight("3.5.30-healthy", { status: answered(status ?? "") });
@@ -152,7 +152,7 @@ Deno.test("an answer of another member, or of another cluster, proves nothing of
   assert.equal(viewIn("3.5.30-healthy", { members: answered(members) }).members, undefined);
 });
 
-Deno.test("a member list counts whole or not at all", () => {
+Deno.test("an incomplete member list of etcd is discarded", () => {
   const members = asks["3.5.30-healthy"]?.members?.out ?? "";
   for (
     const torn of [members.slice(0, -4), members.replace('"ID":5862414301546076076', '"ID":0'), "[]", "{}"]
@@ -161,7 +161,7 @@ Deno.test("a member list counts whole or not at all", () => {
   }
 });
 
-Deno.test("a promotion names who votes from then on, and proves nothing of anybody else", () => {
+Deno.test("the reply to a promotion yields the new voters, and proves nothing about other members", () => {
   const [a1, a2] = ["a1", "8e9e05c52164694d"].map((id): RecordedMember => ({
     id,
     name: id,
@@ -177,12 +177,12 @@ Deno.test("a promotion names who votes from then on, and proves nothing of anybo
   }
 });
 
-Deno.test("a read that only the key's permission stopped has been confirmed by a majority", () => {
+Deno.test("a read that fails only for the key's permission still proves a majority", () => {
   const get = answered("", 1, "Error: etcdserver: permission denied\n");
   assert.equal(viewIn("3.5.30-healthy", { get }).linearizable, "yes");
 });
 
-Deno.test("etcd that does not listen yet has no view of anything", () => {
+Deno.test("an etcd that does not listen yet yields no view of the cluster", () => {
   const starting = readEtcd({ port: answered("", 1) }, n1, options).view;
   assert.deepEqual([starting?.identity, starting?.linearizable, starting?.local, starting?.pristine], [
     undefined,
@@ -212,7 +212,7 @@ Deno.test("a unit that does not read the environment file is reported only if et
   assert.equal(lacking("", options, "LoadState=not-found\n"), "");
 });
 
-Deno.test("settings are those of the file; no file is none, and a file that cannot be read is unknown", () => {
+Deno.test("a missing environment file means no settings, and an unreadable one means unknown settings", () => {
   assert.deepEqual(readEtcd({ env: answered("ETCD_NAME=n1\n") }, n1, options).settings, { ETCD_NAME: "n1" });
   const gone = answered("", 2, "sed: can't read /etc/default/etcd: No such file or directory\n");
   assert.deepEqual(readEtcd({ env: gone }, n1, options).settings, {});
@@ -243,7 +243,7 @@ Deno.test("a peer that answers by its own id is alive, and one that answers by a
   assert.equal(said(answered("", 1, "Error: etcdserver: permission denied\n")), "yes");
 });
 
-Deno.test("a peer that a member cannot reach does not answer", () => {
+Deno.test("a peer that a member cannot reach counts as not answering", () => {
   const refused =
     'desc = latest balancer error: connection error: desc = "transport: Error while dialing: dial tcp 10.0.0.1:2379: ' +
     'connect: connection refused"\nError: context deadline exceeded\n';
@@ -252,7 +252,7 @@ Deno.test("a peer that a member cannot reach does not answer", () => {
   assert.equal(said(answered("", 1, "Error: etcdserver: no leader\n")), "no");
 });
 
-Deno.test("a question that failed for a reason of its own says nothing of the peer", () => {
+Deno.test("a query that fails for a local reason proves nothing about the peer", () => {
   for (
     const err of [
       'authentication handshake failed: x509: certificate signed by unknown authority"\nError: context deadline exceeded',
@@ -267,7 +267,7 @@ Deno.test("a question that failed for a reason of its own says nothing of the pe
   assert.equal(said(undefined), "unknown");
 });
 
-Deno.test("a peer that never started serves nobody", () => {
+Deno.test("a peer that has never started counts as not serving", () => {
   assert.equal(said(undefined, peer({ name: "", clientUrls: [] })), "no");
 });
 
@@ -278,7 +278,7 @@ Deno.test("a learner is asked for its status", () => {
   assert.equal(said(status, peer({ role: "learner", id: "b2" })), "unknown");
 });
 
-Deno.test("a config with TLS for members without it says so, and the other way", () => {
+Deno.test("a TLS mismatch between the config and the members is reported in both directions", () => {
   const late = { code: 1, out: "", err: "Error: context deadline exceeded\n" };
   const trouble = (listens: string, o = options) => {
     const told = { code: 0, out: `process\nETCD_LISTEN_CLIENT_URLS=${listens}\n`, err: "" };
@@ -293,7 +293,7 @@ Deno.test("a config with TLS for members without it says so, and the other way",
   assert.match(trouble("http://10.9.0.11:2379"), /deadline exceeded/);
 });
 
-Deno.test("a TLS error is told, not the time-out in which etcdctl ends", () => {
+Deno.test("a TLS error is reported instead of the timeout with which etcdctl exits", () => {
   const trouble = (why: string) => {
     const log = `{"error":"rpc error: desc = latest balancer error: desc = \\"transport: ${why}\\""}`;
     const err =
@@ -318,7 +318,7 @@ Deno.test("a TLS error is told, not the time-out in which etcdctl ends", () => {
   }
 });
 
-Deno.test("a wrong password is told as that, not as one that is missing", () => {
+Deno.test("a wrong password is reported as wrong, not as missing", () => {
   const err = "Error: etcdserver: authentication failed, invalid user ID or password\n";
   const trouble = (o = options) => viewIn("3.5.30-healthy", { status: answered("", 1, err) }, o).trouble;
   assert.equal(
@@ -328,7 +328,7 @@ Deno.test("a wrong password is told as that, not as one that is missing", () => 
   assert.match(trouble() ?? "", /options.ctlEnv is not set$/);
 });
 
-Deno.test("only the member's own word shows that it has no leader", () => {
+Deno.test("only an etcd member's own answer proves that it has no leader", () => {
   const ok = (out: string) => ({ code: 0, out, err: "" });
   const metrics = (hasLeader: number, id = "c43a67ce07cdef7a") => ({
     metrics: ok(`etcd_server_has_leader ${hasLeader}\netcd_server_id{server_id="${id}"} 1\n`),

@@ -24,7 +24,7 @@ assert.ok(empty && older && newer && of36 && of37);
 const summed = (data: Uint8Array): Uint8Array =>
   new Uint8Array([...data, ...Uint8Array.fromHex(hashOf(data))]);
 
-Deno.test("the revision is the one that etcdctl snapshot status tells, the hash that of the data", async () => {
+Deno.test("a snapshot's revision matches `etcdctl snapshot status`, and its hash matches the data", async () => {
   for (
     const [bytes, revision] of [[empty, 0n], [older, 151n], [newer, 71n], [of36, 41n], [of37, 41n]] as const
   ) {
@@ -36,7 +36,7 @@ Deno.test("the revision is the one that etcdctl snapshot status tells, the hash 
   }
 });
 
-Deno.test("it tells the version that its cluster had agreed on, and whose members it was taken of", async () => {
+Deno.test("an etcd snapshot yields its cluster version and its member list", async () => {
   for (
     const [bytes, expected] of [
       [older, "3.4.0"],
@@ -54,7 +54,7 @@ Deno.test("it tells the version that its cluster had agreed on, and whose member
   }
 });
 
-Deno.test("a file that was cut off anywhere, or changed anywhere, is named as damaged", async () => {
+Deno.test("an etcd snapshot that is truncated or altered anywhere is reported as damaged", async () => {
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(older, newer), fc.nat(), async (bytes, at) => {
       const cut = await readSnapshot(fileOf(bytes.subarray(0, at % (bytes.length - 32))));
@@ -83,13 +83,13 @@ Deno.test("a copy of a member's database is accepted with a caveat, unless it la
   }
 });
 
-Deno.test("landmarks are the first changes at the powers of two", async () => {
+Deno.test("a snapshot's landmarks are the first changes at revisions that are powers of two", async () => {
   const { landmarks = {} } = await readSnapshot(fileOf(older));
   assert.deepEqual(Object.values(landmarks).map(({ at }) => at), [2, 4, 8, 16, 32, 64, 128]);
   assert.equal(new Set(Object.values(landmarks).map(({ digest }) => digest)).size, 7);
 });
 
-Deno.test("a database of any bytes whose sum fits is read, or said not to be readable, and never more than it is", async () => {
+Deno.test("a snapshot with arbitrary bytes and a valid checksum is either read or reported as unreadable", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.constantFrom(older, newer),

@@ -90,7 +90,7 @@ Deno.test("a second cluster is found by its id, its members or its leader", asyn
   assert.equal(await failed({ answers: strangers }, check.surveyed), "second-cluster");
 });
 
-Deno.test("a missing key is a lost write, and keys that cannot be read are no pass", async () => {
+Deno.test("explore reports a missing key as a lost write, and does not pass if keys are unreadable", async () => {
   const withKeys = (keys: World["keys"]) => failed({ keys }, (stage) => check.noWriteIsLost(stage, THREE));
   assert.equal(await withKeys(new Set(["old", "new"])), undefined);
   assert.equal(await withKeys(new Set(["new"])), "lost-write");
@@ -106,7 +106,7 @@ Deno.test("a cluster that serves only reads is not healthy", async () => {
   }
 });
 
-Deno.test("a stall that begins at a step is Quorate's, even if reads are served", async () => {
+Deno.test("explore blames Quorate for a stall that begins at a step, even if reads are served", async () => {
   const began = Date.now() - 60_000;
   const stallAfter = (ms: number) => {
     const out = lines({
@@ -120,7 +120,7 @@ Deno.test("a stall that begins at a step is Quorate's, even if reads are served"
   assert.equal(await stallAfter(30_000), undefined);
 });
 
-Deno.test("status must make a claim, and the claim must hold for writes", async () => {
+Deno.test("explore requires status to state the quorum, and verifies that statement with writes", async () => {
   assert.equal(await failed({ out: TOLERANT }, check.statusIsTrue), undefined);
   assert.equal(await failed({ out: TOLERANT, acceptsWrites: false }, check.statusIsTrue), "false-status");
   const two = { n1: answer(true), n2: answer(false) };
@@ -142,7 +142,7 @@ Deno.test("an incident must open for a lost quorum, and close when all serve but
   assert.equal(await failed({ alerts: [lost, over], answers: two }, early), "incident");
 });
 
-Deno.test("an internal error is a crash", async () => {
+Deno.test("explore counts an internal error as a crash", async () => {
   assert.equal(await failed({}, check.nothingCrashed), undefined);
   let err = "";
   const stream = { write: (text: string) => void (err += text), terminal: false, size: () => assert.fail() };

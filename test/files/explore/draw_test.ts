@@ -36,7 +36,7 @@ Deno.test("blinded scenarios are drawn apart, with healthy and with broken clust
   assert.throws(() => scenarioOf("zookeeper blind=tool-late"), /does not fit/);
 });
 
-Deno.test("the first hundred have every event of etcd, and each covers a new pair", () => {
+Deno.test("the first hundred scenarios include every event of etcd, and each covers a new pair", () => {
   const covered = new Set<string>();
   for (const scenario of drawn) {
     assert.ok(pairsOf(scenario).some((pair) => !covered.has(pair)), lineOf(scenario));
@@ -61,14 +61,14 @@ Deno.test("a third of each service's scenarios adopt after a fault", () => {
   );
 });
 
-Deno.test("the line of a scenario replays it", () => {
+Deno.test("the printed line of a scenario parses back to the same scenario", () => {
   for (const scenario of drawn) {
     assert.deepEqual({ step: 1, ...scenarioOf(lineOf(scenario)) }, { step: 1, ...scenario });
   }
   assert.ok(keptScenarios().some(({ ci }) => ci));
 });
 
-Deno.test("a wrong line is refused with the choices", () => {
+Deno.test("an invalid scenario line is rejected with the valid choices", () => {
   assert.throws(() => scenarioOf("etcd tls=some"), /no tls "some". Use one of: none, mutual/);
   assert.throws(() => scenarioOf("etcd event=wipe"), /wipe needs one of @leader/);
   assert.throws(() => scenarioOf("etcd auth=certificate"), /cannot be combined/);

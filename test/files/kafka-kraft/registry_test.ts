@@ -7,7 +7,7 @@ import { configFormat, plugins, serviceOf } from "../../../src/manager/registry.
 import { lazyPlugin } from "../../../src/playbook/contract/lazy_plugin.ts";
 import { imports } from "../imports.ts";
 
-Deno.test("of the plugin, src imports only the options at its start", () => {
+Deno.test("at startup, src imports only the options of the Kafka plugin", () => {
   const eager = imports.filter((i) =>
     !i.lazy && !i.typeOnly && i.to.startsWith("plugins/kafka-kraft/") && i.from.startsWith("src/")
   );
@@ -20,7 +20,7 @@ Deno.test("of the plugin, src imports only the options at its start", () => {
   ]);
 });
 
-Deno.test("the registry's entry has every member of the plugin", async () => {
+Deno.test("the registry's entry for Kafka has every property of the plugin", async () => {
   const lazy = plugins.find((p) => p.name === kafkaKraft.name) ?? assert.fail();
   await lazy.load?.();
   const { load: _load, bind: _lazy, unsupportedOptions: _forwarded, ...entry } = lazy;

@@ -33,7 +33,7 @@ const read = (
 const latch = (dataPath: string, fsId: string) =>
   answered(`quorate=1\ndataPath=${dataPath}\nfsId=${fsId}\nclusterId=c1\nmemberId=a1\nvoters=n1\n`);
 
-Deno.test("no document, or a torn one, is a node that was not reached, with nothing known of it", () => {
+Deno.test("a missing or truncated check document means an unreachable node with unknown facts", () => {
   const whole = document(healthy);
   for (const text of ["", "garbage", whole.slice(0, -3), whole.slice(0, 40), "{}", "[]", "null"]) {
     const facts = readCheck(bytes(text), base, n1, { sentMs: 0, receivedMs: 0 });
@@ -64,19 +64,19 @@ Deno.test("what a login shell prints around the document does not matter", () =>
   assert.equal(facts.data.state, "empty");
 });
 
-Deno.test("answers whose sizes do not add up are no answers", () => {
+Deno.test("a check document whose sizes do not add up is discarded", () => {
   const torn = document(healthy).replace('"latch.err",', '"latch.err",1');
   const facts = readCheck(bytes(torn), base, n1, { sentMs: 0, receivedMs: 0 });
   assert.deepEqual([facts.latch, facts.process, facts.data.state], ["unknown", "unknown", "unknown"]);
 });
 
-Deno.test("a file that is not there is none, also in the words of uutils before 0.7", () => {
+Deno.test("a missing file is recognized, also by the error text of uutils before 0.7", () => {
   const err = "cat: /var/lib/quorate/metadata/latch: No such file or directory (os error 2)\n";
   assert.equal(read({ latch: answered("", 1, err) }).latch, "none");
   assert.equal(read({ latch: answered("", 1, err.replace("(os error 2)", "(maybe)")) }).latch, "unknown");
 });
 
-Deno.test("every other reply is a node that was not reached, and says why", () => {
+Deno.test("any failed SSH reply yields an unreachable node with the reason", () => {
   const none = new Uint8Array();
   const trouble = { code: "authRefused", detail: "no key fits", unblock: "add a key" } as const;
   const replies: readonly (readonly [Reply, RegExp])[] = [
@@ -92,7 +92,7 @@ Deno.test("every other reply is a node that was not reached, and says why", () =
   }
 });
 
-Deno.test("an empty directory is proven empty only where its data was", () => {
+Deno.test("an empty directory proves a wipe only on the file system that held the data", () => {
   assert.equal(read({}).data.state, "empty");
   assert.equal(read({ latch: latch("/data", "f1") }).data.state, "empty");
   assert.match(read({ latch: latch("/data", "f2") }).data.why ?? "", /a different file system/);
@@ -103,7 +103,7 @@ Deno.test("an empty directory is proven empty only where its data was", () => {
   assert.equal(read({ started, latch: latch("/data", "f1") }).data.state, "empty");
 });
 
-Deno.test("a log that holds nothing is no data, where its data was; nobody is judged by it while it runs", () => {
+Deno.test("an empty log on the original disk counts as no data, but not while the member runs", () => {
   const blank = { disk: identity, blank: true };
   const of = (over: Parameters<typeof read>[0]) => read(over, blank).data;
   assert.deepEqual([of({}).state, of({}).identity], ["blank", identity]);
@@ -114,7 +114,7 @@ Deno.test("a log that holds nothing is no data, where its data was; nobody is ju
   assert.equal(of({ pids: answered("77\n") }).state, "present");
 });
 
-Deno.test("data that says whose it is, is present, also on a different file system than the latched", () => {
+Deno.test("data with a readable identity is present, even on another file system than the latched one", () => {
   const { data } = read({ latch: latch("/data", "f2") }, { disk: identity });
   assert.deepEqual([data.state, data.identity], ["present", identity]);
 });
@@ -148,7 +148,7 @@ Deno.test("data is pristine while its service says so, and after it was fenced a
   assert.equal(read({ fenced, fence }, { disk: { clusterId: "c1", memberId: "b2" } }).data.state, "present");
 });
 
-Deno.test("a latch is written anew beside a fence that has not stopped the unit", () => {
+Deno.test("a latch is rewritten if a fence has not stopped the unit", () => {
   const unit = (active: string) => answered(`LoadState=loaded\nActiveState=${active}\nMainPID=0\n`);
   const mark = "quorate=1\nmount=/ /data\ndataPath=/data\nfsId=f1\nclusterId=c1\nmemberId=a1\nvoters=n1\n";
   const outdated = (asks: Asks) => {
@@ -163,7 +163,7 @@ Deno.test("a latch is written anew beside a fence that has not stopped the unit"
   assert.equal(outdated({ unit: unit("active"), fence: answered("", 1) }), true, "systemd may still know it");
 });
 
-Deno.test("no process is proven by a scan that ended and a unit that says it has none", () => {
+Deno.test("the absence of a process needs a complete scan and a unit without processes", () => {
   assert.equal(read({}).process, "no");
   assert.equal(read({ pids: answered("7\n") }).process, "yes");
   assert.equal(read({ pids: answered("", 3) }).process, "unknown");
@@ -172,7 +172,7 @@ Deno.test("no process is proven by a scan that ended and a unit that says it has
   assert.equal(read({ pids: answered("garbage") }).process, "unknown");
 });
 
-Deno.test("the clock is compared at both ends of the check, and what the way explains is not told", () => {
+Deno.test("a clock offset is reported only if the round trip of the check cannot explain it", () => {
   assert.equal(read({}).clockOffsetMs, 0);
   const off = read({}, {}, { sentMs: 97_000, receivedMs: 98_200 });
   assert.equal(off.clockOffsetMs, 2900);
@@ -180,7 +180,7 @@ Deno.test("the clock is compared at both ends of the check, and what the way exp
   assert.deepEqual(read({}, {}, { sentMs: 95_000, receivedMs: 101_000 }).notices, []);
 });
 
-Deno.test("a disk that fills up or is read-only is told", () => {
+Deno.test("a disk that is nearly full or read-only is reported", () => {
   const text = (free: string, mount = "rw") =>
     read({ "disk-free": answered(`f1 4096 ${free} 0\n`), mount: answered(`${mount}\n`) }).notices.map((n) =>
       n.text
@@ -208,7 +208,7 @@ Deno.test("data on a file system in memory is reported", () => {
   }
 });
 
-Deno.test("a login without root rights is told as that, and its disk is not called read-only", () => {
+Deno.test("a login without root rights is reported as such, and not as a read-only disk", () => {
   const facts = read({
     rights: answered("none"),
     "disk-free": answered("f1 4096 1000000 900000 0\n"),

@@ -33,33 +33,33 @@ const evening: readonly HostLook[] = [
   look("n5", { notices: [{ code: "clock", text: "its clock is 70.2 s ahead" }] }),
 ];
 
-Deno.test("the text about hosts is as it was", () =>
+Deno.test("the text of `hosts` matches its golden file", () =>
   golden("hosts/hosts.txt", ink(hostsText(hostsDocument(evening)), false)));
-Deno.test("the JSON about hosts is as it was: it is a contract", () =>
+Deno.test("the JSON of `hosts` matches its golden file", () =>
   golden("hosts/hosts.json", jsonText(hostsDocument(evening))));
 
-Deno.test("a quiet answer has only the hosts that cannot be managed", () => {
+Deno.test("quiet output of `hosts` lists only the hosts that cannot be managed", () => {
   assert.deepEqual(hostsText(hostsDocument([look("n1")]), true), []);
   const said = hostsText(hostsDocument(evening), true).map(plainText);
   const names = said.filter((line) => /^n\d/.test(line)).map((line) => line.slice(0, 2));
   assert.deepEqual(names, ["n4", "n2", "n3"]);
 });
 
-Deno.test("a trouble that hosts share is told once: a jump host's key, for example", () => {
+Deno.test("`hosts` reports a shared problem once, such as a jump host's key", () => {
   const trouble: Trouble = { code: "hostKeyUnknown", detail: "bastion shows a key", unblock: "compare it" };
   const lines = hostsText(hostsDocument([silent("n1", trouble), silent("n2", trouble)])).map(plainText);
   assert.equal(lines.filter((line) => line.includes("bastion shows a key")).length, 1);
   assert.ok(lines.includes("n1 (10.0.0.11), n2 (10.0.0.12): unknown host key"));
 });
 
-Deno.test("where no host answers, the network of this machine comes first", () => {
+Deno.test("if no host answers, `hosts` first suspects the management node's network", () => {
   const trouble: Trouble = { code: "unreachable", detail: "no route", unblock: "see that it is up" };
   const said = (...hosts: readonly HostLook[]) => hostsText(hostsDocument(hosts)).map(plainText).join("\n");
   assert.match(said(silent("n1", trouble), silent("n2", trouble)), /network of this machine/);
   assert.doesNotMatch(said(silent("n1", trouble), look("n2")), /network of this machine/);
 });
 
-Deno.test("all that a host lacks is told at once, as far as it can be seen", () => {
+Deno.test("`hosts` reports everything that a host lacks at once", () => {
   const codes = (change: Partial<NodeFacts>) => only(look("n1", change))?.troubles.map(({ code }) => code);
   const all = codes({ notRoot: true, missing: ["flock"], disk: full });
   assert.deepEqual(all, ["notRoot", "lacksPrograms", "diskFull"]);
@@ -67,7 +67,7 @@ Deno.test("all that a host lacks is told at once, as far as it can be seen", () 
   assert.deepEqual(readOnly, ["lacksPrograms", "diskReadOnly"]);
 });
 
-Deno.test("what hinders no run is a notice: a clock that is off, a disk that fills up, one that is full under a member", () => {
+Deno.test("`hosts` gives only a notice for a clock offset, a filling disk, or a member's full disk", () => {
   const clock = { code: "clock", text: "its clock is 70.2 s ahead" } as const;
   const quota = { code: "disk", text: "the database has reached 90 % of its quota" } as const;
   const low = only(look("n1", { notices: [clock, quota], disk: { ...full, freeBytes: 2 ** 29 } }));
@@ -76,7 +76,7 @@ Deno.test("what hinders no run is a notice: a clock that is off, a disk that fil
   assert.deepEqual([used?.manageable, used?.notices.length], [true, 1]);
 });
 
-Deno.test("a member is judged by its own services, a spare host by the one that it is readiest for", () => {
+Deno.test("`hosts` judges a member by its own services, and a spare by the service that fits it best", () => {
   const glimpse = (missing: string[], desired: boolean) => ({ facts: facts("n1", { missing }), desired });
   const manageable = (...glimpses: HostLook["glimpses"]) => only({ node: host("n1"), glimpses })?.manageable;
   assert.equal(manageable(glimpse(["etcdctl"], false), glimpse([], true)), true);

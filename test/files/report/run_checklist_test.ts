@@ -26,7 +26,7 @@ function film(run: readonly Happening[], options = quietly): string {
 }
 
 for (const [name, run] of Object.entries(runs)) {
-  Deno.test(`the live list of a run that is ${name} is as it was`, () =>
+  Deno.test(`the live checklist of a run that is ${name} matches its golden file`, () =>
     golden(`events/${name}.live.txt`, film(run)));
 }
 
@@ -35,7 +35,7 @@ Deno.test("a running step shows how long it takes and why it waits", () => {
   assert.match(draw(live, 8_250), /start:n4 {2}2\.\d s — n4 is not healthy yet/);
 });
 
-Deno.test("time alone moves the spinner", () => {
+Deno.test("the spinner advances without new events", () => {
   const live = after(5);
   assert.notEqual(draw(live, 10_000), draw(live, 10_100));
 });
@@ -47,14 +47,14 @@ Deno.test("services that do not fit with their steps take a line each", () => {
   assert.match(lines[1] ?? "", /b: add n4 2\/4 register-learner/);
 });
 
-Deno.test("services that do not fit at all are counted", () => {
+Deno.test("the checklist shows only a count of the services that do not fit the terminal", () => {
   const live = after(5, Array.from({ length: 9 }, (_, i) => `s${i}`));
   const lines = draw(live, 5_000, { columns: 80, rows: 6 }).trimEnd().split("\n");
   assert.equal(lines.length, 5);
   assert.equal(lines.at(-1), "… and 5 more services");
 });
 
-Deno.test("nothing is left below when every run has ended", () => {
+Deno.test("the live checklist is cleared when all runs have ended", () => {
   const live = after(runs.converged.length, Object.keys(runs));
   assert.equal(draw(live, 99_000), "");
 });

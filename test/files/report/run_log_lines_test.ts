@@ -10,7 +10,7 @@ const said = (run: readonly Happening[], loudness: { quiet?: boolean; verbose?: 
   ink(events("metadata", run).flatMap(plain({ quiet: false, verbose: false, ...loudness })), false);
 
 for (const [name, run] of Object.entries(runs)) {
-  Deno.test(`plain lines of a run that is ${name} are as they were`, () => {
+  Deno.test(`the log lines of a run that is ${name} match their golden file`, () => {
     golden(
       `events/${name}.txt`,
       `${said(run)}--- quiet\n${said(run, { quiet: true })}--- verbose\n${said(run, { verbose: true })}`,
@@ -23,7 +23,7 @@ Deno.test("a run with nothing to do says nothing", () => {
   assert.equal(said(runs.yielded), "");
 });
 
-Deno.test("a run with nothing to do that could not write something down says so, quiet or not", () => {
+Deno.test("a steady run reports a failed write of its state, even in quiet mode", () => {
   const run: readonly Happening[] = [
     ...runs.steady.slice(0, 2),
     { event: "runEnded", outcome: "steady", changed: 0, ms: 1, why: "the disk is full" },
@@ -45,7 +45,7 @@ Deno.test("what a host says cannot move the cursor of a terminal", () => {
   assert.match(said(runs.failed), /\\x1b\[31mPeer URLs/);
 });
 
-Deno.test("a look alone calls no quorum lost: its members may run and not be readable", () => {
+Deno.test("the log does not report a lost quorum from a check alone, because members may only be unreadable", () => {
   const seen = { event: "observed", case: "refused", state: "lost", quorum: quorumOf(3, 0), ms: 1 } as const;
   const refused = { event: "refused", refusals: [refusal] } as const;
   const text = said([seen, refused], { verbose: true });

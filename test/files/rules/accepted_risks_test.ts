@@ -80,7 +80,7 @@ function acceptedUntilChange(first: Input): readonly string[] {
   }
 }
 
-Deno.test("a rolling restart skips an unhealthy member, and each stop is asked for", () => {
+Deno.test("a rolling restart skips an unhealthy member, and needs a confirmation for each stop", () => {
   const i = input(target(FIVE), withDown(FIVE, "n2"), { request: { do: "restart", sinceMs: 0 } });
   assert.deepEqual(acceptedUntilChange(i), ["S7 partialRestart", "S7 lowerMargin", "restart on n3"]);
 });
@@ -95,7 +95,7 @@ Deno.test("a removal beyond the limit that stops another unit needs both confirm
   assert.deepEqual(acceptedUntilChange(i), ["S29 stoppedDependents", "S9 quickRemoval", "n3"]);
 });
 
-Deno.test("a stop is accepted once", () => {
+Deno.test("an accepted risk permits only one stop of its node", () => {
   const accepted = new Acceptances();
   const risk = forbidsEffect(withDown(FIVE, "n5"), restart("n2"))?.risk;
   assert.ok(risk);

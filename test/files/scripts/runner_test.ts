@@ -59,7 +59,7 @@ Deno.test("a missing program skips only the files that need it", () => {
   assert.deepEqual(users.filter((user) => !names.some((name) => name.startsWith(user))), [], "gone");
 });
 
-Deno.test("jobs are named by group, folder or file, and the longest begins", () => {
+Deno.test("test jobs are selected by group, folder or file, and the longest starts first", () => {
   const all = jobsOf([], true);
   const known: Readonly<Record<string, number>> = times;
   assert.deepEqual(all.filter((job) => !groupNames.includes(job.group)), []);

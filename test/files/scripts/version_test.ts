@@ -8,7 +8,7 @@ import { LAST_RELEASE } from "../../unit/released/releases.ts";
 const changelog = Deno.readTextFileSync(new URL("../../../CHANGELOG.md", import.meta.url));
 const [newest, ...older] = [...changelog.matchAll(/^## \[(.+?)\]/gm)].map(([, name]) => name);
 
-Deno.test("only a release has the number of a release", () => {
+Deno.test("the version is a plain release number only in a release", () => {
   if (newest !== "Unreleased") return assert.equal(config.version, newest);
   assert.match(config.version, /^\d+\.\d+\.\d+-dev$/, "between releases, set the version to NEXT-dev");
   assert.ok(!older.includes(config.version.replace("-dev", "")), "that number is already released");
@@ -23,7 +23,8 @@ Deno.test("the tests of earlier releases include the last one", () => {
   assert.deepEqual(files.filter((name) => !existsSync(new URL(name, folder))), []);
 });
 
-Deno.test("the npm package has the same version", () => assert.equal(npm.version, config.version));
+Deno.test("the npm package has the same version as the executable", () =>
+  assert.equal(npm.version, config.version));
 
 Deno.test("the notes of a release are its section of the changelog", () => {
   const text = "# Changelog\n\n## [Unreleased]\n\n### Added\n\n## [0.1.0]\n\n### Fixed\n";

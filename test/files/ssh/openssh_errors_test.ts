@@ -23,7 +23,7 @@ Host key for 10.0.0.1 has changed and you have requested strict checking.\r
 Host key verification failed.\r
 `;
 
-Deno.test("what ssh says is told as the built-in client tells it", async () => {
+Deno.test("errors of OpenSSH are reported like those of the built-in client", async () => {
   const cases = {
     "Welcome to db\r\nops@10.0.0.1: Permission denied (publickey,password).\r\n": "authRefused",
     "Received disconnect from 10.0.0.1 port 22:2: Too many authentication failures\r\n": "authRefused",
@@ -40,7 +40,7 @@ Deno.test("what ssh says is told as the built-in client tells it", async () => {
   assert.match(detail, /^db \(10\.0\.0\.1:22\) shows a different host key.*known_hosts:3$/);
 });
 
-Deno.test("a missing client, a missing PIN and a host that does not forward are told with what to do", async () => {
+Deno.test("a missing ssh, a missing PIN and a refused forwarding are each reported with a fix", async () => {
   assert.match((await meant("sh: 1: exec: ssh: not found")).unblock, /install the OpenSSH client/);
   const token = "pin required\r\nops@10.0.0.1: Permission denied (publickey).\r\n";
   assert.match((await meant(token)).unblock, /QUORATE_SSH_PASSPHRASE to the PIN/);
@@ -53,7 +53,7 @@ Deno.test("a missing client, a missing PIN and a host that does not forward are 
   assert.match(refused.unblock, /^let bastion forward connections: AllowTcpForwarding/);
 });
 
-Deno.test("how a connection ended is told only where nothing says why", async () => {
+Deno.test("the end of an SSH connection is reported only if no error explains it", async () => {
   const ends = [
     "Connection closed by UNKNOWN port 65535",
     "Connection reset by UNKNOWN port 65535",
@@ -73,7 +73,7 @@ Deno.test("how a connection ended is told only where nothing says why", async ()
   }
 });
 
-Deno.test("a server that turns a connection away is told from a ProxyCommand that fails", async () => {
+Deno.test("a connection that the server rejects is distinguished from a failed ProxyCommand", async () => {
   const closed = "kex_exchange_identification: Connection closed by remote host\r\nConnection closed by";
   assert.equal((await meant(`${closed} 10.0.0.1 port 22\r\n`)).unblock, TURNED_AWAY);
   assert.notEqual((await meant(`nc: refused\n${closed} UNKNOWN port 65535\r\n`)).unblock, TURNED_AWAY);

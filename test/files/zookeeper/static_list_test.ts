@@ -86,7 +86,7 @@ Deno.test("a list is changed where each server can be spared for its restart, by
   assert.match(why(remove(dead, 4), dead) ?? "", /^S6: serverNeeded members=1,2,3,4 needed=3 healthy=3$/);
 });
 
-Deno.test("who alone still counts one that is gone is given the list: nobody else misses that vote", () => {
+Deno.test("the only server that still lists a removed one is restarted with the new list", () => {
   const gone = detail(seenOf([1, 2, 3]), "n3", { running: list(1, 2, 3, 4), written: list(1, 2, 3, 4) });
   assert.equal(why(given(gone, 3, { [SERVERS]: list(1, 2, 3) }), gone), undefined);
   const two = detail(gone, "n2", { running: list(1, 2, 3, 4), written: list(1, 2, 3, 4) });
@@ -119,7 +119,7 @@ const given = (
   latchOnly: false,
 });
 
-Deno.test("a former server that leads gives way only where the others hold a majority without it", () => {
+Deno.test("a removed leader is stopped only if the other servers have a majority without it", () => {
   const leads = leftBy(2, 3);
   const relisted = (seen: Observation) => why(given(seen, 2, { [SERVERS]: without4 }), seen);
   assert.equal(relisted(leftBy(3)), undefined);
@@ -146,14 +146,14 @@ Deno.test("a former server that leads gives way only where the others hold a maj
   assert.match(relisted(away) ?? "", /^S24: leaderNotSeen$/);
 });
 
-Deno.test("a restart for another setting is counted by the lists that the others work with, too", () => {
+Deno.test("a restart for a setting must keep a majority in the lists of the running servers", () => {
   const put = withNode(leftBy(1, 3), "n4", { process: "no", view: undefined });
   assert.match(why(given(put, 2, { tickTime: "2000" }), put) ?? "", /^S6: serverNeeded .* without=2$/);
   const three = seenOf([1, 2, 3]);
   assert.equal(why(given(three, 2, { tickTime: "2000" }), three), undefined);
 });
 
-Deno.test("lists that share no majority are put right by hand, and /quorate with what lets it be written", () => {
+Deno.test("lists without a common majority get advice for a manual fix, including the login for /quorate", () => {
   const odd = detail(seenOf([2, 3, 4]), "n2", { running: list(1, 2) });
   const stop = zookeeperForbids(options, nodes, given(odd, 2, { [SERVERS]: list(2, 3, 4) }), odd);
   assert.equal(stop?.reason?.kind, "listsApart");
@@ -162,7 +162,7 @@ Deno.test("lists that share no majority are put right by hand, and /quorate with
   assert.match(few?.unblock ?? "", /by hand: docs\/zookeeper\.md .*membership: dynamic/);
 });
 
-Deno.test("what is not known of a server's list is not taken for the recorded one", () => {
+Deno.test("an unknown server list is not assumed to equal the recorded list", () => {
   const three = seenOf([1, 2, 3]);
   const { running: _, ...silent } = detailsOf(three.nodes["n3"]);
   // It is well as the others say, and nothing on its own host can be told.
@@ -184,7 +184,7 @@ Deno.test("what is not known of a server's list is not taken for the recorded on
   );
 });
 
-Deno.test("one that was started with the recorded list and serves nothing is not started again for that", () => {
+Deno.test("a server that has the recorded list and does not serve is not restarted for its list", () => {
   const four = unwell(seenOf([1, 2, 3, 4]), "3");
   const { running: _, ...there } = detailsOf(four.nodes["n3"]);
   const latches = ["n1", "n2", "n4"].reduce((seen, name) => withNode(seen, name, { latch: "none" }), four);
@@ -194,7 +194,7 @@ Deno.test("one that was started with the recorded list and serves nothing is not
   assert.ok(!needsRecordedList(started(there), memberOf(four, 3)));
 });
 
-Deno.test("nothing is begun that could not be finished, or whose lists are not known", () => {
+Deno.test("a change of a static list is refused if it cannot be finished, or if a list is unknown", () => {
   const three = seenOf([1, 2, 3]);
   const { running: _, ...silent } = detailsOf(three.nodes["n2"]);
   assert.match(
@@ -251,7 +251,7 @@ Deno.test("nothing is begun that could not be finished, or whose lists are not k
   );
 });
 
-Deno.test("a change that was broken off is finished as the first steps of the next one", () => {
+Deno.test("an interrupted change of the list is finished before the next change", () => {
   const late = detail(seenOf([1, 2, 3, 4]), "n3", { running: list(1, 2, 3) });
   assert.equal(why(remove(late, 4), late), undefined);
   const ids = stepsOf(remove(late, 4), late).map((s) => s.id);
@@ -269,7 +269,7 @@ const latchOf = (name: string, voters: readonly string[]) => ({
   voters,
 });
 
-Deno.test("one that is to go and cannot be asked has the list where the latches say that all had it", () => {
+Deno.test("an unreachable leaving server counts as having the list if the latches show that all had it", () => {
   const five = seenOf([1, 2, 3, 4]);
   const gone = withNode(unwell(five, "4"), "n4", { reached: false });
   const latched = (voters: readonly string[]) =>
@@ -345,7 +345,7 @@ Deno.test("the cases of a static ensemble keep the order of the rules, and resta
   assert.equal(order.at(-1), "reload:n4", "the highest id is elected where all are as far");
 });
 
-Deno.test("a server that lacks the recorded list is given it; one in a plan that looks ahead is not", () => {
+Deno.test("a server that lacks the recorded list gets it, unless the server is only projected by a plan", () => {
   const seen = seenOf([1, 2, 3, 4]);
   const drift = (more: ZooKeeperDetails, o = seen) =>
     zookeeperDrift(options, { settings: {}, details: { ...seen.nodes["n2"]?.details, ...more } }, o).settings;
@@ -376,7 +376,7 @@ Deno.test("a server that lacks the recorded list is given it; one in a plan that
 
 // ---- reading -----------------------------------------------------------------------------------------------------
 
-Deno.test("the record is what /quorate lists; what a server works with is told by conf alone", async () => {
+Deno.test("the recorded list comes from /quorate, and a server's running list only from `conf`", async () => {
   const asks = await recorded("follower");
   const conf = "clientPort=2181\nmembership: \nserver.1=10.90.132.11:2888:3888:participant\n" +
     "server.2=10.90.132.12:2888:3888:participant;0.0.0.0:2181\nversion=0";
@@ -391,7 +391,7 @@ Deno.test("the record is what /quorate lists; what a server works with is told b
   assert.equal(silent.view?.linearizable, "yes", "it serves all the same");
 });
 
-Deno.test("how votes count is told by a server that runs, not by what its zoo.cfg says since", async () => {
+Deno.test("groups and weights are read from the running server, not from its edited zoo.cfg", async () => {
   const asks = await recorded("follower");
   const config = { code: 0, out: "dataDir=/data\nweight.1=3\n", err: "" };
   const counts = (more: string) => {
@@ -430,7 +430,7 @@ Deno.test("no server is started with other groups or weights than the others run
   );
 });
 
-Deno.test("where no server tells how votes count, all start with the same groups and weights, or none does", () => {
+Deno.test("if no running server reports groups and weights, servers start only if theirs are equal", () => {
   const three = seenOf([1, 2, 3]);
   const down = { ...three, members: three.members.map((m) => ({ ...m, health: "unhealthy" as const })) };
   const counting = (votes: string) =>
@@ -446,7 +446,7 @@ Deno.test("where no server tells how votes count, all start with the same groups
   }
 });
 
-Deno.test("a leader of a static ensemble may have old groups and weights in its record, and tells none", async () => {
+Deno.test("the groups and weights in a static leader's record are ignored, because they may be outdated", async () => {
   const asks = await recorded("follower");
   const conf = { code: 0, out: "conf is not executed because it is not in the whitelist.", err: "" };
   const counts = (mode: string) =>
@@ -456,7 +456,7 @@ Deno.test("a leader of a static ensemble may have old groups and weights in its 
   assert.deepEqual([counts("follower"), counts("leader")], ["", undefined]);
 });
 
-Deno.test("who stops serving between two questions does not count as well", async () => {
+Deno.test("a server that stops serving between two queries does not count as healthy", async () => {
   const asks = await recorded("follower");
   const sight = (conf: Asks[string]) => readZooKeeper({ ...asks, conf }, options, nodes).view;
   for (
@@ -471,7 +471,7 @@ Deno.test("who stops serving between two questions does not count as well", asyn
   }
 });
 
-Deno.test("a server that lacks what the ensemble holds is none that another is spared for", () => {
+Deno.test("a restart does not rely on a server that lacks the ensemble's data", () => {
   const seen = seenOf([1, 2, 3]);
   const n3 = seen.nodes["n3"];
   assert.ok(n3);
@@ -490,7 +490,7 @@ Deno.test("where votes are weighed, a server is restarted only if the others hol
   assert.equal(why(restart(2), three), undefined);
 });
 
-Deno.test("groups in a zoo.cfg do not name a server that begins again or joins, and have to go first", () => {
+Deno.test("groups in zoo.cfg must be removed before a recovery or a join", () => {
   const three = seenOf([1, 2, 3]);
   const lost: Observation = { ...three, state: "lost", members: [] };
   const begun = { node: node("n1"), others: [node("n2")], former: [], token: "t", decided: false } as const;
@@ -506,7 +506,7 @@ Deno.test("groups in a zoo.cfg do not name a server that begins again or joins, 
   );
 });
 
-Deno.test("who joins gives way to a member that lost its data: each would wait for the other", () => {
+Deno.test("a join yields to the repair of a wiped member, so that neither waits for the other", () => {
   const three = unwell(seenOf([1, 2, 3]), "1");
   const joins: Member = { ...memberOf(three, 3), id: "4", node: "n4", role: "learner", leader: false };
   const down = (state: "empty" | "present") => {

@@ -15,7 +15,7 @@ import { reportFigures } from "../../figures.ts";
 
 const words = Deno.args.filter((word) => !word.startsWith("-"));
 
-Deno.test("fleet: kubeadm", async (t) => {
+Deno.test("the etcd of a kubeadm cluster is adopted and managed", async (t) => {
   await using site = new KubeadmSite(await labUp({ name: "kubeadm", hosts: 3 }));
   await build(site);
   await t.step("audit finds the traps of kubeadm's manifests, and changes nothing", () => audit(site));

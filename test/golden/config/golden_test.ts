@@ -9,7 +9,7 @@ const cases = [...Deno.readDirSync(here)].filter((entry) => entry.isDirectory).m
   .sort();
 
 for (const name of cases) {
-  Deno.test(`the problems of the config "${name}" read as they did`, async () => {
+  Deno.test(`the errors of the config "${name}" match their golden file`, async () => {
     const folder = new URL(`${name}/`, here);
     const text = await Deno.readTextFile(new URL("quorate.yaml.txt", folder));
     const { problems } = parseConfig(text, "quorate.yaml", configFormat);

@@ -166,7 +166,7 @@ Deno.test("a requested upgrade pause is one notice, and keeps no incident open",
   assert.deepEqual((await posted({}, hostDown, paused)).map((one) => one.kind), ["refusal", "recovery"]);
 });
 
-Deno.test("a resolve ends when its alert began, which is in the past also if Alertmanager's clock is behind", () => {
+Deno.test("a resolved alert ends at its own start time, so Alertmanager resolves it despite a slow clock", () => {
   const since = "2026-01-01T09:00:00.000Z";
   const message = testMessage(["a"], "mg", "2026-01-01T12:00:00.000Z");
   const [request] = requestsOf("alertmanager", "", { ...message, kind: "recovery", since });

@@ -55,7 +55,7 @@ function manager(answer: () => Response | Promise<Response> = () => new Response
 const documentsIn = (path: string) =>
   Deno.readTextFileSync(path).trim().split("\n").map((line) => JSON.parse(line));
 
-Deno.test("a receiver sees one message for one incident and one for its end, and nothing stays", async () => {
+Deno.test("a receiver gets one message for an incident and one for its end, and no record remains", async () => {
   await using m = manager();
   await m.run("steady", "refused", "refused", "refused", "steady", "steady");
   const [first, second] = m.told;
@@ -66,7 +66,7 @@ Deno.test("a receiver sees one message for one incident and one for its end, and
   assert.deepEqual([m.warned, m.records()], [[], []]);
 });
 
-Deno.test("a damaged record of alerts costs a message more, and none less", async () => {
+Deno.test("a damaged record of alerts may repeat a message, but never drops one", async () => {
   await using m = manager();
   Deno.mkdirSync(`${m.dir}/alerts`);
   for (const damaged of ['{"since":"x","told":{},"gone":null}', '{"since":"x","told":{}', "null"]) {
@@ -126,7 +126,7 @@ Deno.test("a change that takes many runs is reported when it begins and when it 
   assert.deepEqual(m.records(), []);
 });
 
-Deno.test("a receiver that is not there holds nothing up, and its secret is not shown", async () => {
+Deno.test("an unreachable receiver does not block the run, and its secret is not shown", async () => {
   await using m = manager();
   const gone = Deno.listen({ port: 0, hostname: "127.0.0.1" });
   gone.close();
@@ -138,7 +138,7 @@ Deno.test("a receiver that is not there holds nothing up, and its secret is not 
   assert.ok(!m.warned.join().includes("s3cret"));
 });
 
-Deno.test("a receiver that does not answer holds nothing up", async () => {
+Deno.test("a receiver that does not answer does not block the run", async () => {
   const never = Promise.withResolvers<Response>();
   await using m = manager(() => never.promise);
   await m.runsWith({ webhook: m.webhook, timeoutMs: 50 })("refused");
@@ -146,7 +146,7 @@ Deno.test("a receiver that does not answer holds nothing up", async () => {
   assert.match(m.warned[0] ?? "", /did not answer within 0\.05 s$/);
 });
 
-Deno.test("another process that keeps the lock of signals holds nothing up", async () => {
+Deno.test("another process that holds the lock of alerts and metrics does not block the run", async () => {
   await using m = manager();
   await Deno.mkdir(`${m.dir}/locks`);
   using other = await Deno.open(`${m.dir}/locks/.alerts-metadata`, { write: true, create: true });
@@ -155,7 +155,7 @@ Deno.test("another process that keeps the lock of signals holds nothing up", asy
   assert.deepEqual([m.told.length, m.warned], [1, []]);
 });
 
-Deno.test("a program is given the document, its arguments whole, and an environment of its own", async () => {
+Deno.test("an alert command gets the JSON document, unchanged arguments and its own environment", async () => {
   await using m = manager();
   await m.script("no tify", 'echo "$#<$2>$QUORATE_SSH_PASSPHRASE" >"$1.args"; cat >>"$1"');
   const run = m.runsWith({ command: [`${m.dir}/no tify`, `${m.dir}/told`, "$HOME 'x'"] });
@@ -175,7 +175,7 @@ for (
     ["is not there", undefined, /notify could not be started: .*(not found|No such file)/],
   ] as const
 ) {
-  Deno.test(`a program that ${what} is reported, and is tried again by the next run`, async () => {
+  Deno.test(`an alert command that ${what} is reported, and retried by the next run`, async () => {
     await using m = manager();
     if (script !== undefined) await m.script("notify", script);
     const timeoutMs = what === "does not end" ? 200 : 30_000;
@@ -200,7 +200,7 @@ Deno.test("metrics are readable by others, replaced as a whole, and reported if 
   assert.deepEqual(files.filter((name) => name.startsWith("quorate")), ["quorate.prom"]);
 });
 
-Deno.test("both ways get each message, and only the one that failed gets it again", async () => {
+Deno.test("both alert channels get each message, and only the failed channel gets it again", async () => {
   await using m = manager();
   const run = m.runsWith({ webhook: m.webhook, command: [`${m.dir}/notify`] });
   for (
@@ -233,7 +233,7 @@ const cutOff: readonly Happening[] = [
   { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
 ];
 
-Deno.test("the manager's own network is one message for all services, and what one of them has besides another", async () => {
+Deno.test("a fault of the manager's network is one alert for all services, and other problems get their own", async () => {
   await using m = manager();
   const config = (...names: readonly string[]): Signalled => ({
     services: names.map((name) => ({ name, policy: { alertAfterMs: 0 } })),

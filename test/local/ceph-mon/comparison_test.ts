@@ -34,7 +34,7 @@ Deno.test("another value or a missing key gives another fingerprint at the same 
   assert.equal(new Set(all.map(({ is }) => is)).size, 3);
 });
 
-Deno.test("what a monitor writes for itself does not count", async () => {
+Deno.test("a monitor's local keys do not affect its fingerprint", async () => {
   const own = {
     "monitor\telection_epoch": 5,
     "monmap\tlatest": 6,

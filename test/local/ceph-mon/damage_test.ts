@@ -41,7 +41,7 @@ function unopenable(host: Host, error: string, also = ""): string {
   return dir;
 }
 
-Deno.test("the tool's error on a copy proves damage or not, and names the store itself", async () => {
+Deno.test("Ceph's error on a copy of the store is classified, and reported with the real store's path", async () => {
   await using host = new Host();
   for (const error of [...DAMAGED, ...INTACT]) {
     const dir = unopenable(host, error);

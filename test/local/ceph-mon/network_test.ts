@@ -80,7 +80,7 @@ Deno.test("a node without an address in the network is refused, unless no monito
   assert.equal(refusal({ running: STORAGE, has: "10.0.0.14", member: "10.0.0.11" }), undefined);
 });
 
-Deno.test("the node's own settings come first, and an address that is in the map is not new", () => {
+Deno.test("a node's own network settings take precedence, and an address in the monitor map is not new", () => {
   assert.equal(refusal({}), undefined, "no network is set");
   assert.equal(refusal({ running: STORAGE, own: `public_network = ${SSH}\n` }), undefined);
   assert.equal(refusal({ running: STORAGE, own: "public_addr = v2:10.0.0.14:0/0\n" }), undefined);

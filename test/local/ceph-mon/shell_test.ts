@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Host } from "../../unit/node/host.ts";
 import { list, run, store } from "./host.ts";
 
-Deno.test("a wiped monitor with a location is made anew in its place in the list", async () => {
+Deno.test("a wiped monitor with a location is recreated at its rank in the map", async () => {
   await using host = new Host();
   host.write("run/none", "");
   host.write("ceph/mon/ceph-n1/lost+found/x", "");
@@ -141,7 +141,7 @@ Deno.test("a monitor that deletes a table while it is packed does not spoil the 
   assert.ok(!host.list("ceph/mon/ceph-n1/store.db").includes("000050.sst"));
 });
 
-Deno.test("a store that could not be made ready is not left beside the monitor's own, and needs room first", async () => {
+Deno.test("a recovery checks for free space first, and deletes a store that it could not prepare", async () => {
   await using host = new Host();
   store(host, "ceph/mon/ceph-n1", {});
   const ready = (free: number, agree: string) =>
@@ -182,7 +182,7 @@ Deno.test("monitors of a recovery end with its shell, also if that is killed", a
   }
 });
 
-Deno.test("no monitor is removed where the quorum has changed since that was judged", async () => {
+Deno.test("a monitor is not removed if the quorum has changed since the check", async () => {
   await using host = new Host();
   host.write("run/ceph/ceph-mon.n1.asok", "");
   const remove = async (
@@ -213,7 +213,7 @@ ceph_do '[v2:10.0.0.11:3300]' mon ${word} n2 ${judged}`,
   assert.deepEqual(await remove("peon", [8, 10], "getmap"), [0, "", true], "what changes nothing");
 });
 
-Deno.test("no monitor restarts where the others have lost one since that was judged", async () => {
+Deno.test("a monitor is not restarted if another has failed since the check", async () => {
   await using host = new Host();
   const spare = async (state: string, election: number, answers: boolean, waited = 0) => {
     const { code, err } = await run(
@@ -233,7 +233,7 @@ ceph_is_spare n1 '[v2:10.0.0.11:3300]' 8`,
   assert.deepEqual(await spare("peon", 10, false, 5), [0, ""], "it has restarted, and is asked after");
 });
 
-Deno.test("a monitor that ended while it joined starts again with a store for these two, and with its address", async () => {
+Deno.test("a second monitor that exited during its join restarts with a map of both, at its own address", async () => {
   await using host = new Host();
   const rejoin = async (numbers: Readonly<Record<string, bigint>>, ...monitors: readonly string[]) => {
     store(host, "ceph/mon/ceph-n2", { "mkfs-monmap": 0n, ...numbers });
@@ -270,7 +270,7 @@ Deno.test("a new monitor may start at boot once it is in the quorum, and not bef
   assert.deepEqual(host.list("state/storage"), []);
 });
 
-Deno.test("the latch of a wiped monitor names its new store at once, and says the rest as before", async () => {
+Deno.test("the latch of a wiped monitor records its new store at once, and keeps its other fields", async () => {
   await using host = new Host();
   host.write("data/store.db/IDENTITY", "77aa");
   const relatch = `ceph_relatch storage ${host.path("data")}`;

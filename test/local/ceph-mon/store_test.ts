@@ -30,7 +30,7 @@ Deno.test("a store that is not the latched one is blank, unless its monitor runs
   assert.equal(await look("123"), "C n1\n", "what it lacked it has got from the others");
 });
 
-Deno.test("a host with anything of a storage cluster says what it is, and its monitor's own data is nothing", async () => {
+Deno.test("ceph_trace reports any trace of a Ceph cluster on a host, except the monitor's own data", async () => {
   await using host = new Host();
   const dir = host.path("ceph/mon/ceph-n1");
   const trace = async () => (await run(host, `ceph_trace ${dir}`)).out.replace(host.root, "").trim();
@@ -59,7 +59,7 @@ async function sightOf(host: Host, names: string, about = ABOUT) {
   return await readSnapshot(file);
 }
 
-Deno.test("a snapshot tells how far it goes, of which release and whose it is", async () => {
+Deno.test("a Ceph snapshot yields its position, its release and its cluster", async () => {
   await using host = new Host();
   const sight = await sightOf(host, "quorate-snapshot store");
   assert.deepEqual([sight.damage, sight.revision, sight.called, sight.version], [
@@ -94,7 +94,7 @@ Deno.test("a survey warns of a corrupt block, and not of a store that it could n
   assert.deepEqual([0, 2, 3].map(warns), [false, false, true]);
 });
 
-Deno.test("half a snapshot is none", async () => {
+Deno.test("a truncated Ceph snapshot is rejected", async () => {
   await using host = new Host();
   assert.equal(
     (await sightOf(host, "quorate-snapshot store/keyring")).damage,
@@ -105,14 +105,14 @@ Deno.test("half a snapshot is none", async () => {
   assert.match((await readSnapshot(file)).damage ?? "", /^it was cut off, is damaged, or is not a snapshot/);
 });
 
-Deno.test("a store has its monitor's name from its directory, also where it is made ready on a disk of its own", async () => {
+Deno.test("a monitor's name is read from its directory, also for a prepared store on a separate disk", async () => {
   await using host = new Host();
   for (const dir of ["ceph-n1", "ceph-n1.quorate-next", "ceph-n1/.quorate-next"]) {
     assert.equal((await run(host, `ceph_name /mon/${dir}; echo "$ceph_id"`)).out, "n1\n", dir);
   }
 });
 
-Deno.test("a link to the data directory names the monitor, too", async () => {
+Deno.test("a monitor's name is also read from a link to its data directory", async () => {
   await using host = new Host();
   host.write("disk1/store.db/CURRENT", "");
   host.write("ceph/mon/ceph-n2/store.db/CURRENT", "");
@@ -123,7 +123,7 @@ Deno.test("a link to the data directory names the monitor, too", async () => {
   assert.equal((await run(host, `ceph_name ${host.path("ceph/mon/ceph-n2")}; echo "$ceph_id"`)).out, "n2\n");
 });
 
-Deno.test("of two stores that have accepted one more write, the later proposal goes further", async () => {
+Deno.test("of two stores with an uncommitted write, the one with the later proposal is newer", async () => {
   await using host = new Host();
   const committed = { "paxos-last_committed": 100n, "paxos-pending_v": 100n, "paxos-pending_pn": 300n };
   const accepted = { ...committed, "paxos-pending_v": 101n };
@@ -193,7 +193,7 @@ Deno.test("a monitor with a location is in the list like any other, and its stor
   }
 });
 
-Deno.test("a survey names the cluster that lies ready, also while a monitor of the same name runs", async () => {
+Deno.test("a survey names the cluster of a prepared store, even while a monitor of the same name runs", async () => {
   await using host = new Host();
   const dir = host.path("ceph/mon/ceph-n1");
   const survey = monitorSurvey({ ids: {}, createCluster: false, port: 3300, legacyPort: 0 });

@@ -69,7 +69,7 @@ Deno.test("`rebuild` provisions a reinstalled member first", () => {
   );
 });
 
-Deno.test("the command never runs on a node with data, with a process, or that an operator has masked", () => {
+Deno.test("provisioning never runs on a node that has data, a process or a masked unit", () => {
   for (const facts of [holds("unknown"), { process: "yes" } as const, masked, unreachable]) {
     assert.equal(
       judge("n1 n2 n3 n4", three, { nodes: { n4: { ...bare, ...facts } } }, configured).split(" ")[0],
@@ -82,7 +82,7 @@ Deno.test("the command never runs on a node with data, with a process, or that a
   assert.deepEqual(rules, ["S16", undefined, "S16"]);
 });
 
-Deno.test("the dead member stays while the command fails, is not allowed, or has not helped", () => {
+Deno.test("a dead member stays while provisioning fails, is not allowed, or has not helped", () => {
   assert.equal(
     replacing(bare, { memory: { attempts: { [KEY]: { count: 1, lastMs: 999_000 } } } }),
     "refused S8",
@@ -155,7 +155,7 @@ Deno.test("the inventory has a spare that has taken over, and no learner", () =>
   assert.match(listed(three, { members: { n2: { name: "{{ lookup('env') }}" } } }), /Ansible could evaluate/);
 });
 
-Deno.test("numeric ids decide the order, and are written as numbers", () => {
+Deno.test("the inventory is sorted by numeric ids, and writes them as numbers", () => {
   const own = {
     groups: ["a", "b-c"],
     hostname: "{address}",
@@ -202,7 +202,7 @@ Deno.test("mistakes in inventory and provision are errors that say what is expec
   assert.deepEqual(read('provision: { command: "for host in a; do echo ${host}; done" }').problems, []);
 });
 
-Deno.test("the command gets its values as variables, runs in the config's folder, and reports its own exit", async () => {
+Deno.test("the provision command gets its variables, runs in the config's folder, and reports its exit code", async () => {
   const folder = await Deno.makeTempDir();
   try {
     const line =

@@ -15,7 +15,7 @@ Deno.test("an IPv6 address needs brackets only where a port follows", () => {
   assert.throws(() => read("2001:db8::11::22"), /cannot read --from 2001:db8::11::22:/);
 });
 
-Deno.test("init --from takes hosts and options as they are written elsewhere, and nothing else", () =>
+Deno.test("init --from accepts hosts and options only in their usual syntax", () =>
   inFolder(async ({ run }) => {
     const wrong = [
       [["--from", "a b@"], /cannot read --from a b@: write \[user@\]host\[:port\]/],
@@ -31,7 +31,7 @@ Deno.test("init --from takes hosts and options as they are written elsewhere, an
     }
   }));
 
-Deno.test("a host that does not answer ends it with the reason, and nothing is written", () =>
+Deno.test("init --from reports an unreachable host, and writes nothing", () =>
   inFolder(async ({ run, dir }) => {
     const { code, out, err } = await run("init", "--from", "nobody@127.0.0.1:1");
     assert.deepEqual([code, out], [1, ""]);
@@ -43,7 +43,7 @@ Deno.test("a host that does not answer ends it with the reason, and nothing is w
     assert.deepEqual([...Deno.readDirSync(dir)], []);
   }));
 
-Deno.test("a file that is there is left alone, and no host is asked for it", () =>
+Deno.test("init leaves an existing config alone, and contacts no host", () =>
   inFolder(async ({ run, write }) => {
     await write("quorate.yaml", "mine");
     const { code, err } = await run("init", "--from", "nobody@127.0.0.1:1");

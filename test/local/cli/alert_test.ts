@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Message } from "../../../src/alerts/message.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
-emptyFolder.test("alert --test sends one message by each way, and shows what came of it without the secret of a URL", async ({ run, write, dir }) => {
+emptyFolder.test("alert --test sends one message on each channel, and shows the results without a URL's secret", async ({ run, write, dir }) => {
   const told: Message[] = [];
   const server = Deno.serve({ port: 0, hostname: "127.0.0.1", onListen: () => {} }, async (request) => {
     told.push(await request.json());
@@ -31,7 +31,7 @@ emptyFolder.test("alert --test sends one message by each way, and shows what cam
   }
 });
 
-withConfig.test("alert says where nobody would be notified, and what it can do", async ({ run }) => {
+withConfig.test("alert reports a config without receivers, and explains its usage", async ({ run }) => {
   const none = await run("alert", "--test");
   assert.deepEqual([none.code, none.out], [78, ""]);
   assert.match(none.err, /quorate\.yaml has no alerts/);
@@ -40,7 +40,7 @@ withConfig.test("alert says where nobody would be notified, and what it can do",
   assert.match(bare.err, /alert --test/);
 });
 
-emptyFolder.test("configs of a folder that name the same way send one test message", async ({ run, write, dir }) => {
+emptyFolder.test("configs of a folder that share a channel send one test message", async ({ run, write, dir }) => {
   await Deno.writeTextFile(`${dir}/notify`, `#!/bin/sh\ncat >>'${dir}/told'\n`, { mode: 0o755 });
   await Deno.mkdir(`${dir}/conf.d`);
   const other = unreachable.replace("metadata:", "locks:").replaceAll("127.0.0.", "127.0.1.");

@@ -21,7 +21,7 @@ const withOptions = (options: object): string =>
 const read = (options: object) =>
   parseConfig(withOptions(options), "conf/q.yaml", { ...configFormat, plugins: [plugin] }, undefined, "/etc");
 
-Deno.test("versions lose their v, and relative archives start at the folder of the config", () => {
+Deno.test("a leading v is removed from versions, and relative archives are resolved from the config's folder", () => {
   const [service] = read({
     archives: { "v3.5.33": `${SUM.toUpperCase()} *./a b.deb\n${SUM}  ../c.deb\n${SUM}  /srv/d.deb\n` },
     installCommands: { "v3.6.1": "install v3.6.1" },
@@ -33,7 +33,7 @@ Deno.test("versions lose their v, and relative archives start at the folder of t
   });
 });
 
-Deno.test("a version with and without its v is given twice", () => {
+Deno.test("a version that is listed both with and without its v is a duplicate", () => {
   const { problems } = read({ installCommands: { "3.6.1": "a", "v3.6.1": "b" } });
   assert.deepEqual(problems.map((p) => p.message), ["3.6.1 is given twice"]);
 });

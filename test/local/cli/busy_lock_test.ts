@@ -52,7 +52,7 @@ withConfig.test("apply prints one line and exits with 5 while another process ch
   assert.throws(() => Deno.statSync(`${dir}/state/journal.jsonl`), Deno.errors.NotFound);
 });
 
-emptyFolder.test("that exit code 5 neither opens nor resolves an incident", async ({ run, write, dir }) => {
+emptyFolder.test("exit code 5 for a busy lock neither opens nor resolves an incident", async ({ run, write, dir }) => {
   const signals =
     `alerts: { command: [/bin/sh, -c, "cat >>${dir}/sent"] }\nmetrics: { textfile: ${dir}/q.prom }\n`;
   await write("quorate.yaml", unreachable.replace("stabilize:", "alertAfter: 0s, stabilize:") + signals);

@@ -52,7 +52,7 @@ Deno.test("services, nodes and cases are completed, from the config that the lin
     assert.match(out, /^retire\t\w/);
   }));
 
-emptyFolder.test("where there is no config nothing is proposed and nothing is said", async ({ run }) => {
+emptyFolder.test("completion without a config proposes nothing, and prints no error", async ({ run }) => {
   assert.deepEqual(await run("__complete", "plan", ""), { code: 0, out: "", err: "" });
 });
 

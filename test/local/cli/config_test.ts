@@ -14,7 +14,7 @@ emptyFolder.test("init writes a config that is valid as it stands", async ({ run
   assert.equal((await run("validate", "-q", "-c", `${dir}/quorate.yaml`)).out, "");
 });
 
-emptyFolder.test("init leaves a file alone that is there", async ({ run, dir, write }) => {
+emptyFolder.test("init does not overwrite an existing file", async ({ run, dir, write }) => {
   await write("mine.yaml", "mine\n");
   const { code, err } = await run("init", "mine.yaml");
   assert.equal(code, 1);
@@ -49,7 +49,7 @@ emptyFolder.test("a broken config ends with 78, and each problem has its place a
   assert.match(err, /\^\^/);
 });
 
-emptyFolder.test("a warning is said by validate and plan, never by apply, and by none that is quiet", async ({ run, write }) => {
+emptyFolder.test("validate and plan print config warnings unless they are quiet, and apply never does", async ({ run, write }) => {
   await write("quorate.yaml", unreachable.replace("[n1, n2, n3]", "[n1, n2]"));
   for (const command of ["validate", "plan"]) {
     assert.match((await run(command)).err, /warning: /, command);

@@ -35,13 +35,13 @@ const copies = (dir: string): readonly string[] =>
   [...Deno.readDirSync(dir)].map((entry) => entry.name).filter((name) => name.startsWith("."));
 const append = (text: string): string => `echo '${text}' >>"$1"`;
 
-withConfig.test("edit says so where no person is at a terminal, and changes nothing", async ({ run, dir }) => {
+withConfig.test("edit refuses to run without a terminal, and changes nothing", async ({ run, dir }) => {
   const { code, err } = await run("edit");
   assert.deepEqual([code, copies(dir)], [64, []]);
   assert.match(err, /edit needs a terminal/);
 });
 
-emptyFolder.test("an edit is put in place whole after its plan was shown; links and mode stay", async (folder) => {
+emptyFolder.test("edit shows the plan, replaces the config atomically, and keeps its links and mode", async (folder) => {
   const { dir, write } = folder;
   await Deno.mkdir(`${dir}/real`);
   await write("real/kept.yaml", config);

@@ -21,7 +21,7 @@ emptyFolder.test("a folder of configs: a broken file ends with 78 where the othe
   assert.match(named.err, /there is no service locks in conf\.d/);
 });
 
-emptyFolder.test("plan shows the services whose memory can be read, and names the one whose cannot", async ({ run, dir, write }) => {
+emptyFolder.test("plan names a service whose state is unreadable, and still shows the others", async ({ run, dir, write }) => {
   await Deno.mkdir(`${dir}/conf.d`);
   await write("conf.d/a.yaml", unreachable);
   await write("conf.d/b.yaml", other);

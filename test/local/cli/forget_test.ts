@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { withConfig } from "../../files/cli/run.ts";
 
-withConfig.test("forget asks a person; without a terminal it wants --yes, and an id that is one", async ({ run }) => {
+withConfig.test("forget needs a confirmation or --yes, and a valid cluster id", async ({ run }) => {
   const ask = await run("forget", "metadata", "--cluster-id", "c1");
   assert.deepEqual([ask.code, ask.err], [
     64,
@@ -19,7 +19,7 @@ withConfig.test("forget asks a person; without a terminal it wants --yes, and an
   );
 });
 
-withConfig.test("hosts that cannot be asked may hold the cluster: nothing is taken away", async ({ run }) => {
+withConfig.test("forget deletes nothing while a host is unreachable", async ({ run }) => {
   const { code, out, err } = await run("forget", "metadata", "--yes", "--cluster-id", "c1");
   assert.deepEqual([code, out], [3, ""]);
   assert.match(err, /^metadata: nothing was deleted\n {2}S24 {4}n1 cannot be checked: /);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { HostsDocument } from "../../../src/report/hosts_json.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
-withConfig.test("hosts ends with 3 while one cannot be managed, in every format, and writes nothing", async ({ run, dir }) => {
+withConfig.test("`hosts` exits with 3 in every format if a host cannot be managed, and writes nothing", async ({ run, dir }) => {
   for (const format of ["text", "json", "yaml"]) {
     const { code, out, err } = await run("hosts", "-o", format);
     assert.deepEqual([code, err], [3, ""], format);
@@ -12,7 +12,7 @@ withConfig.test("hosts ends with 3 while one cannot be managed, in every format,
   assert.deepEqual((await Array.fromAsync(Deno.readDir(dir))).map((e) => e.name), ["quorate.yaml"]);
 });
 
-emptyFolder.test("a host that several configs name is asked for once, and two of one name are two", async ({ run, write, dir }) => {
+emptyFolder.test("`hosts` checks a shared host once, and keeps two hosts with the same name apart", async ({ run, write, dir }) => {
   await Deno.mkdir(`${dir}/conf.d`);
   await write("conf.d/a.yaml", unreachable);
   const other = unreachable.replace("metadata:", "locks:").replace("n1, n2, n3", "n4").replace(
@@ -25,6 +25,6 @@ emptyFolder.test("a host that several configs name is asked for once, and two of
   assert.deepEqual(found, ["n1 127.0.0.1", "n2 127.0.0.2", "n3 127.0.0.3", "n4 127.0.0.4", "n4 127.0.0.5"]);
 });
 
-emptyFolder.test("hosts takes no name: all are asked", async ({ run }) => {
+emptyFolder.test("`hosts` accepts no host name as an argument", async ({ run }) => {
   assert.equal((await run("hosts", "n1")).code, 64);
 });

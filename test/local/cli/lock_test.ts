@@ -39,7 +39,7 @@ Deno.test("lock: names an etcd of the config or endpoints; durations, files and 
   assert.deepEqual([other?.lock?.ca, other?.lock?.cert, other?.lock?.key], ["ca.pem", "~/c", "/k"]);
 });
 
-Deno.test("lock: an etcd of the config that never forgets is warned of, and one that does is not", () => {
+Deno.test("lock: an etcd without automatic compaction gets a warning", () => {
   const warned = (text: string): number =>
     parseConfig(text, "q.yaml", configFormat).problems.filter((p) =>
       /never deletes old revisions/.test(p.message)
@@ -52,7 +52,7 @@ Deno.test("lock: an etcd of the config that never forgets is warned of, and one 
   assert.equal(warned(config("{ etcd: ['http://e:1'] }")), 0);
 });
 
-Deno.test("lock: what is wrong with it is said at its place", () => {
+Deno.test("lock: invalid settings are reported with their positions", () => {
   assert.deepEqual(said("{ etcd: lokcs }"), [
     "3:15 lokcs is not under services:; the name of an etcd service in this file, or a list of URLs; locks?",
   ]);

@@ -18,7 +18,7 @@ withConfig.test("commands that write nothing work without the right to write, an
   assert.deepEqual(codes.filter(([, code, err]) => code !== 0 || err !== ""), [["paln", 64, ""]]);
 });
 
-withConfig.test("commands that write have the right to", async ({ execute, dir }) => {
+withConfig.test("commands that write files get the write permission", async ({ execute, dir }) => {
   const codes: number[] = [];
   for (const line of ["init sample.yaml", "apply"]) {
     const { code, err } = await execute(...line.split(" "));

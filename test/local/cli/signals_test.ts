@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
-emptyFolder.test("a second interrupt ends a run at once with 130, the first one only asks", async ({ start, write }) => {
+emptyFolder.test("the first interrupt asks a run to stop, and the second exits at once with 130", async ({ start, write }) => {
   // Hosts that take a connection and never say a word: the run waits for them.
   using host = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const ssh = `port: ${host.addr.port}, connectTimeout: 60s`;

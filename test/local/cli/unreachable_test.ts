@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Event } from "../../../src/model/event.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
-withConfig.test("status ends with 0 once it could look, and has the shape of the contract", async ({ run, dir }) => {
+withConfig.test("status exits with 0 after any completed check, and its JSON has the documented shape", async ({ run, dir }) => {
   const { code, out } = await run("status", "-o", "json");
   assert.equal(code, 0);
   const { schemaVersion, services: [service] } = JSON.parse(out);
@@ -75,7 +75,7 @@ withConfig.test("apply -o json writes one event a line, each with its time, run 
   );
 });
 
-withConfig.test("a memory that is damaged fails the run and says what to do, and is reported by plan too", async ({ run, dir, write }) => {
+withConfig.test("damaged state fails apply with advice, and plan reports it too", async ({ run, dir, write }) => {
   await Deno.mkdir(`${dir}/state/memory`, { recursive: true });
   await write("state/memory/metadata.json", "{");
   for (const command of ["apply", "plan"]) {
@@ -103,7 +103,7 @@ withConfig.test("explain works out the steps of a case without touching a host",
   assert.equal((await run("explain", "add", "--node", "n9")).code, 64);
 });
 
-withConfig.test("a reader that goes away ends nothing with an error", async ({ start }) => {
+withConfig.test("a closed output pipe causes no error", async ({ start }) => {
   const child = start("apply", "-o", "json");
   await child.stdout.cancel();
   const { code } = await child.status;
@@ -118,7 +118,7 @@ withConfig.test("a state directory that cannot be made stops no check, and the r
   assert.match(err, /the journal in \S+ could not be written/);
 });
 
-emptyFolder.test("a webhook that is not there changes no exit code, and its secret is printed nowhere", async ({ run, write, dir }) => {
+emptyFolder.test("an unreachable webhook changes no exit code, and its secret is not printed", async ({ run, write, dir }) => {
   const at = unreachable.replace("100ms", "100ms, alertAfter: 0s");
   await write("quorate.yaml", `${at}alerts: { webhook: "http://127.0.0.1:9/s3cret" }\n`);
   const { code, out, err } = await run("apply", "-v");
@@ -155,7 +155,7 @@ withConfig.test("journal --follow prints what runs write, and ends when nobody r
   assert.equal((await child.status).code, 0);
 });
 
-withConfig.test("a damaged memory keeps status from looking, and what is advised instead looks", async ({ run, dir }) => {
+withConfig.test("status fails on damaged state, and the command that it advises works", async ({ run, dir }) => {
   await Deno.mkdir(`${dir}/state/memory`, { recursive: true });
   await Deno.writeTextFile(`${dir}/state/memory/metadata.json`, "{");
   const { code, out } = await run("status");
@@ -166,7 +166,7 @@ withConfig.test("a damaged memory keeps status from looking, and what is advised
   assert.deepEqual([looked.code, looked.out.includes("metadata: state unknown")], [0, true]);
 });
 
-withConfig.test("restore refuses what is no snapshot, and fails where there is none: no rule said no to that", async ({ run, dir, write }) => {
+withConfig.test("restore refuses an invalid snapshot, and fails without a refusal if there is none", async ({ run, dir, write }) => {
   const restored = async (...more: readonly string[]) => {
     const { code, err } = await run("restore", "metadata", "--dry-run", ...more);
     return [code, err];

@@ -6,7 +6,7 @@ import { emptyFolder } from "../../files/cli/run.ts";
 
 const version = /^quorate \d+\.\d+\.\d+(-dev)? \(Deno \d+\.\d+\.\d+, from source\)\n$/;
 
-Deno.test("the version is answered before anything is asked of the system", async () => {
+Deno.test("--version needs no access to the system", async () => {
   const main = new URL("../../../src/main.ts", import.meta.url).pathname;
   const args = ["run", "--no-prompt", "--no-check", main, "--version"];
   const { code, stdout } = await new Deno.Command(Deno.execPath(), { args }).output();

@@ -7,7 +7,7 @@ import { inFolder, unreachable } from "../../files/cli/run.ts";
 import { shapes } from "./shapes.ts";
 import { configFormat } from "../../files/config/plugins.ts";
 
-Deno.test("three times the input takes about three times the work, whatever its shape", async () => {
+Deno.test("the work of reading a config grows linearly with its size, whatever its shape", async () => {
   const args = ["run", "-A", "--no-check", new URL("work.ts", import.meta.url).pathname, "200", "600"];
   const { stdout, stderr } = await new Deno.Command(Deno.execPath(), { args }).output();
   assert.ok(stdout.length > 0, new TextDecoder().decode(stderr));
@@ -31,7 +31,7 @@ Deno.test("a file over the limit, and a device without end, are refused", () =>
     assert.equal((await run("validate", "-c", "full.yaml")).code, 0);
   }));
 
-Deno.test("a pipe is read if it is named; in a folder, it and a large file hold up no other config", () =>
+Deno.test("a named pipe is read as a config, and in a folder neither it nor a large file blocks others", () =>
   inFolder(async ({ run, write, dir }) => {
     await new Deno.Command("mkfifo", { args: [`${dir}/b.yaml`] }).output();
     const [{ code }] = await Promise.all([run("validate", "-c", "b.yaml"), write("b.yaml", unreachable)]);

@@ -59,7 +59,7 @@ Deno.test("a judge refuses with its evidence, also if that has several lines", a
   assert.deepEqual([refusal?.rule, refusal?.evidence, refusal?.unblock], ["S12", "one; two", "correct it"]);
 });
 
-Deno.test("a wait fetches all facts again", async () => {
+Deno.test("a judged command fetches all facts again after a wait", async () => {
   const heard: string[] = [];
   const w = judgedBy((_, { out }): Judgement => {
     heard.push(out);
@@ -95,7 +95,7 @@ Deno.test("a judged command fails where no judge reads it, and the runbook asks 
   );
 });
 
-Deno.test("a judged step changes nothing", () => {
+Deno.test("a judged step may not declare a change", () => {
   assert.equal(flawOf(asking), undefined);
   assert.match(flawOf({ ...asking, effect: restarts(host("n4")) }) ?? "", /only fetches facts/);
 });

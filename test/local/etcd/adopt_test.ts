@@ -16,7 +16,7 @@ async function probed(host: Host): Promise<Asks> {
   return asks;
 }
 
-Deno.test("the probe finds a process, how it was started, and its unit's files; of credentials only the names", async () => {
+Deno.test("etcd's probe finds the process, its command and its unit's files, and only the names of credentials", async () => {
   await using host = new Host();
   const file = host.write(
     "etc/env file",
@@ -46,7 +46,7 @@ Deno.test("the probe finds a process, how it was started, and its unit's files; 
   assert.deepEqual(host.calls(), [], "systemctl changed nothing");
 });
 
-Deno.test("where nothing runs, the probe says so", async () => {
+Deno.test("etcd's probe reports that no process runs", async () => {
   await using host = new Host();
   const asks = await probed(host);
   assert.deepEqual([asks.processes?.code, asks.processes?.out], [0, ""]);

@@ -32,12 +32,12 @@ AiEAuda+UCfYGC32aiOcqgZ/HoHXZcJnTRmb5HTlC9dbnTo=
 const begin = Date.UTC(2026, 11, 18, 2, 58, 1);
 const end = Date.UTC(2027, 0, 27, 2, 58, 1);
 
-Deno.test("the end of a certificate is read, written with two or four digits of the year", () => {
+Deno.test("a certificate's expiry is read with a two-digit or a four-digit year", () => {
   assert.deepEqual(validityOf(`text before it\n${soon}${late}`), { from: begin, until: end });
   assert.deepEqual(validityOf(late), { from: begin, until: Date.UTC(2065, 3, 17, 2, 58, 1) });
 });
 
-Deno.test("a certificate that is damaged anywhere has an end or none, and breaks nothing", () => {
+Deno.test("reading the expiry of a damaged certificate never throws", () => {
   for (let at = 0; at < soon.length; at++) {
     validityOf(soon.slice(0, at) + "A" + soon.slice(at + 1));
     validityOf(soon.slice(0, at) + soon.slice(at + 7));
@@ -65,7 +65,7 @@ Deno.test("a certificate that cannot be read is reported, and a key in the same 
   ]);
 });
 
-Deno.test("a certificate that the node's clock is past, or has not come to, is why etcd does not answer", () => {
+Deno.test("a certificate that is expired or not yet valid is reported as the reason why etcd does not answer", () => {
   const at = (ms: number) => {
     const options = {
       ...plain,

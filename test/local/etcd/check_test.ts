@@ -25,7 +25,7 @@ Deno.test("a healthy member is asked for its status, a write, a linearizable rea
   assert.match(host.lines()[0] ?? "", new RegExp(` 3 http://127.0.0.1:${host.port} +$`));
 });
 
-Deno.test("where no process lives etcdctl is not called", async () => {
+Deno.test("the check does not call etcdctl if no etcd runs", async () => {
   await using host = new EtcdHost(healthy);
   const facts = await host.look({ ...host.options(), clientPort: 1, peerPort: 2 });
   assert.deepEqual(host.lines(), []);
@@ -33,7 +33,7 @@ Deno.test("where no process lives etcdctl is not called", async () => {
   assert.equal(facts.installed, "3.5.30");
 });
 
-Deno.test("a stranger that listens where no process of the service lives is seen, and not asked", async () => {
+Deno.test("the check notices a foreign listener on etcd's port, and does not query it", async () => {
   await using host = new EtcdHost(healthy);
   const { view, process } = await host.look();
   assert.deepEqual([host.lines(), process, view?.identity, view?.linearizable], [
@@ -58,7 +58,7 @@ Deno.test("a learner is asked for its status only", async () => {
   assert.deepEqual([(await host.look()).view?.role, host.asked()], ["learner", ["status"]]);
 });
 
-Deno.test("a leader that was elected while the read waited is seen", async () => {
+Deno.test("the check notices a leader that was elected during its read", async () => {
   await using host = new EtcdHost({ ...healthy, status: noQuorum.status ?? {} as Asks[string] });
   await host.run();
   await host.look();
@@ -81,7 +81,7 @@ Deno.test("the check of a recovery waits for no election, but still tests a memb
   }
 });
 
-Deno.test("an etcd that hangs costs its status alone, and the rest of the node is known", async () => {
+Deno.test("a hanging etcd leaves only its status unknown, and the node's other facts are read", async () => {
   await using host = new EtcdHost(healthy, "hangs");
   host.write("hangs", "");
   await host.run();
@@ -113,7 +113,7 @@ Deno.test("the node's own address goes before localhost, which a certificate may
   }
 });
 
-Deno.test("credentials are the options', then the node's own; what would break etcdctl is left out", async () => {
+Deno.test("the options' credentials override the node's, and variables that would break etcdctl are dropped", async () => {
   await using host = new EtcdHost(healthy);
   await host.run();
   const ctlEnv = host.write(
@@ -127,7 +127,7 @@ Deno.test("credentials are the options', then the node's own; what would break e
   );
 });
 
-Deno.test("a file of credentials that cannot be read is said, and nothing is asked", async () => {
+Deno.test("an unreadable credentials file is reported, and etcd is not queried", async () => {
   await using host = new EtcdHost(healthy);
   await host.run();
   const { view } = await host.look({ ...host.options(), ctlEnv: "/nowhere/ctl.env" });
@@ -138,7 +138,7 @@ Deno.test("a file of credentials that cannot be read is said, and nothing is ask
   ]);
 });
 
-Deno.test("a directory that the process was told and the config does not name is seen", async () => {
+Deno.test("the check notices that etcd runs with another data directory than the config names", async () => {
   await using host = new EtcdHost(healthy);
   await host.run();
   const { data } = await host.look({ ...host.options(), dataDir: host.path("data") });
@@ -152,7 +152,7 @@ Deno.test("a directory that the process was told and the config does not name is
   assert.match((await other.look()).data.why ?? "", /the service uses .*\/elsewhere, but Quorate expects/);
 });
 
-Deno.test("a unit's file or flags that name another directory are seen while it is stopped", async () => {
+Deno.test("the check notices another data directory in a stopped unit's file or flags", async () => {
   await using host = new EtcdHost(healthy);
   host.write("etc/env", "# ETCD_DATA_DIR=/comment\nETCD_DATA_DIR='/from the file'\n");
   assert.match((await host.look()).data.why ?? "", /the service uses \/from the file,/);
@@ -166,7 +166,7 @@ Deno.test("a unit's file or flags that name another directory are seen while it 
   assert.match((await host.look()).data.why ?? "", /the service uses \/flag,/);
 });
 
-Deno.test("a package's own directory matters only where it holds something", async () => {
+Deno.test("the package's default data directory matters only if it is not empty", async () => {
   await using host = new EtcdHost(healthy);
   // Both words of the fake systemctl's answer are looked through.
   host.unit({
@@ -243,7 +243,7 @@ Deno.test("peers are asked at their own URLs, voters by a read and learners by t
   ]);
 });
 
-Deno.test("the settings of the file and those of the process are told apart, whatever the file ends with", async () => {
+Deno.test("the check separates the file's settings from the process's, however the file ends", async () => {
   for (
     const [file, settings] of [
       ['  ETCD_A=1\nETCD_B="2 \\\n 3"\nP=secret-1\n', { ETCD_A: "1" }],
@@ -260,7 +260,7 @@ Deno.test("the settings of the file and those of the process are told apart, wha
   }
 });
 
-Deno.test("only a program that runs and is not the former one has to prove itself", async () => {
+Deno.test("only a running binary that differs from the former one counts as an unconfirmed upgrade", async () => {
   await using host = new EtcdHost(healthy);
   const options = { ...host.options(), binary: host.path("bin/etcd") };
   const former = host.path("bin/etcd.quorate-former");
@@ -275,7 +275,7 @@ Deno.test("only a program that runs and is not the former one has to prove itsel
   assert.equal(await age(), undefined, "the new one is installed and was not started yet");
 });
 
-Deno.test("another etcd whose data lies inside this member's is told, and the member is not removed", async () => {
+Deno.test("another etcd's data inside a member's directory is reported, and prevents its removal", async () => {
   await using host = new EtcdHost(healthy);
   host.write("data/events/member/snap/db", "");
   assert.equal((await host.look()).settings?.nested, undefined, "a copy that nobody uses is in nobody's way");
@@ -291,7 +291,7 @@ Deno.test("another etcd whose data lies inside this member's is told, and the me
   assert.equal(told({ case: "restart", nodes: [n1] }), undefined);
 });
 
-Deno.test("a member whose data the config seeks one folder above is itself, and no other etcd", async () => {
+Deno.test("a member's data one folder below the configured directory is not taken for another etcd's", async () => {
   await using host = new EtcdHost(healthy);
   host.write("data/default/member/snap/db", "");
   const pid = await host.start({ ETCD_DATA_DIR: host.path("data/default") });
@@ -306,7 +306,7 @@ Deno.test("a member whose data the config seeks one folder above is itself, and 
   assert.match(data.why ?? "", /^the service uses .*\/data\/default, but Quorate expects /);
 });
 
-Deno.test("a member with its log outside of its data directory is told, and not removed", () => {
+Deno.test("a member whose log is outside its data directory is reported, and not removed", () => {
   const refused = (wal: string, change: Change) => {
     const settings = { ETCD_WAL_DIR: wal };
     return unmovableData(options, change, { nodes: { n1: { settings } } } as unknown as Observation)?.reason;

@@ -31,7 +31,7 @@ const ask = async (host: Host) => {
 };
 
 for (const [name, [bytes, ids]] of Object.entries(logs)) {
-  Deno.test(`etcd_disk_id reads whose data it is: ${name}`, async () => {
+  Deno.test(`etcd_disk_id reads the member and cluster ids: ${name}`, async () => {
     await using host = new Host();
     host.write(segment, hex(bytes));
     assert.deepEqual(await ask(host), { code: 0, out: ids, err: "" });
@@ -116,7 +116,7 @@ for (const version of ["3.4.23", "3.5.30", "3.6.17", "3.7.4"]) {
     return (await ask(host)).out.trim().split(" ").slice(2).join(" ");
   };
 
-  Deno.test(`etcd ${version}: a package's default tells whether anybody has written to it`, async () => {
+  Deno.test(`etcd ${version}: the data of a package's default instance shows whether it was written to`, async () => {
     assert.equal(await words(log), "pristine unwritten");
     const whole = [...log, ...new Array<number>((8 - log.length % 8) % 8).fill(0)];
     assert.equal(await words([...whole, ...entry(0, [])]), "pristine unwritten", "a leader was elected");
@@ -143,7 +143,7 @@ const blank = {
     "000e00000000000082080510aee7d38c0c1a04080010",
 };
 for (const [version, bytes] of Object.entries(blank)) {
-  Deno.test(`etcd ${version}: a log that holds nothing is told, and none that may hold something`, async () => {
+  Deno.test(`etcd ${version}: a log is reported as empty only if that is certain`, async () => {
     const log = [...hex(bytes)];
     const whole = [...log, ...new Array<number>((8 - log.length % 8) % 8).fill(0)];
     const word = async (bytes: readonly number[], more?: string): Promise<string | undefined> => {
@@ -277,7 +277,7 @@ Deno.test("a first start that failed leaves no data: a database without a member
   assert.equal((await ask(host)).code, 1);
 });
 
-Deno.test("what cannot be judged is not called empty", async () => {
+Deno.test("an etcd data directory that cannot be inspected is not reported as empty", async () => {
   for (
     const [file, content, why] of [
       ["data/member/snap/db", "\0\0members\0", /a database without its log/],

@@ -21,7 +21,7 @@ async function host(gateway?: Gateway): Promise<EtcdHost> {
 }
 const shown = ({ view }: NodeFacts) => [view?.identity, view?.linearizable, view?.local, view?.members];
 
-Deno.test("a healthy member tells all over HTTP, and the same as by etcdctl", async () => {
+Deno.test("a healthy member yields the same facts over HTTP as through etcdctl", async () => {
   await using short = await host(() => all);
   const facts = await short.look();
   assert.deepEqual(short.lines(), []);
@@ -44,7 +44,7 @@ Deno.test("a healthy member tells all over HTTP, and the same as by etcdctl", as
   ]);
 });
 
-Deno.test("a learner tells its status over HTTP, although it serves nothing else", async () => {
+Deno.test("a learner reports its status over HTTP, although it serves nothing else", async () => {
   const refused = "HTTP/1.0 503 Service Unavailable\r\nContent-Length: 2\r\n\r\n{}";
   const itself = answer(status.replace(/\}$/, ',"isLearner":true}'));
   await using one = await host(() => itself + refused + refused);
@@ -52,13 +52,13 @@ Deno.test("a learner tells its status over HTTP, although it serves nothing else
   assert.deepEqual([one.lines(), view?.role, view?.local, view?.linearizable], [[], "learner", "yes", "no"]);
 });
 
-Deno.test("a list that is too long to tell its length is whole where the connection ends", async () => {
+Deno.test("a long member list without Content-Length is read to the end of the connection", async () => {
   await using one = await host(() => first + answer(read) + answer(members, ""));
   const { view } = await one.look();
   assert.deepEqual([one.lines(), view?.members?.length], [[], 3]);
 });
 
-Deno.test("an answer is as long in bytes as it says, whatever the names of members and the node's locale", async () => {
+Deno.test("Content-Length is counted in bytes, whatever the members' names and the node's locale", async () => {
   const named = members.replace(/"name":"[^"]*"/, '"name":"é1"');
   const length = new TextEncoder().encode(named).length;
   await using one = await host(() => first + answer(read) + answer(named, `Content-Length: ${length}\r\n`));
@@ -86,7 +86,7 @@ const bad: Readonly<Record<string, Gateway>> = {
     answer(status.replace(/"leader":"\d+",/, "")) + all.slice(answer(status).length),
 };
 for (const [name, gateway] of Object.entries(bad)) {
-  Deno.test(`${name} proves nothing over HTTP: etcdctl has the say`, async () => {
+  Deno.test(`the check falls back from HTTP to etcdctl for ${name}`, async () => {
     await using one = await host(gateway);
     const { view } = await one.look();
     assert.deepEqual(one.asked(), ["status", "alarm list", "get", "member list"]);
@@ -94,14 +94,14 @@ for (const [name, gateway] of Object.entries(bad)) {
   });
 }
 
-Deno.test("whoever answers for a disk that names no member proves nothing over HTTP", async () => {
+Deno.test("an HTTP answer is not trusted if the disk names no member", async () => {
   await using one = await host(() => all);
   Deno.removeSync(one.path("data"), { recursive: true });
   const { view } = await one.look();
   assert.deepEqual([one.asked().length, view?.identity?.memberId], [4, "c43a67ce07cdef7a"]);
 });
 
-Deno.test("that etcdctl had to be asked is told to whoever wants to know all", async () => {
+Deno.test("the fallback to etcdctl is reported in verbose output", async () => {
   const off = "HTTP/1.0 404 Not Found\r\nContent-Length: 9\r\n\r\nnot found";
   await using one = await host(() => off);
   const { notices } = await one.look();
@@ -115,7 +115,7 @@ Deno.test("that etcdctl had to be asked is told to whoever wants to know all", a
   assert.deepEqual((await other.look()).notices.filter((n) => n.minor), []);
 });
 
-Deno.test("without bash, or with one that cannot connect, etcdctl has the say", async () => {
+Deno.test("the check uses etcdctl if bash is missing or cannot connect", async () => {
   for (
     const program of [
       "exit 127\n",
@@ -131,7 +131,7 @@ Deno.test("without bash, or with one that cannot connect, etcdctl has the say", 
   }
 });
 
-Deno.test("a password goes over the connection once, and stands in no argument", async () => {
+Deno.test("a password is sent once over HTTP, and appears in no process's arguments", async () => {
   const gateway: Gateway = (requests) =>
     requests.includes("auth/authenticate") ? answer('{"header":{},"token":"secret.7"}') : all;
   await using one = await host(gateway);
@@ -145,7 +145,7 @@ Deno.test("a password goes over the connection once, and stands in no argument",
   assert.doesNotMatch(one.read("arguments"), /p"w|secret/);
 });
 
-Deno.test("that authentication is on is seen where users log in by certificate, and etcdctl has the say", async () => {
+Deno.test("the check detects authentication by certificate, and falls back to etcdctl", async () => {
   const refused = 'HTTP/1.0 400 Bad Request\r\n\r\n{"error":"etcdserver: user name is empty","code":3}';
   // Before 3.5.28 the status was told to everybody.
   for (const said of [refused, first + refused]) {
@@ -161,7 +161,7 @@ Deno.test("that authentication is on is seen where users log in by certificate, 
   assert.equal(detailsOf(await off.look()).passwords, undefined);
 });
 
-Deno.test("a password before authentication is on is no matter", async () => {
+Deno.test("a configured password does no harm while authentication is off", async () => {
   const off = 'HTTP/1.0 400 Bad Request\r\n\r\n{"error":"etcdserver: authentication is not enabled"}';
   await using one = await host((requests) => requests.includes("auth/authenticate") ? off : all);
   const ctlEnv = one.write("etc/ctl.env", "ETCDCTL_USER=root\nETCDCTL_PASSWORD=pw\n");

@@ -59,7 +59,7 @@ Deno.test("a pod whose key is missing is neither sealed nor added", async () => 
   }
 });
 
-Deno.test("a manifest whose data is not where the config says is a flaw", () => {
+Deno.test("a manifest with another data directory than the config's is reported", () => {
   const flaw = (from: string, to: string) =>
     flawOf(readManifest(MANIFEST.replace(from, to)), "/var/lib/etcd");
   assert.equal(flaw("- --data-dir=/var/lib/etcd", '- "--data-dir=/var/lib/etcd" # quoted'), undefined);
@@ -109,7 +109,7 @@ Deno.test("a database that changes during every read proves no empty cluster, bu
   assert.deepEqual([await read(""), await read("a reused page"), await read("removed")], [2, 2, 1]);
 });
 
-Deno.test("an impostor reports neither health nor members", () => {
+Deno.test("an empty cluster that has a member's ids yields neither health nor a member list", () => {
   const header = '"header":{"cluster_id":"193","member_id":"161"}';
   const asks = {
     manifest: answered(MANIFEST),

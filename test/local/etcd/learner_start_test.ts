@@ -41,7 +41,7 @@ Deno.test("a member is not restarted unless a voter confirms that it is still a 
   for (const result of results) assert.deepEqual(result, [3, ""]);
 });
 
-Deno.test("any other start is left alone, and its exit code is passed on", async () => {
+Deno.test("a start that is not a stuck learner's is not repeated, and its exit code is passed on", async () => {
   const results = await Promise.all([
     start("db", 1),
     // In the order in which etcd creates them: the `.snap` file alone would look like a finished transfer.

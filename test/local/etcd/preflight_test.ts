@@ -101,7 +101,7 @@ const FLAGGED = { ExecStart: "{ path=/etcd ; argv[]=/etcd --name=n1 ; ignore_err
 const reached = (line: string) => `quorate-reached\n${line}\n`;
 const UNBOUND = "listen tcp [fd00::1]:2380: bind: cannot assign requested address";
 
-Deno.test("S12: a node refuses with etcd's own words where etcd does not start", async () => {
+Deno.test("S12: a failed test start is refused with etcd's own error", async () => {
   for (
     const [line, told] of [
       [
@@ -129,7 +129,7 @@ Deno.test("S12: a node refuses if etcd tries to use another data directory, whic
   }
 });
 
-Deno.test("S12: a node never refuses only because it could not try", async () => {
+Deno.test("S12: a test start that could not run is no reason to refuse", async () => {
   for (
     const [of, told] of [
       [{ systemd: 230 }, /is not known: that takes systemd 240/],
@@ -149,7 +149,7 @@ Deno.test("S12: a node never refuses only because it could not try", async () =>
   }
 });
 
-Deno.test("S12: a unit that must be told by a mount which cluster to join is refused where systemd mounts nothing", async () => {
+Deno.test("S12: a join that must override the unit's flags is refused before systemd 240", async () => {
   const flags = {
     ExecStart: "{ path=/etcd ; argv[]=/etcd --initial-cluster-state=new ; ignore_errors=no ; pid=0 }",
   };
@@ -306,7 +306,7 @@ Restart=no
   }
 });
 
-Deno.test("a node that starts etcd takes the seat, also where its unit asks etcd for its version first", async () => {
+Deno.test("a node passes the test start even if its unit first asks etcd for its version", async () => {
   using listens = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const of = { runs: true, port: listens.addr.port };
   for (const says of [`quorate-reached ${Deno.pid}\n`, `quorate-reached 1\nquorate-reached ${Deno.pid}\n`]) {

@@ -17,7 +17,7 @@ async function ran(host: Host, script: string): Promise<string> {
   return out.replaceAll("\n", " ").trim();
 }
 
-Deno.test("what was made of stopped data is used, unless anything was written since, or another cluster is wanted", async () => {
+Deno.test("prepared recovery data is reused, unless the source has changed or another cluster is wanted", async () => {
   for (
     const [between, token, made] of [
       ["", "token", "made"],
@@ -57,14 +57,14 @@ Deno.test("the copy of a running member is used if its database was at rest, and
   }
 });
 
-Deno.test("a rehearsal that fails leaves nothing", async () => {
+Deno.test("a failed rehearsal of a recovery leaves no files", async () => {
   await using host = new Host();
   host.write("data/member/wal/1.wal", "log");
   const next = `ls -A ${host.path("data")}.quorate-next 2>&1 | tail -n 1`;
   assert.match(await ran(host, `fails=yes; etcd_rehearse ${words(host)} || ${next}`), /^made .*No such file/);
 });
 
-Deno.test("a log that etcd had to cut off is not gone on with, since acknowledged writes may have been in it", async () => {
+Deno.test("a recovery stops if etcd had to truncate the log, because acknowledged writes may be lost", async () => {
   await using host = new Host();
   host.write("data/member/wal/1.wal", "log");
   const whole = () => host.sh(`${nodeShell}\n${etcdShell}\netcd_whole ${host.path("data")} etcd\n`);
@@ -75,7 +75,7 @@ Deno.test("a log that etcd had to cut off is not gone on with, since acknowledge
   assert.match(err, /the end of the log is torn: `systemctl start/);
 });
 
-Deno.test("why etcd cannot replay a log is told by this try, not by an earlier one", async () => {
+Deno.test("a failed replay reports the error of this attempt, not of an earlier one", async () => {
   await using host = new Host();
   const log = host.write("quorate-replay-etcd.log", "no such file\n");
   host.program("systemd-run", `printf '%s\\n' 'crc mismatch' 'goroutine 1 [running]:' >>${log}; exit 1\n`);

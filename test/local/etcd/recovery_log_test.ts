@@ -72,7 +72,7 @@ const run = async (host: Host, command: string) => {
 };
 const end = (host: Host) => run(host, `etcd_log_end ${host.path("data")}`);
 
-Deno.test("a log ends with its last entry, whatever was written of Raft's state behind it", async () => {
+Deno.test("the end of a log is its last entry, whatever Raft state follows it", async () => {
   for (const [term, index, size] of [[2n, 9n, 0], [3n, 200n, 100], [300n, 1_000_000_007n, 70_000]] as const) {
     await using host = new Host();
     const segment = new Segment().add(1, [8, 1, 16, 2]).add(2, entry(2n, 8n, 3)).add(
@@ -108,7 +108,7 @@ const recorded = [...Deno.readDirSync(new URL("../../unit/etcd/logs", import.met
   .filter((name) => name.endsWith(".gz")).sort();
 for (const name of recorded) {
   const [, version, term, index] = /^(\S+)-(\d+)-(\d+)\.gz$/.exec(name) ?? [];
-  Deno.test(`etcd ${version}: the end of a log is read as etcd tells it, and all of it can be committed`, async () => {
+  Deno.test(`etcd ${version}: the end of a log matches what etcd reports, and all entries can be committed`, async () => {
     await using host = new Host();
     const log = new Uint8Array(
       gunzipSync(await Deno.readFile(new URL(`../../unit/etcd/logs/${name}`, import.meta.url))),
@@ -123,7 +123,7 @@ for (const name of recorded) {
   });
 }
 
-Deno.test("an entry without a term or an index is not taken for one", async () => {
+Deno.test("a log record without a term or an index is not read as an entry", async () => {
   for (const torn of [[16, 2], [24, 9], [0, 0, 0, 0, 0, 0]]) {
     await using host = new Host();
     host.write(first, new Segment().add(2, entry(2n, 9n, 5)).add(2, torn).whole());
@@ -131,7 +131,7 @@ Deno.test("an entry without a term or an index is not taken for one", async () =
   }
 });
 
-Deno.test("entries that a later leader wrote over do not count; nor does what a crash left torn", async () => {
+Deno.test("overwritten entries and a torn last record do not count for the end of a log", async () => {
   await using host = new Host();
   const segment = new Segment().add(2, entry(2n, 9n, 5)).add(2, entry(2n, 10n, 5)).add(2, entry(3n, 10n, 5));
   const torn = [...segment.bytes, 24, 0, 0, 0, 0, 0, 0, 0, ...new Array<number>(24).fill(0)];
@@ -139,7 +139,7 @@ Deno.test("entries that a later leader wrote over do not count; nor does what a 
   assert.equal((await end(host)).out, `3 10 ${path} ${segment.bytes.length} ${segment.sum}\n`);
 });
 
-Deno.test("of several segments the last counts; one that was just cut tells by its name and its state", async () => {
+Deno.test("the end of a log comes from its last segment, or from the name and state of a new one", async () => {
   await using host = new Host();
   host.write(first, new Segment().add(2, entry(2n, 9n, 5)).whole());
   const cut = new Segment().add(1, [8, 1, 16, 2]).add(3, state(4n, 1n, 254n));
@@ -147,7 +147,7 @@ Deno.test("of several segments the last counts; one that was just cut tells by i
   assert.equal((await end(host)).out, `4 255 ${path} ${cut.bytes.length} ${cut.sum}\n`);
 });
 
-Deno.test("where there is no log there is none, and one that cannot be read is not taken for one", async () => {
+Deno.test("a missing log is reported as missing, and an unreadable log as unknown", async () => {
   await using host = new Host();
   assert.equal((await end(host)).code, 1);
   host.write(first, new Uint8Array(4096));
@@ -156,7 +156,7 @@ Deno.test("where there is no log there is none, and one that cannot be read is n
   assert.equal((await end(host)).code, 2);
 });
 
-Deno.test("all of a log is committed by one record more, whose checksum goes on from the last", async () => {
+Deno.test("one appended record with a continued checksum commits the whole log", async () => {
   for (const [term, index] of [[2n, 9n], [5n, 16_384n], [70_000n, 2n ** 40n]] as const) {
     await using host = new Host();
     const segment = new Segment().add(1, [8, 1, 16, 2]).add(2, entry(term, index, 40)).add(

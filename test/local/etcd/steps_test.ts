@@ -12,7 +12,7 @@ const log =
 const holds = (host: Host, id: string) =>
   host.sh(`${nodeShell}\n${etcdShell}\nquorate_holds ${host.path("data")} ${id} etcd_disk_id\n`);
 
-Deno.test("a latch may be written where the member's own data lies, and nowhere else", async () => {
+Deno.test("a latch is written only on a node that has the member's own data", async () => {
   await using host = new Host();
   host.write(
     "data/member/wal/0000000000000000-0000000000000000.wal",

@@ -49,7 +49,7 @@ Deno.test("a continued line of a Windows file is replaced as a whole", async () 
   assert.equal(out, "node.id=1\r\nkept=1\r\nlog.dirs=/c\n");
 });
 
-Deno.test("a format is found in the unit and in its scripts, and no secret leaves the node", async () => {
+Deno.test("Kafka's format command is found in the unit and its scripts, and no secret leaves the node", async () => {
   const tool = "/k/bin/kafka-storage.sh";
   for (
     const [pre, script, source, does] of [

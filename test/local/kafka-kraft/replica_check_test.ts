@@ -104,7 +104,7 @@ Deno.test("a broker may stop if another one has each of its partitions", async (
   assert.deepEqual(await judgeStop({ topics, folders: ["t0-0"] }), { said: "passed", pauses: [] });
 });
 
-Deno.test("a refusal names the first partitions", async () => {
+Deno.test("the refusal to stop a broker names the first affected partitions", async () => {
   const { said } = await judgeStop({ topics: topicsOn(1) });
   assert.match(said, /^refused: stopping n1 would take t0-0, .*, t7-0 and 52 more offline/);
 });

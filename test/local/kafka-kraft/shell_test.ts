@@ -18,7 +18,7 @@ async function run(
   return [code, new TextDecoder().decode(stdout)];
 }
 
-Deno.test("a directory is a member's, blank, empty, or unknown; a broker's is never set aside", async () => {
+Deno.test("a Kafka directory is classified as a member's, blank, empty or unknown, and a broker's is kept", async () => {
   const meta = { "meta.properties": "#\ncluster.id=a-b_c\ndirectory.id=D\nnode.id=7\nversion=1" };
   const formatted = { "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint": "x" };
   const log = { "__cluster_metadata-0/00000000000000000000.log": "x" };
@@ -68,7 +68,7 @@ Deno.test("a property is set in its place, and taking it back restores the file"
   assert.equal(await run(`kafka_set_id ${file} 4`), before.replace("id=3 ", "id=4"));
 });
 
-Deno.test("only the vote for itself in a lost election is deleted", async () => {
+Deno.test("a controller's stored vote is deleted only if it is for itself in a lost election", async () => {
   const state = (leader: number, vote: string) => `{"leaderId":${leader},"votedId":${vote},"data_version":1}`;
   const file = "__cluster_metadata-0/quorum-state";
   const asCaller = 'kafka_find_user() { :; }; kafka_as_user() { "$@"; }';

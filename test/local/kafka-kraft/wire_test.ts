@@ -134,7 +134,7 @@ Deno.test("the record of a recovery names its member as the only voter", async (
   assert.match(out, new RegExp(`000002${N3_HEX}020b${hexOf("CONTROLLER")}036e332385000000000100000000$`));
 });
 
-Deno.test("the voters are read from the last such record in the log", async () => {
+Deno.test("Kafka's voters are read from the last voters record in the log", async () => {
   using folder = tempFolder({}, "__cluster_metadata-0");
   const log = `${folder.path}/__cluster_metadata-0`;
   const { out } = await onNode(

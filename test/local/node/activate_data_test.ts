@@ -28,7 +28,7 @@ const isDone = (host: Host): void => {
   assert.deepEqual(host.list(".").filter((n) => n.endsWith("-next")), []);
 };
 
-onHost.test("the latch is written, the old data goes aside, the new one comes in its place; twice is once", async (host) => {
+onHost.test("activating recovered data writes the latch and sets the old data aside, and is idempotent", async (host) => {
   host.write("data/member/ids", "c1 a1\n");
   ready(host);
   host.write("state/metadata/started", "quorate=1\n");
@@ -39,7 +39,7 @@ onHost.test("the latch is written, the old data goes aside, the new one comes in
   isDone(host);
 });
 
-Deno.test("killed before any of its moves, the same again goes on", async () => {
+Deno.test("the activation of recovered data resumes after a kill before any of its moves", async () => {
   // Each of these ends the shell where it would call it; so the moves before it are done, and no other.
   const moves = ["quorate_mark_place", "quorate_unmark", "quorate_set_aside", "mv", "rmdir"];
   for (const move of moves) {
@@ -56,14 +56,14 @@ Deno.test("killed before any of its moves, the same again goes on", async () => 
   }
 });
 
-onHost.test("on an empty host nothing is set aside, and nothing is given up", async (host) => {
+onHost.test("activating recovered data on an empty host sets nothing aside, and replaces no cluster", async (host) => {
   ready(host);
   assert.equal((await succeed(host, "none", "")).code, 0);
   assert.match(latch(host), /\nvoters=n1\n$/);
   assert.equal(asideOf(host), undefined);
 });
 
-onHost.test("another's data stays, so does what runs, and without data that is ready nothing is touched", async (host) => {
+onHost.test("activation changes nothing beside foreign data or a running member, or without prepared data", async (host) => {
   host.write("data/member/ids", "c1 a1\n");
   assert.match((await succeed(host)).err, /no data is ready/);
   ready(host);

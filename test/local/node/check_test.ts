@@ -25,7 +25,7 @@ async function look(host: Host, more: Partial<Service> = {}): Promise<CheckResul
   return { facts: readCheck(bytes, s, n1, { sentMs, receivedMs: Date.now() }), asks };
 }
 
-onHost.test("a node with nothing on it says so, and every word of it is known", async (host) => {
+onHost.test("the check of an empty node leaves no fact unknown", async (host) => {
   host.unit({ LoadState: "not-found", ActiveState: "inactive", UnitFileState: "", MainPID: "0" });
   const beganMs = Date.now();
   const { facts } = await look(host);
@@ -62,7 +62,7 @@ onHost.test("a plugin learns from cat's error that a mark is not there", async (
   }
 });
 
-onHost.test("what was set aside is read from its names, the oldest first, and nothing of another form", async (host) => {
+onHost.test("the check lists the directories that were set aside, the oldest first, and no other names", async (host) => {
   const names = [
     "data.quorate-20260301T120000Z-c1-a1",
     "data/.quorate-20260201T120000Z-c1-b2",
@@ -117,7 +117,7 @@ onHost.test("a process that was started by hand is found, and handed to the plug
   assert.equal(asks.said?.out, `${pid} metadata etcd.service ${host.path("data")}\n`);
 });
 
-onHost.test("answers come through byte for byte, whatever they hold", async (host) => {
+onHost.test("the check returns each answer byte for byte", async (host) => {
   const file = host.write("hostile", `"},]\\u0000 '$(id)' \x01\x1b \r\n\n{"quorate":1,\n end`);
   const { asks } = await look(host, {
     check: () => `ask a 30 cat ${file}\nask b 30 sh -c 'cat ${file} >&2; exit 7'`,
@@ -126,14 +126,14 @@ onHost.test("answers come through byte for byte, whatever they hold", async (hos
   assert.deepEqual(asks.b, { code: 7, out: "", err: host.read("hostile") });
 });
 
-onHost.test("bytes that are no UTF-8, and NUL, break nothing", async (host) => {
+onHost.test("invalid UTF-8 and NUL bytes do not break the check", async (host) => {
   const file = host.write("hostile", Uint8Array.from({ length: 512 }, (_, i) => i));
   const { facts, asks } = await look(host, { check: () => `ask a 30 cat ${file}` });
   assert.equal(asks.a?.out, new TextDecoder().decode(Deno.readFileSync(file)));
   assert.equal(facts.reached, true);
 });
 
-onHost.test("what hangs is ended at its deadline, and the rest of the check is there", async (host) => {
+onHost.test("a hanging question is killed at its deadline, and the rest of the check is returned", async (host) => {
   const { facts, asks } = await look(host, {
     check: () => `ask a 1 sh -c 'trap "" TERM; echo begun; while :; do sleep 9; done'\nask b 30 echo ok`,
   });
@@ -149,7 +149,7 @@ onHost.test("a systemctl that hangs leaves unit and process unknown", async (hos
   assert.deepEqual([facts.unit.load, facts.unit.active, facts.process], ["unknown", "unknown", "unknown"]);
 });
 
-onHost.test("a disk that hangs leaves the data unknown, and nobody waits for it any more", async (host) => {
+onHost.test("a hanging disk leaves the data unknown, and does not block the check", async (host) => {
   host.program(
     "stat",
     `[ "$1" != -f ] || { echo $$ >>${host.path("asked")}; exec sleep 60; }\nexec /usr/bin/stat "$@"\n`,
@@ -167,14 +167,14 @@ onHost.test("a disk that hangs leaves the data unknown, and nobody waits for it 
   assert.deepEqual(alive, []);
 });
 
-onHost.test("the disk is known on a host that is too busy to have asked it meanwhile", async (host) => {
+onHost.test("the check reports the disk even if a busy host has delayed that query", async (host) => {
   host.onSystemctl({ show: "rm -f .free" });
   const { facts } = await look(host);
   assert.equal(facts.data.place?.dataPath, Deno.realPathSync(host.path("data")));
   assert.ok((facts.disk?.totalBytes ?? 0) > 0);
 });
 
-onHost.test("an endless answer is cut off, and counts as none", async (host) => {
+onHost.test("an endless answer is cut off and discarded", async (host) => {
   const { facts, asks } = await look(host, { check: () => "ask a 5 cat /dev/zero" });
   assert.notEqual(asks.a?.code, 0);
   assert.ok((asks.a?.out.length ?? 0) <= 256 * 1024);
@@ -186,7 +186,7 @@ onHost.test("tools and programs that are missing are named", async (host) => {
   assert.deepEqual(facts.missing, ["etcdctl-of-nobody"]);
 });
 
-onHost.test("a service lacks only what it needs itself: another one may be at home on other nodes", async (host) => {
+onHost.test("each service is reported to lack only its own programs", async (host) => {
   const own = (name: string) => service(host, { name, programs: [`${name}ctl-of-nobody`] });
   const both = [own("etcd"), own("zookeeper")];
   const { bytes } = await host.sh(checkScript(both, n1));
@@ -194,7 +194,7 @@ onHost.test("a service lacks only what it needs itself: another one may be at ho
   assert.deepEqual(missing, [["etcdctl-of-nobody"], ["zookeeperctl-of-nobody"]]);
 });
 
-onHost.test("services are asked side by side, each by its own functions, and do not mix", async (host) => {
+onHost.test("the services of a node are checked in parallel, without mixing their functions or answers", async (host) => {
   const own = (name: string): Service =>
     service(host, {
       name,
@@ -225,7 +225,7 @@ onHost.test("questions about peers come back as answers", async (host) => {
   assert.deepEqual([asks?.["peer.1"]?.out, asks?.["peer.2"]?.code], ["one\n", 1]);
 });
 
-onHost.test("a fence is one when its mark, its drop-in and the silence agree", async (host) => {
+onHost.test("a node counts as fenced only with its mark, its drop-in and no process", async (host) => {
   host.write("state/metadata/fenced", "quorate=1\nunit=etcd.service\n");
   assert.equal((await look(host)).facts.fenced, "no");
   host.write("units/etcd.service.d/quorate-fence.conf", "");
@@ -262,7 +262,7 @@ async function latched(): Promise<Host> {
   return host;
 }
 
-Deno.test("an empty directory is told from a disk that is not mounted, also after the devices were renumbered", async () => {
+Deno.test("an empty directory is distinguished from an unmounted disk, even after devices were renumbered", async () => {
   await using host = await latched();
   assert.equal((await look(host)).facts.data.state, "empty");
   host.write("number", "82100000000\n");
@@ -274,7 +274,7 @@ Deno.test("an empty directory is told from a disk that is not mounted, also afte
   assert.match(data.why ?? "", /is empty, and what was mounted at \S+ is no longer mounted$/);
 });
 
-Deno.test("a disk that was formatted since takes the place of one that is gone, and not of one that is there", async () => {
+Deno.test("a newly formatted disk replaces the latched disk only if that disk is gone", async () => {
   await using host = await latched();
   const latch = host.path("state/metadata/latch");
   host.write("by-uuid/u-2", "");
@@ -288,7 +288,7 @@ Deno.test("a disk that was formatted since takes the place of one that is gone, 
   assert.equal((await look(host)).facts.data.state, "unknown");
 });
 
-Deno.test("where there is no udev the disks are asked themselves", async () => {
+Deno.test("without udev, the check reads the ids from the disks themselves", async () => {
   await using host = await latched();
   Deno.removeSync(host.path("by-uuid"), { recursive: true });
   host.program("blkid", 'case $1 in -p) echo u-2 ;; *) printf "u-0\\nu-2\\n" ;; esac\n');
@@ -298,7 +298,7 @@ Deno.test("where there is no udev the disks are asked themselves", async () => {
   assert.equal((await look(host)).facts.data.state, "unknown");
 });
 
-onHost.test("what is mounted is asked only where a mark says that there was data, and none is found", async (host) => {
+onHost.test("the check reads the mounts only if a mark records data that is missing", async (host) => {
   const ids = (said: string) => ({ check: () => `ask disk 0 echo ${said}` });
   const asked = async (said: string) => (await look(host, ids(said))).asks["disk-place"] !== undefined;
   assert.equal(await asked(""), false);

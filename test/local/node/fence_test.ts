@@ -114,7 +114,7 @@ onHost.test("quorate_set_aside takes a package's default where the disk says tha
   assert.deepEqual(host.list("data"), []);
 });
 
-onHost.test("quorate_set_aside waits for nothing: an active unit or a process that is left stops it", async (host) => {
+onHost.test("quorate_set_aside fails at once if the unit is active or a process is left", async (host) => {
   host.write("data/ids", "c1 a1\n");
   host.unit({ ActiveState: "activating" });
   const active = await setAside(host, "a1");
@@ -151,7 +151,7 @@ const aside = (host: Host, time: string, name = "c1-a1", sub = "data.quorate-") 
 const prune = (host: Host, ...paths: string[]) =>
   run(host, `quorate_prune ${host.path("data")} ${host.process} ${paths.join(" ")}`);
 
-onHost.test("quorate_prune deletes older data of a cluster, twice alike, and never the newest", async (host) => {
+onHost.test("quorate_prune deletes a cluster's older data but never the newest, and is idempotent", async (host) => {
   const [first, second, inside, other] = [
     aside(host, "0101T000000"),
     aside(host, "0201T235959", "c1-b2"),
@@ -187,7 +187,7 @@ onHost.test("quorate_prune deletes nothing that was not set aside of the directo
   assert.ok(Deno.statSync(old).isDirectory);
 });
 
-onHost.test("quorate_fence keeps the unit from starting, stops it, and marks the node, twice alike", async (host) => {
+onHost.test("quorate_fence blocks and stops the unit, marks the node, and is idempotent", async (host) => {
   host.unit({ ActiveState: "active" });
   for (let i = 0; i < 2; i++) {
     const { code, err } = await fence(host, "pristine=a1");
@@ -251,7 +251,7 @@ onHost.test("quorate_disable disables a unit by its alias, too", async (host) =>
   assert.deepEqual(host.list("units/multi-user.target.wants"), []);
 });
 
-onHost.test("quorate_latch takes a fence away that has not stopped the unit, and none that holds", async (host) => {
+onHost.test("quorate_latch removes a fence that has not stopped the unit, but not an effective one", async (host) => {
   host.write("data/ids", "c1 a1\n");
   await fence(host);
   const latch = () => run(host, `quorate_latch metadata ${host.path("data")} a1 disk_id memberId=a1`);
@@ -267,13 +267,13 @@ onHost.test("quorate_latch takes a fence away that has not stopped the unit, and
   );
 });
 
-onHost.test("quorate_fence has systemd read its files again only where it does not know the fence", async (host) => {
+onHost.test("quorate_fence reloads systemd only if systemd has not loaded the fence", async (host) => {
   host.unit({ ActiveState: "active", DropInPaths: host.path(drop) });
   assert.equal((await fence(host)).code, 0);
   assert.ok(!host.calls().includes("daemon-reload"));
 });
 
-onHost.test("quorate_unfence takes the fence away, twice alike, and starts nothing", async (host) => {
+onHost.test("quorate_unfence removes the fence, starts nothing, and is idempotent", async (host) => {
   await fence(host);
   for (let i = 0; i < 2; i++) {
     assert.equal((await run(host, "quorate_unfence etcd.service metadata")).code, 0);
@@ -282,7 +282,7 @@ onHost.test("quorate_unfence takes the fence away, twice alike, and starts nothi
   assert.ok(!host.calls().some((c) => /start|enable/.test(c.replace("disable", ""))));
 });
 
-onHost.test("quorate_fence is no success while a process is left that it may not kill", async (host) => {
+onHost.test("quorate_fence fails while a process is left that it may not kill", async (host) => {
   host.program("sleep", "exit 0\n");
   const pid = await host.start({ ETCD_DATA_DIR: host.path("data") });
   const { code, err } = await fence(host);
@@ -300,7 +300,7 @@ onHost.test("quorate_fence sends SIGKILL when a stop fails", async (host) => {
   assert.ok(host.calls().includes("kill -s KILL -- etcd.service"));
 });
 
-Deno.test("quorate_stage takes away what is left of a fence, wherever that was broken off", async () => {
+Deno.test("quorate_stage removes the remains of a fence, wherever the fence was interrupted", async () => {
   for (const left of ["the file", "the mark", "what systemd remembers", "nothing"]) {
     await using host = new Host();
     if (left === "the file") host.write(drop, "");

@@ -30,7 +30,7 @@ async function installing(
   assert.deepEqual([host.list("run"), host.list("state")], [[], []], "nothing is left");
 }
 
-Deno.test("while a command installs something nobody may restart the service, and its settings stay", () =>
+Deno.test("an install command can neither restart the service nor change its settings", () =>
   installing(async (host, install) => {
     const seen = host.path("seen");
     const { code, err } = await install(
@@ -52,13 +52,13 @@ Deno.test("the targets that the service is part of refuse a stop during the inst
     assert.equal(host.read("seen"), "etcd.service.d\ninner.target.d\nouter.target.d\n");
   }));
 
-Deno.test("what a command says is told where it fails", () =>
+Deno.test("a failed install command is reported with its output", () =>
   installing(async (_, install) => {
     const { code, err } = await install("echo dpkg: error >&2; exit 2");
     assert.deepEqual([code, err], [1, "dpkg: error\n"]);
   }));
 
-Deno.test("packages go to the package manager that they are for", () =>
+Deno.test("each package file is installed with its own package manager", () =>
   installing(async (host, install) => {
     for (const name of ["apt-get", "rpm"]) host.program(name, `echo "$*" >${host.path(`${name}.said`)}\n`);
     host.write("deb/etcd.deb", "");

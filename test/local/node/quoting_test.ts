@@ -16,12 +16,12 @@ async function printed(command: string, argument: string): Promise<string> {
   return new TextDecoder().decode((await new Deno.Command("sh", { args }).output()).stdout);
 }
 
-Deno.test("a word of a unit is escaped on a node as it is here, and a plain one stays", async () => {
+Deno.test("a node escapes a unit's words as the manager does, and leaves plain words unchanged", async () => {
   assert.equal(await printed('quorate_unit_word "$1"', ODD), `${unitWord(ODD)}\n`);
   assert.equal(await printed('quorate_unit_word "$1"', "/var/lib/etcd@a"), "/var/lib/etcd@a\n");
 });
 
-Deno.test("a word of a script is read back as it was", async () => {
+Deno.test("a word that a node has quoted for a script is read back unchanged", async () => {
   assert.equal(await printed('eval "printf %s $(quorate_script_word "$1")"', ODD), ODD);
 });
 

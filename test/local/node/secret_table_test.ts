@@ -51,7 +51,7 @@ async function asked(host: Host, text: string): Promise<Asks> {
   return asks;
 }
 
-Deno.test("every place hides the values of the same names", async () => {
+Deno.test("all implementations of masking treat the same names as secret", async () => {
   await using host = new Host();
   // A number has a harmless form, so only its name can hide it.
   const rows = [...SECRET_NAMES, ...OTHER_NAMES].map((name, at) => ({ name, value: String(73100 + at) }));

@@ -34,7 +34,7 @@ Deno.test("secrets of the unit, its variables, its command line and its settings
   assert.deepEqual(await quoted(line(secrets)), [line(secrets.map(() => "(hidden)"))]);
 });
 
-Deno.test("names, paths, switches and parts of other words stay", async () => {
+Deno.test("masking leaves names, paths, switches and parts of other words unchanged", async () => {
   const lines = ["kv-production-01 cannot read /etc/kv/key.pem: true", "org.raft.Log: draft is commented"];
   assert.deepEqual(await quoted(...lines), lines);
 });

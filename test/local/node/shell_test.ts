@@ -13,7 +13,7 @@ Deno.test("shellFor() sends the functions that a command calls, those that they 
   assert.equal(shellFor("etcdctl member list", ""), "");
 });
 
-Deno.test("shellFor() finds what a command's own functions call, and what it says after them", () => {
+Deno.test("shellFor() includes the functions that a command calls inside and after its own definitions", () => {
   const own = "mine() {\n\tquorate_fail no\n}\n";
   const sends = (text: string) => [...shellFor(text, "").matchAll(/^(\w+)\(\)/gm)].map(([, name]) => name);
   assert.deepEqual(sends(`${own}mine`), ["quorate_fail"]);
@@ -34,7 +34,7 @@ Deno.test("every function of the node's shell is found by its name", () => {
   }
 });
 
-onHost.test("quorate_write makes a file, and leaves it alone when it says the same", async (host) => {
+onHost.test("quorate_write creates a file, and does not rewrite identical content", async (host) => {
   const write = `printf 'a\\377b\\n' | quorate_write ${host.path("etc/x")} 640`;
   assert.equal((await run(host, write)).code, 0);
   assert.deepEqual(Deno.readFileSync(host.path("etc/x")), new Uint8Array([97, 255, 98, 10]));
@@ -57,7 +57,7 @@ onHost.test("quorate_write keeps the mode, follows a link, and keeps the former 
   assert.equal(host.read(`etc/${former}`), "old\n");
 });
 
-onHost.test("quorate_write says in one line that it cannot, and leaves the file as it was", async (host) => {
+onHost.test("quorate_write reports a failure in one line, and leaves the file unchanged", async (host) => {
   host.write("etc/x", "old\n");
   host.program("mv", "echo mv: no way: No space left on device >&2; exit 1\n");
   const { code, err } = await run(host, `echo new | quorate_write ${host.path("etc/x")} 600`);
@@ -133,7 +133,7 @@ onHost.test("quorate_set_keys refuses what it could not write back unharmed", as
   assert.equal(host.read("etc/env"), "A=1\n");
 });
 
-onHost.test("quorate_mark writes a mark as it is read, and quorate_unmark takes it away twice", async (host) => {
+onHost.test("quorate_mark writes a readable mark, and quorate_unmark removes it idempotently", async (host) => {
   assert.equal((await run(host, "quorate_mark metadata intent token=t 'members=n1,n2'")).code, 0);
   assert.equal(host.read("state/metadata/intent"), "quorate=1\ntoken=t\nmembers=n1,n2\n");
   for (let i = 0; i < 2; i++) {
@@ -142,7 +142,7 @@ onHost.test("quorate_mark writes a mark as it is read, and quorate_unmark takes 
   }
 });
 
-onHost.test("quorate_latch writes down the place of the data that it has seen, also when the disk goes right then", async (host) => {
+onHost.test("quorate_latch records the disk on which it saw the data, even if that disk disappears meanwhile", async (host) => {
   host.write("data/x", new Uint8Array());
   const fsId = (await run(host, `stat -f -c %i ${host.root}`)).out;
   host.write("by-uuid/u-0", "");
@@ -170,7 +170,7 @@ onHost.test("quorate_latch writes down the place of the data that it has seen, a
   assert.match(bare.err, /holds nothing: is a disk not mounted/);
 });
 
-onHost.test("quorate_mark_place writes down where a directory will be that is not there yet", async (host) => {
+onHost.test("quorate_mark_place records the file system of a directory that does not exist yet", async (host) => {
   await host.mount("/");
   const { code, err } = await run(host, `quorate_mark_place metadata started "${host.root}/data/a b/c"`);
   assert.equal(code, 0, err);
@@ -198,7 +198,7 @@ onHost.test("quorate_forget takes away the marks of the cluster that it was give
   }
 });
 
-onHost.test("the UUID of a disk is read from itself where there is no udev", async (host) => {
+onHost.test("without udev, a disk's UUID is read from the device", async (host) => {
   host.program("blkid", `[ "$*" = "-p -s UUID -o value -- /dev/sdb1" ] && echo u-1\n`);
   const uuid = async (source: string) =>
     (await run(host, `quorate_uuid ${source}; echo "$quorate_uuid"`)).out;

@@ -128,7 +128,7 @@ async function recordPrograms(host: Host): Promise<string> {
   return host.path("recorded");
 }
 
-Deno.test("the check of a healthy etcd member takes one round trip, and starts these programs", async () => {
+Deno.test("the check of a healthy etcd member takes one round trip, and starts only the listed programs", async () => {
   await using host = new EtcdHost(healthy, () => all);
   host.write("data/member/wal/0000000000000001-0000000000000010.wal", log);
   host.write("etc/env", "ETCD_NAME=n1\n");

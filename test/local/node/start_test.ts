@@ -40,20 +40,20 @@ const AGAIN = "quorate_waited=20 quorate_patience=600";
 const drop = "run/x.service.d/zz-quorate-start.conf";
 const changes = (host: Host) => host.calls().filter((one) => !/^(reset-failed|daemon-reload)/.test(one));
 
-Deno.test("a start that is up at once costs no question and no file", async () => {
+Deno.test("a start that succeeds at once needs no further query and no file", async () => {
   await using host = starting("exit 0");
   assert.equal((await call(host, FIRST)).code, 0);
   assert.deepEqual(host.calls(), ["reset-failed -- x.service", "start -- x.service"]);
 });
 
-Deno.test("a unit that nothing starts at boot is enabled before its start, and systemd told of it", async () => {
+Deno.test("a disabled unit is enabled before its start, and systemd is reloaded", async () => {
   await using host = starting("exit 0");
   await Deno.remove(host.path("units/multi-user.target.wants"), { recursive: true });
   assert.equal((await call(host, FIRST)).code, 0);
   assert.deepEqual(host.calls().slice(0, 2), ["enable -q --no-reload -- x.service", "daemon-reload"]);
 });
 
-Deno.test("a fence of which only its mark is left is no longer in systemd's mind when a unit starts", async () => {
+Deno.test("a start reloads systemd if only the mark of a fence is left", async () => {
   for (const command of ["quorate_start x.service", "quorate_start_together x.service"]) {
     await using host = starting("exit 0", { NeedDaemonReload: "yes" });
     host.write("state/metadata/fenced", "quorate=1\nunit=x.service\n");
@@ -83,7 +83,7 @@ Deno.test("why a start failed is not hidden by the stack traces that follow it",
   assert.equal(out.trim(), `${java[0]}\n${java[2]}\n${go[0]}`);
 });
 
-Deno.test("a start that goes on is left alone, and systemd gives it as long as a member may take", async () => {
+Deno.test("a start in progress is not interrupted, and its timeout is extended", async () => {
   await using host = starting(LONG);
   const { code, err } = await call(host, FIRST);
   assert.deepEqual([code, err], [75, "x.service is still starting\n"]);
@@ -98,7 +98,7 @@ Deno.test("a start that goes on is left alone, and systemd gives it as long as a
   assert.equal(host.calls().length, before, "asking again changes nothing");
 });
 
-Deno.test("the unit has its own limit again once the start is over", async () => {
+Deno.test("the unit's own start timeout is restored after the start", async () => {
   await using host = starting(LONG);
   await call(host, FIRST);
   host.unit({ ActiveState: "active", NRestarts: "0" });
@@ -124,7 +124,7 @@ async function limited(own: string, age: number, more: Readonly<Record<string, s
   }
 }
 
-Deno.test("a start that is joined never gets less time than its unit gives it, however long it has taken", async () => {
+Deno.test("taking over a start in progress never shortens the unit's timeout", async () => {
   assert.equal(await limited("infinity", 100), "the unit's own");
   assert.equal(await limited("0", 100), "the unit's own");
   assert.equal(await limited("2 fortnights", 100), "the unit's own", "what is not understood is left alone");
@@ -137,7 +137,7 @@ Deno.test("a start that is joined never gets less time than its unit gives it, h
   );
 });
 
-Deno.test("a member that systemd would start in a while is started now", async () => {
+Deno.test("a member that waits for systemd's automatic restart is started at once", async () => {
   await using host = starting(LONG, { SubState: "auto-restart" });
   host.program(
     "timeout",
@@ -147,7 +147,7 @@ Deno.test("a member that systemd would start in a while is started now", async (
   assert.deepEqual([code, out], [0, "restarted\n"]);
 });
 
-Deno.test("a start that has failed is stopped at once, and told with its own log", async () => {
+Deno.test("a failed start is stopped at once, and reported with its own log", async () => {
   await using host = starting("exit 1", { ActiveState: "failed", Result: "exit-code" });
   const { code, out, err } = await call(host, FIRST);
   assert.deepEqual([code, out, err], [1, "why it ended\n", ""]);
@@ -155,14 +155,14 @@ Deno.test("a start that has failed is stopped at once, and told with its own log
   assert.match(host.read("journal"), / _SYSTEMD_INVOCATION_ID=abc \+ INVOCATION_ID=abc$/m);
 });
 
-Deno.test("a member with its own data is left to its unit when its start has failed", async () => {
+Deno.test("a failed start on the member's own data is reported, and the unit is not stopped", async () => {
   await using host = starting("exit 1", { ActiveState: "failed", Result: "exit-code" });
   const { code, out } = await call(host, FIRST, "quorate_start_own x.service");
   assert.deepEqual([code, out], [1, "why it ended\n"]);
   assert.deepEqual(changes(host), ["start -- x.service"]);
 });
 
-Deno.test("a run that asks again starts nothing that has ended meanwhile", async () => {
+Deno.test("polling a start does not start a unit again that has exited meanwhile", async () => {
   const ended = [
     { ActiveState: "failed" },
     { ActiveState: "inactive" },
@@ -178,7 +178,7 @@ Deno.test("a run that asks again starts nothing that has ended meanwhile", async
   assert.equal((await call(up, AGAIN)).code, 0);
 });
 
-Deno.test("a start that is queued, or that systemd does not tell of, has not failed", async () => {
+Deno.test("a start that is queued, or whose state is unknown, does not count as failed", async () => {
   await using queued = starting(LONG, { ActiveState: "inactive", Job: "17" });
   assert.equal((await call(queued, AGAIN)).code, 75);
   await using silent = starting(LONG);
@@ -186,13 +186,13 @@ Deno.test("a start that is queued, or that systemd does not tell of, has not fai
   assert.equal((await call(silent, AGAIN)).code, 75);
 });
 
-Deno.test("a start that systemd has ended because it took too long is told as that", async () => {
+Deno.test("a start that systemd has timed out is reported as a timeout", async () => {
   await using host = starting(LONG, { ActiveState: "failed", Result: "timeout" });
   const { code, err } = await call(host, AGAIN);
   assert.deepEqual([code, err], [1, "x.service took longer to start than policy.joinTimeout allows\n"]);
 });
 
-Deno.test("a restart that goes on is not begun again, and one that fails is left to its unit", async () => {
+Deno.test("a restart in progress is not repeated, and a failed one is left to systemd", async () => {
   await using host = starting(LONG);
   assert.equal((await call(host, FIRST, "quorate_restart x.service")).code, 75);
   assert.equal((await call(host, AGAIN, "quorate_restart x.service")).code, 75);
@@ -217,7 +217,7 @@ Deno.test("a restart leaves a unit alone that a person has stopped and disabled 
   }
 });
 
-Deno.test("whoever waits hears of a start in time to end it when joinTimeout is over", async () => {
+Deno.test("the wait for a start returns in time to enforce joinTimeout", async () => {
   const waits = async (vars: string) => {
     await using host = starting(LONG);
     host.program("sleep", `echo "$*" >>${host.root}/sleeps\n`);
@@ -232,7 +232,7 @@ Deno.test("whoever waits hears of a start in time to end it when joinTimeout is 
   assert.equal(await waits("quorate_waited=700 quorate_patience=600"), 2, "its unit may give it longer");
 });
 
-Deno.test("a first start that goes on, or has failed later, is seen by the next look; one that never began fails with systemd's reason", async () => {
+Deno.test("the next check sees a slow or failed first start, and a rejected start fails with systemd's reason", async () => {
   const cases = [
     ["exit 0", "active", 0],
     ["exit 124", "activating", 0],

@@ -44,7 +44,7 @@ Deno.test("each argument of a command reaches a real shell as one word of the sa
   );
 });
 
-Deno.test("plain words stay bare, anything else is quoted", () => {
+Deno.test("rendering leaves plain words bare, and quotes all others", () => {
   assert.equal(quote("/var/lib/etcd,a=b:1@c%+-_."), "/var/lib/etcd,a=b:1@c%+-_.");
   assert.equal(quote(""), "''");
   assert.equal(quote("a b"), "'a b'");
@@ -52,7 +52,7 @@ Deno.test("plain words stay bare, anything else is quoted", () => {
   assert.equal(quote("~"), "'~'");
 });
 
-Deno.test("a command in a command is spliced in as it stands; late values are written as they are told to be", () => {
+Deno.test("a nested command is inserted verbatim, and late values use the given renderer", () => {
   const ctl = sh`ctl --to=${"a b"}`;
   const id = memberId({ node: "n4" });
   const all = sh`${ctl} remove ${id} && echo ${text`id=${id}`} ${["x", "y z"]}`;

@@ -70,22 +70,22 @@ const looked: readonly CheckedService[] = [
   }),
 ];
 
-Deno.test("the JSON of a plan is as it was: it is a contract", () =>
+Deno.test("the JSON of a plan matches its golden file", () =>
   golden("plan/plan.json", jsonText(planDocument(plans))));
-Deno.test("the text of a plan is as it was", () => {
+Deno.test("the text of a plan matches its golden file", () => {
   const lines = (
     verbose: boolean,
   ) => [...plans.flatMap((one) => planText(one, verbose)), planSummary(plans, verbose)];
   return golden("plan/plan.txt", ink([...lines(false), ...lines(true)], false));
 });
-Deno.test("the runbook of a plan is as it was", () =>
+Deno.test("the runbook of a plan matches its golden file", () =>
   golden("plan/plan.sh", runbook(plans, () => target.nodes)));
-Deno.test("the JSON of a status is as it was: it is a contract", () =>
+Deno.test("the JSON of a status matches its golden file", () =>
   golden("status/status.json", jsonText(statusDocument(looked))));
-Deno.test("the text of a status is as it was", () =>
+Deno.test("the text of a status matches its golden file", () =>
   golden("status/status.txt", ink(looked.flatMap((one) => statusText(one)), false)));
 
-Deno.test("YAML says the same as JSON", async () => {
+Deno.test("YAML output has the same data as JSON output", async () => {
   assert.deepEqual(parse(await yamlText(planDocument(plans))), JSON.parse(jsonText(planDocument(plans))));
 });
 

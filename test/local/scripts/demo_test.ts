@@ -35,7 +35,7 @@ for (const service of ["etcd", "zookeeper", "ceph-mon"]) {
   });
 }
 
-Deno.test("the demo names what it does not know", async () => {
+Deno.test("the demo rejects unknown arguments by name", async () => {
   const { code, out, err } = await demo("--simulate");
   assert.deepEqual([code, out], [64, ""]);
   assert.match(err, /unknown flag --simulate/);

@@ -17,7 +17,7 @@ async function keysFrom(...answer: readonly number[]) {
   }
 }
 
-Deno.test("an answer of an agent that is cut short is none, and ends nothing", async () => {
+Deno.test("a truncated reply of the SSH agent is discarded without a crash", async () => {
   assert.deepEqual(await keysFrom(12, 0, 0, 0, 0), []);
   assert.equal(await keysFrom(12), undefined);
   assert.equal(await keysFrom(12, 0, 0, 0, 1, 0, 0, 0, 9, 1, 2), undefined);

@@ -31,7 +31,7 @@ async function choiceFor(
 
 const plain = { id_rsa: "a key", "id_rsa.pub": "ssh-rsa AAAA op", known_hosts: `db ssh-ed25519 ${KEY}\n` };
 
-Deno.test("a host that asks for nothing special is the built-in client's", async () => {
+Deno.test("a host without special SSH settings uses the built-in client", async () => {
   assert.deepEqual(await choiceFor({}), ["built-in"]);
   const off = ["no"];
   assert.deepEqual(
@@ -53,7 +53,7 @@ Deno.test("Debian's and Red Hat's GSSAPIAuthentication leaves a host with a plai
   assert.equal(client, "built-in", "with a Kerberos ticket or without");
 });
 
-Deno.test("what the built-in client would do wrong is never left to it", async () => {
+Deno.test("SSH settings that the built-in client cannot honour select OpenSSH", async () => {
   assert.deepEqual(await choiceFor(plain, { revokedhostkeys: ["/etc/ssh/revoked"] }), [
     "openssh",
     "ssh_config sets RevokedHostKeys",
@@ -64,7 +64,7 @@ Deno.test("what the built-in client would do wrong is never left to it", async (
   ]);
 });
 
-Deno.test("other sources of host keys matter at once if no key of the host is known, else after a refusal", async () => {
+Deno.test("other sources of host keys select OpenSSH at once for an unknown host, and otherwise after a refusal", async () => {
   const cases: readonly (readonly [SshOptions, string])[] = [
     [{ knownhostscommand: ["/usr/bin/keys", "%H"] }, "ssh_config sets KnownHostsCommand"],
     [{ canonicalizehostname: ["yes"] }, "ssh_config sets CanonicalizeHostname"],
@@ -81,7 +81,7 @@ Deno.test("other sources of host keys matter at once if no key of the host is kn
   assert.deepEqual(await choiceFor({ known_hosts: authority.replace("d*", "web*") }), ["built-in"]);
 });
 
-Deno.test("a certificate or a security key matters at once if there is no plain key, else after a refusal", async () => {
+Deno.test("a certificate or security key selects OpenSSH at once without a plain key, and otherwise after a refusal", async () => {
   const certified = {
     id_ed25519: "a key",
     "id_ed25519.pub": "ssh-ed25519 AAAA op",
@@ -101,7 +101,7 @@ Deno.test("a certificate or a security key matters at once if there is no plain 
   ]);
 });
 
-Deno.test("the hosts to go through share the client, and the config can force one", async () => {
+Deno.test("jump hosts use the same SSH client as their target, and the config can force a client", async () => {
   const revoked = { hop: { revokedhostkeys: ["/r"] } };
   assert.deepEqual(await choiceFor(plain, {}, { jump: "hop" }, revoked), [
     "openssh",

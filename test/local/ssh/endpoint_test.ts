@@ -27,7 +27,7 @@ async function found(
   return endpoint;
 }
 
-Deno.test("hops are read as ssh reads them", () => {
+Deno.test("jump hosts are parsed as OpenSSH parses them", () => {
   assert.deepEqual(parseHop("db"), { user: undefined, host: "db", port: undefined });
   assert.deepEqual(parseHop("me@db:22"), { user: "me", host: "db", port: 22 });
   assert.deepEqual(parseHop("me@[fe80::1]:2200"), { user: "me", host: "fe80::1", port: 2200 });
@@ -37,7 +37,7 @@ Deno.test("hops are read as ssh reads them", () => {
   }
 });
 
-Deno.test("without a word, a node is reached as ssh would reach it", async () => {
+Deno.test("a node without SSH settings gets OpenSSH's defaults", async () => {
   const endpoint = await found("db", {});
   assert.deepEqual(
     [endpoint.host, endpoint.port, endpoint.user, endpoint.agent, endpoint.jump, endpoint.connectTimeoutMs],
@@ -92,13 +92,13 @@ Deno.test("the config's settings come before ssh_config's", async () => {
   ]);
 });
 
-Deno.test("IdentitiesOnly is on by yes and by true", async () => {
+Deno.test("IdentitiesOnly accepts both `yes` and `true`", async () => {
   for (const [word, on] of [["yes", true], ["true", true], ["no", false]] as const) {
     assert.equal((await found("db", {}, { db: { identitiesonly: [word] } })).identitiesOnly, on);
   }
 });
 
-Deno.test("hops come in a row, with their own settings; `none` overrides ssh_config", async () => {
+Deno.test("jump hosts keep their order and their own settings, and `none` overrides ssh_config", async () => {
   const options = { db: { proxyjump: ["a,b:2200"] }, a: { user: ["for-a"], hostname: ["10.0.0.1"] } };
   const endpoint = await found("db", { port: 7, identityFiles: ["/k"] }, options);
   const [b, a] = [endpoint.jump, endpoint.jump?.jump];
@@ -108,7 +108,7 @@ Deno.test("hops come in a row, with their own settings; `none` overrides ssh_con
   assert.equal((await found("db", { jump: "c" }, options)).jump?.host, "c");
 });
 
-Deno.test("the first hop's own ProxyJump counts, and a circle is told", async () => {
+Deno.test("the first jump host's own ProxyJump applies, and a cycle is an error", async () => {
   const chain = { db: { proxyjump: ["a"] }, a: { proxyjump: ["b"] } };
   assert.equal((await found("db", {}, chain)).jump?.jump?.host, "b");
   const circle = await findEndpoint("db", {}, around({ db: { proxyjump: ["a"] }, a: { proxyjump: ["a"] } }));
@@ -164,7 +164,7 @@ Deno.test("a ProxyCommand that cannot be used is refused with the reason", async
   assert.equal((await found("db", { user: "a;b" }, { db: { proxycommand: ["nc %h"] } })).proxy, "nc db");
 });
 
-Deno.test("a hop that cannot be read is told", async () => {
+Deno.test("an unparsable jump host is an error", async () => {
   const hop = await findEndpoint("db", { jump: "a:b:c" }, around());
   assert.ok(isTrouble(hop) && /cannot read "a:b:c" as a hop/.test(hop.detail));
 });
@@ -177,7 +177,7 @@ async function withHome(files: Readonly<Record<string, string>>, test: () => Pro
   await test().finally(() => before === undefined ? Deno.env.delete("HOME") : Deno.env.set("HOME", before));
 }
 
-Deno.test("the user's files are found by HOME, with what they include; an endless Include ends", () =>
+Deno.test("ssh_config is found by HOME with its includes, and a recursive Include terminates", () =>
   withHome({
     config: "Include conf.d/*.conf\nInclude ~/.ssh/none\n",
     "conf.d/a.conf": "Host db\n User included\nInclude conf.d/a.conf\n",
@@ -188,7 +188,7 @@ Deno.test("the user's files are found by HOME, with what they include; an endles
     assert.deepEqual([options.user, options.port], [["included"], undefined]);
   }));
 
-Deno.test("what a Match block means is asked of the OpenSSH client", () =>
+Deno.test("Match blocks are evaluated by the OpenSSH client", () =>
   withHome({ config: "Match host db*\n User matched\n ProxyJump a,b\nHost *\n Port 2222\n" }, async () => {
     const { options } = readSurroundings();
     const [db, other] = [await options("db1"), await options("other")];
@@ -206,7 +206,7 @@ for (const criteria of ["final host db*", "final all"]) {
     }));
 }
 
-Deno.test("a Match block that only tells which client will do changes neither user nor keys", () =>
+Deno.test("a Match block that only selects the SSH client changes neither user nor keys", () =>
   withHome({ config: "Match host db*\n CertificateFile /c\nHost *\n Port 2222\n" }, async () => {
     const { options } = readSurroundings();
     const [db, other] = [await options("db1"), await options("other")];

@@ -12,7 +12,7 @@ function hostKey(): string {
   return ssh2.utils.parseKey(key) instanceof Error ? hostKey() : key;
 }
 
-Deno.test("how a short command ended is heard although it comes together with its beginning", async () => {
+Deno.test("a short command's exit status is received even if it arrives with the start confirmation", async () => {
   const sockets: Socket[] = [];
   const server = new ssh2.Server(
     { hostKeys: [hostKey()] },

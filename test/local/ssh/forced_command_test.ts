@@ -27,7 +27,7 @@ async function forced(command: string) {
   return withoutAnswer({ kind: "exited", code }, reader.heard(), manner);
 }
 
-Deno.test("what a login says in place of an answer is told: cloud images send root to another user", async () => {
+Deno.test("withoutAnswer() quotes the message of a cloud image that rejects root", async () => {
   const said = 'Please login as the user "ubuntu" rather than the user "root".';
   const reply = await forced(`echo Welcome >&2; echo '${said}'; echo; exit 142`);
   assert.ok(isTrouble(reply));
@@ -36,7 +36,7 @@ Deno.test("what a login says in place of an answer is told: cloud images send ro
   assert.match(reply.unblock, /`ssh\.user`/);
 });
 
-Deno.test("a script that began and whose shell was ended is no refused login", () => {
+Deno.test("a script whose shell was killed is not reported as a refused login", () => {
   const tag = newTag();
   const reader = new AnswerReader(tag, manner.maxOutput);
   reader.stdout(new TextEncoder().encode(`Welcome\n${tag} begin\nhalf`));
@@ -44,7 +44,7 @@ Deno.test("a script that began and whose shell was ended is no refused login", (
   assert.ok(!isTrouble(reply) && reply.kind === "lost"); // it may still run
 });
 
-Deno.test("a login that ends before the script is no answer of the script's", async () => {
+Deno.test("withoutAnswer() reports an SSH failure if a forced command exits before the script", async () => {
   for (
     const [command, said] of [["exit 1", "exit code 1"], ["cat >&2", "#end"], [
       "cat >/dev/null",

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Warden } from "../../../src/ssh/kill_children.ts";
 
-Deno.test("a program of an account without a login shell gets one that runs commands", async () => {
+Deno.test("a child process gets a working shell even if the account has no login shell", async () => {
   const warden = new Warden();
   for (const [has, gets] of Object.entries({ "/usr/sbin/nologin": "/bin/sh", "/bin/bash": "/bin/bash" })) {
     const program = await warden.start(["sh", "-c", 'echo "$SHELL"'], { SHELL: has });

@@ -99,7 +99,7 @@ Deno.test("hashed hosts are found as ssh-keygen finds them", async () => {
   await agree(text);
 });
 
-Deno.test("another key of the same type is a change; a key of a type that is not known is unknown", () => {
+Deno.test("a different host key of a known type counts as changed, and one of a new type as unknown", () => {
   const text = `h ssh-ed25519 ${A}\n`;
   assert.equal(ask(text, "h", 22, A).kind, "known");
   assert.deepEqual(ask(text, "h", 22, B), { kind: "changed", line: parseKnownHosts(text, "file")[0] });
@@ -112,18 +112,18 @@ Deno.test("another key of the same type is a change; a key of a type that is not
   });
 });
 
-Deno.test("a line whose type is not its key's own is left out, with every other one that cannot be read", () => {
+Deno.test("known_hosts lines with a mismatched key type or invalid syntax are ignored", () => {
   assert.deepEqual(
     parseKnownHosts(`h ssh-rsa ${A}\nh ssh-ed25519 !!\nh ssh-ed25519\n@x h ssh-ed25519 ${A}\n`, "file"),
     [],
   );
 });
 
-Deno.test("one of several keys of a type will do", () => {
+Deno.test("any of a host's known keys of one type is accepted", () => {
   assert.equal(ask(`h ssh-ed25519 ${A}\nh ssh-ed25519 ${B}\n`, "h", 22, B).kind, "known");
 });
 
-Deno.test("a key that is known for the name without the port is taken, but another one there is no change", () => {
+Deno.test("a host key that is known without the port is accepted, but a different one is not called changed", () => {
   const text = `h ssh-ed25519 ${A}\n`;
   assert.equal(ask(text, "h", 2222, A).kind, "known");
   assert.equal(ask(text, "h", 2222, B).kind, "unknown");
@@ -135,12 +135,12 @@ Deno.test("a revoked key stays revoked, whatever else the files say", () => {
   assert.equal(ask(`@revoked h ssh-ed25519 ${A}\nh ssh-ed25519 ${B}\n`, "h", 22, B).kind, "known");
 });
 
-Deno.test("a certificate authority's key is no host key, and is told", () => {
+Deno.test("a certificate authority in known_hosts is reported, and not used as a host key", () => {
   const verdict = ask(`@cert-authority h ssh-ed25519 ${A}\n`, "h", 22, A);
   assert.deepEqual(verdict, { kind: "unknown", otherTypes: [], certAuthority: true });
 });
 
-Deno.test("the types that are known without hashing are told, best name first", () => {
+Deno.test("plainTypes() lists a host's known key types, but not revoked ones", () => {
   const known = knownHosts(parseKnownHosts(`h ssh-ed25519 ${A}\n@revoked g ssh-ed25519 ${A}\n`, "file"));
   assert.deepEqual(known.plainTypes({ host: "H", port: 22 }), ["ssh-ed25519"]);
   assert.deepEqual(known.plainTypes({ host: "h", port: 2222 }), ["ssh-ed25519"]);

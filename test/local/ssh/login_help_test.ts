@@ -23,14 +23,14 @@ async function unblockOf(methods: readonly string[], jump?: string): Promise<str
   return unblock.replace(home.path, "HOME");
 }
 
-Deno.test("a host that takes a password is given the key by ssh-copy-id", async () => {
+Deno.test("the login advice is ssh-copy-id if the host accepts passwords", async () => {
   assert.match(
     await unblockOf(["publickey", "password"]),
     / \(`ssh-copy-id -i 'HOME\/my key' -p 2222 ops@10\.0\.0\.12` asks for the password\), or name another /,
   );
 });
 
-Deno.test("no command is named that cannot work: keys alone are taken, or there is a host between", async () => {
+Deno.test("ssh-copy-id is not advised for a host that accepts only keys or is behind a jump host", async () => {
   assert.doesNotMatch(await unblockOf(["publickey"]), /ssh-copy-id/);
   assert.doesNotMatch(await unblockOf(["publickey", "password"], "bastion"), /ssh-copy-id/);
 });

@@ -46,7 +46,7 @@ Host jumps
   ProxyJump hop
 `;
 
-Deno.test("ssh_config counts, except where the connection would not be ours alone", async () => {
+Deno.test("OpenSSH follows ssh_config, except for settings that would share the connection", async () => {
   const option = await optionsOf(CONFIG, "db", {});
   assert.deepEqual(
     ["hostname", "user", "port", "identityfile", "identityagent"].map(option),
@@ -77,7 +77,7 @@ Deno.test("the config's settings come before ssh_config's", async () => {
   assert.equal(option("globalknownhostsfile"), "/dev/null");
 });
 
-Deno.test("a hop is gone through by its own connection, and none by `jump: none`", async () => {
+Deno.test("OpenSSH reaches a jump host by its own connection, and `jump: none` disables jumps", async () => {
   const jumps = await optionsOf(CONFIG, "jumps", {});
   assert.match(jumps("proxycommand"), /^ssh -F none -S .*ProxyCommand=false -W '\[%h\]:%p' -- hop$/);
   assert.equal(jumps("proxyjump"), "");

@@ -76,7 +76,7 @@ Deno.test("a script does not run if the login shell's start files have read line
   }
 });
 
-Deno.test("a node without timeout says so by its exit code and words", async () => {
+Deno.test("a node without the program `timeout` reports that with an exit code and a message", async () => {
   using directory = tempFolder();
   for (const name of ["sh", "head"]) await Deno.symlink(`/usr/bin/${name}`, `${directory.path}/${name}`);
   const tag = newTag();
@@ -109,7 +109,7 @@ Deno.test("scripts, files and agents have GNU's time limit where Ubuntu keeps it
   assert.equal((await Deno.readTextFile(`${directory.path}/gnu`)).length, "x\n".length * 5);
 });
 
-Deno.test("an agent that hears nothing for long lets the lock go: a manager whose host died says no goodbye", async () => {
+Deno.test("the lock agent releases its lock if the manager stays silent for too long", async () => {
   using directory = tempFolder();
   const lock = `${directory.path}/lock`;
   const tag = newTag();
@@ -130,7 +130,7 @@ Deno.test("an agent that hears nothing for long lets the lock go: a manager whos
   await writer.close().catch(() => {});
 });
 
-Deno.test("an agent starts no script from its not-after time on, by the node's own uptime", async () => {
+Deno.test("the lock agent starts no script after its deadline, measured by the node's uptime", async () => {
   using directory = tempFolder();
   const input = agentInput(newTag(), `${directory.path}/lock`, "me");
   const uptime = Math.floor(Number(Deno.readTextFileSync("/proc/uptime").split(" ")[0]) * 100);
@@ -152,7 +152,7 @@ Deno.test("an agent starts no script from its not-after time on, by the node's o
   ]);
 });
 
-Deno.test("every script finds the usual folders, English and a umask that lets services in, whatever the login sets", async () => {
+Deno.test("every script gets the standard PATH, an English locale and a fixed umask, whatever the login sets", async () => {
   const script = 'umask; echo "$LC_ALL"; echo "$PATH"';
   const expected =
     "0022\nC\n/usr/sbin:/usr/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n";

@@ -81,7 +81,7 @@ for (const [name, text] of Object.entries(CONFIGS)) {
   });
 }
 
-Deno.test("included files take part where they stand", () => {
+Deno.test("files that ssh_config includes apply at the position of their Include", () => {
   const files: Readonly<Record<string, string>> = { one: "User one\nHost b\n Port 1\n", two: "User two\n" };
   const include = (pattern: string) => [parseSshConfig(files[pattern] ?? "", () => [])];
   const config = parseSshConfig("Host a\n Include one\nHost *\n Include two\n User three\n", include);
@@ -89,7 +89,7 @@ Deno.test("included files take part where they stand", () => {
   assert.deepEqual(sshOptions([config], "b"), { user: ["two"] });
 });
 
-Deno.test("only a Match block that says something of ours needs the OpenSSH client", () => {
+Deno.test("a Match block needs OpenSSH only if it has a setting that Quorate uses", () => {
   const needs = (text: string) => needsSsh([parseSshConfig(text, () => [])]);
   assert.equal(needs("Match host x\n User y\n"), true);
   assert.equal(needs("Match host x\n ForwardX11 yes\n"), false);

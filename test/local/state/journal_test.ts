@@ -22,12 +22,12 @@ const recorded = (happenings: readonly Happening[]): readonly string[] => {
 };
 const file = (dir: string): string => join(dir, "journal.jsonl");
 
-Deno.test("a run with nothing to do leaves no line", () => {
+Deno.test("a run with nothing to do writes no journal line", () => {
   assert.deepEqual(recorded(runs.steady), []);
   assert.deepEqual(recorded(runs.yielded), []);
 });
 
-Deno.test("a run that changes, refuses or fails is written from its start", () => {
+Deno.test("a run that changes, refuses or fails is journaled from its start", () => {
   for (const name of ["converged", "failed", "refused", "quorumLost", "unfinished"] as const) {
     assert.equal(recorded(runs[name])[0], "runStarted", name);
     assert.equal(recorded(runs[name]).at(-1), "runEnded", name);
@@ -38,13 +38,13 @@ Deno.test("a change is written as it happens, so that a run which is killed leav
   assert.deepEqual(recorded(runs.converged.slice(0, 5)).at(-1), "stepStarted");
 });
 
-Deno.test("looks that saw no news are left out", () => {
+Deno.test("the journal omits checks that found nothing new", () => {
   const [started, observed, ...rest] = runs.refused;
   const many = [started, observed, { ...observed, ms: 9 }, { ...observed, ms: 7 }, ...rest];
   assert.equal(recorded(many).filter((e) => e === "observed").length, 1);
 });
 
-Deno.test("what was written is read back, the oldest run first", () =>
+Deno.test("the journal is read back with the oldest run first", () =>
   inDir(async (dir) => {
     const journal = fileJournal(dir);
     const written = [
@@ -85,12 +85,12 @@ Deno.test("a refusal that each run repeats does not bury the run that led to it"
     }
   }));
 
-Deno.test("no journal is an empty one", () =>
+Deno.test("a missing journal is read as empty", () =>
   inDir(async (dir) => {
     assert.deepEqual(await readJournal(join(dir, "none"), { runs: 3 }), { runs: [], damaged: [] });
   }));
 
-Deno.test("a state directory that is a file, or a journal that is a folder, is no defect: it says which path", () =>
+Deno.test("a state directory that is a file, or a journal that is a folder, causes an error with the path", () =>
   inDir(async (dir) => {
     const state = join(dir, "state");
     await Deno.writeTextFile(state, "");
@@ -150,7 +150,7 @@ Deno.test("processes that write and rotate at once lose and mix no line", () =>
     assert.deepEqual([damaged, read.length], [[], 600]);
   }));
 
-Deno.test("a run is found by how its id begins, with all of its services", () =>
+Deno.test("a run is found in the journal by a prefix of its id, with all its services", () =>
   inDir(async (dir) => {
     const journal = fileJournal(dir);
     const wanted = [run("abcdef01-2", "a", runs.failed), run("abcdef01-2", "b", runs.refused)];
@@ -176,7 +176,7 @@ async function followed(dir: string, steps: readonly (() => void)[]): Promise<re
   return seen;
 }
 
-Deno.test("who follows sees what comes, from the first file on, and nothing of before", () =>
+Deno.test("following the journal yields only new lines, even if no file exists yet", () =>
   inDir(async (dir) => {
     const journal = fileJournal(dir);
     const one = (id: string) => () =>
@@ -185,7 +185,7 @@ Deno.test("who follows sees what comes, from the first file on, and nothing of b
     assert.deepEqual(await followed(dir, [one("r3"), () => {}]), ["r3"]);
   }));
 
-Deno.test("who follows misses no line when files are rotated, however many at a time", () =>
+Deno.test("following the journal misses no line across any number of rotations", () =>
   inDir(async (dir) => {
     const journal = fileJournal(dir);
     const one = (id: string): void =>
@@ -216,7 +216,7 @@ Deno.test("who follows misses no line when files are rotated, however many at a 
     assert.deepEqual(seen, ["r1", "r2", "r3", "r4", "r5"]);
   }));
 
-Deno.test("a line that is damaged is named to who follows, and one that is not ended yet is waited for", () =>
+Deno.test("following the journal reports a damaged line, and waits for an incomplete one", () =>
   inDir(async (dir) => {
     const [first] = run("r1", "a", runs.refused);
     const line = JSON.stringify(first);

@@ -14,7 +14,7 @@ const names = async (dir: string): Promise<readonly string[]> =>
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const memory = { clusterId: "c1", attempts: { "add:n4": { count: 2, lastMs: 1_700_000_000_000 } } };
 
-Deno.test("what was remembered is read back", () =>
+Deno.test("a service's stored state is read back unchanged", () =>
   inDir(async (dir) => {
     const store = fileStore(dir, "metadata");
     await store.writeMemory({ attempts: {} });
@@ -24,7 +24,7 @@ Deno.test("what was remembered is read back", () =>
     assert.equal(((await Deno.stat(join(dir, "memory/metadata.json"))).mode ?? 0) & 0o777, 0o600);
   }));
 
-Deno.test("a manager that remembers nothing leaves no trace by reading", () =>
+Deno.test("reading an empty state directory creates no files", () =>
   inDir(async (dir) => {
     assert.deepEqual(await fileStore(join(dir, "state"), "metadata").readMemory(), { attempts: {} });
     assert.deepEqual(await names(dir), []);
@@ -38,7 +38,7 @@ for (
     ["holding a damaged try", '{"attempts":{"add:n4":{"count":"2","lastMs":1}}}'],
   ] as const
 ) {
-  Deno.test(`a memory that is ${what} is an error that says what to do, never an empty memory`, () =>
+  Deno.test(`stored state that is ${what} causes an error with advice, and is never read as empty`, () =>
     inDir(async (dir) => {
       const store = fileStore(dir, "metadata");
       await store.writeMemory(memory);
@@ -51,7 +51,7 @@ for (
     }));
 }
 
-Deno.test("services do not share memory, whatever they are called", () =>
+Deno.test("services never share stored state, whatever their names", () =>
   inDir(async (dir) => {
     for (const service of ["a", "..", "a/b", ".a"]) {
       await fileStore(dir, service).writeMemory({ ...memory, clusterId: service });
@@ -62,7 +62,7 @@ Deno.test("services do not share memory, whatever they are called", () =>
     assert.deepEqual(await names(dir), ["memory"]);
   }));
 
-Deno.test("of two holders in one process only one gets the lock, until it lets go", () =>
+Deno.test("the local lock has one holder at a time, even within one process", () =>
   inDir(async (dir) => {
     const [one, two] = [fileStore(dir, "metadata"), fileStore(dir, "metadata")];
     const held = await one.lock();
@@ -76,7 +76,7 @@ Deno.test("of two holders in one process only one gets the lock, until it lets g
     assert.ok(again);
   }));
 
-Deno.test("a process that is killed frees its lock, and not before", () =>
+Deno.test("the local lock is released when its process is killed, and not before", () =>
   inDir(async (dir) => {
     const script = `
       import { fileStore } from ${JSON.stringify(import.meta.resolve("../../../src/state/store.ts"))};
@@ -100,7 +100,7 @@ Deno.test("a process that is killed frees its lock, and not before", () =>
     assert.ok(held);
   }));
 
-Deno.test("a snapshot has its name only once it is kept, and its hash is that of all its pieces", () =>
+Deno.test("a snapshot gets its final name only when it is kept, and its hash covers all chunks", () =>
   inDir(async (dir) => {
     const file = await fileStore(dir, "metadata").snapshot("etcd");
     await file.write(bytes("one "));
@@ -138,7 +138,7 @@ Deno.test("older snapshots of the same kind are pruned beyond the count, never t
     );
   }));
 
-Deno.test("what is dropped leaves nothing, and neither does what a dead process left unfinished", () =>
+Deno.test("dropped snapshots and the partial files of dead processes are deleted", () =>
   inDir(async (dir) => {
     const store = fileStore(dir, "metadata", join(dir, "backup"));
     const dropped = await store.snapshot("etcd");
@@ -164,7 +164,7 @@ Deno.test("when the clock jumped back, the newest snapshot is still the one that
     assert.deepEqual(await names(folder), [ahead[1], "etcd-29990101T000000002Z.snapshot"]);
   }));
 
-Deno.test("a memory that cannot be written is trouble before a change, though the state directory can be", () =>
+Deno.test("an unwritable state file is reported before a change, even if its directory is writable", () =>
   inDir(async (dir) => {
     const store = fileStore(dir, "metadata");
     assert.equal(await store.trouble(), undefined);
@@ -191,7 +191,7 @@ async function onTmpfs(kib: number, test: (dir: string) => Promise<void>): Promi
 }
 
 mountTest(
-  "a full disk: what is there is read, the lock is held, and nothing new is taken for written",
+  "on a full disk, state is read and the lock is held, but writes report their failure",
   () =>
     onTmpfs(128, async (dir) => {
       const store = fileStore(dir, "metadata");
@@ -212,13 +212,16 @@ mountTest(
     }),
 );
 
-mountTest("a read-only disk: what is there is read, and there is no lock", () =>
-  onTmpfs(128, async (dir) => {
-    const store = fileStore(dir, "metadata");
-    await store.writeMemory(memory);
-    await new Deno.Command("mount", { args: ["-o", "remount,ro", dir] }).output();
-    const why = /^Cannot write \S+: that file system is read-only$/;
-    assert.match(await store.trouble() ?? "", why);
-    await assert.rejects(() => store.lock(), (e) => e instanceof StateError && why.test(e.message));
-    assert.deepEqual(await store.readMemory(), memory);
-  }));
+mountTest(
+  "on a read-only disk, state is read, but the lock cannot be taken",
+  () =>
+    onTmpfs(128, async (dir) => {
+      const store = fileStore(dir, "metadata");
+      await store.writeMemory(memory);
+      await new Deno.Command("mount", { args: ["-o", "remount,ro", dir] }).output();
+      const why = /^Cannot write \S+: that file system is read-only$/;
+      assert.match(await store.trouble() ?? "", why);
+      await assert.rejects(() => store.lock(), (e) => e instanceof StateError && why.test(e.message));
+      assert.deepEqual(await store.readMemory(), memory);
+    }),
+);

@@ -114,7 +114,7 @@ Deno.test("a variable that the unit passes by name reaches no command line", asy
   );
 });
 
-rootTest("a unit whose changes are not verified has an obstacle", async () => {
+rootTest("a container unit of an unverified kind is reported as an obstacle to changes", async () => {
   await using host = new Host();
   host.program("podman", "echo /volumes/kv/_data");
   const PODMAN = "podman run --rm --name kv --network host -v /srv/kv:/data -v /srv/kv-tls:/tls";

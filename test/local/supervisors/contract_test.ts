@@ -28,7 +28,7 @@ async function play(test: Deno.TestContext, host: Host, supervisor: Supervisor):
   }
 }
 
-Deno.test("systemd fulfils the contract", async (t) => {
+Deno.test("systemd fulfils the supervisor contract", async (t) => {
   await using host = new Host();
   const { start, stop } = processOn(host);
   const wants = "$root/units/multi-user.target.wants";
@@ -44,7 +44,7 @@ Deno.test("systemd fulfils the contract", async (t) => {
   await play(t, host, systemd);
 });
 
-Deno.test("a supervisor without systemd fulfils it by its own functions alone", async (t) => {
+Deno.test("a supervisor without systemd fulfils the contract with only its own functions", async (t) => {
   await using host = new Host();
   const { start, stop } = processOn(host);
   const [unit, fence] = [host.path("unit"), host.path("fence")];

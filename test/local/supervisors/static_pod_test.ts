@@ -105,7 +105,7 @@ class Node implements AsyncDisposable {
   }
 }
 
-Deno.test("a static pod fulfils the contract", async (t) => {
+Deno.test("a static pod fulfils the supervisor contract", async (t) => {
   await using node = new Node();
   await supervisorContract(t, { service: node.service, sh: node.sh, startEnables: true });
 });

@@ -42,7 +42,7 @@ Deno.test("an environment file overrides the unit's variables, and both fill in 
   });
 });
 
-Deno.test("a wrapper is followed and never run, and what only running it would tell is left out", async () => {
+Deno.test("a wrapper script is parsed but never run, and values that need a run are left out", async () => {
   const files = {
     start:
       "#!/bin/sh\ntouch DIR/ran\n[ -r DIR/vars ] && . DIR/vars\nchown etcd /var/lib/etcd\nW=/wal/$(hostname -s)\n" +

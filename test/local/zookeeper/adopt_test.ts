@@ -18,7 +18,7 @@ async function probed(host: Host): Promise<Asks> {
   return asks;
 }
 
-Deno.test("the probe finds a server, how it was started, and its files; of secrets only that they are there", async () => {
+Deno.test("ZooKeeper's probe finds the server, its command and its files, but reads no secret", async () => {
   await using host = new Host();
   host.unit({ LoadState: "loaded", User: "zk" });
   const pid = await host.start({
@@ -39,7 +39,7 @@ Deno.test("the probe finds a server, how it was started, and its files; of secre
   assert.deepEqual(host.calls(), [], "systemctl was asked to show, and for nothing else");
 });
 
-Deno.test("of the unit it is asked who runs it, and whether an init script is behind it", async () => {
+Deno.test("ZooKeeper's probe reads the unit's user, and whether it wraps an init script", async () => {
   await using host = new Host();
   host.onSystemctl({ show: 'exec echo "$*"' });
   const pid = await host.start();
@@ -47,7 +47,7 @@ Deno.test("of the unit it is asked who runs it, and whether an init script is be
   assert.match(asks[`unit.${pid}`]?.out ?? "", /^show -p LoadState -p User -p SourcePath -- \S+\n$/);
 });
 
-Deno.test("the files of a server are read: its list, former ones beside it, myid; and no password", async () => {
+Deno.test("ZooKeeper's probe reads the current and former lists and myid, but no password", async () => {
   await using host = new Host();
   const file = host.write(
     "etc/zoo.cfg",
@@ -91,7 +91,7 @@ Deno.test("the files of a server are read: its list, former ones beside it, myid
   );
 });
 
-Deno.test("where nothing runs, the probe says so", async () => {
+Deno.test("ZooKeeper's probe reports that no server runs", async () => {
   await using host = new Host();
   const asks = await probed(host);
   assert.equal(asks.processes?.out, "");

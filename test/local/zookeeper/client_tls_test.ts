@@ -48,7 +48,7 @@ Deno.test("a server is asked with the key and the CA that its own zoo.cfg names"
   );
 });
 
-Deno.test("how a server hangs up after a session is no failure; all else is, and is told", async () => {
+Deno.test("a TLS disconnect after a session is ignored, and every other TLS error is reported", async () => {
   await using ends = hostWith(
     "all",
     "error:0A000126:SSL routines:ssl3_read_n:unexpected eof while reading",
@@ -66,7 +66,7 @@ Deno.test("how a server hangs up after a session is no failure; all else is, and
   assert.match(foreign.err, /ssl\.keyStore\.location in .* names no PEM file: .*ca\.jks/);
 });
 
-Deno.test("a server joins by a whole list: ZooKeeper adds none that has no port without TLS", async () => {
+Deno.test("a TLS-only server joins by a full reconfig, because ZooKeeper cannot add it incrementally", async () => {
   await using host = new Host();
   host.write("etc/zoo.cfg", "");
   const record = "\\001server.1=a:1:2:participant\\nserver.4=d:1:2:observer\\nversion=7\\n";
@@ -78,7 +78,7 @@ Deno.test("a server joins by a whole list: ZooKeeper adds none that has no port 
   );
 });
 
-Deno.test("a list that /quorate has from a static ensemble brings nobody back", async () => {
+Deno.test("an old static list in /quorate does not add removed servers again", async () => {
   await using host = new Host();
   host.write("etc/zoo.cfg", "");
   const old = "name 3 server.1=a:1:2:participant server.3=c:1:2:participant";
@@ -108,14 +108,14 @@ Deno.test("a server that hangs up on TLS without an answer is not proven to be w
   assert.deepEqual([code, out], [0, "616c6c"]);
 });
 
-Deno.test("only the first answer of a server may take longer: a look has to end in time", async () => {
+Deno.test("only a server's first TLS answer gets a longer timeout, so that the check ends in time", async () => {
   await using host = new Host();
   const ask = (at: string, seconds: number) => `zk_patience ${at} ${seconds}; echo $zk_seconds`;
   const { out } = await run(host, [ask("a 1", 2), ask("a 1", 3), ask("b 1", 3), ask("a 1", 2)].join("\n"));
   assert.equal(out, "5\n3\n6\n2\n");
 });
 
-Deno.test("no list opens a port without TLS", () => {
+Deno.test("the server lists of a TLS-only ensemble open no plaintext client port", () => {
   const [n1] = nodes;
   assert.ok(n1);
   assert.equal(serverSpec(n1, "participant", secure), "10.90.132.11:2888:3888:participant");

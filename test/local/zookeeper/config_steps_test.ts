@@ -10,7 +10,7 @@ import { run } from "./host.ts";
 import { memberOf, node, options, seenOf, setting, stepsOf, withNode } from "../../unit/zookeeper/lists.ts";
 import { rootTest } from "../../needs.ts";
 
-Deno.test("a first start is configured whole: lists of an earlier membership are gone, other keys stay", async () => {
+Deno.test("a first start deletes the lists of an earlier membership, and keeps other settings", async () => {
   await using host = new Host();
   host.unit({ User: userInfo().username, ActiveState: "inactive" });
   // As it lies ready on a new host; ZooKeeper does not start where two files name servers.
@@ -53,7 +53,7 @@ Deno.test("a lost zoo.cfg that is written in part still counts as lost: dataDir 
   }
 });
 
-Deno.test("a runbook reads how votes count from the record, with the servers", async () => {
+Deno.test("a runbook reads groups and weights from the record, together with the servers", async () => {
   await using host = new Host();
   const lines = "server.1=a:1:2\ngroup.1=1:2\nweight.1=3\nversion=1\n";
   assert.equal((await run(host, `printf '${lines}' | zk_lines`)).out, lines);
@@ -74,7 +74,7 @@ Deno.test("a server keeps its port for clients where the leader's list names non
   }
 });
 
-Deno.test("lists are gone only if ZooKeeper named them; what else lies beside them is somebody's", async () => {
+Deno.test("only list files with ZooKeeper's own names are deleted", async () => {
   await using host = new Host();
   const mine = ["bak", "before-move", "example", "2025-01-01"].map((name) => `zoo.cfg.dynamic.${name}`);
   for (const name of [...mine, "zoo.cfg.dynamic.10a", "zoo.cfg.dynamic.next"]) host.write(`etc/${name}`, "x");
@@ -82,7 +82,7 @@ Deno.test("lists are gone only if ZooKeeper named them; what else lies beside th
   assert.deepEqual(host.list("etc"), mine.toSorted());
 });
 
-rootTest("zoo.cfg keeps its owner and its mode; a new one is its folder's owner's", async () => {
+rootTest("zoo.cfg keeps its owner and mode, and a new one gets the owner of its folder", async () => {
   await using host = new Host();
   const file = host.write("etc/zoo.cfg", "tickTime=3000\n");
   const about = async () => (await host.sh(`stat -c '%u:%g %a' ${file}`)).out.trim();
@@ -97,14 +97,14 @@ rootTest("zoo.cfg keeps its owner and its mode; a new one is its folder's owner'
   assert.equal(await about(), "5:6 644");
 });
 
-Deno.test("a value comes into zoo.cfg as it is: its quotes would be part of it", async () => {
+Deno.test("a value is written to zoo.cfg without quotes", async () => {
   await using host = new Host();
   const file = host.write("etc/zoo.cfg", "4lw.commands.whitelist=mntr\n");
   assert.equal((await run(host, `zk_set_keys ${file} '4lw.commands.whitelist=*'`)).code, 0);
   assert.equal(host.read("etc/zoo.cfg"), "4lw.commands.whitelist=*\n");
 });
 
-Deno.test("a default is set where zoo.cfg says nothing of it", async () => {
+Deno.test("a default is written only if zoo.cfg lacks that key", async () => {
   await using host = new Host();
   const before =
     "tickTime 3000\n  initLimit = 20\n#syncLimit=5\n4lw.commands.whitelist=mntr,conf\ndb.autocreated=x\n";

@@ -20,7 +20,7 @@ async function typed(host: Host, heading: string): Promise<void> {
   }
 }
 
-Deno.test("the super user of the page is the one that Quorate would let in by the same file", async () => {
+Deno.test("the manual's commands create the same super user as Quorate does from that file", async () => {
   await using host = new Host();
   await typed(host, "A super user");
   assert.match(host.read("etc/super"), /^digest super:[0-9a-f]{48}\n$/);
@@ -102,7 +102,7 @@ Deno.test("without any log, the newest snapshot of ZooKeeper is packed as the pa
   assert.deepEqual([damage, called], [undefined, "zxid 0x10a"]);
 });
 
-Deno.test("what the page writes into /quorate by hand is read as what it says", () => {
+Deno.test("the manual's command for /quorate writes a record that Quorate reads correctly", () => {
   const [, text = ""] = /^set \/quorate "(.*)"$/m.exec(page) ?? [];
   assert.deepEqual(readName(text), {
     ensemble: "5f3c09a1",
@@ -111,7 +111,7 @@ Deno.test("what the page writes into /quorate by hand is read as what it says", 
   });
 });
 
-Deno.test("the page changes the memory that a unit of Quorate's really has", () => {
+Deno.test("the manual's command for the heap size works on the unit that Quorate writes", () => {
   const [, from = "none"] = /sed -i 's\/(-Xmx\w+)\//.exec(page) ?? [];
   assert.ok(zookeeperOptions.jvm.default.split(" ").includes(from), from);
 });

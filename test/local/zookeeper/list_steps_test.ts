@@ -17,7 +17,7 @@ const written = async (before: string, servers: string): Promise<string> => {
   return host.read("etc/zoo.cfg");
 };
 
-Deno.test("a list comes into zoo.cfg, and all else that an operator wrote there stays", async () => {
+Deno.test("writing a server list keeps all other lines of zoo.cfg", async () => {
   const before =
     "# mine\ntickTime=2000\nserver.1=10.0.0.1:2888:3888;2181\n  server.2 = 10.0.0.2:2888:3888\n" +
     "server.3=10.0.0.3:2888:3888\n#server.4=old\nlast=line";
@@ -29,7 +29,7 @@ Deno.test("a list comes into zoo.cfg, and all else that an operator wrote there 
   assert.equal(await written(before, list(1, 2, 3)), before);
 });
 
-Deno.test("a changed list is what the file's template makes of it", async () => {
+Deno.test("a changed server list follows the format of the existing lines", async () => {
   const formats = [
     (id: number) => `server.${id}=10.0.0.${id}:2888:3888\n`,
     (id: number) => `\tserver.${id} = 10.0.0.${id}:2888:3888:participant;2181\r\n`,
@@ -43,7 +43,7 @@ Deno.test("a changed list is what the file's template makes of it", async () => 
   }
 });
 
-Deno.test("a server at another address, or that votes where it observed, gets another line", async () => {
+Deno.test("a server's line is rewritten if its address or role changes", async () => {
   assert.equal(
     await written("server.1=10.0.0.11:2888:3888\nserver.2=10.0.0.2:2888:3888:observer\n", list(1, 2)),
     "server.1=10.0.0.1:2888:3888\nserver.2=10.0.0.2:2888:3888\n",
@@ -67,14 +67,14 @@ Deno.test("a server without data starts with the groups and weights that the oth
   }
 });
 
-Deno.test("a list that is empty is none, and takes nobody out", async () => {
+Deno.test("an empty server list is rejected, and removes no server", async () => {
   await using host = new Host();
   host.write("etc/zoo.cfg", "server.1=a:1:2\n");
   assert.equal((await run(host, `zk_servers ${host.path("etc/zoo.cfg")} ''`)).code, 1);
   assert.equal(host.read("etc/zoo.cfg"), "server.1=a:1:2\n");
 });
 
-Deno.test("a first start is configured whole, its list in zoo.cfg alone", async () => {
+Deno.test("a static server's first start gets a complete zoo.cfg that includes its list", async () => {
   await using host = new Host();
   host.write("data/initialize", "");
   const { code, err } = await run(
@@ -152,7 +152,7 @@ case $at in 10.0.0.$leads) echo Mode: leader ;; 10.0.0.${observer}) echo Mode: o
   return { ...ran, out: (await host.sh(`cat ${host.root}/did 2>/dev/null | xargs`)).out.trim() };
 }
 
-Deno.test("a server is restarted with another list where the others hold a majority of each", async () => {
+Deno.test("a server is restarted with a new list only if the others have a majority in both lists", async () => {
   const all = { serve: [1, 2, 3, 4], leads: 2 };
   assert.deepEqual(await spared(all, 1, list(1, 2, 3)).then(({ code, out }) => [code, out]), [
     0,
@@ -175,7 +175,7 @@ Deno.test("a server that does not report its mode does not count toward that maj
   assert.match(err, /without it serve 2 3\s*$/m);
 });
 
-Deno.test("each of the others has to find a majority by its own list; that of who restarts is nobody's then", async () => {
+Deno.test("a restart needs a majority in each other server's list, but not in the restarted server's", async () => {
   const by = (lists: Told["lists"]) =>
     spared({ serve: [1, 2, 3], leads: 2, lists: { ...lists } }, 1, list(1, 2, 3));
   assert.equal((await by({ 2: [1, 2, 3], 3: [1, 2, 3] })).code, 0, "2 and 3 ask for two of three");
@@ -187,7 +187,7 @@ Deno.test("each of the others has to find a majority by its own list; that of wh
   );
 });
 
-Deno.test("who leads is restarted when the others count the same servers: else they might elect nobody", async () => {
+Deno.test("the leader is restarted only when the other servers have the same list", async () => {
   const led = (lists: Told["lists"]) =>
     spared({ serve: [1, 2, 3, 4], leads: 1, heir: 3, lists: { ...lists } }, 1, list(1, 2, 3));
   assert.match(
@@ -200,7 +200,7 @@ Deno.test("who leads is restarted when the others count the same servers: else t
   ]);
 });
 
-Deno.test("who leads starts again once another server leads, if any of them can be asked", async () => {
+Deno.test("a stopped leader starts again after another server leads, if any can be queried", async () => {
   const restarted = async (told: Partial<Told>) =>
     (await spared(
       { serve: [1, 2, 3, 4], leads: 1, ...told },
@@ -230,7 +230,7 @@ const RESTARTED = [
   "restart -- kv.service",
 ];
 
-Deno.test("a leader is killed by its unit, which does not fail, and stops the usual way from then on", async () => {
+Deno.test("a leader is killed through its unit without failing it, and later stops are normal", async () => {
   await using host = new Host();
   host.write("stopping", `cat ${host.path(DROP)} >${host.path("said")}`);
   assert.equal((await deposed(host, "echo Mode: leader")).code, 0);
@@ -253,14 +253,14 @@ Deno.test("a leader that was stopped for another one is started again whatever s
   }
 });
 
-Deno.test("a leader that cannot be stopped this way is restarted the usual way", async () => {
+Deno.test("a leader that cannot be killed through its unit is restarted normally", async () => {
   await using host = new Host();
   host.write("run", "no directory");
   assert.equal((await deposed(host, ":")).code, 0);
   assert.deepEqual(host.calls(), ["reset-failed -- kv.service", "restart -- kv.service"]);
 });
 
-Deno.test("what a killed shell left of the stop of a leader is gone before the next start or restart", async () => {
+Deno.test("the remains of an interrupted leader stop are removed before the next start or restart", async () => {
   for (const command of ["zk_restart kv kv.service", "zk_start kv.service /none /none"]) {
     await using host = new Host();
     host.write(DROP, "[Service]\nKillSignal=SIGKILL\n");
@@ -270,7 +270,7 @@ Deno.test("what a killed shell left of the stop of a leader is gone before the n
   }
 });
 
-Deno.test("one that says that it serves nobody is not missed; one that answers late, or may not tell, may be", async () => {
+Deno.test("a server counts as dispensable only if it reports that it does not serve", async () => {
   const says = (srvr: string) => spared({ serve: [1, 2, 3], leads: 2, srvr }, 1, list(1, 2, 3));
   for (
     const idle of [
@@ -290,7 +290,7 @@ Deno.test("one that says that it serves nobody is not missed; one that answers l
   assert.deepEqual([code, out], [1, ""], "it listens at another address than localhost");
 });
 
-Deno.test("a list that is read from a session is whole, whatever the bytes before it look like", async () => {
+Deno.test("a server list is read completely from a session, whatever bytes precede it", async () => {
   const servers = "server.1=a:1:2:participant\nserver.2=b:1:2:participant\n";
   for (const length of [" ", "s", "\\1"]) {
     await using host = new Host();
@@ -303,7 +303,7 @@ Deno.test("a list that is read from a session is whole, whatever the bytes befor
   }
 });
 
-Deno.test("a list that nobody tells is no proof: nothing is restarted", async () => {
+Deno.test("no server is restarted while a running list is unknown", async () => {
   // What is shown in a session may be old (`readLists`): it is asked for only where conf is not let through.
   const config = { 1: [1, 2, 3], 2: [1, 2, 3], 3: [1, 2, 3] };
   for (const silent of [1, 2, 3]) {
@@ -317,7 +317,7 @@ Deno.test("a list that nobody tells is no proof: nothing is restarted", async ()
   }
 });
 
-Deno.test("a server that does not let conf through tells its list in a session", async () => {
+Deno.test("the list of a server that forbids `conf` is read in a session", async () => {
   const silent = (serve: readonly number[], config: Readonly<Record<number, readonly number[]>>) =>
     spared({ serve, leads: 2, lists: { 3: [1, 2, 3] }, config }, 1, list(1, 2, 3));
   const three = { 1: [1, 2, 3], 2: [1, 2, 3] };
@@ -325,7 +325,7 @@ Deno.test("a server that does not let conf through tells its list in a session",
   assert.match((await silent([1, 2, 3], { ...three, 2: [1, 2, 3, 4] })).err, /not yet spared/);
 });
 
-Deno.test("nobody is restarted with a list that lacks the leader", async () => {
+Deno.test("no server is restarted with a list that lacks the leader", async () => {
   const { code, out, err } = await spared({ serve: [1, 2, 3, 4], leads: 4 }, 1, list(1, 2, 3));
   assert.deepEqual([code, out], [1, ""]);
   assert.match(err, /server 4 leads, but is no longer a member: not yet spared/);
@@ -351,7 +351,7 @@ function sessionHex(text: string, version: number): string {
   return packet(hello) + packet(own);
 }
 
-Deno.test("how often /quorate was written is read out of a session's bytes", async () => {
+Deno.test("the version of /quorate is read from a session's reply", async () => {
   await using host = new Host();
   const hex = sessionHex(`abc 4 ${list(1, 2, 3)}`, 300);
   const version = (bytes: Uint8Array) => {
@@ -366,7 +366,7 @@ Deno.test("how often /quorate was written is read out of a session's bytes", asy
   }
 });
 
-Deno.test("who may write /quorate follows from a file, or from whether the unit lets the super user in", async () => {
+Deno.test("the ACL of /quorate comes from the auth file, or from the unit's super user", async () => {
   const asked = async (unit: Readonly<Record<string, string>> | undefined, acl = "") => {
     await using host = new Host();
     if (unit === undefined) host.onSystemctl({ show: "exit 1" });
@@ -387,7 +387,7 @@ Deno.test("who may write /quorate follows from a file, or from whether the unit 
   assert.equal(await asked(undefined), "1 ", "not known: nothing is created");
 });
 
-Deno.test("a runbook reads what /quorate is to hold out of what it holds", async () => {
+Deno.test("a runbook derives the new content of /quorate from the current one", async () => {
   await using host = new Host();
   const listed = (text: string, rest: string) =>
     run(

@@ -37,7 +37,7 @@ const asides = (host: Host, of: "data" | "log") =>
     new RegExp(`^${of}\\.(quorate-\\d{8}T\\d{6}Z-abc-3)$`).exec(name)?.[1] ?? []
   );
 
-Deno.test("data is whole with snapshots and a log; without either part it is blank", async () => {
+Deno.test("ZooKeeper's data is present only with both snapshots and a log, and blank otherwise", async () => {
   for (
     const [files, says] of [
       [whole, "0 abc 3"],
@@ -68,7 +68,7 @@ Deno.test("data is whole with snapshots and a log; without either part it is bla
   }
 });
 
-Deno.test("both parts are set aside under one name, also where a crash came in between, and one part alone", async () => {
+Deno.test("data and log are set aside under one name, also after a crash or if one is missing", async () => {
   for (
     const [files, parts] of [
       [whole, [1, 1]],
@@ -90,7 +90,7 @@ Deno.test("both parts are set aside under one name, also where a crash came in b
   assert.deepEqual(asides(host, "data"), ["quorate-20260101T000000Z-abc-3"]);
 });
 
-Deno.test("a process that has only its log open is one of the service", async () => {
+Deno.test("a process that has only the log directory open counts as the service's", async () => {
   await using host = hostWith(whole);
   const pid = await host.start({ LOG: host.path("log") });
   const { err } = await run(
@@ -125,7 +125,7 @@ Deno.test("what was set aside is listed once, and pruned with its log", async ()
   assert.deepEqual(asides(host, "log"), [newest]);
 });
 
-Deno.test("a first start finds all that it needs in both directories, and what comes with a recovery", async () => {
+Deno.test("a first start prepares both directories, also with recovered data", async () => {
   await using host = hostWith({ "state/kv/intent": "quorate=1\n" });
   const data = host.path("data");
   await must(host, `zk_is ${data} 3 abc && zk_start_new kv zookeeper.service ${data}`);
@@ -152,7 +152,7 @@ async function look(host: Host): Promise<NodeFacts> {
 const latch = (host: Host) =>
   must(host, `quorate_latch metadata ${host.path("data")} 3 zk_disk_id clusterId=abc memberId=3 voters=n1`);
 
-Deno.test("a latch names both places; a lost log is proven lost, and one that is not mounted is not", async () => {
+Deno.test("a latch records both directories, so a lost log is distinguished from an unmounted one", async () => {
   await using host = hostWith(whole);
   await latch(host);
   const before = await look(host);
@@ -182,7 +182,7 @@ Deno.test("a latch names both places; a lost log is proven lost, and one that is
   assert.equal((await state()).state, "blank");
 });
 
-Deno.test("a latch from before the log had a place of its own is written anew", async () => {
+Deno.test("a latch is rewritten after the log has moved to its own directory", async () => {
   await using host = hostWith(whole);
   await latch(host);
   host.write("state/metadata/latch", host.read("state/metadata/latch").replace(/^log\..*\n/gm, ""));
@@ -190,7 +190,7 @@ Deno.test("a latch from before the log had a place of its own is written anew", 
   assert.deepEqual([data.state, typeof found === "object" && found.outdated], ["present", true]);
 });
 
-Deno.test("a server whose log went away since it was looked at is not restarted without it", async () => {
+Deno.test("a server is not restarted if its log has disappeared since the check", async () => {
   await using host = hostWith({ ...named, ...snapshot });
   const { err } = await run(host, "zk_restart kv zookeeper.service");
   assert.match(err, /^there is no log in \/log any more: the next run repairs this server/);
@@ -199,7 +199,7 @@ Deno.test("a server whose log went away since it was looked at is not restarted 
   await must(host, "zk_restart kv zookeeper.service");
 });
 
-Deno.test("a server that has its log elsewhere than the config says is told", () => {
+Deno.test("a server with another log directory than the config's is reported", () => {
   const noticesOf = (used: string) =>
     readZooKeeper(
       {

@@ -45,7 +45,7 @@ async function look(
   return { ...ran, heard: zookeeper.heard, seen: host.read("seen") };
 }
 
-Deno.test("the user of the JAAS file is logged in, and the session reads as any other", async () => {
+Deno.test("the check logs in as the user of the JAAS file, and then reads normally", async () => {
   const secret = 'p{w};= //"\\';
   const { code, out, err, heard, seen } = await look(
     { users: { 'k"v': secret } },
@@ -70,13 +70,13 @@ Deno.test("the login waits until the session is open", async () => {
   assert.deepEqual([code, err], [0, ""]);
 });
 
-Deno.test("a server to which nobody has to log in yet is read all the same", async () => {
+Deno.test("a check with a login still reads a server that requires none", async () => {
   const { code, out } = await look({ users: {}, open: true }, jaas("kv", "x"));
   assert.equal(code, 0);
   assert.ok(typeof readSession(out)?.config === "object");
 });
 
-Deno.test("the session tells whether that user may change the members", async () => {
+Deno.test("the check reports whether the SASL user may change the members", async () => {
   const may = async (more: Partial<LoginServerOptions>) =>
     readSession((await look({ users: { kv: "x" }, ...more }, jaas("kv", "x"))).out)?.mayReconfigure;
   assert.equal(await may({}), "no");
@@ -85,7 +85,7 @@ Deno.test("the session tells whether that user may change the members", async ()
   assert.equal(await may({ writer: "other" }), "no");
 });
 
-Deno.test("a login that fails is told by its cause, and proves nobody dead", async () => {
+Deno.test("a failed login is reported with its cause, and does not mark the server as dead", async () => {
   const [member] = sampleCluster({ ...target("n1"), nodes: nodes.slice(0, 1) }, nodes.slice(0, 1)).members;
   assert.ok(member);
   const follower = await recorded("follower");
@@ -146,7 +146,7 @@ Deno.test("a server that hangs up is without a majority only if it says so itsel
   }
 });
 
-Deno.test("who logs in may be who changes the members", async () => {
+Deno.test("the SASL user can also be the user that changes the members", async () => {
   const follower = await recorded("follower");
   const lacks = { code: 1, out: "", err: "" };
   const of = async (more: Partial<LoginServerOptions>) => {

@@ -47,7 +47,7 @@ Deno.test("a wildcard in any spelling is read as the address of the node", () =>
   }
 });
 
-Deno.test("the record and the other servers know the address better; a wildcard that all lists have stays", async () => {
+Deno.test("a wildcard is resolved from the record or other servers' lists, and stays if all lists have it", async () => {
   const servers = (...hosts: readonly string[]) =>
     readServers(lines(...hosts).split("\n"), 2181, () => false);
   const own = servers("0.0.0.0", "b");

@@ -59,7 +59,7 @@ const [add, n4] = [addOf("n4"), node("n4")];
 const first = memberOf(seenWith(named), 1);
 const ids = (change: Change, seen: Observation, o = options) => stepsOf(change, seen, o).map((s) => s.id);
 
-Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks and what lies aside tell", () => {
+Deno.test("a new server id is unused in the ensemble, on the disks and in data that was set aside", () => {
   const next = (settings: Found, spare?: Partial<NodeFacts>) =>
     derive("nextId", seenWith(settings, spare), options, nodes);
   const { clusterId = "" } = seenWith(named);
@@ -75,7 +75,7 @@ Deno.test("an id is one that nobody ever had, as far as the ensemble, the disks 
   assert.equal(next({ ...expiring, highest: "254" }), undefined, "ZooKeeper does not start as 255 then");
 });
 
-Deno.test("a server joins or begins again with znodes that expire where another one has them, or it would delete them", () => {
+Deno.test("a joining or recovered server enables TTL znodes if another server has them", () => {
   const seen = seenWith({ ...named, extendedTypesEnabled: "True" });
   const written = (options: ZooKeeperOptions, among: Observation, change = add) =>
     /'?extendedTypesEnabled=\w+/.exec(commandsOf(change, among, options))?.[0];
@@ -98,7 +98,7 @@ Deno.test("a server joins or begins again with znodes that expire where another 
   );
 });
 
-Deno.test("an id that a person gave is written down before its server is latched, or finishes its join", () => {
+Deno.test("an id that an operator assigned is recorded before its server is latched or promoted", () => {
   const seen = seenWith(named);
   const third = memberOf(seen, 3);
   const n3 = node("n3");
@@ -120,7 +120,7 @@ Deno.test("an id that a person gave is written down before its server is latched
   assert.ok(!ids(latch, open).includes("keep-ids"), "nobody could write it, and a latch does not need it");
 });
 
-Deno.test("a runbook gives no id that the record has, whatever /quorate says", async () => {
+Deno.test("a runbook assigns no id that is in the member list, whatever /quorate says", async () => {
   const shell = lateShell({ late: "derived", key: "nextId" }, seenWith(named), nodes, options);
   const next = async (name: string, ...ids: readonly number[]) => {
     await using host = new Host();
@@ -136,19 +136,19 @@ Deno.test("a runbook gives no id that the record has, whatever /quorate says", a
   assert.equal(await next("abc 12", 1, 2, 3), "13");
 });
 
-Deno.test("the version that a change goes by is the newest that was seen, in exact numbers", () => {
+Deno.test("a reconfig uses the newest config version that was seen, without rounding", () => {
   const newer = withNode(seenWith(named), "n3", factsOf({ ...named, listVersion: "7ffffffffffffffe" }));
   const seen = withNode(newer, "n1", factsOf({ ...named, listVersion: "7fffffffffffffff" }));
   assert.equal(derive("version", seen, options, nodes), "7fffffffffffffff");
   assert.equal(derive("version", { ...seen, state: "lost" }, options, nodes), undefined);
 });
 
-Deno.test("the list of servers has all that are recorded, each with its role", () => {
+Deno.test("the server list has every recorded server with its role", () => {
   const [line] = (derive("ensemble", seenWith(named), options, nodes) ?? "").split(" ");
   assert.equal(line, "server.1=10.90.132.11:2888:3888:participant;0.0.0.0:2379");
 });
 
-Deno.test("settings drift where the options name them, and a restart that is due does", () => {
+Deno.test("only configured settings and a pending restart count as drift", () => {
   const o = { ...options, settings: { "autopurge.purgeInterval": "24" } };
   const drift = (settings: NodeFacts["settings"], details: ZooKeeperDetails = {}) =>
     zookeeperDrift(o, { settings, details }, { members: [], nodes: {} }).settings;
@@ -201,7 +201,7 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   );
 });
 
-Deno.test("a server that is recorded at another node's address is told, and nothing of it is changed", () => {
+Deno.test("a server that is recorded at another node's address is reported, and not changed", () => {
   const seen = seenWith(named);
   const service = zookeeper.bind({ name: "kv", options, nodes });
   const verdict = (address: string) => {
@@ -223,7 +223,7 @@ Deno.test("a server that is recorded at another node's address is told, and noth
   assert.equal(verdict("zk1.example"), undefined, "another name of its own");
 });
 
-Deno.test("a static ensemble is formed with a /quorate that whoever changes it later may write", () => {
+Deno.test("a new static ensemble gets a /quorate that later changes may write", () => {
   const named = (options: ZooKeeperOptions): string => {
     const { change, seen } = samplesOf(target, "bootstrap")[0] ?? assert.fail();
     return commandsOf(change, seen, options, "name-ensemble").split(" && ").at(-1) ?? "";
@@ -234,7 +234,7 @@ Deno.test("a static ensemble is formed with a /quorate that whoever changes it l
   assert.match(named(options), /^zk_name \S+ 3$/);
 });
 
-Deno.test("with local sessions that the config does not name, only what is down is started", () => {
+Deno.test("if local sessions are on without being configured, Quorate only starts stopped servers", () => {
   const seen = seenWith({ ...named, localSessionsEnabled: "true" });
   const stop = zookeeperForbids(options, nodes, add, seen);
   assert.deepEqual([stop?.rule, whatOf(stop)], ["S22", "localSessions"]);
@@ -244,7 +244,7 @@ Deno.test("with local sessions that the config does not name, only what is down 
   assert.equal(zookeeperForbids(proving, nodes, add, seen), undefined);
 });
 
-Deno.test("members are not changed where no server's node says who may change them", () => {
+Deno.test("members are not changed if no node has credentials for a reconfig", () => {
   const why = (o: typeof options, seen: Observation) => zookeeperForbids(o, nodes, add, seen);
   const none = seenWith({ ...named, noSuperUser: true });
   const nobody = (...names: readonly string[]) => ({
@@ -295,7 +295,7 @@ Deno.test("no change is begun through servers that Quorate cannot log in to, or 
   assert.doesNotMatch(commandsOf(add, all, options), /zk_can_login/);
 });
 
-Deno.test("each case, in each of its forms, keeps the order that the rules ask for", () => {
+Deno.test("the steps of every ZooKeeper case are in the order that the rules require", () => {
   for (const kind of caseNames) {
     for (const { about, seen, change } of samplesOf(target, kind)) {
       const steps = stepsOf(change, seen, options);
@@ -315,7 +315,7 @@ Deno.test("a wiped server is started only after the others were seen to hold the
   assert.ok(steps.every((s) => s.effect.does !== "removes"), "it keeps its id");
 });
 
-Deno.test("an ensemble that others built is named with the first latch, once, while each of its servers serves", () => {
+Deno.test("an adopted ensemble gets its name once, with the first latch, while all servers serve", () => {
   const o = { ...options, ensemble: "abc 9" };
   const service = zookeeper.bind({ name: "kv", options: o, nodes });
   const told = seenWith({ unnamed: true, listVersion: "1", reconfigEnabled: "true" });

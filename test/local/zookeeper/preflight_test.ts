@@ -65,7 +65,7 @@ async function tries(of: Node) {
 
 const TRACE = "\tat org.apache.zookeeper.server.quorum.QuorumPeerMain.main(QuorumPeerMain.java:91)\n";
 
-Deno.test("S12: a node refuses with the words of ZooKeeper or Java where ZooKeeper does not start", async () => {
+Deno.test("S12: a failed test start is refused with the error of ZooKeeper or Java", async () => {
   for (
     const [says, told] of [
       [
@@ -94,7 +94,7 @@ Deno.test("S12: a node refuses with the words of ZooKeeper or Java where ZooKeep
   }
 });
 
-Deno.test("S12: a node never refuses only because it could not try whether ZooKeeper starts", async () => {
+Deno.test("S12: a test start of ZooKeeper that could not run is no reason to refuse", async () => {
   for (
     const [of, told] of [
       [{ systemd: 230 }, /is not known: that takes systemd 240/],
@@ -118,7 +118,7 @@ Deno.test("S12: a node never refuses only because it could not try whether ZooKe
   }
 });
 
-Deno.test("S12: a server that reaches no member does not take a seat", async () => {
+Deno.test("S12: a server that reaches no member does not join", async () => {
   const { no, tried } = await tries({ peer: "127.0.0.1:1" });
   assert.deepEqual([no, tried], ["n1 reaches no member at its election port: 127.0.0.1:1", undefined]);
 });
@@ -130,7 +130,7 @@ Deno.test("S12: a working directory that systemd makes for the unit need not be 
   assert.equal(other.no, "n1 has no directory /opt/none, in which kv.service runs ZooKeeper");
 });
 
-Deno.test("a test start has the node's own zoo.cfg, but this server alone in its list, and nothing that it can serve without", async () => {
+Deno.test("a test start uses the node's zoo.cfg, with only this server in its list and no optional features", async () => {
   const { tried } = await tries({
     config: "tickTime=500\nadmin.enableServer=true\nserver.1=a:1:2\nserver.2=b:1:2\nclientPort=1\n",
   });
@@ -140,7 +140,7 @@ Deno.test("a test start has the node's own zoo.cfg, but this server alone in its
   );
 });
 
-Deno.test("a test start ends although nobody ends it, and only root reads what Java said in it", async () => {
+Deno.test("a test start exits on its own timeout, and only root can read its output", async () => {
   const { began } = await tries({});
   assert.match(began ?? "", /^RuntimeMaxSec=60$/m);
   assert.match(began ?? "", /^log=600$/m);

@@ -18,7 +18,7 @@ const sight = (name: typeof names[number], more: Readonly<Record<string, Asked>>
 const said = (out: string, code: Asked["code"] = 0, err = ""): Asked => ({ code, out, err });
 const hexOf = (name: typeof names[number]): string => answers(name)["read"]?.out ?? "";
 
-Deno.test("a leader and a follower tell who they are, who leads, and who the others are", () => {
+Deno.test("a leader and a follower report their ids, the leader and the member list", () => {
   for (const [name, id] of [["leader", "3"], ["follower", "1"]] as const) {
     const { view, disk, details, dataPath, installed } = sight(name);
     assert.deepEqual(view?.identity, { clusterId: cluster, memberId: id });
@@ -76,7 +76,7 @@ Deno.test("a server that finds no majority says so itself; a stopped one and a b
   ]);
 });
 
-Deno.test("what is installed is what the next start runs, also while another version runs", () => {
+Deno.test("the installed version is that of the next start, even while another version runs", () => {
   const { view, installed, details, notices } = sight("follower", {
     jar: said("3.9.6\n"),
     former: said("quorate=1\nversion=3.8.0\nprocess=1 1\n"),
@@ -87,7 +87,7 @@ Deno.test("what is installed is what the next start runs, also while another ver
   assert.deepEqual(notices.map((n) => n.code), ["version"]);
 });
 
-Deno.test("what is not answered is unknown, and what would help is said", () => {
+Deno.test("an unanswered query leaves its facts unknown, and the report has a fix", () => {
   const cases: readonly (readonly [Readonly<Record<string, Asked>>, RegExp])[] = [
     [
       { srvr: said("srvr is not executed because it is not in the whitelist.\n"), read: said("", 1) },
@@ -129,7 +129,7 @@ function withoutName(): Asked {
   return said(hello + none + hex.slice(hello.length + own.length));
 }
 
-Deno.test("without /quorate an ensemble that is being formed goes by the name beside its data, and no other does", () => {
+Deno.test("only an ensemble that is being formed takes its name from the disk if /quorate is missing", () => {
   assert.equal(typeof readSession(hexOf("follower"))?.own, "object");
   const read = withoutName();
   assert.equal(readSession(read.out)?.own, "none");
@@ -153,7 +153,7 @@ const unnamedAnswers = (): Asks => ({
   latch: said("", 1, "cat: /var/lib/quorate/kv/latch: No such file or directory\n"),
 });
 
-Deno.test("an ensemble that nobody has named goes by the name that the options would give it, as long as none was told", () => {
+Deno.test("an unnamed ensemble takes its name from the options, unless a server has reported one", () => {
   const asks = unnamedAnswers();
   const bare = readZooKeeper(asks, options, nodes);
   assert.deepEqual([bare.view?.identity, bare.disk], [undefined, "unknown"]);
@@ -190,14 +190,14 @@ Deno.test("an ensemble that nobody has named goes by the name that the options w
   assert.equal(seen({ myid: said("2\n") }).disk, "unknown", "another server's data");
 });
 
-Deno.test("that nothing on a node says who may reconfigure is told only where it was seen", () => {
+Deno.test("missing credentials for a reconfig are reported only if the check has proven that", () => {
   assert.equal(detailsOf(sight("follower", { super: said("", 1) })).noSuperUser, true);
   for (const more of [{}, { super: said("") }, { super: said("", "timedOut") }]) {
     assert.equal(detailsOf(sight("follower", more)).noSuperUser, undefined);
   }
 });
 
-Deno.test("the check looks where the steps would: at the file of options.auth, or at the service's own", async () => {
+Deno.test("the check looks for credentials where the steps do: in options.auth or the service's own file", async () => {
   await using host = new Host();
   const looked = async (auth?: string) => {
     const o = auth === undefined ? options : { ...options, auth };
@@ -211,14 +211,14 @@ Deno.test("the check looks where the steps would: at the file of options.auth, o
   assert.equal(await looked(), "super 0 test -r STATE/kv/super");
 });
 
-Deno.test("data that others put there is whose the running server says, if myid says so, too", () => {
+Deno.test("adopted data gets the running server's identity if myid agrees", () => {
   const disk = said("", 3, "there is no name of an ensemble beside the data\n");
   assert.deepEqual(sight("follower", { disk }).disk, { clusterId: cluster, memberId: "1" });
   assert.equal(sight("follower", { disk, myid: said("2\n") }).disk, "unknown");
   assert.equal(sight("stopped", { disk }).disk, "unknown");
 });
 
-Deno.test("a session that is cut off anywhere, refused or garbled is none", () => {
+Deno.test("a truncated, refused or garbled session yields no answer", () => {
   const hex = hexOf("leader");
   const config = readSession(hex)?.config;
   assert.ok(typeof config === "object" && config.text.includes("server.1="));
@@ -232,7 +232,7 @@ Deno.test("a session that is cut off anywhere, refused or garbled is none", () =
   assert.equal(readSession("not hex"), undefined);
 });
 
-Deno.test("of a member only itself can say yes, by its id; silence at its address is a no", () => {
+Deno.test("a member is alive only if it answers with its own id, and dead if its address is silent", () => {
   const member = (id: string): RecordedMember => ({
     id,
     name: `server.${id}`,
@@ -294,7 +294,7 @@ Deno.test("unnamed data of a stopped server counts only on the nodes on which in
   assert.deepEqual([diskWith({}), diskWith({ "given-disk": said("abc 1 blank\n") })], ["unknown", "unknown"]);
 });
 
-Deno.test("only the server's own word shows that it has no leader", () => {
+Deno.test("only a ZooKeeper server's own answer proves that it has no leader", () => {
   const after = (srvr: Asked) => sight("no-quorum", { srvr }).view;
   assert.deepEqual([sight("leader").view?.leaderless, sight("no-quorum").view?.leaderless], ["no", "yes"]);
   assert.equal(after(said("Mode: standalone\n"))?.leaderless, "no");

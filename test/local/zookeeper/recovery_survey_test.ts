@@ -44,7 +44,7 @@ const zeros = new Uint8Array(5000);
 const sealed = joined(magic("ZKSN"), new Uint8Array(500).fill(9), Uint8Array.of(0, 0, 0, 1, 47));
 const D = "data/version-2";
 
-Deno.test("data ends with the last whole transaction; zeros and what a crash left torn come behind it", async () => {
+Deno.test("a ZooKeeper log ends at its last complete transaction, before zeros or a torn write", async () => {
   const last = 0x5_00000000n + 0x80000001n;
   for (const torn of [zeros, joined(record(last + 1n, 300).subarray(0, 290), zeros), new Uint8Array(0)]) {
     for (const size of [20, 33, 70_001]) {
@@ -62,7 +62,7 @@ Deno.test("data ends with the last whole transaction; zeros and what a crash lef
   }
 });
 
-Deno.test("a log that was just begun holds nothing, nor does a snapshot that is not whole; there may be no data", async () => {
+Deno.test("a new empty log and an incomplete snapshot count as no data", async () => {
   await using host = new Host();
   const ends = async (files: Readonly<Record<string, Uint8Array | string>>) => {
     await run(host, `rm -rf ${host.path("data")}`);
@@ -82,7 +82,7 @@ Deno.test("a log that was just begun holds nothing, nor does a snapshot that is 
   assert.equal(await ends({ currentEpoch: "3" }), "1 ");
 });
 
-Deno.test("nobody listens there has to be proven; anything else is an answer", () => {
+Deno.test("a survey counts a host as answering unless it is proven that nothing listens", () => {
   const survey = zookeeperSurvey(options);
   const [n1, n2] = nodes;
   assert.ok(n1 && n2);
@@ -135,11 +135,11 @@ zk_replay ${settings} && echo "$zk_id"`,
   return { code, id: out.trim(), err, told: host.read("told"), config: config ?? "", list };
 }
 
-Deno.test("a replay keeps nodes that expire: ZooKeeper deletes them where it does not know of any", async () => {
+Deno.test("a replay of the log keeps TTL znodes", async () => {
   assert.match((await replayed({})).config, /^extendedTypesEnabled=true$/m);
 });
 
-Deno.test("a replay has a port where nobody else can reach it, also where clients need TLS", async () => {
+Deno.test("a replay listens on a private port, even if clients need TLS", async () => {
   const list = "server.1=127.83.79.83:2888:3888:participant;127.83.79.83:";
   assert.equal((await replayed({})).list, `${list}2181\n`);
   const settings = "reconfigEnabled=false secureClientPort=2281";
@@ -148,7 +148,7 @@ Deno.test("a replay has a port where nobody else can reach it, also where client
   assert.match(told, / server\.13=10\.0\.0\.1:2888:3888:participant"/);
 });
 
-Deno.test("who begins again has an id that ZooKeeper takes and nobody had", async () => {
+Deno.test("a recovered server gets a valid id that was never used", async () => {
   const id = async (asked: Parameters<typeof replayed>[0]) => (await replayed(asked)).id;
   assert.equal(await id({}), "13");
   assert.equal(await id({ given: 7 }), "17");
@@ -210,7 +210,7 @@ const whole = {
   myid: "1\n",
 };
 
-Deno.test("a snapshot tells how far it goes, of which version and whose it is", async () => {
+Deno.test("a ZooKeeper snapshot yields its zxid, its version and its ensemble", async () => {
   await using host = new Host();
   const sight = await sightOf(await packed(host, whole));
   assert.equal(sight.damage, undefined);
@@ -241,7 +241,7 @@ Deno.test("holes of a log are read as zeros, wherever they are", async () => {
   assert.equal((await sightOf(host.path("kept.tgz"))).revision, 2n);
 });
 
-Deno.test("what is cut off, damaged or no snapshot is told", async () => {
+Deno.test("a truncated or damaged ZooKeeper snapshot, and a file of another kind, are rejected", async () => {
   await using host = new Host();
   const bytes = await Deno.readFile(await packed(host, whole));
   const damage = async (content: Uint8Array | string) =>
@@ -292,7 +292,7 @@ Deno.test("a snapshot of a newer minor version is refused, as far as both are kn
 
 // ---- the list with which an ensemble begins again ------------------------------------------------------------------
 
-Deno.test("new data comes in the place of the old one with all that says whose it is, wherever that is broken off", async () => {
+Deno.test("recovered data replaces the old data with its identity files, even after an interruption", async () => {
   const next = { myid: "13", "quorate-ensemble": "new", "quorate-begin": "0", "version-2/log.1": "new" };
   const moves = [
     "cp *myid*",
@@ -325,7 +325,7 @@ Deno.test("new data comes in the place of the old one with all that says whose i
   }
 });
 
-Deno.test("the list that comes with the data is put in force once, and never over one that followed it", async () => {
+Deno.test("the list of recovered data is activated once, and never overwrites a later list", async () => {
   await using host = new Host();
   const config = host.path("etc/zoo.cfg");
   const begin = "3ea00000000\nserver.14=10.0.0.1:2888:3888:participant;0.0.0.0:2181\nreconfigEnabled=true\n";
@@ -351,7 +351,7 @@ Deno.test("the list that comes with the data is put in force once, and never ove
   assert.equal((await run(host, `[ ! -e ${host.path("data/quorate-begin")} ]`)).code, 0);
 });
 
-Deno.test("in a static ensemble that list is the one in zoo.cfg, and putting it in force twice changes nothing", async () => {
+Deno.test("a static ensemble's recovered list goes into zoo.cfg, and a repetition changes nothing", async () => {
   await using host = new Host();
   const config = host.path("etc/zoo.cfg");
   const begin =

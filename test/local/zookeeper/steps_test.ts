@@ -15,14 +15,14 @@ const diskId = async (files: Readonly<Record<string, string>>): Promise<string> 
 };
 const named = { "quorate-ensemble": "abc123\n", myid: "3\n" };
 
-Deno.test("zk_disk_id reads whose data it is", async () => {
+Deno.test("zk_disk_id reads the server id and the ensemble's name", async () => {
   assert.equal(await diskId({ ...named, "version-2/snapshot.0": "" }), "0 abc123 3");
   assert.equal(await diskId({ "version-2/snapshot.0": "" }), "0 standalone 0 pristine");
   assert.match(await diskId({ "version-2/snapshot.0": "", "version-2/log.1": "" }), /^4 .*no server id/);
   assert.equal(await diskId({ ...named, "version-2/log.100000001": "" }), "0 abc123 3");
 });
 
-Deno.test("a server that was made ready, or has only heard of epochs, has no data", async () => {
+Deno.test("a server with only prepared files or epoch files has no data", async () => {
   assert.equal(await diskId({}), "1 ");
   assert.equal(await diskId({ ...named, initialize: "", "lost+found/x": "", ".quorate-1/x": "" }), "1 ");
   assert.equal(
@@ -31,7 +31,7 @@ Deno.test("a server that was made ready, or has only heard of epochs, has no dat
   );
 });
 
-Deno.test("what cannot be judged is not called empty", async () => {
+Deno.test("a ZooKeeper data directory that cannot be inspected is not reported as empty", async () => {
   assert.match(await diskId({ myid: "3\n", "version-2/snapshot.0": "" }), /^4 the file quorate-ensemble/);
   assert.match(
     await diskId({ "quorate-ensemble": "a b\n", myid: "3\n", "version-2/log.1": "" }),
@@ -72,7 +72,7 @@ const [one, two] = ["1=10.0.0.1:2888:3888:participant", "2=10.0.0.2:2888:3888:pa
 const observer = "3=10.0.0.3:2888:3888:observer";
 const before = record("abc 2", one, two);
 
-Deno.test("a reply that was lost says nothing: the record that is read back does", async () => {
+Deno.test("after a lost reply, the result of a reconfig is read from the member list", async () => {
   const lost = "KeeperErrorCode = ConnectionLoss";
   await using left = new Node(before, lost, record("abc 2", one));
   assert.equal((await left.change("zk_remove abc 2 100000005")).code, 0, "it took effect");
@@ -82,14 +82,14 @@ Deno.test("a reply that was lost says nothing: the record that is read back does
   assert.match(err, /ConnectionLoss/);
 });
 
-Deno.test("where ZooKeeper's own client gives no reason, the step says what may be one", async () => {
+Deno.test("a step suggests likely causes if ZooKeeper's client gives no reason", async () => {
   await using node = new Node(before, "Connecting to localhost:2181");
   const { code, err } = await node.change("zk_remove abc 2 100000005");
   assert.equal(code, 1);
   assert.match(err, /did not reach the server within 10 seconds/);
 });
 
-Deno.test("a change is made against the version that was seen, and one that came first is told", async () => {
+Deno.test("a reconfig is conditional on the version that was seen, and a concurrent change is reported", async () => {
   await using node = new Node(before, "version No is not valid : ");
   const { code, err } = await node.change(
     "zk_register abc 3 '10.0.0.3:2888:3888:observer;0.0.0.0:2181' 100000004",
@@ -114,7 +114,7 @@ Deno.test("a backslash in a password reaches ZooKeeper, whichever shell it has",
   }
 });
 
-Deno.test("a server is registered only when its id is written down, too", async () => {
+Deno.test("a server is registered only after its id is recorded", async () => {
   const add = "zk_register abc 3 10.0.0.3:2888:3888:observer 100000005";
   await using well = new Node(before, "", record("abc 3", one, two, observer));
   assert.equal((await well.change(add)).code, 0);
@@ -126,7 +126,7 @@ Deno.test("a server is registered only when its id is written down, too", async 
   assert.equal((await unwritten.change(add)).code, 1);
 });
 
-Deno.test("who comes late with an id takes nothing back that was given since", async () => {
+Deno.test("a late write of an id does not undo ids that were assigned since", async () => {
   await using node = new Node(`x 1\x01${record("abc 5", one, two)}\x01y 3\x01`, "");
   const { code, err } = await node.change("zk_register abc 4 10.0.0.4:2888:3888:observer 100000005");
   assert.equal(code, 1);
@@ -157,7 +157,7 @@ case $(cat typed.now) in *-remove*) cp removed record ;; *) cp written record ;;
   assert.doesNotMatch(late.read("typed"), /reconfig/, "it stays in the record");
 });
 
-Deno.test("an observer that the leader does not count follows without a vote first", async () => {
+Deno.test("an observer whose promotion is refused is removed, and added again as a voter", async () => {
   await using node = new Node(record("abc 2", one, observer), "");
   // Refused as an observer; removed; added when it follows.
   node.program(
@@ -206,13 +206,13 @@ else echo "No quorum of new config is connected"; fi`,
   assert.deepEqual(node.read("typed").match(/-(add|remove)/g), ["-add", "-remove"]);
 });
 
-Deno.test("the ensemble is named once, and another name is not taken for it", async () => {
+Deno.test("the ensemble's name is written once, and a different name is not accepted", async () => {
   await using node = new Node(before, "Node already exists: /quorate");
   assert.equal((await node.change("zk_name abc 2")).code, 0);
   assert.equal((await node.change("zk_name other 2")).code, 1);
 });
 
-Deno.test("an ensemble that others built is named unless it has a name; another one is told, and not taken", async () => {
+Deno.test("an adopted ensemble gets a name only if it has none, and a different name is reported", async () => {
   const adopt = (node: Node) =>
     run(
       node,
@@ -237,7 +237,7 @@ Deno.test("an ensemble that others built is named unless it has a name; another 
   assert.match(err, /somebody else has just created it/);
 });
 
-Deno.test("without credentials nothing is begun, and it is said where they should be", async () => {
+Deno.test("a step without credentials does nothing, and says where they belong", async () => {
   await using node = new Node(before, "");
   const { code, err } = await run(
     node,
@@ -247,7 +247,7 @@ Deno.test("without credentials nothing is begun, and it is said where they shoul
   assert.match(err, /cannot read .*none.*SCHEME CREDENTIALS.*set options\.auth to its path/);
 });
 
-Deno.test("who is not let in is told whom the server would let in; another failure is told as it is", async () => {
+Deno.test("a rejected login names the user that the server accepts, and other errors are quoted", async () => {
   await using node = new Node(before, "Insufficient permission : ");
   const refused = await node.change("zk_remove abc 2 100000005");
   assert.equal(refused.code, 1);
@@ -262,7 +262,7 @@ Deno.test("who is not let in is told whom the server would let in; another failu
 
 // ---- files on a node ---------------------------------------------------------------------------------------------
 
-Deno.test("a node's own super user: the password stays, its hash is what ZooKeeper makes of it", async () => {
+Deno.test("a node's generated super user keeps its password, and has ZooKeeper's digest of it", async () => {
   await using host = new Host();
   assert.equal((await run(host, "zk_super kv")).code, 0);
   const password = /^digest (super:[0-9a-f]{48})\n$/.exec(host.read("state/kv/super"))?.[1] ?? "";
@@ -295,7 +295,7 @@ Deno.test("the digest of a super user is made by the algorithm that the servers 
   }
 });
 
-Deno.test("where a file names the super user, the unit that Quorate writes lets that one in", async () => {
+Deno.test("the unit that Quorate writes accepts the super user of the auth file", async () => {
   await using host = new Host();
   const auth = host.write("etc/super", "digest admin:a b%s");
   assert.equal((await run(host, `zk_super kv ${auth}`)).code, 0);
@@ -311,7 +311,7 @@ Deno.test("where a file names the super user, the unit that Quorate writes lets 
   assert.deepEqual(host.list("state"), [], "another scheme is the unit's own to know");
 });
 
-Deno.test("a unit that systemd makes of an init script is not started: it would not be, and nobody would be told", async () => {
+Deno.test("a unit that is generated from an init script is not started, because it would fail silently", async () => {
   await using host = new Host();
   host.unit({ SourcePath: "/etc/init.d/zookeeper" });
   const start = (unit: string) =>
@@ -349,7 +349,7 @@ Deno.test("nothing is staged on a unit that systemd makes of an init script, nor
   assert.match((await stage()).err, /systemd does not say where zk\.service comes from/);
 });
 
-Deno.test("a backup is the two newest snapshots and the logs since, the one that it was taken in among them; one that is being written is none", async () => {
+Deno.test("a ZooKeeper backup has the two newest complete snapshots, and all logs that they need", async () => {
   await using host = new Host();
   const sealed = Uint8Array.of(1, 2, 0, 0, 0, 1, 47);
   for (const file of ["log.1", "log.1a0", "log.205", "log.300", "log.x"]) {
@@ -424,7 +424,7 @@ Deno.test("a bound port is found at its address, and any other at localhost", as
   }
 });
 
-Deno.test("a class path with ZooKeeper's jar on it is one, and nothing else is", async () => {
+Deno.test("a class path is accepted only if it has ZooKeeper's jar", async () => {
   await using host = new Host();
   host.write("lib/zookeeper-3.9.2.jar", "");
   host.write("other/slf4j.jar", "");
@@ -434,7 +434,7 @@ Deno.test("a class path with ZooKeeper's jar on it is one, and nothing else is",
   assert.equal(await has(`${host.path("other")}/*:/none/zookeeper.jar`), 1);
 });
 
-Deno.test("the version that is installed stands in a name of the jar, whichever of its names is on the class path", async () => {
+Deno.test("the installed version is read from the jar's name, through any of its links", async () => {
   await using host = new Host();
   const installed = async (path: string) => (await run(host, `zk_installed '${path}'`)).out;
   host.write("upstream/slf4j.jar", "");
@@ -452,7 +452,7 @@ Deno.test("the version that is installed stands in a name of the jar, whichever 
   assert.equal(await installed(`${host.path("upstream/slf4j.jar")}:/none/zookeeper.jar`), "");
 });
 
-Deno.test("a folder of somebody else's is never made the server's: it may be /etc", async () => {
+Deno.test("an existing folder of another user is never given to the server's user", async () => {
   await using host = new Host();
   const user = async (name: string, folder: string) => {
     host.unit({ User: name });
@@ -468,7 +468,7 @@ Deno.test("a folder of somebody else's is never made the server's: it may be /et
   assert.match(err, /does not belong to nobody, and ZooKeeper has to write there/);
 });
 
-Deno.test("a member's new unit is enabled before it is there, so that no failure of its host leaves it disabled", async () => {
+Deno.test("a new unit is enabled before its file is written, so a crash cannot leave it disabled", async () => {
   await using host = new Host();
   assert.equal((await run(host, "zk_wanted zk.service && zk_wanted zk.service")).code, 0);
   const link = host.path("units/multi-user.target.wants/zk.service");

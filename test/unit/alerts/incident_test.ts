@@ -69,7 +69,7 @@ Deno.test("a steady service sends no alert and leaves no record", () => {
   assert.deepEqual(alertsIn(series("steady", "yielded", "steady")), { sent: [], left: undefined });
 });
 
-Deno.test("one message for an incident and one for its end, however many runs meet it", () => {
+Deno.test("an incident sends one alert and one for its end, however many runs see it", () => {
   const many = series("refused", "refused", "refused", "yielded", "refused", "steady", "steady");
   assert.deepEqual(alertsIn(many, webhook), {
     sent: ["0 webhook refusal", "5 webhook recovery"],
@@ -131,7 +131,7 @@ Deno.test("a change that ended an incident is not lost with the message about th
   assert.deepEqual([late?.message.kind, late?.message.run], ["change", "r1"], "the run that the journal has");
 });
 
-Deno.test("a receiver that is down for ever costs no more than the newest changes", () => {
+Deno.test("only the newest changes are queued for a receiver that stays down", () => {
   const runs = Array.from({ length: 50 }, () => of("converged"));
   const late = runs.reduce<MissedChanges>(
     (sum, run) =>
@@ -169,7 +169,7 @@ Deno.test("only the configured kinds of alert are sent", () => {
   );
 });
 
-Deno.test("a refusal that only asks to wait is no news, in an incident or without one", () => {
+Deno.test("a refusal that only asks to wait sends no alert, during an incident or outside one", () => {
   const waiting = refusedBy(waits);
   assert.deepEqual(alertsIn([waiting, of("steady")]).sent, []);
   assert.deepEqual(alertsIn([of("failed"), waiting, of("failed"), waiting, of("steady")], webhook).sent, [
@@ -179,7 +179,7 @@ Deno.test("a refusal that only asks to wait is no news, in an incident or withou
   assert.equal(problemsOf(refusedFor("nothing to do"))[0]?.kind, "refusal", "an author's own needs a person");
 });
 
-Deno.test("the fingerprint is of the reason: not of words, of numbers, nor of what needs nobody", () => {
+Deno.test("an alert's fingerprint ignores wording, numbers, and problems that need no operator", () => {
   const full = (node: string, more: Partial<Refusal> = {}): Refusal => ({
     rule: "node",
     evidence: `the disk of ${node} is full`,
@@ -200,7 +200,7 @@ Deno.test("the fingerprint is of the reason: not of words, of numbers, nor of wh
   assert.notEqual(print(full("n2", { rule: "S4" })), same);
 });
 
-Deno.test("a change that fails is one trouble: whatever step it was, however it failed, and when it is given up", () => {
+Deno.test("all failures of one change count as one problem, whatever the step or the error", () => {
   const failed = (subject: string, failure: Partial<Failure>, id = `start:${subject}`): string =>
     fingerprintOf(summaryOf([
       { event: "changeStarted", case: "add", subject, steps: [] },
@@ -249,7 +249,7 @@ Deno.test("custom refusals differ by their text, without counts, durations and t
   assert.equal(lasting("n1 at 10.0.0.1:2379 took 3 s"), "n1 at 10.0.0.1:2379 took #");
 });
 
-Deno.test("words that are always new fill no disk", () => {
+Deno.test("the alert record stays bounded if a refusal's text changes in every run", () => {
   const letters = Array.from(
     { length: 50 },
     (_, i) => refusedFor(`trouble ${String.fromCharCode(97 + i % 26)}${i}x`),
@@ -331,7 +331,7 @@ const lost = summaryOf([
   { event: "runEnded", outcome: "quorumLost", changed: 0, ms: 400 },
 ]);
 
-Deno.test("one host off is sent once however it fails, but each loss and return of the quorum is sent", () => {
+Deno.test("a host that is down alerts once, but each loss and return of the quorum alerts again", () => {
   const runs = [
     at(0, lost),
     at(8, refusedBy(silent)),

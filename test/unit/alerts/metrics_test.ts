@@ -11,7 +11,7 @@ const seen = steady.seen ?? assert.fail();
 const none: Samples = new Map();
 const FILE = "/metrics/quorate.prom";
 
-Deno.test("the file says how the newest run ended, what it saw, and counts", () => {
+Deno.test("the metrics file has the last run's outcome, its observations and the counters", () => {
   const once = updated(none, [summary("a", "refused")], ["a"]);
   const twice = updated(samplesIn(metricsText(once, "1.2.3", FILE)), [summary("a", "converged")], ["a"]);
   const text = metricsText(twice, "1.2.3", FILE);
@@ -32,7 +32,7 @@ Deno.test("the file says how the newest run ended, what it saw, and counts", () 
   assert.ok(metricsText(once, "1", FILE).includes('\nquorate_refused{service="a",rule="S9"} 1\n'));
 });
 
-Deno.test("a service that a run was not about keeps its lines, and one that left the config loses them", () => {
+Deno.test("the metrics keep a service that a run skipped, and drop one that left the config", () => {
   const both = updated(none, [summary("a", "steady"), summary("b", "refused")], ["a", "b"]);
   const one = updated(samplesIn(metricsText(both, "1", FILE)), [summary("a", "steady")], ["a", "b"]);
   assert.equal(one.get('quorate_runs_total{service="b",outcome="refused"}'), 1);
@@ -41,7 +41,7 @@ Deno.test("a service that a run was not about keeps its lines, and one that left
   assert.deepEqual([...left.keys()].filter((key) => key.includes('"b"')), []);
 });
 
-Deno.test("a file that Quorate did not write is replaced", () => {
+Deno.test("a metrics file that Quorate did not write is replaced", () => {
   assert.deepEqual(samplesIn("# x\nnode_load1 0.5\nquorate_voters{service=\n\0\0"), none);
 });
 
@@ -59,7 +59,7 @@ Deno.test("hosts that cannot be managed and a service that refuses writes are me
   assert.deepEqual([well.get('quorate_writes_refused{service="a"}'), well.get(node("n3"))], [0, undefined]);
 });
 
-Deno.test("files of several configs have no sample in common", () => {
+Deno.test("the metrics files of different configs share no sample", () => {
   const lines = (service: string, file: string): readonly string[] =>
     metricsText(updated(none, [summary(service, "steady")], [service]), "1", file).split("\n")
       .filter((line) => line !== "" && !line.startsWith("#"));
@@ -71,7 +71,7 @@ Deno.test("files of several configs have no sample in common", () => {
   assert.deepEqual(lines("a", FILE).filter((line) => other.includes(line)), []);
 });
 
-Deno.test("a run that no host answers takes back nothing that was seen of the service", () => {
+Deno.test("a run that reaches no host keeps the service's last observed metrics", () => {
   const alarm = { rule: "alarm", evidence: "e", unblock: "u" } as const;
   const troubles = [{ ...alarm, reason: { kind: "refusesWrites", alarm: "NOSPACE" } }] as const;
   const full = updated(none, [{ ...steady, seen: { ...seen, troubles } }], ["a"]);
@@ -85,7 +85,7 @@ Deno.test("a run that no host answers takes back nothing that was seen of the se
   assert.equal(first.get('quorate_voters{service="a"}'), undefined, "nothing is made up");
 });
 
-Deno.test("members that run and cannot be read are no lost quorum, and end no alarm about one", () => {
+Deno.test("unreadable members neither set nor clear the metric of a lost quorum", () => {
   const lost = { ...seen, state: "lost" };
   const refusal = { rule: "S24", evidence: "e", unblock: "u" } as const;
   const unread = [{ ...refusal, reason: { kind: "quorumUnknown", nodes: ["n1"] } }] as const;
@@ -102,7 +102,7 @@ Deno.test("members that run and cannot be read are no lost quorum, and end no al
   assert.equal(held(steady, { ...steady, seen: { ...lost, state: "unknown" }, refusals: runs }), 1);
 });
 
-Deno.test("the pause before the next try of a change counts as no rule that refused", () => {
+Deno.test("the metrics do not count the pause before a retry as a refusal", () => {
   const paused = summary("a", "refused");
   const reason = { kind: "triedJustNow", change: "add:n4", tries: 1, waitMs: 8_000 } as const;
   const waits = { rule: "S8", evidence: "e", unblock: "u", reason, actionable: false } as const;
@@ -111,7 +111,7 @@ Deno.test("the pause before the next try of a change counts as no rule that refu
   assert.deepEqual(rules, ['quorate_refused{service="a",rule="S9"}']);
 });
 
-Deno.test("unproven voters are counted while there are any", () => {
+Deno.test("the metric of unproven voters is exported only while there are any", () => {
   const key = 'quorate_voters_unproven{service="a"}';
   const quorum = { ...seen.quorum, unproven: 1 };
   const some = updated(none, [{ ...steady, seen: { ...seen, quorum } }], ["a"]);

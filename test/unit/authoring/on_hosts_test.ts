@@ -24,7 +24,7 @@ Deno.test("the rules allow the faults of a check only for its own service", () =
   assert.equal(forbidsEffect({ ...seen, service: TEST_SERVICE }, effect), undefined);
 });
 
-Deno.test("a search for data that has not ended proves nothing", () => {
+Deno.test("an unfinished search for data does not prove that a host is empty", () => {
   assert.deepEqual(searchObjections({ code: 0, out: "", err: "" }), []);
   assert.equal(searchObjections(undefined).length, 1);
   for (const code of [1, "timedOut"] as const) {

@@ -11,13 +11,13 @@ const store = (epoch: number, accepted = "") => `fsid ab\nepoch ${epoch}\naccept
 const judge = (surveyed: Record<string, Surveyed>) =>
   monitorConsequences(recoveryFrom(surveyed), { ids: {} } as CephMonOptions);
 
-Deno.test("the newest OSD of any host forbids a store that is behind it", () => {
+Deno.test("a recovery refuses a store that is behind the newest OSD of any host", () => {
   const { objection } = judge({ n1: host(store(24), "0 ab 25 /a\n"), n2: host("", "1 ab 33 /b\n") });
   assert.match(objection?.evidence ?? "", /map 24, but osd\.1 on n2 has map 33/);
   assert.match(objection?.unblock ?? "", /--data-path \/b --op update-mon-db.*ceph auth caps osd\.1 /);
 });
 
-Deno.test("another store that has the map comes before any work by hand", () => {
+Deno.test("the advice prefers another store with the needed OSD map to manual work", () => {
   const { objection } = judge({ n1: host(store(24), "0 ab 33 /a\n"), n2: host(store(33), "") });
   assert.match(objection?.unblock ?? "", /--from n2/);
 });

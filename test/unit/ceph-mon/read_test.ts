@@ -80,7 +80,7 @@ const disk = (id: string): Asked => asked(`${CLUSTER} ${id}\n`);
 const seenOf = (asks: Asks, node = n1) => service.read(asks, node).view;
 
 for (const spelling of ["removed_ranks: ", "removed_ranks"] as const) {
-  Deno.test(`the leader reads the record for all, with ${JSON.stringify(spelling)}`, () => {
+  Deno.test(`the leading monitor reads the member list for all, with ${JSON.stringify(spelling)}`, () => {
     const { view, disk: data, installed } = service.read({
       status: status("n1", "leader", { spelling }),
       record: dump([0, 1, 2]),
@@ -131,7 +131,7 @@ Deno.test("a monitor's address is stale if its host lacks it, whether the monito
   assert.equal(stale({ map, addresses: moved, settings }), undefined, "it is behind NAT");
 });
 
-Deno.test("a peon leaves the reading to the leader, unless it is told to read", () => {
+Deno.test("a peon leaves the read to the leader, unless the check asks it to read", () => {
   const peon = status("n2", "peon");
   const idle = seenOf({ status: peon }, n2);
   assert.deepEqual([idle?.linearizable, idle?.couldRead, idle?.local], ["unknown", true, "yes"]);
@@ -151,7 +151,7 @@ Deno.test("with another election strategy only the leader says who leads", () =>
   assert.deepEqual([leaderBy("n2", "leader", 3), leaderBy("n1", "peon", 3)], ["n2", undefined]);
 });
 
-Deno.test("a cluster in stretch mode says so", () => {
+Deno.test("the check detects Ceph's stretch mode", () => {
   const said = (stretched: boolean) =>
     detailsOf(service.read({ status: status("n1", "peon", { stretched }) }, n1));
   assert.deepEqual([said(true).stretched, said(false).stretched], [true, undefined]);
@@ -179,13 +179,13 @@ Deno.test("packages that were exchanged under a running monitor are reported", (
   assert.deepEqual(told("15.2.17"), ["15.2.17", ["the installed version cannot r"]]);
 });
 
-Deno.test("a join that was broken off is seen, and the latch that ends it is due", () => {
+Deno.test("an interrupted join of a monitor is detected, and its latch becomes due", () => {
   const { joining, latchOutdated } = service.read({ joining: asked("") }, n1);
   assert.deepEqual([joining, latchOutdated], [true, true]);
   assert.equal(service.read({ joining: asked("", 1) }, n1).joining, false);
 });
 
-Deno.test("half an answer, another program's answer and none are nobody's", () => {
+Deno.test("a truncated, foreign or missing answer is attributed to no monitor", () => {
   for (
     const out of [
       "",
@@ -202,7 +202,7 @@ Deno.test("half an answer, another program's answer and none are nobody's", () =
   assert.equal(seenOf({}), undefined, "no process, no view");
 });
 
-Deno.test("a store is another's, nobody's, or unknown, by what the node says", () => {
+Deno.test("a monitor's store is read as missing, unknown, or blank with its identity", () => {
   const found = (answer: Asked) => service.read({ disk: answer }, n1);
   assert.equal(found(asked("", 1)).disk, "none");
   assert.equal(found(asked("", 2, "it is broken")).disk, "unknown");
@@ -214,7 +214,7 @@ Deno.test("a store is another's, nobody's, or unknown, by what the node says", (
   assert.equal(found(asked(`${CLUSTER} mon-1.a blank\n`)).blank, true);
 });
 
-Deno.test("the leader's one read makes all that are in its quorum healthy, and nobody else", () => {
+Deno.test("one read by the leader proves the health of exactly the monitors in its quorum", () => {
   const facts = (node: HostNode, asks: Asks) => ({
     ...sampleNode(node.name),
     process: "yes" as const,
@@ -268,7 +268,7 @@ Deno.test("a monitor counts only if its store was written, and no request hangs 
   assert.equal(peon(asked("written 20.0\n"), 0), "healthy: proven", "it has waited for the quorum");
 });
 
-Deno.test("of a silent host others tell: in the quorum and taking connections, or not", () => {
+Deno.test("peers report whether a silent host's monitor is in the quorum and accepts connections", () => {
   const members = ["n1", "n2", "n3"].map((id): RecordedMember => ({
     id,
     name: id,

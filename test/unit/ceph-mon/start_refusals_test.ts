@@ -41,7 +41,7 @@ Deno.test("a patch release that lacks a feature of the monitors' map does not jo
   assert.equal(said(add, has("tentacle cephx_auth_aes256k later"), member), undefined);
 });
 
-Deno.test("what a monitor outside the cluster requires does not count", () => {
+Deno.test("the requirements of a monitor outside the cluster do not block a join", () => {
   const stray = { installed: "16.2.15", details: { minRelease: 18 } };
   assert.equal(said(add, stray), undefined);
 });
@@ -122,13 +122,13 @@ Deno.test("two nodes with monitors of one name are refused", () => {
   assert.equal(nameTwice({ ...options, ids: { n1: "a" } }, [host("n1"), host("n2")]), undefined);
 });
 
-Deno.test("a name for a node that is not there is refused before a monitor is made", () => {
+Deno.test("a monitor name for an unknown node is refused before any monitor is created", () => {
   const seen = cluster(t, "n1 n2 n3");
   const found = monitorForbids(add, seen, { ...options, ids: { n9: "a" } }, t.nodes);
   assert.deepEqual(found?.reason, { kind: "unsupported", what: "noSuchNode", node: "n9" });
 });
 
-Deno.test("a monitor whose host has another address is not repaired in vain", () => {
+Deno.test("no repair is attempted for a monitor whose host has another address", () => {
   const repair = (
     kind: "repairCrashed" | "repairWiped",
     address: string,
@@ -156,7 +156,7 @@ Deno.test("a monitor whose host has another address is not repaired in vain", ()
   );
 });
 
-Deno.test("the second monitor starts by itself only where no other host could have an old one", () => {
+Deno.test("the second monitor is started automatically only if no other host may have an old monitor", () => {
   const n2 = host("n2");
   const blank = { state: "blank", identity: "unknown", place: undefined } as const;
   const none = { process: "no", data: { state: "empty", identity: "none", place: undefined } } as const;

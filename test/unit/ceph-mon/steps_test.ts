@@ -39,7 +39,7 @@ const nodeOf = (change: Change): string | undefined =>
   "node" in change && change.node !== undefined ? change.node.name : undefined;
 
 for (const kind of ["add", "replace", "repairWiped"] as const) {
-  Deno.test(`${kind}: before the fence of a node that joins is lifted, a mark says who has disabled its unit`, () => {
+  Deno.test(`${kind}: a joining node's unit is marked as disabled by Quorate before its fence is lifted`, () => {
     const commands = commandsOf(kind, "blank");
     const lifts = commands.filter((text) => text.includes("ceph_stage"));
     assert.equal(lifts.length, 1);
@@ -47,7 +47,7 @@ for (const kind of ["add", "replace", "repairWiped"] as const) {
   });
 }
 
-Deno.test("a bootstrap is no join", () => {
+Deno.test("a bootstrap of monitors writes no mark of a join", () => {
   const commands = commandsOf("bootstrap");
   assert.ok(commands.some((text) => text.includes("ceph_stage")));
   assert.deepEqual(commands.filter((text) => text.includes("joining")), []);
@@ -60,7 +60,7 @@ Deno.test("the proof that a member's data was there stays until its latch is wri
   assert.equal(unmarked("add"), 1, "of a bootstrap that went on without it");
 });
 
-Deno.test("who is stopped while it joins a lone monitor is started again if that one cannot serve without it", () => {
+Deno.test("a stopped joining monitor is restarted if the only other monitor cannot serve without it", () => {
   const starts = (joins: number) =>
     commandsOf("retire", "blank", joins).filter((text) => text.includes("quorate_start")).length;
   assert.deepEqual([starts(1), starts(2), starts(0)], [1, 0, 0]);

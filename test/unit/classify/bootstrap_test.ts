@@ -128,7 +128,7 @@ Deno.test("a majority that cannot be started is a lost quorum, which names who i
 });
 const over3 = (memberId: string) => holds({ clusterId, memberId });
 
-Deno.test("the latches of another service of the same name are no lost quorum", () => {
+Deno.test("the latches of another service with the same name are not reported as a lost quorum", () => {
   const data = {
     state: "unknown",
     identity: "none",

@@ -52,7 +52,7 @@ const onN2 = (n2: Partial<NodeFacts>): Over => over(["n2"], n2);
 const onN4 = (n4: Partial<NodeFacts>): Over => ({ nodes: { n4 } });
 const joins = (n4: Partial<Member>): Over => ({ members: { n4 } });
 
-Deno.test("nothing differs: steady", () => {
+Deno.test("classify() returns steady if the cluster matches the config", () => {
   assert.equal(judge(three, three), "steady");
   assert.equal(judge("n3 n1 n2", three), "steady", "in any order");
 });
@@ -235,7 +235,8 @@ const refusals: readonly Row[] = [
   ],
 ];
 for (const [what, desired, recorded, seen, verdict] of [...cases, ...refusals]) {
-  Deno.test(`${what}: ${verdict}`, () => assert.equal(judge(desired, recorded, seen), verdict));
+  Deno.test(`classify() with ${what} returns: ${verdict}`, () =>
+    assert.equal(judge(desired, recorded, seen), verdict));
 }
 
 Deno.test("a leaving member gets shared settings, but no new latch", () => {

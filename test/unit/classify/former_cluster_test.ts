@@ -76,7 +76,7 @@ Deno.test("a replaced cluster is no conflict, even if it serves with its own maj
   assert.equal(two.conflicts[0]?.rule, "S3");
 });
 
-Deno.test("the only voter after a recovery loses its disk: the service is lost, and is not taken for one that may be forgotten", () => {
+Deno.test("a recovered cluster whose only voter loses its disk is reported as lost, without advice to forget it", () => {
   const { latch } = successor("n1");
   const alone = typeof latch === "object" ? { ...latch, voters: ["n1"] } : assert.fail();
   const nodes = {

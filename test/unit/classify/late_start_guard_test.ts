@@ -16,7 +16,7 @@ Deno.test("a member that became healthy during the check is checked again", () =
   assert.equal(verdictAt(1_000, true), "wait");
 });
 
-Deno.test("that wait ends with the patience, and does not apply to an old process", () => {
+Deno.test("the wait for a member that has just started is bounded, and does not apply to an old process", () => {
   assert.equal(verdictAt(1_000, false), "steady");
   assert.equal(verdictAt(60_000, true), "steady");
 });

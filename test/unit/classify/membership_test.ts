@@ -51,14 +51,14 @@ Deno.test("a healthy member stays while the system disk of the new node is full"
   assert.equal(judge("n1 n2 n5", four, { nodes: { n5: { noRoomIn: "/var/lib" } } }), "refused node");
 });
 
-Deno.test("S9: a run that has removed its share removes no more, but goes on replacing what has joined", () => {
+Deno.test("S9: a run at its removal limit removes no further voter, but may remove a learner", () => {
   const done = { removals: { done: 1, votersAtStart: 3 } };
   assert.equal(judge("n1", three, {}, done), "refused S9 S9");
   const unstarted = { members: { n4: { role: "learner", name: "", health: "unhealthy" } } } as const;
   assert.equal(judge("n1 n2 n3", four, unstarted, done), "remove n4", "a learner has no vote");
 });
 
-Deno.test("S10: with moveAll a service moves one by one", () => {
+Deno.test("S10: with moveAll, all members are replaced one by one", () => {
   const t = target("n4 n5 n6", hosts, { moveAll: true });
   assert.equal(text(classify(input(t, cluster(t, three)))), "replace n2→n4");
 });

@@ -57,7 +57,7 @@ Deno.test("the advice is to wait if another run may be adding the member", () =>
 });
 
 // https://github.com/etcd-io/etcd/issues/11410
-Deno.test("the way out for a node that is to join names every mark of its lost data", () => {
+Deno.test("the advice for a joining node names every mark of its lost data", () => {
   const { latch } = cluster(t, "n1 n2 n3").nodes.n3 ?? assert.fail();
   const joins = target("n1 n2 n3 n4", "n1 n2 n3 n4");
   const said = (latch: NodeFacts["latch"]): string =>

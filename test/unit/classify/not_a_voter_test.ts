@@ -36,7 +36,7 @@ function evidenceOf(input: Input): string {
 const stale = { storedMembers: STALE };
 const current = { storedMembers: CURRENT };
 
-Deno.test("a disk that is no voter does not count, and the way out is the voter that is lost", () => {
+Deno.test("a non-voter's disk does not count for the quorum, and the advice names the lost voter", () => {
   const i = lost(stale, stale);
   assert.match(evidenceOf(i), /1 of 3 members .*n1 cannot vote: its data is that of new, .* are old, b, c/);
   assert.match(wayOut(i, restartOrLost(i)).ways[0]?.text ?? "", /^bring n2 back/);
@@ -47,7 +47,7 @@ Deno.test("a list that a running member reports counts like a stored one", () =>
   assert.match(evidenceOf(lost(reports("new"), reports("c"))), /n1 cannot vote/);
 });
 
-Deno.test("the newest list decides, and one that was not read may have the vote", () => {
+Deno.test("the newest member list decides who votes, and a node with an unread list may be a voter", () => {
   const behind = { logEnd: { term: 2n, index: 5n } };
   assert.match(evidenceOf(lost({ ...current, ...behind }, stale)), /n1 cannot vote/);
   for (const i of [lost(current, { ...stale, ...behind }), lost(current, stale), lost(stale, {})]) {
@@ -60,7 +60,7 @@ Deno.test("a stored list prevents no start, and shortens no wait for an election
   assert.equal(evidenceOf({ ...lost(stale, stale), mayWait: true }), "wait");
 });
 
-Deno.test("recover does not count that disk towards a quorum", () => {
+Deno.test("recover does not count a non-voter's disk towards a quorum", () => {
   const refusal = ({ seen: found }: Input) => {
     const seen = { ...found, members: cluster(wanted, THREE).members };
     return recoveryNotNeeded(seen, checkedSurvivors(wanted, seen), { gone: [] }, true);

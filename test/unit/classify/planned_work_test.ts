@@ -16,14 +16,14 @@ const member = (node: string, clientUrls: string[] = [], role = "voter") => ({
 const answer = (out: string) => ({ code: 0, out, err: "" });
 const hold = { token: "ab", cluster: "c1", by: "ops@mgmt", why: "a disk,\u00a0100% = 'new'", untilMs: 5_000 };
 
-Deno.test("a mark keeps any reason, expires by the node's clock, and a torn line is not read", () => {
+Deno.test("a maintenance mark keeps its reason, expires by the node's clock, and ignores a torn line", () => {
   const text = `quorate=1\n${maintenanceLines({ n1: { seq: 2 }, n2: { seq: 3, hold } }).join("\n")}\n`;
   assert.deepEqual(readMaintenance(answer(text), 4_999), { n1: { seq: 2 }, n2: { seq: 3, hold } });
   assert.equal(readMaintenance(answer(text), 5_000).n2?.expired, true);
   assert.deepEqual(readMaintenance(answer("quorate=1\nnode.n2=3"), 0), {});
 });
 
-Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong clock does not end it", () => {
+Deno.test("the newest maintenance mark wins, a hold wins a tie, and one wrong clock does not end it", () => {
   const former: string[] = [];
   const marginWith = (...copies: object[]) =>
     withMaintenance({
@@ -44,7 +44,7 @@ Deno.test("the newest copy of a mark counts, a hold wins a tie, and one wrong cl
   assert.equal(marginWith(held, held, held), 1, "the cluster was replaced");
 });
 
-Deno.test("client addresses in each format", () => {
+Deno.test("client addresses are printed correctly in each format", () => {
   const of = (format: EndpointFormat, ...members: object[]) =>
     endpointsText("db", members as never, format, () => "fd00::1")?.trimEnd();
   const etcd = [

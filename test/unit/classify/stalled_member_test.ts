@@ -126,7 +126,7 @@ Deno.test("a large snapshot may take hours to reach the disk, and many minutes t
   assert.equal(restartMinute((m) => ({ workBytes: Math.min(m, 9) * 1e9, storedBytes: 9e9 })), 10);
 });
 
-Deno.test("what a process writes is no work, and its data is measured", () => {
+Deno.test("a stalled member's progress is measured by its data, not by the bytes that its process writes", () => {
   const said = (out: string) => ({ code: 0, out, err: "" });
   const { activity } = readActivity(
     {

@@ -58,7 +58,7 @@ Deno.test("failed upgrades to one version do not delay another version", () => {
   assert.equal(tried("1.0.9"), "upgrade n2 to 1.1");
 });
 
-Deno.test("a cluster of two does not serve during a restart: a person decides when", () => {
+Deno.test("the upgrade of a two-member cluster needs an operator, because each restart stops the service", () => {
   const t = { ...target("n1 n2"), version: "1.1" };
   const upgrades = old("n2") ?? assert.fail();
   const judge = { drift: () => ({ settings: {} }), forbids: () => undefined, upgrades };
@@ -68,7 +68,7 @@ Deno.test("a cluster of two does not serve during a restart: a person decides wh
   assert.match(verdict.refusals[0]?.unblock ?? "", /quorate explain upgrade --node n2/);
 });
 
-Deno.test("S23: where the config asks for it, a person decides about the last member", () => {
+Deno.test("S23: the config can pause an upgrade before the last member", () => {
   const t = { ...target(three), version: "1.1" };
   const verdict = (last: boolean, pause: boolean) => {
     const upgrades: Judge["upgrades"] = (version, seen) => {

@@ -6,7 +6,7 @@ import type { Refusal } from "../../../src/model/refusal.ts";
 import { cluster, input, type Over, target, unreachable } from "../core_samples.ts";
 import { crashed, judge, over, text, three } from "./judge.ts";
 
-Deno.test("a passing fault is waited for, and refused when the wait is over", () => {
+Deno.test("a transient fault is waited for, and causes a refusal if it outlasts the wait", () => {
   const unknown: Over = { members: { n3: { health: "unknown" } }, nodes: { n3: unreachable } };
   assert.equal(judge(three, three, unknown, { mayWait: true }), "wait S24");
   assert.equal(judge(three, three, unknown), "refused S24");
@@ -28,7 +28,7 @@ Deno.test("a running member that is to leave is not taken for dead after a brief
   assert.equal(judge("n1 n2 n4", three, over(["n3"], unreachable), { mayWait: true }), "replace n3→n4 dead");
 });
 
-Deno.test("a plugin's passing objection leads to another check", () => {
+Deno.test("a plugin's transient objection leads to another check", () => {
   const reason = { kind: "notServing", node: "n2" } as const;
   const stop = { rule: "S24", evidence: "n2 did not serve yet", unblock: "wait", reason } as const;
   const of = (passes: boolean): Input["judge"] => ({

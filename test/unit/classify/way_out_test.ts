@@ -76,14 +76,14 @@ Deno.test("a copy on a masked unit is recommended after the unmask, not given up
   assert.deepEqual(first.remedies[0], { do: "unit", node: "n1", verb: "unmask" });
 });
 
-Deno.test("if a rule closes every rung, its precondition is the way, and no snapshot is advised", () => {
+Deno.test("if a rule blocks every recovery option, the advice is its precondition, and not a snapshot", () => {
   const ways = lost({ n1: stopped("n1"), n2: { ...wiped("n2"), latch: "unknown" }, n3: wiped("n3") });
   assert.deepEqual(ways.map(({ rung, preconditions }) => [rung, preconditions]), [
     ["recover", [{ kind: "readable", node: "n2", what: "latch" }]],
   ]);
 });
 
-Deno.test("a limit of the plugin closes its rung, and the next one is recommended", () => {
+Deno.test("if a plugin does not support a recovery option, the next option is recommended", () => {
   const limit: Objection = {
     rule: "S22",
     evidence: "no recovery",
@@ -190,7 +190,7 @@ Deno.test("a disk that may still come back is named before any snapshot", () => 
   }
 });
 
-Deno.test("a way that restores always says what it loses", () => {
+Deno.test("advice to restore always says what would be lost", () => {
   const t = target(THREE, THREE, { existing: true });
   const i = input(t, cluster(t, ""));
   const [way] = wayOut(i, classify(i)).ways;

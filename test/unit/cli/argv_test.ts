@@ -20,12 +20,12 @@ for (
     ["", ""],
   ] as const
 ) {
-  Deno.test(`"${typed}" means "${meant}"`, () => {
+  Deno.test(`the command line "${typed}" is read as "${meant}"`, () => {
     assert.deepEqual(normalise(typed.split(" ").filter(Boolean)), meant.split(" ").filter(Boolean));
   });
 }
 
-Deno.test("a value that is given and empty is a value", () => {
+Deno.test("an empty value of a flag is kept as a value", () => {
   assert.deepEqual(normalise(["plan", "--config=", "-o="]), ["plan", "--config", "", "-o", ""]);
   assert.deepEqual(normalise(["plan", "--", "--config="]), ["plan", "--", "--config="]);
 });

@@ -14,7 +14,7 @@ function given(...answers: readonly (string | null)[]): readonly [boolean, numbe
   return [confirmed({ ask }, "forget it", "c1a57"), asked];
 }
 
-Deno.test("a typo is asked about again, and nothing but the word is a yes", () => {
+Deno.test("a confirmation asks again after a typo, and accepts only the exact word", () => {
   assert.deepEqual(given("c1a57"), [true, 1]);
   assert.deepEqual(given("yes", " c1a57 "), [true, 2]);
   assert.deepEqual(given(""), [false, 1]);

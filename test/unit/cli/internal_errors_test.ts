@@ -17,24 +17,24 @@ async function guard(
   return { code, said };
 }
 
-Deno.test("a defect ends with 70 and a short message that says how to see the stack", async () => {
+Deno.test("an internal error exits with 70, and says how to see the stack", async () => {
   const { code, said } = await guard(new RangeError("out of range"), 0);
   assert.equal(code, 70);
   assert.match(said, /RangeError: out of range\n.*-v to see the stack/);
   assert.doesNotMatch(said, /at guard/);
 });
 
-Deno.test("with -v a defect shows its stack", async () => {
+Deno.test("with -v, an internal error shows its stack", async () => {
   const { said } = await guard(new RangeError("out of range"), 1);
   assert.match(said, /internal_errors_test\.ts:\d+/);
 });
 
-Deno.test("state that cannot be used is no defect: it says what to do, and ends with 1", async () => {
+Deno.test("unusable state exits with 1 and advice, not as an internal error", async () => {
   const { code, said } = await guard(new StateError("the memory is damaged"), 0);
   assert.deepEqual([code, said], [1, "quorate: the memory is damaged\n"]);
 });
 
-Deno.test("a full disk under stdout is no defect, either: it is named, and ends with 1", async () => {
+Deno.test("a full disk under stdout is reported with exit code 1, not as an internal error", async () => {
   const { code, said } = await guard(new OutputError("No space left on device (os error 28)"), 0);
   assert.deepEqual([code, said], [
     1,

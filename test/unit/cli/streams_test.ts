@@ -17,13 +17,13 @@ function target(answers: readonly (number | Error)[]) {
   };
 }
 
-Deno.test("a write that takes only a part, or must wait, is gone on with", () => {
+Deno.test("an output stream continues after a partial or blocked write", () => {
   const file = target([2, new Deno.errors.WouldBlock("full"), 1]);
   streamTo(file, { strict: true }).write("abcdef");
   assert.deepEqual(file.taken, ["ab", "c", "def"]);
 });
 
-Deno.test("after its reader is gone a stream takes everything and says nothing", () => {
+Deno.test("an output stream silently discards writes after its reader has closed", () => {
   const file = target([3, new Deno.errors.BrokenPipe("gone")]);
   const stream = streamTo(file, { strict: true });
   stream.write("abc");
@@ -32,7 +32,7 @@ Deno.test("after its reader is gone a stream takes everything and says nothing",
   assert.deepEqual(file.taken, ["abc"]);
 });
 
-Deno.test("data that cannot be written is an error, a message that cannot be is not", () => {
+Deno.test("a failed write of data is an error, but a failed write of a message is ignored", () => {
   const full = new Error("no space left on device");
   const thrown = new OutputError("no space left on device");
   assert.throws(() => streamTo(target([full]), { strict: true }).write("x"), thrown);

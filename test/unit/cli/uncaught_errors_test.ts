@@ -12,7 +12,7 @@ function told(error: Error): string {
   return text;
 }
 
-Deno.test("what escapes from an author's file is told with its place, and is no defect of Quorate", () => {
+Deno.test("an uncaught error in an author's file is reported with its position, not as an internal error", () => {
   const error = new Error("inner");
   error.stack =
     "Error: inner\n    at promote (quorate:///etc/quorate/my%20playbook.ts:5:53)\n    at src/cli/commands/apply.ts:1:1";

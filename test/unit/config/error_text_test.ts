@@ -13,7 +13,7 @@ const problem: ConfigProblem = {
 const plain = (problem: ConfigProblem, text: string) =>
   renderProblem(problem, text, { colour: false }).split("\n");
 
-Deno.test("a problem shows its place, its line and the one before, and what was expected", () => {
+Deno.test("a config error shows its position, its line, the line before, and what was expected", () => {
   assert.deepEqual(plain({ ...problem, expected: "x", didYouMean: "y", hint: "z" }, "one\ntwo 2\nthree\n"), [
     "q.yaml:2:3: error: wrong",
     "  1 | one",
@@ -25,7 +25,7 @@ Deno.test("a problem shows its place, its line and the one before, and what was 
   ]);
 });
 
-Deno.test("a problem of the file as a whole has no line", () => {
+Deno.test("an error about the whole config file shows no line", () => {
   assert.deepEqual(plain({ ...problem, line: 0, column: 0 }, ""), ["q.yaml: error: wrong"]);
 });
 
@@ -45,7 +45,7 @@ Deno.test("a caret never runs out of the line that it marks", () => {
   assert.ok(caret.length <= shown.length);
 });
 
-Deno.test("a file cannot speak to the terminal", () => {
+Deno.test("control characters in a config do not reach the terminal", () => {
   const text = renderProblem({ ...problem, message: "\x1b[2J" }, "\x1b]0;a\x07\n\x1b[31mred\n", {
     colour: false,
   });
@@ -53,7 +53,7 @@ Deno.test("a file cannot speak to the terminal", () => {
   assert.doesNotMatch(text, /[\x00-\x09\x0b-\x1f]/);
 });
 
-Deno.test("colours are there only when they are asked for", () => {
+Deno.test("config errors are coloured only on request", () => {
   assert.ok(renderProblem(problem, "a\nb c\n", { colour: true }).includes("\x1b[31m^^\x1b[0m"));
   assert.ok(!renderProblem(problem, "a\nb c\n", { colour: false }).includes("\x1b"));
 });

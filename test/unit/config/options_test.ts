@@ -53,14 +53,14 @@ Deno.test("a plugin cannot be bound to options of another spec", () => {
   assert.throws(() => plugin.bind({ name: "a", options: { unit: "a.service" }, nodes: [] }), TypeError);
 });
 
-Deno.test("options of a spec are told from others", () => {
+Deno.test("options that match a spec are distinguished from those that do not", () => {
   assert.ok(areOptionsOf(spec, read));
   for (const wrong of [null, {}, { ...read, port: "1" }, { ...read, tls: {} }, { ...read, wait: "5s" }]) {
     assert.ok(!areOptionsOf(spec, wrong), JSON.stringify(wrong));
   }
 });
 
-Deno.test("etcd's spec gives etcd's options", () => {
+Deno.test("etcd's option spec yields the type of etcd's options", () => {
   const same = (options: OptionsOf<typeof etcdOptions>): EtcdOptions => options;
   assert.equal(typeof same, "function");
 });

@@ -10,7 +10,7 @@ for (
     ["n1: { host: 10.0.0.11 }", "n1: { host: 10.0.0.11 }"],
   ] as const
 ) {
-  Deno.test(`of "${text}" is shown what is no secret, at the same columns`, () => {
+  Deno.test(`masking "${text}" hides only its secrets, and keeps the columns`, () => {
     assert.equal(withoutSecrets(text), told);
     assert.equal(told.length, text.length);
   });

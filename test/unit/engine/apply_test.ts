@@ -151,14 +151,14 @@ Deno.test("a crashed member is started; a stopped cluster is started", async () 
 
 // ---- one manager ----------------------------------------------------------------------------------------------------
 
-Deno.test("another process on this host holds the lock: leave at once, exit 0", async () => {
+Deno.test("apply exits with 0 at once if another local process holds the lock", async () => {
   const w = world("n1 n2 n3 n4");
   w.localLock = false;
   await ends(w, "yielded", 0);
   assert.deepEqual([w.looks, w.log, exitCodeOf.yielded], [0, [], 0]);
 });
 
-Deno.test("another manager holds the lock on one node: leave quietly, nothing is run", async () => {
+Deno.test("apply runs nothing and exits quietly if another manager holds a node's lock", async () => {
   for (const node of ["n1", "n3", "n4"]) {
     const w = world("n1 n2 n3 n4");
     w.busy.set(node, "other:7");
@@ -200,7 +200,7 @@ Deno.test("a refusal runs nothing, takes no lock, and says why", async () => {
   assert.deepEqual([w.log, w.open.size, w.refusedBy()], [[], 0, ["S10"]]);
 });
 
-Deno.test("S9: three to one takes two runs: the first removes one and says that the next goes on", async () => {
+Deno.test("S9: shrinking from three members to one takes two runs, and the first announces the second", async () => {
   const w = world("n3");
   await ends(w, "unfinished", 1);
   assert.deepEqual([w.names, w.refusedBy()], ["n1 n3", ["S9"]]);
@@ -208,13 +208,13 @@ Deno.test("S9: three to one takes two runs: the first removes one and says that 
   assert.equal(w.names, "n3");
 });
 
-Deno.test("S9: replacements that have joined are no removals", async () => {
+Deno.test("S9: completed replacements do not count towards the removal limit", async () => {
   const w = world("n3 n4 n5");
   await ends(w, "converged", 2);
   assert.equal(w.names, "n3 n4 n5");
 });
 
-Deno.test("S7: what happens between two steps counts: another member dies, and is started before the removal", async () => {
+Deno.test("S7: a member that dies between two steps is started before the removal", async () => {
   const w = world("n1 n2 n3 n4", "n1 n2 n3 n4 n5");
   w.leader = "a5";
   w.onRun = (command) => {
@@ -264,7 +264,7 @@ Deno.test("an election between two steps is waited out; one that does not end st
   }
 });
 
-Deno.test("S24: a service whose elections take longer says so with its steps, and they are waited for", async () => {
+Deno.test("S24: a plugin's steps can declare a longer wait for elections", async () => {
   for (const unserved of [{}, { unserved: true }] as const) {
     const shake = step("shake", run(sh`shake`), { on: node(host("n1")), effect: nothing, idempotent: true });
     const steps: Service["steps"] = (change, context) =>

@@ -33,7 +33,7 @@ const after = (
   return cache;
 };
 
-Deno.test("facts expire with time", () => {
+Deno.test("cached facts expire with time", () => {
   const cache = looked();
   clock.at += MAX_MS;
   assert.equal(services(cache), "n1 n2 n3 n4");
@@ -104,7 +104,7 @@ Deno.test("a fence and a set-aside update only the facts that they prove", () =>
   assert.deepEqual(facts?.disk, sampleNode("n4").disk);
 });
 
-Deno.test("a host that was fenced and emptied stays so when a member goes, until something else is done there", () => {
+Deno.test("a fenced and emptied host keeps its cached facts after a removal, until a step runs there", () => {
   const emptied = (...more: readonly Effect[]) => {
     const cache = looked();
     for (const e of [effect("fences", n4), setsAside(n4, "a9")]) {

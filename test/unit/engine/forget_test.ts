@@ -46,7 +46,7 @@ const forgetCluster = (run: ServiceRun, id: string, confirm: Parameters<typeof f
   forgetOf(run, id, confirm, () => {}, new AbortController().signal);
 const yes = () => Promise.resolve(true);
 
-Deno.test("the latches are deleted under their locks, then the remembered cluster; failed tries stay", async () => {
+Deno.test("forget deletes the latches under their locks, then the remembered cluster, but keeps failed tries", async () => {
   const { world, run, commands } = destroyed(["n1", "n3"]);
   const end = await forgetCluster(run, clusterId, (remains) => {
     assert.deepEqual(remains, { nodes: ["n1", "n3"], memory: true });
@@ -62,7 +62,7 @@ Deno.test("the latches are deleted under their locks, then the remembered cluste
   for (const session of world.open.values()) assert.equal(session.held, false);
 });
 
-Deno.test("nothing is deleted without confirmation, for another cluster's id, or beside a second manager", async () => {
+Deno.test("forget deletes nothing without confirmation, for another cluster's id, or beside a second manager", async () => {
   const no = destroyed(["n1"]);
   assert.deepEqual(await forgetCluster(no.run, clusterId, () => Promise.resolve(false)), {
     kind: "declined",
@@ -91,7 +91,7 @@ Deno.test("a change during the confirmation prompt is found under the locks", as
   assert.deepEqual([world.log, world.memory.clusterId], [[], clusterId]);
 });
 
-Deno.test("after a failure on a node the memory stays, and the same command continues", async () => {
+Deno.test("forget keeps the stored state after a failure on a node, and resumes when it is repeated", async () => {
   const { world, run } = destroyed(["n1", "n2"]);
   world.luck = (_, __) => world.log.length === 2 ? { says: "etcd runs" } : undefined;
   assert.deepEqual(await forgetCluster(run, clusterId, yes), {

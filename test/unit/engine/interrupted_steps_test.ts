@@ -55,7 +55,7 @@ Deno.test("S13: an undo does not remove a learner that was promoted meanwhile", 
   assert.equal(v.names, "n1 n2 n3 n4");
 });
 
-Deno.test("S13: a lost reply is unknown: observe, then decide", async () => {
+Deno.test("S13: after a lost reply, the cluster is checked before the next decision", async () => {
   const done = world("n1 n2 n3 n4");
   done.luck = (command, times) => (command === "register n4" && times === 1 ? "lost after" : undefined);
   await ends(done, "converged");

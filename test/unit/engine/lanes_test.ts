@@ -28,7 +28,7 @@ const plan = (steps: readonly Step[]): readonly string[] =>
     lanesOf(stretch, seen).map((lane) => lane.map(({ step }) => step.id).join(" ")).join(" | ")
   );
 
-Deno.test("lanes run side by side, each in its order; a step without one waits for all, and is waited for", () => {
+Deno.test("lanes run in parallel and in their own order, and a step without a lane is a barrier", () => {
   assert.deepEqual(
     plan([
       ...inLane("a", [does("a1", n1), does("a2", n1)]),
@@ -40,7 +40,7 @@ Deno.test("lanes run side by side, each in its order; a step without one waits f
   );
 });
 
-Deno.test("two lanes that touch votes run in the order of the list: the quorum is counted for one effect", () => {
+Deno.test("two lanes that affect votes run one after the other", () => {
   const restarts = [
     ...inLane("a", [does("r1", n1, effect("restarts", n1))]),
     ...inLane("b", [
@@ -50,7 +50,7 @@ Deno.test("two lanes that touch votes run in the order of the list: the quorum i
   assert.deepEqual(plan(restarts), ["r1 r2"]);
 });
 
-Deno.test("to fence a member touches votes, to fence a node without one does not", () => {
+Deno.test("a fence affects votes only if its node has a member", () => {
   const beside = (fenced: HostNode) =>
     plan([
       ...inLane("a", [does("fence", fenced, effect("fences", fenced))]),

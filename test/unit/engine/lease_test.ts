@@ -49,7 +49,7 @@ Deno.test("the lease is checked before each effect, and released at the end", as
 for (
   const [name, hold] of Object.entries({ lost, unknown: { kind: "refused", refusal: untold } as LeaseHold })
 ) {
-  Deno.test(`a lease that is ${name} before any step: no effect after it`, async () => {
+  Deno.test(`no command runs after the lease is ${name}, at whichever step`, async () => {
     const all = world(leased(() => ({ kind: "held" })).leases);
     await all.apply();
     const steps = [...all.log];

@@ -21,7 +21,7 @@ Deno.test("the cluster is remembered once it was seen to hold its quorum, and no
   }
 });
 
-Deno.test("an unchanged memory is not written", () => {
+Deno.test("unchanged state is not written again", () => {
   const memory = remember({ attempts: {} }, joining, 100);
   assert.equal(remember(memory, joining, 200), memory);
 });
@@ -48,7 +48,7 @@ Deno.test("a failed change counts one more try, at the time when it failed", () 
   assert.deepEqual(failedOnce(once, change, 200).attempts, { "add:n4": { count: 2, lastMs: 200 } });
 });
 
-Deno.test("the new half of a replacement is tried as an addition", () => {
+Deno.test("the join of a replacement counts as an attempt to add the node", () => {
   const [member] = three.members;
   assert.ok(member);
   assert.equal(tryKey({ case: "replace", member, node: host("n4"), dead: true }), "add:n4");
@@ -72,7 +72,7 @@ Deno.test("a learner that is gone or was promoted is not waited for any more", (
   assert.deepEqual(keysAfter(memory, cluster(t, "n1 n2 n3 n4")), []);
 });
 
-Deno.test("clusters that were given up are remembered, and none of them is taken for this one again", () => {
+Deno.test("replaced clusters are remembered, and never taken for the service again", () => {
   const given = { ...sampleLatch, former: ["c0"] };
   const seen = { ...three, nodes: { ...three.nodes, n1: { ...nodeOf("n1"), latch: given } } };
   const memory = remember({ attempts: {} }, seen, 1);

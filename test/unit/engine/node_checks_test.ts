@@ -19,7 +19,7 @@ function slow(): { readonly fleet: Fleet; readonly replies: PromiseWithResolvers
   return { fleet: { run } as Partial<Fleet> as Fleet, replies };
 }
 
-Deno.test("a node that has not answered is waited for once for each time that it is asked", async () => {
+Deno.test("each check of a silent node waits for it only once", async () => {
   const { fleet, replies } = slow();
   const pauses: number[] = [];
   const clock = {

@@ -79,20 +79,20 @@ Deno.test("a member that answers a renewal is no longer dead, however recent the
   assert.equal(await next, "yes");
 });
 
-Deno.test("the renewals end when no decision needs them", async () => {
+Deno.test("the background queries of a silent peer end when no decision needs them", async () => {
   const { answer, questions } = await afterFirstTimeout();
   for (let round = 0; round < 10; round++) await answer(2_100, "no");
   assert.equal(questions.length, 4);
 });
 
-Deno.test("a fast answer is not renewed", async () => {
+Deno.test("a peer query that answers quickly is not repeated in the background", async () => {
   const { ask, answer, questions } = peer();
   const first = ask(2_000);
   await answer(50, "no");
   assert.deepEqual([await first, questions.length], ["no", 1]);
 });
 
-Deno.test("a renewal does not answer for a peer that it has not asked", async () => {
+Deno.test("a background query yields no answer for a peer that it did not ask", async () => {
   const { ask, answer } = await afterFirstTimeout();
   await answer(2_100, "no");
   const next = ask(2_000, "n2");
@@ -100,7 +100,7 @@ Deno.test("a renewal does not answer for a peer that it has not asked", async ()
   assert.equal(await next, "yes");
 });
 
-Deno.test("a renewal that times out does not overrule an answer that came meanwhile", async () => {
+Deno.test("a background query that times out does not override a newer answer", async () => {
   const { ask, answer } = await afterFirstTimeout();
   const meanwhile = ask(0, "n2");
   await answer(10, "yes");

@@ -78,7 +78,7 @@ Deno.test("S12: a node that fails its preflight does not block another from repl
   assert.equal(w.names, "n1 n2 n5");
 });
 
-Deno.test("S12: a refusal in any other change ends, too", async () => {
+Deno.test("S12: a failed preflight also ends a change that is not a join", async () => {
   const w = new World(world("n1 n2 n3").target, "n1 n2 n3", {
     ...fakeService,
     steps: (change, context) => [trying("n1"), ...fakeService.steps(change, context)],

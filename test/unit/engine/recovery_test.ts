@@ -223,12 +223,12 @@ async function rehearsed(meanwhile: (one: ReturnType<typeof lost>) => void, trou
   return { world, outcome: (await one.go()).outcome, deeds: deeds(world).slice(0, 4) };
 }
 
-Deno.test("the tests run before the first fence", async () => {
+Deno.test("a recovery runs its preflights before the first fence", async () => {
   const { deeds } = await rehearsed(() => {});
   assert.deepEqual(deeds, ["n2: rehearse", "n1: fence n1", "n2: fence n2", `n2: succeed n2 ${clusterId}`]);
 });
 
-Deno.test("after a failed test, no node is fenced", async () => {
+Deno.test("a recovery fences no node after a failed preflight", async () => {
   const { outcome, deeds } = await rehearsed(() => {}, "etcd cannot replay its log");
   assert.deepEqual([outcome, deeds], ["failed", ["n2: rehearse"]]);
 });
@@ -242,7 +242,7 @@ Deno.test("a quorum that has served meanwhile ends the recovery before the first
   }
 });
 
-Deno.test("a proof of damage that comes or goes meanwhile is no change of the disks", async () => {
+Deno.test("a recovery continues if only the evidence of damage changes meanwhile", async () => {
   const { deeds } = await rehearsed(({ world }) => {
     const check = world.check.bind(world);
     world.check = async (n) => {

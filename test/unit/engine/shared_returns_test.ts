@@ -27,13 +27,13 @@ async function share(isBack: boolean, ages: Record<string, number>, memory = cou
   return { written, down: shared.memory.down, warnings: shared.warnings };
 }
 
-Deno.test("a return is noted on every healthy member's node, unless the service is paused", async () => {
+Deno.test("a member's return is recorded on every healthy member's node, unless the service is paused", async () => {
   assert.deepEqual((await share(true, none)).written, ["n3 on n1", "n3 on n2", "n3 on n3"]);
   assert.deepEqual((await share(true, none, counting, true)).written, []);
   assert.deepEqual((await share(true, none, { attempts: {} })).written, []);
 });
 
-Deno.test("one note that is newer than a count restarts it, and an older note does not", async () => {
+Deno.test("a recorded return restarts the downtime count only if it is newer than that count", async () => {
   assert.deepEqual((await share(false, { n1: 500_000, n2: 50_000 })).down, {
     n3: { forMs: 0, sinceMs: NOW, seenMs: NOW },
   });
@@ -41,7 +41,7 @@ Deno.test("one note that is newer than a count restarts it, and an older note do
   assert.deepEqual((await share(false, none)).down, counting.down);
 });
 
-Deno.test("a warning is given only if no node can store or provide a note", async () => {
+Deno.test("a warning is given only if no node can store or provide the record of a return", async () => {
   assert.match((await share(true, {})).warnings.join(), /could not note the return of n3 on n1, n2, n3/);
   assert.match((await share(false, {})).warnings.join(), /could not read on n1, n2 whether .* n3 return/);
   for (const isBack of [true, false]) assert.deepEqual((await share(isBack, { n2: Infinity })).warnings, []);

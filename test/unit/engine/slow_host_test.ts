@@ -54,7 +54,7 @@ Deno.test("a spare replaces a member that the others call dead, while its host's
   await applied;
 });
 
-Deno.test("no spare is used before policy.replaceAfter, or without the word of the others", async () => {
+Deno.test("no spare is used before policy.replaceAfter, or unless the peers confirm the failure", async () => {
   for (const [peers, replaceAfterMs] of [["no", 600_000], ["unknown", 1_000], ["yes", 1_000]] as const) {
     const { w, run, timeOut } = slowN3(peers, replaceAfterMs);
     const applied = w.apply(run);

@@ -26,7 +26,7 @@ async function putting(sha256: string) {
   return { reply, named: ran.some((script) => script.startsWith("mv ")) };
 }
 
-Deno.test("a file with the hash of its step gets its name on the node", async () => {
+Deno.test("an uploaded file gets its final name if its hash matches", async () => {
   const { reply, named } = await putting(hash);
   assert.deepEqual([reply.code, named], [0, true]);
 });

@@ -40,7 +40,7 @@ Deno.test("a host whose member all others find silent is not waited for, and cou
   assert.equal(view.awaited(), undefined, "once is enough");
 });
 
-Deno.test("a host that was left out can still be waited for after others have gone on without it", async () => {
+Deno.test("a host that a check has skipped can still be awaited later", async () => {
   const { view, answer } = silentN3("no");
   await view.observe(true);
   for (let looks = 0; looks < 2; looks++) {

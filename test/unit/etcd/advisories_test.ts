@@ -32,7 +32,7 @@ const ends: Readonly<Record<string, string>> = {
 };
 
 for (const [code, versions] of Object.entries(ends)) {
-  Deno.test(`${code} ends with the version that mends it`, () => {
+  Deno.test(`the advisory ${code} does not apply from the version that fixes it`, () => {
     for (const [last = "", first = ""] of versions.split(", ").map((two) => two.split(" "))) {
       assert.deepEqual([has(last, code), has(first, code)], [true, false], `${last}, ${first}`);
       const own = etcdFaults.all.filter((a) => a.code === code);
@@ -41,12 +41,12 @@ for (const [code, versions] of Object.entries(ends)) {
   });
 }
 
-Deno.test("before 3.4 members are not changed, and the next version is the way out", () => {
+Deno.test("member changes are refused before etcd 3.4, and the advice is to upgrade", () => {
   assert.deepEqual([has("3.3.25", "noLearners"), has("3.4.0", "noLearners")], [true, false]);
   assert.match(etcdFaults.advice("3.3.25") ?? "", /: upgrade to 3\.4$/);
 });
 
-Deno.test("every known fault is among these, once, with its source", () => {
+Deno.test("each advisory of etcd is tested, unique, and has a source", () => {
   assert.deepEqual(etcdFaults.all.map((a) => a.code).sort(), [...Object.keys(ends), "noLearners"].sort());
   for (const { source } of etcdFaults.all) assert.match(source, /^https:\/\//);
 });

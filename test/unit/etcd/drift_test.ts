@@ -20,7 +20,7 @@ const drift = (
   m: Partial<Member> = {},
 ) => etcdDrift(o, facts(settings), n1, { ...member, ...m });
 
-Deno.test("what Quorate writes is no drift, with TLS and more variables as well", () => {
+Deno.test("the settings that Quorate writes cause no drift, also with TLS and extra variables", () => {
   assert.deepEqual(drift(own), { settings: {} });
   const more = { ...options, tls, env: { ETCD_HEARTBEAT_INTERVAL: "200" } };
   const peerUrls = ["https://10.9.0.11:2380"];
@@ -28,7 +28,7 @@ Deno.test("what Quorate writes is no drift, with TLS and more variables as well"
   assert.equal(own.ETCD_LISTEN_CLIENT_URLS, "http://10.9.0.11:2379,http://127.0.0.1:2379");
 });
 
-Deno.test("a key that differs or is gone from a file of ours is drift, with the value that it should have", () => {
+Deno.test("a changed or missing key in a managed file is drift, and has its expected value", () => {
   const { ETCD_ADVERTISE_CLIENT_URLS: _gone, ...rest } = own;
   assert.deepEqual(drift({ ...rest, ETCD_LISTEN_PEER_URLS: "http://10.9.0.99:2380" }).settings, {
     ETCD_LISTEN_PEER_URLS: "http://10.9.0.11:2380",
@@ -40,7 +40,7 @@ Deno.test("a key that differs or is gone from a file of ours is drift, with the 
   });
 });
 
-Deno.test("addresses are compared by what they mean", () => {
+Deno.test("equivalent spellings of an address cause no drift", () => {
   for (
     const urls of [
       "http://127.0.0.1:2379, http://10.9.0.11:2379/",
@@ -103,7 +103,7 @@ Deno.test("where the start guard has no effect, the settings are sealed, without
   assert.deepEqual(unguarded({ ETCD_INITIAL_CLUSTER_STATE: "new" }), { settings: {} }, "flags configure it");
 });
 
-Deno.test("the state is never `existing` beside a member list from elsewhere", () => {
+Deno.test("initial-cluster-state is not set to `existing` if the member list comes from another source", () => {
   const sources = [
     { ETCD_DISCOVERY_SRV: "example.com" },
     { "--discovery": "https://example.com/token" },
@@ -125,7 +125,7 @@ Deno.test("a member that flags configure keeps what it has, and its peer URL", (
   });
 });
 
-Deno.test("a member that was told no address is configured anew, where the others look for it", () => {
+Deno.test("a member without a configured address gets the one that the member list has", () => {
   const firstStart = {
     ETCD_INITIAL_CLUSTER: "n1=http://10.9.0.11:2380",
     ETCD_INITIAL_CLUSTER_STATE: "existing",
@@ -141,7 +141,7 @@ Deno.test("a member that was told no address is configured anew, where the other
   );
 });
 
-Deno.test("a setting that a flag says stays with the flag: a variable beside it would end etcd", () => {
+Deno.test("a setting from a flag gets no variable, because etcd would exit on the conflict", () => {
   const { ETCD_ADVERTISE_CLIENT_URLS: _, ...rest } = own;
   const there = { ...rest, "--quota-backend-bytes": "4294967296", "--advertise-client-urls": "http://a:1" };
   const more = {
@@ -151,7 +151,7 @@ Deno.test("a setting that a flag says stays with the flag: a variable beside it 
   assert.deepEqual(drift(there, more), { settings: { ETCD_HEARTBEAT_INTERVAL: "200" } });
 });
 
-Deno.test("nothing seals a member beside a flag that tells it how to start", () => {
+Deno.test("a member is not sealed if a flag sets its initial cluster", () => {
   const all = { ETCD_INITIAL_CLUSTER: "n1=http://10.9.0.11:2380,n2=http://10.9.0.12:2380" };
   const alone = { ETCD_INITIAL_CLUSTER: "n1=http://10.9.0.11:2380" };
   const state = { ETCD_INITIAL_CLUSTER_STATE: "existing" };
@@ -174,7 +174,7 @@ Deno.test("a variable that was written beside its flag is taken out before the n
   assert.deepEqual(drift(there, { ...options, configureMembers: false }), { settings: {} });
 });
 
-Deno.test("where etcd goes by a config file, no variable is written and no URL recorded", () => {
+Deno.test("if etcd uses a config file, no variable is written and no peer URL is updated", () => {
   const there = { ETCD_LISTEN_PEER_URLS: "http://x:1", "--config-file": "/etc/etcd/etcd.conf" };
   assert.deepEqual(drift(there, options, { peerUrls: ["http://other:1"] }), { settings: {} });
   const { ETCD_LISTEN_PEER_URLS: _, ...rest } = own;
@@ -182,7 +182,7 @@ Deno.test("where etcd goes by a config file, no variable is written and no URL r
   assert.deepEqual(drift(listens, options, { peerUrls: ["http://other:1"] }), { settings: {} });
 });
 
-Deno.test("a record that names another peer URL is drift", () => {
+Deno.test("another peer URL in the member list is drift", () => {
   assert.equal(drift(own, options, { peerUrls: ["http://10.9.0.12:2380"] }).peerUrl, "http://10.9.0.11:2380");
   assert.equal(
     drift(own, options, { peerUrls: ["http://10.9.0.11:2380", "http://x:1"] }).peerUrl,
@@ -194,7 +194,7 @@ Deno.test("settings that could not be read are no drift", () => {
   assert.deepEqual(drift(undefined), { settings: {} });
 });
 
-Deno.test("under a host name etcd listens on every address and tells its name", () => {
+Deno.test("with a host name, etcd listens on all addresses and advertises the name", () => {
   const named = ownSettings(options, { ...n1, address: "etcd-1.example" });
   assert.equal(named.ETCD_LISTEN_PEER_URLS, "http://0.0.0.0:2380");
   assert.equal(named.ETCD_LISTEN_CLIENT_URLS, "http://0.0.0.0:2379");
@@ -223,7 +223,7 @@ Deno.test("a CA is set for clients only where they must show certificates: etcd 
   assert.deepEqual(drift(ownSettings(open, n1), without, { peerUrls }), { settings: {} });
 });
 
-Deno.test("switches are compared as etcd reads them", () => {
+Deno.test("boolean settings are compared as etcd parses them", () => {
   const peerUrls = ["https://10.9.0.11:2380"];
   const secured = { ...options, tls };
   const there = { ...ownSettings(secured, n1), ETCD_PEER_CLIENT_CERT_AUTH: "True" };
@@ -233,7 +233,7 @@ Deno.test("switches are compared as etcd reads them", () => {
   });
 });
 
-Deno.test("whether peers must show certificates can differ from what clients must", () => {
+Deno.test("certificate authentication is configured separately for peers and for clients", () => {
   const auth = (more: object) => {
     const { ETCD_CLIENT_CERT_AUTH, ETCD_PEER_CLIENT_CERT_AUTH } = ownSettings({
       ...options,

@@ -28,6 +28,6 @@ ETCD_C=last one counts`;
   });
 });
 
-Deno.test("a broken quote spoils its own line only", () => {
+Deno.test("an unclosed quote in an environment file affects only its own line", () => {
   assert.deepEqual(readEnvFile(`A="open\nB=2\n`), { A: '"open', B: "2" });
 });

@@ -12,12 +12,12 @@ Deno.test("ids beyond 2^53 stay exact, and print as etcd prints them", () => {
   ]);
 });
 
-Deno.test("what is no id is none", () => {
+Deno.test("an invalid etcd id is rejected", () => {
   for (const text of ["0", "-1", "1.5", "1e3", "18446744073709551616", '"a"', "null", "[1]", "{}"]) {
     assert.equal(idOf(parseJson(text)), undefined, text);
   }
 });
 
-Deno.test("what is no JSON is undefined, not an error", () => {
+Deno.test("invalid JSON yields undefined, and does not throw", () => {
   for (const text of ["", "{", '{"a":1', "\u0000", "nul"]) assert.equal(parseJson(text), undefined);
 });

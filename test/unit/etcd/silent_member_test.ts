@@ -27,7 +27,7 @@ const seen = (all: readonly Member[]): Observation => ({
 const told = (all: readonly Member[], change: Change) => silentVoterForbids(change, seen(all))?.reason;
 const silent = { kind: "unsupported", what: "silentVoter", member: "id-n1" };
 
-Deno.test("of three members one is silent: no version of etcd adds a fourth", () => {
+Deno.test("no version of etcd adds a fourth member while one of three is silent", () => {
   for (const version of ["3.4.23", "3.5.29", "3.5.33", "3.6.17", "3.7.4"]) {
     const all = members(3, version);
     assert.deepEqual(told(all, { case: "add", node: hostOf("n4") }), silent, version);
@@ -36,12 +36,12 @@ Deno.test("of three members one is silent: no version of etcd adds a fourth", ()
   }
 });
 
-Deno.test("whoever is silent can be replaced itself, because it is removed first", () => {
+Deno.test("a silent member can be replaced, because it is removed first", () => {
   const all = members(3, "3.4.23");
   assert.equal(told(all, { case: "replace", member: all[0], node: hostOf("n4"), dead: true }), undefined);
 });
 
-Deno.test("of five members one is silent and one was wiped: the newer patches let that one join again", () => {
+Deno.test("newer patches of etcd let a wiped member of five rejoin while another is silent", () => {
   const [old, mended] = [["3.4.23", "3.5.29", "3.6.10"], ["3.5.30", "3.6.11", "3.7.0"]] as const;
   const repaired = (version: string) => {
     const all = members(5, version);
@@ -52,7 +52,7 @@ Deno.test("of five members one is silent and one was wiped: the newer patches le
   for (const version of mended) assert.equal(repaired(version), undefined, version);
 });
 
-Deno.test("a member that a person keeps stopped is silent, too; one that was wiped is about to join again", () => {
+Deno.test("a member that an operator has stopped counts as silent, but a wiped one that will rejoin does not", () => {
   const all = members(5, "3.5.29");
   const change: Change = { case: "repairWiped", member: all[1], node: hostOf("n2") };
   const on = (state: "present" | "empty", more: Partial<NodeFacts> = { process: "no" }) => {
@@ -66,7 +66,7 @@ Deno.test("a member that a person keeps stopped is silent, too; one that was wip
   assert.deepEqual(on("present", again), silent, "systemd starts it again each time it ends");
 });
 
-Deno.test("a join that has begun goes on, because its member is recorded", () => {
+Deno.test("a registered member finishes its join although another member is silent", () => {
   const all = members(4, "3.4.23");
   assert.equal(told(all, { case: "add", node: hostOf("n4") }), undefined);
 });

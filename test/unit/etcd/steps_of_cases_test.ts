@@ -29,7 +29,7 @@ function stepsOf(kind: Case, over: { readonly ctlEnv?: string } = {}) {
   return { steps, ...sample };
 }
 
-Deno.test("S3: that a disk is empty is seen after the snapshot, right before its member is removed", () => {
+Deno.test("S3: a wiped disk is checked again after the snapshot, right before its member is removed", () => {
   const { steps, seen, change } = stepsOf("repairWiped");
   assert.ok(change.case === "repairWiped");
   const at = (id: string) => steps.findIndex((step: Step) => step.id.startsWith(id));
@@ -46,7 +46,7 @@ Deno.test("S3: that a disk is empty is seen after the snapshot, right before its
   assert.ok(at("must-be-empty") > at("fetch-snapshot"), `${steps.map((step: Step) => step.id).join(" ")}`);
 });
 
-Deno.test("a learner is promoted through whoever leads by then", () => {
+Deno.test("a learner is promoted through the current leader", () => {
   const { steps } = stepsOf("add", { ctlEnv: "/etc/etcd/ctl.env" });
   const promote = steps.find((step: Step) => step.id.startsWith("promote"));
   assert.ok(promote?.action.do === "run");
@@ -55,7 +55,7 @@ Deno.test("a learner is promoted through whoever leads by then", () => {
   assert.ok(urls.length !== 1, `fixed when the steps were made: ${urls}`);
 });
 
-Deno.test("a refusal that asks for nothing alerts nobody", async () => {
+Deno.test("a refusal that needs no operator sends no alert", async () => {
   const service: Service = {
     ...fakeService,
     steps: () => [

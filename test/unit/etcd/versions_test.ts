@@ -33,7 +33,7 @@ const add: Change = { case: "add", node: n1 };
 const forbidden = (installed: string | undefined, ...running: readonly (string | undefined)[]) =>
   etcdForbids(add, seen(installed, ...running.map((v) => member(v))))?.evidence.split(". The members run")[0];
 
-Deno.test("neighbouring minor versions may meet, upwards", () => {
+Deno.test("a member may run the next minor version of etcd beside the current one", () => {
   assert.equal(forbidden("3.5.30", "3.5.30", "3.5.16"), undefined);
   assert.equal(forbidden("3.5.30", "3.4.23"), undefined);
   assert.equal(forbidden("3.6.17", "3.5.32", "3.5.33"), undefined);
@@ -42,7 +42,7 @@ Deno.test("neighbouring minor versions may meet, upwards", () => {
   assert.equal(forbidden("3.6.17", "3.5.26", "3.6.17"), undefined, "an upgrade that has begun goes on");
 });
 
-Deno.test("versions that must not meet are refused, with the source of the rule", () => {
+Deno.test("incompatible versions of etcd are refused, with the source of the rule", () => {
   assert.equal(forbidden("3.6.1", "3.4.23"), "minor versions in a cluster must not differ by more than one");
   assert.equal(
     forbidden("3.4.23", "3.5.30", "3.5.30"),
@@ -69,12 +69,12 @@ Deno.test("versions that must not meet are refused, with the source of the rule"
   assert.deepEqual(refusal?.reason, { kind: "unsupported", what: "memberStore", node: "n1" });
 });
 
-Deno.test("a version that is not known forbids nothing", () => {
+Deno.test("an unknown version of etcd causes no refusal", () => {
   assert.equal(forbidden(undefined, "3.5.30"), undefined);
   assert.equal(forbidden("3.6.17", undefined), undefined);
 });
 
-Deno.test("on a version on which that does harm no member is added, removed or replaced", () => {
+Deno.test("member changes are refused on versions of etcd on which they cause damage", () => {
   const faulty = (version: string, change: Change) =>
     etcdForbids(change, seen(version, member(version)))?.reason;
   const remove: Change = { case: "remove", member: member("3.6.1") };
@@ -90,7 +90,7 @@ Deno.test("on a version on which that does harm no member is added, removed or r
   assert.deepEqual(joining?.reason, { kind: "unsupported", what: "removedLearnerPanic", node: "n1" });
 });
 
-Deno.test("a program that was exchanged under a member is judged before its next start", () => {
+Deno.test("a binary that was replaced under a running member is checked before the next start", () => {
   const of = { node: n1, member: member("3.5.30") };
   const config: Change = { case: "repairConfig", ...of, settings: { A: "b" }, latchOnly: false };
   const exchanged = (change: Change, next: string, ...running: readonly string[]) =>
@@ -132,7 +132,7 @@ const saying = (cluster: Observation, details: EtcdDetails): Observation => ({
   nodes: Object.fromEntries(Object.entries(cluster.nodes).map(([name, f]) => [name, { ...f, details }])),
 });
 
-Deno.test("while a downgrade is enabled its target may start", () => {
+Deno.test("the target version of an enabled downgrade may start", () => {
   const cluster = seen("3.6.17", member("3.7.4"));
   assert.equal(etcdForbids(add, cluster)?.rule, "S22");
   assert.equal(etcdForbids(add, saying(cluster, { downgrade: "3.6.0" })), undefined);
@@ -145,7 +145,7 @@ Deno.test("with authentication on no 3.5 starts beside 3.4", () => {
   assert.deepEqual(etcdForbids(add, saying(cluster, { passwords: true }))?.reason, reason);
 });
 
-Deno.test("no member update while a learner exists", () => {
+Deno.test("a member's URL is not updated while a learner exists", () => {
   const update = {
     case: "repairConfig",
     node: n1,
@@ -164,6 +164,6 @@ Deno.test("no member update while a learner exists", () => {
   assert.equal(etcdForbids({ ...update, peerUrl: "http://x:1" }, since), undefined, "mended since");
 });
 
-Deno.test("every rule names its source", () => {
+Deno.test("every version rule of etcd names its source", () => {
   for (const rule of versionRules) assert.match(rule.source, /^https:\/\//);
 });

@@ -13,7 +13,7 @@ const runs = (version: string, leads = true) =>
 const texts = (version: string, installed = version, told = {}, leads = true) =>
   etcdNotices(runs(version, leads), installed, told, options).map((n) => n.text);
 
-Deno.test("a version with grave faults is told once for the cluster, in one line, with where to go", () => {
+Deno.test("a version with serious bugs is reported once for the cluster, with the version to upgrade to", () => {
   const [one, ...more] = texts("3.5.12");
   assert.match(one ?? "", /^etcd 3\.5\.12 may corrupt .*; \d more known faults?: upgrade to 3\.5\.37$/);
   assert.deepEqual([more, texts("3.5.12", "3.5.12", {}, false)], [[], []]);
@@ -21,13 +21,13 @@ Deno.test("a version with grave faults is told once for the cluster, in one line
   for (const good of ["3.5.33", "3.6.17", "3.7.4", "3.8.0"]) assert.deepEqual(texts(good), [], good);
 });
 
-Deno.test("a program that was exchanged under a running member is told, with what its next start is", () => {
+Deno.test("a binary that was replaced under a running member is reported, with its effect on the next start", () => {
   assert.match(texts("3.5.33", "3.6.17")[0] ?? "", /3\.6\.17 is installed: the next start is an upgrade/);
   assert.match(texts("3.6.17", "3.6.18")[0] ?? "", /the next start runs it$/);
   assert.match(texts("3.6.17", "3.5.33")[0] ?? "", /is a downgrade/);
 });
 
-Deno.test("a member that was upgraded and does not serve is reported, with what puts its former program back", () => {
+Deno.test("an upgraded member that does not serve is reported with the way to restore its former binary", () => {
   const said = (linearizable: "yes" | "no", former: string) =>
     etcdNotices(view({ linearizable, version: undefined }), "3.6.17", {}, options, former)
       .map((n) => n.text);
@@ -38,7 +38,7 @@ Deno.test("a member that was upgraded and does not serve is reported, with what 
   assert.deepEqual([said("yes", "3.5.33"), said("no", "3.6.17")], [[], []]);
 });
 
-Deno.test("settings that the next start would not survive, or pass over, are told", () => {
+Deno.test("settings that would break the next start, or that it would ignore, are reported", () => {
   const both = { ETCD_INITIAL_CLUSTER_STATE: "existing", "--initial-cluster-state": "new" };
   assert.match(
     texts("3.6.17", "3.6.17", both)[0] ?? "",
@@ -57,7 +57,7 @@ Deno.test("settings that the next start would not survive, or pass over, are tol
   ]);
 });
 
-Deno.test("where a member does not do what the config says, and is left so, that is told", () => {
+Deno.test("a difference from the config that Quorate does not correct is reported", () => {
   const said = (told: Readonly<Record<string, string>>, more: Partial<EtcdOptions>) =>
     etcdNotices(runs("3.6.17"), "3.6.17", told, { ...options, ...more }).map((n) => n.text);
   const env = { ETCD_QUOTA_BACKEND_BYTES: "8" };
@@ -91,7 +91,7 @@ Deno.test("an adopted ETCD_TRUSTED_CA_FILE that overrides options.tls is reporte
   assert.deepEqual([said("none", false), said(tls.ca, true)], ["", ""]);
 });
 
-Deno.test("no member is touched where etcd would end of its settings", () => {
+Deno.test("no member is changed if its settings would make etcd exit", () => {
   const add: Change = { case: "add", node: n1 };
   const forbidden = (installed: string, settings: Readonly<Record<string, string>>, env = {}) => {
     return forbidsOf({ etcd: { ...options, env }, nodes: [] })(add, seeing({ installed, settings }))

@@ -5,36 +5,36 @@ const op = (start: number, end: number | null, does: Does): Operation => ({ star
 const good = (...history: readonly Operation[]) => assert.deepEqual(judge(history), { is: "linearizable" });
 const bad = (...history: readonly Operation[]) => assert.equal(judge(history).is, "not linearizable");
 
-Deno.test("a register that nobody wrote to is empty", () => {
+Deno.test("linearizability: an unwritten register reads as empty", () => {
   good();
   good(op(0, 1, { get: null }));
   bad(op(0, 1, { get: "a" }));
 });
 
-Deno.test("a read after a write sees it, one beside it may", () => {
+Deno.test("linearizability: a read must see an earlier write, and may see a concurrent one", () => {
   good(op(0, 1, { put: "a" }), op(2, 3, { get: "a" }));
   bad(op(0, 1, { put: "a" }), op(2, 3, { get: null }));
   good(op(0, 5, { put: "a" }), op(2, 3, { get: null }));
   good(op(0, 5, { put: "a" }), op(2, 3, { get: "a" }));
 });
 
-Deno.test("what one reader has seen, a later one does not unsee", () => {
+Deno.test("linearizability: a later read may not return an older value", () => {
   good(op(0, 9, { put: "a" }), op(1, 2, { get: null }), op(3, 4, { get: "a" }));
   bad(op(0, 9, { put: "a" }), op(1, 2, { get: "a" }), op(3, 4, { get: null }));
 });
 
-Deno.test("a write that was acknowledged and then lost is seen as such", () => {
+Deno.test("linearizability: a lost acknowledged write is a violation", () => {
   bad(op(0, 1, { put: "a" }), op(2, 3, { put: "b" }), op(4, 5, { get: "a" }));
 });
 
-Deno.test("two writes side by side may come in either order, and stay in it", () => {
+Deno.test("linearizability: concurrent writes may take either order, but only one", () => {
   const writes = [op(0, 9, { put: "a" }), op(0, 9, { put: "b" })];
   good(...writes, op(10, 11, { get: "a" }), op(12, 13, { get: "a" }));
   good(...writes, op(10, 11, { get: "b" }));
   bad(...writes, op(10, 11, { get: "a" }), op(12, 13, { get: "b" }));
 });
 
-Deno.test("a swap takes effect only on what it expects", () => {
+Deno.test("linearizability: a swap succeeds only on its expected value", () => {
   const first = op(0, 1, { put: "a" });
   good(first, op(2, 3, { cas: "a", to: "b", found: "a" }), op(4, 5, { get: "b" }));
   bad(first, op(2, 3, { cas: "x", to: "b", found: "x" }));
@@ -43,7 +43,7 @@ Deno.test("a swap takes effect only on what it expects", () => {
   good(op(0, 1, { cas: null, to: "a", found: null }), op(2, 3, { get: "a" }));
 });
 
-Deno.test("of two swaps from the same value one fails", () => {
+Deno.test("linearizability: only one of two swaps from the same value succeeds", () => {
   bad(
     op(0, 1, { put: "a" }),
     op(2, 5, { cas: "a", to: "b", found: "a" }),
@@ -51,7 +51,7 @@ Deno.test("of two swaps from the same value one fails", () => {
   );
 });
 
-Deno.test("a write without an answer may take effect late, or never, but not before it was asked", () => {
+Deno.test("linearizability: an unanswered write may take effect late or never, but not early", () => {
   const lost = op(2, null, { put: "b" });
   good(op(0, 1, { put: "a" }), lost, op(3, 4, { get: "a" }), op(90, 91, { get: "b" }));
   good(op(0, 1, { put: "a" }), lost, op(3, 4, { get: "a" }));
@@ -59,7 +59,7 @@ Deno.test("a write without an answer may take effect late, or never, but not bef
   bad(op(0, 1, { put: "a" }), lost, op(3, 4, { get: "b" }), op(5, 6, { get: "a" }));
 });
 
-Deno.test("a swap without an answer may have swapped what it expected, and nothing else", () => {
+Deno.test("linearizability: an unanswered swap can only have replaced its expected value", () => {
   const lost = op(2, null, { cas: "a", to: "b" });
   good(op(0, 1, { put: "a" }), lost, op(3, 4, { get: "b" }));
   bad(op(0, 1, { put: "x" }), lost, op(3, 4, { get: "b" }));
@@ -67,13 +67,13 @@ Deno.test("a swap without an answer may have swapped what it expected, and nothi
   good(op(0, 1, { put: "a" }), lost, op(3, null, { cas: "b", to: "c" }), op(9, 10, { get: "c" }));
 });
 
-Deno.test("what could not be put anywhere is told", () => {
+Deno.test("linearizability: a violation names the operation that fits no order", () => {
   const stale = op(4, 5, { get: "a" });
   const judgement = judge([op(0, 1, { put: "a" }), op(2, 3, { put: "b" }), stale]);
   assert.deepEqual(judgement, { is: "not linearizable", stuck: [stale] });
 });
 
-Deno.test("many writes without an answer, most of them never seen, cost nothing", () => {
+Deno.test("linearizability: many unanswered writes do not exhaust the search", () => {
   const lost = Array.from({ length: 500 }, (_, i) => op(i, null, { put: `lost${i}` }));
   const rest = Array.from({ length: 200 }, (_, index) => [
     op(1_000 + 4 * index, 1_001 + 4 * index, { put: `v${index}` }),
@@ -83,7 +83,7 @@ Deno.test("many writes without an answer, most of them never seen, cost nothing"
   bad(...lost, ...rest, op(9_000, 9_001, { get: "v3" }));
 });
 
-Deno.test("a history that would take for ever to judge is undecided, which is no approval", () => {
+Deno.test("linearizability: a history that exceeds the search limit is undecided, not accepted", () => {
   const writes = Array.from({ length: 24 }, (_, i) => op(0, 100, { put: `v${i}` }));
   const judgement = judge([...writes, op(200, 201, { get: "nobody's" })], 1_000);
   assert.deepEqual(judgement, { is: "undecided" });

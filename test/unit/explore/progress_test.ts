@@ -33,7 +33,7 @@ Deno.test("runs that keep ending at their deadline without a result are no progr
   judge(idle, [{ event: "refused", refusals: [] }, ...idle]);
 });
 
-Deno.test("a run that reports no check while the writes have stopped is blind", () => {
+Deno.test("explore flags a run that reports no check while the writes have stopped", () => {
   const judge = (seconds: readonly number[], ...more: readonly Event[]) =>
     noWaitIsBlind(
       [

@@ -8,7 +8,7 @@ const needed = (listeners: string, advertised?: string) =>
     listener: "C",
   });
 
-Deno.test("a controller gets an entry unless it would advertise the wanted endpoint, or has an entry", () => {
+Deno.test("advertised.listeners gets a controller entry only if it has none and the default is wrong", () => {
   for (const host of ["", "0.0.0.0", "[::]", "name"]) {
     assert.equal(needed(`C://${host}:9093`), "C://10.0.0.1:9093");
   }

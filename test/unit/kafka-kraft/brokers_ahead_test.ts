@@ -11,7 +11,7 @@ const judge = (outputs: Record<string, string>) =>
   );
 const applied = (offset: number) => `0000000100000100000000010108${offset.toString(16).padStart(16, "0")}\n`;
 
-Deno.test("a broker's disk is ahead by its epoch, and then by its offset", () => {
+Deno.test("a broker's log position is compared by epoch, and then by offset", () => {
   for (
     const [line, isAhead] of [
       ["c 1 unknown 2 101", true],

@@ -88,7 +88,7 @@ Deno.test("only a record that is committed during the check proves the quorum", 
   assert.equal(signals(answering()), "unknown unknown");
 });
 
-Deno.test("an answer that is cut short, or too long, counts as none", () => {
+Deno.test("a truncated or oversized answer of Kafka is discarded", () => {
   for (const [at, key] of (["own", "first"] as const).entries()) {
     const whole = [FETCH, FIRST][at] ?? "";
     const read = (hex: string) => answersIn(ok([FETCH, FIRST].with(at, hex).join("\n")))[key];
@@ -107,7 +107,7 @@ Deno.test("a peer is dead only if it does not fetch while the others commit", ()
   }
 });
 
-Deno.test("an observer is a learner only by the mark that names it, and a voter never is", () => {
+Deno.test("a Kafka observer counts as a learner only if a mark names it, and a voter never does", () => {
   const joining = (member: string) => ok(`quorate=1\nmemberId=${member}\n`);
   const observer = { ...captured.follower, disk: diskOf(STRANGER) };
   const roles = (asks: Parameters<typeof observed>[0]) =>
@@ -160,7 +160,7 @@ Deno.test("each unsupported set-up of a member is named, and forbids the changes
   }
 });
 
-Deno.test("a broker is never fenced, even if nothing asks `forbids`; beside the cluster it holds up no repair", () => {
+Deno.test("a broker is never fenced, and one outside the quorum blocks no repair", () => {
   const broker = { ...captured.stopped, settings: ok("process.roles=broker\n") };
   const seen = observed({ n4: { ...broker, disk: { code: 1, out: "", err: "" } } });
   const member = seen.members[2] ?? assert.fail();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { etcdVersion, laterEtcd } from "../../../lab/versions.ts";
 
-Deno.test("a minor version is the newest that is pinned, and any from 3.5 on can be named exactly", () => {
+Deno.test("the lab maps a minor version to its newest pinned patch, and accepts exact versions from 3.5 on", () => {
   const names = ["3.4", "3.5", "3.6", "3.7", "3.5.12", "3.6.0"].map((text) =>
     laterEtcd(etcdVersion(text))?.name
   );
@@ -11,7 +11,7 @@ Deno.test("a minor version is the newest that is pinned, and any from 3.5 on can
   assert.deepEqual(names.slice(4), ["etcd-3.5.12", "etcd-3.6.0"]);
 });
 
-Deno.test("what the lab cannot have is not taken for something else", () => {
+Deno.test("the lab rejects a version that it cannot provide", () => {
   for (const text of ["", "3", "3.8", "3.4.23", "v3.5.12", "3.5.12; true", "4.0.0"]) {
     assert.equal(etcdVersion(text), undefined, text);
   }

@@ -77,7 +77,7 @@ function held(reply: LeaseReply) {
   return reply.lease;
 }
 
-Deno.test("one manager has a service's lease; let go, the next one takes it with a greater token", async () => {
+Deno.test("a lease has one holder, and the next holder gets a greater token", async () => {
   const shared = new Shared();
   const [a, b] = [shared.manager("a:1"), shared.manager("b:2")];
   const first = held(await a.of("m", false).take());
@@ -95,7 +95,7 @@ Deno.test("one manager has a service's lease; let go, the next one takes it with
   assert.deepEqual([shared.keys.size, shared.leases.size], [0, 0]);
 });
 
-Deno.test("who was frozen until the lease ran out has lost it, also when nobody else took it, and can take a new one", async () => {
+Deno.test("a manager that was frozen beyond its lease has lost it, and can take a new one", async () => {
   const shared = new Shared();
   const a = shared.manager("a:1");
   const [first, second] = [held(await a.of("m", false).take()), held(await a.of("n", false).take())];
@@ -109,7 +109,7 @@ Deno.test("who was frozen until the lease ran out has lost it, also when nobody 
   await a.close();
 });
 
-Deno.test("while the lock's etcd is silent its own service is held without a token, and no other is", async () => {
+Deno.test("while the lease store is silent, only its own service is managed without a lease", async () => {
   const shared = new Shared();
   shared.up = false;
   const a = shared.manager("a:1");
@@ -129,13 +129,13 @@ Deno.test("while the lock's etcd is silent its own service is held without a tok
   await a.close();
 });
 
-Deno.test("the lock's own service respects a lease that another has: only silence is passed over", async () => {
+Deno.test("the lease store's own service still respects another manager's lease", async () => {
   const shared = new Shared();
   held(await shared.manager("a:1").of("locks", true).take());
   assert.deepEqual(await shared.manager("b:2").of("locks", true).take(), { kind: "busy", holder: "a:1" });
 });
 
-Deno.test("a lock's etcd that is full is mended by the node locks alone, and no other service is touched", async () => {
+Deno.test("a full lease store is repaired under node locks alone, and no other service is changed", async () => {
   const shared = new Shared();
   shared.full = true;
   const a = shared.manager("a:1");
@@ -144,7 +144,7 @@ Deno.test("a lock's etcd that is full is mended by the node locks alone, and no 
   assert.ok(other.kind === "refused" && other.refusal.evidence.includes("space exceeded"));
 });
 
-Deno.test("a lock's etcd that goes silent in a change: waited for a little, then no permission; its own service goes on", async () => {
+Deno.test("if the lease store falls silent during a change, only its own service continues after a short wait", async () => {
   const shared = new Shared();
   const a = shared.manager("a:1");
   const lease = held(await a.of("m", false).take());
@@ -159,7 +159,7 @@ Deno.test("a lock's etcd that goes silent in a change: waited for a little, then
   assert.deepEqual(await lease.holds(), { kind: "held" }, "an election is waited out");
 });
 
-Deno.test("a mistake of ours is told and never taken for silence", async () => {
+Deno.test("a local error in a lease request is reported, and not treated as a silent store", async () => {
   const shared = new Shared();
   const options = { ttlMs: 30_000, prefix: "", holder: "a", clock: shared.clock };
   const a = new EtcdLeases(options, () => Promise.reject(new Error("lock: cannot read ca.pem")));

@@ -6,7 +6,7 @@ import { quorumOf, quorumText } from "../../../src/model/quorum.ts";
 import { allTri, anyTri, known, notTri, type Tri } from "../../../src/model/tri.ts";
 import { cluster, clusterId, host, idOf, place, target } from "../core_samples.ts";
 
-Deno.test("quorumOf() counts what may still fail", () => {
+Deno.test("quorumOf() counts how many more failures are tolerated", () => {
   // voters, healthy, needed, margin
   const table = [[1, 1, 1, 0], [2, 2, 2, 0], [3, 3, 2, 1], [3, 2, 2, 0], [3, 1, 2, -1], [4, 4, 3, 1], [
     5,
@@ -25,7 +25,7 @@ Deno.test("quorumOf() counts what may still fail", () => {
   assert.equal(quorumText(quorumOf(3, 2)), "2 of 3 voters healthy, 2 needed, margin 0");
 });
 
-Deno.test("three-valued and, or, not: unknown decides only where nothing else does", () => {
+Deno.test("three-valued and, or and not yield unknown only if the known values do not decide", () => {
   const all: readonly (readonly [readonly Tri[], Tri, Tri])[] = [
     [[], "yes", "no"],
     [["yes", "yes"], "yes", "yes"],
@@ -43,7 +43,7 @@ Deno.test("three-valued and, or, not: unknown decides only where nothing else do
   assert.deepEqual([known(true), known(false)], ["yes", "no"]);
 });
 
-Deno.test("of several services' exit codes the worst is told: 4, 3, 1, 5, 0", () => {
+Deno.test("the worst exit code of several services wins, in the order 4, 3, 1, 5, 0", () => {
   assert.equal(worstExit([0, 5, 1, 3, 4]), 4);
   assert.equal(worstExit([0, 5, 1, 3]), 3);
   assert.equal(worstExit([5, 1, 0]), 1);
@@ -52,7 +52,7 @@ Deno.test("of several services' exit codes the worst is told: 4, 3, 1, 5, 0", ()
   assert.deepEqual([exitCodeOf.yielded, exitCodeOf.unfinished], [0, 5]);
 });
 
-Deno.test("a change is called by the nodes that it is about", () => {
+Deno.test("the name of a change lists its nodes", () => {
   const t = target("n1 n2 n3");
   const member = cluster(t, "n1 n2 n3").members[2];
   assert.ok(member);
@@ -67,7 +67,7 @@ Deno.test("a change is called by the nodes that it is about", () => {
   for (const [change, subject] of named) assert.equal(subjectOf(change), subject);
 });
 
-Deno.test("a latch holds only for this member, this cluster and these voters", () => {
+Deno.test("a latch is current only if its member, cluster and voters all match", () => {
   const seen = cluster(target("n1 n2 n3"), "n1 n2 n3");
   const member = seen.members[0];
   assert.ok(member);
@@ -79,7 +79,7 @@ Deno.test("a latch holds only for this member, this cluster and these voters", (
   assert.equal(latchHolds({ ...good, voters: ["n1", "n2", "n3", "n4"] }, member, seen), false);
 });
 
-Deno.test("a latch may name a voter that the config does not let us find", () => {
+Deno.test("a latch may name a voter that is not in the config", () => {
   const { members, ...seen } = cluster(target("n1 n2 n3"), "n1 n2 n3");
   const lost = { ...seen, members: members.map((m) => m.node === "n3" ? { ...m, node: undefined } : m) };
   const [member] = members;

@@ -50,7 +50,7 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
     assert.ok(!isGone({ ...was, mount: "/disks/etcd /data" }, found(own, { holdsMark: true })));
   });
 
-  Deno.test(`${kind}: a new file system at the same place follows a disk that is gone`, () => {
+  Deno.test(`${kind}: a new file system at the same mount point replaces a disk that is gone`, () => {
     assert.ok(isGone(was, successor));
   });
 
@@ -59,18 +59,18 @@ for (const [kind, { own, other }] of Object.entries(kinds)) {
     assert.match(why ?? "", /is attached, but not mounted: its UUID is u-1/);
   });
 
-  Deno.test(`${kind}: another disk proves nothing if it is older than the mark, or if the list of disks is not whole`, () => {
+  Deno.test(`${kind}: another disk proves no wipe if it predates the latch, or if the list of disks is incomplete`, () => {
     assert.match(whyNotGone(was, { ...successor, isNewer: false }) ?? "", /a disk may not be mounted/);
     assert.ok(!isGone(was, { ...successor, attached: [] }));
     const { fsUuid: _, ...nameless } = successor;
     assert.ok(!isGone(was, nameless));
   });
 
-  Deno.test(`${kind}: a new root file system proves nothing`, () => {
+  Deno.test(`${kind}: a new root file system does not prove a wipe`, () => {
     assert.ok(!isGone({ ...was, mount: "/ /" }, { ...successor, mount: "/ /" }));
   });
 
-  Deno.test(`${kind}: a mark of 0.1.0 goes by the id alone, and never follows a disk to another`, () => {
+  Deno.test(`${kind}: a latch of 0.1.0 matches only by file system id, and accepts no replacement disk`, () => {
     const former = { dataPath: at.dataPath, fsId: own.fsId };
     assert.ok(isGone(former, found(own, { sameBoot: true })));
     assert.ok(!isGone(former, successor));
@@ -83,7 +83,7 @@ Deno.test("XFS: after the devices were renumbered the UUID tells which disk is w
   assert.ok(!isGone(was, found({ fsId: "81100000000", fsUuid: "u-2" }, { sameBoot: true })));
 });
 
-Deno.test("a device's number alone counts until the next boot", () => {
+Deno.test("a device number identifies a disk only until the next boot", () => {
   const disk = { fsId: "81100000000" };
   for (const was of [{ ...at, ...disk }, { dataPath: at.dataPath, ...disk }]) {
     assert.ok(isGone(was, found(disk, { sameBoot: true })));
@@ -91,14 +91,14 @@ Deno.test("a device's number alone counts until the next boot", () => {
   }
 });
 
-Deno.test("a mark that lies on the same mount proves a file system whose device cannot be seen", () => {
+Deno.test("a latch on the same mount identifies a file system whose device is not visible", () => {
   const was = { ...at, fsId: "81100000000", mount: "/ /" };
   assert.ok(isGone(was, found({ fsId: "82100000000" }, { mount: "/ /", holdsMark: true })));
   const former = { dataPath: at.dataPath, fsId: was.fsId };
   assert.ok(!isGone(former, found({ fsId: "82100000000" }, { holdsMark: true })));
 });
 
-Deno.test("another directory, or a mount that cannot be told, proves nothing", () => {
+Deno.test("another directory or an unidentified mount does not prove a wipe", () => {
   const was = { ...at, fsId: "a54265dcdeff6c87" };
   assert.equal(whyNotGone({ ...was, dataPath: "/old" }, found(was)), "the data was in /old");
   const { mount: _, ...untold } = found(was);

@@ -11,7 +11,7 @@ function read(out: readonly number[], err: readonly number[] | undefined, code =
   return readDocument(new TextEncoder().encode(text))?.services.get("s")?.a;
 }
 
-Deno.test("each answer is decoded by itself, whatever its bytes and those of the next one are", () => {
+Deno.test("each answer of a check document is decoded independently of its neighbours", () => {
   const cases = {
     "plain text": [[0x61, 0x62], [0x63]],
     "no UTF-8": [[0x61, 0xff], [0x80, 0x62]],
@@ -25,7 +25,7 @@ Deno.test("each answer is decoded by itself, whatever its bytes and those of the
   }
 });
 
-Deno.test("what is known already has no errors; a question without them was never asked", () => {
+Deno.test("a precomputed answer has no errors, and a question without an error section counts as not asked", () => {
   assert.deepEqual(read([0x61], undefined), { code: 0, out: "a", err: "" });
   // "There is no data" is such a code.
   assert.equal(read([], undefined, "1\n"), undefined);

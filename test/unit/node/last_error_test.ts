@@ -16,7 +16,7 @@ Deno.test("the last message is quoted, not the details that follow it", () => {
   assert.equal(quoted("errno=5"), "errno=5");
 });
 
-Deno.test("the exit follows an error, and replaces a routine entry", () => {
+Deno.test("the exit status is appended to a logged error, and replaces a routine log entry", () => {
   assert.equal(withExit("SIGQUIT: quit", "exit code 2"), "SIGQUIT: quit (exit code 2)");
   assert.equal(withExit('{"level":"info","msg":"ready"}', "killed with SIGKILL"), "killed with SIGKILL");
   assert.equal(withExit(undefined, "exit code 203"), "exit code 203");

@@ -10,17 +10,17 @@ Deno.test("a latch is read with the place of its data and the voters' nodes", ()
   assert.deepEqual(readLatch(answered(latch)), { ...fields, mount: "/ /d", fsUuid: "u-1" });
 });
 
-Deno.test("a latch of 0.1.0 is read, and known for one that does not say what was mounted", () => {
+Deno.test("a latch of 0.1.0 is read, and recognized as lacking the mount", () => {
   assert.deepEqual(readLatch(answered(former)), { ...fields, outdated: true });
 });
 
-Deno.test("a latch names the clusters that were given up for its own", () => {
+Deno.test("a latch names the clusters that its own cluster has replaced", () => {
   const found = readLatch(answered(`${latch}former=c0,c9\n`));
   assert.deepEqual(typeof found === "string" ? found : found.former, ["c0", "c9"]);
   assert.equal(readLatch(answered(`${latch}former=c0,c`)), "unknown", "torn");
 });
 
-Deno.test("intent, started and fenced are read", () => {
+Deno.test("the marks intent, started and fenced are parsed", () => {
   const mark = (lines: string) => answered(`quorate=1\n${lines}\n`);
   assert.deepEqual(readIntent(mark("token=t\nmembers=n1,n2")), { token: "t", members: ["n1", "n2"] });
   assert.deepEqual(readStarted(mark("dataPath=/a=b c\nfsId=f")), { dataPath: "/a=b c", fsId: "f" });
@@ -29,7 +29,7 @@ Deno.test("intent, started and fenced are read", () => {
   assert.deepEqual(whole, { unit: "u", pristine: "a1", decider: "n1" });
 });
 
-Deno.test("only a file that is not there is none", () => {
+Deno.test("a mark counts as absent only if its file does not exist", () => {
   assert.equal(readLatch(missing), "none");
   const failures = [
     undefined,
@@ -42,7 +42,7 @@ Deno.test("only a file that is not there is none", () => {
   }
 });
 
-Deno.test("a latch that lacks anything is unknown, wherever it was torn", () => {
+Deno.test("a latch that is truncated anywhere is unknown", () => {
   for (let length = 0; length < latch.length; length++) {
     assert.equal(readLatch(answered(latch.slice(0, length))), "unknown", `${length} bytes`);
   }

@@ -134,7 +134,7 @@ Deno.test("a client configuration that is edited to list no member alerts, unles
   assert.deepEqual(after([before, { file: { lists: "n9", result: { connects: "yes" } } }]).alerts, []);
 });
 
-Deno.test("connected clients displace former pods", () => {
+Deno.test("connected clients displace former pods from the record of clients", () => {
   const pods = (generation: number) =>
     Array.from({ length: MOST_CLIENTS }, (_, index) => `172.16.${generation}.${index}`);
   const { names, warnings } = after([{ from: pods(1) }, { from: pods(1) }, { from: pods(2), run: "second" }]);

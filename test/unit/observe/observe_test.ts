@@ -46,7 +46,7 @@ const seeing = (
 };
 const healthOf = (observation: Observation) => observation.members.map((m) => `${m.node ?? "?"} ${m.health}`);
 
-Deno.test("three members that all serve are a held quorum with one leader", () => {
+Deno.test("three serving members are observed as a held quorum with one leader", () => {
   const o = seeing({ n1: serves("a1"), n2: serves("a2"), n3: serves("a3") });
   assert.deepEqual([o.state, o.clusterId, o.at, o.conflicts], ["held", clusterId, 7, []]);
   assert.deepEqual(o.quorum, { voters: 3, healthy: 3, needed: 2, margin: 1 });
@@ -54,7 +54,7 @@ Deno.test("three members that all serve are a held quorum with one leader", () =
   assert.deepEqual(toAskPeers(o), []);
 });
 
-Deno.test("a read through one member is enough for a quorum, and says nothing good of the others", () => {
+Deno.test("a read through one member proves the quorum, but not the health of the others", () => {
   const cut = { linearizable: "no", leaderId: undefined } as const;
   const o = seeing({ n1: serves("a1"), n2: serves("a2", cut), n3: unreachable });
   assert.equal(o.state, "held");
@@ -70,7 +70,7 @@ Deno.test("a server that says that it does not serve is unhealthy, although its 
   assert.equal(health("unknown", serves("a3", { identity: undefined, linearizable: "unknown" })), "unknown");
 });
 
-Deno.test("S4: who cannot be asked over SSH is asked about in a second round, only while there is a quorum", () => {
+Deno.test("S4: peers are asked about a member that SSH cannot reach, but only while there is a quorum", () => {
   const nodes = { n1: serves("a1"), n2: serves("a2"), n3: unreachable };
   assert.deepEqual(toAskPeers(seeing(nodes)).map((m) => m.id), ["a3"]);
   for (const [said, health] of [["yes", "healthy"], ["no", "unhealthy"], ["unknown", "unknown"]] as const) {
@@ -80,7 +80,7 @@ Deno.test("S4: who cannot be asked over SSH is asked about in a second round, on
   assert.deepEqual(toAskPeers(seeing({ n1: serves("a1", lost), n2: unreachable })), []);
 });
 
-Deno.test("without a quorum the list of the member that got furthest is evidence, and nobody is counted healthy", () => {
+Deno.test("without a quorum, the most advanced member's list is used, and no member counts as healthy", () => {
   const cut = { linearizable: "no", local: "no", leaderId: undefined } as const;
   const short = list.slice(0, 2);
   const o = seeing({
@@ -107,7 +107,7 @@ Deno.test("S2: lists that differ, S3: two clusters, a contradiction on a node, a
   assert.ok(conflicts({ ...both, n4: { process: "yes", view: alone } }).includes("S3"));
 });
 
-Deno.test("a package's default is no service, no cluster and nobody's member, however many there are", () => {
+Deno.test("a package's default instances count neither as a cluster nor as members", () => {
   const same = { clusterId: "cdf8", memberId: "8e9e" };
   const pristine: Partial<NodeFacts> = {
     process: "yes",
@@ -159,7 +159,7 @@ const traces: readonly (readonly [string, Nodes, Observation["state"]])[] = [
   ["data", { n1: holds(first) }, "lost"],
   ["a process that answers without a quorum", { n1: noQuorum }, "lost"],
 ];
-Deno.test("who serves reads and tells no members has lost nothing: what is not known is not lost", () => {
+Deno.test("a member that serves reads without a member list does not mean a lost quorum", () => {
   const unread = { members: undefined, leaderId: undefined, local: "no" } as const;
   const latched = (id: string, over: Partial<ServiceView>) => ({
     ...serves(id, over),
@@ -174,7 +174,8 @@ Deno.test("who serves reads and tells no members has lost nothing: what is not k
 });
 
 for (const [what, nodes, state] of traces) {
-  Deno.test(`nobody serves, and there is ${what}: ${state}`, () => assert.equal(seeing(nodes).state, state));
+  Deno.test(`if no member serves and there is ${what}, the state is ${state}`, () =>
+    assert.equal(seeing(nodes).state, state));
 }
 
 // ---- which node is which member -------------------------------------------------------------------------------------
@@ -183,7 +184,7 @@ const nodesOf = (observation: Observation) => observation.members.map((m) => m.n
 const id = { clusterId, memberId: "a3" };
 const serving = { n1: serves("a1"), n2: serves("a2") };
 
-Deno.test("S3: a member is where it runs, else where its data lies, else where its latch is, else where its URL points", () => {
+Deno.test("S3: a member is located by its process, then its data, then its latch, then its URL", () => {
   const elsewhere = list.map((m) => (m.id === "a3" ? { ...m, peerUrls: ["http://etcd-3.example:2380"] } : m));
   const at = (n4: Partial<NodeFacts>, members = elsewhere) =>
     nodesOf(seeing({ n1: serves("a1", { members }), n2: serves("a2", { members }), n4 }))[2];
@@ -194,7 +195,7 @@ Deno.test("S3: a member is where it runs, else where its data lies, else where i
   assert.equal(at({}, list), "n3", "its peer URL");
 });
 
-Deno.test("S3: ids of another cluster prove nothing here", () => {
+Deno.test("S3: member ids of another cluster do not locate a member", () => {
   const foreign = { clusterId: "ffff", memberId: "a3" };
   assert.equal(nodesOf(seeing({ ...serving, n4: holds(foreign) }))[2], "n3");
 });
@@ -208,7 +209,7 @@ Deno.test("S3: one member on two nodes is a conflict that names both", () => {
   assert.match(advice, /^if both nodes are the same machine, remove one of them from `nodes:`/);
 });
 
-Deno.test("S3: a cloned disk does not make a member of it while the record points at a node that cannot be asked", () => {
+Deno.test("S3: a cloned disk is not taken for a member whose recorded node is unreachable", () => {
   for (const clone of [holds(id), { ...empty, ...latch(id) }]) {
     const o = seeing({ ...serving, n3: unreachable, n4: clone });
     assert.deepEqual(o.conflicts[0]?.reason, { kind: "memberTwice", member: "a3", nodes: ["n4", "n3"] });
@@ -232,7 +233,7 @@ Deno.test("S3: a clone that runs is a conflict, although it does not answer and 
   assert.deepEqual(left.conflicts, [], "what a moved disk left behind runs nowhere");
 });
 
-Deno.test("a member that was registered anew for a wiped node finds it, although its former latch lies there", () => {
+Deno.test("a member that was registered again is matched to its wiped node despite the old latch", () => {
   const members = [...list.slice(0, 2), recorded("new", "n3", { name: "", role: "learner", clientUrls: [] })];
   const o = seeing({
     n1: serves("a1", { members }),

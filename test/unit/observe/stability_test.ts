@@ -135,7 +135,7 @@ Deno.test("one member whose settings turn pre-vote off makes a rise of the term 
   assert.deepEqual(counted([{ term: 40 }], traits), [38, 0]);
 });
 
-Deno.test("the work of any manager is left out, but not what follows it", () => {
+Deno.test("the stability count ignores any manager's own work, but not later events", () => {
   assert.deepEqual(counted([{ term: 9, all: { lock: "held" }, n3: started("second", 3) }]), [0, 0]);
   assert.deepEqual(counted([{ term: 9, all: released(30_000) }]), [0, 0]);
   assert.deepEqual(counted([{ term: 6, all: released(30_000), logged: won(0.2, 0.4, 0.7, 0.8) }]), [2, 0]);
@@ -150,7 +150,7 @@ Deno.test("neither an election nor the release of a lock belongs to two interval
   assert.deepEqual(counted([{ term: 2, all: released(1000) }, { term: 3, all: slowCheck }]), [1, 0]);
 });
 
-Deno.test("an operator's restart is left out, also if its elections come a check later", () => {
+Deno.test("the stability count ignores an operator's restart, even if its elections appear a check later", () => {
   const n3 = started("second", 0);
   assert.deepEqual(counted([{ term: 9, n3 }]), [0, 0]);
   assert.deepEqual(counted([{ term: 2, n3, isDown: true }, { term: 5, n3 }, { term: 6, n3 }]), [1, 0]);

@@ -57,7 +57,7 @@ const plan = (
 };
 const cases = (p: ServicePlan) => p.changes.map(({ change }) => `${change.case} ${subjectOf(change)}`);
 
-Deno.test("nothing to do is an empty plan", () => {
+Deno.test("the plan of a steady cluster is empty", () => {
   const p = plan("n1 n2 n3", "n1 n2 n3");
   assert.deepEqual([p.case, p.changes, p.refusals], ["steady", [], []]);
 });
@@ -80,7 +80,7 @@ Deno.test("a plan goes as far as one run may, and says what stops it there", () 
   assert.deepEqual([cases(p), p.refusals.map((r) => r.rule)], [["remove n2"], ["S9"]]);
 });
 
-Deno.test("a refusal is a plan without changes", () => {
+Deno.test("the plan of a refused change has the refusal, and no changes", () => {
   const p = plan("n4 n5 n6", "n1 n2 n3");
   assert.deepEqual([p.case, p.changes, p.refusals.map((r) => r.rule)], ["refused", [], ["S10"]]);
 });
@@ -131,7 +131,7 @@ Deno.test("what comes after the restart of a stopped cluster is planned by its m
   ]);
 });
 
-Deno.test("latches of another service of that name are no lost quorum", () => {
+Deno.test("a plan does not take the latches of another service with the same name for a lost quorum", () => {
   const t = target("n1 n2 n3");
   const data = {
     state: "unknown",
@@ -144,7 +144,7 @@ Deno.test("latches of another service of that name are no lost quorum", () => {
   assert.deepEqual(verdict.kind === "refused" ? verdict.refusals.map((r) => r.rule) : verdict.kind, ["S3"]);
 });
 
-Deno.test("a former member is put away, and then the rest is done", () => {
+Deno.test("a plan retires a former member before its other changes", () => {
   const stale = { ...holds({ clusterId, memberId: "old" }), ...latch({ clusterId, memberId: "old" }) };
   assert.deepEqual(cases(plan("n1 n2 n3 n4", "n1 n2 n3", { nodes: { n4: stale } })), ["retire n4", "add n4"]);
 });
@@ -157,7 +157,7 @@ const planned = (change: Change, service: Service, recorded = "n1 n2 n3") => {
 };
 const add = { case: "add", node: host("n4") } as const;
 
-Deno.test("a value that does not exist yet stands by its name, one that does as it is", () => {
+Deno.test("a plan shows a known value as it is, and a future value by its name", () => {
   const { planned: p } = planned(add, fakeService);
   assert.equal(p.steps.find((s) => s.id === "promote:n4")?.command, "promote <id of n4>");
   const { planned: later } = planned(add, fakeService, "n1 n2 n3 n4");

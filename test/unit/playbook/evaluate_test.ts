@@ -93,13 +93,13 @@ const facts: readonly (readonly [string, ask.Probe, ReturnType<typeof seen>, "ye
   ["any, none yes", ask.any(ask.healthy(n3), ask.leader(n3)), as({ health: "unknown" }), "unknown"],
 ];
 for (const [what, probe, o, answer] of facts) {
-  Deno.test(`a probe for ${what} is answered ${answer}`, () => {
+  Deno.test(`a probe for ${what} evaluates to ${answer}`, () => {
     assert.equal(evaluate(probe, o), answer);
     assert.ok(ask.probeText(probe).length > 5);
   });
 }
 
-Deno.test("a command's answer comes from outside; without it, it is unknown", () => {
+Deno.test("a command probe is unknown until its result is supplied", () => {
   const probe = ask.answers(sh`test -e /x`, node(n3));
   const nested = ask.all(ask.not(probe), ask.any(ask.recorded(n3)));
   const [command] = commandsOf(nested);
@@ -111,7 +111,7 @@ Deno.test("a command's answer comes from outside; without it, it is unknown", ()
   assert.equal(evaluate(nested, seen(), said("yes")), "no");
 });
 
-Deno.test("a probe by a command is told with the command and its place, so that a person can run it", () => {
+Deno.test("a command probe is described with its command and its node, so an operator can run it", () => {
   const on = ask.answers(sh`fw is-open ${2380}`, { on: "node", node: "n2" });
   assert.equal(ask.probeText(on), "`fw is-open 2380` succeeds on n2");
   const here = ask.answers(sh`dns has ${memberId({ node: "n2" })}`, { on: "management" });

@@ -91,7 +91,7 @@ Deno.test("a step id that a case does not have is a compile error, also in a sec
   assert.ok(once);
 });
 
-Deno.test("a step that acts without saying why twice is safe, or what it does, is an error, compiled or not", () => {
+Deno.test("a step without an effect or a reason for its idempotence is an error at compile time and at run time", () => {
   const act = run(sh`true`);
   const safe = { on: management, effect: nothing } as const;
   const thrown = (make: () => unknown, what: RegExp) =>
@@ -112,7 +112,7 @@ Deno.test("a step that acts without saying why twice is safe, or what it does, i
   assert.ok(act);
 });
 
-Deno.test("a case sees its own change, and not another's", () => {
+Deno.test("each playbook case gets the type of its own change", () => {
   const look = (facts: Facts<"add", Options>) => {
     // @ts-expect-error: add has no member to remove
     facts.member;
@@ -133,7 +133,7 @@ Deno.test("a step is plain data: it survives JSON, has a deadline, and cannot be
   assert.equal(baseId(one.id), "fence");
 });
 
-Deno.test("given() builds steps only for a value that is there", () => {
+Deno.test("given() builds steps only for a defined value", () => {
   assert.deepEqual(given(undefined, () => [tell("x")]), []);
   assert.deepEqual(given(false, () => [tell("x")]), []);
   assert.deepEqual(given("a", (v) => [tell(v)]).map((s) => s.id), ["a"]);

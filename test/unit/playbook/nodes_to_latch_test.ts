@@ -12,7 +12,7 @@ const facts = (node: HostNode, process: NodeFacts["process"], state: "present" |
   return { ...rest, reached: true, process, data: { ...data, state } };
 };
 
-Deno.test("a voter that never had data is not latched: it would fail every change of the others", () => {
+Deno.test("a voter that never had data is not latched, so it cannot fail other changes", () => {
   const [one, bare, stopped, away, left] = [
     hostOf("n1"),
     hostOf("n2"),

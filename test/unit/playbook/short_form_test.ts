@@ -174,7 +174,7 @@ Deno.test("placeholders become the addresses of the voter and of the leader", ()
   assert.equal(steps[0]?.command?.replaceAll(/['\\]/g, ""), "raft_run remove n3 by n2 at n1");
 });
 
-Deno.test("a missing function is named", () => {
+Deno.test("the error for a short plugin names its missing function", () => {
   const plugin = raftService(minimal);
   const { steps } = planCase({ plugin }, "add", { node: "n4" });
   assert.equal(steps.length, 1);
@@ -202,7 +202,7 @@ Deno.test("a short form that cannot work is rejected with the field to correct",
   }
 });
 
-Deno.test("an override replaces one part, and keeps the others", () => {
+Deno.test("an override replaces one part of a short plugin, and keeps the others", () => {
   const plugin = raftService({
     ...minimal,
     override: {

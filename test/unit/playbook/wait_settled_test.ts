@@ -5,7 +5,7 @@ import { quorumOf } from "../../../src/model/quorum.ts";
 import { waitSettled } from "../../../src/playbook/standard/fence_latch_steps.ts";
 import { hostOf, voterOn } from "../members.ts";
 
-Deno.test("no change waits for an observer, whom nobody manages; it does for who joins", () => {
+Deno.test("a change waits for a joining member, but not for an unmanaged observer", () => {
   const members = [
     voterOn("n1", { leader: true }),
     voterOn("n2"),

@@ -65,7 +65,7 @@ Deno.test("a lost quorum has one next action, in at most 12 lines and 100 words"
   assert.ok(text.trim().split(/\s+/).length <= 100, text);
 });
 
-Deno.test("-v and the page add the other ways, with what they lose", () => {
+Deno.test("-v and the status page list the other recovery options, with their losses", () => {
   assert.match(
     screen(lost, { verbose: true }),
     /\nOther [^]*quorate recover kv --gone n4 --gone n5\n[^]*Loses +Any write that reached only .*n5/,
@@ -76,7 +76,7 @@ Deno.test("-v and the page add the other ways, with what they lose", () => {
   );
 });
 
-Deno.test("the copies are listed with the newest first", () => {
+Deno.test("the first screen lists the copies of the data, the newest first", () => {
   assert.deepEqual(lost.copies.map(({ node, state }) => `${node} ${state}`), [
     "n2 newest",
     "n1 older",
@@ -93,7 +93,7 @@ Deno.test("no copy is called the newest among disks of different clusters", () =
   ]);
 });
 
-Deno.test("an option that the way needs goes onto the command line of init, so that no editor is needed", () => {
+Deno.test("an option that the recovery needs is added to the advised init command", () => {
   const remedies = [
     { do: "set", key: "options.unofficialRecovery", value: true },
     { do: "quorate", args: ["recover", "kv", "--dry-run"] },
@@ -179,7 +179,7 @@ Deno.test("the advised commands name the config that was read", () => {
   assert.match(screen(lost, { args: ["-c", "site b.yaml"] }), / quorate apply kv -c 'site b.yaml'\n/);
 });
 
-Deno.test("a sentence changes neither a name nor a shell command", () => {
+Deno.test("formatting a sentence changes neither a name nor a shell command", () => {
   assert.deepEqual(["etcd is down", "run: echo key >> /a/known_hosts"].map(sentence), [
     "etcd is down.",
     "Run: echo key >> /a/known_hosts",

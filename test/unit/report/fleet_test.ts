@@ -25,7 +25,7 @@ const results: readonly StatusResult[] = [
 ];
 const text = (all: readonly StatusResult[], verbose = false) => fleetText(all, { verbose }).map(plainText);
 
-Deno.test("status puts first what needs people most", () => {
+Deno.test("status lists the most urgent service first", () => {
   assert.deepEqual(byUrgency(results).map((g) => "failed" in g ? g.service : g.seen.service), [
     "lost",
     "tried",
@@ -37,7 +37,7 @@ Deno.test("status puts first what needs people most", () => {
   ]);
 });
 
-Deno.test("one line is about all, and who is well has one line, unless more is asked for", () => {
+Deno.test("status prints one summary line and one line for each healthy service, unless it is verbose", () => {
   const lines = text(results);
   assert.equal(
     lines[0],
@@ -48,7 +48,7 @@ Deno.test("one line is about all, and who is well has one line, unless more is a
   assert.ok(text(results, true).length > lines.length + 10, "in full");
 });
 
-Deno.test("a single service is shown in full, without a line about all", () => {
+Deno.test("status shows a single service in full, without a summary line", () => {
   const lines = text(results.slice(0, 1));
   assert.match(lines[0] ?? "", /^well: serving/);
   assert.ok(lines.length > 5 && lines.at(-1) !== "");
@@ -65,7 +65,7 @@ Deno.test("a notice about a version is counted in the line of a steady service, 
   assert.equal(planText({ ...plan, assessment }).map(plainText).at(-1), "  ! n1: etcd 3.5.2 may lose writes");
 });
 
-Deno.test("a minor notice is shown only to who asks for more", () => {
+Deno.test("a minor notice is shown only in verbose output", () => {
   const notice = { code: "tool", text: "etcdctl is found elsewhere", minor: true } as const;
   const seen = observation({ nodes: { n1: facts("n1", { notices: [notice] }) } });
   const all: readonly StatusResult[] = [

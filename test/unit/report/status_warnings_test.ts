@@ -31,7 +31,7 @@ Deno.test("a member that runs on deleted files is named: they are lost when it s
   assert.deepEqual(told({ data: { ...data, state: "empty" }, process: "no" }), [], "that one is repaired");
 });
 
-Deno.test("a member that nothing starts after a reboot is named while it runs", () => {
+Deno.test("status warns of a running member that would not start after a reboot", () => {
   const { unit } = facts("n2", {});
   const off = { unit: { ...unit, active: "active", enabled: "disabled" } } as const;
   assert.match(told(off)[0] ?? "", /^the unit is disabled, so its member stays down after a reboot/);
@@ -40,7 +40,7 @@ Deno.test("a member that nothing starts after a reboot is named while it runs", 
   assert.deepEqual(told({ ...off, intent: { token: "t", members: [] } }), [], "a bootstrap enables it last");
 });
 
-Deno.test("a refusal that several looks came to is said once", () => {
+Deno.test("a refusal that several checks have found is printed once", () => {
   const evidence = "member a1 matches more than one node: n3, n4";
   const one = { rule: "S3", evidence, unblock: "look" } as const;
   assert.deepEqual(refusalBlock([one, { ...one }]), refusalBlock([one]));
@@ -63,7 +63,7 @@ Deno.test("an observer is not marked as to be removed: Quorate leaves it alone",
   assert.deepEqual([marked("voter"), marked("observer")], [true, false]);
 });
 
-Deno.test("members that run and cannot be read are no lost quorum in words", () => {
+Deno.test("status does not call running but unreadable members a lost quorum", () => {
   const reason = { kind: "quorumUnknown", nodes: ["n1"] } as const;
   const unread: Refusal = { rule: "S24", evidence: "no member could be read", unblock: "look", reason };
   const seen = { ...observation(), state: "unknown", unseen: ["n1"] } as const;

@@ -45,7 +45,7 @@ const start = (columns: number) => {
   return { screen, drawing };
 };
 
-Deno.test("what is done stays, and nothing of the list is left behind", () => {
+Deno.test("the terminal keeps the finished lines, and erases the live checklist", () => {
   const { screen, drawing } = start(80);
   events("metadata", runs.converged).forEach(drawing.onEvent);
   drawing.close();
@@ -56,7 +56,7 @@ Deno.test("what is done stays, and nothing of the list is left behind", () => {
   ]);
 });
 
-Deno.test("a terminal that becomes narrower is wiped clean of the lines that it has broken", () => {
+Deno.test("wrapped lines of the checklist are erased after the terminal becomes narrower", () => {
   const { screen, drawing } = start(80);
   const [first, rest] = [runs.converged.slice(0, 8), runs.converged.slice(8)];
   events("metadata", first).forEach(drawing.onEvent);

@@ -51,7 +51,7 @@ Deno.test("S14: old directories beyond the newest few of each cluster are surplu
   assert.deepEqual([months(0), months(1), months(2), months(3)], [["m1", "m2"], ["m1", "m2"], ["m1"], []]);
 });
 
-Deno.test("S14: the newest of a cluster stays, and so does everything while a member is not healthy", () => {
+Deno.test("S14: pruning keeps each cluster's newest directory, and keeps all while a member is unhealthy", () => {
   const all = [asideIn(1), asideIn(2), asideIn(1, "c2")];
   const [old, newest, other] = all.map((a) => a.path);
   const seen = (over: Over = {}) => cluster(t, "n1 n2 n3", { ...over, nodes: { n4: { aside: all } } });
@@ -71,7 +71,7 @@ Deno.test("S14: the newest of a cluster stays, and so does everything while a me
   assert.deepEqual(pruning(current, back[0]?.path), ["S14"]);
 });
 
-Deno.test("S14: old data of a current member stays, also on its own node, unless ids are names that come again", () => {
+Deno.test("S14: old data of a current member is not pruned, unless the service reuses ids", () => {
   const prunes = (over: Partial<Aside>, node: string) => {
     const aside = [{ ...asideIn(1), ...over }, asideIn(2)];
     const seen = cluster(t, "n1 n2 n3", { members: { n1: { id: "mon-1" } }, nodes: { [node]: { aside } } });
@@ -108,7 +108,7 @@ Deno.test("S8: only a started learner that is seen in sync is promoted", () => {
   assert.deepEqual(promoteInSync(undefined, "n4")?.reason, { kind: "notRecorded", node: "n4" });
 });
 
-Deno.test("S9: a run removes a minority at most, and one at least", () => {
+Deno.test("S9: a run may remove at most a minority of the voters, but always one", () => {
   assert.deepEqual([1, 2, 3, 4, 5, 7].map(removalCap), [1, 1, 1, 1, 2, 3]);
   assert.equal(removalLimitReached({ done: 1, votersAtStart: 5 }, "n1"), undefined);
   const stop = removalLimitReached({ done: 2, votersAtStart: 5 }, "n1");
@@ -116,7 +116,7 @@ Deno.test("S9: a run removes a minority at most, and one at least", () => {
   assert.deepEqual(stop?.reason, { kind: "enoughRemoved", of: "n1", removed: 2, voters: 5 });
 });
 
-Deno.test("S10: a config that keeps no voter is refused unless it says so", () => {
+Deno.test("S10: a config that keeps no voter is refused without moveAll", () => {
   assert.equal(keepsNobody(target("n3 n4 n5"), three), undefined);
   const away = target("n4 n5", "n1 n2 n3 n4 n5");
   assert.deepEqual(rulesOf([keepsNobody(away, three)]), ["S10"]);
@@ -144,7 +144,7 @@ const aside = (over: Partial<NodeFacts>, state: "held" | "lost" = "held") =>
   forbidsSetAside(cluster(t, "n1 n2 n3", { nodes: { n4: over }, state }), "n4");
 const stale = { clusterId, memberId: "dead" };
 
-Deno.test("S15: a former member's data may be set aside, and what is empty or a package's default", () => {
+Deno.test("S15: data may be set aside if it is a former member's, empty, or a package's default", () => {
   assert.equal(aside(holds(stale)), undefined);
   assert.equal(aside(empty), undefined);
   assert.equal(aside({ data: { state: "pristine", identity: stale, place } }, "lost"), undefined);
@@ -161,7 +161,7 @@ const keeps: Readonly<Record<string, readonly [Partial<NodeFacts>, ReasonKind]>>
   "that a process may use": [{ ...holds(stale), process: "unknown" }, "runs"],
 };
 for (const [what, [over, kind]] of Object.entries(keeps)) {
-  Deno.test(`S15: data ${what} stays`, () => {
+  Deno.test(`S15: data ${what} is not set aside`, () => {
     assert.deepEqual(rulesOf([aside(over)]), ["S15"]);
     assert.equal(aside(over)?.reason?.kind, kind);
   });
@@ -170,7 +170,7 @@ Deno.test("S15: without a quorum no data is set aside: it may be the last copy",
   assert.deepEqual(aside(holds(stale), "lost")?.reason, { kind: "lastCopy", node: "n4", member: "dead" });
 });
 
-Deno.test("S15: what is left of a current member on one of its two disks may go while the others hold the quorum", () => {
+Deno.test("S15: a member that lost one of two disks may have the other set aside under a quorum", () => {
   const left = (identity: Identity): Partial<NodeFacts> => ({
     process: "no",
     data: { state: "blank", identity, place },
@@ -199,7 +199,7 @@ Deno.test("S23: a change to a paused service is refused", () => {
   assert.deepEqual(rulesOf([paused(target("n1", "n1", { paused: true }))]), ["S23"]);
 });
 
-Deno.test("tries of one change wait longer each time, become rare, and never end", () => {
+Deno.test("retries of a change back off, but never stop", () => {
   assert.deepEqual([0, 1, 2, 3, 7, 50].map(backoffMs), [0, 10_000, 20_000, 40_000, 600_000, 600_000]);
   const tried = (count: number, ago: number) =>
     retryBackoff({ attempts: { "add:n4": { count, lastMs: 1_000_000 } } }, "add:n4", 3, 1_000_000 + ago);
@@ -303,6 +303,6 @@ for (const [what, rule, steps] of orders) {
     assert.equal(badOrder(steps, true)?.rule, rule);
   });
 }
-Deno.test("the order of steps: no snapshot is asked for where the policy has none", () => {
+Deno.test("the order of steps requires no snapshot if the policy disables snapshots", () => {
   assert.equal(badOrder([removed], false), undefined);
 });

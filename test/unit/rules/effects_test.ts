@@ -118,7 +118,7 @@ for (const [what, recorded, effect, members, rule] of table) {
   });
 }
 
-Deno.test("without a quorum in sight no membership changes and nobody restarts (S24)", () => {
+Deno.test("S24: membership changes and restarts are refused while no quorum is observed", () => {
   for (const state of ["lost", "unknown", "never-formed"] as const) {
     const seen = seenWith(four, { n4: inSync }, state);
     const effects: readonly Effect[] = [
@@ -192,7 +192,7 @@ Deno.test("a promoted learner counts as down unless it was seen in sync", () => 
   assert.deepEqual(of({ role: "learner", caughtUp: "unknown" }), without);
 });
 
-Deno.test("a registered learner is no voter; it is one that never started and whose id is not known yet", () => {
+Deno.test("the projection adds a registered learner as an unstarted non-voter without an id", () => {
   const after = project(seenWith(three), on("registersLearner", "n4")());
   assert.deepEqual(after.quorum, { voters: 3, healthy: 3, needed: 2, margin: 1 });
   const m = memberOn(after, "n4");
@@ -211,7 +211,7 @@ Deno.test("the projection drops a removed member, stops a fenced one, and emptie
   assert.deepEqual([put.nodes.n3?.data.state, put.nodes.n3?.latch], ["empty", "none"]);
 });
 
-Deno.test("leadership goes from a member to a healthy voter, and stays where there is none", () => {
+Deno.test("the projection transfers leadership to a healthy voter, if there is one", () => {
   const leaderOf = (observation: Observation) => observation.members.find((m) => m.leader)?.node;
   const from = (observation: Observation) =>
     project(observation, { does: "movesLeaderFrom", member: idOf(observation, "n1") });
@@ -219,7 +219,7 @@ Deno.test("leadership goes from a member to a healthy voter, and stays where the
   assert.equal(leaderOf(from(seenWith("n1 n2", { n2: sick }))), "n1");
 });
 
-Deno.test("a first start as new makes a voter; the second start of one does not make two", () => {
+Deno.test("the projection adds a voter for a first start, and none for a repeated start", () => {
   const none = cluster(t, "", { nodes: { n1: empty } });
   const one = project(none, { does: "starts", node: "n1", as: "new" });
   assert.deepEqual(one.members.map((m) => m.role), ["voter"]);

@@ -26,7 +26,7 @@ function verdictOf(states: readonly State[], existing: boolean) {
   );
 }
 
-Deno.test("whatever is left on the hosts, nothing is bootstrapped, and no data is called disposable", () => {
+Deno.test("policy.existing forbids any bootstrap, and no data is called disposable", () => {
   const each = Object.keys(STATES) as State[];
   const pairs = each.flatMap((a) => each.map((b) => [a, b]));
   for (
@@ -46,7 +46,7 @@ Deno.test("whatever is left on the hosts, nothing is bootstrapped, and no data i
   }
 });
 
-Deno.test("without that key, empty hosts are bootstrapped, and one disk of two may be a stray one", () => {
+Deno.test("without policy.existing, empty hosts are bootstrapped, and one disk of two may be a stray one", () => {
   assert.match(JSON.stringify(verdictOf(["empty", "empty"], false)), /"case":"bootstrap"/);
   assert.match(JSON.stringify(verdictOf(["data", "empty"], false)), /"rule":"S1"/);
 });

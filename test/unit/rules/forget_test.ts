@@ -59,7 +59,7 @@ Deno.test("forget is refused if a voter's node is not in the config", () => {
   assert.deepEqual(rules({ n1: { ...destroyed, ...latch(gone, "n1 n2 n9") } }), ["S1"]);
 });
 
-Deno.test("the marks of a read-only service stay", () => {
+Deno.test("forget keeps the marks of a read-only service", () => {
   const readOnly = target("n1 n2 n3", "n1 n2 n3 n4", { readOnly: "it was started by hand" });
   const { refusals } = judgeForget(readOnly, cluster(t, "", { nodes: all }), clusterId);
   assert.deepEqual(refusals.map((r) => r.rule), ["S23"]);

@@ -35,7 +35,7 @@ function told(
   return verdict.kind === "quorumLost" ? verdict.refusal.unblock : "";
 }
 
-Deno.test("hosts that are off are to be brought back, and recover is named for when they are gone", () => {
+Deno.test("the advice for hosts that are off is to boot them, and to recover only if they are gone", () => {
   const last = (gone: string, lost: string): string =>
     ": `quorate apply` does the rest. If that is impossible for good, start a new cluster from the " +
     `newest disk: \`quorate recover kv ${gone} --dry-run\`. That loses any write that reached only ${lost}`;
@@ -79,7 +79,7 @@ Deno.test("if too many disks are lost, the advice is not to bring their hosts ba
   ));
 
 // https://ceph.io/en/news/blog/2026/mon-recovery-from-osds/
-Deno.test("the plugin's own way back is named at once, but only if no member has data", () => {
+Deno.test("the plugin's own recovery procedure is advised only if no member has data", () => {
   const voters = "n1 n2 n3";
   const t = target(voters);
   const advice = (n1: Partial<NodeFacts>) => {
@@ -95,7 +95,7 @@ Deno.test("the plugin's own way back is named at once, but only if no member has
   assert.doesNotMatch(advice(stopped("n1", voters)), /OSDs/);
 });
 
-Deno.test("a member that a person has stopped comes back once its unit may run", () => {
+Deno.test("the advice for a member that an operator has stopped is to let its unit run", () => {
   const nodes = (voters: string) => ({
     n1: { ...stopped("n1", voters), fenced: "no" as const },
     n2: { ...stopped("n2", voters), fenced: "no" as const, ...masked },

@@ -63,7 +63,7 @@ for (const [what, over] of Object.entries(against)) {
   }
 }
 
-Deno.test("S1: a package's default is as good as empty", () => {
+Deno.test("S1: a package's default instance does not forbid a bootstrap", () => {
   const t = target("n1 n2 n3");
   const pristine = {
     view: view("8e9e", { pristine: "yes" }),
@@ -80,7 +80,7 @@ Deno.test("S1: a manager that remembers the cluster forbids a bootstrap, althoug
   assert.deepEqual(found[0]?.reason, { kind: "vanished", cluster: clusterId });
 });
 
-Deno.test("S1: a service that was never latched is taken for this one only with a majority of the desired", () => {
+Deno.test("S1: an unlatched cluster is adopted only if it has a majority of the configured members", () => {
   const t = target("n1 n2 n3", "n1 n2 n3 n4");
   const bare = { n1: { latch: "none" }, n2: { latch: "none" }, n4: { latch: "none" } } as const;
   assert.deepEqual(unrelatedCluster(t, cluster(t, "n1 n2 n4", { nodes: bare })), []);
@@ -129,7 +129,7 @@ Deno.test("a node without an intent beside a started one has lost its disk: it d
   assert.deepEqual(rulesOf(began({ n1: ran, n2: {}, n3: {} }).refusals), ["S1"]);
 });
 
-Deno.test("a mark that cannot be read counts as started", () => {
+Deno.test("an unreadable start mark of a bootstrap counts as started", () => {
   const n3 = { ...empty, intent, started: "unknown" } as const;
   assert.equal(names(began({ n1: ran, n2: { intent }, n3 })), "n1 n2");
 });
@@ -260,7 +260,7 @@ Deno.test("S3: with data of one cluster and a latch of another, only one of the 
 
 // ---- S4, S5 -------------------------------------------------------------------------------------------------------
 
-Deno.test("S5: healthy needs both signals; S4: what no one can tell is unknown, not dead", () => {
+Deno.test("S5: health needs both signals; S4: a member without evidence is unknown, not dead", () => {
   const on = (over: Partial<NodeFacts>) => facts({ process: "yes", ...over });
   const says = (over: Parameters<typeof view>[1]) => on({ view: view("a1", over) });
   const voter = recorded("a1", "n1");

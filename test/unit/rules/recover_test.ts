@@ -91,7 +91,7 @@ Deno.test("every unreachable host must be declared gone, even if it is no voter"
   assert.equal(text({ nodes: { n4: unreachable }, gone: "n2 n3 n4" }), "disk n1 fences ");
 });
 
-Deno.test("a voter that is in no config has to be accounted for, too", () => {
+Deno.test("recover requires --gone also for a voter that is not in the config", () => {
   const nodes = { n1: stopped("n1", "n1 n2 n3 n9 n8") };
   assert.deepEqual(reasons({ nodes }), ["n9", "n8"].map((node) => ({ kind: "notInConfig", node })));
   assert.equal(text({ nodes, gone: "n2 n3 n8 n9" }), "disk n1 fences ");
@@ -132,7 +132,7 @@ Deno.test("--gone is refused for a host that accepts the login, although its che
   assert.equal(forbidsEffect(look({ n2: { ...unreachable, heard: true } }), effect)?.rule, "S19");
 });
 
-Deno.test("a disk that cannot be read may hold more than any other", () => {
+Deno.test("recover is refused while a disk is unreadable, because it may be the newest", () => {
   const log: Surveyed = { log: "unknown", why: "torn", answering: [] };
   assert.equal(text({ nodes: { n2: stopped("n2") }, gone: "n3", logs: { n2: log } }), "S24");
   const unmounted = { ...stopped("n2"), data: { state: "unknown", identity: "unknown", place } } as const;
@@ -344,7 +344,7 @@ Deno.test("the absence of prepared data must be proven, because a restore would 
   assert.equal(text({ logs: { n4: unsaid } }), "disk n1 fences ");
 });
 
-Deno.test("of two clusters that were replaced the last one is named, however far the log of the first one goes", () => {
+Deno.test("of two replaced clusters, recover names the later one, even if the earlier has a longer log", () => {
   const second = { ...stopped("n3"), ...holds({ clusterId: "c2", memberId: "b3" }) };
   const nodes = {
     n1: { ...alone, latch: { ...successor, clusterId: "c3", former: [clusterId, "c2"] } },

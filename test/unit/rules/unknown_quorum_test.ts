@@ -63,7 +63,7 @@ function assessed(...hosts: readonly Host[]) {
   return { seen, verdict, ...wayOut(state, verdict) };
 }
 
-Deno.test("if a majority may be serving, the only way is to let Quorate see it", () => {
+Deno.test("if a majority may be serving, the only advice is to restore Quorate's access", () => {
   for (const hidden of [mute, needsLogin, readFails, portClosed, rejectsSsh, renamed, neverReady]) {
     for (const third of [mute, leaderless, wiped]) {
       const { seen, verdict, ways } = assessed(hidden, hidden, third);
@@ -125,7 +125,7 @@ Deno.test("a running member that cannot be queried blocks recover and restore, w
   }
 });
 
-Deno.test("the way to a new cluster begins with the stop of a member that cannot be queried", () => {
+Deno.test("the advice for a recovery begins with stopping a member that cannot be queried", () => {
   const [way] = assessed(mute, wiped, wiped).ways;
   assert.deepEqual([way?.rung, way?.preconditions], ["recover", [{ kind: "serviceStopped", node: "n1" }]]);
 });
@@ -138,7 +138,7 @@ Deno.test("frozen members are restarted before any new cluster", () => {
   assert.match(ways[0]!.text, /systemctl restart kv.service/);
 });
 
-Deno.test("a way loses nothing only if a majority is seen to have its data", () => {
+Deno.test("advice is called lossless only if a majority is seen to have its data", () => {
   assert.equal(assessed(stopped, stopped, wiped).ways[0]?.loses, null);
   assert.match(assessed(leaderless, wiped, off).ways[0]!.loses!, /^unknown.*n3/);
   const recoveries = assessed(leaderless, leaderless, leaderless).ways.filter(({ rung }) =>
@@ -147,7 +147,7 @@ Deno.test("a way loses nothing only if a majority is seen to have its data", () 
   assert.deepEqual(recoveries.map(({ loses }) => typeof loses), ["string"]);
 });
 
-Deno.test("a cause that the plugin knows stands alone, with its declared loss or an unknown one", () => {
+Deno.test("a cause that the plugin knows is the only advice, with its declared or an unknown loss", () => {
   for (const loses of [undefined, "the second history"]) {
     const host = running(NO_ANSWER, {
       notices: [{ code: "unit", text: "split", cure: "join", ...loses && { loses } }],

@@ -27,7 +27,7 @@ function answering(stdout: string, stderr: string, code: number): Connection {
   };
 }
 
-Deno.test("a script whose answer broke off did not succeed, whatever the exit code of the connection's program", async () => {
+Deno.test("a script with a truncated answer has failed, whatever the exit code of ssh", async () => {
   const run = (stdout: string, stderr: string) =>
     runScript(answering(stdout, stderr, 0), "x", 1_000, { become: false, maxOutput: 1_000 });
   const whole = await run("TAG begin\nout\nTAG end 7 1\n", "TAG begin\nerr\nTAG end 7 1\n");

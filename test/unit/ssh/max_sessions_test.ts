@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { SessionSlots } from "../../../src/ssh/max_sessions.ts";
 
-Deno.test("a server that refuses a command while others run takes no more than those", () => {
+Deno.test("a refused SSH session limits the connection to the sessions that are running", () => {
   const seats = new SessionSlots();
   for (let i = 0; i < 3; i++) seats.take();
   assert.equal(seats.full, false);
@@ -10,7 +10,7 @@ Deno.test("a server that refuses a command while others run takes no more than t
   assert.equal(seats.full, true);
 });
 
-Deno.test("a refusal that comes when the others have just ended is worth another connection", () => {
+Deno.test("an SSH session that is refused just as the others end is retried on another connection", () => {
   const seats = new SessionSlots();
   seats.take();
   seats.take();
@@ -19,7 +19,7 @@ Deno.test("a refusal that comes when the others have just ended is worth another
   assert.equal(seats.full, true);
 });
 
-Deno.test("a server that never took a command takes none over another connection either", () => {
+Deno.test("no further connection is tried if the SSH server has never accepted a session", () => {
   const seats = new SessionSlots();
   seats.take();
   seats.refused();

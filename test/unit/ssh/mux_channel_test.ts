@@ -29,7 +29,7 @@ function opened(room = 1_000_000) {
 
 const exits = (code: number) => [field("exit-status"), Uint8Array.of(0), uint32(code)];
 
-Deno.test("a command that the server starts has its exit code, and all output before it", async () => {
+Deno.test("an SSH channel delivers all output of a command, and then its exit code", async () => {
   const { channel, says, heard, whats, sent } = opened();
   assert.equal(`${fieldAt(sent[1]?.message ?? Buffer.alloc(8), 4)}`, "exec");
   says(MESSAGE.success);
@@ -47,7 +47,7 @@ Deno.test("a command that the server starts has its exit code, and all output be
   assert.deepEqual(whats(), ["open", "request", "data", "eof", "close"]);
 });
 
-Deno.test("an exit code counts only once all output came, also where the connection goes", async () => {
+Deno.test("an SSH channel reports an exit code only after all output, even if the connection drops", async () => {
   const cut = opened();
   const whole = opened();
   for (const { channel, says } of [cut, whole]) {
@@ -61,13 +61,13 @@ Deno.test("an exit code counts only once all output came, also where the connect
   assert.deepEqual(await whole.channel.ended, { kind: "exited", code: 0 });
 });
 
-Deno.test("a server that asks whether somebody is there gets an answer", () => {
+Deno.test("an SSH channel answers the server's keepalive request", () => {
   const { says, whats } = opened();
   says(MESSAGE.request, field("keepalive@openssh.com"), Uint8Array.of(1));
   assert.equal(whats().at(-1), "failure");
 });
 
-Deno.test("no more input is sent than the server takes, and the end of it only after the last", () => {
+Deno.test("an SSH channel respects the server's window, and sends EOF after the last input", () => {
   const { channel, says, whats, sent } = opened(4);
   channel.write(Buffer.from("abcdef"));
   channel.end();
@@ -76,7 +76,7 @@ Deno.test("no more input is sent than the server takes, and the end of it only a
   assert.deepEqual(whats().slice(2), ["data", "data", "eof"]);
 });
 
-Deno.test("more output is asked for only when what came was taken", async () => {
+Deno.test("an SSH channel extends its window only after the output was consumed", async () => {
   const { channel, says, whats, holdUp, heard } = opened();
   const free = Promise.withResolvers<void>();
   holdUp(free.promise);
@@ -89,20 +89,20 @@ Deno.test("more output is asked for only when what came was taken", async () => 
   assert.deepEqual([heard.length, whats().includes("window")], [2, true]);
 });
 
-Deno.test("a command that is refused did not begin", async () => {
+Deno.test("a command that the SSH server refuses is reported as not started", async () => {
   const refused = opened();
   refused.says(MESSAGE.failure);
   await assert.rejects(refused.channel.begun(1_000), /starts no command/);
   assert.equal(refused.whats().at(-1), "close");
 });
 
-Deno.test("a server that closes the session instead of an answer keeps nobody waiting", async () => {
+Deno.test("an SSH channel does not hang if the server closes the session without a reply", async () => {
   const { channel, says } = opened();
   says(MESSAGE.close);
   await assert.rejects(channel.begun(60_000), /ended without/);
 });
 
-Deno.test("a command that has ended before its input is written gets none: the server would end the connection", async () => {
+Deno.test("an SSH channel sends no input to a command that has already exited", async () => {
   const { channel, says, whats } = opened();
   says(MESSAGE.success);
   says(MESSAGE.request, ...exits(1));

@@ -3,7 +3,7 @@ import { sharing } from "../../../src/ssh/shared.ts";
 
 const target = (name: string, host: string, user = "root") => ({ name, host, ssh: { user } });
 
-Deno.test("one target a host and login, whatever the files call it; two hosts of one name are two", () => {
+Deno.test("configs share one SSH target for each host and login, whatever the node names", () => {
   const { targets, names } = sharing([
     [target("n1", "a"), target("n2", "b")],
     [target("n1", "b"), target("x", "a"), target("n2", "c"), target("y", "a", "other")],

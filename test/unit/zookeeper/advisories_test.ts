@@ -18,7 +18,7 @@ const ends: Readonly<Record<string, string>> = {
   adminRestores: "3.9.3 3.9.4",
 };
 
-Deno.test("each known fault of ZooKeeper ends with the release that mends it", () => {
+Deno.test("each advisory of ZooKeeper stops applying at the release that fixes it", () => {
   assert.deepEqual(zookeeperFaults.all.map((a) => a.code), Object.keys(ends));
   for (const [code, versions] of Object.entries(ends)) {
     for (const [last = "", first = ""] of versions.split(", ").map((two) => two.split(" "))) {
@@ -27,7 +27,7 @@ Deno.test("each known fault of ZooKeeper ends with the release that mends it", (
   }
 });
 
-Deno.test("an operator is told the gravest fault of the version that leads, and where to go", () => {
+Deno.test("the worst known bug of the leader's version is reported, with the release to upgrade to", () => {
   assert.match(
     zookeeperFaults.advice("3.9.3") ?? "",
     /^ZooKeeper 3\.9\.3 may lose acknowledged writes .*: upgrade to 3\.9\.5$/,

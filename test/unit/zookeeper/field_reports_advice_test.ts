@@ -38,7 +38,7 @@ const lost = {
 
 // https://servicesunavailable.wordpress.com/2014/11/ and http://efod.se/zookeeper-initlimit/
 for (const [when, nodes] of Object.entries(lost)) {
-  Deno.test(`a slow synchronization ${when} is cured, and no new cluster is offered`, () => {
+  Deno.test(`a slow synchronization ${when} gets a fix, and no advice to recover`, () => {
     const seen = cluster(t, "", { nodes: { ...nodes, n3: unreachable }, state: "lost" });
     const i = input(t, seen);
     assert.deepEqual(wayOut(i, classify(i)).ways.map(({ text }) => text), ["on n1: raise initLimit"]);
@@ -58,7 +58,7 @@ Deno.test("a forced recovery first says that the known cause may cost the quorum
 });
 
 // https://github.com/zookeeper-user-group/zookeeper/issues/25
-Deno.test("data without its id is given the id, and the disk is not blamed", () => {
+Deno.test("the advice for data without myid is to write the id, and does not blame the disk", () => {
   const n2: Partial<NodeFacts> = {
     process: "no",
     view: undefined,

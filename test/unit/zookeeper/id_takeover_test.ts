@@ -42,7 +42,7 @@ const takerOf = (seen: Observation): Member => ({
   peerUrls: [at(4).replace("4=", "")],
 });
 
-Deno.test("one of three is dead: its id is taken over, but only once it is seen to be put away", () => {
+Deno.test("the id of a dead server of three is reused only after that server is fenced", () => {
   const dead = unwell(seenOf([1, 2, 3]), "3");
   assert.equal(why(replace(dead, 3, "n4", true), dead), undefined);
   const wiped = withNode(dead, "n3", { data: { state: "empty", identity: "none", place: undefined } });
@@ -134,7 +134,7 @@ Deno.test("one of three is dead: its id is taken over, but only once it is seen 
   );
 });
 
-Deno.test("whoever has taken an id over is recorded until it is fenced: others count that id", () => {
+Deno.test("a server that reuses an id stays recorded until it is fenced, because others count that id", () => {
   const left = withNode(seenOf([1, 2], list(1, 2, 3)), "n3", {
     fenced: "yes",
     process: "no",
@@ -175,7 +175,7 @@ Deno.test("whoever has taken an id over is recorded until it is fenced: others c
   assert.notEqual(undo(add("n4"), plain), undefined);
 });
 
-Deno.test("no id is taken over while lists are in use that would share no quorum then", () => {
+Deno.test("an id is not reused if the running lists would then share no quorum", () => {
   // n4 had joined when n2 died. Of the others only n3 still has the list from before both.
   const left = withNode(seenOf([1, 3, 4]), "n2", {
     fenced: "yes",
@@ -194,7 +194,7 @@ Deno.test("no id is taken over while lists are in use that would share no quorum
   assert.equal(why(add("n2"), others({ ...former, written: list(1, 2, 3, 4) })), undefined);
 });
 
-Deno.test("who joins with the leader's list counts the one that takes an id over, as the leader does", () => {
+Deno.test("a server that joins with the leader's list also lists the server that reuses an id", () => {
   const left = seenOf([1, 2], list(1, 2, 3));
   const joins = recount({ ...left, members: [...left.members, takerOf(left)] });
   assert.match(

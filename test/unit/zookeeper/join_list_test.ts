@@ -30,7 +30,7 @@ const begun = (seen: Observation): Observation => {
   return withNode(seen, "n1", { latch: { ...latch, former: ["old"] } });
 };
 
-Deno.test("a list of one or two servers is changed only while the ensemble begins again", () => {
+Deno.test("a static list of one or two servers is changed only during a recovery", () => {
   for (const [ids, next] of [[[1], "n2"], [[1, 2], "n3"]] as const) {
     const seen = seenOf(ids);
     assert.match(why(add(next), seen) ?? "", /^S6: serverNeeded/);
@@ -50,7 +50,7 @@ Deno.test("a list of one or two servers is changed only while the ensemble begin
   assert.deepEqual([...new Set(kinds.map((s) => s.effect.does))], ["restarts"], "three can spare one");
 });
 
-Deno.test("who joins one server observes first: alone it is no majority of two", () => {
+Deno.test("a second server joins as an observer first, so the first one keeps its majority", () => {
   const configured = (seen: Observation, name: string) =>
     JSON.stringify(stepsOf(add(name), seen).find((s) => s.id === `configure:${name}`));
   assert.match(configured(begun(seenOf([1])), "n2"), /joining:n2/);
@@ -109,7 +109,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
   assert.equal(listToJoin(more, memberOf(more, 4)), list(1, 2, 3, 4));
 });
 
-Deno.test("where a former server leads, who cannot follow it by the recorded list joins with the leader's", () => {
+Deno.test("if a removed server still leads, a server that cannot follow it joins with the leader's list", () => {
   // The removal of n4 was broken off: only n3 was restarted since, and finds no leader in its list.
   const former = list(1, 2, 3, 4);
   const stray = withNode(seenOf([1, 2, 3], former), "n4", {
@@ -154,7 +154,7 @@ Deno.test("where a former server leads, who cannot follow it by the recorded lis
 });
 
 // https://github.com/ClickHouse/ClickHouse/issues/3846
-Deno.test("a server that is to leave gets the word conf too, because its removal needs that word", () => {
+Deno.test("a leaving server also gets `conf` in its whitelist, because its removal needs it", () => {
   const settings = { "4lw.commands.whitelist": "srvr,conf" };
   const service = zookeeper.bind({ name: "kv", options: { ...options, settings }, nodes });
   const isShared = (seen: Observation): boolean | undefined =>

@@ -25,7 +25,7 @@ const about = { member: memberOf(three, 1), node: node("n1") };
 const configured = (change: Change, seen: Observation, options?: ZooKeeperOptions, id = "configure:n1") =>
   commandsOf(change, seen, options, id);
 
-Deno.test("a server that gets a new zoo.cfg counts votes as the others do, or it could lead without their quorum", () => {
+Deno.test("a new zoo.cfg gets the groups and weights of the other servers", () => {
   const wiped: Change = { case: "repairWiped", ...about };
   const weighed = setting(detail(three, "n2", { counts: "group.1=1:2:3 weight.1=3" }), "n2", {
     "weight.2": "9",

@@ -72,7 +72,7 @@ Deno.test("a server that runs without its zoo.cfg gets one with which the others
   assert.equal(why(restart(silent, 2, ON), silent), "S24: memberSilent member=1 node=n1");
 });
 
-Deno.test("servers are not switched over at once, each of them for itself", () => {
+Deno.test("switching quorum TLS in a single round of restarts is refused", () => {
   const three = seenOf([1, 2, 3]);
   assert.equal(
     why(restart(three, 1, { sslQuorum: "true" }), three),

@@ -81,7 +81,7 @@ Deno.test("options.allowPause causes no pause that can be avoided, and none for 
   assert.doesNotMatch(refusal(remove(three, 3), three)?.unblock ?? "", /allowPause/);
 });
 
-Deno.test("a lost host that was taken out of nodes: is asked back by its name", () => {
+Deno.test("the advice for a lost host that was deleted from `nodes:` is to add it again", () => {
   const lost = losing([1, 2, 3], 2);
   const { n2: _, ...others } = lost.nodes;
   const members = lost.members.map((m) => m.id === "2" ? { ...m, node: undefined } : m);
@@ -116,7 +116,7 @@ for (
     ["datadir.autocreate", "true", "false"],
   ] as const
 ) {
-  Deno.test(`an adopted ${key} gives way to what Quorate needs, and restarts no server`, () => {
+  Deno.test(`an adopted ${key} is overridden by the value that Quorate needs, without a restart`, () => {
     const o = { ...options, dataLogDir: "/srv/txnlog", settings: { [key]: adopted } };
     assert.equal(firstSettings(o)[key], needed);
     const drift = (value: string) =>

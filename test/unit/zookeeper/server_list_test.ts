@@ -30,7 +30,7 @@ Deno.test("a server list is read with roles, several addresses, and client addre
   );
 });
 
-Deno.test("an observer on a host of the config is one that joins; any other is somebody's observer", () => {
+Deno.test("an observer on a configured host counts as joining, and any other as unmanaged", () => {
   assert.deepEqual(
     members(
       "server.1=10.0.0.1:2888:3888:observer;2181\nserver.2=10.9.0.1:2888:3888:observer;2181\nversion=1",
@@ -39,7 +39,7 @@ Deno.test("an observer on a host of the config is one that joins; any other is s
   );
 });
 
-Deno.test("a list counts whole or not at all", () => {
+Deno.test("a server list with an invalid entry is discarded", () => {
   const good = "server.1=10.0.0.1:2888:3888:participant;0.0.0.0:2181";
   for (
     const text of [
@@ -54,12 +54,12 @@ Deno.test("a list counts whole or not at all", () => {
   ) assert.equal(members(text), undefined, text);
 });
 
-Deno.test("the version stays exact: it is 64 bits of hexadecimal text", () => {
+Deno.test("the 64-bit hexadecimal version of a server list is read exactly", () => {
   const read = readEnsemble("server.1=10.0.0.1:2888:3888;2181\nversion=7fffffffffffffff", 2181, isHost);
   assert.equal(read?.version, "7fffffffffffffff");
 });
 
-Deno.test("the ensemble's name and the highest id that was given", () => {
+Deno.test("the ensemble's name and the highest assigned id are read from /quorate", () => {
   assert.deepEqual(readName("abc123 7"), { ensemble: "abc123", highest: 7, servers: [] });
   assert.deepEqual(readName("abc123 7 server.1=a:1:2 server.3=b:1:2;2181")?.servers, [
     "server.1=a:1:2",
@@ -70,14 +70,14 @@ Deno.test("the ensemble's name and the highest id that was given", () => {
   }
 });
 
-Deno.test("the kernel's way to write an address, also of an IPv4 one in an IPv6 socket", () => {
+Deno.test("readKernelAddress() parses IPv4, IPv6, and IPv4 in an IPv6 socket", () => {
   assert.equal(readKernelAddress("0D845A0A"), "10.90.132.13");
   assert.equal(readKernelAddress("0000000000000000FFFF00000D845A0A"), "10.90.132.13");
   assert.equal(readKernelAddress("000080FE00000000FF005450B6AD1DFE"), "fe80::5054:ff:fe1d:adb6");
   assert.equal(readKernelAddress("0D845A"), undefined);
 });
 
-Deno.test("a server is the one of a host however its IPv6 address or its name is written", () => {
+Deno.test("a server is matched to its host in any spelling of its IPv6 address or name", () => {
   // As 3.9 gives `[fd00::14]` back.
   const [m] = readEnsemble(
     "server.4=[fd00:0:0:0:0:0:0:14]:2888:3888:participant;[0:0:0:0:0:0:0:0]:2181\nversion=1",

@@ -9,7 +9,7 @@ const NOBODY = 65_534;
 const expected =
   "  expected: a file that only you or root can write, in folders that only you or root can write\n";
 
-Deno.test("a file is trusted that root or its own user alone can write", () => {
+Deno.test("a playbook file is trusted if only root or the current user can write it", () => {
   const of = (uid: number, mode: number, me: number, folder = false) =>
     distrust("/f", { uid, mode }, me, folder)?.message;
   assert.equal(of(0, 0o644, 1000), undefined);

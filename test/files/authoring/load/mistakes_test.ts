@@ -130,7 +130,7 @@ for (const [what, text, said] of mistakes) {
   });
 }
 
-Deno.test("a playbook from before upgrades keeps its members, and validate refuses a version: beside it", async () => {
+Deno.test("a playbook without upgrade cases still manages members, but validate refuses `version:` with it", async () => {
   const text = 'import { etcdPlaybook } from "quorate/plugins/etcd";\n' +
     "const { upgrade: _, ...cases } = etcdPlaybook;\nexport default cases;\n";
   using author = new Author({

@@ -165,7 +165,7 @@ Deno.test("an exception in recordIn is reported, and does not end the change und
   assert.match(notices.at(-1)?.text ?? "", /recordIn threw: no/);
 });
 
-Deno.test("an async function of a plugin is no answer", async () => {
+Deno.test("an async function of a plugin is rejected", async () => {
   const text = broken.replace("read: () =>", "read: async () =>").replace('JSON.parse("{")', '""');
   using author = new Author({ "q.yaml": configOf(undefined, "./mine.ts"), "mine.ts": text });
   const { service } = await bound(author);
@@ -177,7 +177,7 @@ Deno.test("an async function of a plugin is no answer", async () => {
   );
 });
 
-Deno.test("a plugin whose description lacks what tells whether the service runs is not bound", async () => {
+Deno.test("a plugin is rejected if its description cannot detect whether the service runs", async () => {
   const metad = new URL("../../../../examples/metad/", import.meta.url);
   const files = ["metad.ts", "options.ts", "playbook.ts", "read.ts"].map((name) =>
     [name, Deno.readTextFileSync(new URL(name, metad)).replace('      process: "metad",\n', "")] as const

@@ -32,7 +32,7 @@ peer-transport-security: { cert-file: /pki/peer.crt, auto-tls: false }
   });
 });
 
-Deno.test("a config file may be JSON, or empty; what is neither is unknown", () => {
+Deno.test("etcd's config file may be JSON or empty, and an unparsable file yields unknown settings", () => {
   assert.deepEqual(readConfigFile('{"name": "n1", "log-outputs": ["stderr"]}'), {
     ETCD_NAME: "n1",
     ETCD_LOG_OUTPUTS: "stderr",

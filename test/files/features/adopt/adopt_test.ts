@@ -146,21 +146,21 @@ const textOf = (end: End): string => end.kind === "config" ? end.text : assert.f
 const absent = unreached(n1, { kind: "lost", detail: "" });
 const three = { n1: running(1), "10.0.0.12": running(2), "10.0.0.13": running(3) };
 
-Deno.test("one host is named, and the others are found where the record says that they are", async () => {
+Deno.test("adoption finds the other hosts in the member list of the named host", async () => {
   const { end, asked, texts } = await adopting({ hosts: three }, "n1");
   assert.deepEqual(asked, ["n1", "10.0.0.12", "10.0.0.13"]);
   assert.equal(end.kind, "config");
   assert.match(texts.at(-1) ?? "", /n2: \{ host: 10\.0\.0\.12 \} # member n2, a2\n/);
 });
 
-Deno.test("a host that was named and cannot be asked ends it before anything else is asked", async () => {
+Deno.test("adoption stops at once if a named host is unreachable", async () => {
   const { end, texts } = await adopting({ hosts: { n1: troubled("hostKeyUnknown") } }, "n1");
   assert.equal(end.kind, "unreached");
   assert.deepEqual(end.remarks.map((r) => r.unblock), ["put it right"]);
   assert.deepEqual(texts, []);
 });
 
-Deno.test("a member's host whose key is not known, or that refuses the login, ends it: nothing is guessed", async () => {
+Deno.test("adoption stops if a member's host has an unknown key or refuses the login", async () => {
   for (const code of ["hostKeyUnknown", "hostKeyChanged", "authRefused"] as const) {
     const { end } = await adopting({ hosts: { ...three, "10.0.0.13": troubled(code) } }, "n1");
     assert.equal(end.kind, "unreached", code);
@@ -202,7 +202,7 @@ Deno.test("a member that is not running gets the options of the others, with a c
   }
 });
 
-Deno.test("where the login is not root's all is asked again by sudo, but the config says so", async () => {
+Deno.test("adoption retries with sudo if the login is not root, and records that in the config", async () => {
   const hosts = {
     n1: running(1, "1000"),
     "sudo n1": running(1),
@@ -251,14 +251,14 @@ Deno.test("an expired certificate is to be renewed, not replaced by other creden
   assert.match(end.remarks[0]?.unblock ?? "", /^replace the expired certificates/);
 });
 
-Deno.test("where no config's plan only latches, the likeliest is given with its plan", async () => {
+Deno.test("if every candidate config would change the cluster, adoption offers the likeliest with its plan", async () => {
   const refusals = [{ rule: "S24", evidence: "bad certificate", unblock: "" }] as const;
   const { end } = await adopting({ hosts: three, plan: () => planned({}, refusals) }, "n1");
   assert.deepEqual(end.kind === "config" ? end.plan.refusals : [], refusals);
   assert.doesNotMatch(textOf(end), /clientCert:/);
 });
 
-Deno.test("a host that was named and is no member of the first one's cluster ends it", async () => {
+Deno.test("adoption stops if a named host is not in the first host's cluster", async () => {
   const { end } = await adopting({ hosts: { ...three, n9: running(9) } }, "n1", "n9");
   assert.equal(end.kind, "unkeepable");
   assert.match(end.remarks[0]?.evidence ?? "", /^n9: it does not run a member/);
@@ -277,7 +277,7 @@ const nodeSays = (more: Partial<ServiceView>): Partial<Observation> => ({
   nodes: { n1: { ...absent, reached: true, view: view(more) } },
 });
 
-Deno.test("with authentication, or with nothing ever written, it says so and stops", async () => {
+Deno.test("adoption stops with an explanation if it cannot log in, or if nothing was ever written", async () => {
   const end = async (seen: Partial<Observation>) =>
     (await adopting({ hosts: three, plan: () => planned(seen) }, "n1")).end;
   const auth = await end({ ...nodeSays({ local: "yes", trouble: "user name is empty" }), state: "lost" });
@@ -452,7 +452,7 @@ Deno.test("a member that works and has not answered in time is asked again", asy
   assert.deepEqual(texts.length, 4, "the record and the first plan, each the second time");
 });
 
-Deno.test("a config that the loader does not take is a reason, not a file", async () => {
+Deno.test("adoption reports a generated config that is invalid, and writes no file", async () => {
   const wrong: Refused = {
     kind: "unkeepable",
     remarks: [{ kind: "stop", evidence: "not valid", unblock: "" }],
@@ -461,7 +461,7 @@ Deno.test("a config that the loader does not take is a reason, not a file", asyn
   assert.deepEqual(end, { ...wrong, service: "etcd", provisional: undefined });
 });
 
-Deno.test("which service it is, the hosts tell; where both run or none does, it is asked for", async () => {
+Deno.test("adoption detects the service on the hosts, and asks if it finds several or none", async () => {
   const both = running(1, "0", { processes: "88 host zk.service\n" });
   const { end, texts } = await adopting({ hosts: { ...three, n1: both } }, "n1");
   assert.deepEqual([end.kind, texts], ["unkeepable", []]);
@@ -478,14 +478,14 @@ Deno.test("which service it is, the hosts tell; where both run or none does, it 
   assert.equal(nothing.end.remarks[0]?.evidence, "n1 and n2: no etcd and no zookeeper runs there");
 });
 
-Deno.test("who only listens is nobody that the config names", async () => {
+Deno.test("adoption leaves observers out of the config", async () => {
   const members = [...planned({}).seen.members, member(9, { role: "observer" })];
   const { end, asked } = await adopting({ hosts: three, plan: () => planned({ members }) }, "n1");
   assert.equal(end.kind, "config");
   assert.equal(asked.length, 3);
 });
 
-Deno.test("what the first look says of the version is handed on", async () => {
+Deno.test("adoption passes on the notices about the version from its first check", async () => {
   const facts = { ...absent, reached: true };
   const version = { code: "version", text: "etcd 3.5.12 may lose data" } as const;
   const notices = [version, { code: "disk", text: "full" }] as const;

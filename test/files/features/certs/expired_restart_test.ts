@@ -100,7 +100,7 @@ Deno.test("an expired leader is restarted first, and only if the valid members c
   assert.equal(restarts("n1 n3", {}, { members: FIVE, unread: "n5" }), "S6");
 });
 
-Deno.test("a single restart obeys the margin", () => {
+Deno.test("a single restart for an expired certificate must not cost the quorum", () => {
   assert.equal(restarts("n1", { n1: DOWN }), "n1");
   assert.equal(restarts("n1", { n2: DOWN }), "S6");
   assert.equal(restarts("n1", { n2: DOWN }, { members: FIVE }), "S7");

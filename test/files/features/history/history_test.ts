@@ -98,7 +98,7 @@ test("a stop by Quorate is planned, unless another member fails or the change do
   );
 });
 
-test("a backup has one mark, and a copy only if it fails", async (night) => {
+test("the history marks each backup once, and its copy only if the copy fails", async (night) => {
   const run = night.check(0);
   for (const subject of ["backup on n2", "copy to /a", "backup on n3"]) night.change(run, "task", subject);
   night.emit(run, 0, { event: "changeStarted", case: "task", subject: "copy to /b", steps: [] });
@@ -137,7 +137,7 @@ test("a boot, a new process, a version, a leader and a mask are recorded", async
   ]);
 });
 
-test("a steady cluster adds nothing, nor does a refusal that is repeated", (night) => {
+test("the history does not grow for a steady cluster or a repeated refusal", (night) => {
   night.check(0);
   const steady = stored(night);
   for (let run = 0; run < 20; run++) night.check(60).started();
@@ -152,7 +152,7 @@ test("a steady cluster adds nothing, nor does a refusal that is repeated", (nigh
   assert.equal(stored(night).trim().split("\n").length, 3);
 });
 
-test("a new error of a stopped member is recorded once, and only so many are", async (night) => {
+test("the history records each new error of a stopped member once, up to a limit", async (night) => {
   night.check(0);
   for (const lastError of ["panic: boom", "no room", "no room", ..."abcdefghijklmnop"]) {
     night.check(60, cluster({ n2: { ...CRASHED, lastError } }));
@@ -219,7 +219,7 @@ test("a secret that a host quotes is not recorded", (night) => {
   assert.doesNotMatch(stored(night), /hunter/);
 });
 
-Deno.test("a command line keeps no secret", () => {
+Deno.test("the history records a command line without its secrets", () => {
   const line = commandLine([
     "restore",
     "https://me:hunter@s3.example/a",

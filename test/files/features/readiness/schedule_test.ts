@@ -44,7 +44,7 @@ Deno.test("a passed test counts until its node changes, or all tests are due", (
   assert.deepEqual(kept(recordOf(...results), 100.5), []);
 });
 
-Deno.test("the record is read back, and a damaged one counts as none", async () => {
+Deno.test("the readiness record is read back, and a damaged one is treated as missing", async () => {
   const dir = await Deno.makeTempDir();
   try {
     for (const record of [failed, { ...failed, nodeStamps: { n1: "1" }, repeatedMs: 5 }]) {

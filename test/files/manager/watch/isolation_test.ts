@@ -98,7 +98,7 @@ Deno.test("the exits of one member do not count as flapping of another service o
   assert.deepEqual(watch.ended, ["zk", "zk", "zk", "kv"]);
 });
 
-Deno.test("slow work gives up its place in a limit, and gives it up only once", async () => {
+Deno.test("slow work releases its slot in the concurrency limit exactly once", async () => {
   const limited = limit(1, 1);
   const slow = Promise.withResolvers<void>();
   const first = limited(() => slow.promise);

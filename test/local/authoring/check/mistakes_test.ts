@@ -64,7 +64,7 @@ const inPlugin: Readonly<Record<string, readonly [file: string, ...Edit]>> = {
 };
 
 for (const [name, [file, from, to, expected]] of Object.entries(inPlugin)) {
-  Deno.test(`check of a plugin with ${name}`, async () => {
+  Deno.test(`check gives the expected result for a plugin with ${name}`, async () => {
     using author = releasedPlugin();
     author.write(file, edited(Deno.readTextFileSync(`${author.dir}/${file}`), from, to));
     const result = await checked(`${author.dir}/metad.ts`);
@@ -98,7 +98,7 @@ const inCopy: Readonly<Record<string, readonly [plugin: string, ...Edit]>> = {
 };
 
 for (const [name, [plugin, from, to, expected]] of Object.entries(inCopy)) {
-  Deno.test(`check of a copied playbook with ${name}`, async () => {
+  Deno.test(`check gives the expected result for a copied playbook with ${name}`, async () => {
     using author = new Author({});
     const { out } = await author.says((cli, flags) => playbook(cli, flags, plugin));
     const path = author.write("copy.ts", edited(out, from, to));
@@ -115,7 +115,7 @@ const inShortForm: Readonly<Record<string, Edit>> = {
 };
 
 for (const [name, [from, to, expected]] of Object.entries(inShortForm)) {
-  Deno.test(`check of a short plugin with ${name}`, async () => {
+  Deno.test(`check gives the expected result for a short plugin with ${name}`, async () => {
     const example = Deno.readTextFileSync(new URL("../../../../examples/ovsdb/ovsdb.ts", import.meta.url));
     using author = new Author({ "ovsdb.ts": edited(example, from, to) });
     assert.match(textOf(await checked(`${author.dir}/ovsdb.ts`)), expected);

@@ -87,7 +87,7 @@ furtherTest(
   },
 );
 
-Deno.test("check tells type errors at their places, and marks a single character as the compiler does", async () => {
+Deno.test("check reports type errors with their positions, and marks them as the compiler does", async () => {
   using author = new Author({ "playbook.ts": `${typo}export const same = (f) => f;\n` });
   const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "playbook.ts"));
   assert.deepEqual([code, out], [78, ""]);
@@ -101,7 +101,7 @@ Deno.test("check tells type errors at their places, and marks a single character
   assert.match(err, /^playbook\.ts:5:5: error: step tell: its command contains undefined/m);
 });
 
-Deno.test("check of a folder says that it is one", async () => {
+Deno.test("check rejects a folder with a clear error", async () => {
   using author = new Author({});
   Deno.mkdirSync(`${author.dir}/playbook.ts`);
   const { code, err } = await author.says((cli, flags) => check(cli, flags, "playbook.ts"));

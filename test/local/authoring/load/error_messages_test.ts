@@ -299,13 +299,13 @@ export default extend(etcdPlaybook, {
 ];
 
 for (const { what, files, says } of wrong) {
-  Deno.test(`an author is shown ${what}`, async () => {
+  Deno.test(`the error message for a playbook shows ${what}`, async () => {
     using author = new Author({ ...files, "q.yaml": configOf("./playbook.ts") });
     assert.deepEqual(await author.says(validate, "q.yaml"), { code: 78, out: "", err: says });
   });
 }
 
-Deno.test("a file whose top level waits for ever is given up", async () => {
+Deno.test("loading a playbook times out if its top level never finishes", async () => {
   using author = new Author({ "playbook.ts": "await new Promise(() => {});\nexport default 1;\n" });
   const said = await own.modules.load(`${author.dir}/playbook.ts`, 10);
   assert.match(String(said.message), /^it does not finish loading: it is stuck on a top-level `await`/);
@@ -324,7 +324,7 @@ Deno.test("what a playbook prints does not get into standard output", () =>
     assert.match(out, /^q\.yaml is valid: /);
   }));
 
-Deno.test("a playbook for another plugin is told as such, not by all that follows from it", async () => {
+Deno.test("a playbook for another plugin causes one error that says so", async () => {
   using author = new Author({
     "q.yaml": configOf("./playbook.ts", "zookeeper"),
     "playbook.ts": `${head}export default extend(etcdPlaybook, {});\n`,

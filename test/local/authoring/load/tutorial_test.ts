@@ -36,7 +36,7 @@ const patternOf = (prints: readonly string[]): RegExp =>
 const exampleOf = (path: string): string => Deno.readTextFileSync(`${root}examples/${path}`);
 const pageOf = (name: string): string => Deno.readTextFileSync(`${root}docs/${name}`);
 
-Deno.test("the playbook tutorial: every file, every command, every output", async () => {
+Deno.test("all files, commands and outputs of the playbook tutorial work as shown", async () => {
   const blocks = blocksOf(pageOf("playbooks.md"));
   assert.ok(blocks.length > 12);
   await follow(blocks);

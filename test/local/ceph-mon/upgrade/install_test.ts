@@ -18,7 +18,7 @@ ceph_install storage n1 18.2.7 '${how}' 16.2.15 'echo 16.2.15' '18.2.7 abc'`,
 }
 const left = (host: Host) => [host.read("release").trim(), ...host.list("state/storage")];
 
-Deno.test("a release that serves a copy of the store stays, and the mark says which one was there", async () => {
+Deno.test("a new Ceph release stays installed if it serves a copy of the store, and the mark names the old one", async () => {
   await using host = new Host();
   host.unit({ MainPID: "7" });
   const { code, err } = await install(host, ":");
@@ -27,7 +27,7 @@ Deno.test("a release that serves a copy of the store stays, and the mark says wh
   assert.match(host.read("state/storage/former"), /^version=16\.2\.15$/m);
 });
 
-Deno.test("one that cannot serve it gives way to the former one, and is remembered", async () => {
+Deno.test("a Ceph release that cannot serve the store is reverted, and recorded as failed", async () => {
   await using host = new Host();
   host.unit({ MainPID: "7" });
   const { code, err } = await install(host, "echo 'bad store' >&2; return 1");
@@ -36,7 +36,7 @@ Deno.test("one that cannot serve it gives way to the former one, and is remember
   assert.match(host.read("state/storage/failed"), /^program=18\.2\.7 abc$/m);
 });
 
-Deno.test("one that could not be tried gives way as well, and may be tried again", async () => {
+Deno.test("a Ceph release that could not be tested is reverted, and may be tried again", async () => {
   await using host = new Host();
   host.unit({ MainPID: "7" });
   assert.equal((await install(host, "echo 'no room' >&2; return 2")).code, 1);
@@ -61,7 +61,7 @@ Deno.test("the former release never comes back under a monitor that was restarte
   assert.equal(left(host)[0], "18.2.7");
 });
 
-Deno.test("a copy is tried only where it leaves room for the monitor", async () => {
+Deno.test("a copy of the store is tested only if it leaves enough disk space for the monitor", async () => {
   await using host = new Host();
   store(host, "ceph/mon/ceph-n1", {});
   const { code, err } = await run(

@@ -31,7 +31,7 @@ const starts: readonly Change[] = [
   { case: "add", node: n1 },
 ];
 
-Deno.test("what the environment file says of it is corrected before a start", () => {
+Deno.test("force-new-cluster in the environment file is turned off before a start", () => {
   const told = { [FORCE]: "true" };
   assert.deepEqual(etcdDrift(options, { settings: told }, n1, member).firstStart, { [FORCE]: "false" });
   assert.deepEqual(etcdDrift(options, { settings: { [FORCE]: "false" } }, n1, member), { settings: {} });
@@ -40,7 +40,7 @@ Deno.test("what the environment file says of it is corrected before a start", ()
   for (const change of starts) assert.equal(wouldLeave(options, change, saying(told)), undefined);
 });
 
-Deno.test("no member is started or restarted that Quorate cannot keep from it", () => {
+Deno.test("a member is not started or restarted if Quorate cannot turn off its force-new-cluster", () => {
   for (const change of starts) {
     const refusal = (told: EtcdSettings, o = options) => wouldLeave(o, change, saying(told));
     assert.match(
@@ -58,7 +58,7 @@ Deno.test("no member is started or restarted that Quorate cannot keep from it", 
   assert.equal(wouldLeave(options, latch, saying({ [FORCED]: "--force-new-cluster" })), undefined);
 });
 
-Deno.test("where something else than the environment file says it as well, no correction there is trusted", () => {
+Deno.test("a correction of the environment file is not trusted if another source also sets force-new-cluster", () => {
   const start: Change = { case: "repairCrashed", node: n1, member };
   for (const also of [{ [FORCED]: "--force-new-cluster" }, { [OVERRULED]: "/etc/e" }]) {
     const seen = saying({ [FORCE]: "true", ...also });
@@ -69,7 +69,7 @@ Deno.test("where something else than the environment file says it as well, no co
   assert.equal(wouldLeave(options, start, saying({ [FORCE]: "true", [UNREAD]: "/etc/e" })), undefined);
 });
 
-Deno.test("the only member has nobody to remove", () => {
+Deno.test("force-new-cluster is harmless on the only member", () => {
   const seen = { ...saying({ [FORCED]: "--force-new-cluster" }), members: [member] };
   assert.equal(wouldLeave(options, { case: "repairCrashed", node: n1, member }, seen), undefined);
   assert.ok(
@@ -80,7 +80,7 @@ Deno.test("the only member has nobody to remove", () => {
   );
 });
 
-Deno.test("an upgrade corrects it before its restart, also one that others have begun", () => {
+Deno.test("an upgrade turns off force-new-cluster before its restart, even if an operator began the upgrade", () => {
   const to = "3.5.33";
   for (const kind of ["upgrade", "downgrade"] as const) {
     const change: Change = { case: kind, node: n1, member, from: "3.5.30", to };
@@ -105,12 +105,12 @@ Deno.test("an upgrade corrects it before its restart, also one that others have 
   }
 });
 
-Deno.test("status reports it while the member still runs", () => {
+Deno.test("status reports force-new-cluster while the member still runs", () => {
   const [notice] = etcdNotices(undefined, "3.5.33", { [FORCE]: "true" }, options);
   assert.match(notice?.text ?? "", /would remove all other members and serve alone: remove ETCD_FORCE_NEW/);
 });
 
-Deno.test("the next start counts, not what the running process was told", async () => {
+Deno.test("force-new-cluster is judged by the next start, not by the running process", async () => {
   await using host = new EtcdHost({});
   const env = host.write("etc/env", "DAEMON_ARGS=\n");
   const said = async (environment: string, config = "") => {
@@ -161,7 +161,7 @@ Deno.test("the next start counts, not what the running process was told", async 
   assert.equal(read("", "--force-new-cluster\n")?.[FORCED], "--force-new-cluster");
 });
 
-Deno.test("where Quorate writes a node's settings for any reason, it goes as well", async () => {
+Deno.test("any rewrite of a node's settings also turns off force-new-cluster", async () => {
   await using host = new Host();
   const env = host.write("etc/env", "ETCD_FORCE_NEW_CLUSTER=true\n");
   host.unit({

@@ -69,7 +69,7 @@ async function joins(unit: Unit, ...words: readonly string[]) {
   };
 }
 
-Deno.test("where the environment file says all, nothing else is made", async () => {
+Deno.test("a join needs no override if the environment file has all settings", async () => {
   const { written, drop } = await joins({ command: "ETCD $DAEMON_ARGS", environment: "ETCD_NAME=host" });
   assert.match(
     written,
@@ -78,7 +78,7 @@ Deno.test("where the environment file says all, nothing else is made", async () 
   assert.equal(drop, undefined);
 });
 
-Deno.test("flags are said again for one start, behind a shell as well, and no variable stands beside one", async () => {
+Deno.test("a join overrides flags for one start, also behind a shell, and sets no conflicting variable", async () => {
   for (
     const command of [
       "ETCD --initial-cluster-state=new",
@@ -101,7 +101,7 @@ Deno.test("flags are said again for one start, behind a shell as well, and no va
   }
 });
 
-Deno.test("variables of the unit itself give way for one start", async () => {
+Deno.test("a join overrides the unit's own variables for one start", async () => {
   const { drop, heard } = await joins({
     command: "ETCD",
     environment: "ETCD_INITIAL_CLUSTER_STATE=new",
@@ -111,7 +111,7 @@ Deno.test("variables of the unit itself give way for one start", async () => {
   assert.match(heard ?? "", /^--name=n1\n[^]*--initial-cluster-state=existing\nETCD_QUOTA/);
 });
 
-Deno.test("a config file is read with the keys that differ, and stays as it is", async () => {
+Deno.test("a join overrides keys of etcd's config file without changing that file", async () => {
   const yaml = "name: n1\ninitial-cluster-state: new\nlog-outputs: [stderr]";
   for (
     const [config, end] of [
@@ -133,13 +133,13 @@ Deno.test("a config file is read with the keys that differ, and stays as it is",
   }
 });
 
-Deno.test("an old systemd, which would start etcd without them, is told nothing", async () => {
+Deno.test("a join that needs an override fails before systemd 240, and writes nothing", async () => {
   const { code, err, drop } = await joins({ command: "ETCD --initial-cluster-state=new", systemd: 219 });
   assert.deepEqual([code, drop], [1, undefined]);
   assert.match(err, /cannot be told for one start which cluster to join: that takes systemd 240/);
 });
 
-Deno.test("a unit that keeps its data elsewhere is told nothing", async () => {
+Deno.test("a join writes no override for a unit with another data directory", async () => {
   const { code, err, written } = await joins({ command: "ETCD --data-dir=/elsewhere" });
   assert.equal(code, 1);
   assert.match(err, /kv\.service lets etcd keep its data in \/elsewhere/);

@@ -36,7 +36,7 @@ async function set(unit: Unit, ...pairs: readonly string[]) {
 
 const debian = "/usr/bin/etcd $DAEMON_ARGS";
 
-Deno.test("a setting that no flag is about is written", async () => {
+Deno.test("etcd_set_keys writes a setting that no flag sets", async () => {
   assert.equal(await set({ command: debian, file: "A=1\n" }, "ETCD_NAME=n1"), "A=1\nETCD_NAME=n1\n");
 });
 
@@ -80,7 +80,7 @@ Deno.test("a variable is never written beside its flag, wherever the flag comes 
   assert.match(await set(shell, "ETCD_NAME=n1"), /passes --name=/, "etcd 3.4 and later end there, too");
 });
 
-Deno.test("a formed member is sealed by variables only where those count", async () => {
+Deno.test("a formed member is sealed with variables only if etcd reads them", async () => {
   const data = "ETCD_DATA_DIR=/data";
   const alone = ["ETCD_INITIAL_CLUSTER=n1=http://a:2380", "ETCD_INITIAL_CLUSTER_STATE=existing"];
   const all = "ETCD_INITIAL_CLUSTER=n1=http://a:2380,n2=http://b:2380\n";
@@ -95,7 +95,7 @@ Deno.test("a formed member is sealed by variables only where those count", async
   }
 });
 
-Deno.test("what a flag says already is left to the flag, and a line that would end etcd is put out of force", async () => {
+Deno.test("etcd_set_keys leaves a setting to its flag, and disables a conflicting variable", async () => {
   const unit = { command: "/usr/bin/etcd --data-dir=/data --client-cert-auth" };
   const wanted = ["ETCD_DATA_DIR=/data", "ETCD_CLIENT_CERT_AUTH=true", "ETCD_NAME=n1"];
   assert.equal(await set(unit, ...wanted), "ETCD_NAME=n1\n");
@@ -105,7 +105,7 @@ Deno.test("what a flag says already is left to the flag, and a line that would e
   );
 });
 
-Deno.test("a flag is read with the variables that it names", async () => {
+Deno.test("variables in the value of a flag are expanded", async () => {
   const unit = {
     command: "/usr/bin/etcd --name=${NAME} --data-dir $DIR/etcd",
     file: "NAME='n1'\nDIR=/data\n",
@@ -116,7 +116,7 @@ Deno.test("a flag is read with the variables that it names", async () => {
   assert.match(await set(options, "ETCD_NAME=n2"), /passes --name=n1 to etcd/);
 });
 
-Deno.test("a flag for what a member can join without is left as it is", async () => {
+Deno.test("etcd_set_keys leaves a flag alone if a join does not depend on it", async () => {
   const unit = { command: "/usr/bin/etcd --quota-backend-bytes=1", file: "ETCD_QUOTA_BACKEND_BYTES=3\n" };
   assert.equal(
     await set(unit, "ETCD_QUOTA_BACKEND_BYTES=2", "ETCD_NAME=n1"),
@@ -124,7 +124,7 @@ Deno.test("a flag for what a member can join without is left as it is", async ()
   );
 });
 
-Deno.test("variables of an earlier file or of the unit give way to those that are written", async () => {
+Deno.test("written variables override those of an earlier file and of the unit", async () => {
   const unit = {
     command: debian,
     environment: "DAEMON_ARGS= ETCD_NAME=host ETCD_DATA_DIR=/var/lib/etcd/default",
@@ -134,7 +134,7 @@ Deno.test("variables of an earlier file or of the unit give way to those that ar
   assert.equal(await set(overridden, "ETCD_NAME=n1"), "DAEMON_ARGS=\nETCD_NAME=n1\n");
 });
 
-Deno.test("nothing is written that etcd would never read", async () => {
+Deno.test("etcd_set_keys writes nothing that etcd would ignore", async () => {
   for (
     const unit of [
       { command: "/usr/bin/etcd --config-file /etc/e.yaml" },

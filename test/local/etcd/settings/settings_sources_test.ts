@@ -29,7 +29,7 @@ async function process(environ: readonly string[], words: readonly string[]): Pr
   return out;
 }
 
-Deno.test("flags of a running process are told as flags, with their values however they are written", async () => {
+Deno.test("the flags of a running etcd are read with their values, in any syntax", async () => {
   const words = [
     "/usr/bin/etcd",
     "--name",
@@ -51,12 +51,12 @@ Deno.test("flags of a running process are told as flags, with their values howev
   });
 });
 
-Deno.test("a variable that was renamed in the file for the next version is there under the name that the process has", () => {
+Deno.test("a variable that was renamed for the next version is reported under the running process's name", () => {
   const told = "process\nETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT=777\n";
   assert.equal(read("ETCD_COMPACTION_BATCH_LIMIT=777\n", told)?.ETCD_COMPACTION_BATCH_LIMIT, "777");
 });
 
-Deno.test("a process that was told no address to listen on is known, however others were told theirs", async () => {
+Deno.test("an etcd without a listen address from any source is detected", async () => {
   const unheard = async (environ: readonly string[], ...words: readonly string[]) =>
     read("ETCD_LISTEN_PEER_URLS=http://a:1\n", await process(environ, ["/usr/bin/etcd", ...words]))?.unheard;
   assert.equal(await unheard(["ETCD_NAME=n1"], "--data-dir=/x"), "yes");
@@ -66,7 +66,7 @@ Deno.test("a process that was told no address to listen on is known, however oth
   assert.equal(await unheard(["ETCD_CONFIG_FILE=/e.yaml"]), undefined);
 });
 
-Deno.test("with a config file no flag stands in the way of a variable: etcd ignores both", async () => {
+Deno.test("flags and variables do not conflict beside a config file, because etcd ignores both", async () => {
   const told = read(
     "ETCD_NAME=x\n",
     await process([], ["/usr/bin/etcd", "--config-file=/e.yaml", "--name=n1"]),
@@ -75,7 +75,7 @@ Deno.test("with a config file no flag stands in the way of a variable: etcd igno
   assert.deepEqual(shadowed({ "--name": "n1", ETCD_NAME: "x" }), ["ETCD_NAME"]);
 });
 
-Deno.test("of a unit that does not run, the file and the flags of the next start count", async () => {
+Deno.test("the settings of a stopped unit are the file and the flags of its next start", async () => {
   await using host = new Host();
   const env = host.write("etc/env", 'ETCD_NAME=n1\nDAEMON_ARGS="--quota-backend-bytes 1 --data-dir=/y"\n');
   host.write("env.out", host.read("etc/env"));
@@ -99,7 +99,7 @@ Deno.test("of a unit that does not run, the file and the flags of the next start
   assert.equal(read("", heard.out)?.unheard, undefined);
 });
 
-Deno.test("a unit that does not read the environment file is told among the settings", () => {
+Deno.test("the settings report a unit that does not read the environment file", () => {
   const unit = (file: string) => `LoadState=loaded\nEnvironmentFiles=${file} (ignore_errors=yes)\n`;
   const unread = (shown: string) => read("", "", shown)?.unread;
   assert.equal(unread(unit(options.envFile)), undefined);
@@ -107,7 +107,7 @@ Deno.test("a unit that does not read the environment file is told among the sett
   assert.equal(unread("LoadState=not-found\n"), undefined);
 });
 
-Deno.test("a certificate of the config that the node lacks is told among the settings", () => {
+Deno.test("the settings report a configured certificate that the node lacks", () => {
   const asks = { env: said(""), certificates: { code: 2, out: `${tls.cert}\n-----BEGIN\n`, err: "" } };
   const more = { ...tls, clientCert: "/pki/client.crt", clientKey: "/pki/client.key" };
   assert.equal(readDetails(asks, { ...options, tls }).noCertificate, undefined);

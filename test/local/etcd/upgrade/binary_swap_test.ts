@@ -45,7 +45,7 @@ const install = (host: Host, version = "3.6.17") =>
     host.path("a.tar.gz")
   }`;
 
-Deno.test("new programs take the place of the former ones, which stay beside them, and nothing is restarted", () =>
+Deno.test("an installation replaces etcd's binaries, keeps the former ones, and restarts nothing", () =>
   upgraded(async ({ host, sh, versions }) => {
     assert.deepEqual((await sh(install(host))).err, "");
     assert.equal(await versions(), "3.6.17 3.6.17 3.6.17");
@@ -58,7 +58,7 @@ Deno.test("new programs take the place of the former ones, which stay beside the
     assert.ok(host.calls().includes("restart -- etcd.service"));
   }));
 
-Deno.test("the former program is not put back under a member that is up again, or comes up while it has just started", () =>
+Deno.test("the former binary is not restored under a member that serves again or is about to", () =>
   upgraded(async ({ host, sh, versions }) => {
     assert.equal((await sh(install(host))).code, 0);
     const putBack = `etcd_put_back_unless_up etcd.service ${host.path("bin/etcd")} "3.6.17 11"`;
@@ -76,7 +76,7 @@ Deno.test("the former program is not put back under a member that is up again, o
     assert.equal(await versions(), "3.5.33 3.5.33 3.6.17");
   }));
 
-Deno.test("what an interrupted installation has done is not taken for the former program", () =>
+Deno.test("the binary of an interrupted installation is not taken for the former binary", () =>
   upgraded(async ({ host, sh, versions }) => {
     host.write("bin/etcdctl", says("3.6.17"));
     host.write("bin/etcdctl.quorate-former", says("3.5.33"));
@@ -87,7 +87,7 @@ Deno.test("what an interrupted installation has done is not taken for the former
     assert.deepEqual(host.list("bin").filter((name) => name.includes("quorate")), []);
   }));
 
-Deno.test("a command that writes into the programs does not change the kept ones", () =>
+Deno.test("an install command that overwrites binaries in place does not change the kept copies", () =>
   upgraded(async ({ host, sh, versions }) => {
     const tool = host.path("bin/etcdctl");
     assert.equal((await sh(`etcd_keep ${tool} copy && echo new >${tool}`)).code, 0);
@@ -107,7 +107,7 @@ Deno.test("a program that another service runs as well is not replaced", () =>
     assert.deepEqual(host.list("bin").filter((name) => name.includes("quorate")), []);
   }));
 
-Deno.test("the former program is the one that runs, also when two others were installed since", () =>
+Deno.test("the running binary is kept as the former one, even after two other installations", () =>
   upgraded(async ({ host, sh, versions }) => {
     await using _etcd = runs(host, "data");
     assert.deepEqual(await sh(install(host)).then(({ code, err }) => [code, err]), [0, ""]);
@@ -118,7 +118,7 @@ Deno.test("the former program is the one that runs, also when two others were in
     assert.equal((await host.sh("cmp bin/etcd.quorate-former /bin/sleep")).code, 0);
   }));
 
-Deno.test("an archive of another version, or of another machine, changes nothing", () =>
+Deno.test("an archive for another version or architecture changes nothing", () =>
   upgraded(async ({ host, sh, versions }) => {
     const { code, err } = await sh(install(host, "3.7.4"));
     assert.equal(code, 1);
@@ -129,7 +129,7 @@ Deno.test("an archive of another version, or of another machine, changes nothing
     assert.deepEqual(host.list("bin").filter((name) => name.includes("quorate")), []);
   }));
 
-Deno.test("a link is not replaced by a program if the unit starts what it leads to by another path", () =>
+Deno.test("a link is not replaced by a binary if the unit starts its target by another path", () =>
   upgraded(async ({ host, sh }) => {
     await using _etcd = runs(host, "data");
     Deno.symlinkSync(host.path("bin/etcd"), host.path("etcd"));
@@ -143,7 +143,7 @@ Deno.test("a link is not replaced by a program if the unit starts what it leads 
     assert.deepEqual(host.list("bin").filter((name) => name.includes("quorate")), []);
   }));
 
-Deno.test("a program is replaced where the unit starts it over several links", () =>
+Deno.test("a binary is replaced even if the unit reaches it through several links", () =>
   upgraded(async ({ host, sh }) => {
     host.write("opt/etcd-3.5.33/none", "");
     Deno.copyFileSync("/bin/sleep", host.path("opt/etcd-3.5.33/etcd"));
@@ -158,7 +158,7 @@ Deno.test("a program is replaced where the unit starts it over several links", (
     }
   }));
 
-Deno.test("a version that other hands installed is only restarted if the unit starts it", () =>
+Deno.test("a version that an operator installed causes a restart only if the unit would start it", () =>
   upgraded(async ({ host, sh }) => {
     await using _etcd = runs(host, "data");
     const other = host.path("opt/etcd");
@@ -180,7 +180,7 @@ Deno.test("a version that other hands installed is only restarted if the unit st
     for (const binary of [other, host.path("bin/etcd")]) assert.equal((await of(binary)).code, 0);
   }));
 
-Deno.test("a command that changes what links lead to is taken back by the command for the former version", () =>
+Deno.test("an install command that retargets links is reverted by the former version's command", () =>
   upgraded(async ({ host, sh }) => {
     const etcd = host.path("opt/etcd");
     const program = (folder: string, version: string) =>
@@ -215,7 +215,7 @@ Deno.test("a command that changes what links lead to is taken back by the comman
     assert.equal(await installed(), "etcd Version: 3.5.33");
   }));
 
-Deno.test("a command that was cut off after it had moved a link leaves a way back", () =>
+Deno.test("an install command that was interrupted after moving a link can still be reverted", () =>
   upgraded(async ({ host, sh }) => {
     const etcd = host.path("opt/etcd");
     Deno.chmodSync(host.write("opt/3.6.17/etcd", says("3.6.17")), 0o755);
@@ -232,7 +232,7 @@ Deno.test("a command that was cut off after it had moved a link leaves a way bac
     assert.equal(host.read("opt/3.6.17/etcd.quorate-former"), says("3.5.33"));
   }));
 
-Deno.test("a command that leaves the program that the unit starts as it was is taken back", () =>
+Deno.test("an install command that does not change the unit's binary is reverted", () =>
   upgraded(async ({ host, sh }) => {
     const etcd = host.path("opt/etcd");
     Deno.chmodSync(host.write("opt/3.6.17/etcd", says("3.6.17")), 0o755);
@@ -252,7 +252,7 @@ Deno.test("a command that leaves the program that the unit starts as it was is t
     assert.equal(Deno.readLinkSync(etcd), "3.5.33");
   }));
 
-Deno.test("data in which a member is marked as removed is not for 3.6, and neither are keys of the v2 API", () =>
+Deno.test("the upgrade to 3.6 is refused for data with v2 keys or with a member marked as removed", () =>
   upgraded(async ({ host, sh }) => {
     host.write("data/member/snap/db", "\0\x01a2removed\0");
     host.write("data/member/wal/0.wal", "");

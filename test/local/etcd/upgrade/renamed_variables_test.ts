@@ -45,7 +45,7 @@ Deno.test("a variable of the config gets its new name with the upgrade, and the 
   assert.equal(changed("3.5.33 3.6.17", { [OLD]: "777" }).rename, undefined, "3.6 has both names");
 });
 
-Deno.test("a variable that a person wrote on the node is refused by name", () => {
+Deno.test("an upgrade is refused for a renamed variable that an operator set on the node", () => {
   const { rename, no } = changed("3.6.17 3.7.4", {}, { [OLD]: "777" });
   assert.equal(rename, undefined);
   assert.match(no ?? "", new RegExp(`would ignore these settings on n3: ${OLD} \\(use ${NOW}\\)`));

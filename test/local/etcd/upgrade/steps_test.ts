@@ -43,7 +43,7 @@ const ids = (steps: ReturnType<typeof stepsOf>) => steps.map((s) => s.id.split("
 const goesBack = (steps: ReturnType<typeof stepsOf>) => steps.some((s) => s.undo !== undefined);
 const old = { installed: "3.5.33" };
 
-Deno.test("the first member: all are asked, a snapshot, and back if it does not start", () => {
+Deno.test("the first member's upgrade checks all nodes, takes a snapshot, and is reverted if it does not start", () => {
   const steps = stepsOf("upgrade", "3.5.33 3.5.33", old);
   assert.equal(
     ids(steps),
@@ -52,7 +52,7 @@ Deno.test("the first member: all are asked, a snapshot, and back if it does not 
   assert.ok(goesBack(steps));
 });
 
-Deno.test("before 3.6 each voter is written anew with the URLs that it has by then, and before no other version", () => {
+Deno.test("only the upgrade to 3.6 rewrites each voter's entry, with its current URLs", () => {
   const { seen, steps } = context("upgrade", "3.5.33 3.5.33", old);
   const record = steps.find((s) => s.id === "record-voters");
   assert.ok(record?.action.do === "run");
@@ -77,7 +77,7 @@ Deno.test("a restart for settings that starts an installed 3.6 is checked like a
   }
 });
 
-Deno.test("the last member ends the way back once it has served, and the former programs go", () => {
+Deno.test("the former binaries are deleted once the last upgraded member has served", () => {
   const steps = stepsOf("upgrade", "3.6.17 3.6.18", old);
   assert.equal(
     ids(steps),
@@ -93,12 +93,12 @@ Deno.test("the last member ends the way back once it has served, and the former 
   );
 });
 
-Deno.test("where members get different patches, the first and the last one are told by the minor version", () => {
+Deno.test("with mixed patch releases, the minor version decides which member is first and last", () => {
   assert.match(ids(stepsOf("upgrade", "3.6.17 3.6.17", old, "3.6.18")), /^check-data bring .* clean$/);
   assert.match(ids(stepsOf("upgrade", "3.6.17 3.5.33", old, "3.6.18")), /^check-data bring .* works$/);
 });
 
-Deno.test("a run that died after the installation: the next one restarts, and can still go back", () => {
+Deno.test("after a run died past the installation, the next run restarts the member and can still revert", () => {
   const steps = stepsOf("upgrade", "3.6.17 3.5.33", {
     installed: "3.6.17",
     details: { former: "3.5.33" },
@@ -107,7 +107,7 @@ Deno.test("a run that died after the installation: the next one restarts, and ca
   assert.ok(goesBack(steps));
 });
 
-Deno.test("where other hands installed the program there is no former one to go back to, or that of an upgrade before", () => {
+Deno.test("a binary that an operator installed is not reverted, not even to one of an earlier upgrade", () => {
   const theirs = stepsOf("upgrade", "3.6.17 3.5.33", { installed: "3.6.17" });
   assert.ok(!goesBack(theirs));
   assert.match(ids(theirs), /^starts-it .* restart /, "else the restart might change nothing");
@@ -115,7 +115,7 @@ Deno.test("where other hands installed the program there is no former one to go 
   assert.ok(!goesBack(stepsOf("upgrade", "3.6.17 3.5.33", before)));
 });
 
-Deno.test("a member that crashed in its upgrade goes back as well, as long as another one runs the former version", () => {
+Deno.test("a member that crashed in its upgrade is reverted while another still runs the former version", () => {
   const crashed = { installed: "3.6.17", details: { former: "3.5.33" }, process: "no" } as const;
   assert.ok(goesBack(stepsOf("repairCrashed", "3.5.33 3.5.33", crashed)));
   assert.ok(
@@ -125,7 +125,7 @@ Deno.test("a member that crashed in its upgrade goes back as well, as long as an
   assert.ok(!goesBack(stepsOf("repairCrashed", "3.5.33 3.5.33", { ...crashed, details: {} })));
 });
 
-Deno.test("a quorum that was lost in an upgrade is not kept away by the new program of one member", () => {
+Deno.test("one member's new binary does not prevent the return of a quorum that was lost in an upgrade", () => {
   const restart = (n3: NonNullable<Over["nodes"]>[string], n1 = "3.5.33") => {
     const off = { process: "no", view: undefined } as const;
     const nodes = { n1: { ...off, installed: n1 }, n2: { reached: false, ...off }, n3: { ...off, ...n3 } };
@@ -206,7 +206,7 @@ Deno.test("the files of all later versions on the way are checked before the fir
   }
 });
 
-Deno.test("a node that joins 3.5 with 3.6 does so only with data that does not make it end other members", () => {
+Deno.test("a 3.6 node joins a 3.5 cluster only if the data cannot make other members exit", () => {
   const joining = (installed: string, running: string) => {
     const on = target("n1 n2 n3 n4");
     const members = Object.fromEntries(["n1", "n2", "n3"].map((n) => [n, { version: running }]));
@@ -221,7 +221,7 @@ Deno.test("a node that joins 3.5 with 3.6 does so only with data that does not m
   assert.equal(joining("3.6.17", "3.6.17"), "");
 });
 
-Deno.test("an earlier program comes to the first node only once all data is in its form, and the later one can come back", () => {
+Deno.test("a downgrade installs the older binary only after all data is converted, and can be reverted", () => {
   const new7 = { installed: "3.7.4" };
   const first = stepsOf("downgrade", "3.7.4 3.7.4", new7);
   assert.equal(
@@ -268,12 +268,12 @@ Deno.test("a resumed downgrade asks a member whether it is enabled, and not a sp
   );
 });
 
-Deno.test("an upgrade ends a downgrade that was not finished", () => {
+Deno.test("an upgrade cancels an unfinished downgrade", () => {
   const steps = stepsOf("upgrade", "3.6.17 3.7.4", { ...old, details: { downgrade: "3.6.0" } }, "3.7.4");
   assert.match(ids(steps), /^cancel /);
 });
 
-Deno.test("a program that hangs where systemd takes it for up has no more time than one that is seen to start", () => {
+Deno.test("a new binary that hangs unnoticed by systemd gets the same timeout as a visible start", () => {
   const waits = (age: string) => {
     const details = { former: "3.5.33", age: age };
     const unit = { ...sampleNode("n3").unit, active: "active" } as const;

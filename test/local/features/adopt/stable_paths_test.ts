@@ -32,7 +32,7 @@ Deno.test("a binary is recorded by the link that started it", async () => {
   );
 });
 
-Deno.test("a folder with a version gives way to the link beside it, and to no other link", async () => {
+Deno.test("a versioned folder is recorded by the link beside it, and by no other link", async () => {
   assert.equal(
     await printed(`mkdir -p a-1.2/bin b-1.2 c-1.2; ln -s a-1.2 current; ln -s b-1.2 b
       quorate_unversioned "$PWD/a-1.2/bin/x"; quorate_unversioned "$PWD/c-1.2/x"`),

@@ -37,7 +37,7 @@ Deno.test("spaces and accents in the prefix are encoded once", async () => {
   assert.deepEqual(paths, ["/copies/my%20caf%C3%A9/file"]);
 });
 
-Deno.test("RequestTimeout is retried", async () => {
+Deno.test("an S3 request that fails with RequestTimeout is retried", async () => {
   let tries = 0;
   await using s3 = server(() => ++tries === 1 ? error(400, "RequestTimeout") : new Response());
   await using destination = await bucket(s3.target);

@@ -55,7 +55,7 @@ Deno.test("another file system needs no marker, and copies beneath its mount poi
   assert.match(m.schedule().problems[0]?.evidence ?? "", /\/dev\/shm was mounted at the last copy/);
 });
 
-Deno.test("a file system of fstab has to be mounted", async () => {
+Deno.test("a backup target on a file system of fstab must be mounted", async () => {
   using m = manager();
   const fstab = `${m.share}/fstab`;
   Deno.writeTextFileSync(

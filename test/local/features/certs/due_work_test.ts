@@ -145,7 +145,7 @@ Deno.test("a node whose files are shared differently than in the common options 
   assert.match(withKey(leaf.cert), /^no certificate .* share one file on some nodes/);
 });
 
-Deno.test("a node cannot choose its identity, and a new one gets what all others share", async () => {
+Deno.test("a node cannot choose its certificate's identity, and a new node gets what the others share", async () => {
   using ca = await testCa("ca");
   using own = await testCa("its own");
   const member = async (at: number) =>

@@ -66,7 +66,7 @@ Deno.test("a certificate is reported 30 days before its expiry, unless Quorate r
   assert.equal(states("a Java key store", "another", 0), "");
 });
 
-Deno.test("of the CAs in a file, the one counts that has signed the certificate", async () => {
+Deno.test("in a file with several CAs, only the expiry of the signing CA counts", async () => {
   using old = await testCa("same name", 20);
   using next = await testCa("same name");
   using other = await testCa("other");

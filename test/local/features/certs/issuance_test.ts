@@ -74,7 +74,7 @@ Deno.test("a request with another subject, or for a CA, is not signed", async ()
   }
 });
 
-Deno.test("what a command returns is checked", async () => {
+Deno.test("the certificate that a signer command returns is validated", async () => {
   using ca = await testCa("ca");
   const pem = request(ca.dir);
   const by = (script: string, timeoutMs = 30_000) =>

@@ -32,7 +32,7 @@ Deno.test("a sleeping, a stopped and an exited process give different readings",
   assert.equal(await read(pid), undefined);
 });
 
-Deno.test("a reading has five samples, although its time is over after the first", async () => {
+Deno.test("a reading of the counters takes five samples, even if its time is up after the first", async () => {
   await using node = new Host();
   const { out } = await node.sh(`ask() { [ "$1" != samples ] || "$3"; }
 cd "$(dirname ${node.write("answers", "")})" || exit

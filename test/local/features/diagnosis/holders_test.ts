@@ -19,7 +19,7 @@ Deno.test("a process of the restarting unit, or one that has exited, is no forei
   }
 });
 
-Deno.test("a foreign holder is named", () => {
+Deno.test("the diagnosis names a foreign process that holds a member's resource", () => {
   for (
     const process of [
       "S|0|/system.slice/ssh.service|kv",
@@ -30,7 +30,7 @@ Deno.test("a foreign holder is named", () => {
   ) assert.match(differences(held(process), free).join(), /LOCK is held by .*pid 7/);
 });
 
-Deno.test("a holder that only the peers have is no finding", () => {
+Deno.test("the diagnosis does not report a holding process that only the peers have", () => {
   assert.deepEqual(differences(free(), () => held("S|0|/system.slice/backup.service|tar")), []);
 });
 

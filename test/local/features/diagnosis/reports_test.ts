@@ -248,7 +248,7 @@ Deno.test("a lookup that runs out of time is not reported as an unknown name", a
   ]);
 });
 
-Deno.test("an address is on no interface only if it is known", () => {
+Deno.test("an address is reported as missing from the interfaces only if the address is known", () => {
   const network = "@@ addr\n2: eth0 inet 10.0.0.9/24";
   const found = (answers: Answers) =>
     differences({ network, ...answers }, (n) => ({

@@ -107,7 +107,7 @@ Deno.test("a refused port is a fault of the path only if its healthy member acce
   assert.deepEqual(found("open", "unhealthy"), []);
 });
 
-Deno.test("a checksum that the record has and that is now hidden is no change", () => {
+Deno.test("a recorded checksum that is now masked is not reported as a change", () => {
   const file = (mode: number) => ({
     files: `@@ named\n/opt/run|root:root|${mode}|regular file|20|1|1`,
     checksums: "7 20 /opt/run",

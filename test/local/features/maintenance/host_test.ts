@@ -30,7 +30,7 @@ Deno.test("a kernel that was installed since the boot needs a reboot, unless it 
   assert.equal(await needs(-60), "no", "the host has booted since, and chose the older kernel");
 });
 
-Deno.test("the files and the words of Debian, RHEL and SUSE are understood", async () => {
+Deno.test("a pending reboot is detected on Debian, RHEL and SUSE", async () => {
   await using host = new Host();
   running(host, "6.4.0");
   const answers = {

@@ -26,7 +26,7 @@ Deno.test("scripts that share a command keep their own exit codes, errors and va
   assert.equal(fleet.sent.length, 1);
 });
 
-Deno.test("a script that times out gets the whole time once, and ends the list", async () => {
+Deno.test("a script of a batch that times out gets the full timeout once, and ends the batch", async () => {
   const fleet = shell();
   assert.deepEqual(texts(await runInTurn(fleet, "n1", ["exit 1", "kill -9 $$", "true"], 1)), ["1 "]);
   assert.deepEqual(fleet.sent.map((text) => text.includes("exit 1")), [true, false]);

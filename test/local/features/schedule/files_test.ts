@@ -41,7 +41,7 @@ async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
 }
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-Deno.test("every file says whose it is, and what it was asked to be", () => {
+Deno.test("each scheduler file is marked as Quorate's, and records its settings", () => {
   const cron = cronFile(usual);
   assert.ok(typeof cron !== "string");
   for (const { text } of [...units(usual), cron, logrotate(usual)]) {
@@ -53,7 +53,7 @@ Deno.test("every file says whose it is, and what it was asked to be", () => {
   assert.equal(askedIn("# Made\n# {"), undefined);
 });
 
-Deno.test("the service has what it needs to write to, and no more", () => {
+Deno.test("the timer's service may write only to the folders that it needs", () => {
   const [service] = units(usual);
   assert.match(service?.text ?? "", /^ExecStart=\/usr\/local\/bin\/quorate apply --config \S+ --state \S+$/m);
   assert.match(
@@ -82,7 +82,7 @@ Deno.test("systemd finds nothing wrong with the units, blanks and percent signs 
     assert.deepEqual([code, text(stderr)], [0, ""]);
   }));
 
-Deno.test("cron counts in what divides an hour or a day, and says so of anything else", () => {
+Deno.test("cron accepts only intervals that divide an hour or a day", () => {
   const times = (everyMs: number): string => {
     const file = cronFile({ ...usual, everyMs });
     return typeof file === "string" ? file : /^([^ #=\n]+ \S+ \S+ \S+ \S+) root /m.exec(file.text)?.[1] ?? "";
@@ -96,7 +96,7 @@ Deno.test("cron counts in what divides an hour or a day, and says so of anything
   }
 });
 
-Deno.test("a percent sign of a path is not cron's, and a line that cron would cut off is refused", () => {
+Deno.test("a percent sign in a path is escaped for cron, and an overlong line is refused", () => {
   const file = cronFile(odd);
   assert.ok(typeof file !== "string" && file.path === CRON_FILE);
   const line = file.text.trim().split("\n").at(-1) ?? "";
@@ -123,7 +123,7 @@ const at = (dir: string): Schedule => ({
   state: `${dir}/state 5%`,
 });
 
-Deno.test("cron's line runs the program with its words whole, silently, and keeps its exit code", () =>
+Deno.test("cron's line passes the arguments unchanged, prints nothing, and keeps the exit code", () =>
   inDir(async (dir) => {
     const schedule = at(dir);
     const { code, stdout, stderr } = await ran(dir, schedule, 'printf "<%s>" "$@"; echo oops >&2; exit 3');
@@ -169,7 +169,7 @@ Deno.test("cron's runs begin up to a tenth of the interval later", () => {
   assert.doesNotMatch(command({ ...usual, everyMs: 1000 }), /sleep/);
 });
 
-Deno.test("what neither can write is refused, and so is a timer on what lies in a temporary folder", () => {
+Deno.test("values that neither systemd nor cron can hold are refused, and so are temporary paths", () => {
   assert.equal(flawOf(usual, "systemd"), undefined);
   assert.equal(flawOf(odd, "cron"), undefined);
   for (const bad of ['/etc/"q".yaml', "/etc/a\\b.yaml", "/etc/a\nb.yaml"]) {
@@ -185,7 +185,7 @@ Deno.test("what neither can write is refused, and so is a timer on what lies in 
   assert.equal(flawOf({ ...usual, writes: ["/tmpfs/backup", "/srv/tmp"] }, "systemd"), undefined);
 });
 
-Deno.test("a span is read as systemd prints it", () => {
+Deno.test("time spans are parsed in systemd's format", () => {
   assert.equal(spanMs("1h 2min 3.5s"), 3_723_500);
   assert.equal(spanMs("250ms"), 250);
   for (const none of ["infinity", "", "soon"]) assert.equal(spanMs(none), undefined, none);

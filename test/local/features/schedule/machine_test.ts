@@ -51,7 +51,7 @@ const files = (root: string, folder = ""): readonly string[] =>
     e.isDirectory ? files(root, `${folder}/${e.name}`) : [`${folder}/${e.name}`]
   ).sort();
 
-Deno.test("what is put is there; to put it again changes no file, and tells systemd what a killed install may not have", () =>
+Deno.test("a repeated schedule install changes no file, but repeats the calls to systemd", () =>
   onMachine(async (machine, told) => {
     await put(machine, find(machine, timer));
     assert.deepEqual(files(machine.root), timer.map((one) => one.path).sort());
@@ -66,7 +66,7 @@ Deno.test("what is put is there; to put it again changes no file, and tells syst
     assert.deepEqual(told, all);
   }));
 
-Deno.test("what is taken away leaves nothing, and nothing of others is touched", () =>
+Deno.test("removing the schedule deletes all of its files, and no others", () =>
   onMachine(async (machine, told) => {
     const others = { "/etc/cron.d/backup": "# mine\n", "/etc/systemd/system/etcd.service": "[Unit]\n" };
     for (const [path, text] of Object.entries(others)) await Deno.writeTextFile(machine.root + path, text);
@@ -91,7 +91,7 @@ Deno.test("a file of the same name that somebody else wrote is neither ours nor 
     assert.deepEqual(told, []);
   }));
 
-Deno.test("cron in place of systemd, and back, leaves only one of them", () =>
+Deno.test("switching between cron and systemd leaves only one scheduler", () =>
   onMachine(async (machine, told) => {
     await put(machine, find(machine, timer));
     await put(machine, find(machine, cron));
@@ -103,7 +103,7 @@ Deno.test("cron in place of systemd, and back, leaves only one of them", () =>
     assert.equal(kindOf(find(machine, timer)), "systemd");
   }));
 
-Deno.test("where cron's file cannot be written, the timer goes on", () =>
+Deno.test("the timer stays if cron's file cannot be written", () =>
   onMachine(async (machine, told) => {
     await put(machine, find(machine, timer));
     told.length = 0;
@@ -112,7 +112,7 @@ Deno.test("where cron's file cannot be written, the timer goes on", () =>
     assert.deepEqual([told, files(machine.root)], [[], timer.map((one) => one.path).sort()]);
   }));
 
-Deno.test("a cron daemon is one that runs on this machine", async () => {
+Deno.test("only a cron daemon that runs on this machine is detected", async () => {
   const dir = await Deno.makeTempDir();
   const sh = async (line: string): Promise<string> => {
     const { stdout } = await new Deno.Command("sh", { args: ["-c", line] }).output();
@@ -142,7 +142,7 @@ Deno.test("under SELinux logrotate is left out: it may not rename the journal, w
 
 const NOW = new Date("2026-11-27T08:30:20Z");
 
-Deno.test("systemd tells when it runs next, and how the last run ended", async () => {
+Deno.test("the timer's next run and last result are read from systemd", async () => {
   const said = (state: string, next: string, timer = "active"): ManagementNode => ({
     root: "",
     sh: (line) =>
@@ -167,7 +167,7 @@ Deno.test("systemd tells when it runs next, and how the last run ended", async (
   ]);
 });
 
-Deno.test("of cron's runs the lock's file tells", () =>
+Deno.test("cron's last run is read from its lock file", () =>
   onMachine(async (machine) => {
     const after = (last: string) => ({ next: "2026-11-27 08:31:00Z, in 40 s", last, stopped: false });
     assert.deepEqual(await runsOf(machine, "cron", schedule, NOW), after("none yet"));
@@ -198,13 +198,13 @@ Deno.test("cron's full hour is that of the machine's time zone", () =>
     assert.match(await next("+0545\n", 1_800_000), /^2026-11-27 08:45:00Z, /);
   }));
 
-Deno.test("without a cron daemon nothing starts the next run", () =>
+Deno.test("no next run is reported without a cron daemon", () =>
   onMachine(async (machine) => {
     const { next, stopped } = await runsOf(machine, "cron", schedule, NOW);
     assert.deepEqual([stopped, next], [true, "never: no cron daemon is running; `systemctl start cron`"]);
   }, ""));
 
-Deno.test("who is not root is told that cron's last run is for root to read", async () => {
+Deno.test("a user other than root is advised that only root can read cron's last run", async () => {
   const read = Deno.readTextFileSync;
   Deno.readTextFileSync = () => {
     throw new Deno.errors.PermissionDenied("Permission denied (os error 13)");

@@ -75,7 +75,7 @@ Deno.test("a time zone is reported if the machine has another offset for it", as
   assert.equal(await problems(dir.path, window, (line) => sh(line.replaceAll("Vancouver", "Nowhere"))), "");
 });
 
-Deno.test("lengths and offsets are right across midnight", () => {
+Deno.test("lengths and offsets of time windows are correct across midnight", () => {
   assert.deepEqual(["23:00-01:30", "00:00-24:00"].map(windowLengthMs), [2.5 * HOUR_MS, 24 * HOUR_MS]);
   const offsets = ["Asia/Kolkata", "America/St_Johns", "Europe/London", "UTC"];
   assert.deepEqual(offsets.map((zone) => zoneOffset(`02:00-05:00 ${zone}`, JANUARY)?.offset), [

@@ -83,7 +83,7 @@ Deno.test("a healthy server ends its upgrade, whichever version it runs", async 
   assert.deepEqual([node.list("lib"), marks(node)], [["zookeeper-3.9.6.jar"], ""]);
 });
 
-Deno.test("a server that has crashed into its new version since it was looked at keeps that", async () => {
+Deno.test("a server that has restarted with the new version since the check keeps that version", async () => {
   await using node = new Node();
   well(await node.install());
   const { code, err } = await node.settle("3.8.0", undefined, "3.9.6");
@@ -99,7 +99,7 @@ Deno.test("a server that has crashed into its new version since it was looked at
   assert.equal(marks(node), "former", "the next run sees which version runs");
 });
 
-Deno.test("where nobody knows how to install the version that runs, this is said, and the mark stays", async () => {
+Deno.test("if the running version cannot be reinstalled, that is reported, and the upgrade's mark stays", async () => {
   await using node = new Node();
   well(await node.install());
   for (const how of ["''", "/var/lib/quorate/kv/zookeeper-3.8.0"]) {
@@ -110,7 +110,7 @@ Deno.test("where nobody knows how to install the version that runs, this is said
   assert.equal(marks(node), "former");
 });
 
-Deno.test("a way back that was broken off begins again, and its version is remembered as one that failed", async () => {
+Deno.test("an interrupted revert is repeated, and the new version is recorded as failed", async () => {
   await using node = new Node();
   well(await node.install());
   assert.equal((await node.putBack("'exit 1'")).code, 1);
@@ -138,7 +138,7 @@ Deno.test("no jars are installed that the server would not run", async () => {
   well(await node.install());
 });
 
-Deno.test("an upgrade that was broken off before the restart goes on, also where each version has its own folder", async () => {
+Deno.test("an upgrade that was interrupted before the restart resumes, also with one folder for each version", async () => {
   await using node = new Node("/ours", "v38");
   node.write("v38/zookeeper-3.8.0.jar", "");
   node.write("v39/zookeeper-3.9.6.jar", "");
@@ -158,7 +158,7 @@ Deno.test("an upgrade that was broken off before the restart goes on, also where
   );
 });
 
-Deno.test("a class path that names the former version is told as what is to be corrected", async () => {
+Deno.test("a class path that names the former version is reported with the needed correction", async () => {
   await using node = new Node();
   const jar = `${node.path("lib")}/zookeeper-3.8.0.jar`;
   const { err } = await node.run(

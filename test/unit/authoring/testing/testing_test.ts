@@ -98,7 +98,7 @@ Deno.test("a step that fails in a fake fleet ends the run, and a join that faile
   assert.equal(ran.some((line) => line.includes("logger")), false);
 });
 
-Deno.test("a step behind the change that it belongs to is not made up for, as docs/playbooks.md says", async () => {
+Deno.test("a failed step after a completed change is not repeated, as docs/playbooks.md says", async () => {
   const after = extend(etcdPlaybook, {
     add: {
       after: {

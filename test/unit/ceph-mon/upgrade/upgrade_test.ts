@@ -26,7 +26,7 @@ function way(running: string, wanted: string, archives = ALL, details = {}): str
   return due.reason?.kind === "unsupported" ? due.reason.what : "";
 }
 
-Deno.test("monitors go on by two releases at most, and from patch to patch", () => {
+Deno.test("monitors are upgraded by at most two releases, or between patches", () => {
   assert.equal(way("16.2.15 16.2.15 16.2.15", "18.2"), "n1 18.2.7, n2 18.2.7, n3 18.2.7");
   assert.equal(way("16.2.15 16.2.15 16.2.15", "17.2"), "n1 17.2.9, n2 17.2.9, n3 17.2.9");
   assert.equal(way("18.2.7 18.2.7 18.2.7", "20.2"), "n1 20.2.4, n2 20.2.4, n3 20.2.4");
@@ -37,7 +37,7 @@ Deno.test("monitors go on by two releases at most, and from patch to patch", () 
   assert.equal(way("18.2.4 18.2.7 18.2.4", "18.2.7"), "n1 18.2.7, n3 18.2.7");
 });
 
-Deno.test("they never go back, also where one of them runs the former release", () => {
+Deno.test("monitors are never downgraded, even if one still runs the former release", () => {
   assert.equal(way("18.2.7 18.2.7 18.2.7", "16.2"), "downgrade");
   assert.equal(way("18.2.7 16.2.15 16.2.15", "16.2"), "downgrade");
   assert.equal(way("18.2.7 18.2.7 18.2.7", "18.2.4"), "downgrade");
@@ -59,7 +59,7 @@ function verdictOf(seen: Observation, version: string, policy: Policy = t.policy
 const next = (running: string, version: string, n2: Node = {}) =>
   text(verdictOf(seenAs(running, n2), version));
 
-Deno.test("a store of LevelDB on any monitor keeps all from a later release", () => {
+Deno.test("a LevelDB store on any monitor blocks the upgrade of all", () => {
   const leveldb = { details: { leveldb: true } };
   assert.equal(next("16.2.15 16.2.15 16.2.15", "18.2", leveldb), "refused S22");
   assert.match(next("16.2.15 16.2.15 16.2.15", "18.2"), /^upgrade n\d to 18\.2\.7$/);
@@ -97,7 +97,7 @@ Deno.test("nothing undoes the restart of an upgrade: the former release cannot r
   assert.ok(steps.some((s) => s.id === "restart:n2") && steps.every((s) => s.undo === undefined));
 });
 
-Deno.test("what an upgrade has left is deleted once the monitor runs what is installed", () => {
+Deno.test("the files of an upgrade are deleted once the monitor runs the installed release", () => {
   const steps = (installed: string) => {
     const n2 = { installed, details: { former: "16.2.15" } };
     const plain = seenAs("16.2.15 18.2.7 16.2.15", n2);

@@ -16,7 +16,7 @@ const read = (file: string, told: string, files: readonly string[] = [options.en
   }, options) ?? {};
 const running = "process\nETCD_DATA_DIR=/data\n";
 
-Deno.test("what the next start would use counts, where the environment file decides it", () => {
+Deno.test("the check detects that the environment file moves the data or the log at the next start", () => {
   const moves = (...of: Parameters<typeof read>) => read(...of)[MOVES];
   assert.equal(moves("ETCD_DATA_DIR=/srv\n", running), "ETCD_DATA_DIR=/srv");
   assert.equal(moves("ETCD_DATA_DIR=/data\nETCD_WAL_DIR=/wal\n", running), "ETCD_WAL_DIR=/wal");

@@ -28,7 +28,7 @@ Deno.test("a node joins whatever form its settings have", () => {
 
 const bootstrap: Change = { case: "bootstrap", nodes: [n1], token: "t" };
 
-Deno.test("a cluster does not begin where flags would still say so afterwards, or say otherwise", () => {
+Deno.test("a bootstrap is refused if flags contradict it, or would repeat it at later starts", () => {
   for (
     const [flag, value] of [
       ["--initial-cluster", "n1=http://a:2380"],
@@ -48,7 +48,7 @@ Deno.test("a cluster does not begin where flags would still say so afterwards, o
   assert.equal(on(quota, bootstrap, { ETCD_QUOTA_BACKEND_BYTES: "2" }), undefined);
 });
 
-Deno.test("a cluster does not begin where etcd ignores variables", () => {
+Deno.test("a bootstrap is refused if etcd ignores variables", () => {
   assert.match(
     on({ "--config-file": "/etc/e.yaml" }, bootstrap)?.evidence ?? "",
     /config file \/etc\/e\.yaml/,
@@ -58,7 +58,7 @@ Deno.test("a cluster does not begin where etcd ignores variables", () => {
 });
 
 // https://github.com/etcd-io/etcd/issues/3082
-Deno.test("a cluster does not begin where etcd would exit because it uses discovery", () => {
+Deno.test("a bootstrap is refused if etcd would exit because it uses discovery", () => {
   for (const setting of ["ETCD_DISCOVERY", "ETCD_DISCOVERY_SRV", "--discovery"]) {
     const refusal = on({ [setting]: "https://example.org/token" }, bootstrap);
     assert.ok(refusal?.unblock.startsWith(`remove ${setting} from `));

@@ -28,18 +28,18 @@ Deno.test("a node that joins gets the members' version where its own does not fi
   assert.equal(joins("3.4.23", "3.5.33 3.6.17 3.5.33"), "3.5.33", "in the middle of an upgrade");
 });
 
-Deno.test("a program that fits stays, and so does one that no archive could replace", () => {
+Deno.test("a joining node keeps its binary if it is compatible, or if no archive can replace it", () => {
   assert.equal(joins("3.6.14", "3.6.17 3.6.17 3.6.17"), undefined);
   assert.equal(joins("3.5.30", "3.5.33 3.6.17 3.5.33"), undefined);
   assert.equal(joins("3.4.23", "3.7.4 3.7.4 3.7.4"), undefined);
 });
 
-Deno.test("a node without etcd gets that of the members, also where theirs is not the newest", () => {
+Deno.test("a joining node without etcd gets the members' version, even if a newer one exists", () => {
   assert.equal(joins(undefined, "3.5.33 3.5.33 3.5.33"), "3.5.33");
   assert.equal(joins(undefined, "3.7.4 3.7.4 3.7.4"), undefined);
 });
 
-Deno.test("a first cluster begins with the newest version that the config asks for, or with what is there", () => {
+Deno.test("a bootstrap uses the newest version that the config asks for, or else the installed one", () => {
   const first = (version: string | undefined, n1: string | undefined) => {
     const seen = cluster(t, "", {
       nodes: { n1: n1 === undefined ? none : { installed: n1 }, n2: none, n3: none },

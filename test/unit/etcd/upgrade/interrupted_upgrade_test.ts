@@ -90,7 +90,7 @@ Deno.test("a node that has the next program installed is upgraded first, also if
   assert.equal(said, "upgrade n2 to 3.6.17");
 });
 
-Deno.test("a program that is installed and not wanted any more gives way to the one that runs", () => {
+Deno.test("an installed binary that is no longer wanted is replaced by the running version", () => {
   const given = (version: string | undefined, runs: string, has: string) =>
     next(version, {
       runs: `${runs} ${runs} ${runs}`,
@@ -104,7 +104,7 @@ Deno.test("a program that is installed and not wanted any more gives way to the 
   assert.equal(given("3.7", "3.5.33", "3.6.17").said, "upgrade n1 to 3.6.17", "on the way to 3.7");
 });
 
-Deno.test("a program that waits for a person to go on does not wait on the disk of the last member", () => {
+Deno.test("a paused upgrade does not leave the new binary installed on the last member", () => {
   const { ids } = next("3.6.17", {
     runs: "3.6.17 3.6.17 3.5.33",
     has: "3.6.17 3.6.17 3.6.17",
@@ -153,7 +153,7 @@ Deno.test("a member that crashes after a finished downgrade is not upgraded agai
   assert.equal(crashed(was("3.7.4", { age: "0" })), "start:n2!", "it has never worked with 3.6.17");
 });
 
-Deno.test("the last member of a patch goes back if it does not start, in the same run and in the next", () => {
+Deno.test("the last member of a patch upgrade is reverted if it does not start, in this run or the next", () => {
   const first = next("3.6.17", { runs: "3.6.17 3.6.17 3.6.16", has: "3.6.17 3.6.17 3.6.16" });
   assert.ok(first.ids.includes("restart:n3!"), first.ids.join(" "));
   const then = next("3.6.17", {
@@ -164,7 +164,7 @@ Deno.test("the last member of a patch goes back if it does not start, in the sam
   assert.ok(then.ids.includes("start:n3!"), then.ids.join(" "));
 });
 
-Deno.test("a downgrade to 3.5 that is given up is cancelled on a member that can", () => {
+Deno.test("an abandoned downgrade to 3.5 is cancelled through a member that supports that", () => {
   const on = { downgrade: "3.5.0" };
   const { steps } = next("3.6.17", {
     runs: "3.5.33 3.6.17 3.6.17",
@@ -193,7 +193,7 @@ Deno.test("no member can join during a downgrade, so it is cancelled first", () 
   }
 });
 
-Deno.test("a downgrade by hand is not cancelled, and none while an earlier program waits that nobody can take back", () => {
+Deno.test("a downgrade is not cancelled if an operator began it, or if an older binary cannot be reverted", () => {
   const [node, member] = [
     base.nodes[2] ?? assert.fail(),
     cluster(base, "n1 n2 n3").members[2] ?? assert.fail(),
@@ -218,7 +218,7 @@ Deno.test("a downgrade by hand is not cancelled, and none while an earlier progr
   assert.equal(refused("3.5.33", "3.5.33", "3.6.17"), undefined);
 });
 
-Deno.test("a downgrade is enabled and cancelled by an etcdctl that can, and leaves no earlier program for the next start", () => {
+Deno.test("a downgrade is enabled and cancelled with a capable etcdctl, and leaves no older binary installed", () => {
   const begun = { installed: "3.5.33", details: { downgrade: "3.5.0", former: "3.6.17" } };
   const seen = (n1: typeof begun | { readonly installed: string }) =>
     cluster(base, "n1 n2 n3", {
@@ -256,7 +256,7 @@ Deno.test("a downgrade waits until the one before it has ended", () => {
   }
 });
 
-Deno.test("after a mark was written its node is looked at anew, so that it is written once", () => {
+Deno.test("a node is checked again after its upgrade mark is written, so the mark is written once", () => {
   const { steps } = next("3.6.17", { runs: "3.5.33 3.5.33 3.5.33", has: "3.5.33 3.5.33 3.5.33" });
   assert.equal(steps.at(-1)?.id, "works:n2");
   assert.equal(steps.at(-1)?.effect.does, "configures");

@@ -46,7 +46,7 @@ function way(
   return due.reason?.kind === "unsupported" ? `${due.reason.what} ${due.reason.version ?? ""}`.trim() : "";
 }
 
-Deno.test("one minor version after the other, and the right patch before the next", () => {
+Deno.test("etcd is upgraded one minor version at a time, through the required patches", () => {
   const all = (to: string) => `n1 ${to}, n2 ${to}, n3 ${to}`;
   assert.equal(way("3.4.45 3.4.45 3.4.45", "3.7"), all("3.5.33"));
   assert.equal(way("3.5.12 3.5.12 3.5.12", "3.7.4"), all("3.5.33"));
@@ -60,13 +60,13 @@ Deno.test("an upgrade that has begun goes on with the members that are left", ()
   assert.equal(way("3.6.17 3.7.4 3.6.17", "3.7.4"), "n1 3.7.4, n3 3.7.4");
 });
 
-Deno.test("a minor version is any patch of it, a patch only that one", () => {
+Deno.test("a minor version in the config matches any of its patches, and a full version only itself", () => {
   assert.equal(way("3.6.11 3.6.12 3.6.17", "3.6"), "");
   assert.equal(way("3.6.11 3.6.12 3.6.17", "3.6.17"), "n1 3.6.17, n2 3.6.17");
   assert.equal(way("3.10.1 3.10.1 3.10.1", "3.10"), "", "3.10 is not 3.1");
 });
 
-Deno.test("what is installed already is used, and is enough where it is one minor version ahead", () => {
+Deno.test("an upgrade uses an installed binary that is one minor version ahead", () => {
   const bare = { installed: "3.6.18 3.6.18 3.5.33", archives: "" };
   assert.equal(way("3.5.33 3.5.33 3.5.33", "3.6", bare), "noProgram 3.6");
   assert.equal(
@@ -75,7 +75,7 @@ Deno.test("what is installed already is used, and is enough where it is one mino
   );
 });
 
-Deno.test("a way that does not lead there is refused before its first step", () => {
+Deno.test("an upgrade without a complete path is refused before its first step", () => {
   assert.equal(
     way("3.4.45 3.4.45 3.4.45", "3.6", { archives: "3.5.12 3.6.17" }),
     "noProgram 3.5.32 or a later 3.5",
@@ -85,7 +85,7 @@ Deno.test("a way that does not lead there is refused before its first step", () 
   assert.equal(way("3.5.33 3.5.33 3.5.33", "4.1"), "version 4.1");
 });
 
-Deno.test("members go back one minor version at a time, from a patch that can", () => {
+Deno.test("etcd is downgraded one minor version at a time, from a patch that supports it", () => {
   const back = { back: true };
   assert.equal(way("3.7.4 3.7.4 3.7.4", "3.5", back), "n1 3.6.17 down, n2 3.6.17 down, n3 3.6.17 down");
   assert.equal(way("3.6.17 3.7.4 3.6.17", "3.6", back), "n2 3.6.17 down", "also where an upgrade has begun");
@@ -99,18 +99,18 @@ Deno.test("members go back one minor version at a time, from a patch that can", 
   assert.equal(way("3.5.33 3.5.33 3.5.33", "3.4", back), "downgrade 3.4", "etcd has no way back to 3.4");
 });
 
-Deno.test("a downgrade that nobody allowed is refused by name, also of one member and of a patch", () => {
+Deno.test("a downgrade without permission is refused, even for one member or a patch", () => {
   assert.equal(way("3.5.33 3.6.17 3.5.33", "3.5"), "downgrade 3.5");
   assert.equal(way("3.6.17 3.6.17 3.6.17", "3.6.11"), "downgrade 3.6.11");
 });
 
-Deno.test("the last member of a minor version takes away the way back; a patch never does", () => {
+Deno.test("the last member of a minor upgrade cannot be reverted, but that of a patch can", () => {
   assert.equal(way("3.6.17 3.6.17 3.5.33", "3.6"), "n3 3.6.17 last");
   assert.equal(way("3.6.17 3.5.33 3.5.33", "3.6"), "n2 3.6.17, n3 3.6.17");
   assert.equal(way("3.6.17 3.6.11 3.6.17", "3.6.17"), "n2 3.6.17");
 });
 
-Deno.test("a program that did not start on one member is for none, until it is another one", () => {
+Deno.test("a binary that failed on one member is installed on no other, until it changes", () => {
   const old = "3.5.33 3.5.33 3.5.33";
   const hash = "0".repeat(12);
   assert.equal(way(old, "3.6", { failed: `3.6.17 ${hash}` }), "failedBefore 3.6.17");
@@ -118,7 +118,7 @@ Deno.test("a program that did not start on one member is for none, until it is a
   assert.match(way(old, "3.6", { failed: `3.6.14 ${hash}` }), /^n1 3\.6\.17/);
 });
 
-Deno.test("packages need those of the version that runs as well, because that has to come back", () => {
+Deno.test("an upgrade by packages also needs the running version's packages, for a revert", () => {
   assert.equal(way("3.5.30 3.5.30 3.5.30", "3.5.33", { suffix: "deb" }), "noFormer 3.5.30");
   assert.match(way("3.5.12 3.5.12 3.5.12", "3.5.33", { suffix: "rpm" }), /^n1 3\.5\.33/);
   assert.match(way("3.5.30 3.5.30 3.5.30", "3.5.33"), /^n1 3\.5\.33/);

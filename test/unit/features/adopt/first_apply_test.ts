@@ -30,7 +30,7 @@ const planOf = (env: Readonly<Record<string, string>>, latched: boolean) => {
   return planService(service, t, { seen: i.seen, verdict: classify(i), memory: i.memory, wallMs: i.wallMs });
 };
 
-Deno.test("what is written beside the latches is told", () => {
+Deno.test("init reports what the first apply writes besides the latches", () => {
   const plan = planOf({}, false);
   assert.equal(onlyLatches(plan), true);
   assert.equal(
@@ -41,7 +41,7 @@ Deno.test("what is written beside the latches is told", () => {
   assert.equal(firstApplyText(planOf({}, true)), "the first `quorate apply` would change nothing");
 });
 
-Deno.test("a plan whose restarts come after its latches does not only latch", () => {
+Deno.test("init does not call a plan latch-only if restarts follow the latches", () => {
   assert.equal(onlyLatches(planOf({ ETCD_QUOTA_BACKEND_BYTES: "4294967296" }, false)), false);
 });
 

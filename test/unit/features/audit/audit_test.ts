@@ -93,7 +93,7 @@ Deno.test("a repair is automatic only if a scheduler runs and the policy permits
   );
 });
 
-Deno.test("an alert counts only if it would be sent", () => {
+Deno.test("the audit counts an alert as protection only if it would be sent", () => {
   for (
     const management of [{ alertsOn: undefined }, { alertsOn: ["change"] }, {
       broken: { alerts: problem },
@@ -103,7 +103,7 @@ Deno.test("an alert counts only if it would be sent", () => {
   }
 });
 
-Deno.test("a failed readiness check is no protection, and what has no answer stays unknown", () => {
+Deno.test("the audit counts a failed readiness check as unprotected, and an unanswered one as unknown", () => {
   const about = { check: "test", ...problem };
   const results = [
     { ...about, node: "n2", neededFor: ["repair"], result: "unknown" },
@@ -125,7 +125,7 @@ Deno.test("a spare that has failed the preflight of the last drill replaces nobo
   assert.equal(after("n5 (preflight)", "failed"), "handled");
 });
 
-Deno.test("two voters tolerate no failure", () => {
+Deno.test("the audit reports that two voters tolerate no failure", () => {
   assert.equal(repairs({ members: ["n1", "n2"] }), "dangerous dangerous dangerous");
 });
 

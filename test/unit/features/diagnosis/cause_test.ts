@@ -63,7 +63,7 @@ Deno.test("mixed versions are named once for the cluster, and before a checksum"
   });
 });
 
-Deno.test("a version that a healthy member has is no suspect", async () => {
+Deno.test("the diagnosis does not suspect a version that a healthy member also runs", async () => {
   const diagnoses = await diagnosed(
     { installed: "3.5.1", state: "healthy" },
     { installed: "3.4.2", state: "healthy" },
@@ -103,7 +103,7 @@ Deno.test("a setting does not explain why a member was stopped", async () => {
   );
 });
 
-Deno.test("the complaint of a running member is no cause", async () => {
+Deno.test("the diagnosis does not take a running member's logged complaint for the cause", async () => {
   const failed = { answers: logging("FATAL bad flag") };
   const diagnoses = await diagnosed({ state: "running", answers: logging("ERROR no peer") }, failed, failed);
   assert.equal(causeOf(diagnoses)?.evidence, 'Error on n2, n3: "FATAL bad flag".');

@@ -9,7 +9,7 @@ import { type Answers, differences, host, journal, NOW_MS, settings } from "./an
 const usual = (n: number, ...more: readonly string[]): Answers =>
   settings(`id=${n}`, `listen=10.0.0.${n}:7000`, "peers=n1,n2,n3", "tick=100", ...more);
 
-Deno.test("what differs between healthy peers by design is left out", () => {
+Deno.test("the diagnosis omits expected differences between healthy peers", () => {
   assert.deepEqual(differences(usual(3), usual), []);
   assert.deepEqual(differences(usual(3, "listen=10.0.0.1:7000"), usual), [
     "setting listen is 10.0.0.1:7000 in /etc/kv.conf (n1, n2: <own host>:7000)",
@@ -28,7 +28,7 @@ Deno.test("a difference that the healthy process had too comes after a new one",
   assert.match(second ?? "", /^setting a is 1 .*the same when last healthy/);
 });
 
-Deno.test("a host that gave no answer about a class lacks nothing of it", () => {
+Deno.test("the diagnosis reports nothing as missing in a category for which a host gave no answer", () => {
   assert.deepEqual(differences({}, usual), []);
   assert.match(differences(settings(), usual).join(), /not set/);
 });

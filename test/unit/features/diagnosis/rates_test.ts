@@ -96,7 +96,7 @@ Deno.test("a quota is named even if the peers have no CPU controller", async () 
   assert.match(cause, /CPU of n2: .* throttled it in 100% of the periods\.$/);
 });
 
-Deno.test("without a symptom, nothing is measured", async () => {
+Deno.test("the diagnosis measures no rates without a symptom", async () => {
   assert.deepEqual(await screenOf({}), { cause: "", slow: [], requests: 3 });
 });
 
@@ -112,7 +112,7 @@ Deno.test("short flushes, old or reset counters, late segments and a cut link do
   for (const n2 of harmless) assert.equal((await screenOf({ n2 }, N3)).cause, NOTHING);
 });
 
-Deno.test("what was not read is not called normal", async () => {
+Deno.test("the diagnosis does not report an unread rate as normal", async () => {
   const { cause } = await screenOf({ n1: { pressure: "" }, n3: "silent" }, N3);
   assert.equal(
     cause,
@@ -137,7 +137,7 @@ Deno.test("pressure on a host is no problem, and displaces no other cause", asyn
   assert.match((await screenOf({ n2: STALL }, explained)).cause, /missing. Probably the disk of n2/);
 });
 
-Deno.test("a connection that the first reading has missed does not count with its whole life", () => {
+Deno.test("the counters of a connection that the first reading missed are not counted from zero", () => {
   const asked = (clock: number, sockets: string) => ({
     code: 0,
     out: `@@ clock\n${clock}\n@@ sockets\n${sockets}`,
@@ -156,7 +156,7 @@ Deno.test("one late wake-up does not make a member slow", async () => {
   assert.equal((await screenOf({ n2: { threads: "7/schedstat:0 0>90000000 0>1" } }, N3)).cause, NOTHING);
 });
 
-Deno.test("a member is not blamed for a loss that its links do not pin on it", async () => {
+Deno.test("a member is not blamed for packet loss unless its links point to it", async () => {
   const lossy = socket(1, "retrans:0/0>9");
   const everywhere = await screenOf({ n2: { sockets: lossy }, n3: { sockets: lossy } });
   assert.match(everywhere.cause, /network between n1 and n2, n3:/);

@@ -10,7 +10,7 @@ const pass = (pace: Pace, now: number, isWell: boolean) => {
   return dueIn(pace, now);
 };
 
-Deno.test("a pass that does not end well is repeated soon, then later each time", () => {
+Deno.test("watch retries a failed pass soon, and then with growing delays", () => {
   const pace = new Pace(60_000);
   assert.deepEqual(
     [false, false, false, false, false, false, true, false].map((well) => pass(pace, 0, well)),
@@ -18,7 +18,7 @@ Deno.test("a pass that does not end well is repeated soon, then later each time"
   );
 });
 
-Deno.test("a member that flaps is answered later each time, and at once again after ten quiet minutes", () => {
+Deno.test("watch backs off for a flapping member, and resets the delay after ten quiet minutes", () => {
   const pace = new Pace(60_000);
   const delays = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 700].map((second) => {
     pass(pace, second * 1000, true);

@@ -41,7 +41,7 @@ Deno.test("the end of a member's start wakes no pass, but a freeze right after i
   assert.deepEqual(feed([0, 0]), ["quiet"]);
 });
 
-Deno.test("a new process is not compared with the former one, and an exit is no sign", () => {
+Deno.test("watch does not compare a new process's activity with the former one's, and ignores an exit", () => {
   const { feed } = member();
   feed(times(50, 90_000));
   assert.deepEqual(feed([0, 0, 0], { state: "" }), []);

@@ -58,7 +58,7 @@ function next(
 }
 const ids = (steps: readonly Step[]) => steps.map((s) => s.id).join(" ");
 
-Deno.test("a version that a broken-off run installed, and that never ran, gives way before anything else", () => {
+Deno.test("a version that an interrupted run installed but never started is reverted first", () => {
   const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   for (const version of ["3.8.0", "3.9.6"]) {
     const [, steps] = next("3.8.0 3.8.0 3.8.0", left, version);
@@ -68,7 +68,7 @@ Deno.test("a version that a broken-off run installed, and that never ran, gives 
   assert.match(ids(half), /^bring:n2 take-back:n2/);
 });
 
-Deno.test("it gives way also on a server that is to leave: no other could be restarted", () => {
+Deno.test("an unstarted version is also reverted on a leaving server, so that others can be restarted", () => {
   const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   for (const desired of [base.desired.filter((n) => n.name !== "n2"), target("n4", "n1 n2 n3 n4").desired]) {
     const [verdict, steps] = next("3.8.0 3.8.0 3.8.0", left, "3.9.6", { desired });
@@ -87,13 +87,13 @@ Deno.test("a server that works with its new version is recorded, also if the run
   }
 });
 
-Deno.test("after that, a crash puts no former version back", () => {
+Deno.test("a crash after a recorded upgrade does not restore the former version", () => {
   const [verdict, steps] = next("3.9.6 - 3.9.6", { process: "no", installed: "3.9.6" });
   assert.equal(verdict, "repairCrashed n2");
   assert.equal(steps.some((s) => s.undo !== undefined), false);
 });
 
-Deno.test("a way back that was broken off is gone to its end, also where the server hangs", () => {
+Deno.test("an interrupted revert is finished, even if the server hangs", () => {
   const details = { former: "3.8.0", age: "4000", back: "3.9.6 000000000000" };
   const [verdict, steps] = next("3.8.0 - 3.8.0", { process: "yes", installed: "3.8.0", details });
   assert.equal(verdict, "repairCrashed n2");
@@ -104,7 +104,7 @@ Deno.test("a way back that was broken off is gone to its end, also where the ser
   assert.ok(start.onlyIf, "a server that is healthy by then is not restarted");
 });
 
-Deno.test("if that version cannot be installed again, no other server is restarted", () => {
+Deno.test("no other server is restarted if the former version cannot be reinstalled", () => {
   const left: Node = { installed: "3.9.6", details: { former: "3.8.0" } };
   const tried = { attempts: { "repairConfig:n2": { count: 9, lastMs: 0 } } };
   assert.deepEqual(next("3.8.0 3.8.0 3.8.0", left, "3.9.6", { memory: tried }), ["refused S8 S26", []]);

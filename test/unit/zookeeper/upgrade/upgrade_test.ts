@@ -22,14 +22,14 @@ function way(running: string, wanted: string, archives = packages("3.8.0", "3.9.
   return due.reason?.kind === "unsupported" ? due.reason.what : "";
 }
 
-Deno.test("ZooKeeper goes from 3.8 to 3.9, and from patch to patch", () => {
+Deno.test("ZooKeeper is upgraded from 3.8 to 3.9, and between patches", () => {
   assert.equal(way("3.8.0 3.8.0 3.8.0", "3.9"), "n1 3.9.6, n2 3.9.6, n3 3.9.6");
   assert.equal(way("3.9.6 3.8.0 3.9.6", "3.9"), "n2 3.9.6");
   assert.equal(way("3.9.3 3.9.6 3.9.3", "3.9"), "", "any 3.9 will do");
   assert.equal(way("3.9.3 3.9.6 3.9.3", "3.9.6", packages("3.9.3", "3.9.6")), "n1 3.9.6, n3 3.9.6");
 });
 
-Deno.test("where no way leads there, all servers stay as they are", () => {
+Deno.test("no server is changed if there is no upgrade path to the configured version", () => {
   assert.equal(way("3.7.1 3.7.1 3.7.1", "3.9"), "path");
   assert.equal(way("3.9.6 3.9.6 3.9.6", "3.8"), "downgrade");
   assert.equal(way("3.9.6 3.9.6 3.9.6", "3.9.3", packages("3.9.3", "3.9.6")), "downgrade");
@@ -40,7 +40,7 @@ Deno.test("where no way leads there, all servers stay as they are", () => {
   assert.equal(way("3.8.0 3.8.0 3.8.0", "3.9", undefined, failed), "failedBefore");
 });
 
-Deno.test("an observer, whose version nobody knows, keeps no server from its upgrade", () => {
+Deno.test("an observer of unknown version does not block an upgrade", () => {
   const seen = seenAs("3.8.0 3.8.0 3.9.6");
   const observer = voterOn("n9", { role: "observer", node: undefined });
   const withIt = { ...seen, members: [...seen.members, observer] };
@@ -48,7 +48,7 @@ Deno.test("an observer, whose version nobody knows, keeps no server from its upg
   assert.deepEqual("rule" in due ? due.evidence : due.map((d) => d.node.name), ["n1", "n2"]);
 });
 
-Deno.test("of a server that is down it is said what is installed, not that it runs", () => {
+Deno.test("a stopped server's version is reported as installed, not as running", () => {
   const evidence = (n2: "healthy" | "unhealthy") => {
     const own = n2 === "healthy" ? { version: "3.9.6" } : { health: n2, version: undefined };
     const members = { n1: { version: "3.8.0" }, n2: own, n3: { version: "3.8.0" } };
@@ -64,7 +64,7 @@ Deno.test("of a server that is down it is said what is installed, not that it ru
 });
 
 for (const membership of ["dynamic", "static"] as const) {
-  Deno.test(`one server gets the packages, then restarts, and can go back: ${membership}`, () => {
+  Deno.test(`an upgrade installs the packages on one server, restarts it, and can be reverted: ${membership}`, () => {
     const service = bound(packages("3.8.0", "3.9.6"), membership);
     const steps = (running: string) => {
       const seen = seenAs(running);

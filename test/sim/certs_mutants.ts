@@ -19,8 +19,8 @@ export const certificateMutants: readonly Mutant[] = [
     "certificates are reissued before the operator has allowed it",
     "no client is locked out",
     "due_files.ts",
-    'if ((rotation?.phase ?? "trust") === "trust" && rootsOf(path',
-    "if (rotation === undefined && rootsOf(path",
+    "if (changesCa && !isPastTrustPhase(situation))",
+    "if (changesCa && rotationOf(situation) === undefined)",
   ),
   bug(
     "the clocks of the members are not checked",

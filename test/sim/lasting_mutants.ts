@@ -49,8 +49,8 @@ const etcdOnly: readonly Mutant[] = [
     invariant: "no snapshot comes from a member of the minority",
     edits: [edit(
       "src/playbook/standard/fence_latch_steps.ts",
-      "return able.find((m) => !m.leader) ??",
-      "return (leaving?.diverged ? leaving : undefined) ?? able.find((m) => !m.leader) ??",
+      "return candidates.find((member) => !member.leader) ??",
+      "return (leaving?.diverged ? leaving : undefined) ?? candidates.find((member) => !member.leader) ??",
     )],
   },
   {

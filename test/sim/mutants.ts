@@ -34,18 +34,18 @@ export const playbookMutants: readonly Mutant[] = [
     edits: [
       edit(
         "plugins/etcd/preflight/preflight.ts",
-        "given(peers.length > 0 && n",
-        "given(peers.length > 99 && n",
+        "given(peers.length > 0,",
+        "given(peers.length > 99,",
       ),
     ],
   },
   {
     name: "the data of a crashed member is set aside without a look at whose it is",
     edits: [playbook(
-      "...startOrRollBack(f.node, c)",
-      `q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
-        on: q.node(f.node), effect: { does: "nothing" }, idempotent: true,
-      }), ...startOrRollBack(f.node, c)`,
+      "...startOrRollBack(change.node, context)",
+      `q.step("away", q.run(sh\`mv \${change.options.etcd.dataDir} \${change.options.etcd.dataDir}.old\`), {
+        on: q.node(change.node), effect: { does: "nothing" }, idempotent: true,
+      }), ...startOrRollBack(change.node, context)`,
     )],
   },
   {
@@ -53,14 +53,20 @@ export const playbookMutants: readonly Mutant[] = [
     edits: [
       edit(
         "plugins/etcd/upgrade/phases.ts",
-        "given(isFirst(f), () => agreement",
-        "given(false, () => agreement",
+        "given(isFirst(change), () => waitForClusterVersion",
+        "given(false, () => waitForClusterVersion",
       ),
     ],
   },
   {
     name: "a member is downgraded before the data has the format of that version",
-    edits: [edit("plugins/etcd/upgrade/phases.ts", "(minor) => enableDowngrade(minor, f, c)", "() => []")],
+    edits: [
+      edit(
+        "plugins/etcd/upgrade/phases.ts",
+        "(minor) => enableDowngrade(minor, change, context)",
+        "() => []",
+      ),
+    ],
   },
   {
     name: "members are removed without a projection of the quorum",
@@ -74,9 +80,9 @@ export const playbookMutants: readonly Mutant[] = [
     name: "a learner is promoted before it has caught up",
     edits: [
       edit(
-        "src/playbook/standard/fence_latch_steps.ts",
-        "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
-        "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
+        "src/playbook/standard/start_steps.ts",
+        "step(`start-existing:${node.name}`, run(sh`quorate_start ${layout.unit}`), {",
+        "step(`start-existing:${node.name}`, run(sh`systemctl start --no-block ${layout.unit}`), {",
       ),
       edit(
         "plugins/etcd/learner_start.ts",
@@ -84,8 +90,8 @@ export const playbookMutants: readonly Mutant[] = [
         "sh`systemctl start --no-block ${unit}`",
       ),
       membership(
-        "wait(any(caughtUp(n), all(voter(n), healthy(n))))",
-        "wait(any(recorded(n), caughtUp(n), all(voter(n), healthy(n))))",
+        "wait(any(caughtUp(node), all(voter(node), healthy(node))))",
+        "wait(any(recorded(node), caughtUp(node), all(voter(node), healthy(node))))",
       ),
     ],
   },
@@ -115,7 +121,12 @@ const emptyOnesVote = zk("settings/drift")('"db.autocreate": "false"', '"db.auto
 const zookeeperBugs: readonly Mutant[] = [
   {
     name: "ZooKeeper: a server is added as a participant, not as an observer",
-    edits: [zkMembers('serverSpec(n, "observer", c.options)', 'serverSpec(n, "participant", c.options)')],
+    edits: [
+      zkMembers(
+        'serverSpec(node, "observer", context.options)',
+        'serverSpec(node, "participant", context.options)',
+      ),
+    ],
   },
   {
     name: "ZooKeeper: a wiped server is restarted with those that kept their data, where no quorum is held",
@@ -169,8 +180,8 @@ const zookeeperBugs: readonly Mutant[] = [
     name: "ZooKeeper: a server that joins gets the lowest id that nobody has now",
     edits: [
       zk("late_values")(
-        "  return next > lastId(o, seen) ? undefined : String(next);",
-        "  const free = Array.from({ length: lastId(o, seen) }, (_, i) => String(i + 1)).find((id) => seen.members.every((m) => m.id !== id));\n  return next > lastId(o, seen) ? undefined : free;",
+        "  return next > lastId(options, seen) ? undefined : String(next);",
+        "  const free = Array.from({ length: lastId(options, seen) }, (_, i) => String(i + 1)).find((id) => seen.members.every((member) => member.id !== id));\n  return next > lastId(options, seen) ? undefined : free;",
       ),
     ],
   },
@@ -185,8 +196,8 @@ const zookeeperBugs: readonly Mutant[] = [
       ),
       // Its node looks once more.
       zk("shared_steps")(
-        "sh`zk_start ${o.unit} ${o.dataDir} ${o.config}`",
-        "sh`quorate_start_own ${o.unit}`",
+        "sh`zk_start ${options.unit} ${options.dataDir} ${options.config}`",
+        "sh`quorate_start_own ${options.unit}`",
       ),
     ],
   },
@@ -209,12 +220,12 @@ const staticBugs: readonly Mutant[] = [
   {
     name: "static ZooKeeper: the next change begins although some have not got the list of the one before",
     edits: [
-      zk("static/server_list")("const list = hasTheList(seen, m);", 'const list = "yes" as string;'),
-      zk("static/preconditions")(" ?? unfinished(o, nodes, change, seen, among) ??", " ??"),
+      zk("static/server_list")("const list = hasTheList(seen, member);", 'const list = "yes" as string;'),
+      zk("static/preconditions")(" ?? unfinished(options, nodes, change, seen, among) ??", " ??"),
       zk("static/preconditions")("isDown(change, seen, among);", "undefined;"),
       zk("static/quorum_cost")(
-        "if (!shareQuorum(list, next, gone)) return",
-        "if (list.size < 0 && gone) return",
+        "if (!shareQuorum(list, next, neverVotes)) return",
+        "if (list.size < 0 && neverVotes) return",
       ),
     ],
   },
@@ -222,19 +233,19 @@ const staticBugs: readonly Mutant[] = [
     name:
       "static ZooKeeper: a dead member gives its seat up for a node that has not tried whether it can start",
     service: "worst",
-    edits: [zk("preflight/preflight")("given(peers.length > 0 && n", "given(peers.length > 99 && n")],
+    edits: [zk("preflight/preflight")("given(peers.length > 0 && host", "given(peers.length > 99 && host")],
   },
   {
     name: "static ZooKeeper: an id is taken over whose data was not seen to be put away",
     service: "worst",
     edits: [
       zk("static/server_list")(
-        'return f?.reached === true && f.process !== "unknown" && f.data.state === "present" &&',
-        'return f?.reached === true || f?.data.state === "present" &&',
+        'if (facts?.reached !== true || facts.process === "unknown") return false;',
+        "if (facts === undefined || facts.reached) return facts !== undefined;",
       ),
       zk("static/server_list")(
-        "return gone && !left && unseen(seen, nodes).length === 0;",
-        "return gone || left || id !== undefined;",
+        "return isRetiredEverywhere && !isStillInUse && unseen(seen, nodes).length === 0;",
+        "return isRetiredEverywhere || isStillInUse || id !== undefined;",
       ),
     ],
   },
@@ -264,8 +275,8 @@ export const cephMutants: readonly SeededMutant[] = [
     seed: 5,
     edits: [
       ceph("join_steps")(
-        'effect: starts(n, "existing", { votes: true }),',
-        'effect: starts(n, "existing"),',
+        'effect: starts(host, "existing", { votes: true }),',
+        'effect: starts(host, "existing"),',
       ),
       ceph("mod")('joinsAs: "voter",', 'joinsAs: "learner", caughtUp: () => "no",'),
       edit(
@@ -327,8 +338,8 @@ export const cephMutants: readonly SeededMutant[] = [
     way: "recover",
     edits: [
       ceph("recovery/steps")(
-        "buildStore(f.node, c), title)",
-        "sh`ceph-mon -i ${monitorOn(f.node, c.options)} --inject-monmap /run/map`, title)",
+        "buildStore(change.node, context), title)",
+        "sh`ceph-mon -i ${monitorOn(change.node, context.options)} --inject-monmap /run/map`, title)",
       ),
     ],
   },

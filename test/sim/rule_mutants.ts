@@ -76,15 +76,15 @@ export const ruleMutants: readonly RuleMutant[] = [
       'facts !== undefined && intentOf(facts).length > 0 &&\n    (facts.started === "none" || facts.data.state === "present")',
       "facts !== undefined",
     ),
-    phases('c.seen.nodes[n.name]?.started === "none");', 'c.seen.nodes[n.name]?.data.state === "empty");'),
+    phases('seen.nodes[node.name]?.started === "none");', 'seen.nodes[node.name]?.data.state === "empty");'),
     playbook(
-      "sh`etcd_start_new ${c.service}",
-      "sh`quorate_unmark ${c.service} started && etcd_start_new ${c.service}",
+      "sh`etcd_start_new ${context.service}",
+      "sh`quorate_unmark ${context.service} started && etcd_start_new ${context.service}",
     ),
     edit(
-      "src/playbook/standard/fence_latch_steps.ts",
-      '    effect: starts(n, "new"),\n    unless: markedStarted(n),',
-      '    effect: starts(n, "new"),\n    idempotent: true,',
+      "src/playbook/standard/start_steps.ts",
+      '    effect: starts(node, "new"),\n    unless: markedStarted(node),',
+      '    effect: starts(node, "new"),\n    idempotent: true,',
     ),
   ),
   mutant(
@@ -146,8 +146,8 @@ export const ruleMutants: readonly RuleMutant[] = [
       '  return facts.data.state !== "present" && facts.reached;',
     ),
     standard(
-      "isBlank ? dataBlank(n) : dataEmpty(n)",
-      "any(dataEmpty(n), not(dataEmpty(n)), not(quorumHeld), quorumHeld)",
+      "isBlank ? dataBlank(node) : dataEmpty(node)",
+      "any(dataEmpty(node), not(dataEmpty(node)), not(quorumHeld), quorumHeld)",
     ),
     standard(" * @module\n */", ' * @module\n */\nimport { any, not } from "../dsl/probe.ts";'),
   ),
@@ -228,10 +228,11 @@ export const ruleMutants: readonly RuleMutant[] = [
       'if (member !== undefined && member.name !== "" && member.caughtUp === "yes") return undefined;',
       "if (member !== undefined) return undefined;",
     ),
-    membership("wait(any(caughtUp(n), all(voter(n), healthy(n))))", "wait(recorded(n))"),
-    shared(
-      "step(`start-existing:${n.name}`, run(sh`quorate_start ${k.unit}`), {",
-      "step(`start-existing:${n.name}`, run(sh`systemctl start --no-block ${k.unit}`), {",
+    membership("wait(any(caughtUp(node), all(voter(node), healthy(node))))", "wait(recorded(node))"),
+    edit(
+      "src/playbook/standard/start_steps.ts",
+      "step(`start-existing:${node.name}`, run(sh`quorate_start ${layout.unit}`), {",
+      "step(`start-existing:${node.name}`, run(sh`systemctl start --no-block ${layout.unit}`), {",
     ),
     edit(
       "plugins/etcd/learner_start.ts",
@@ -278,8 +279,11 @@ export const ruleMutants: readonly RuleMutant[] = [
       "unpreparedJoin, ",
       "",
     ),
-    phases(": op.stage(f.node, c, f),", ": [],"),
-    phases("...op.start(f.node, c, f),", "...op.stage(f.node, c, f), ...op.start(f.node, c, f),"),
+    phases(": operations.stage(change.node, context, change),", ": [],"),
+    phases(
+      "...operations.start(change.node, context, change),",
+      "...operations.stage(change.node, context, change), ...operations.start(change.node, context, change),",
+    ),
   ),
   mutant(
     "S12",
@@ -287,8 +291,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/golden/plan_test.ts", "test/unit/plan"],
     edit(
       "plugins/etcd/late_values.ts",
-      "      return initialCluster(seen, namesFor(key, o));",
-      '      return desired.map((n) => `${n.name}=http://${n.address}:2380`).join(",");',
+      "      return initialCluster(seen, namesFor(key, options));",
+      '      return desired.map((node) => `${node.name}=http://${node.address}:2380`).join(",");',
     ),
   ),
   beyond(
@@ -316,8 +320,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     "data is deleted instead of set aside",
     ["test/local/node/fence_test.ts", "test/golden/plan_test.ts"],
     shared(
-      "sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark",
-      "sh`rm -rf -- ${k.dataDir} && quorate_unmark",
+      "sh`${setAsideCommand(whose, layout)} && quorate_unmark",
+      "sh`rm -rf -- ${layout.dataDir} && quorate_unmark",
     ),
   ),
   mutant(
@@ -330,13 +334,13 @@ export const ruleMutants: readonly RuleMutant[] = [
       ': seen.state === "held" ? undefined : forbidsSetAside(seen, effect.node);',
     ),
     playbook(
-      "...startOrRollBack(f.node, c)",
-      `q.fence(f.node, layout(contextOf(f))),
-      q.step("away", q.run(sh\`mv \${f.options.etcd.dataDir} \${f.options.etcd.dataDir}.old\`), {
-        on: q.node(f.node), effect: { does: "setsAside", node: f.node.name, whose: "any" }, idempotent: true,
+      "...startOrRollBack(change.node, context)",
+      `q.fence(change.node, layout(contextOf(change))),
+      q.step("away", q.run(sh\`mv \${change.options.etcd.dataDir} \${change.options.etcd.dataDir}.old\`), {
+        on: q.node(change.node), effect: { does: "setsAside", node: change.node.name, whose: "any" }, idempotent: true,
       }),
-      q.stageNode(f.node, layout(contextOf(f))),
-      ...startOrRollBack(f.node, c)`,
+      q.stageNode(change.node, layout(contextOf(change))),
+      ...startOrRollBack(change.node, context)`,
     ),
   ),
   mutant(
@@ -349,12 +353,12 @@ export const ruleMutants: readonly RuleMutant[] = [
     ),
     rules("s15_set_aside")('if (facts.process !== "no") {', 'if (facts.process === "unknown") {'),
     shared(
-      "fenceForGood(at, seen, k), ...given(isOwn, () => [setAside(at, m.id, k)])",
-      "...given(isOwn, () => [setAside(at, m.id, k)]), fenceForGood(at, seen, k)",
+      "fenceForGood(node, seen, layout), ...given(isOwnData, () => [setAside(node, member.id, layout)])",
+      "...given(isOwnData, () => [setAside(node, member.id, layout)]), fenceForGood(node, seen, layout)",
     ),
     shared(
-      "sh`quorate_set_aside ${k.dataDir} ${whose} ${k.diskId} ${k.unit} ${k.process} && quorate_unmark",
-      "sh`mv ${k.dataDir} ${k.dataDir}.old && quorate_unmark",
+      "sh`${setAsideCommand(whose, layout)} && quorate_unmark",
+      "sh`mv ${layout.dataDir} ${layout.dataDir}.old && quorate_unmark",
     ),
     rules("s15_set_aside")(
       "if (seen.members.some((member) => member.id === memberId)) {",
@@ -365,7 +369,10 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S17",
     "who was removed is not put away",
     ["test/golden/plan_test.ts", ...engine],
-    shared("fenceForGood(at, seen, k), ...given(isOwn, () => [setAside(at, m.id, k)])", ""),
+    shared(
+      "fenceForGood(node, seen, layout), ...given(isOwnData, () => [setAside(node, member.id, layout)])",
+      "",
+    ),
     edit("src/classify/finders.ts", "  findRetirees,\n", ""),
   ),
   beyond(
@@ -381,7 +388,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     "S3",
     "a host whose recorded disk is not mounted counts as reinstalled",
     ["test/unit/machines"],
-    edit("src/classify/reinstalled.ts", "if (why !== undefined) return", 'if (why === "") return'),
+    edit("src/classify/reinstalled.ts", 'if (why !== undefined) return { needs: "operator", why };', ""),
   ),
   beyond(
     "S3",
@@ -413,7 +420,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/unit/machines"],
     edit(
       "src/classify/replaced_line.ts",
-      "target.desired.length < last.desired.length || successors.length < leaving.length",
+      "listed.length < last.desired.length || successors.length < leaving.length",
       "false",
     ),
   ),
@@ -469,7 +476,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (backup) checks.push(missingSnapshot);",
       "",
     ),
-    standard("return given(s.backup && from !== undefined", "return given(!s.backup && from !== undefined"),
+    standard("context.backup && from !== undefined", "!context.backup && from !== undefined"),
   ),
   beyond(
     "S18",

@@ -15,17 +15,11 @@ import type { Member, Observation, Target } from "../model/observation.ts";
 import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Store } from "../model/store.ts";
 import type { ExistingBackups } from "../model/existing_backups.ts";
+import type { Clock } from "./clock.ts";
 import type { Leases } from "./lease.ts";
 import type { Checks } from "./facts/node_checks.ts";
 
-export interface Clock {
-  /** Monotonic, in milliseconds. */
-  now(): number;
-  /** The wall clock, milliseconds since 1970. */
-  wall(): number;
-  /** Resolves early when `signal` aborts. */
-  sleep(ms: number, signal?: AbortSignal): Promise<void>;
-}
+export type { Clock };
 
 /** Notes on the nodes that say when a manager last saw a member return. Neither method fails. */
 export interface ReturnNotes {

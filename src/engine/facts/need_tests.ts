@@ -17,7 +17,7 @@ import { run as running, step } from "../../playbook/dsl/step.ts";
 import { node as onNode } from "../../playbook/dsl/where.ts";
 import type { ServiceRun } from "../outside.ts";
 import { preflightRefusal } from "../steps/failed_preflight.ts";
-import { filledIn, script } from "../steps/step_context.ts";
+import { filledIn, script } from "../steps/command_text.ts";
 import { runInTurn } from "./batch.ts";
 
 const TIMEOUT_MS = 20_000;

@@ -19,7 +19,7 @@ import { readAsks, readCheck, unreached } from "../../node/parse.ts";
 import { NEEDS_FULL_CHECK } from "../../node/short_check.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import type { Asks, Service, Surveyed } from "../../playbook/contract/plugin.ts";
-import type { Clock } from "../outside.ts";
+import type { Clock } from "../clock.ts";
 import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "./write_paths.ts";
 import { type Reading, StableReadings } from "./stable_reading.ts";

@@ -32,12 +32,17 @@ interface Written {
   readonly settings: Settings;
 }
 
+function nodeToAsk(change: Change): HostNode | undefined {
+  if (change.case === "bootstrap") return change.nodes[0];
+  return "node" in change ? change.node : undefined;
+}
+
 function writtenBy(
   { service, target, outside }: ServiceRun,
   change: Change,
   seen: Observation,
 ): readonly Written[] {
-  const node = change.case === "bootstrap" ? change.nodes[0] : "node" in change ? change.node : undefined;
+  const node = nodeToAsk(change);
   if (!node || !outside.ask || target.policy.skipStartCheck) return [];
   const present = seen.nodes[node.name]?.settings ?? {};
   return settingsTestsOf(placedOn(service, node)).flatMap((test) => {

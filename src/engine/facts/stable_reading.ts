@@ -6,7 +6,7 @@
  */
 import type { NodeFacts } from "../../model/node.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
-import type { Clock } from "../outside.ts";
+import type { Clock } from "../clock.ts";
 
 const PAUSE_MS = 500;
 const MOST_REPEATS = 10;

@@ -21,7 +21,7 @@ import type { AppliedEffect, FactCache } from "./fact_cache.ts";
 import { pollPause } from "./poll_pause.ts";
 import { Refresher } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
-import { filledIn, script } from "../steps/step_context.ts";
+import { filledIn, script } from "../steps/command_text.ts";
 import { CurrentObservation, type Included } from "./current_observation.ts";
 import { type Scope, scopeOfProbe, unsettledNodes } from "./refresh_scope.ts";
 

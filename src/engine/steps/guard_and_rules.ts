@@ -24,7 +24,8 @@ import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { pollPause } from "../facts/poll_pause.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { scopeOfEffect } from "../facts/refresh_scope.ts";
-import { earlyEnd, type Execution, filledIn, type StepEnd } from "./step_context.ts";
+import { filledIn } from "./command_text.ts";
+import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 
 export const VERIFY_MS = 10_000;
 /** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */

@@ -8,7 +8,8 @@ import type { Judgement } from "../../playbook/contract/plugin.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { REFUSES } from "./failed_preflight.ts";
-import { type Execution, filledIn, script } from "./step_context.ts";
+import { filledIn, script } from "./command_text.ts";
+import type { Execution } from "./step_context.ts";
 
 /** Facts can be much longer than messages. Kafka describes a million partitions in 90 MB of hex. */
 const MAX_OUTPUT = 128 * 1024 ** 2;

@@ -9,7 +9,7 @@ import type { Observation } from "../../model/observation.ts";
 import { resolveWhere } from "../../playbook/dsl/late_values.ts";
 import { type Acting, withInputText } from "../../playbook/dsl/step.ts";
 import type { ServiceRun } from "../outside.ts";
-import { filledIn, script } from "./step_context.ts";
+import { filledIn, script } from "./command_text.ts";
 
 /** A command and the node that it runs on. */
 export interface InputCommand {

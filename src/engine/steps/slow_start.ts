@@ -10,7 +10,8 @@ import type { Failure, StepName } from "../../model/event.ts";
 import type { Reply } from "../../model/fleet.ts";
 import { placedAt } from "../../playbook/contract/placement.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
-import { type Execution, leaseForbids, script, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
+import { script } from "./command_text.ts";
+import { type Execution, leaseForbids, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
 import { rollsBack, Waiting } from "./waiting.ts";
 
 /** EX_TEMPFAIL of sysexits.h. Neither systemctl nor `timeout` exits with this code. */

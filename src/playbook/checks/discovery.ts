@@ -93,7 +93,8 @@ function stoppedCandidates(asks: Asks, { unit }: Wishes): readonly StoppedUnit[]
   const all = stoppedUnitsOf(asks);
   const wanted = all.filter((one) => one.isWanted);
   if (unit !== undefined) return all.filter((one) => one.unit === unit || one.unit === `${unit}.service`);
-  return processesOf(asks).length > 0 ? [] : wanted.length > 0 ? wanted : all;
+  if (processesOf(asks).length > 0) return [];
+  return wanted.length > 0 ? wanted : all;
 }
 
 /** The process that a system-wide unit runs or would run, or the reason why none can be adopted. */
@@ -179,9 +180,9 @@ export function sameOn<H extends { readonly name: string }, T extends string | n
   of: (host: H) => T | undefined,
   stop: (values: string) => void,
 ): T | undefined {
-  const known = hosts.flatMap((h) => {
-    const value = of(h);
-    return value === undefined ? [] : [{ name: h.name, value }];
+  const known = hosts.flatMap((host) => {
+    const value = of(host);
+    return value === undefined ? [] : [{ name: host.name, value }];
   });
   if (new Set(known.map((k) => k.value)).size > 1) stop(known.map((k) => `${k.name} ${k.value}`).join(", "));
   return known[0]?.value;

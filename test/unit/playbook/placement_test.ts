@@ -1,7 +1,7 @@
 /** A service whose units and directories are called after their nodes is looked for, locked and served by those names. */
 import assert from "node:assert/strict";
 import { nodeLocks } from "../../../src/engine/node_locks.ts";
-import { script } from "../../../src/engine/steps/step_context.ts";
+import { script } from "../../../src/engine/steps/command_text.ts";
 import type { SessionReply } from "../../../src/model/fleet.ts";
 import { checkScript } from "../../../src/node/check.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";

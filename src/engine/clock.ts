@@ -1,0 +1,14 @@
+/**
+ * The time, as the engine reads it. The simulator supplies its own.
+ *
+ * @module
+ */
+
+export interface Clock {
+  /** Monotonic, in milliseconds. */
+  now(): number;
+  /** The wall clock, milliseconds since 1970. */
+  wall(): number;
+  /** Resolves early when `signal` aborts. */
+  sleep(ms: number, signal?: AbortSignal): Promise<void>;
+}

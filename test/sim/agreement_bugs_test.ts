@@ -27,7 +27,7 @@ const bugs: readonly Mutant[] = [
   bug(
     "an alert has no next action",
     invariants.alert,
-    "alerts/message",
+    "alerts/sentences",
     "{ ...assessment, problems:",
     "{ ...assessment, ways: [], problems:",
   ),

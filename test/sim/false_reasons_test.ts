@@ -43,8 +43,8 @@ const lies: readonly Mutant[] = [
     service: "zookeeper",
     edits: [{
       file: "src/playbook/standard/next_member_to_upgrade.ts",
-      find: "const down = minorOf(version) > minor ||",
-      plant: "const down = minorOf(version) > 0 ||",
+      find: "const isDowngrade = minorOf(version) > wanted.minor ||",
+      plant: "const isDowngrade = minorOf(version) > 0 ||",
     }],
   },
 ];

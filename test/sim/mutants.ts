@@ -244,8 +244,8 @@ const staticBugs: readonly Mutant[] = [
         "if (facts === undefined || facts.reached) return facts !== undefined;",
       ),
       zk("static/server_list")(
-        "return isRetiredEverywhere && !isStillInUse && unseen(seen, nodes).length === 0;",
-        "return isRetiredEverywhere || isStillInUse || id !== undefined;",
+        "return isRetiredEverywhere && !isStillInUse && ",
+        "return id !== undefined || ",
       ),
     ],
   },

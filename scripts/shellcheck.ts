@@ -5,23 +5,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { must } from "../lab/process.ts";
-
-/** Files that are older than this check, and have findings. Remove a file once it passes; add none. */
-const EXEMPT: readonly string[] = [
-  "bench/hand.sh",
-  "plugins/ceph-mon/preflight/isolated_monitor.sh",
-  "plugins/ceph-mon/preflight/preflight.sh",
-  "plugins/etcd/check/comparison.sh",
-  "plugins/etcd/check/disk_identity.sh",
-  "plugins/etcd/check/gateway.sh",
-  "plugins/zookeeper/check/check.sh",
-  "plugins/zookeeper/check/sasl_login.sh",
-  "plugins/zookeeper/preflight/preflight.sh",
-  "plugins/zookeeper/recovery/recovery.sh",
-  "plugins/zookeeper/restart.sh",
-  "test/fleets/zookeeper-environment/root/opt/kafka/bin/zookeeper-server-start.sh",
-  "test/fleets/zookeeper-release/root/opt/zookeeper/bin/zkEnv.sh",
-];
+import { EXEMPT } from "./shellcheck_exempt.ts";
 
 Deno.chdir(fileURLToPath(new URL("../", import.meta.url)));
 const found = await must([

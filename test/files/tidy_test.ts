@@ -1,9 +1,13 @@
-/** No import cycle at run time, and no export that nothing uses. */
+/** No import cycle, no type name with two meanings, and no export that nothing uses. */
 import assert from "node:assert/strict";
 import { codeOf, files, filesIn, imports, importsOf } from "./imports.ts";
 
-Deno.test("no files import each other in a cycle at run time", () => {
-  const next = Map.groupBy(imports.filter((i) => !i.typeOnly && !i.lazy), (i) => i.from);
+Deno.test("no files import each other in a cycle", () => {
+  // The simulated world, its hosts and its services refer to each other's types.
+  const counted = imports.filter(({ from, typeOnly, lazy }) =>
+    !lazy && !(typeOnly && from.startsWith("src/sim/"))
+  );
+  const next = Map.groupBy(counted, (i) => i.from);
   const done = new Set<string>();
   const cycles: string[] = [];
   const visit = (file: string, path: readonly string[]): void => {
@@ -14,6 +18,15 @@ Deno.test("no files import each other in a cycle at run time", () => {
   };
   files.forEach((file) => visit(file, []));
   assert.deepEqual(cycles, []);
+});
+
+Deno.test("no two files export a type under the same name", () => {
+  const names = files.flatMap((file) =>
+    codeOf(file).match(/(?<=^export (?:type|interface|class) )\w+/gm) ?? []
+  );
+  const repeated = new Set(names.filter((name, at) => names.indexOf(name) !== at));
+  // Each plugin has its Bound and its Context. Both types named Subject are released.
+  assert.deepEqual(repeated, new Set(["Bound", "Context", "Subject"]));
 });
 
 /** What playbooks and plugins import. */

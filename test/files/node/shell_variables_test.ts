@@ -1,0 +1,44 @@
+/** Each shell function declares the variables that it gets from elsewhere; see CONTRIBUTING.md. */
+import assert from "node:assert/strict";
+import { existsSync, globSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { EXEMPT } from "../../../scripts/shellcheck_exempt.ts";
+import { functionsIn } from "./shell_variables.ts";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+const functions = globSync("{src,plugins}/**/*.sh", { cwd: root }).flatMap((file) =>
+  functionsIn(Deno.readTextFileSync(`${root}${file}`)).map((found) => ({ ...found, file }))
+);
+const checked = functions.filter(({ file }) => !EXEMPT.includes(file));
+
+Deno.test("functionsIn() finds inputs in quotes, arithmetic and here-documents, but not in awk programs", () => {
+  const [found] = functionsIn(`# Reads: dir, count (from outer); unit (from the caller).
+sample() {
+  own="$dir/$1" && read -r line
+  for each in $((count + 1)); do awk '{ print $field }' "$HOME/$own$each$line"; done
+  cat <<END
+\${unit%.service}
+END
+}`);
+  assert.deepEqual(found?.inputs, ["count", "dir", "unit"]);
+  assert.deepEqual(found?.declared.map(({ source }) => source), ["outer", "outer", "the caller"]);
+});
+
+Deno.test("the Reads: lines of each shell function list exactly its inputs", () => {
+  assert.ok(checked.length > 500);
+  const wrong = checked.filter(({ inputs, declared }) =>
+    inputs.join() !== declared.map(({ variable }) => variable).toSorted().join()
+  );
+  assert.deepEqual(wrong.map(({ file, name, inputs }) => `${file}: ${name} reads [${inputs}]`), []);
+});
+
+Deno.test("a Reads: line names only files that exist, and functions that set the variable", () => {
+  const isValid = (variable: string, source: string) => {
+    if (source === "the caller") return true;
+    if (source.includes("/")) return existsSync(`${root}${source}`);
+    return functions.some(({ name, assigned }) => name === source && assigned.includes(variable));
+  };
+  const wrong = checked.flatMap(({ declared }) => declared)
+    .filter(({ variable, source }) => !source.split(" or ").every((each) => isValid(variable, each)));
+  assert.deepEqual(wrong, []);
+});

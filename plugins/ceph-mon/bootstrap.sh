@@ -10,6 +10,7 @@ ceph_trace() (
 )
 
 # FILE: creates a key that belongs to the user ceph.
+# Reads: ceph_work (from ceph_work).
 ceph_new_key() (
 	ceph_work && ceph-authtool --create-keyring "$ceph_work/new" --gen-key -n mon. --cap mon 'allow *' >/dev/null &&
 		ceph_put "$1" <"$ceph_work/new"
@@ -17,6 +18,7 @@ ceph_new_key() (
 
 # SERVICE NAME ADDRESSES…: creates the key and the first monmap of a new storage cluster, in the format of `ceph_hand`. No
 # monitor has started yet, so it may replace earlier ones.
+# Reads: ceph_work (from ceph_work).
 ceph_found() (
 	umask 077
 	service=$1

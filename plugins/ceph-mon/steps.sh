@@ -25,6 +25,7 @@ ceph_in_quorum() {
 # WHAT [ELECTION]: logs WHAT in the cluster, and fails unless the quorum is still that of ELECTION (default: the present
 # one). The write needs every monitor of the quorum, so it detects one that has just failed. A removal would not, because
 # Ceph answers it before the commit.
+# Reads: ceph_election (from ceph_in_quorum); ceph_of, ceph_own (from ceph_do or ceph_is_spare).
 ceph_all_answer() {
 	ceph_before=${2:-$ceph_election}
 	ceph_ask "$ceph_own" "$ceph_of" 8 log "Quorate $1" >/dev/null
@@ -38,6 +39,7 @@ ceph_all_answer() {
 
 # ID MONITORS [ELECTION]: succeeds if the local monitor may stop: it is in no quorum, or the whole quorum of ELECTION
 # answers.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 ceph_is_spare() {
 	[ "${quorate_waited:-0}" -eq 0 ] && ceph_in_quorum "$1" || return 0
 	ceph_own=$1 ceph_of=$2
@@ -51,6 +53,7 @@ ceph_is_spare() {
 
 # ID OTHER ADDRESSES: prepares ID to resume its join, after OTHER has added it to the monmap. Its store must list no third
 # monitor, with which it could form another cluster.
+# Reads: ceph_conf (from ceph_lend_conf); ceph_work (from ceph_work); quorate_waited (from src/engine/steps/step_context.ts).
 ceph_rejoin() (
 	[ "${quorate_waited:-0}" -eq 0 ] || exit 0
 	dir=/var/lib/ceph/mon/ceph-$1
@@ -69,6 +72,7 @@ ceph_rejoin() (
 # MONITORS [WITHOUT]: prints the newest map and the key of the monitors, in base64, a line each; `-` if they run without cephx and have
 # no key. Only a quorum gives the map. It must have been formed without the monitor WITHOUT: for some seconds after a death the others
 # still answer as the quorum of before.
+# Reads: ceph_keyring (from ceph_ask); ceph_work (from ceph_work).
 ceph_hand() (
 	umask 077
 	ceph_work && ceph_user && ceph_share map || exit
@@ -131,6 +135,7 @@ ceph_bare() {
 }
 
 # SERVICE DIR: writes the id of a new store into the latch, so that the next check accepts that store.
+# Reads: ceph_store (from ceph_store).
 ceph_relatch() {
 	[ -e "/var/lib/quorate/$1/latch" ] || return 0
 	ceph_store "$2" >/dev/null && sed "/^store=/d;\$a store=$ceph_store" "/var/lib/quorate/$1/latch" |
@@ -146,6 +151,7 @@ ceph_joined() {
 
 # ID ADDRESSES: makes an empty store of the cluster whose map and key come on standard input. It has no vote before it has copied
 # the others' data, as long as they hold the quorum: so this is done only when they have just given the map.
+# Reads: ceph_work (from ceph_work).
 ceph_make() (
 	umask 077
 	dir=/var/lib/ceph/mon/ceph-$1
@@ -172,6 +178,7 @@ ceph_make() (
 )
 
 # Describes the copied store: its last commit, the release, the monitors, and the size and epoch of its OSD map.
+# Reads: ceph_work (from ceph_work).
 ceph_about() {
 	last=$(ceph_number paxos last_committed) && map=$(ceph_number monmap last_committed) && ceph_key monmap "$map" || return
 	printf 'version=%s\n' "$last"
@@ -182,6 +189,7 @@ ceph_about() {
 
 # Prints how many entries of config-key and of the config database the copied store has. The rest of a store shrinks and grows with
 # Ceph's own trimming, and so do reports of crashes and devices. The history of the config outlives what was deleted.
+# Reads: ceph_work (from ceph_work).
 ceph_entries() {
 	ceph_tool list mon_config_key >"$ceph_work/keys" 2>/dev/null || return 0
 	sed -nE 's/%2[fF]/\//g;s/^mon_config_key[[:blank:]]//p' "$ceph_work/keys" | grep -cvE '^(config-history|device|mgr/crash)/' || :
@@ -217,6 +225,7 @@ ceph_has_room() {
 # ID FILE [CONTENTS]: archives a copy of the store, with the description that recovery/snapshot.ts reads. The copy of a
 # running store is consistent if the list of its files has not changed meanwhile. The file CONTENTS gets the number of
 # entries.
+# Reads: ceph_free, ceph_need (from ceph_has_room).
 ceph_backup() (
 	umask 077
 	store=/var/lib/ceph/mon/ceph-$1 to=${2%/*} part=$2.part

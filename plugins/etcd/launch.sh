@@ -1,6 +1,7 @@
 # Finds the directories of a start, for the start guard.
 
 # FLAG VARIABLE: prints a setting. A config file replaces all flags and variables. Reads: etcd_start_file.
+# Reads: etcd_start_file (from start_directories).
 etcd_start_setting() {
 	if [ -n "$etcd_start_file" ]; then
 		start_settings "$etcd_start_file" | start_value "$1"

@@ -2,6 +2,7 @@
 
 # UNIT DIR CLIENT: quorate_start. A learner that has loaded the leader's snapshot, and only waits for that timeout, is started again.
 # CLIENT is etcdctl for one voter.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 etcd_start_learner() {
 	# A learner that has a log already was started before, and what its files show may be old.
 	[ "${quorate_waited:-0}" -eq 0 ] && [ ! -e "$2/member" ] || { quorate_start "$1"; return; }

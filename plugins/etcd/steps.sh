@@ -7,6 +7,7 @@ etcd_unit() {
 }
 
 # SERVICE UNIT DIR BINARY: quorate_stage, if etcd is installed.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_stage() {
 	command -v "$4" >/dev/null || { quorate_fail "there is no $4 here: install etcd"; return 1; }
 	quorate_clear_remains "$3" etcd_disk_id "$2" etcd 'member/*' || return

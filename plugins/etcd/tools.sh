@@ -2,6 +2,8 @@
 # shellcheck disable=SC2016,SC2086 # quorate_become is a list of words.
 
 # ARGUMENT…: takes the place of the binary in every command. It runs in the network of the process etcd_network, if that is set.
+# Reads: etcd_by_flags (from plugins/etcd/tasks/client.ts); etcd_network (from etcd_replay or etcd_verify).
+# Reads: quorate_tool (from quorate_find_tool).
 etcdctl() (
 	quorate_become=''
 	! quorate_find_tool etcdctl || quorate_user_for "$quorate_tool"
@@ -47,6 +49,7 @@ etcd_run() (
 )
 
 # Sets etcd_tool to the path of a tool that restores snapshots. etcdctl cannot do that any more since 3.6.
+# Reads: quorate_tool (from quorate_find_tool).
 etcd_restorer() {
 	unset ETCDCTL_API
 	for etcd_tool in etcdutl etcdctl; do
@@ -57,11 +60,13 @@ etcd_restorer() {
 }
 
 # Prints the help text of that tool.
+# Reads: etcd_tool (from etcd_restorer).
 etcd_restore_flags() {
 	etcd_run 60 "$etcd_tool" snapshot restore --help 2>&1
 }
 
 # FILE DIR FLAG…: restores a snapshot into DIR/data. FILE and the new DIR are in directories of root.
+# Reads: etcd_tool (from etcd_restorer); quorate_become (from quorate_user_for).
 etcd_restore() (
 	file=$1 to=$2
 	shift 2
@@ -71,6 +76,7 @@ etcd_restore() (
 )
 
 # SECONDS FILE: reads all pages of a database. 125: the test could not begin.
+# Reads: etcd_tool (from etcd_restorer); quorate_become (from quorate_user_for); quorate_lent (from quorate_lend_text).
 etcd_test_database() (
 	quorate_user_for "$etcd_tool"
 	quorate_open "$2" || exit 125
@@ -85,6 +91,7 @@ etcd_test_database() (
 
 # Prints `:` and the folder of the tools for the end of the PATH, if only root can change that folder and the targets of its links.
 # Another user could add a program of any name, which root would run.
+# Reads: quorate_tools (from plugins/etcd/tools_dir.ts).
 etcd_trusted_tools() (
 	case $quorate_tools in *:*) exit 0 ;; esac
 	[ -d "$quorate_tools" ] || exit 0

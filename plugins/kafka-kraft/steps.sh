@@ -21,12 +21,14 @@ kafka_find_user() {
 }
 
 # COMMAND…: runs it as that user, who may own Kafka's directories.
+# Reads: quorate_become (from quorate_unit_user or quorate_user_for).
 kafka_as_user() {
 	# shellcheck disable=SC2086
 	$quorate_become "$@"
 }
 
 # UNIT HOME: chooses the user that runs Kafka's tools, and sets kafka_java to their JAVA_HOME, if the unit has one.
+# Reads: quorate_tool (from quorate_find_tool).
 kafka_tool_user() {
 	quorate_service_unit=$1 kafka_java=$(kafka_java_home "$1")
 	quorate_find_tool "${kafka_java:+$kafka_java/bin/}java"
@@ -35,6 +37,7 @@ kafka_tool_user() {
 }
 
 # WORK COMMAND…: runs a tool as that user. WORK is a folder in one of root's, which that user gets for its log.
+# Reads: kafka_java (from kafka_tool_user).
 kafka_run_tool() {
 	kafka_work=$1
 	shift
@@ -43,6 +46,8 @@ kafka_run_tool() {
 
 # UNIT DIR: after kafka_find_user, creates a directory that the properties name. A user that can edit them could name any path, so root
 # creates it for that user only on an empty disk.
+# Reads: kafka_config (from the caller); kafka_user (from kafka_find_user); quorate_become (from quorate_unit_user).
+# Reads: quorate_near (from quorate_near).
 kafka_topic_dir() {
 	kafka_site
 	quorate_near "$2" || return
@@ -78,6 +83,7 @@ kafka_properties() (
 )
 
 # Gives $line, which sets $key, the value of $word.
+# Reads: cr, key, word (from kafka_properties).
 kafka_set_line() {
 	rest=${line#*"$key"} && rest=${rest%"$cr"}
 	value=${rest#"${rest%%[![:blank:]]*}"} && value=${value#[=:]} && value=${value#"${value%%[![:blank:]]*}"}

@@ -44,6 +44,7 @@ zk_has_server() {
 
 # Prints the credentials for ZooKeeper's shell. JLine 3, which Apache's releases have since 3.8.6 and 3.9.5, removes one level of
 # backslashes.
+# Reads: zk_auth (from zk_replay); zk_classes (from zk_near).
 zk_credentials() {
 	if zk_find_jar "$zk_classes" 'jline-3*.jar' >/dev/null; then quorate_read "$zk_auth" | sed 's/\\/&&/g'; else quorate_read "$zk_auth"; fi
 }
@@ -66,6 +67,7 @@ zk_give() (
 
 # JAVA CLASSPATH [WORD…]: chooses the user that runs Java. The class path usually begins with the folder of zoo.cfg, which the server
 # writes. The words are flags or files from which Java loads more.
+# Reads: quorate_tool (from quorate_find_tool).
 zk_java_user() {
 	if quorate_unit_user || [ $? = 2 ]; then return 0; fi
 	quorate_find_tool "$1"
@@ -107,6 +109,7 @@ zk_new_super() {
 }
 
 # USER:PASSWORD: its digest as hexadecimal digits, by the algorithm that the servers use.
+# Reads: zk_algorithm (from plugins/zookeeper/configure_steps.ts).
 zk_digest() {
 	case ${zk_algorithm:-SHA1} in
 	SHA1) printf %s "$1" | sha1sum ;;
@@ -127,6 +130,7 @@ zk_super_env() (
 # SERVICE UNIT DIR CONFIG MYID ENSEMBLE SERVERS KEY=VALUE…: what a server needs for its first start. SERVERS are the lines
 # of the list, with blanks between. Where servers have a wildcard in their own lines, zk_wildcard is that address, and
 # zk_versioned the version of the list: with an older version the server would take over another server's list and wildcard.
+# Reads: zk_versioned, zk_wildcard (from plugins/zookeeper/configure_steps.ts).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_configure() (
 	unit=$2 dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
@@ -189,6 +193,7 @@ zk_drop_lists() {
 }
 
 # DIR MYID ENSEMBLE: records in the data directory which server and ensemble it belongs to.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 zk_is() {
 	quorate_check_links "$1" && quorate_check_links "${quorate_log_dir:-$1}" || return
 	rm -f -- "$1/initialize" "$1/quorate-begin" ${quorate_log_dir:+"$quorate_log_dir/initialize" "$quorate_log_dir/quorate-first"}
@@ -213,6 +218,7 @@ zk_version_2() {
 
 # SERVICE UNIT DIR: the first start in a new ensemble. With db.autocreate=false, an empty server votes only if the file
 # `initialize` exists. The server deletes it.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 zk_start_new() {
 	# FileTxnSnapLog looks for it where the log is.
 	zk_first=${quorate_log_dir:-$3}
@@ -280,6 +286,7 @@ zk_take_back() (
 )
 
 # DIR ENSEMBLE MYID: records the name of an adopted ensemble in the data directory.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 zk_named() {
 	[ -z "${quorate_log_dir-}" ] || zk_log_named "$2" "$3" || return
 	[ ! -e "$1/quorate-ensemble" ] || return 0
@@ -288,6 +295,7 @@ zk_named() {
 }
 
 # ENSEMBLE MYID: the same for a log directory. A server that has just been brought up to date has no log before the next write.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 zk_log_named() {
 	[ -e "$quorate_log_dir/quorate-log" ] || zk_log_is "$quorate_log_dir" "$1" "$2" || return
 	for zk_attempt in 1 2 3 4 5 6 7 8 9 10; do
@@ -309,12 +317,15 @@ zk_near() {
 }
 
 # The same for a step that needs the super user. A SASL login may be that user.
+# Reads: zk_auth (from zk_near).
 zk_with() {
 	zk_near "$@"
 	[ -r "$zk_auth" ] || zk_by_login || quorate_fail "cannot read $zk_auth, the credentials for changing members: put SCHEME CREDENTIALS of the servers' super user into a file on each host, and set options.auth to its path"
 }
 
 # ZooKeeper's shell takes commands, and the credentials, on its standard input; its exit code says nothing.
+# Reads: quorate_become (from quorate_user_for or quorate_unit_user); quorate_lent (from quorate_lend); zk_auth (from zk_replay).
+# Reads: zk_classes, zk_java, zk_port (from zk_near); zk_host (from zk_replay_start); zk_jaas (from the caller).
 # shellcheck disable=SC2046,SC2086 # The flags and quorate_become are lists of words.
 zk_cli() (
 	exec 2>&1
@@ -336,6 +347,7 @@ zk_cli() (
 )
 
 # Prints Java's flags for a TLS client. The server is on this node, so the name in its certificate is not verified.
+# Reads: zk_ca, zk_key (from zk_credentials_for_tls).
 zk_tls_flags() {
 	zk_by_tls && { [ -n "${zk_ca-}" ] || zk_credentials_for_tls; } || return 0
 	printf -- '-Dzookeeper.%s ' client.secure=true clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty ssl.hostnameVerification=false \
@@ -348,6 +360,7 @@ zk_lines() {
 }
 
 # Reads the member list and /quorate into zk_text. Opening the session is a write, so it needs a quorum.
+# Reads: zk_host (from zk_replay_start); zk_port (from zk_near).
 zk_record() {
 	zk_text=$(zk_session "$zk_host" "$zk_port" 2>/dev/null | tr -c '[:print:]\n' '\n')
 	case $zk_text in *version=*) ;; *[0-9]' server.'*) zk_config_is_empty ;; *) return 1 ;; esac
@@ -355,11 +368,13 @@ zk_record() {
 
 # A leader that has loaded the snapshot of a standalone server has an empty /zookeeper/config (3.8.0). A static ensemble needs only
 # /quorate. The answer has its length, the number of the request, a zxid, no error, and no data.
+# Reads: zk_host (from zk_replay_start); zk_port (from zk_near).
 zk_config_is_empty() {
 	zk_session "$zk_host" "$zk_port" 2>/dev/null | od -An -v -tx1 | tr -d ' \n' | grep -qE '0000005800000002.{16}0{16}'
 }
 
 # The record that was read, without /quorate: that still has a list of servers where the ensemble was static once.
+# Reads: zk_text (from zk_record).
 zk_config_text() {
 	printf '%s\n' "$zk_text" | grep -vE '[0-9A-Za-z] [0-9]+ server\.'
 }
@@ -378,11 +393,13 @@ zk_role() {
 
 # [NAME]: prints the highest id that was ever assigned, from /quorate in zk_text. The protocol's bytes around it may look like
 # text, so only the ensemble's NAME identifies it reliably.
+# Reads: zk_text (from zk_replay_record or zk_record).
 zk_given_id() {
 	printf '%s\n' "$zk_text" | sed -nE "s/^.*${1:-[0-9A-Za-z]} ([0-9]{1,3})( server\\..*)? *\$/\\1/p" | head -n 1
 }
 
 # Fails with the output of ZooKeeper's shell in zk_said, and explains a denied permission.
+# Reads: zk_auth (from zk_replay); zk_jaas, zk_said (from the caller).
 zk_complain() {
 	zk_why=$(printf '%s\n' "$zk_said" | grep -vE '^($|Connecting to|Welcome|JLine|SLF4J|WATCHER|WatchedEvent)' | tail -n 4)
 	printf '%s\n' "${zk_why:-"ZooKeeper's own client gives no reason: perhaps it did not reach the server within 10 seconds"}" >&2
@@ -399,6 +416,7 @@ zk_complain() {
 }
 
 # ENSEMBLE HIGHEST [ACL]: gives the ensemble its name, once.
+# Reads: zk_text (from zk_record).
 zk_name() {
 	zk_said=$(printf 'create /quorate "%s %s" %s\n' "$1" "$2" "${3:-world:anyone:r}" | zk_cli)
 	zk_role 0 >/dev/null || return
@@ -406,6 +424,7 @@ zk_name() {
 }
 
 # ENSEMBLE HIGHEST ACL: the same for an adopted ensemble, which another manager may have named meanwhile.
+# Reads: zk_text (from zk_record).
 zk_adopt() {
 	zk_record || { quorate_fail "the server here serves no read"; return; }
 	case $zk_text in *"$1 "*) return 0 ;; esac
@@ -426,6 +445,7 @@ zk_add() {
 
 # ENSEMBLE ID SPEC VERSION: registers an observer. Its id is first recorded in /quorate with a conditional write, so that a
 # delayed manager cannot lower the highest id.
+# Reads: zk_host, zk_port (from the caller); zk_text (from zk_record).
 zk_register() {
 	# There may be an election.
 	zk_role 0 >/dev/null || return
@@ -441,6 +461,7 @@ zk_register() {
 # ID SPEC VERSION: makes an observer a voter. The leader requires a majority of the new voters among its followers, and observers
 # do not count. That fails when one voter becomes two. The observer is then removed first: a server that is in no list connects as
 # a follower without a vote, which counts.
+# Reads: zk_text (from zk_record).
 zk_promote() {
 	zk_said=$(zk_add "$3" "$1" "$2" | zk_cli)
 	case $zk_said in
@@ -467,6 +488,7 @@ zk_promote() {
 
 # ENSEMBLE ID: records the id of a server that an operator has added. After its removal, only /quorate prevents the reuse of the
 # id while its data still exists.
+# Reads: zk_host, zk_port (from the caller).
 zk_keep_id() {
 	zk_role 0 >/dev/null || return
 	zk_highest=$(zk_given_id "$1")
@@ -490,6 +512,7 @@ zk_remove() {
 
 # DIR FILE: packs the two newest snapshots, the logs since, and a description of the ensemble. A running server never reads its newest
 # snapshot, which may therefore be damaged; ZooKeeper then loads the one before it.
+# Reads: quorate_log_dir (from src/node/shell.ts); zk_host, zk_port (from the caller); zk_text (from zk_record).
 # shellcheck disable=SC2046 # ZooKeeper's file names have no spaces.
 zk_backup() (
 	zk_record || { quorate_fail "the server here serves no read"; exit; }

@@ -24,6 +24,9 @@ tell() {
 }
 
 # Checks what all services have. Sets $pid for the plugin's part: one live process, or nothing.
+# Reads: asked (from ask); cgroup, main (from sv_check); dir (from etcd_check_data); process, service, unit (from the caller).
+# Reads: quorate_data_files, quorate_log_dir (from src/node/shell.ts); quorate_mounted (from quorate_mounted).
+# Reads: quorate_near, quorate_path (from quorate_near).
 look() {
 	free=''
 	# Process 1 is root's. To another user, every disk would look read-only.
@@ -103,6 +106,7 @@ look_activity() {
 
 # For a plugin to call if its process runs and does not serve: the end of the supervisor's log, and of the process's own log files.
 # It also measures the data, without such files, because only growing data is progress (progress.ts).
+# Reads: dir, unit (from the caller); pid (from etcd_nested); quorate_log_dir (from src/node/shell.ts).
 look_errors() {
 	ask stored 1 du -skc --exclude='*[!0-9].log*' --exclude='*.out' --exclude='LOG*' -- "$dir/" ${quorate_log_dir:+"$quorate_log_dir/"}
 	ask running-log 0 sv_recent_log "$unit"
@@ -112,6 +116,7 @@ look_errors() {
 
 # Answers prove nothing if their process has exited since. A service may answer for a moment after a fatal fault, as Kafka does for half
 # a second. So a process that its supervisor has restarted within 30 s must last another second.
+# Reads: begun, pid (from the caller).
 look_same_process() {
 	[ -n "$pid" ] && [ -s activity.out ] && read -r line <activity.out || return 0
 	# shellcheck disable=SC2086
@@ -143,6 +148,8 @@ look_filter_logs() {
 }
 
 # Checks the disk of a separate log directory.
+# Reads: quorate_log_dir (from src/node/shell.ts); quorate_mounted (from quorate_mounted).
+# Reads: quorate_near, quorate_path (from quorate_near).
 look_log() {
 	quorate_near "$quorate_log_dir" || return
 	tell log-path "$quorate_path"
@@ -161,6 +168,8 @@ look_place() {
 }
 
 # Without a mark, only the host's own list of mounts can tell.
+# Reads: dir, service (from the caller); log_at, log_mount (from look_log); looked_at, looked_mount (from look).
+# Reads: quorate_log_dir (from src/node/shell.ts); quorate_path (from quorate_near).
 look_empty_place() {
 	mark=/var/lib/quorate/$service/latch
 	[ -e "$mark" ] || mark=${mark%/*}/started
@@ -187,6 +196,8 @@ look_writable() {
 }
 
 # MARK PATH MOUNT: describes the mount of PATH. Fails if that is no longer MOUNT, as it was at the start of the check.
+# Reads: quorate_mount, quorate_source (from quorate_mount); quorate_mounted (from quorate_mounted).
+# Reads: quorate_uuid (from quorate_uuid).
 look_mount() {
 	quorate_mounted "$2" && [ "$quorate_mounted" = "$3" ] && quorate_mount || return
 	quorate_uuid "$quorate_source"

@@ -12,6 +12,7 @@ client_units() (
 	done
 )
 
+# Reads: client_file, client_key, client_pattern, client_ports (from src/node/client_units.ts).
 client_unit() {
 	shown=$(export TZ=UTC && start_show 3 "$1" -p Type -p ActiveState -p SubState -p Result -p ExecMainStatus -p UnitFileState -p MainPID \
 		-p ExecMainStartTimestamp -p FragmentPath -p DropInPaths -p Requires -p BindsTo -p PartOf -p Wants -p After) || return
@@ -42,6 +43,7 @@ client_unit() {
 }
 
 # PID: prints the identity of a process, and the addresses in its arguments and its environment.
+# Reads: client_ports (from src/node/client_units.ts).
 client_process() (
 	read -r stat <"/proc/$1/stat" || exit 0
 	printf 'Process=%s/%s\n' "$1" "$(printf '%s\n' "${stat##*) }" | cut -d ' ' -f 20)"

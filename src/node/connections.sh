@@ -7,6 +7,7 @@
 # come first, unless it has thousands. Beside thousands of outgoing connections, the first 999 descriptors stand for a large process.
 # Quorate's own queries are descendants of sshd.
 # Of two cgroup hierarchies, the unused one has the path /, which sorts first.
+# Reads: pid (from the caller).
 look_connections() {
 	# shellcheck disable=SC2016
 	ask connections 3 awk -v ports="$1" -v file="${2-}" -v pid="$pid" -v ssh="${SSH_CLIENT-}" '

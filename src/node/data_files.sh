@@ -1,6 +1,7 @@
 # Collects the facts that may contradict a plugin which has found no data (contradicted_data.ts).
 
 # A node that has never had a member is skipped, and so is a disk that hangs.
+# Reads: pid (from the caller).
 look_data_files() {
 	line=''
 	[ ! -e disk.out ] || read -r line <disk.out
@@ -9,6 +10,7 @@ look_data_files() {
 	look_list_data_files
 }
 
+# Reads: dir, pid (from the caller).
 look_list_data_files() {
 	# shellcheck disable=SC2016
 	ask data-files 2 sh -c '[ -e "$0" ] || exit 0

@@ -17,6 +17,7 @@ look_machine() {
 }
 
 # MOUNT ANSWER PREFIX: prints the mount and its UUID, if there is no latch, or if it names another file system than the file ANSWER.
+# Reads: quorate_mount, quorate_source (from quorate_mount); quorate_uuid (from quorate_uuid).
 look_machine_disk() {
 	read -r machine_fs _ <"$2"
 	machine_line=''

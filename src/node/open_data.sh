@@ -2,6 +2,7 @@
 # shellcheck disable=SC2086 # The patterns are expanded.
 
 # PID DIR PATTERN: prints DIR, another directory, or nothing if that is unknown. The usual case costs no process.
+# Reads: quorate_only_file (from src/node/shell.ts).
 look_open_data() {
 	for open_newest in "$2"/$3; do :; done
 	for open_fd in "/proc/$1"/fd/*; do
@@ -22,6 +23,8 @@ look_open_data() {
 }
 
 # PID DIR: answers `open-data` for a latched member, about its log if that has its own directory. A disk that hangs is skipped.
+# Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
+# Reads: quorate_launch_open_file (from src/playbook/contract/launch.ts).
 look_used_directory() {
 	[ -n "$1" ] && [ -s latch.out ] && [ -s disk-free.out ] || return 0
 	if [ -n "${quorate_log_dir-}" ]; then

@@ -2,6 +2,7 @@
 
 # ADDRESS: the last part of a node check. Only a node without a serving member may get listen addresses from a change, or one
 # whose plugin has set look_unconfigured.
+# Reads: look_unconfigured, pid (from the caller).
 look_addresses() {
 	[ -z "$pid" ] || [ ! -s latch.out ] || [ -e running-log.code ] || [ -n "${look_unconfigured-}" ] || return 0
 	ask host-addresses 0 look_host_addresses

@@ -10,6 +10,7 @@ certs_with() {
 }
 
 # FUNCTION: calls it for each file, in the folder of that file, until it fails.
+# Reads: certs_files (from certs_with).
 certs_each() {
 	printf '%s\n' "$certs_files" | while IFS= read -r certs_path; do
 		certs_path=$(quorate_real_path "$certs_path") || exit
@@ -39,6 +40,7 @@ certs_request() (
 )
 
 # USER: sets certs_owner for new files, and removes what an interrupted run has left. USER counts if there is no unit yet.
+# Reads: certs_unit (from certs_with).
 certs_begin() {
 	certs_owner=$1
 	[ "$(sv_value "$certs_unit" LoadState)" = not-found ] || certs_owner=$(sv_value "$certs_unit" User)
@@ -61,6 +63,7 @@ certs_stage() (
 )
 
 # MODE CERTIFICATES: the part of certs_stage that fills the new file.
+# Reads: certs_owner (from certs_begin); path (from certs_stage).
 certs_fill() {
 	new=/proc/self/fd/9
 	if [ -e "$path" ]; then
@@ -80,6 +83,7 @@ certs_unstage() {
 # [TIME CAS]: puts the staged files in place. With TIME, a running process needs a restart; the files that it has loaded expire then,
 # and it trusts these CAs of the signer. A new key comes after its certificate: after a crash in between, the key is still missing,
 # and the next run issues the certificate again.
+# Reads: certs_service, certs_unit (from certs_with).
 certs_commit() {
 	certs_each certs_keep || return
 	[ $# -eq 0 ] || { certs_stamp never && quorate_mark "$certs_service" certificates-restart "restart=$1" "loaded=$2"; } || return
@@ -93,12 +97,14 @@ certs_commit() {
 
 # [never]: records that a process which starts from now on loads the current files; with `never`, only one after the next boot.
 # The time is in clock ticks since the boot, so setting the clock does not affect it.
+# Reads: certs_service (from certs_with).
 certs_stamp() {
 	read -r certs_boot </proc/sys/kernel/random/boot_id &&
 		quorate_mark "$certs_service" certificates-replaced "since=$certs_boot ${1:-$(cut -d ' ' -f 22 /proc/self/stat)}"
 }
 
 # The process has started since the files were replaced, for example by an operator or a reboot.
+# Reads: certs_mark, certs_unit (from certs_with).
 certs_restarted() (
 	since=$(sed -n 's/^since=//p' -- "${certs_mark%-*}-replaced" 2>/dev/null) && read -r boot </proc/sys/kernel/random/boot_id || exit
 	[ "$boot" = "${since% *}" ] || exit 0
@@ -123,6 +129,7 @@ certs_swap() {
 }
 
 # Deletes the previous files, unless a restart has yet to prove the new ones.
+# Reads: certs_mark (from certs_with).
 certs_tidy() {
 	[ -e "$certs_mark" ] || certs_each certs_forget
 }
@@ -132,11 +139,13 @@ certs_forget() {
 }
 
 # The process runs with the current files.
+# Reads: certs_service (from certs_with).
 certs_loaded() {
 	quorate_unmark "$certs_service" certificates-restart certificates-replaced && certs_tidy
 }
 
 # Puts the previous files back, and records the time, so that a timer does not repeat the attempt every minute.
+# Reads: certs_mark, certs_service (from certs_with).
 certs_undo() {
 	quorate_unmark "$certs_service" certificates-former && certs_each certs_restore && { [ ! -e "$certs_mark" ] || certs_stamp; } &&
 		quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
@@ -163,6 +172,7 @@ certs_note_port() {
 }
 
 # HOST:PORT PRESENTED CA CERT KEY [http]: a new connection gets the certificate PRESENTED, CA verifies it, and the port accepts CERT.
+# Reads: certs_closed (from certs_note_port).
 certs_prove() {
 	case ${certs_closed-} in *" $1 "*) echo "$1 did not answer with TLS before, and was not tested" && return ;; esac
 	certs_connect "$@" 2>/dev/null || { sleep 2 && certs_connect "$@"; }

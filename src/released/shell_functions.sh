@@ -7,6 +7,7 @@ quorate_test_inside() {
 
 # Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
 # session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.
+# Reads: systemd_replay (from systemd_replay); zk_host, zk_port (from the caller).
 zk_await_expiry() {
 	zk_until=$(($(date +%s) + 300))
 	until zk_word "$zk_host" "$zk_port" mntr 2>/dev/null | grep -qE '^zk_global_sessions[[:blank:]]+0$'; do
@@ -17,6 +18,7 @@ zk_await_expiry() {
 }
 
 # After a start, etcd answers no client until it has had a leader. Its metrics say that it has none, and need no certificate.
+# Reads: pid (from the caller).
 etcd_pod_is_leaderless() (
 	port=$(quorate_process_words "$pid" | sed -nE 's#^--listen-metrics-urls=(.*,)?http://(127\.0\.0\.1|0\.0\.0\.0):([0-9]+).*#\3#p')
 	# shellcheck disable=SC2016
@@ -26,6 +28,7 @@ etcd_pod_is_leaderless() (
 
 # UNIT ARGUMENT…: runs systemd-run with these arguments as the user of UNIT, and sets systemd_replay to the name of that transient unit.
 # It names no folder, so it cannot be confined; quorate_runner_start replaces it.
+# Reads: quorate_become (from the caller).
 systemd_replay() {
 	systemd_replay=quorate-replay-${1%.service} systemd_user=$(sv_value "$1" User)
 	shift

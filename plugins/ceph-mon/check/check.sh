@@ -31,6 +31,7 @@ ceph_user() {
 }
 
 # COMMAND…: runs it as that user.
+# Reads: quorate_become (from quorate_set_user).
 ceph_as_user() (
 	ceph_user
 	# shellcheck disable=SC2086
@@ -39,6 +40,7 @@ ceph_as_user() (
 
 # FILE: chooses that user, and sets ceph_conf to a path at which it can read this config file. Ceph's programs need some file, and take
 # what is missing in it from their arguments.
+# Reads: quorate_lent (from quorate_lend).
 ceph_lend_conf() {
 	ceph_user
 	ceph_conf=/dev/null
@@ -47,6 +49,7 @@ ceph_lend_conf() {
 
 # ID MONITORS SECONDS WORD…: sends a command to the cluster with the monitors' own key, which has all permissions. Without
 # a quorum it times out. Exit code 13: the monitors reject that key.
+# Reads: ceph_conf (from ceph_lend_conf); quorate_become (from quorate_set_user); quorate_lent (from quorate_lend).
 ceph_ask() {
 	ceph_at=$2 ceph_limit=$3 ceph_keyring=/var/lib/ceph/mon/ceph-$1/keyring
 	shift 3
@@ -73,6 +76,7 @@ ceph_record() {
 
 # ID MONITORS STATES: the plugin's part of the node check. One read through the cluster covers the whole quorum, so only a
 # monitor in one of the STATES makes it. That is the leader, unless its node cannot be reached.
+# Reads: asked (from ask); dir, pid, service, unit (from the caller).
 ceph_look() {
 	# A disk that is slow must not keep the rest of the check from ending.
 	ceph_patience=4 reading='' proving=''
@@ -123,6 +127,7 @@ ceph_own_addresses() {
 }
 
 # Asks a monitor for its state at the admin socket that its process has opened.
+# Reads: pid (from the caller).
 ceph_check_other_socket() {
 	ask other-socket 0 ceph_open_socket "$pid"
 	! read -r ceph_path <other-socket.out || ask other-status 0 ceph_socket "$ceph_path" mon_status
@@ -144,6 +149,7 @@ ceph_is_nearly_full() {
 }
 
 # ID: what decides whether a monitor that does not answer could start and join.
+# Reads: dir, pid, service, unit (from the caller).
 ceph_look_stopped() {
 	ask settings 0 ceph_settings "$1" "$unit" &
 	# The tool needs a map to list the features that this release has.
@@ -160,6 +166,7 @@ ceph_look_stopped() {
 
 # DIR OTHER: like ceph_disk_id. OTHER is the exit code of ceph_is_other. A stopped store that is not the latched one
 # counts as blank too, because it lacks what the monitor has acknowledged.
+# Reads: pid (from the caller).
 ceph_look_disk() {
 	ids=$(ceph_map_to=map; [ ! -s status.out ] || ceph_status=$(cat status.out); ceph_disk_id "$1") || return
 	[ -n "$pid" ] || [ "$2" != 0 ] || ids="${ids% blank} blank"
@@ -173,6 +180,7 @@ ceph_store() {
 }
 
 # SERVICE DIR: 0 where the latch of this service names another store than the one in DIR.
+# Reads: ceph_store (from ceph_store).
 ceph_is_other() {
 	ceph_store "$2" >/dev/null 2>&1 || return 1
 	while IFS='=' read -r key value; do
@@ -204,6 +212,8 @@ ceph_has_store() {
 # DIR: prints `CLUSTER MEMBER`, and `blank` where the store has nothing to serve: it has never been in a quorum, or it knows that its
 # monitor was removed. 1: there is no store; 2: it cannot be read; 3: it is too damaged to say whose it is. In a check, ceph_map_to
 # names the answer that gets the map of a stopped monitor, and ceph_status has the answer of a running one.
+# Reads: ceph_id (from ceph_name); ceph_map_to, ceph_status (from ceph_look_disk); ceph_served (from ceph_map_in_copy).
+# Reads: ceph_work (from ceph_work).
 ceph_disk_id() (
 	ceph_has_store "$1" || exit
 	ceph_name "$1"
@@ -226,6 +236,7 @@ ceph_disk_id() (
 
 # Extracts the monmap from the copied store into the file `value`. Sets ceph_served, which is empty if the store has never
 # been in a quorum. Such a store uses the monmap that it was created with.
+# Reads: ceph_work (from ceph_work).
 ceph_map_in_copy() {
 	ceph_served=yes
 	ceph_key monitor joined || ceph_served=''
@@ -240,6 +251,7 @@ ceph_map_in_copy() {
 }
 
 # DIR: prints the map of a store that has been in a quorum.
+# Reads: ceph_served (from ceph_map_in_copy); ceph_work (from ceph_work).
 ceph_stored_map() (
 	ceph_copy "$1" && ceph_map_in_copy && [ -n "$ceph_served" ] && TZ=UTC monmaptool --print "$ceph_work/value"
 )

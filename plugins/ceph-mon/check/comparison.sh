@@ -2,6 +2,7 @@
 
 # DIR SECONDS: prints `VERSION KEYS HASH` of the store as it is SECONDS after the last full second. Monitors keep their clocks within
 # 0.05 s of each other, so they all copy their stores at the same moment.
+# Reads: ceph_work (from ceph_work).
 ceph_digest() (
 	# shellcheck disable=SC2034
 	ceph_patience=20

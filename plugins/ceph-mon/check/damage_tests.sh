@@ -1,6 +1,7 @@
 # The tests before an unattended rebuild of a monitor.
 
 # 3 if the store has lost its file CURRENT, or if Ceph's tool finds a copy of it damaged.
+# Reads: ceph_scanned (from ceph_scan); dir (from the caller).
 ceph_test_data() {
 	ceph_has_store "$dir" || { [ $? = 3 ] && return 3; return 2; }
 	ceph_patience=900
@@ -10,6 +11,7 @@ ceph_test_data() {
 }
 
 # ID ADDRESSES PORT: the unit starts a monitor once, as the only one of a cluster of its own.
+# Reads: quorate_cannot (from quorate_trial_tells or quorate_can_bind); trial_why (from quorate_can_try); unit (from the caller).
 ceph_starts_empty() {
 	called='the monitor' file='' preflight_fill=ceph_preflight_store
 	quorate_unit_show && quorate_unit_fits && quorate_trial && ceph_preflight_id=$1 ceph_preflight_at=$2 || return
@@ -19,6 +21,7 @@ ceph_starts_empty() {
 }
 
 # Fills the empty data directory of that test with a new store.
+# Reads: ceph_preflight_at, ceph_preflight_id (from ceph_starts_empty); ceph_work (from ceph_work).
 ceph_preflight_store() (
 	ceph_work && made=$ceph_work/made && mkdir "$made" && ceph_new_key "$ceph_work/keyring" &&
 		ceph_first_map "$ceph_work/map" "$ceph_preflight_id" "$ceph_preflight_at" </proc/sys/kernel/random/uuid && ceph_user && ceph_share made made.log || exit

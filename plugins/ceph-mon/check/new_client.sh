@@ -1,6 +1,7 @@
 # Uses ceph.conf as `ceph -s` would. The node check cannot show that this works, because it overrides mon_host.
 
 # FILE SECONDS PROGRAM ARGUMENT…: runs a program of Ceph as client.admin, with this config file.
+# Reads: ceph_conf (from ceph_lend_conf); quorate_become (from quorate_set_user).
 ceph_as_client() (
 	ceph_lend_conf "$1" && cd / || exit 2
 	seconds=$2 program=$3
@@ -32,6 +33,7 @@ ceph_client_addresses() {
 }
 
 # FILE DIR CLUSTER: connects. The user ceph gets the admin's key only beside a monitor's data in DIR, whose key already permits everything.
+# Reads: quorate_lent (from quorate_lend).
 # shellcheck disable=SC2154
 ceph_client_connect() (
 	ceph_user

@@ -9,6 +9,7 @@ ceph_work() {
 
 # NAME…: lets the chosen user write to these files and folders of ceph_work. Files are created. It cannot add others, so root may
 # still write to the rest.
+# Reads: ceph_work (from ceph_work); quorate_become, quorate_gid (from quorate_set_user).
 ceph_share() {
 	for ceph_shared; do
 		[ -e "$ceph_work/$ceph_shared" ] || : >"$ceph_work/$ceph_shared" || return
@@ -19,6 +20,7 @@ ceph_share() {
 
 # DIR: copies the store to where it can be opened without a trace in it: Ceph's tools write into what they open. Tables never
 # change, so links will do for them. The tool follows those as the owner of the store, whose directory stays open as /proc/self/fd/8.
+# Reads: ceph_work (from ceph_work); quorate_become (from quorate_set_user).
 ceph_copy() {
 	ceph_from=$1 ceph_files=$(ceph_files_of "$1")
 	ceph_work && mkdir "$ceph_work/store.db" && quorate_open "$1/store.db" || return
@@ -55,6 +57,7 @@ ceph_files_of() {
 }
 
 # WORD…: runs Ceph's tool on the copy. Without the flush it often exits before it has printed RocksDB's error.
+# Reads: ceph_patience (from the caller); ceph_store_user (from ceph_copy); ceph_work (from ceph_work).
 ceph_tool() {
 	# shellcheck disable=SC2086
 	CEPH_ARGS=--log-flush-on-exit=true timeout -k 1 "${ceph_patience:-60}" $ceph_store_user ceph-kvstore-tool rocksdb "$ceph_work/store.db" "$@"
@@ -62,6 +65,7 @@ ceph_tool() {
 
 # PREFIX KEY: the value in the copy goes to its file `value`. 1: there is no such key, or its block is corrupt (see ceph_scan). A
 # store that cannot be opened must not pass for one without the key, so that ends this shell: with 3 if it is damaged, else with 2.
+# Reads: ceph_work (from ceph_work).
 ceph_key() {
 	ceph_tool get "$1" "$2" out "$ceph_work/value" >"$ceph_work/said" 2>&1 && return
 	! grep -qxF "($1, $2) does not exist" "$ceph_work/said" || return 1
@@ -70,11 +74,13 @@ ceph_key() {
 }
 
 # PREFIX KEY: prints a value that is a number.
+# Reads: ceph_work (from ceph_work).
 ceph_number() {
 	ceph_key "$1" "$2" && od -An -t u8 "$ceph_work/value" | tr -d ' '
 }
 
 # Reports why the tool could not open the copy, with the path of the store itself. 3: RocksDB's error proves damage; 2: it does not.
+# Reads: ceph_from (from ceph_copy); ceph_work (from ceph_work).
 ceph_cannot_open() {
 	ceph_why=$(sed -n 's/.* -1 rocksdb: //p' "$ceph_work/said" | tail -n 1)
 	[ -n "$ceph_why" ] || ceph_why=$(grep . "$ceph_work/said" | tail -n 1)
@@ -95,6 +101,7 @@ ceph_cannot_open() {
 
 # A monitor that runs, or that systemd has just started again, deletes tables while they are copied. And a store of LevelDB is
 # not RocksDB's to judge.
+# Reads: ceph_files, ceph_from (from ceph_copy).
 ceph_is_true_copy() {
 	[ "$(ceph_files_of "$ceph_from")" = "$ceph_files" ] && ! grep -qsx leveldb "$ceph_from/kv_backend"
 }
@@ -102,6 +109,7 @@ ceph_is_true_copy() {
 # 3: the copy has a corrupt block. The tool reports the keys in such a block as missing, and ends a listing there with exit code 0
 # (16.2 to 20.2). So the copy gets a last key, which the listing has to reach. A tool that fails or takes too long proves nothing.
 # Sets ceph_scanned if the whole copy was read.
+# Reads: ceph_from (from ceph_copy).
 ceph_scan() {
 	ceph_scanned=''
 	ceph_tool set zzz end ver 1 >/dev/null 2>&1 || return 0

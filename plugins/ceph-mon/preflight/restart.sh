@@ -1,6 +1,7 @@
 # The restart preflight (S12): tests that a running monitor could start again, after quorate_can_return.
 
 # ID: its binary runs, Ceph can read its settings, the disk has the free space that those ask for, and its store and key are usable.
+# Reads: dir, node, unit (from the caller).
 ceph_can_return() (
 	said=$(timeout 20 ceph-mon --version 2>&1) || { quorate_stays "ceph-mon does not run: ${said##*: }" "install Ceph again"; exit; }
 	# An empty file, as a crash during an installation leaves one, runs as a script and succeeds. systemd does not start it.

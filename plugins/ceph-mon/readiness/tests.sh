@@ -2,6 +2,7 @@
 # folder in memory.
 
 # ID MONITORS FIX: the key in this monitor's data directory is accepted, as a repair of another monitor needs.
+# Reads: dir (from the caller).
 ceph_needs_login() {
 	said=$(ceph_ask "$1" "$2" 10 fsid 2>&1) && return
 	case $? in
@@ -17,6 +18,7 @@ ceph_needs_no_osds() {
 }
 
 # Ceph's tool opens a copy of the store. The monitor may delete a table while the copy is made, so there are several tries.
+# Reads: dir (from the caller).
 ceph_needs_store_tool() {
 	for _ in 1 2 3 4; do
 		said=$(ceph_patience=15 && ceph_fsid "$dir" 2>&1) && return
@@ -27,6 +29,7 @@ ceph_needs_store_tool() {
 }
 
 # Ceph's tools make a map and a key that belong to the user ceph, as a new store needs.
+# Reads: ceph_work (from ceph_work).
 ceph_needs_new_store() (
 	ceph_work || exit
 	said=$({ ceph_first_map "$ceph_work/map" a '[v2:127.0.0.1:3300]' </proc/sys/kernel/random/uuid && ceph_give_key "$ceph_work"; } 2>&1) ||
@@ -35,6 +38,7 @@ ceph_needs_new_store() (
 )
 
 # COPIES DIR: as ceph_has_room, for a directory that may not exist yet.
+# Reads: ceph_free, ceph_need (from ceph_has_room); dir (from the caller); quorate_near (from quorate_near).
 ceph_needs_room() {
 	quorate_near "$2" || return
 	ceph_has_room "$dir" "$quorate_near" "$1" ||
@@ -42,6 +46,7 @@ ceph_needs_room() {
 }
 
 # The files in the data directory are Ceph's, so that a new store can be made there.
+# Reads: dir (from the caller).
 ceph_needs_own_files() {
 	strangers=$(ceph_strangers "$dir" | paste -s -d ' ' -)
 	[ -z "$strangers" ] || quorate_refuse "the monitor's data directory holds files that are not Ceph's: $strangers" "move them out of $dir"
@@ -54,6 +59,7 @@ ceph_needs_ports() {
 }
 
 # Ceph's packages have created their user and the unit, and what the unit names exists.
+# Reads: trial_shown (from quorate_unit_show); unit (from the caller).
 ceph_needs_unit() {
 	called='the monitor' file=''
 	id -u ceph >/dev/null 2>&1 || { quorate_refuse "there is no user ceph" "install ceph-mon"; return; }

@@ -1,6 +1,7 @@
 # Lets a monitor load a copy of the store before a recovery stops anything; see load.ts.
 
 # ID AUTH [ARCHIVE [beside-osds]]: starts the only monitor of that copy, and prints the epoch of its OSD map. AUTH is cephx or none.
+# Reads: ceph_answer (from ceph_answers_client); fsid (from ceph_can_begin); quorate_test_dir (from quorate_test_folder).
 ceph_load() {
 	id=$1 auth=$2 copy=/proc/self/fd/6/data here=/proc/self/cwd
 	shift 2
@@ -28,6 +29,7 @@ ceph_load() {
 }
 
 # [ARCHIVE]: fills $copy/store. The copy of a running monitor is whole if it has the same files before and after.
+# Reads: copy (from ceph_load); dir (from the caller).
 ceph_fill_copy() {
 	if [ $# -gt 0 ]; then
 		quorate_runner_room_to_unpack "$copy" "$1" || return
@@ -44,6 +46,7 @@ ceph_fill_copy() {
 }
 
 # Succeeds when the copy leads, and sets ceph_answer. After a rotation of the monitors' key, only a quorum can give the valid one.
+# Reads: copy, here (from ceph_load); dir (from the caller).
 ceph_answers_client() {
 	ceph_socket "$copy/asok" mon_status | grep -q '"state": *"leader"' || return
 	ceph_answer=$(quorate_runner_inside ceph_ask_copy mon. "$here/store/keyring" 2>&1) && return
@@ -53,6 +56,7 @@ ceph_answers_client() {
 }
 
 # NAME KEYRING: asks the copy for its OSD map.
+# Reads: auth (from ceph_load); quorate_become (from quorate_set_user); quorate_lent (from quorate_lend).
 ceph_ask_copy() {
 	# shellcheck disable=SC2086
 	quorate_lend 5 "$2" && quorate_exec_timeout -k 1 90 $quorate_become ceph -c /dev/null --name "$1" --keyring "$quorate_lent" \

@@ -1,6 +1,7 @@
 # Reads the OSD maps of a monitor's store and of the OSDs; see osds.ts and osd_maps.ts.
 
 # Prints how many OSDs the newest OSD map of the copied store lists, whether they are up or down.
+# Reads: ceph_work (from ceph_work).
 ceph_osd_count() (
 	epoch=$(ceph_number osdmap last_committed) && ceph_key osdmap "full_$epoch" &&
 		map=$(osdmaptool --print "$ceph_work/value" 2>/dev/null) || exit
@@ -20,12 +21,14 @@ ceph_without_osds() (
 )
 
 # Prints the epoch of the OSD map that the copied store has accepted but not seen committed, if there is one.
+# Reads: ceph_work (from ceph_work).
 ceph_accepted_osd_epoch() (
 	last=$(ceph_number paxos last_committed) && ceph_key paxos $((last + 1)) || exit 0
 	perl -0777 -ne 'print unpack("V", $1) if /osdmap\x0e\0\0\0last_committed\x08\0\0\0(.{4})/s' "$ceph_work/value"
 )
 
 # DIR: prints the lines `fsid`, `epoch`, `accepted` and `osds` about the newest OSD map of a store.
+# Reads: ceph_work (from ceph_work).
 ceph_stored_osds() (
 	ceph_copy "$1" && epoch=$(ceph_number osdmap last_committed) && ceph_key monitor cluster_uuid || exit
 	printf 'fsid %s\nepoch %s\n' "$(cat "$ceph_work/value")" "$epoch"

@@ -23,6 +23,7 @@ ceph_log_end() (
 
 # ID ADDRESSES [ARCHIVE [beside-osds]]: prepares the store of a single-monitor cluster beside the monitor's own. The
 # source is that store, or an archive of `ceph_backup`.
+# Reads: quorate_next (from quorate_next).
 ceph_ready() (
 	umask 077
 	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
@@ -46,6 +47,7 @@ ceph_ready() (
 )
 
 # STORE [ARCHIVE [beside-osds]]: a new cluster can begin with this store. Sets before, fsid and ceph_ciphers.
+# Reads: ceph_free, ceph_need (from ceph_has_room); quorate_next (from quorate_next).
 ceph_can_begin() {
 	from=$1
 	command -v awk >/dev/null || { quorate_fail "awk is not installed, so the store's OSD maps cannot be checked"; return 1; }
@@ -72,6 +74,7 @@ ceph_can_begin() {
 
 # While Paxos has never trimmed its log, a joining monitor replays that log instead of copying the store (Monitor::handle_probe_reply).
 # It would lack the maps that an operator has added from an OSD, and crash.
+# Reads: before (from ceph_can_begin); from, next (from ceph_ready).
 ceph_force_full_sync() {
 	first=$(ceph_copy "$from" && ceph_number paxos first_committed) || [ $? = 1 ] || return
 	[ "${first:-0}" -le 1 ] && [ "${before%% *}" -gt 2 ] || return 0
@@ -82,6 +85,7 @@ ceph_force_full_sync() {
 # A single monitor drops a write that it has accepted but not seen committed, although the lost monitors may have
 # acknowledged it. Two monitors commit that write. So the store first forms a quorum with a helper, at addresses that no
 # other host can reach.
+# Reads: before, fsid (from ceph_can_begin); id, next (from ceph_ready).
 ceph_agree() {
 	! quorate_listening 13300 13301 || { quorate_fail "ports 13300 and 13301 of localhost are in use"; return; }
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13300]' quorate-helper '[v2:127.0.0.1:13301]' &&
@@ -115,6 +119,7 @@ ceph_agree() {
 
 # A monitor accepts any newer monmap with the same fsid. The lost monitors may have changed theirs, or may come from a
 # recovery themselves. So the new epoch comes from the clock, which makes it higher than any that they or a client have.
+# Reads: at, id, next (from ceph_ready); fsid (from ceph_can_begin).
 ceph_alone() {
 	said=$(ceph_as_user ceph-kvstore-tool rocksdb "$next/store.db" get monmap last_committed out "$next.epoch" 2>&1) &&
 		epoch=$(quorate_read "$next.epoch" | od -An -N 8 -t u8) && seconds=$(quorate_clock) &&
@@ -126,6 +131,7 @@ ceph_alone() {
 }
 
 # DIR: the fsid of a store that nobody uses.
+# Reads: ceph_work (from ceph_work).
 ceph_fsid() (
 	ceph_copy "$1" && ceph_key monitor cluster_uuid && cat "$ceph_work/value"
 )

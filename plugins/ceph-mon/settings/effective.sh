@@ -2,6 +2,7 @@
 
 # ID UNIT: prints the settings that decide whether the monitor can join, as `NAME = VALUE`. Ceph's own tool evaluates the sections of
 # ceph.conf, with the flags that the unit would pass.
+# Reads: ceph_conf (from ceph_lend_conf); quorate_become (from quorate_set_user).
 ceph_settings() (
 	set -f
 	flags=$(ceph_flags "$2")

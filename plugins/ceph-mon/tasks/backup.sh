@@ -1,6 +1,7 @@
 # Verifies a backup of a monitor by restoring it; see src/features/backup.
 
 # ID DIR FILE: reads all keys of the restored store, and starts it as the only monitor, which has to elect itself.
+# Reads: quorate_become (from quorate_set_user).
 ceph_verify() (
 	id=$1 dir=$2 store=$2/restored/store
 	quorate_scratch_reset "$dir" && quorate_runner_room_to_unpack "$dir" "$3" || exit

@@ -24,6 +24,7 @@ ceph_upgraded() {
 }
 
 # ID: the installed version serves a copy of the monitor's store, alone and on localhost. 1: it cannot; 2: that could not be tried.
+# Reads: ceph_free, ceph_need (from ceph_has_room).
 ceph_serves_copy() (
 	umask 077
 	id=$1 dir=/var/lib/ceph/mon/ceph-$1 next=/var/lib/ceph/mon/ceph-$1.quorate-trial own='' ceph_guard=''
@@ -53,6 +54,7 @@ ceph_serves_copy() (
 )
 
 # A copy of the store of a running monitor is whole if that has the same files before and after it.
+# Reads: dir, next (from ceph_serves_copy).
 ceph_copy_whole() {
 	for try in 1 2 3 4 5 6 7 8; do
 		rm -rf -- "$next" && quorate_private_dir "$next" && before=$(ls "$dir/store.db") || return

@@ -56,6 +56,7 @@ etcd_lasting_binary() {
 }
 
 # ID: the database of a stopped etcd whose data directory is relative, or has the default name.
+# Reads: quorate_proc (from etcd_adopt).
 etcd_relative_database() (
 	folder=$(etcd_started_setting "$1" data-dir ETCD_DATA_DIR)
 	cd -P -- "$quorate_proc/$1/cwd" || exit
@@ -79,6 +80,7 @@ etcd_probe_one() {
 	etcd_mask_probe "$1"
 }
 
+# Reads: quorate_launch_command, quorate_launch_names (from src/playbook/contract/launch.ts).
 etcd_adopt() {
 	ask manifest 0 test -e /etc/kubernetes/manifests/etcd.yaml
 	ask etcdctl 0 command -v etcdctl

@@ -3,6 +3,7 @@
 # ENDPOINTS SECONDS ARGUMENT…: etcdctl refuses a flag for what a variable says, and the node's own variables hold its
 # credentials; so variables say all but the timeouts, which it takes from flags only. ETCDCTL_API is for 3.3, so that it is
 # known for what it is.
+# Reads: etcd_is_plain (from etcd_listens); etcd_nobody (from etcd_learner).
 etcd_ctl() (
 	set -a
 	etcd_credentials || exit
@@ -31,6 +32,7 @@ etcd_learner() {
 
 # ENDPOINT OWN SECONDS: the same from another node, whose own member is a voter. With a password etcdctl 3.6 and later logs in
 # at the learner itself, which refuses; over HTTP the voter's token does.
+# Reads: asking (from ask).
 etcd_far_learner() {
 	etcd_learner "$@" && return
 	grep -q 'not supported for learner' "$asking.err" &&
@@ -39,6 +41,8 @@ etcd_far_learner() {
 
 # ADDRESS PORT URL: sets etcd_endpoint to where the process listens: the node's own address if possible, because a certificate may
 # not name 127.0.0.1; otherwise its first listen URL, as for a package's default that listens on localhost.
+# Reads: etcd_config (from the caller); etcd_turns_on (from plugins/etcd/check/check.ts); etcd_urls (from etcd_effective).
+# Reads: pid (from etcd_nested).
 etcd_listens() {
 	etcd_endpoint=$3
 	# Quorate has yet to turn TLS on (settings/tls_transition.ts), which it does through the environment file.
@@ -57,6 +61,8 @@ etcd_listens() {
 
 # ADDRESS: sets etcd_endpoint to an https URL that the member advertises and serves on this host, unless the node's address is one.
 # Its certificate need not name any other host. A URL of another host, such as a load balancer, could reach another member.
+# Reads: etcd_advertised, etcd_urls (from etcd_effective); pid (from etcd_nested).
+# Reads: quorate_host, quorate_port (from quorate_endpoint).
 etcd_listens_as_advertised() {
 	case ,$etcd_advertised in *,https://*) ;; *) return 1 ;; esac
 	case ,$etcd_advertised in *",https://$1:"* | *",https://[$1]:"*)
@@ -90,6 +96,8 @@ etcd_told_both() {
 }
 
 # ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL [VERSION]: asks the etcd of this node. VERSION is that of the config.
+# Reads: asked (from ask); dir, unit (from the caller); etcd_client_crl, etcd_force, etcd_peer_crl (from etcd_effective).
+# Reads: etcd_listed (from etcd_count_listed); pid (from etcd_nested); wal (from etcd_effective or etcd_from_config).
 etcd_look() {
 	etcd_nested
 	[ -z "$pid" ] || ask told 0 etcd_told_both "$4" "$pid"
@@ -150,6 +158,7 @@ etcd_count_listed() {
 
 # A member that lists no other may have started on an empty disk, with its former ids (S3). Sets etcd_db to the database that the
 # process has open, and reads that: the data directory may have been moved since, or a disk may have been mounted over it.
+# Reads: pid (from etcd_nested).
 etcd_check_alone() {
 	# shellcheck disable=SC2012 # The names are numbers.
 	etcd_db=/proc/$pid/fd/$(ls -l "/proc/$pid/fd" | sed -n 's|.* \([0-9]*\) -> /.*/db\( (deleted)\)\{0,1\}$|\1|;T;p;q')
@@ -182,6 +191,7 @@ etcd_effective() {
 }
 
 # With a config file etcd ignores all flags and variables.
+# Reads: dir, etcd_config (from the caller); etcd_force (from etcd_effective); pid (from etcd_nested).
 etcd_from_config() {
 	etcd_file=$etcd_config
 	case $etcd_file in /*) ;; *) [ -z "$pid" ] || etcd_file=/proc/$pid/cwd/$etcd_file ;; esac
@@ -195,6 +205,7 @@ etcd_from_config() {
 }
 
 # CONFIGURED EXPECTED OPEN: the config file names another directory than expected, although the process has OPEN open.
+# Reads: pid (from etcd_nested).
 etcd_moved() {
 	case $1 in '') return 1 ;; /*) ;; *) set -- "/proc/$pid/cwd/$1" "$2" "$3" ;; esac
 	[ ! "$1" -ef "$2" ] || return 1
@@ -233,6 +244,7 @@ etcd_is_first_crl_version() {
 }
 
 # What explains a member that is stopped or has no leader: changed addresses (settings/address_change.ts), and the end of its own log file.
+# Reads: dir (from the caller); etcd_log (from etcd_effective); pid (from etcd_nested).
 etcd_without_leader() {
 	ask addresses 0 etcd_addresses
 	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
@@ -240,6 +252,7 @@ etcd_without_leader() {
 }
 
 # FILE: the settings name it, so the service's user reads it.
+# Reads: quorate_become (from quorate_user_for or quorate_unit_user).
 etcd_last_line() (
 	quorate_service_user "$1"
 	# shellcheck disable=SC2086
@@ -256,6 +269,7 @@ etcd_addresses() {
 }
 
 # Tells of another etcd whose data lies inside this member's directory; what it runs with says nothing of this member.
+# Reads: cgroup, dir, process (from the caller).
 etcd_nested() {
 	for inner in "$dir"/*/member/snap; do
 		[ -d "$inner" ] || continue
@@ -276,6 +290,7 @@ etcd_unproven() {
 }
 
 # One process asks a healthy member all. Where it is not content, for whatever reason, etcdctl has the say.
+# Reads: asked (from ask); etcd_cluster (from etcd_find_voters); etcd_endpoint (from etcd_listens or etcd_listens_elsewhere).
 etcd_answers() {
 	etcd_listens "$@"
 	[ "${etcd_endpoint#*:}" = "${3#*:}" ] || etcd_report_mismatch "$@"
@@ -295,6 +310,7 @@ etcd_answers() {
 
 # ADDRESS PORT URL: reports that the member's settings lack this address or this port. It may serve clients in another network
 # than its peers, and a name may stand for any address.
+# Reads: etcd_endpoint (from etcd_listens or etcd_listens_elsewhere); etcd_peer_urls, etcd_urls (from etcd_effective).
 etcd_report_mismatch() {
 	case $etcd_urls, in
 	,) return ;;
@@ -306,6 +322,8 @@ etcd_report_mismatch() {
 }
 
 # Corrects etcd_endpoint if the process does not listen there. An HTTP answer of the member shows that it does.
+# Reads: etcd_advertised, etcd_urls (from etcd_effective); quorate_host, quorate_port (from quorate_endpoint).
+# Reads: quorate_real (from quorate_listens_elsewhere).
 etcd_listens_elsewhere() {
 	read -r line <gateway.err
 	case $line in HTTP/* | 'authentication is on' | 'no leader') return 1 ;; esac
@@ -317,6 +335,8 @@ etcd_listens_elsewhere() {
 
 # Prints the member's id, and whether it has a leader (leader.ts). A separate port for metrics also answers before the first election.
 # The request has no secret, and the id shows who has answered, so the server's certificate is not verified.
+# Reads: etcd_endpoint (from etcd_listens or etcd_listens_elsewhere); etcd_metrics_urls, etcd_urls (from etcd_effective).
+# Reads: etcd_talk (from plugins/etcd/check/check.ts); pid (from etcd_nested).
 etcd_leader_metrics() (
 	set -a
 	etcd_credentials
@@ -343,6 +363,7 @@ etcd_find_voters() {
 }
 
 # PEERURL
+# Reads: etcd_talk (from plugins/etcd/check/check.ts).
 etcd_voters() (
 	set -a
 	etcd_peer_credentials
@@ -356,6 +377,7 @@ etcd_has_user() (
 )
 
 # URL IDS CLUSTER PORT: see gateway.ts. Credentials go by the environment, which nobody else can read.
+# Reads: etcd_talk (from plugins/etcd/check/check.ts).
 etcd_gateway() (
 	set -a
 	etcd_credentials || exit
@@ -367,6 +389,8 @@ etcd_gateway() (
 
 # A learner is not asked what it does not serve: etcdctl would try again some 40 times a second until its deadline.
 # Without a majority etcdctl 3.5 waits for the member list to its deadline; 3.4 gives the local one at once.
+# Reads: answered, status (from etcd_status); asked (from ask); etcd_cluster (from etcd_find_voters).
+# Reads: etcd_endpoint (from etcd_listens or etcd_listens_elsewhere); look_awaits_election (from src/node/check.ts).
 etcd_asked() {
 	port=${etcd_endpoint##*:} port=${port%%/*}
 	ask port 0 quorate_listening "$port"
@@ -399,6 +423,7 @@ etcd_asked() {
 }
 
 # COMMAND…
+# Reads: asked (from ask).
 etcd_status() {
 	ask status 0 "$@"
 	status='' answered=''

@@ -2,6 +2,7 @@
 
 # BINARY FATAL DAMAGE ACKNOWLEDGED: 3 if the data cannot be identified, if its log ends before the entry ACKNOWLEDGED, or if etcd
 # finds a copy of it damaged.
+# Reads: dir (from the caller); etcd_end_index (from etcd_read_end); quorate_test_dir (from quorate_test_folder).
 etcd_test_data() {
 	etcd_disk_id "$dir" >/dev/null || { [ $? = 3 ] && return 3; return 2; }
 	if etcd_read_end "$dir" && [ "$etcd_end_index" -lt "$4" ]; then
@@ -22,6 +23,7 @@ etcd_test_data() {
 }
 
 # Prints the files that etcd reads at its start, for quorate_test_copy. The copy has its log inside.
+# Reads: dir (from the caller); etcd_wal (from etcd_find_log).
 etcd_data_files() {
 	etcd_find_log "$dir"
 	printf 'member/snap %s\n' "$dir"/member/snap/db "$dir"/member/snap/*.snap "$dir"/member/snap/*.snap.db
@@ -36,6 +38,7 @@ etcd_test_run() {
 		--quota-backend-bytes=-1 --heartbeat-interval=20 --election-timeout=100 ${4:+"$4"}
 }
 
+# Reads: quorate_test_log (from quorate_test_folder).
 etcd_test_serves() {
 	grep -qaF 'ready to serve client requests' "$quorate_test_log"
 }

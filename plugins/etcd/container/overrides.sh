@@ -1,5 +1,6 @@
 # What differs for an etcd in a container. All other functions see its settings with the paths of the host.
 
+# Reads: container_unit (from src/supervisors/container/mod.ts); etcd_inside (from etcd_told_unit); unit (from the caller).
 etcd_told() (
 	told=$(plain_etcd_told "$@") || exit
 	if [ -z "${etcd_inside-}" ] && container_read "${container_unit:-$unit}"; then
@@ -16,11 +17,14 @@ etcd_told_unit() (
 	told=$(plain_etcd_told_unit "$1") && printf '%s\n' "$told" | container_paths outside
 )
 
+# Reads: container_unit (from src/supervisors/container/mod.ts); unit (from etcd_try).
 etcd_config_told() (
 	told=$(plain_etcd_config_told "$1") && container_read "${container_unit:-$unit}" && printf '%s\n' "$told" | container_paths outside
 )
 
 # A member that answers reports its version itself.
+# Reads: answered (from etcd_look); container_unit (from src/supervisors/container/mod.ts).
+# Reads: unit (from etcd_install_by or etcd_put_back).
 etcd_version() {
 	[ -z "${answered-}" ] && container_tools "${container_unit:-$unit}" 2 && plain_etcd_version "$@"
 }
@@ -35,6 +39,7 @@ etcd_join() {
 }
 
 # etcd exits if a setting is both a flag and a variable, so each one comes in the form that the unit uses.
+# Reads: etcd_flags (from etcd_stand_in).
 etcd_once() {
 	etcd_unit=$1
 	shift
@@ -47,6 +52,7 @@ etcd_once() {
 	container_amend "$etcd_unit" "/run/systemd/system/$etcd_unit.d/zz-quorate-join.conf" "$@"
 }
 
+# Reads: container_unit (from src/supervisors/container/mod.ts).
 etcd_restorer() {
 	container_tools "$container_unit" && plain_etcd_restorer
 }

@@ -2,6 +2,7 @@
 # shellcheck shell=sh disable=SC2034,SC2154 # The node check and check/check.sh share variables with these functions.
 
 # ADDRESS PORT URL ENVFILE BINARY PEERPORT PEERURL: as etcd_look.
+# Reads: dir, pid (from the caller); etcd_listed (from etcd_count_listed).
 etcd_pod_look() {
 	if [ -n "$pid" ]; then ask told 0 etcd_told_process "$pid"; else ask told 0 etcd_pod_settings; fi
 	etcd_config=''
@@ -16,6 +17,7 @@ etcd_pod_look() {
 }
 
 # Reports data that began without the cluster. A container keeps the directory that it started with, also if a disk is mounted over it.
+# Reads: asked (from ask); dir, pid (from the caller); etcd_db (from etcd_check_alone).
 etcd_pod_check_impostor() {
 	used=${pid:+/proc/$pid/root}$dir
 	if [ -n "$pid" ]; then
@@ -41,6 +43,7 @@ etcd_pod_check_impostor() {
 }
 
 # Quorate has removed this node, and kubeadm has written a manifest since.
+# Reads: pod_live, pod_marks (from src/supervisors/static_pod/mod.ts).
 etcd_pod_outlives_fence() {
 	pod_settings
 	[ -e "$pod_marks/fenced" ] && [ ! -e "$pod_marks/latch" ] && [ -e "$pod_live" ]
@@ -69,6 +72,7 @@ etcd_pod_is_member() {
 
 # DIR [USED]: for data that was always alone, prints the ids in the latch if that was written for other data: for a cluster with more
 # voters, or before this data began empty. USED is the directory as the process sees it.
+# Reads: pod_marks (from src/supervisors/static_pod/mod.ts).
 etcd_pod_replaced() (
 	pod_settings
 	latch=$pod_marks/latch

@@ -32,6 +32,7 @@ etcd_pod_manifest() (
 )
 
 # NAME: prints the value of this flag in $text.
+# Reads: text (from etcd_pod_manifest or etcd_pod_has_files).
 etcd_pod_flag() {
 	printf '%s\n' "$text" | tr -d "\"'" | sed -n "s/^ *-  *--$1=\([^ ]*\).*/\1/p" | tail -n 1
 }
@@ -42,6 +43,7 @@ etcd_pod_configure() {
 }
 
 # UNIT: seals the manifest, and waits until etcd runs with it.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 etcd_pod_seal() {
 	[ "${quorate_waited:-0}" -gt 0 ] || {
 		! quorate_held "$1" || { quorate_fail "an operator has stopped the pod"; return; }

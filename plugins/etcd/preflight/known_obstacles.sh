@@ -1,11 +1,13 @@
 # Checks a node for known reasons why etcd would not start or not reach the members: ports, paths, network and certificates.
 
+# Reads: client, peer (from the caller); quorate_port (from quorate_endpoint).
 etcd_ports_free() {
 	quorate_endpoint "$client" && set -- "$quorate_port" && quorate_endpoint "$peer" && quorate_ports_free etcd "$quorate_port" "$1"
 }
 
 # Refuses a unit that runs etcd in a container, with discovery, or with another data directory. Sets etcd_list to the words of its
 # command, and etcd_flags to its flags.
+# Reads: dir, node, unit (from etcd_try); nl (from etcd_read_unit).
 etcd_data_there() {
 	etcd_read_unit || return
 	etcd_list=$(etcd_words | tr '\000' '\n')
@@ -44,6 +46,7 @@ etcd_data_there() {
 }
 
 # A member that joins asks another one for the member list, at its peer URL. Each checks the other's certificate.
+# Reads: peers (from the caller); quorate_peer (from quorate_reaches_one).
 # shellcheck disable=SC2046 # Each URL is a word.
 etcd_reaches_one() {
 	quorate_reaches_one "member at its peer URL: $peers" members $(printf '%s\n' "$peers" | tr , ' ') || return
@@ -52,6 +55,8 @@ etcd_reaches_one() {
 
 # The member at etcd_url and this node trust each other. With TLS 1.3, a client learns only from the reply that its certificate
 # was rejected.
+# Reads: etcd_url (from etcd_reaches_one); node (from etcd_pod_try or etcd_try).
+# Reads: peer, peer_ca, peer_cert, peer_key (from the caller); quorate_port (from quorate_endpoint).
 etcd_trusted() {
 	command -v openssl >/dev/null || { echo "no openssl on $node: it was not seen whether members trust its certificate"; return 0; }
 	[ -n "$peer_cert" ] || return 0
@@ -76,6 +81,7 @@ etcd_signer() {
 }
 
 # FILE URL: the certificate names the host of that URL, and has not expired. The test start reports an unreadable one.
+# Reads: node (from the caller); quorate_host (from quorate_endpoint).
 etcd_certified() {
 	[ -n "$1" ] || return 0
 	quorate_endpoint "$2"

@@ -2,6 +2,7 @@
 
 # UNIT FILE PEERS KEY=VALUE…: etcd would start here with these settings and join PEERS, the peer URLs of members: one of them
 # answers this node and trusts its certificate, and etcd serves when UNIT starts it once, alone.
+# Reads: quorate_cannot (from etcd_preflight_files); trial_shown (from quorate_unit_show); trial_why (from quorate_can_try).
 etcd_try() (
 	unit=$1 file=$2 peers=$3 called=etcd client_cert='' peer_cert='' peer_key='' peer_ca=''
 	shift 3
@@ -33,6 +34,8 @@ etcd_try() (
 )
 
 # WHY: that is no reason to refuse, unless the join needs the same mechanism (settings/join_wrapper.sh).
+# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); etcd_shown, file, quorate_cannot (from the caller).
+# Reads: nl (from etcd_read_unit); node, unit (from etcd_try).
 etcd_preflight_skipped() {
 	case $etcd_flags in
 	*"$nl--config-file="* | *"${nl}ETCD_NAME="* | *"${nl}ETCD_INITIAL_"*) set -- "$1" told ;;
@@ -43,6 +46,9 @@ etcd_preflight_skipped() {
 }
 
 # KEY=VALUE…: writes what the test start needs.
+# Reads: client, file, peer (from the caller); dir, unit (from etcd_try); etcd_also (from etcd_start_alone).
+# Reads: etcd_flags, etcd_mounts (from etcd_stand_in); name (from quorate_trial_text); nl (from etcd_read_unit).
+# Reads: quorate_host (from quorate_endpoint); quorate_log_dir (from src/node/shell.ts); trial_dir (from quorate_trial).
 etcd_preflight_files() {
 	quorate_trial_files || return
 	etcd_flagged=' '
@@ -69,6 +75,7 @@ $etcd_mounts" "$quorate_host" "$etcd_named"
 }
 
 # KEY=VALUE…: with these changes, the election timeout is at least five heartbeats and at most 50 s (embed.Config.Validate).
+# Reads: etcd_flags (from etcd_stand_in); nl (from etcd_read_unit); value (from etcd_pick).
 etcd_has_valid_times() (
 	strongest=$nl
 	for pair; do strongest=$strongest$pair$nl; done
@@ -86,6 +93,8 @@ etcd_has_valid_times() (
 )
 
 # Starts that unit, checks it, and stops it.
+# Reads: node, unit (from etcd_try); quorate_cannot, trial_said, trial_why (from quorate_trial_tells).
+# Reads: trial_dir, trial_unit (from quorate_trial); trial_scratch (from quorate_trial_files).
 etcd_preflight_start() {
 	etcd_code=0 etcd_elsewhere='' etcd_deaf='' etcd_pid=''
 	quorate_trial_start || etcd_code=$?
@@ -111,12 +120,15 @@ etcd_preflight_start() {
 }
 
 # Only $dir is writable in the test start, so etcd has tried to use another data directory.
+# Reads: dir (from etcd_try); trial_said (from quorate_trial_tells).
 etcd_wrote_elsewhere() {
 	etcd_path=$(printf '%s\n' "$trial_said" | sed -n 's/.*cannot access data directory: [a-z]* \([^:]*\): read-only file system.*/\1/p' | tail -n 1)
 	case $etcd_path/ in / | "${dir%/}"/*) return 1 ;; esac
 }
 
 # A reinstalled host has the unit of its package, which may not read the file that the other members use.
+# Reads: dir, node, unit (from etcd_try); etcd_list (from etcd_data_there or etcd_start_alone).
+# Reads: etcd_shown (from etcd_try or etcd_start_alone); file (from the caller).
 etcd_refuse_elsewhere() {
 	case $etcd_shown$etcd_list in
 	*"$file"*) etcd_fix="name the same place in options.dataDir and in $unit" ;;
@@ -126,6 +138,7 @@ etcd_refuse_elsewhere() {
 }
 
 # PID: listens at both URLs. Otherwise etcd_deaf is the first at which it does not.
+# Reads: client, peer (from the caller); quorate_host, quorate_port (from quorate_endpoint).
 etcd_hears() {
 	etcd_deaf=''
 	for etcd_url in "$peer" "$client"; do
@@ -137,6 +150,7 @@ etcd_hears() {
 
 # PID: etcd_at is not the address at which other hosts arrive, and etcd listens on one that is no loopback address. That is so behind
 # NAT or a load balancer, and where /etc/hosts resolves the host's own name to 127.0.1.1.
+# Reads: etcd_at (from etcd_hears); quorate_host, quorate_port (from quorate_endpoint).
 etcd_hears_indirectly() {
 	case $quorate_host/$etcd_at in
 	localhost/* | 127.* | */*:* | */) return 1 ;;
@@ -147,6 +161,7 @@ etcd_hears_indirectly() {
 }
 
 # The last line of etcd's output that reports an error, or else its last line.
+# Reads: trial_said (from quorate_trial_tells).
 etcd_error() {
 	etcd_lines=$(printf '%s\n' "$trial_said" | sed '/^quorate-/d')
 	printf '%s\n' "$etcd_lines" | sed -nE '/"level":"(error|fatal|panic)"| [CE] \| |failed to verify flags|^(error|conflicting|panic:|flag provided)|ermission denied|No such file/p' |

@@ -2,6 +2,7 @@
 
 # BINARY FILE NAME PEERURL CLIENTURL [KEY=VALUE…]: there is room for the log, and UNIT starts etcd once, alone, with these changes to FILE.
 # There is no test start if BINARY is empty or `container`.
+# Reads: dir, node (from the caller); quorate_log_dir (from src/node/shell.ts).
 etcd_can_return() (
 	binary=$1 file=$2 called=etcd name=$3 peer=$4 client=$5 wal=${quorate_log_dir:-$dir/member/wal}
 	shift 5
@@ -17,6 +18,10 @@ etcd_can_return() (
 )
 
 # [KEY=VALUE…]: the unit of a member starts etcd once, alone, with these changes to `file`. The caller sets `name`, `peer` and `client`.
+# Reads: client, peer (from etcd_starts_empty or etcd_can_return); nl (from etcd_read_unit); pid (from the caller).
+# Reads: quorate_cannot (from etcd_preflight_files); quorate_host, quorate_port (from quorate_endpoint).
+# Reads: trial_shown (from quorate_unit_show); trial_why (from quorate_has_spare_memory or quorate_can_try).
+# Reads: value (from etcd_pick).
 etcd_start_alone() (
 	quorate_unit_show && quorate_unit_fits || exit
 	etcd_shown=$trial_shown

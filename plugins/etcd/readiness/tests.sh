@@ -34,6 +34,7 @@ etcd_needs_restorer() {
 }
 
 # BINARY: the running member was started by this path, or by another one to the same file.
+# Reads: dir, unit (from the caller).
 etcd_needs_own_binary() {
 	for pid in $(quorate_pids etcd "$unit" "$dir"); do
 		started=$(quorate_started_as "$pid") && [ ! "$started" -ef "$1" ] || continue
@@ -43,12 +44,14 @@ etcd_needs_own_binary() {
 }
 
 # The files in the data directory are etcd's, so that a wiped directory can be recognized.
+# Reads: dir (from the caller).
 etcd_needs_own_files() {
 	foreign=$(etcd_foreign_files "$dir")
 	[ -z "$foreign" ] || quorate_refuse "the data directory holds files that are not etcd's: $foreign" "move them out of $dir"
 }
 
 # ENVFILE: the unit can start a member that joins. A node without a unit gets one from Quorate.
+# Reads: trial_shown (from quorate_unit_show).
 etcd_needs_unit() {
 	file=$1 called=etcd
 	quorate_unit_show || return
@@ -57,6 +60,7 @@ etcd_needs_unit() {
 }
 
 # ENVFILE: the same, and the unit can get other settings for one start if a join needs that.
+# Reads: quorate_cannot (from quorate_can_bind).
 etcd_needs_amendable_unit() {
 	etcd_needs_unit "$1" || return
 	quorate_can_bind || etcd_preflight_skipped "$quorate_cannot"
@@ -82,6 +86,7 @@ etcd_needs_members() {
 
 # CLIENT URL own|issued FILE…: the member at URL accepts the credentials in these files. Other tests report missing files and blocked
 # ports. A certificate that Quorate issues is replaced if it is wrong, so then only the password counts.
+# Reads: quorate_host, quorate_port (from quorate_endpoint).
 etcd_needs_login() {
 	client=$1 whose=$3
 	quorate_endpoint "$2"

@@ -1,6 +1,7 @@
 # Queries the temporary etcd of a recovery; see clients.ts.
 
 # DIR: sets etcd_tls_flags for an etcd that runs in DIR as the chosen user. A client may be known only by its certificate.
+# Reads: etcd_temporary_ca, etcd_temporary_cert, etcd_temporary_key (from plugins/etcd/recovery/clients.ts).
 etcd_temporary_tls() {
 	etcd_tls_flags=${etcd_temporary_ca:+--client-cert-auth}
 	for etcd_pair in "cert-file=${etcd_temporary_cert-}" "key-file=${etcd_temporary_key-}" "trusted-ca-file=${etcd_temporary_ca-}"; do
@@ -11,6 +12,7 @@ etcd_temporary_tls() {
 }
 
 # ARGUMENT…: runs etcdctl against the temporary etcd, with the configured credentials.
+# Reads: etcd_temporary_cert, etcd_temporary_client (from plugins/etcd/recovery/clients.ts).
 etcd_ask_temporary() (
 	# The member's certificate does not name the temporary address.
 	[ -z "${etcd_temporary_cert-}" ] || export ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true

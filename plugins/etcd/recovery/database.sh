@@ -47,6 +47,7 @@ etcd_database_bucket() (
 )
 
 # OFFSET buckets|values DEPTH: walks a page of the root bucket, or of the bucket `members`.
+# Reads: bucket, db, size, wanted (from etcd_database_bucket).
 etcd_database_page() (
 	at=$1 holds=$2 depth=$(($3 + 1))
 	# shellcheck disable=SC2046
@@ -80,6 +81,7 @@ etcd_database_page() (
 )
 
 # OFFSET: follows the last element of each page down to a leaf.
+# Reads: db, size (from etcd_database_bucket).
 etcd_database_last() (
 	at=$1
 	for _ in 1 2 3 4 5 6 7 8 9 10 11 12; do
@@ -101,6 +103,7 @@ etcd_database_last() (
 )
 
 # OFFSET LENGTH
+# Reads: db (from etcd_database_bucket).
 etcd_database_bytes() {
 	dd if="$db" bs=1 skip="$1" count="$2" 2>/dev/null
 }

@@ -75,6 +75,8 @@ etcd_parse_lease_pages() {
 
 # UNIT COPY BINARY [snapshot]: as etcd_replay, until the database has no lease of at most $etcd_expired_seconds. The leases of a disk
 # are known only after its log is replayed. A snapshot has no log, so one start usually suffices.
+# Reads: etcd_expired_seconds (from plugins/etcd/recovery/clients.ts).
+# Reads: etcd_lease_count, etcd_requests, etcd_short_count (from etcd_revoke_in_log).
 etcd_replay_without_expired() {
 	if [ -z "${4-}" ] || [ -z "${etcd_expired_seconds-}" ]; then
 		etcd_replay "$@" && quorate_reclaim "$2" && etcd_whole "$2" "$1" || return

@@ -19,6 +19,7 @@ etcd_load() (
 )
 
 # BINARY [cut]: 3 if etcd has exited with a fatal error.
+# Reads: dir (from etcd_load); etcd_end, etcd_segment (from etcd_read_end).
 etcd_load_copy() (
 	copy=/proc/self/fd/6/data
 	quorate_test_folder && etcd_copy_for_replay "$dir" "$copy" || exit
@@ -28,6 +29,7 @@ etcd_load_copy() (
 		"$(etcd_memory_option "$copy")" env ETCD_UNSUPPORTED_ARCH=arm64 "$1" --data-dir=/proc/self/cwd --log-outputs=stderr --quota-backend-bytes=-1
 )
 
+# Reads: quorate_test_log (from quorate_test_folder).
 etcd_print_raft_end() {
 	sed -n 's/.*newRaft .*lastindex: \([0-9]*\), lastterm: \([0-9]*\)].*/its log ends at term \2, index \1/p' "$quorate_test_log" | grep -m 1 .
 }
@@ -43,6 +45,7 @@ etcd_needs_room() {
 }
 
 # DIR COPY [KIB]: copies the data if there is room for it and KIB more, without the files that would keep etcd from replaying its log.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_copy_for_replay() {
 	etcd_find_log "$1" &&
 		etcd_needs_room "$2" $(($(quorate_used_kib "$1"/member/snap/db "$1"/member/snap/*.snap* "$etcd_wal"/*.wal) + ${3:-0})) || return

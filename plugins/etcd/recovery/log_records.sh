@@ -3,6 +3,7 @@
 
 # DIR: marks the whole log as committed. A member learns of a commit only with a later message, and stores that
 # later still. With --force-new-cluster, etcd drops the rest, although the lost members may have acknowledged it.
+# Reads: etcd_loaded_index, etcd_loaded_term (from plugins/etcd/recovery/steps.ts).
 etcd_commit_all() {
 	etcd_read_end "$1" || { quorate_fail "the end of the log cannot be read"; return; }
 	# If etcd itself has found more, its replay keeps those entries too, or fails.
@@ -12,7 +13,8 @@ etcd_commit_all() {
 
 # Appends an entry for each line of decimal bytes on standard input, and a state that commits the whole log. What a crash has left
 # behind the last whole record is removed.
-# Reads: the variables of etcd_read_end.
+# Reads: etcd_end, etcd_segment, etcd_sum (from etcd_read_end).
+# Reads: etcd_end_index, etcd_end_term (from etcd_read_end or etcd_commit_all).
 etcd_append_entries() (
 	records=$(etcd_escaped_records "$etcd_end_term" "$etcd_end_index" "$etcd_sum") && truncate -s "$etcd_end" -- "$etcd_segment" &&
 		printf %b "$records" >>"$etcd_segment"

@@ -2,6 +2,7 @@
 
 # UNIT DIR BINARY NODE URL TOKEN: beside the data of this member lies then, ready to take its place, all that its log holds,
 # as a cluster of this node alone with ids of its own.
+# Reads: quorate_next (from quorate_next).
 etcd_ready_disk() (
 	dir=$(quorate_real_path "$2") && quorate_next "$dir" && quorate_stopped "$1" etcd "$dir" || exit
 	if [ -e "$quorate_next/.made-of" ] && {
@@ -15,6 +16,7 @@ etcd_ready_disk() (
 
 # UNIT DIR BINARY NODE URL TOKEN: the same before anything is fenced, so that it is known to work. Its member may still run:
 # without a quorum it applies nothing, so its database can be copied. That copy is kept only if nothing was committed meanwhile.
+# Reads: quorate_next (from quorate_next).
 etcd_rehearse() (
 	dir=$(quorate_real_path "$2") && quorate_next "$dir" || exit
 	commits=$(etcd_database_commits "$dir/member/snap/db" 2>/dev/null) || commits=unknown
@@ -31,11 +33,13 @@ etcd_rehearse() (
 
 # DIR WORD…: the same as etcd_made_of for a member that runs, whose votes change its files. In Raft, two logs whose last entries
 # have the same term and index are equal. A leader's snapshot adds no entry, but a file that is named after its term and index.
+# Reads: etcd_end_index, etcd_end_term (from etcd_read_end).
 etcd_made_of_log() {
 	etcd_read_end "$1" 2>/dev/null && printf '%s\n' "$*" "log $etcd_end_term $etcd_end_index" "$1"/member/snap/*.snap
 }
 
 # DIR WORD…: what a cluster is made of: these words, and the data as it is on the disk now.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_made_of() {
 	(cd -- "$1" && shift && printf '%s\n' "$*" && stat -c '%n %s %.9Y %i' -- member/*/* ${quorate_log_dir:+"$quorate_log_dir"/*.wal}) ||
 		quorate_fail "cannot read the data in $1"
@@ -62,6 +66,7 @@ etcd_make_ready() (
 )
 
 # DIR COPY: copies the files that etcd reads at its start. The copy has its log inside.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_copy_data() {
 	mkdir -p -- "$2/member/snap" "$2/member/wal" && etcd_find_log "$1" || return
 	for etcd_file in "$1"/member/snap/db "$1"/member/snap/*.snap "$1"/member/snap/*.snap.db "$etcd_wal"/*.wal; do
@@ -81,6 +86,7 @@ etcd_whole() {
 }
 
 # UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot, which $etcd_temporary_binary loads first.
+# Reads: etcd_temporary_binary (from plugins/etcd/recovery/steps.ts); quorate_next (from quorate_next).
 etcd_ready_snapshot() (
 	etcd_bump=${7-}
 	quorate_data_dir "$1" "$2" && dir=$(quorate_real_path "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
@@ -107,6 +113,7 @@ etcd_ready_snapshot() (
 )
 
 # DATABASE NODE URL TOKEN [FLAG…]: writes the data of a cluster of this node alone to /proc/self/fd/6/restored/data.
+# Reads: etcd_tool (from etcd_restorer).
 etcd_restore_alone() (
 	db=$1 node=$2 url=$3 token=$4
 	shift 4
@@ -116,12 +123,17 @@ etcd_restore_alone() (
 )
 
 # Creates quorate_next as the private directory /proc/self/fd/6.
+# Reads: quorate_next (from quorate_next).
 etcd_next_empty() {
 	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" || quorate_fail "cannot make $quorate_next"
 }
 
 # UNIT DIR BINARY [snapshot]: etcd applies the log to the database, in a private network, and is then queried (clients.sh). It
 # reports READY when all is applied.
+# Reads: etcd_short_count (from etcd_revoke_in_log).
+# Reads: etcd_temporary_cert, etcd_temporary_client (from plugins/etcd/recovery/clients.ts).
+# Reads: etcd_tls_flags (from etcd_temporary_tls); quorate_become (from quorate_user_for or quorate_unit_user).
+# Reads: quorate_next (from quorate_next); quorate_runner_pid (from quorate_runner_start).
 etcd_replay() {
 	here=127.83.79.83 quorate_service_unit=$1 quorate_recovers=yes
 	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
@@ -156,6 +168,7 @@ etcd_replay() {
 
 # DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen
 # more than is left must not take what comes now for what they know (revision.sh).
+# Reads: etcd_loaded_revision (from etcd_replay_without_expired); quorate_log_dir (from src/node/shell.ts).
 etcd_ready() (
 	dir=$1 db=$2 node=$3 url=$4 token=$5
 	shift 5

@@ -4,6 +4,7 @@
 # restore of the same snapshot, for example. So the revision comes from the clock, at 100,000 a second, which no cluster keeps up
 # with. It has at most 14 digits until 2051, the precision with which Lua clients print numbers. If a known revision is ahead of
 # the clock, a clock is or was wrong; 10^9 then covers a week at 1500 writes a second (Kubernetes' recovery guide).
+# Reads: etcd_bump (from etcd_ready_snapshot); quorate_highest (from src/playbook/standard/recovery.ts).
 etcd_next_revision() (
 	known=$(($1 > ${quorate_highest:-0} ? $1 : ${quorate_highest:-0}))
 	timed=$(($(quorate_clock) * 100000))
@@ -36,6 +37,7 @@ etcd_mark_compacted() (
 )
 
 # OFFSET NUMBER: writes 64 bits into $db.
+# Reads: db (from etcd_mark_compacted).
 etcd_overwrite() {
 	etcd_little_endian "$2" | dd of="$db" bs=1 seek="$1" conv=notrunc 2>/dev/null
 }

@@ -10,6 +10,7 @@
 # an upgrade one log holds both.
 #
 # A leader's snapshot (type 5: index, term) advances a follower without an entry. It counts once a state has committed it.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_log_end() {
 	segment=''
 	etcd_find_log "$1"
@@ -97,6 +98,7 @@ etcd_read_end() {
 }
 
 # DIR: as etcd_log_end, and a second line `gap` if more is written after that end than one torn page. The log has a hole then.
+# Reads: etcd_end, etcd_said, etcd_segment (from etcd_read_end).
 etcd_log_survey() {
 	etcd_read_end "$1" || return
 	printf '%s\n' "$etcd_said"
@@ -112,6 +114,7 @@ etcd_database_errors() (
 
 # DIR: prints the names of the .snap files that are ahead of the database, if the log reaches back far enough to replace them. etcd
 # does not start with such a file, as after a power cut (etcd-io/etcd#12237). Without them it replays the log from an older one.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_snaps_ahead() (
 	applied=$(etcd_database_bucket "$1/member/snap/db" meta consistent_index) || exit
 	# An empty database cannot be rebuilt: the log of a restored cluster lacks the data of its snapshot.
@@ -139,6 +142,7 @@ etcd_snaps_ahead() (
 
 # DIR: succeeds if the log has every write since the cluster was created. A restore and a leader's snapshot bring data that is
 # in no log, and both leave a .snap file.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_has_whole_log() (
 	etcd_find_log "$1"
 	set -- "$1"/member/snap/*.snap*
@@ -146,6 +150,7 @@ etcd_has_whole_log() (
 )
 
 # DIR: prints the seconds since the last write to the log, and to the database.
+# Reads: etcd_wal (from etcd_find_log).
 etcd_data_ages() (
 	etcd_find_log "$1"
 	for segment in "$etcd_wal"/*.wal; do :; done
@@ -155,6 +160,7 @@ etcd_data_ages() (
 
 # DIR: prints `yes` or `no`: whether the data has keys of the v2 API, or nothing if that is unknown. Clients' keys are under /1, in the
 # newest .snap file (JSON) or in a request in the log (its method, then its path).
+# Reads: etcd_wal (from etcd_find_log).
 etcd_has_v2_keys() (
 	etcd_find_log "$1"
 	export LC_ALL=C

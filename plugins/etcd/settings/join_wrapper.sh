@@ -3,6 +3,7 @@
 # DIR NAME KEY=VALUE…: writes the wrapper DIR/etcd, and sets etcd_mounts to the unit line that mounts it over etcd's binary. Every
 # form of unit or script ends at that binary. The wrapper appends these settings, and runs etcd as a process called NAME. etcd
 # uses the last of two equal flags or config keys, but exits if a flag also has a variable, so those variables are unset.
+# Reads: etcd_hello (from etcd_preflight_files); etcd_program (from etcd_program).
 etcd_stand_in() {
 	etcd_program
 	[ -n "$etcd_program" ] || { quorate_cannot="nothing tells which program the unit starts as etcd" && quorate_fail "$quorate_cannot"; return; }
@@ -53,6 +54,7 @@ $etcd_flag: $etcd_wanted" etcd_json="$etcd_json, \"$etcd_flag\": $etcd_wanted"
 }
 
 # Sets etcd_program to the real binary that the unit in etcd_shown runs, also behind a shell or a script.
+# Reads: etcd_shown (from the caller).
 etcd_program() {
 	[ -n "${etcd_list-}" ] || { etcd_read_unit && etcd_list=$(etcd_words | tr '\000' '\n'); }
 	etcd_program=''
@@ -67,6 +69,7 @@ etcd_program() {
 
 # UNIT FILE KEY=VALUE…: configures a join. Settings without a flag go into FILE. If the unit would override the initial cluster,
 # the wrapper sets it for one start.
+# Reads: etcd_shown (from etcd_show).
 etcd_join() (
 	unit=$1 file=$2
 	shift 2
@@ -78,6 +81,8 @@ etcd_join() (
 )
 
 # KEY=VALUE…: after etcd_unit_flags, writes these into $file, unless a flag says them or etcd ignores variables.
+# Reads: etcd_flags (from etcd_unit_flags); file, unit (from etcd_join or etcd_amend); nl (from etcd_read_unit).
+# Reads: value (from etcd_pick).
 etcd_write_lasting() {
 	etcd_flagged=' '
 	for pair; do
@@ -98,6 +103,8 @@ etcd_is_place() {
 }
 
 # KEY=VALUE…: after etcd_unit_flags, the next start of $unit gets the name and the cluster among these, through the wrapper if need be.
+# Reads: etcd_flags (from etcd_stand_in); nl (from etcd_read_unit); unit (from etcd_join or etcd_first_start).
+# Reads: value (from etcd_pick).
 etcd_tell_cluster() {
 	etcd_read_unit || return
 	case $etcd_flags in *"$nl--config-file="*) hears='' ;; *) hears=yes ;; esac
@@ -112,6 +119,7 @@ etcd_tell_cluster() {
 }
 
 # UNIT FILE KEY=VALUE…: for a node with its own settings, writes only those that its unit would not give to etcd anyway.
+# Reads: etcd_flags (from etcd_unit_flags); value (from etcd_pick).
 etcd_amend() (
 	unit=$1 file=$2
 	shift 2
@@ -128,6 +136,7 @@ etcd_amend() (
 )
 
 # UNIT FILE KEY=VALUE…: the name and the cluster with which such a node joins. They go into a file that the unit reads last.
+# Reads: etcd_flags (from etcd_unit_flags); etcd_shown (from etcd_show).
 etcd_first_start() (
 	unit=$1 file=$2
 	shift 2
@@ -146,6 +155,7 @@ etcd_first_start() (
 
 # UNIT KEY=VALUE…: only the next start of UNIT gets these settings. systemd must not retry a failed start, because the retry would
 # lack them.
+# Reads: etcd_dir, etcd_mounts (from etcd_stand_in); quorate_cannot (from etcd_stand_in or quorate_can_bind).
 etcd_once() {
 	etcd_unit=$1 etcd_drop=/run/systemd/system/$1.d/zz-quorate-join.conf
 	shift

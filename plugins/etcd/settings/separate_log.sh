@@ -3,6 +3,7 @@
 
 # DIR: sets etcd_wal to the log that belongs to this data. A new cluster is prepared with its log inside. A mark in there says
 # that it has yet to be moved; a log in there without that mark may be an old copy.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_find_log() {
 	etcd_wal=$1/member/wal
 	case $1 in *.quorate-next | *.quorate-next/*) return ;; esac
@@ -10,6 +11,7 @@ etcd_find_log() {
 }
 
 # UNIT DIR: moves the log of a new cluster to its place. It may be interrupted at any point: it has one segment.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_move_log() (
 	inside=$2/member/wal
 	[ -e "$inside/.quorate-move" ] || exit 0
@@ -21,6 +23,7 @@ etcd_move_log() (
 )
 
 # UNIT: creates the log directory. At its first start etcd replaces that directory, so it must be able to write to the one above.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_log_folders() {
 	quorate_data_dir "$1" "${quorate_log_dir%/*}" && quorate_data_dir "$1" "$quorate_log_dir" || return
 	etcd_user=$(sv_value "$1" User)

@@ -3,6 +3,7 @@
 # [FILE…]: reads words that end with NUL. Prints etcd's variables unchanged, and each flag twice: as `--data-dir=/x` and as
 # `ETCD_DATA_DIR=/x`. Every node check runs this, so it is one process: the words become lines of sed's pattern space, and D moves
 # to the next one. $etcd_first may have sed commands that run first.
+# Reads: etcd_first (from etcd_told_both).
 etcd_told() {
 	sed -nE -e "$etcd_first" -e 's/\x00/\n/g
 /^ETCD_/{P;D;}
@@ -24,18 +25,21 @@ etcd_show() {
 }
 
 # LINES KEY: sets value to that of the last KEY=VALUE in LINES, which begin with $nl. 1: there is none, and value is empty.
+# Reads: nl (from etcd_read_unit).
 etcd_pick() {
 	value=''
 	case $1 in *"$nl$2="*) value=${1##*"$nl$2="} && value=${value%%"$nl"*} ;; *) return 1 ;; esac
 }
 
 # NAME: after etcd_read_unit, finds a variable of the unit. Reads: assigned. Sets: value, which may be empty.
+# Reads: assigned (from etcd_read_unit or etcd_has_valid_times).
 etcd_value() {
 	etcd_pick "$assigned" "$1" || :
 }
 
-# Reads: etcd_shown. Sets: nl; command, with its variables filled in; and assigned, the unit's variables for etcd_pick.
+# Sets: nl; command, with its variables filled in; and assigned, the unit's variables for etcd_pick.
 # A flag such as --name=${ETCD_NAME} stays as it is written: etcd rejects it beside its variable, whatever the value is.
+# Reads: etcd_shown (from the caller).
 etcd_read_unit() {
 	nl='
 '
@@ -45,6 +49,7 @@ etcd_read_unit() {
 
 # After etcd_read_unit: prints the words of the command and of its script, each with a final NUL. All branches of the script
 # count, because any of their flags may conflict with a variable. ETCD_CONFIG_FILE is printed as a flag.
+# Reads: command (from etcd_read_unit); value (from etcd_pick).
 etcd_words() {
 	script=${command%% *}
 	etcd_value ETCD_CONFIG_FILE
@@ -60,6 +65,7 @@ etcd_is_script() {
 }
 
 # UNIT: sets etcd_flags to the flags of the next start, in the format of etcd_told, for etcd_pick.
+# Reads: nl (from etcd_read_unit).
 etcd_unit_flags() {
 	etcd_show "$1" && etcd_read_unit || return
 	etcd_flags=$nl$(etcd_words | etcd_told -)$nl
@@ -73,6 +79,7 @@ etcd_told_process() {
 
 # UNIT: the same for the next start. Quorate overrides the unit's data directory before a first start, so that directory counts
 # only if it has data.
+# Reads: etcd_shown (from etcd_show).
 etcd_told_unit() {
 	etcd_show "$1" || return
 	for word in $etcd_shown; do
@@ -90,6 +97,7 @@ etcd_told_unit() {
 }
 
 # FILE: asks for the variables in the environment files that the unit in unit.out reads after FILE. They win over those in FILE.
+# Reads: start_file (from start_names_file).
 etcd_check_later() {
 	etcd_file=$1 etcd_is_later=''
 	set --
@@ -105,6 +113,7 @@ etcd_check_later() {
 }
 
 # Prints the variables of the unit that etcd_read_unit has read, except ETCD_DATA_DIR (see etcd_told_unit).
+# Reads: assigned (from etcd_read_unit).
 etcd_unit_variables() {
 	printf %s "$assigned" | sed -nE '/^ETCD_DATA_DIR=/d;/^ETCD_[A-Z0-9_]*=./p'
 }
@@ -140,6 +149,7 @@ b pair' -- "$1"
 
 # UNIT: prints the flag or the variable with which the next start removes all other members (force_new_cluster.ts). The unit counts, because
 # the running process may have been started from files that were corrected since.
+# Reads: etcd_flags (from etcd_unit_flags); value (from etcd_pick).
 etcd_forced() (
 	etcd_unit_flags "$1" || exit
 	by=--force-new-cluster
@@ -149,6 +159,7 @@ etcd_forced() (
 
 # UNIT FILE KEY=VALUE…: fails if etcd would ignore these variables in FILE, or exit because of them. Sets etcd_flagged to the keys
 # that are left to a flag: it has the same value, or a join does not depend on it, as with the quota.
+# Reads: etcd_flags (from etcd_unit_flags); etcd_shown (from etcd_show); nl (from etcd_read_unit); value (from etcd_pick).
 etcd_takes() {
 	etcd_flagged=' '
 	etcd_unit_flags "$1" || return
@@ -202,6 +213,7 @@ etcd_drop_old_seal() {
 }
 
 # UNIT FILE KEY=VALUE…: writes the variables, except those in etcd_flagged.
+# Reads: etcd_flagged (from the caller).
 etcd_write() (
 	unit=$1 file=$2
 	shift 2
@@ -230,6 +242,7 @@ etcd_rename() (
 
 # UNIT FILE ETCD_DATA_DIR=DIR KEY=VALUE…: keeps a formed member from starting on an empty disk. The start guard does that in any case.
 # The variables do it a second time, unless a config file, flags or a later file would win over them.
+# Reads: etcd_flags (from etcd_unit_flags); etcd_shown (from etcd_show); nl (from etcd_read_unit).
 etcd_seal() {
 	etcd_unit=$1 etcd_file=$2
 	quorate_guard "${3#*=}" && etcd_unit_flags "$etcd_unit" || return

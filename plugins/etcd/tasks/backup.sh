@@ -15,6 +15,8 @@ etcd_backup() (
 
 # CLIENT DIR FILE BINARY URL [FLAG…]: CLIENT connects to URL. The keys are counted at the noted revision, so that later writes
 # and expired leases do not matter. A drill notes only the revision.
+# Reads: etcd_tool (from etcd_restorer); quorate_answer (from quorate_scratch_await).
+# Reads: quorate_become (from quorate_user_for or quorate_unit_user); quorate_scratch_pid (from quorate_scratch_start).
 etcd_verify() (
 	client=$1 dir=$2 file=$3 binary=$4 url=$5
 	shift 5

@@ -2,6 +2,7 @@
 # last: if it has the new version, the other binaries have it, too.
 
 # BINARY: sets etcd_paths, the paths of all programs.
+# Reads: quorate_tool (from quorate_find_tool).
 etcd_programs() {
 	etcd_paths=''
 	for etcd_name in etcdctl etcdutl; do
@@ -78,6 +79,7 @@ etcd_starts() {
 
 # UNIT DIR BINARY VERSION [ARCHIVE]: installs without a restart; a running etcd keeps its binary. Without ARCHIVE, an operator or
 # another tool has already installed VERSION.
+# Reads: etcd_paths (from etcd_programs); keep (from etcd_exchangeable).
 etcd_install() (
 	binary=$3 version=$4 archive=${5-} new=${3%/*}/.quorate-etcd
 	if etcd_is "$binary" "$version"; then
@@ -115,6 +117,7 @@ etcd_install() (
 
 # UNIT DIR BINARY VERSION FILE HOW [FORMER]: installs by packages or a command, without a restart. HOW and FORMER are what
 # quorate_install takes; FORMER installs the former version. FILE has etcd's settings.
+# Reads: etcd_paths (from etcd_programs); keep, pids (from etcd_exchangeable); started (from etcd_exchangeable or etcd_starts).
 etcd_install_by() (
 	unit=$1 binary=$3 version=$4 file=$5 former=${7-}
 	quorate_installed "$unit" || exit
@@ -177,6 +180,7 @@ etcd_keep() (
 )
 
 # BINARY: puts the former programs back.
+# Reads: etcd_paths (from etcd_programs).
 etcd_take_back() {
 	etcd_programs "$1"
 	for etcd_path in $etcd_paths; do
@@ -188,6 +192,7 @@ etcd_take_back() {
 }
 
 # FOLDER: moves the saved binaries from FOLDER to the folder that the links point to now.
+# Reads: etcd_paths (from etcd_programs).
 etcd_keep_along() {
 	for etcd_path in $etcd_paths; do
 		etcd_kept=$1/${etcd_path##*/}.quorate-former
@@ -200,6 +205,7 @@ etcd_keep_along() {
 
 # UNIT BINARY FILE HOW: if a program is reached over a link, only HOW knows what else has to change, and installs the former
 # version again. Fails if there is no link, or if BINARY is still another version.
+# Reads: etcd_paths (from etcd_programs).
 # shellcheck disable=SC2086 # etcd_paths is a list of words.
 etcd_relink() {
 	etcd_programs "$2"
@@ -241,6 +247,7 @@ etcd_put_back() (
 
 # UNIT …: the same while the quorum is lost, unless the member has started by now. A young process gets 15 s: after a reboot, the
 # member needs some seconds to elect a leader with the others.
+# Reads: quorate_state (from quorate_goes_on).
 etcd_put_back_unless_up() {
 	while quorate_goes_on "$1"; do
 		etcd_pid=$(sv_value "$1" MainPID)
@@ -255,6 +262,7 @@ etcd_put_back_unless_up() {
 }
 
 # SERVICE BINARY: deletes the former programs, and the leftovers of an interrupted installation.
+# Reads: etcd_paths (from etcd_programs).
 etcd_clean() {
 	etcd_programs "$2"
 	for etcd_path in $etcd_paths; do rm -f -- "$etcd_path".quorate-* || return; done
@@ -262,6 +270,7 @@ etcd_clean() {
 }
 
 # NODE DIR MEMBER…: refuses if etcd 3.6 cannot use the data. It checks a copy, because the check may rename a file in use.
+# Reads: etcd_wal (from etcd_find_log); quorate_become (from quorate_user_for); quorate_tool (from quorate_find_tool).
 # shellcheck disable=SC2086 # quorate_become is a command, or empty.
 etcd_check_data() (
 	node=$1 dir=$2 copy=${2%/*}/.quorate-v2

@@ -13,6 +13,7 @@ kafka_java_home() {
 }
 
 # CONFIG: the part of the node check that reads the process, and the unit unless the start guard makes that needless.
+# Reads: pid, unit (from the caller).
 kafka_check_start() {
 	kafka_name='' kafka_line=''
 	[ -z "$pid" ] || read -r kafka_name <"/proc/$pid/comm"
@@ -27,6 +28,7 @@ kafka_check_start() {
 }
 
 # PID: prints its jar kafka-clients, and Kafka's own arguments.
+# Reads: kafka_keys (from kafka_set_keys).
 kafka_arguments() {
 	kafka_set_keys
 	# shellcheck disable=SC2016 # The quoted text is for sed.
@@ -35,6 +37,7 @@ kafka_arguments() {
 }
 
 # PID: prints a path to the properties file of a Kafka server, or nothing.
+# Reads: quorate_proc (from quorate_find_stopped).
 kafka_config_of() {
 	quorate_filter_words "$1" sed -zn "/^kafka\.Kafka\$/{n;s|^[^/]|${quorate_proc:-/proc}/$1/cwd/&|;t found;s|^|${quorate_proc:-/proc}/$1/root|;:found;p;q}" |
 		tr -d '\000'
@@ -51,6 +54,7 @@ kafka_start_text() {
 }
 
 # UNIT FILE: prints what adopt/start.ts reads of that text: `format` and its flags, overrides, FILE if it is named, and `other-file`.
+# Reads: kafka_keys (from kafka_set_keys).
 kafka_start_words() (
 	text=$(kafka_start_text "$1") || exit
 	[ -n "$text" ] || exit 0
@@ -76,6 +80,7 @@ kafka_start_words() (
 )
 
 # HOME: a controller can be formatted and started here. It starts no JVM.
+# Reads: dir, unit (from the caller); kafka_user (from kafka_find_user).
 kafka_needs_tools() {
 	kafka_find_tool "$1" kafka-storage >/dev/null && kafka_needs_no_plain_format "$unit" || return
 	kafka_needs_java || return
@@ -100,6 +105,7 @@ kafka_scripted_format() (
 )
 
 # UNIT: a joining node has no controller.quorum.voters, unless $kafka_static says that the quorum is static.
+# Reads: kafka_static (from the caller).
 kafka_needs_no_plain_format() {
 	[ -z "${kafka_static-}" ] || return 0
 	if kafka_plain_format "$1" >/dev/null; then
@@ -111,6 +117,7 @@ kafka_needs_no_plain_format() {
 }
 
 # FILE: the restart preflight of a member whose FILE has no controller.quorum.voters, which an operator deletes after a conversion.
+# Reads: unit (from the caller).
 kafka_can_return() {
 	! kafka_plain_format "$unit" | grep -qF -- "$1" ||
 		quorate_stays "$unit runs a \`format\` that fails without controller.quorum.voters" "delete that ExecStartPre=, and run \`systemctl daemon-reload\`"

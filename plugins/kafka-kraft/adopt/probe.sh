@@ -10,6 +10,7 @@ kafka_controllers() {
 }
 
 # PID PATH: prints PATH in a form that stays valid after an upgrade. It may be relative to the directory of the process.
+# Reads: quorate_proc (from quorate_find_stopped).
 kafka_lasting() {
 	case $2 in /*) kafka_path=$2 ;; *) kafka_path=$(readlink -- "${quorate_proc:-/proc}/$1/cwd")/$2 ;; esac
 	# `..` may follow a link.
@@ -26,6 +27,7 @@ kafka_home_of() {
 }
 
 # ID: replaces a call of a start script by the command line that the script would run. Fails unless that is a controller's.
+# Reads: quorate_proc (from quorate_find_stopped).
 kafka_as_java() (
 	folder=$quorate_proc/$1
 	program=$(quorate_process_words "$1" | head -n 1)
@@ -46,6 +48,7 @@ kafka_as_java() (
 )
 
 # ID UNIT: asks about one controller.
+# Reads: quorate_proc (from quorate_find_stopped).
 kafka_probe_one() {
 	file=$(kafka_config_of "$1") && file=${file#"${quorate_proc:-/proc}/$1/root"} && file=${file#"${quorate_proc:-/proc}/$1/cwd/"}
 	ask "config.$1" 0 kafka_lasting "$1" "$file"

@@ -30,6 +30,7 @@ kafka_partition_folders() (
 )
 
 # SETTINGS: prints the place of each directory for topics, if this file is a broker's. `log.dirs` overrides `log.dir`.
+# Reads: quorate_lines (from quorate_place_of).
 kafka_topic_disks() {
 	grep -qs 'process\.roles.*broker' -- "$1" || return 0
 	for kafka_key in log.dir log.dirs; do

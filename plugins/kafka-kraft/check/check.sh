@@ -69,6 +69,7 @@ kafka_settings() {
 }
 
 # HOST:PORT CONFIG HOME: the answers that check/read.ts gets. The properties file may hold passwords, so only the needed keys leave the node.
+# Reads: dir, pid, service (from the caller).
 kafka_check() {
 	ask disk 0 kafka_ids "$dir"
 	ask broker 0 kafka_broker_file "$dir"
@@ -96,6 +97,8 @@ kafka_check() {
 }
 
 # HOST:PORT: queries the controller there, or else where it really listens. If its leader does not answer, tests the path to that leader.
+# Reads: kafka_cluster, kafka_member (from kafka_check); quorate_host, quorate_port (from quorate_endpoint).
+# Reads: quorate_real (from quorate_listens_elsewhere).
 kafka_check_quorum() {
 	export kafka_leader_to=.leader
 	ask quorum 0 kafka_quorum "$1" "$kafka_cluster" 12 "$kafka_member"
@@ -110,6 +113,7 @@ kafka_check_quorum() {
 }
 
 # Prints each HOST:PORT that the properties give to the controllers' listener.
+# Reads: kafka_listener (from kafka_bash).
 kafka_own_endpoints() {
 	kafka_site
 	# shellcheck disable=SC1003
@@ -117,6 +121,7 @@ kafka_own_endpoints() {
 }
 
 # The voters on the disk of a controller that names no leader. A check has no time to search more than 256 MB.
+# Reads: dir (from the caller).
 kafka_check_voters() {
 	kafka_size=$(du -sk -- "$dir/__cluster_metadata-0" 2>/dev/null) && [ "${kafka_size%%[!0-9]*}" -le 262144 ] || return 0
 	ask voters 0 kafka_last_voters "$dir"

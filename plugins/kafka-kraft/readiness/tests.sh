@@ -1,10 +1,12 @@
 # Tests what a controller needs to join; see needs.ts. They write only to a temporary folder in memory.
 
+# Reads: unit (from the caller).
 kafka_needs_java() {
 	[ -n "$(kafka_java_home "$unit")" ] || quorate_needs_programs "or set JAVA_HOME in $unit" java
 }
 
 # HOME: this Java runs this Kafka, which can format an observer. Other tests report that one of them is missing.
+# Reads: unit (from the caller).
 kafka_needs_release() (
 	tool=$(kafka_find_tool "$1" kafka-storage 2>/dev/null) && kafka_needs_java 2>/dev/null || exit 0
 	kafka_tool_user "$unit" "$1" && work=$(mktemp -d /run/quorate-tool-XXXXXX) && cd -- "$work" || exit
@@ -23,6 +25,7 @@ kafka_needs_release() (
 )
 
 # What the unit names exists, and it can start a controller that joins. A node without a unit gets one from Quorate.
+# Reads: unit (from the caller).
 kafka_needs_unit() {
 	called=Kafka file=''
 	quorate_unit_show && quorate_unit_fits && kafka_needs_no_plain_format "$unit"

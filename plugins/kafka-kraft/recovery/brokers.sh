@@ -24,6 +24,7 @@ kafka_local_logs() {
 }
 
 # DIR: prints `ID LISTENER HOST PORT PROTOCOL…` for each broker that this log registers.
+# Reads: kafka_home, kafka_unit (from plugins/kafka-kraft/security/security.ts).
 kafka_registered_brokers() {
 	kafka_site
 	kafka_dump_seconds=150

@@ -1,6 +1,7 @@
 # The tests before an unattended rebuild of a controller; see damage.ts.
 
 # HOME LISTENER FATAL DAMAGE: 3 if meta.properties has no ids, or if Kafka finds a copy of the data damaged.
+# Reads: dir, unit (from the caller); kafka_java (from kafka_tool_user).
 kafka_test_data() {
 	kafka_member=$(kafka_disk_id "$dir") || { [ $? = 3 ] && return 3; return 2; }
 	kafka_member=${kafka_member#* }
@@ -25,6 +26,7 @@ kafka_memory_option() (
 )
 
 # Prints the files that a controller reads at its start, for quorate_test_copy.
+# Reads: dir (from the caller).
 kafka_data_files() {
 	printf 'log %s\n' "$dir/meta.properties" "$dir/bootstrap.checkpoint"
 	printf 'log/__cluster_metadata-0 %s\n' "$dir"/__cluster_metadata-0/*
@@ -36,6 +38,8 @@ kafka_test_listens() {
 }
 
 # HOME FILE HOST PORT: the unit starts Kafka once, as an observer of a cluster that does not exist.
+# Reads: quorate_cannot (from quorate_trial_tells or quorate_can_bind); service, unit (from the caller).
+# Reads: trial_dir (from quorate_trial); trial_why (from quorate_can_try).
 kafka_starts_empty() {
 	called=Kafka file='' preflight_fill=kafka_preflight_data
 	quorate_unit_show && quorate_unit_fits && quorate_trial || return
@@ -47,6 +51,7 @@ EnvironmentFile=$trial_dir/env" "$3" && quorate_preflight_listens "$4"
 }
 
 # Fills the empty data directory of that test with the result of kafka_format.
+# Reads: service (from the caller).
 kafka_preflight_data() {
 	set -- "/run/quorate-format-$service.test"
 	quorate_reclaim "$1" && cp -R -- "$1/data/." /proc/self/fd/6/ && rm -rf -- "$1"

@@ -2,6 +2,9 @@
 # shellcheck disable=SC2016 # The quoted text is for bash.
 
 # ADVICE: starts the only voter of that copy, waits until it commits a record, and prints where the old log has ended.
+# Reads: dir, unit (from the caller); end (from kafka_make_only_voter).
+# Reads: kafka_home (from plugins/kafka-kraft/security/security.ts); kafka_java (from kafka_tool_user).
+# Reads: kafka_listener (from kafka_bash); kafka_refusal (from kafka_commits); quorate_test_dir (from quorate_test_folder).
 kafka_load() {
 	kafka_site
 	copy=/proc/self/fd/6/data
@@ -20,6 +23,7 @@ kafka_load() {
 }
 
 # NODE_ID: prints the properties of the copy, with the node's own security settings. No certificate names the loopback address.
+# Reads: kafka_config (from kafka_commits); kafka_listener (from kafka_bash).
 kafka_load_properties() {
 	kafka_keys='(ssl|sasl|listener|authorizer|principal|config\.providers)[^[:space:]=:]*|super\.users|allow\.everyone\.if\.no\.acl\.found'
 	quorate_read "$kafka_config" | kafka_settings /dev/stdin "$kafka_keys" || return
@@ -31,6 +35,7 @@ kafka_load_properties() {
 
 # PID: succeeds when the test is decided, and sets kafka_refusal if it has failed. After the old log come the new voters and the change
 # of leader. The controller appends a further record only when it has replayed the whole log.
+# Reads: end (from kafka_make_only_voter); quorate_test_dir (from quorate_test_folder).
 kafka_commits() {
 	kafka_test_listens "$1" || return
 	deadline=${deadline:-$(($(date +%s) + 300))}

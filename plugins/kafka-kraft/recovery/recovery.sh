@@ -54,6 +54,7 @@ kafka_trim_log() (
 )
 
 # UNIT HOME LOG [FLAG]: prints the newest snapshot and the segments with Kafka's own tool, and then its exit code.
+# Reads: kafka_dump_seconds (from kafka_registered_brokers).
 kafka_dump_log() (
 	quorate_enter "$3" && kafka_tool_user "$1" "$2" && work=$(mktemp -d /var/tmp/quorate-dump.XXXXXX) || exit
 	trap 'rm -rf -- "$work"' EXIT
@@ -97,6 +98,7 @@ kafka_verify_log() {
 
 # UNIT DIR HOME LISTENER HOST PORT EPOCH: builds the data of the new quorum beside DIR, which is only read. EPOCH is that of the
 # latest known recovery.
+# Reads: epoch (from kafka_make_only_voter); quorate_next (from quorate_next).
 kafka_prepare_recovery() (
 	# The command of a run that was killed may still be at work.
 	exec 9>"/run/quorate-recovery-$1.lock" && flock 9 || exit
@@ -113,6 +115,7 @@ kafka_prepare_recovery() (
 )
 
 # The same arguments, with a copy as DIR: appends the record that makes $member the only voter. Sets end, that of the old log, and epoch.
+# Reads: member (from kafka_load or kafka_prepare_recovery).
 kafka_make_only_voter() {
 	log=$2/__cluster_metadata-0
 	end=$(kafka_trim_log "$log") || return

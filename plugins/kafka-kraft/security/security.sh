@@ -22,6 +22,7 @@ kafka_can_log_in() {
 }
 
 # LISTENER TOOL ARGUMENT…: runs a tool of Kafka as the unit's user. An empty LISTENER means the controller's.
+# Reads: kafka_home, kafka_unit (from plugins/kafka-kraft/security/security.ts); kafka_listener (from kafka_bash).
 kafka_tool() (
 	kafka_site
 	listener=${1:-$kafka_listener}

@@ -26,6 +26,7 @@ kafka_rejects() (
 )
 
 # KEY=VALUE…: the part of kafka_rejects that parses. 1: there is no error.
+# Reads: file, home, unit (from kafka_rejects).
 kafka_parse_error() {
 	kafka_lines_of "$file" process.roles >/dev/null 2>&1 || set -- process.roles=controller node.id=1 controller.listener.names=CONTROLLER \
 		listeners=CONTROLLER://localhost:9093 controller.quorum.bootstrap.servers=localhost:9093 "$@"

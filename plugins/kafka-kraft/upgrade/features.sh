@@ -9,6 +9,7 @@ kafka_wait_for_reports() {
 }
 
 # ENDPOINT WHY FIX: refuses unless this node can connect there, as it connects to a controller.
+# Reads: quorate_host, quorate_port (from quorate_endpoint).
 kafka_reaches() {
 	quorate_endpoint "$1"
 	kafka_why=$(quorate_connect_remote "$quorate_host" "$quorate_port" 4)

@@ -9,6 +9,8 @@
 #   number OFFSET BYTES [SHIFT]    sets $number to that field
 #   succeeded OFFSET BYTES         succeeds if that error code is there, and is 0
 #   string OFFSET                  sets $string to the compact string there, and $after to the offset after it
+# Reads: kafka_unit (from plugins/kafka-kraft/security/security.ts); kafka_variables (from plugins/kafka-kraft/wire/shell.ts).
+# Reads: quorate_become (from quorate_unit_user); quorate_python (from quorate_find_python).
 kafka_bash() {
 	kafka_seconds=$1 kafka_script=$2
 	shift 2

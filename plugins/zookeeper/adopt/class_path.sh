@@ -3,6 +3,7 @@
 # PID: prints its class path. Jars with a version in their names give way to DIR/* if they are all the jars of that folder, as
 # zkServer.sh lists them; otherwise to a link without a version, if there is one. It also lists paths of a source build,
 # which are left out if they do not exist.
+# Reads: quorate_proc (from zk_probe_stopped).
 zk_lasting_class_path() (
 	places=$(quorate_class_path "$1")
 	root='' cwd=$(readlink -- "${quorate_proc:-/proc}/$1/cwd") lasting=: folder=''
@@ -33,6 +34,7 @@ zk_lasting_class_path() (
 
 # FOLDER: prints a word if the class path of zk_lasting_class_path lists every jar there, or another version of a jar that was
 # replaced since the start.
+# Reads: cwd, places, root (from zk_lasting_class_path).
 zk_lists_all_jars() {
 	case $1 in /*) zk_real=$root$1 ;; *) zk_real=$root$cwd/$1 ;; esac
 	for zk_one in "$zk_real"/*.jar; do

@@ -2,6 +2,7 @@
 # are masked.
 
 # Prints the lines of quorate_processes that are ZooKeeper servers.
+# Reads: zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_processes() {
 	quorate_processes java | while read -r id where unit; do
 		! quorate_process_has_word "$id" "$zk_main" || printf '%s %s %s\n' "$id" "$where" "$unit"
@@ -25,6 +26,7 @@ zk_started_with() {
 }
 
 # PID: the path of its Java that also holds after an update. A container's paths cannot be resolved from the host.
+# Reads: quorate_proc (from zk_probe_stopped).
 zk_lasting_java() {
 	[ "${quorate_proc:-/proc}/$1/root" -ef / ] || { readlink -- "${quorate_proc:-/proc}/$1/exe"; return; }
 	zk_path=$(quorate_started_as "$1") || return
@@ -32,12 +34,14 @@ zk_lasting_java() {
 }
 
 # DIR: the files there that are not ZooKeeper's.
+# Reads: zk_foreign (from zk_scan).
 zk_foreign_in() {
 	zk_scan "$1" 2>/dev/null
 	printf '%s' "$zk_foreign"
 }
 
 # PID: the zoo.cfg that it was started with.
+# Reads: quorate_proc (from zk_probe_stopped); zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_config_path() {
 	file=$(sed -n "/^$zk_main\$/{n;p;}" "started.$1.out")
 	case $file in
@@ -82,12 +86,15 @@ zk_session_of() {
 	zk_read_member "$(zk_listener "$port")" "$port"
 }
 # These replace the functions of the check, which depend on a config that does not exist yet.
+# Reads: zk_tls (from the caller).
 zk_by_tls() {
 	[ -n "$zk_tls" ]
 }
+# Reads: zk_jaas (from the caller).
 zk_by_login() {
 	[ -n "$zk_jaas" ]
 }
+# Reads: zk_local (from zk_session_of).
 zk_by_write() {
 	[ -n "$zk_local" ]
 }
@@ -102,6 +109,7 @@ zk_logins() (
 )
 
 # PID UNIT TRANSLATE: asks one server. TRANSLATE is a function that gives an answer the paths of the host.
+# Reads: quorate_proc (from zk_probe_stopped).
 zk_probe_one() {
 	id=$1 unit=$2
 	ask "started.$id" 0 zk_started_with "$id"

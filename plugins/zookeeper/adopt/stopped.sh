@@ -2,6 +2,8 @@
 
 # ID: replaces a call of a start script by the command line that the script would run (bin/zkServer.sh and bin/zkEnv.sh, or
 # Kafka's zookeeper-server-start.sh).
+# Reads: conf, file, home (from zk_start_config); quorate_proc (from zk_probe_stopped).
+# Reads: zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_as_java() (
 	folder=$quorate_proc/$1
 	cd -- "$folder/cwd" || exit
@@ -23,6 +25,7 @@ zk_as_java() (
 	ln -sfn -- "$(readlink -m -- "$java")" "$folder/exe"
 )
 
+# Reads: quorate_launch_command, quorate_launch_names (from src/playbook/contract/launch.ts).
 zk_probe_stopped() {
 	quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
 	while read -r id where unit _; do

@@ -1,6 +1,7 @@
 # Reads the digests and znode counts by which the servers' data is compared; comparison.ts explains both methods.
 
 # HOST PORT WRITES OTHER…: asks the server of this node. Each OTHER is the ADDRESS:PORT of another voter.
+# Reads: asked (from ask); zk_host, zk_port (from zk_place).
 zk_compare() {
 	zk_own_host=$1 zk_own_port=$2 zk_writes=$3
 	shift 3
@@ -49,6 +50,7 @@ zk_count() (
 )
 
 # HOST PORT REQUEST: sends the request zk_rounds times in one session, and prints what comes back.
+# Reads: zk_close, zk_hello (from zk_packets).
 zk_ask_repeatedly() {
 	zk_packets
 	if zk_by_login; then

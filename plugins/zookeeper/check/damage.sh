@@ -13,6 +13,7 @@ zk_check_failure() {
 
 # UNIT CLASSPATH DIR: prints the end of a log file in which the unit's last start has written that it exits. 1: there is none, or
 # the data in DIR has changed since: an operator may have repaired it.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 zk_log_file_end() (
 	since=$(sv_show 3 "$1" ExecMainStartTimestamp InactiveExitTimestamp | cut -d = -f 2 | grep -m 1 .) &&
 		since=$(date -d "${since% *}" +%s) || exit 1

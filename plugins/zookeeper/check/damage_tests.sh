@@ -4,6 +4,7 @@
 zk_test_data() {
 	zk_with_fallback zk_test_data_once "$@"
 }
+# Reads: dir (from the caller).
 zk_test_data_once() {
 	zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 || return
 	# Any number will do as the id of a server that is alone.
@@ -12,6 +13,7 @@ zk_test_data_once() {
 }
 
 # Prints the files that ZooKeeper reads at its start, for quorate_test_copy.
+# Reads: dir (from the caller); zk_rejected (from zk_with_fallback).
 zk_data_files() (
 	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir" "${zk_rejected-}") || exit
 	case $needed in *snapshot.*) ;; *) needed="$needed $(cd -- "$dir/version-2" && zk_newest snapshot | sed 's|^|version-2/|;q')" ;; esac
@@ -28,6 +30,7 @@ zk_test_run() {
 
 # READYFN JAVA CLASSPATH JVM DAMAGE [CONFIG]: as quorate_test_run; 4 if ZooKeeper rejects the snapshot. It logs to standard output, whichever
 # library it logs with.
+# Reads: dir (from the caller); quorate_why (from quorate_test_run).
 zk_test_start() {
 	zk_is_ready=$1
 	shift
@@ -60,6 +63,7 @@ zk_test_listens() {
 
 # CONFIG QUORUMPORT SERVER [JAVA CLASSPATH JVM]: the unit starts ZooKeeper once, as SERVER alone. An init script cannot be started in
 # isolation, so with the last three words ZooKeeper is started without it.
+# Reads: service, unit (from the caller).
 zk_starts_empty() {
 	called=ZooKeeper file=/var/lib/quorate/$service/java.env zk_quorum=$2 zk_line=$3 zk_words=''
 	zk_config=$(quorate_real_path "$1" read) || return

@@ -2,6 +2,7 @@
 
 # DIR ZXID: prints `logged` if a log has this transaction, or `skipped` if the server's history goes from an earlier transaction
 # straight to a later epoch. It prints nothing if the files prove neither. ZXID is decimal.
+# Reads: zk_file_before, zk_zxid_after (from zk_files_around).
 zk_find_transaction() (
 	zxid=$2
 	logs=$(zk_logs_of "$1") && cd -- "$1/version-2" || exit

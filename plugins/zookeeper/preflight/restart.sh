@@ -2,6 +2,7 @@
 
 # SERVICE CONFIG QUORUMPORT SERVER PEERS [KEY=VALUE…]: there is room for a snapshot, the key stores are usable, and UNIT starts ZooKeeper
 # once, as SERVER alone, with these changes to CONFIG. PEERS are the election ports of the other servers.
+# Reads: dir, node, quorate_cannot (from the caller).
 zk_can_return() (
 	called=ZooKeeper file=/var/lib/quorate/$1/java.env zk_quorum=$3 zk_line=$4 zk_peers=$5 zk_words=''
 	zk_config=$(quorate_real_path "$2" read) || exit
@@ -19,6 +20,7 @@ zk_can_return() (
 )
 
 # [KEY=VALUE…]: the unit of a member starts ZooKeeper once, as zk_line alone, with these changes to zk_config.
+# Reads: trial_why (from quorate_has_spare_memory or quorate_can_try).
 zk_start_alone() (
 	zk_ports_free() { quorate_trial_over; }
 	quorate_unit_show && quorate_unit_fits && quorate_trial || exit
@@ -30,12 +32,14 @@ zk_start_alone() (
 )
 
 # FILE: it exists on the host or in the server's container, and is not empty.
+# Reads: pid (from the caller).
 zk_needs_file() {
 	[ -s "$1" ] || [ -s "/proc/${pid:-self}/root$1" ] || quorate_stays "$1 is missing or empty" "put that file back"
 }
 
 # The test start is alone in its network, so it does not show whether the others would reach the server. A change of settings
 # also writes a static list, with a wildcard in place of a loopback name (zk_own_list).
+# Reads: dir, pid (from the caller); zk_changes, zk_config, zk_list (from zk_can_return).
 zk_can_be_reached() {
 	[ -z "$zk_changes" ] || [ -n "$zk_list" ] || return 0
 	zk_name=$(zk_list_of "$zk_config" | zk_own_loopback "$(cat -- "$dir/myid")" "$pid") || return 0
@@ -51,6 +55,7 @@ zk_can_load_stores() {
 }
 
 # KEY: prints its value at the next start: from the changes, from zoo.cfg, or from a Java property of the running process.
+# Reads: pid (from the caller); zk_changes, zk_config (from zk_can_return).
 zk_next() {
 	{
 		quorate_process_words "${pid:-self}" | sed -n 's/^-Dzookeeper\.//p'
@@ -60,6 +65,7 @@ zk_next() {
 }
 
 # STORE: the server can read this store, in any format, and it has a certificate that is still valid.
+# Reads: node, pid (from the caller).
 zk_can_load() (
 	store=$(zk_next "$1.location") root=/proc/${pid:-self}/root
 	case $store in /*) ;; *) exit 0 ;; esac
@@ -81,6 +87,8 @@ zk_can_load() (
 )
 
 # STORE FILE: sets `listed` to the certificates of a JKS or PKCS #12 file, or to nothing if there is no tool for it.
+# Reads: pid (from the caller); quorate_become (from quorate_user_for or quorate_unit_user); quorate_lent (from quorate_lend).
+# Reads: zk_config (from zk_can_return).
 zk_list_store() {
 	listed='' zk_tool=$(readlink "/proc/${pid:-self}/exe") zk_secret=$(zk_next "$1.password")
 	zk_tool=${zk_tool%/*}/keytool
@@ -99,6 +107,7 @@ zk_list_store() {
 }
 
 # The other servers present valid certificates. They keep those that they loaded when they started, whatever their files hold now.
+# Reads: zk_peers (from zk_can_return).
 zk_peers_valid() {
 	for zk_peer in $zk_peers; do
 		zk_shown=$(SSL_CERT_FILE=/dev/null timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | quorate_x509 2>/dev/null) || continue

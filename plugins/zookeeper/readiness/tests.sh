@@ -1,6 +1,7 @@
 # Tests what backups, repairs and recoveries of ZooKeeper need on a node; see needs.ts. They change nothing.
 
 # Prints how to correct options.classPath.
+# Reads: dir, unit (from the caller).
 zk_class_path_advice() {
 	zk_running=$(quorate_pids java "$unit" "$dir" | head -n 1)
 	zk_running=$([ -z "$zk_running" ] || zk_lasting_class_path "$zk_running")
@@ -8,6 +9,7 @@ zk_class_path_advice() {
 }
 
 # JAVA CLASSPATH: this Java loads the server from these jars. It does not run it.
+# Reads: quorate_become (from quorate_user_for or quorate_unit_user).
 # shellcheck disable=SC2086
 zk_needs_server() {
 	zk_java_user "$1" "$2"
@@ -36,6 +38,7 @@ zk_needs_jar() {
 }
 
 # JAVA CLASSPATH: zk_needs_server for a join. zk_needs_jar reports a missing ZooKeeper, and a unit of its own may run it with Java 8.
+# Reads: unit (from the caller).
 zk_needs_loading() {
 	zk_has_server "$2" || return 0
 	why=$(zk_needs_server "$@" 2>&1) && return
@@ -50,6 +53,7 @@ zk_needs_netty() {
 }
 
 # CLASSPATH: the running server takes its jars from there.
+# Reads: dir, unit (from the caller).
 zk_needs_own_jars() {
 	for pid in $(quorate_pids java "$unit" "$dir"); do
 		zk_takes "$unit" "$pid" "$1" 2>/dev/null && continue
@@ -86,6 +90,7 @@ zk_needs_tar() {
 }
 
 # The file system of the data has room for a copy of the files that a recovery replays, and for the snapshot that it then writes.
+# Reads: dir (from the caller).
 zk_needs_room() {
 	logs=$(zk_logs_of "$dir") || return
 	set --
@@ -96,6 +101,7 @@ zk_needs_room() {
 }
 
 # DIR…: the files there are ZooKeeper's, so that a wiped directory can be recognized.
+# Reads: zk_foreign (from zk_scan).
 zk_needs_own_files() {
 	for one; do
 		zk_scan "$one" 2>/dev/null || [ -z "$zk_foreign" ] ||
@@ -104,6 +110,7 @@ zk_needs_own_files() {
 }
 
 # FOLDER: the running server can store its list of servers there.
+# Reads: dir, unit (from the caller).
 zk_needs_folder() {
 	for pid in $(quorate_pids java "$unit" "$dir"); do
 		user=$(stat -c %U -- "/proc/$pid")
@@ -113,6 +120,7 @@ zk_needs_folder() {
 }
 
 # PORT…: the known obstacles of the preflight, for a node that joins. A node without a unit gets one from Quorate.
+# Reads: service (from the caller).
 zk_needs_start() {
 	called=ZooKeeper file=/var/lib/quorate/$service/java.env
 	quorate_unit_show && quorate_unit_fits && quorate_ports_free java "$@"

@@ -1,7 +1,7 @@
 # What a temporary ZooKeeper needs for a copy of the data: the flags of the member, room, and memory.
 
 # JVM CONFIG DIR: prints the flags of a temporary server. JVM is options.jvm, which an existing unit need not have; the larger limit counts.
-# Reads: quorate_service_unit.
+# Reads: quorate_service_unit (from src/node/shell.ts).
 zk_copy_flags() (
 	config=${2:-/nonexistent/zoo.cfg}
 	running=$(zk_process_limits "$quorate_service_unit" "$3")
@@ -28,6 +28,7 @@ zk_copy_flags() (
 
 # UNIT DIR: prints the flags of the running member that are numbers or switches. A start script may compute them, and the replay runs
 # after the fence. So a recovery keeps them in /run.
+# Reads: quorate_recovers (from zk_replay).
 zk_process_limits() (
 	file=/run/quorate-replay-${1%.service}.limits words=$(quorate_java_process_words "$1" "$2")
 	[ -n "$words" ] || { cat -- "$file" 2>/dev/null; exit 0; }
@@ -78,6 +79,7 @@ zk_drop_superseded() (
 )
 
 # FLAGS: after an exit of the temporary server, fails if the host or the heap was the cause. An older snapshot would not help then.
+# Reads: quorate_runner_folder, quorate_runner_log (from quorate_runner_start); quorate_service_unit (from src/node/shell.ts).
 zk_had_resources() {
 	if grep -qa OutOfMemoryError -- "$quorate_runner_log"; then
 		quorate_fail "ZooKeeper has run out of memory with ${1##* }, which is no sign of damage. If the member has a larger heap, free that" \
@@ -88,6 +90,7 @@ zk_had_resources() {
 }
 
 # After an exit of the temporary server, names jute.maxbuffer if that may be the cause.
+# Reads: quorate_runner_log (from quorate_runner_start); quorate_service_unit (from src/node/shell.ts).
 zk_explain_large_record() {
 	! grep -qsa 'Unreasonable length' -- "$quorate_runner_log" ||
 		quorate_fail "a record is damaged, or larger than jute.maxbuffer. If the ensemble allows larger znodes, add its" \

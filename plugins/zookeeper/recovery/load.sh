@@ -8,6 +8,8 @@ zk_load() {
 }
 
 # The same arguments: one try of zk_with_fallback.
+# Reads: dir (from the caller); quorate_test_log (from quorate_test_folder); zk_login_flags (from zk_server_login).
+# Reads: zk_refusal (from zk_answers_client).
 zk_load_once() {
 	zk_copy=/proc/self/fd/6/data
 	if [ $# -gt 6 ]; then
@@ -34,6 +36,7 @@ zk_load_once() {
 
 # JVM: sets zk_login_flags. The file with the server's users may be named only by its unit or its start script. A wrong password is
 # rejected also where no login is required.
+# Reads: dir, unit (from the caller).
 zk_server_login() {
 	zk_login_flags='-Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false'
 	zk_by_login || return 0
@@ -48,6 +51,7 @@ zk_server_login() {
 }
 
 # CONFIG: gives the copy the settings that decide which clients are admitted, and sets zk_port.
+# Reads: zk_copy (from zk_load_once).
 zk_client_settings() {
 	zk_port=2181 zk_keys=fips-mode
 	! zk_by_login || zk_keys="$zk_keys|authProvider\\."
@@ -67,6 +71,7 @@ zk_client_settings() {
 }
 
 # PID: succeeds when the copy serves. Sets zk_refusal if it does not answer the session of a node check.
+# Reads: zk_port (from zk_client_settings).
 zk_answers_client() {
 	quorate_listens "$1" '' 2888 && (zk_replaying=yes && quorate_runner_inside zk_word 127.0.0.1 2181 srvr) | grep -q '^Mode: leader' || return
 	for _ in 1 2 3 4 5; do

@@ -44,6 +44,7 @@ zk_closing_log() {
 
 # AGE: closes those sessions in the running replay. ZooKeeper has no command for that, so the replay restarts with a log that does it.
 # The snapshot that it writes at each start shows which sessions it has.
+# Reads: replay (from zk_replay_empty); unit (from zk_ready).
 zk_end_sessions() {
 	for _ in 1 2 3 4; do
 		zk_sessions=$(cd -- "$replay/version-2" && zk_expired_sessions "$(zk_newest snapshot | grep -m 1 -v '\..*\.')" "$1") || return

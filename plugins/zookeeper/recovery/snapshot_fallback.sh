@@ -15,6 +15,7 @@ zk_with_fallback() {
 }
 
 # DIR: sets zk_bridged to the zxid of the last rejected snapshot, if there is one. 3: no snapshot is left to try.
+# Reads: zk_rejected (from zk_with_fallback).
 zk_next_snapshot() {
 	zk_bridged=''
 	[ "$zk_rejected" -gt 0 ] || return 0
@@ -24,6 +25,7 @@ zk_next_snapshot() {
 }
 
 # FILE DIR: unpacks a backup into a private directory, and keeps only the snapshot that is tried next.
+# Reads: zk_bridged (from zk_next_snapshot); zk_rejected (from zk_with_fallback).
 zk_unpack_backup() (
 	quorate_log_dir=''
 	quorate_runner_room_to_unpack "$2" "$1" || exit

@@ -59,6 +59,7 @@ zk_last_record_after() {
 
 # DIR: finds the first place where transactions after the snapshot are missing although later ones exist. Prints the name of the log,
 # the offset there, the last zxid before the gap, and one after it. 1: there is no gap. For zk_bridged, see zk_next_snapshot.
+# Reads: zk_bridged (from zk_next_snapshot).
 zk_log_gap() (
 	logs=$(zk_logs_of "$1") && needed=$(zk_needed "$1") || exit 2
 	last=$(zk_zxid "$(printf '%s\n' "$needed" | grep /snapshot)") || last=-1

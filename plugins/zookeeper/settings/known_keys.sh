@@ -1,6 +1,7 @@
 # Lists the system properties that the installed ZooKeeper reads; see inspection.ts.
 
 # JAR PATTERN: prints the files in JAR whose names match.
+# Reads: quorate_become (from quorate_user_for); quorate_python (from quorate_find_python).
 zk_unpack() (
 	quorate_user_for "$1"
 	if command -v unzip >/dev/null; then

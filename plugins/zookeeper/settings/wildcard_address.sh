@@ -39,6 +39,7 @@ zk_find_wildcard() {
 }
 
 # CONFIG: prints the wildcard address in any line of its list, or nothing.
+# Reads: zk_any (from zk_is_wildcard).
 zk_wildcard_of() {
 	zk_list_of "$1" 2>/dev/null | { ! zk_find_wildcard '' || echo "$zk_any"; }
 }
@@ -76,6 +77,7 @@ zk_with_wildcard() (
 
 # CONFIG ID LINE…: prints a static list as server ID needs it in its own zoo.cfg. Its own line gets a wildcard if the file has one, if
 # the other servers have one (zk_wildcard), or if the server would otherwise listen on loopback only.
+# Reads: zk_wildcard (from plugins/zookeeper/configure_steps.ts).
 zk_own_list() (
 	set -f
 	wildcard=$(zk_wildcard_of "$1") id=$2
@@ -96,6 +98,7 @@ zk_addressed() {
 
 # VERSION SERVERS: replaces the whole list of a dynamic ensemble. An incremental change would start from the leader's list, and
 # send the leader's wildcard address to all servers.
+# Reads: zk_text (from zk_record).
 zk_replace_list() {
 	# shellcheck disable=SC2086,SC2034
 	zk_said=$(set -f; printf 'reconfig -v %s -members %s\n' "$1" "$(printf '%s\n' $2 | paste -sd , -)" | zk_cli)

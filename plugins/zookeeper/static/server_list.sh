@@ -21,6 +21,7 @@ zk_servers() (
 
 # CONFIG LINE…: the text of the file, with these servers. A new line goes among the others in the order of the ids, and is written
 # like them. So the file is what a template makes of the new list, and the tool that owns it finds nothing to change.
+# Reads: key, value (from zk_split_line).
 zk_lines_for() (
 	file=$1 cr=$(printf '\r') like='' had=' ' left=0
 	shift
@@ -49,6 +50,7 @@ zk_lines_for() (
 )
 
 # LINE: sets key, value, and what surrounds the value (before, ending). 1: it names no server.
+# Reads: cr (from zk_lines_for).
 zk_split_line() {
 	key=${1#"${1%%[! 	]*}"}
 	case $key in server.[0-9]*) key=${key%%[!a-z0-9.]*} ;; *) return 1 ;; esac
@@ -58,6 +60,7 @@ zk_split_line() {
 }
 
 # LINE…: prints those of these servers that are not in $had yet, like the line $like.
+# Reads: like (from zk_lines_for).
 zk_add_lines() {
 	for added; do
 		case $had in *" ${added%%=*} "*) ;; *) zk_line_like "$like" "$added" && had="$had${added%%=*} " ;; esac
@@ -65,6 +68,7 @@ zk_add_lines() {
 }
 
 # MODEL LINE: prints LINE with the spacing of MODEL, and with a role and a client port only if MODEL has them.
+# Reads: before, ending, key, value (from zk_split_line).
 zk_line_like() (
 	new=$(zk_plain "${2#*=}") client=''
 	zk_split_line "$1" || { printf '%s\n' "${2%%=*}=$new"; exit; }
@@ -173,6 +177,7 @@ zk_leaders_list() {
 }
 
 # VERSION TEXT: writes /quorate if it still has this version, and reads it back.
+# Reads: zk_text (from zk_record).
 zk_note() {
 	zk_said=$(printf 'set -v %s /quorate "%s"\n' "$1" "$2" | zk_cli)
 	zk_role 0 >/dev/null || return
@@ -191,6 +196,7 @@ zk_writers() {
 }
 
 # ENSEMBLE SERVICE UNIT [ACL]: gives the ensemble its name, once, and writes down the list with which it was formed.
+# Reads: zk_here (from zk_near); zk_intended (from plugins/zookeeper/bootstrap.ts); zk_port (from the caller).
 zk_name_static() {
 	zk_acl=${4:-$(zk_writers "$2" "$3")} && [ -n "$zk_acl" ] || return
 	zk_formed=$(zk_running "${zk_here:-localhost}" "$zk_port") zk_highest=0
@@ -205,6 +211,7 @@ zk_name_static() {
 }
 
 # LINE: splits it into zk_id, zk_host and zk_client, the port of its clients; 1: it does not vote.
+# Reads: zk_port (from zk_ask_others or zk_place).
 zk_server() {
 	zk_id=${1#server.}
 	zk_id=${zk_id%%=*} zk_host=${1#*=} zk_client=$zk_port
@@ -233,6 +240,7 @@ zk_running() {
 # ID LINE…: fails unless this node's server can be restarted with this new list. The other serving voters must be a majority of
 # the new list, and of the list that each remaining one uses now. The leader must be in the new list, or a restarted server would
 # not follow it. A server that does not report its list makes this fail.
+# Reads: zk_client, zk_host, zk_id (from zk_server); zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_spared() (
 	own=$1
@@ -262,6 +270,7 @@ zk_spared() (
 
 # ID LINE…: before the leader ID restarts, fails unless all other serving voters use this list. With different lists they may vote
 # for a server that some do not know, and elect no leader.
+# Reads: zk_client, zk_host, zk_id (from zk_server).
 # shellcheck disable=SC2046 # Each server is a word.
 zk_alike() (
 	own=$1
@@ -276,11 +285,13 @@ zk_alike() (
 )
 
 # LINE…: the ids of those that vote.
+# Reads: zk_id (from zk_server).
 zk_ids() (
 	for line; do zk_server "$line" && echo "$zk_id"; done | sort
 )
 
 # IDS LINE…: these are more than half of the voters in a list.
+# Reads: zk_id (from zk_server).
 zk_majority() (
 	up=$1 all=0 have=0
 	shift
@@ -293,6 +304,7 @@ zk_majority() (
 )
 
 # ID SERVERS: fails if the quorum needs this server. A server that does not serve may always be stopped.
+# Reads: zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_may_stop() {
 	zk_keeps_log || return
@@ -301,6 +313,7 @@ zk_may_stop() {
 
 # SERVICE UNIT ID SERVERS: restarts the server with its current zoo.cfg, if the quorum does not need it. A server that gives no
 # clear answer may be the leader, and is treated as one.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2086 # Each server is a word.
 zk_reload() {
 	# The restart is already in progress, and was checked when it began.
@@ -319,6 +332,7 @@ zk_reload() {
 }
 
 # SERVICE UNIT CONFIG: restarts the server with its zoo.cfg, unless it already uses the servers of that file.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
 # shellcheck disable=SC2046,SC2086 # Each server is a word.
 zk_renew() {
 	if [ "${quorate_waited:-0}" -eq 0 ]; then
@@ -330,6 +344,7 @@ zk_renew() {
 }
 
 # SERVICE UNIT [SECONDS]: restarts the server, unless it serves after that time.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts); zk_here (from zk_near); zk_port (from the caller).
 zk_anew() {
 	[ "${quorate_waited:-0}" -eq 0 ] || { zk_restart "$1" "$2"; return; }
 	sleep "${3:-0}"

@@ -6,6 +6,7 @@ zk_totals() {
 }
 
 # DATA DIR FILE: notes the totals of this server before and after the snapshot.
+# Reads: zk_host, zk_port (from the caller).
 zk_noted_backup() {
 	zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/before" && zk_backup "$1" "$3" &&
 		zk_word "$zk_host" "$zk_port" srvr | zk_totals >"$2/after" && zk_contents "$2/after" >"$2/contents"
@@ -13,6 +14,7 @@ zk_noted_backup() {
 
 # TOTALS: prints the number of znodes without those of ZooKeeper and Quorate, and when /quorate was created. The answers of a
 # session are packets with a length; the second has a header of 16 bytes, the data with its length, two zxids, and that time.
+# Reads: zk_host, zk_port (from the caller).
 zk_contents() (
 	read -r _ count <"$1" || exit
 	hex=$(zk_session "$zk_host" "$zk_port" 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
@@ -27,6 +29,7 @@ zk_contents() (
 
 # DIR FILE JAVA CLASSPATH JVM [CONFIG DATA]: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
 # as much as there were transactions in between. The long tick keeps the restored sessions from expiring. A drill notes no count.
+# Reads: quorate_answer (from quorate_scratch_await); quorate_become (from quorate_user_for or quorate_unit_user).
 zk_verify() (
 	dir=$1
 	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit

@@ -18,7 +18,7 @@ zk_install() (
 )
 
 # JAVA CLASSPATH: fails if the installed jars need a newer Java. Other errors prove nothing: the unit may have more flags and jars.
-# Reads: quorate_become.
+# Reads: quorate_become (from quorate_user_for or quorate_unit_user).
 # shellcheck disable=SC2086
 zk_java_is_new_enough() (
 	zk_java_user "$1" "$2"
@@ -98,6 +98,7 @@ zk_settle() (
 )
 
 # ADDRESS:PORT: the version that the server there runs.
+# Reads: zk_host, zk_port (from zk_place).
 zk_runs() (
 	zk_place "$1"
 	zk_word "$zk_host" "$zk_port" srvr 2>/dev/null | sed -n 's/^Zookeeper version: \([0-9.]*\).*/\1/p'

@@ -6,6 +6,7 @@ client_run() {
 }
 
 # SCRIPT ADDRESS PREFIX: writes every 2 s in the background, and records each key that is acknowledged.
+# Reads: record (from the caller).
 client_start() {
 	client_stop && : >"$record/keys" && printf '%s\n' "$1" >"$record/write" || return
 	cat >"$record/writer" <<-'END' || return
@@ -20,6 +21,7 @@ client_start() {
 		/bin/sh "$record/writer" "$2" "$3"
 }
 
+# Reads: record (from reservation_holds).
 client_stop() {
 	[ ! -e "$record/writer" ] || timeout 30 systemctl stop -- quorate-check-client.service 2>/dev/null ||
 		[ "$(sv_value quorate-check-client.service ActiveState)" = inactive ] || quorate_fail 'cannot stop quorate-check-client.service'

@@ -1,6 +1,7 @@
 # Proves that a host has nothing of a service. None of this uses the plugin's own functions, which are not proven yet.
 
 # UNIT PROCESS PORTS DIR…: prints each reason why the host is not empty, as a clause. Fails if it cannot check something.
+# Reads: quorate_name (from quorate_name).
 empty_objections() (
 	unit=$1 process=$2 ports=$3
 	shift 3

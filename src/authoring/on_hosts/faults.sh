@@ -1,6 +1,7 @@
 # The faults of the scenarios. Each runs after reservation_holds, which sets $unit.
 
 # Kills the process, and keeps systemd from starting it again.
+# Reads: unit (from the caller).
 fault_crash() {
 	drop=/run/systemd/system/$unit.d/zz-quorate-crash.conf
 	mkdir -p -- "${drop%/*}" && printf '[Service]\nRestart=no\n' >"$drop" && systemd_reload || return
@@ -9,6 +10,7 @@ fault_crash() {
 	rm -- "$drop" && systemd_reload
 }
 
+# Reads: unit (from the caller).
 fault_await_exit() {
 	for _ in $(seq 100); do
 		case $(sv_value "$unit" SubState) in dead | failed | auto-restart) return 0 ;; esac
@@ -18,11 +20,13 @@ fault_await_exit() {
 }
 
 # Starts the unit if a boot would. A fence makes that start fail.
+# Reads: unit (from the caller).
 fault_boot() {
 	sv_reset "$unit"
 	[ "$(sv_value "$unit" UnitFileState)" != enabled ] || timeout 5 systemctl start -- "$unit" || :
 }
 
+# Reads: unit (from the caller).
 fault_start_empty() {
 	reservation_kill && reservation_wipe || return
 	timeout 5 systemctl start -- "$unit" 2>/dev/null
@@ -31,6 +35,7 @@ fault_start_empty() {
 }
 
 # DIR: adds two old directories of data that was set aside.
+# Reads: quorate_only_file (from src/node/shell.ts).
 fault_old_data() {
 	dir=$(quorate_real_path "$1") && quorate_enter "${dir%/*}/" || return
 	for day in 1 2; do

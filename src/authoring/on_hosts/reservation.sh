@@ -2,6 +2,7 @@
 # former state, and only the paths that it lists are ever deleted, whatever the plugin says later.
 
 # TOKEN UNIT PROCESS PORTS FILES DIR…: FILES are the settings files, one a line.
+# Reads: item, path (from reservation_note); quorate_name (from quorate_name); quorate_only_file (from src/node/shell.ts).
 reservation_make() (
 	token=$1 unit=$2 process=$3 ports=$4 files=$5 record=/var/lib/quorate/.check
 	shift 5
@@ -49,6 +50,7 @@ reservation_mounts() {
 
 # TOKEN: fails unless this check has reserved the host, and no real service or other disk has come since. Every command that stops or
 # deletes something begins with it. Sets $record, $unit and $process.
+# Reads: path (from reservation_read).
 reservation_holds() {
 	record=/var/lib/quorate/.check
 	[ -n "$1" ] && [ "$(cat "$record/token" 2>/dev/null)" = "$1" ] || { quorate_fail 'this check has not reserved the host'; return; }
@@ -61,6 +63,7 @@ reservation_holds() {
 }
 
 # Kills the service, and proves that it has stopped.
+# Reads: path (from reservation_read); process, record, unit (from reservation_holds).
 reservation_kill() {
 	sv_kill "$unit"
 	sv_stop "$unit" 60 2>/dev/null
@@ -68,6 +71,7 @@ reservation_kill() {
 }
 
 # NAME…: deletes these entries of the current directory, which belong to $path. With $keep, it moves them into the folder $path.$keep.
+# Reads: keep (from reservation_restore).
 reservation_discard() {
 	for entry; do
 		[ "$entry" != ./lost+found ] && { [ -e "$entry" ] || [ -L "$entry" ]; } || continue
@@ -75,12 +79,14 @@ reservation_discard() {
 	done
 }
 
+# Reads: keep (from reservation_restore); path (from reservation_read or reservation_restore).
 reservation_keep() (
 	[ -e "$path.$keep" ] || quorate_private_dir "$path.$keep" || exit
 	quorate_open "$path.$keep" && [ -O /proc/self/fd/8 ] && mv -- "$1" /proc/self/fd/8/
 )
 
 # Empties the data directories. In a shared directory, another service may have created files meanwhile, and those stay.
+# Reads: path (from reservation_read); quorate_only_file (from src/node/shell.ts); record (from reservation_holds).
 reservation_wipe() (
 	for item in "$record"/dir.*; do
 		reservation_read "$item" || exit
@@ -93,6 +99,7 @@ reservation_wipe() (
 )
 
 # TOKEN [KEEP]: returns the host to its recorded state. It stays reserved.
+# Reads: existing (from reservation_read); record, unit, was_enabled (from reservation_holds).
 reservation_restore() (
 	reservation_holds "$1" && client_stop && reservation_kill || exit
 	keep=${2-}
@@ -119,6 +126,7 @@ reservation_restore() (
 	systemd_reload
 )
 
+# Reads: item, name, path (from reservation_restore).
 reservation_restore_dir() (
 	reservation_discard "$name".quorate-* || exit
 	others=$(find "$path" -mindepth 1 -maxdepth 1 ! -name lost+found -printf 'note: left %p, which the plugin does not name as its data\n' 2>/dev/null)
@@ -128,6 +136,7 @@ reservation_restore_dir() (
 		quorate_enter_real "$path" && chown -- "$owner" . && chmod -- "$mode" .
 )
 
+# Reads: item, name, path (from reservation_restore).
 reservation_restore_file() {
 	for copy in "$name".quorate-*; do
 		grep -qxF -- "${path%/*}/${copy#./}" "$item/copies" || [ ! -f "$copy" ] || reservation_discard "$copy" || return
@@ -138,6 +147,7 @@ reservation_restore_file() {
 }
 
 # TOKEN [KEEP]: restores the host, and ends the reservation. A host that this check has not reserved stays as it is.
+# Reads: is_first (from reservation_holds).
 reservation_end() (
 	record=/var/lib/quorate/.check
 	[ -e "$record" ] || exit 0

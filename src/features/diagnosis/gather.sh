@@ -6,6 +6,7 @@ stat_format='%n|%U:%G|%a|%F|%s|%Y|%Z'
 
 # ROUNDS PART…: runs each part in the background, for 1/ROUNDS of what is left of $budget seconds. A part that hangs, as on a dead
 # disk or an overloaded host, has no answer, and the others keep theirs.
+# Reads: begun, budget (from the caller).
 diagnosis_run() {
 	read -r uptime _ </proc/uptime
 	patience=$(((budget - ${uptime%.*} + ${begun%.*}) / $1)) parts=''
@@ -27,6 +28,7 @@ diagnosis_run() {
 }
 
 # What defines the service: the files of its unit, or its manifest. Leaves $cgroup to the other parts.
+# Reads: has_unit (from src/features/diagnosis/gather.ts); own_pid, unit (from the caller).
 diagnosis_definition() {
 	cgroup=''
 	: >.definition
@@ -44,6 +46,7 @@ diagnosis_definition() {
 }
 
 # [OPTION…]: masks the secrets in standard input, and collects them for the filter of the logs.
+# Reads: compare, public (from the caller).
 diagnosis_masked() {
 	quorate_mask_secrets opaque=1 list=.secrets "compare=$compare" "public=$public" "$@"
 }
@@ -66,6 +69,7 @@ diagnosis_scripts_of() {
 
 # Follows the paths in the definition to the files of settings, and prints these. Leaves all paths in .paths. Only one host gets
 # $named, so the settings among the data are found in another way, which is the same on all hosts.
+# Reads: dir, unit (from the caller); named (from empty_named_paths).
 diagnosis_settings() {
 	stem=${unit%%[-@.]*}
 	{
@@ -103,6 +107,7 @@ diagnosis_with_directories() {
 }
 
 # Owners, modes and times of those paths, of their directories, and of the data.
+# Reads: dir, log_dir (from the caller); stat_format (from src/features/diagnosis/gather.sh).
 diagnosis_files() {
 	set -- $({ cat .paths; printf '%s\n' "$dir" $log_dir /tmp; } | diagnosis_with_directories)
 	echo '@@ named'
@@ -117,6 +122,7 @@ diagnosis_files() {
 
 # cksum reads a gigabyte a second. The checksum of a script, or of a file that is no program, may reveal a secret. So it is cut to
 # 16 bits, and is sent only if hosts are compared.
+# Reads: compare (from the caller).
 diagnosis_checksums() {
 	set -- \( -perm /111 -o -name '*.jar' \) ! -name '*.sh'
 	diagnosis_sums "$@"
@@ -124,12 +130,14 @@ diagnosis_checksums() {
 }
 
 # TEST…: the checksums of the files that pass these tests of find.
+# Reads: dir (from the caller).
 diagnosis_sums() {
 	find -L $(sort -u .paths | head -n 150) -maxdepth 0 -type f -size -200M ! -name '*.log' ! -name '*.out' ! -name '*.pid' \
 		! -path '/var/log/*' ! -path '*/systemd/*' "$@" -exec cksum -- {} +
 	find -H "$dir" -maxdepth 1 -type f -size -2 "$@" -exec cksum -- {} +
 }
 
+# Reads: dir, log_dir (from the caller).
 diagnosis_disks() {
 	for place in "$dir" $log_dir / /tmp /run /var/log; do
 		# A directory may be missing because of what is mounted above it.
@@ -188,6 +196,7 @@ diagnosis_network() {
 	grep -hE '^(nameserver|search|hosts:)' /etc/resolv.conf /etc/nsswitch.conf
 }
 
+# Reads: hosts (from the caller).
 diagnosis_names() {
 	for host in $hosts; do
 		(
@@ -229,6 +238,7 @@ diagnosis_system() {
 	grep -H '' /proc/sys/net/ipv4/conf/all/rp_filter /proc/sys/net/ipv6/conf/all/disable_ipv6 | sed 's,/proc/sys/,,;s,/,.,g;s,:, = ,'
 }
 
+# Reads: own_pid (from the caller).
 diagnosis_process() {
 	[ -n "$own_pid" ] && [ -e "/proc/$own_pid/exe" ] || return 0
 	echo '@@ environ' && quorate_process_variables "$own_pid" && echo
@@ -264,6 +274,7 @@ diagnosis_is_quorate() {
 }
 
 # The processes of the unit, those that listen on the service's ports, and those that have its data open.
+# Reads: cgroup, dir, log_dir, ports (from the caller).
 diagnosis_holders() {
 	echo '@@ unit'
 	[ -z "$cgroup" ] || for one in $(cat "/sys/fs/cgroup$cgroup/cgroup.procs" "/sys/fs/cgroup/systemd$cgroup/cgroup.procs" | head -n 8); do
@@ -287,6 +298,7 @@ diagnosis_holders() {
 }
 
 # The units that this one needs or waits for, and the jobs that systemd has not completed.
+# Reads: has_unit (from src/features/diagnosis/gather.ts).
 diagnosis_dependencies() {
 	[ -n "$has_unit" ] || return 0
 	set -- $(sed -nE 's/^(Requires|Requisite|BindsTo|Wants|After)=//p' state.out | tr ' ' '\n' | grep -v '["\\*?]' | sort -u)
@@ -294,6 +306,7 @@ diagnosis_dependencies() {
 }
 
 # The variables that systemd gives to every unit.
+# Reads: has_unit (from src/features/diagnosis/gather.ts).
 diagnosis_environment() {
 	[ -z "$has_unit" ] || timeout 3 systemctl show-environment
 }
@@ -320,6 +333,7 @@ diagnosis_without_repeats() {
 }
 
 # The logs, and the files that they name, the latest first. These may be on a disk that hangs.
+# Reads: stat_format (from src/features/diagnosis/gather.sh).
 diagnosis_logs() {
 	diagnosis_log_lines | tee .logged
 	printf '\n@@ paths\n'
@@ -327,6 +341,7 @@ diagnosis_logs() {
 		tac | diagnosis_with_directories)
 }
 
+# Reads: has_unit (from src/features/diagnosis/gather.ts); own_pid, unit (from the caller).
 diagnosis_log_lines() {
 	if [ -n "$has_unit" ]; then
 		echo '@@ urgent'

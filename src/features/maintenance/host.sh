@@ -36,6 +36,7 @@ host_uptime() (
 )
 
 # UNIT…: prints one line for each automatic job that may stop these units on several hosts at the same time.
+# Reads: reboots, runs (from the caller).
 host_automatic_stops() (
 	eval "$(apt-config shell reboots Unattended-Upgrade::Automatic-Reboot/b runs APT::Periodic::Unattended-Upgrade 2>/dev/null)"
 	if [ "${reboots-}" = true ] && [ "${runs:-0}" != 0 ] && command -v unattended-upgrade >/dev/null; then

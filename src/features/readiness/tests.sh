@@ -1,6 +1,7 @@
 # Tests what the emergencies of every service need on a node. They change nothing; see node_tests.ts.
 
 # DIR…: data is set aside, and a recovery is prepared, next to these directories; in a mount point, inside it.
+# Reads: quorate_next (from quorate_next).
 quorate_needs_renaming() {
 	for quorate_one; do
 		quorate_next "$quorate_one" && quorate_needs_writable "${quorate_next%/*}/" || return
@@ -8,6 +9,7 @@ quorate_needs_renaming() {
 }
 
 # The test restore of a backup runs in a temporary unit with a private network (src/node/shell/backup_scratch.sh).
+# Reads: quorate_holder (from quorate_scratch_network); quorate_version (from quorate_can_isolate).
 quorate_needs_scratch() {
 	quorate_otherwise="or set policy.backup.verify to false"
 	quorate_needs_programs "$quorate_otherwise" systemd-run nsenter || return

@@ -7,6 +7,7 @@ quorate_scratch_name() {
 }
 
 # DIR: removes all that a backup has on this node.
+# Reads: quorate_scratch (from quorate_scratch_name).
 quorate_scratch_remove() {
 	quorate_scratch_name "$1"
 	timeout 60 systemctl stop -- "$quorate_scratch.service" "$quorate_scratch-expiry.timer" 2>/dev/null
@@ -15,6 +16,7 @@ quorate_scratch_remove() {
 
 # DIR SECONDS DATA COPIES [KIB]: creates DIR if there is room for so many copies of DATA, each of at least KIB. A timer removes it
 # after SECONDS, in case the manager is killed.
+# Reads: quorate_scratch (from quorate_scratch_name).
 quorate_scratch_create() (
 	quorate_scratch_remove "$1" && mkdir -p -- "${1%/*}" || exit
 	used=$(du -skD -- "$3" 2>/dev/null | cut -f 1) && free=$(stat -f -c '%a * %S / 1024' -- "${1%/*}") || exit
@@ -34,6 +36,7 @@ quorate_scratch_contents() {
 }
 
 # DIR: creates an empty DIR/restored, also after an earlier try.
+# Reads: quorate_scratch (from quorate_scratch_name).
 quorate_scratch_reset() {
 	quorate_scratch_name "$1"
 	quorate_runner_stop "$quorate_scratch" && rm -rf --one-file-system -- "$1/restored" && mkdir -- "$1/restored"
@@ -41,6 +44,7 @@ quorate_scratch_reset() {
 
 # DIR [OPTION…] COMMAND…: starts COMMAND in DIR/restored with quorate_runner_start, and stops it when this shell exits. To run it as
 # another user, call quorate_service_user and `quorate_give DIR/restored`, and begin COMMAND with $quorate_become.
+# Reads: quorate_runner_pid (from quorate_runner_start); quorate_scratch (from quorate_scratch_name).
 quorate_scratch_start() {
 	quorate_scratch_name "$1"
 	quorate_restored=$1/restored quorate_scratch_log=$1/log
@@ -51,6 +55,7 @@ quorate_scratch_start() {
 }
 
 # COMMAND…: repeats COMMAND in that network until it succeeds, and sets quorate_answer to its output.
+# Reads: quorate_scratch_pid (from quorate_scratch_start).
 quorate_scratch_ask() {
 	quorate_scratch_await nsenter -n -t "$quorate_scratch_pid" -- "$@"
 }
@@ -64,6 +69,7 @@ quorate_scratch_await() {
 }
 
 # COMMAND…: one query of quorate_scratch_await. Succeeds if no further one is due.
+# Reads: quorate_until (from quorate_scratch_await).
 quorate_scratch_query() {
 	quorate_answer=$("$@" 2>&1) && quorate_answered=yes && return
 	[ "$(date +%s)" -ge "$quorate_until" ]

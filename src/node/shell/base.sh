@@ -8,6 +8,7 @@ quorate_fail() {
 
 # WHAT NOW [SETTING]: the node refuses to join: WHAT is wrong there, and NOW is what helps, such as the removal of SETTING
 # (src/engine/steps/failed_preflight.ts).
+# Reads: quorate_beside (from quorate_can_return).
 quorate_refuse() {
 	[ -z "${3-}" ] || printf 'quorate-remove %s\n' "$3" >&2
 	printf '%s\n' quorate-refuses "$1" "$2${quorate_beside:+. If this test is wrong, set policy.startCheck to false}" >&2
@@ -20,6 +21,7 @@ quorate_warn() {
 }
 
 # Fails unless the plugin's `judge` gets the output of this command (src/engine/steps/judged_command.ts).
+# Reads: quorate_has_judge (from src/engine/steps/judged_command.ts).
 quorate_judged() {
 	[ -n "${quorate_has_judge-}" ] || quorate_fail "this command only fetches facts, so it has to be the whole command of a step"
 }

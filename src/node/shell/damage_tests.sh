@@ -36,6 +36,7 @@ quorate_load_copy() (
 )
 
 # Creates the empty folder /proc/self/fd/6/data on the disk of the data. It is deleted when this shell exits.
+# Reads: dir, service (from etcd_load); quorate_next (from quorate_next).
 quorate_test_folder() {
 	quorate_next "$dir" || return
 	quorate_test_dir=${quorate_next%next}test quorate_test_unit=quorate-test-$service quorate_test_log=/run/quorate-test-$service.log
@@ -46,6 +47,7 @@ quorate_test_folder() {
 }
 
 # Removes a test, also that of a run which was killed.
+# Reads: quorate_test_dir, quorate_test_log, quorate_test_unit (from quorate_test_folder).
 quorate_test_end() {
 	quorate_runner_stop "$quorate_test_unit"
 	rm -rf --one-file-system -- "$quorate_test_dir" "$quorate_test_log"
@@ -53,6 +55,7 @@ quorate_test_end() {
 
 # LISTFN KIB: copies files into that folder, if KIB stay free. LISTFN prints a line `FOLDER PATH` for each. A unit that keeps
 # restarting may write to them meanwhile, and a torn copy would pass for damage.
+# Reads: quorate_test_dir (from quorate_test_folder).
 quorate_test_copy() {
 	quorate_test_folder && quorate_files=$("$1") || return
 	quorate_used=$(printf '%s\n' "$quorate_files" | cut -d ' ' -f 2- | tr '\n' '\000' | du -ckD --files0-from=- 2>/dev/null | sed -n '$s/[^0-9].*//p')
@@ -81,6 +84,8 @@ quorate_test_stamps() {
 # READYFN FATAL DAMAGE [OPTION…] COMMAND…: runs the service in that folder with quorate_runner_start, as the chosen user. 0: READYFN has
 # succeeded for its process id. 3: it has exited, and from a line that matches FATAL on, its output matches DAMAGE.
 # 2: the test could not run to its end.
+# Reads: quorate_become (from the caller); quorate_runner_pid (from quorate_runner_start).
+# Reads: quorate_test_dir, quorate_test_log, quorate_test_unit (from quorate_test_folder).
 quorate_test_run() {
 	quorate_is_ready=$1 quorate_fatal=$2 quorate_damage=$3 quorate_test_options=--seconds=900
 	shift 3
@@ -100,6 +105,8 @@ quorate_test_run() {
 }
 
 # PORT: starts the unit of a preflight, and refuses unless its process listens on PORT and still runs a second later.
+# Reads: called (from ceph_starts_empty or kafka_starts_empty); node, unit (from the caller).
+# Reads: trial_dir, trial_unit (from quorate_trial); trial_said (from quorate_trial_tells).
 quorate_preflight_listens() {
 	quorate_trial_start
 	preflight_pid=$(sv_value "$trial_unit" MainPID)

@@ -5,6 +5,7 @@
 # If $quorate_only_file is set, the data is the file of that name, and the rest of its directory belongs to others.
 
 # UNIT DIR: creates DIR for the unit's user. The top folder of a new disk is root's, and is given to that user while it is empty.
+# Reads: quorate_user (from quorate_unit_fits).
 quorate_data_dir() {
 	quorate_check_links "$2" || return
 	if [ -d "$2" ]; then
@@ -22,6 +23,7 @@ quorate_data_dir() {
 # DIR WHOSE IDFN UNIT PROCESS [unreadable]: renames the data to DIR.quorate-TIME-CLUSTER-MEMBER and leaves an empty directory, if
 # nothing runs and the data belongs to WHOSE: a member id, or `pristine` (S14–S16). With `unreadable`, an operator has asked for it
 # although the data cannot be read. Files without any data in them, such as a torn database, are renamed with the ids `none`.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 quorate_set_aside() (
 	dir=$(quorate_real_path "$1") || exit 1
 	log=''
@@ -67,6 +69,7 @@ quorate_set_aside() (
 
 # DIR IDFN UNIT PROCESS PATTERN: a join starts on a bare directory. If files of the service match PATTERN although there is no data,
 # as after a first start that failed, they are set aside. The unit may be failing on them again and again.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 quorate_clear_remains() (
 	remains=''
 	# shellcheck disable=SC2231 # The pattern is expanded.
@@ -84,6 +87,7 @@ quorate_put_empty() {
 }
 
 # DIR: true if it is empty, apart from data that was set aside.
+# Reads: quorate_only_file (from src/node/shell.ts).
 quorate_is_bare() {
 	[ -z "${quorate_only_file-}" ] || { [ ! -e "$1/$quorate_only_file" ]; return; }
 	for quorate_entry in "$1"/*; do
@@ -92,6 +96,7 @@ quorate_is_bare() {
 }
 
 # DIR NAME: renames DIR to DIR.NAME, and puts an empty directory with the same owner, mode and label in its place.
+# Reads: quorate_only_file (from src/node/shell.ts).
 quorate_rename_aside() (
 	if [ -n "${quorate_only_file-}" ] || mountpoint -q -- "$1"; then
 		# A mount point or a shared directory cannot be renamed: the data moves into a folder inside.
@@ -114,6 +119,7 @@ quorate_rename_aside() (
 
 # PATH: prints the copies of this data directory that were set aside, one path a line. PATH has no symbolic links. A log that
 # was set aside is only printed if the data of the same name is missing.
+# Reads: quorate_log_dir, quorate_only_file (from src/node/shell.ts).
 quorate_asides() {
 	for quorate_aside in "$1".quorate-*-*-* "$1"/.quorate-*-*-*; do
 		[ -z "${quorate_only_file-}" ] || [ -e "$quorate_aside/$quorate_only_file" ] || continue
@@ -168,6 +174,7 @@ quorate_aside_time() {
 }
 
 # DIR: sets quorate_next, the directory on the same disk in which data is prepared to replace that of DIR.
+# Reads: quorate_only_file (from src/node/shell.ts).
 quorate_next() {
 	quorate_next=$(quorate_real_path "$1") || return
 	if [ -n "${quorate_only_file-}" ]; then
@@ -190,6 +197,7 @@ quorate_change_times() (
 
 # Prints the seconds since 2020, by this node's clock or by the manager's ($quorate_now), whichever is later and fits into 31 bits;
 # otherwise 0. A new cluster takes its revision or epoch from them, and so is ahead of every earlier one, known or not.
+# Reads: quorate_now (from the caller).
 quorate_clock() (
 	latest=0
 	for now in "$(date +%s)" "${quorate_now-}"; do
@@ -200,6 +208,7 @@ quorate_clock() (
 )
 
 # DIR IDFN: prints the ids of the data that is prepared to replace that of DIR. 1: there is none. Another code: unknown.
+# Reads: quorate_next (from quorate_next).
 quorate_ready() (
 	quorate_next "$1" || exit 2
 	[ -d "$quorate_next" ] || exit 1
@@ -213,6 +222,7 @@ quorate_ready() (
 # the new cluster, and the former one as given up. Then the former data is set aside. Then one rename puts the new data in
 # its place. The files that identify the data are copied before that, so the data is never without them.
 # WHOSE (a member id, `pristine` or `none`) owns the former data, NODE is the one voter, and FORMER are the clusters given up (S19).
+# Reads: quorate_next (from quorate_next).
 quorate_succeed() (
 	service=$1 unit=$2 process=$3 idfn=$5 whose=$6 node=$7 former=${8:+former=$8}
 	dir=$(quorate_real_path "$4") || exit
@@ -241,6 +251,7 @@ quorate_succeed() (
 )
 
 # Deletes the files in quorate_next, which were copied. If a folder is left there, it is data, and stays.
+# Reads: quorate_next (from quorate_next).
 quorate_drop_next() {
 	(quorate_enter "$quorate_next" && rm -f -- ./* ./.[!.]* ./..?*) && rmdir -- "$quorate_next"
 }

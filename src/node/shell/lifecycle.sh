@@ -11,6 +11,7 @@ quorate_disable() {
 }
 
 # SERVICE UNIT DIR: prepares a start: checks that the unit exists, removes its fence, and creates its directories.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 quorate_stage() {
 	# A missing answer does not prove that the unit is missing.
 	case $(sv_value "$2" LoadState 2>/dev/null) in
@@ -24,6 +25,7 @@ quorate_stage() {
 
 # UNIT [later]: the first start of a member that joins. Enables and starts the unit, and waits as sv_start does; with `later`, the playbook enables it after the join.
 # A unit that fails is stopped, so that its supervisor does not start it again beside what follows.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 quorate_start() {
 	[ "${quorate_waited:-0}" -gt 0 ] || quorate_unguard || return
 	quorate_start_own "$@"
@@ -34,6 +36,7 @@ quorate_start() {
 
 # UNIT: starts a member that has its data. After a failure the unit is not stopped: the member may have been slow or cut off, and
 # a later restart by its supervisor may succeed.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 quorate_start_own() {
 	[ "${quorate_waited:-0}" -gt 0 ] || quorate_move_guard || return
 	[ "${quorate_waited:-0}" -gt 0 ] || [ "${2-}" = later ] || sv_boot check "$1" || quorate_enable "$1" || return
@@ -41,6 +44,7 @@ quorate_start_own() {
 }
 
 # UNIT: begins a start without waiting, for a member that becomes ready only together with others.
+# Reads: quorate_patience (from src/engine/steps/step_context.ts).
 quorate_start_together() {
 	quorate_move_guard && sv_launch "$1" || return
 	sv_extend "$1" "${quorate_patience:-1800}" || :
@@ -53,6 +57,7 @@ quorate_start_new() {
 }
 
 # UNIT: restarts the unit and waits as sv_start does, unless an operator has stopped and disabled it.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 quorate_restart() {
 	[ "${quorate_waited:-0}" -gt 0 ] || ! quorate_held "$1" || { quorate_fail "$1 is stopped and disabled: an operator disabled it"; return 1; }
 	sv_restart "$1"

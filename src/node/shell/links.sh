@@ -3,6 +3,7 @@
 
 # PATH FUNCTION: sets walk_real to PATH without links, and walk_parts to all that leads there, one path a line. FUNCTION sets walk_next
 # to the target of the link walk_name in the folder walk_real. A path without links costs no process.
+# Reads: walk_next (from quorate_judge_link or quorate_read_link).
 quorate_walk() {
 	walk_rest=$1 walk_real='' walk_parts=/ walk_links=0
 	case $1 in /*) ;; *) walk_rest=$(pwd -P)/$1 ;; esac
@@ -26,11 +27,13 @@ $walk_real/$walk_name"
 }
 
 # For quorate_walk: reads a link.
+# Reads: walk_name, walk_real (from quorate_walk).
 quorate_read_link() {
 	walk_next=$(readlink -- "$walk_real/$walk_name")
 }
 
 # The same, and adds a line `OWNER PATH` to walk_foreign unless only root can have created the link.
+# Reads: walk_name, walk_real (from quorate_walk).
 quorate_judge_link() {
 	quorate_enter_real "${walk_real:-/}" && walk_seen=$(stat -c '%u %f %i %z' -- . "./$walk_name") &&
 		walk_next=$(readlink -- "./$walk_name") || return
@@ -44,6 +47,7 @@ quorate_judge_link() {
 }
 
 # PATH [VERB]: prints PATH without links; it may be missing. Fails if a link of another user leads to what is not that user's.
+# Reads: walk_real (from quorate_walk).
 quorate_real_path() (
 	walk_foreign=''
 	quorate_walk "$1" quorate_judge_link || exit
@@ -97,6 +101,7 @@ quorate_open() {
 }
 
 # FILE: prints it. Through a link that root does not follow, it prints only what the service's user may read.
+# Reads: quorate_become (from quorate_user_for).
 quorate_read() (
 	if quorate_open "$1" 2>/dev/null; then exec cat <&8; fi
 	exec 8<&-

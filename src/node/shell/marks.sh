@@ -15,6 +15,7 @@ $line"
 )
 
 # SERVICE KEY DIR LINE…: writes a mark that also says where DIR is stored now (mount_proof.ts).
+# Reads: quorate_lines (from quorate_place).
 quorate_mark_place() {
 	quorate_place "$3" || return
 	quorate_as=$1 quorate_key=$2
@@ -31,7 +32,8 @@ quorate_unmark() (
 
 # SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, installs its start guard, and removes what an
 # interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between is not latched as the empty folder below it.
-# Reads: quorate_roster, from the manager. Without it, as in a runbook, the latch keeps its roster.
+# Without it, as in a runbook, the latch keeps its roster.
+# Reads: quorate_lines (from quorate_place).
 quorate_latch() {
 	quorate_place "$2" && quorate_holds "$2" "$3" "$4" && quorate_guard "$2" || return
 	quorate_as=$1

@@ -18,6 +18,7 @@ quorate_near() {
 }
 
 # DIR: sets quorate_lines, the lines of a mark that say where DIR is, and the log if it has its own directory.
+# Reads: quorate_log_dir (from src/node/shell.ts).
 quorate_place() {
 	quorate_place_of "$1" || return
 	[ -n "${quorate_log_dir-}" ] || return 0
@@ -28,6 +29,8 @@ $(printf '%s\n' "$quorate_lines" | sed 's/^/log./')"
 }
 
 # DIR: the same for one directory. If a disk is mounted while this runs, the lines fit no real place: the mark proves nothing.
+# Reads: quorate_mount, quorate_source (from quorate_mount); quorate_near, quorate_path (from quorate_near).
+# Reads: quorate_uuid (from quorate_uuid).
 quorate_place_of() {
 	quorate_near "$1" && quorate_lines=$(stat -f -c %i -- "$quorate_near") || return
 	quorate_mounted "$quorate_near"
@@ -51,6 +54,7 @@ quorate_mounted() {
 }
 
 # Sets quorate_mount, `ROOT POINT` of the mount quorate_mounted, and quorate_source, its device.
+# Reads: quorate_mounted (from quorate_mounted).
 quorate_mount() {
 	quorate_mount='' quorate_source=''
 	while read -r quorate_key _ _ quorate_root quorate_point quorate_value; do
@@ -74,6 +78,7 @@ quorate_uuid() {
 }
 
 # NODE DIR: refuses (S12) if DIR or /var/lib/quorate has no room for a new version beside the present one.
+# Reads: quorate_near (from quorate_near).
 quorate_room() {
 	for quorate_folder in "$2" /var/lib/quorate; do
 		quorate_near "$quorate_folder" && quorate_free=$(stat -f -c '%a %S' -- "$quorate_near") || return

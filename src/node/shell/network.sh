@@ -47,6 +47,7 @@ quorate_listens_at() {
 }
 
 # PROCESS PORT…: another program that listens there while the service is stopped would be in its way.
+# Reads: called, dir, node, unit (from the caller).
 quorate_ports_free() {
 	preflight_process=$1
 	shift
@@ -65,6 +66,7 @@ quorate_endpoint() {
 }
 
 # WHAT WHOM ENDPOINT…: refuses unless one endpoint accepts a connection. Sets quorate_peer to it; to nothing if that cannot be tested.
+# Reads: node (from the caller); quorate_host, quorate_port (from quorate_endpoint).
 quorate_reaches_one() {
 	quorate_what=$1 quorate_whom=$2 quorate_untested=''
 	shift 2
@@ -149,6 +151,7 @@ quorate_connect_remote() {
 }
 
 # SECONDS CERT KEY OPTION…: replaces this shell with `openssl s_client`, which presents the whole chain in CERT, as the services do.
+# Reads: quorate_chain (from quorate_find_chain).
 quorate_exec_tls() {
 	quorate_seconds=$1 quorate_cert=$2 quorate_key=$3
 	shift 3

@@ -29,6 +29,7 @@ quorate_route() {
 # BYTES, the packets are no larger than that, nor than those of the open TCP connections, whose size a router may have clamped.
 # BYTES is 0 if the MTU of the other end is unknown. Then only an open connection shows which size must arrive.
 # The line `ping` says that the result is that of ping.
+# Reads: quorate_ip (from quorate_route).
 quorate_full_size() {
 	quorate_route "$1"
 	[ -n "$quorate_mtu" ] || return 0

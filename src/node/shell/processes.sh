@@ -58,6 +58,7 @@ quorate_is_exiting() {
 # PROCESS UNIT DIR [CGROUP]: prints the live processes of a service; 3: unknown. They are those of its unit, and those that use
 # its data directory: started by hand, or in a container. Containers have units and paths of the same names, which are not ours.
 # Shells count only if there is nothing else.
+# Reads: quorate_log_dir, quorate_only_file (from src/node/shell.ts).
 quorate_pids() (
 	nl='
 ' unsure='' shells='' found=''
@@ -95,6 +96,7 @@ quorate_pids() (
 
 # PID DIR: the last argument of this server is a file that names DIR. ZooKeeper has no data open before its first write.
 # Quorate's own test starts have another network.
+# Reads: quorate_launch_marker (from src/playbook/contract/launch.ts).
 quorate_is_configured_for() (
 	[ -n "${quorate_launch_marker-}" ] && [ "/proc/$1/ns/net" -ef /proc/self/ns/net ] && [ "/proc/$1/root" -ef / ] || exit
 	quorate_process_mentions "$1" "$quorate_launch_marker" && cd "/proc/$1/cwd" || exit
@@ -156,6 +158,7 @@ s/::+/(0000)+/;s/://g')
 # PID EXPECTED OTHER…: prints `REAL EXPECTED` if the process does not listen at EXPECTED. All are HOST:PORT. Each OTHER comes from the
 # service's own settings, and may lack its host. No further port is tried, because a peer port must not get a client's request.
 # It prints nothing for a process in another network, whose ports may be mapped.
+# Reads: quorate_host, quorate_port (from quorate_endpoint).
 quorate_other_endpoint() (
 	[ "/proc/$1/ns/net" -ef /proc/self/ns/net ] || exit
 	listeners=$(quorate_listeners "$1") expected=$2
@@ -180,6 +183,7 @@ quorate_other_endpoint() (
 
 # HOST PORT OTHER…: the same in a check, which then reports the mismatch (other_endpoint.ts). Sets quorate_real to HOST:PORT, and
 # quorate_host and quorate_port to its parts. Call it only after a query has failed, so that a healthy member costs nothing.
+# Reads: pid (from etcd_nested).
 quorate_listens_elsewhere() {
 	case $1 in *:*) quorate_real="[$1]:$2" ;; *) quorate_real=$1:$2 ;; esac
 	shift 2

@@ -12,6 +12,7 @@ quorate_needs_programs() {
 }
 
 # DIR COPIES RESERVE FILE…: the file system of DIR has room for so many copies of these files, and RESERVE KiB more.
+# Reads: quorate_near (from quorate_near).
 quorate_needs_room() {
 	quorate_near "$1" || return
 	quorate_copies=$2 quorate_reserve=$3
@@ -25,6 +26,7 @@ quorate_needs_room() {
 }
 
 # DIR: root can create files there, or in the nearest directory above it that exists.
+# Reads: quorate_near (from quorate_near).
 quorate_needs_writable() {
 	quorate_near "$1" || return
 	[ -w "$quorate_near" ] ||
@@ -43,6 +45,7 @@ quorate_needs_files() {
 
 # USER [FOLDER]: the unit's user can write to the data directory, or to this folder in it. USER is that of the unit which Quorate
 # writes if there is none. Quorate creates a missing directory, and takes over an empty disk. A unit may correct the owner itself.
+# Reads: dir, unit (from the caller); quorate_noted_user (from quorate_note_unit_user or quorate_note_property).
 quorate_needs_data_dir() (
 	[ -d "$dir" ] && ! mountpoint -q -- "$dir" || exit 0
 	if [ "$(sv_value "$unit" LoadState)" = not-found ]; then

@@ -3,6 +3,7 @@
 
 # NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow,
 # and `quorate_beside`, which tells the preflight that a member runs beside it.
+# Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 quorate_can_return() {
 	node=$1 unit=$2 dir=$4 called='the service' file='' quorate_beside=yes
 	pid=$(quorate_pids "$3" "$2" "$4" | head -n 1)
@@ -12,17 +13,20 @@ quorate_can_return() {
 }
 
 # A read-only check passes here, before the test start writes files and starts a unit.
+# Reads: quorate_read_only (from src/plan/restart_preflight.ts).
 quorate_end_if_read_only() {
 	[ -z "${quorate_read_only-}" ] || exit 0
 }
 
 # WHY NOW: refuses the stop. A read-only check reports only the cause.
+# Reads: node (from quorate_can_return); quorate_read_only (from src/plan/restart_preflight.ts).
 quorate_stays() {
 	[ -z "${quorate_read_only-}" ] || { quorate_refuse "$1" "$2"; return; }
 	quorate_refuse "the member on $node could not start again: $1" "$2; nothing was stopped"
 }
 
 # DIR SCRIPT [ARGUMENT…]: runs SCRIPT in DIR, with the user and the groups of the process. 0 if that is not possible here.
+# Reads: node (from quorate_can_return or etcd_check_data); pid (from quorate_can_return or look).
 quorate_as_member() (
 	[ -n "$pid" ] && cd -- "$1" || exit 0
 	script=$2
@@ -46,6 +50,8 @@ quorate_may_use() {
 
 # Prints the first directory of the data files in which the process `pid` cannot create files. The kernel is asked with that
 # process's mounts and user. If that user is the owner, only a mount or an attribute can forbid it, and these bind root too.
+# Reads: dir (from etcd_check_data); pid (from look).
+# Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 quorate_unwritable() {
 	for quorate_one in "$dir/${quorate_data_files-}" ${quorate_log_dir:+"$quorate_log_dir/${quorate_log_files-}"}; do
 		quorate_one=${quorate_one%/*}
@@ -60,6 +66,7 @@ quorate_unwritable() {
 }
 
 # DIR KIB WHAT: the disk of DIR has that much free space.
+# Reads: node, pid (from the caller).
 quorate_has_room() {
 	# shellcheck disable=SC2046
 	set -- "$@" $(stat -f -c '%S %a %f' -- "$1")
@@ -84,6 +91,7 @@ quorate_can_load() {
 }
 
 # The preflight beside a running member must not take the memory or the disk space that the member needs. Sets trial_why if it would.
+# Reads: dir, pid (from the caller).
 quorate_has_spare_memory() {
 	quorate_used=$(sed -n 's/^VmRSS:[^0-9]*\([0-9]*\).*/\1/p' "/proc/${pid:-self}/status")
 	quorate_free=$(sed -n 's/^MemAvailable:[^0-9]*\([0-9]*\).*/\1/p' /proc/meminfo)

@@ -14,6 +14,9 @@
 #   --expand      systemd expands the variables in COMMAND
 # Any other option is passed to systemd-run.
 # Sets: quorate_runner_pid, and the other quorate_runner_* variables for the functions below.
+# Reads: quorate_holder (from quorate_scratch_network).
+# Reads: quorate_runner_memory_kib, quorate_runner_replays, quorate_runner_room_kib (from quorate_runner_options).
+# Reads: quorate_runner_seconds (from quorate_runner_options).
 quorate_runner_start() {
 	quorate_runner_unit=$1 quorate_runner_folder=$2 quorate_runner_log=$3
 	shift 3
@@ -60,7 +63,9 @@ quorate_runner_options() {
 
 # [OPTION…] COMMAND…: puts the test of the network in front of COMMAND, and starts the unit. Without the privilege for a private
 # network, systemd silently uses that of the host.
-# Reads: the variables of quorate_runner_start and quorate_scratch_network.
+# Reads: quorate_holder (from quorate_scratch_network).
+# Reads: quorate_runner_expands, quorate_runner_option_count, quorate_runner_replays (from quorate_runner_options).
+# Reads: quorate_runner_reports (from quorate_runner_options); quorate_runner_log (from quorate_runner_start).
 # shellcheck disable=SC2016 # systemd turns $$ into $.
 quorate_runner_launch() (
 	script='exec "$$@"' argument=sh position=0 confined=yes
@@ -90,7 +95,9 @@ quorate_runner_launch() (
 )
 
 # CONFINED ARGUMENT…: calls systemd-run. CONFINED is empty for a systemd that lacks these settings. A later setting overrides an earlier one.
-# Reads: the variables of quorate_runner_start and quorate_scratch_network.
+# Reads: quorate_network (from quorate_scratch_network); quorate_recovers (from the caller).
+# Reads: quorate_runner_folder, quorate_runner_log, quorate_runner_unit (from quorate_runner_start).
+# Reads: quorate_runner_replays, quorate_runner_seconds (from quorate_runner_options).
 quorate_runner_create_unit() (
 	confined=$1 folder=\"$quorate_runner_folder\"
 	shift
@@ -111,6 +118,8 @@ quorate_runner_create_unit() (
 )
 
 # COMMAND…: repeats COMMAND until it succeeds. 1: the instance has exited. 124: its time is over. 125: the disk or the memory has run out.
+# Reads: quorate_runner_deadline, quorate_runner_folder, quorate_runner_kills, quorate_runner_pid (from quorate_runner_start).
+# Reads: quorate_runner_unit (from quorate_runner_start); quorate_runner_seconds (from quorate_runner_options).
 quorate_runner_wait() {
 	while [ -e "/proc/$quorate_runner_pid" ]; do
 		! "$@" 2>/dev/null || return 0
@@ -150,6 +159,7 @@ quorate_runner_run() (
 
 # FUNCTION ARGUMENT…: runs a query in the network of the instance. A shell cannot enter a network, but each query starts its client under
 # a time limit.
+# Reads: quorate_runner_pid (from quorate_runner_start).
 # shellcheck disable=SC2317 # FUNCTION calls these.
 quorate_runner_inside() (
 	if [ ! "/proc/$quorate_runner_pid/ns/net" -ef /proc/self/ns/net ]; then
@@ -170,6 +180,7 @@ quorate_runner_stop() {
 }
 
 # LINES: prints the end of the instance's output, without stack traces and secrets.
+# Reads: quorate_runner_log (from quorate_runner_start).
 quorate_runner_last_lines() {
 	sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]/d;/^$/d' -e 's/,"stacktrace".*//' "$quorate_runner_log" | tail -n "$1" |
 		quorate_hide_secrets | cut -c 1-600

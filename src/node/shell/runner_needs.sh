@@ -17,6 +17,7 @@ quorate_used_kib() {
 }
 
 # KIB: so much memory is available, and 128 MiB more for the program itself.
+# Reads: quorate_recovers (from the caller).
 quorate_runner_memory() (
 	needed=$(($1 + 131072)) available=$(quorate_available_memory) || exit
 	[ "$available" -ge "$needed" ] ||
@@ -25,6 +26,7 @@ quorate_runner_memory() (
 )
 
 # Prints the KiB that a new process can get. Outside a recovery swap does not count, because the serving member would be swapped out.
+# Reads: quorate_recovers (from the caller).
 quorate_available_memory() (
 	memory=$(quorate_meminfo MemAvailable) && swap=$(quorate_meminfo SwapFree) || exit
 	[ -n "${quorate_recovers-}" ] || swap=0
@@ -37,6 +39,7 @@ quorate_meminfo() {
 }
 
 # Succeeds if this host can confine a temporary instance.
+# Reads: quorate_holder (from quorate_scratch_network).
 quorate_can_confine() (
 	command -v nsenter >/dev/null && quorate_can_isolate && quorate_scratch_network 2>/dev/null || exit
 	[ -z "$quorate_holder" ] || kill "$quorate_holder"

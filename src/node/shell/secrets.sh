@@ -38,6 +38,7 @@ quorate_secret_rules() (
 
 # [FILE…]: prints these files, those of the unit, and the files of settings that they name. The disk of the data may hang.
 # Fails if the unit or a file gives no answer in time.
+# Reads: dir, unit (from the caller); quorate_service_unit (from src/node/shell.ts).
 quorate_definition() (
 	own=${quorate_service_unit:-${unit-}}
 	text=$(start_properties 2 "$own" FragmentPath DropInPaths) || [ -z "$own" ] || exit
@@ -59,6 +60,7 @@ quorate_text_of() {
 
 # KEPT FILE…: masks the secrets in answers of a check that have one setting a line. KEPT is a pattern for the keys that the manager
 # has to compare with the config. An answer that cannot be masked fails.
+# Reads: quorate_secret_name (from src/node/shell.ts).
 quorate_mask_answers() {
 	quorate_kept=${1:-=}
 	shift
@@ -81,7 +83,7 @@ quorate_mask_answers() {
 }
 
 # SCRIPT: exports the secrets of a playbook that SCRIPT refers to, for a child shell that runs it. Call it in a subshell.
-# Reads: quorate_secret_variables, and the variables that it lists (from src/manager/secrets/delivery.ts).
+# Reads: quorate_secret_variables (from src/manager/secrets/delivery.ts).
 quorate_export_secrets() {
 	for quorate_variable in ${quorate_secret_variables-}; do
 		case $1 in *"$quorate_variable"*) ;; *) continue ;; esac

@@ -23,6 +23,8 @@ quorate_service_user() {
 
 # Chooses the unit's user. 1: that is root, or does not exist. 2: the supervisor does not answer, so a user without any rights
 # is chosen.
+# Reads: quorate_noted_group, quorate_noted_groups, quorate_noted_user (from quorate_note_unit_user or quorate_note_property).
+# Reads: quorate_noted_unit (from quorate_note_unit_user); quorate_service_unit (from src/node/shell.ts); unit (from the caller).
 quorate_unit_user() {
 	quorate_become='' quorate_uid=0 quorate_gid=0
 	set -- "${quorate_service_unit:-${unit-}}"
@@ -42,6 +44,7 @@ quorate_note_unit_user() {
 	while IFS= read -r quorate_setting; do quorate_note_property; done
 }
 
+# Reads: quorate_setting (from quorate_note_unit_user or quorate_next_line).
 quorate_note_property() {
 	case $quorate_setting in
 	User=*) quorate_noted_user=${quorate_setting#*=} ;;
@@ -86,6 +89,7 @@ quorate_set_user() {
 
 # PATH…: prints the ids of the users besides root who can replace one of these paths, or a file in the two levels below it. If there is
 # none, but a group or everybody can, it prints `shared`.
+# Reads: walk_parts, walk_real (from quorate_walk).
 quorate_replacers() (
 	set -f
 	users='' shared='' IFS='
@@ -125,6 +129,7 @@ quorate_add_replacer() {
 
 # NAME: sets quorate_tool to the path of a program on the PATH or in $quorate_tools. That folder is not on the PATH itself, where its
 # owner could add a program of any name. 1: there is none.
+# Reads: quorate_tools (from plugins/etcd/tools_dir.ts).
 quorate_find_tool() {
 	quorate_tool=$1 quorate_folders=$PATH:${quorate_tools-}:
 	case $1 in */*) return 0 ;; esac
@@ -138,6 +143,7 @@ quorate_find_tool() {
 
 # SECONDS NAME ARGUMENT…: replaces this shell with a tool of the service, as the user that quorate_user_for chooses. The variables
 # that $quorate_credentials names are lent to that user.
+# Reads: quorate_credentials (from etcd_run or etcd_ctl); quorate_tool (from quorate_find_tool).
 quorate_exec_tool() {
 	quorate_limit_seconds=$1 quorate_become=''
 	! quorate_find_tool "$2" || quorate_user_for "$quorate_tool"
@@ -150,6 +156,7 @@ quorate_exec_tool() {
 
 # FILE PREFIX: exports the variables that a shell script sets. If another user can replace FILE, it runs as that user, and only the
 # variables with PREFIX count. quorate_loaded then lists those that it has changed.
+# Reads: quorate_become (from quorate_user_for); quorate_setting (from quorate_next_line).
 quorate_load_variables() {
 	quorate_loaded='' quorate_loaded_from=$1
 	if ! quorate_values=$(

@@ -17,6 +17,7 @@ quorate_make_dir() (
 )
 
 # PATH…: gives these files and directories, which are in a directory of root, to the chosen user.
+# Reads: quorate_become, quorate_gid, quorate_uid (from the caller).
 quorate_give() {
 	[ -z "$quorate_become" ] || chown -R -- "$quorate_uid:$quorate_gid" "$@"
 }
@@ -36,6 +37,7 @@ quorate_reclaim() {
 }
 
 # DESCRIPTOR [DIR]: standard input becomes a file without a name that the chosen user can read. Sets quorate_lent to its path.
+# Reads: quorate_uid (from the caller).
 quorate_lend_text() {
 	quorate_lent=$(mktemp "${2:-/run}/quorate.XXXXXX") && eval "exec $1<\"\$quorate_lent\"" && rm -- "$quorate_lent" || return
 	quorate_lent=/proc/self/fd/$1
@@ -44,6 +46,7 @@ quorate_lend_text() {
 
 # -r|-w FILE: whether the chosen user has that access. The shell's `test` asks the kernel. The program of uutils 0.12 compares only the
 # mode, and so ignores supplementary groups, ACLs and the rights of root.
+# Reads: quorate_become (from the caller).
 quorate_user_can() {
 	# shellcheck disable=SC2086
 	$quorate_become sh -c 'test "$@"' sh "$@"
@@ -52,6 +55,7 @@ quorate_user_can() {
 # DESCRIPTOR FILE [SOURCE]: sets quorate_lent to a path at which the chosen user can read FILE: FILE itself, or a copy in memory, as for
 # a key that only root can read. SOURCE is the file that names FILE. A user that can replace it could name any file, and so gets only one
 # that it can replace too.
+# Reads: quorate_become, quorate_uid (from the caller); quorate_opened (from quorate_open).
 quorate_lend() {
 	quorate_lent=$2
 	[ -n "$quorate_become" ] && [ -e "$2" ] && ! quorate_user_can -r "$2" || return 0
@@ -67,6 +71,8 @@ quorate_lend() {
 }
 
 # NAME…: lends the files that up to three variables name, and sets these to the new paths.
+# Reads: quorate_become (from etcdctl or quorate_exec_tool); quorate_lent (from quorate_lend).
+# Reads: quorate_loaded, quorate_loaded_from (from quorate_load_variables).
 quorate_lend_variables() {
 	[ -n "$quorate_become" ] || return 0
 	quorate_descriptor=3
@@ -87,6 +93,7 @@ quorate_label() {
 
 # Before tools are copied into /var/cache/quorate. If that folder is new, it gets the file $quorate_cache_mark, by which an audit finds
 # what it has to delete again (tool_cache.ts).
+# Reads: quorate_cache_mark (from src/features/audit/tool_cache.ts).
 quorate_mark_new_cache() {
 	[ -z "${quorate_cache_mark-}" ] || [ -e /var/cache/quorate ] || { mkdir -p /var/cache/quorate && : >"/var/cache/quorate/$quorate_cache_mark"; }
 }

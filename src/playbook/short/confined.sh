@@ -8,6 +8,7 @@ raft_can_unshare() {
 }
 
 # SECONDS DIR SCRIPT: runs SCRIPT in DIR, which is read-only. Every check does that, so it needs neither a copy nor a unit.
+# Reads: quorate_become (from quorate_unit_user).
 raft_read_in_place() (
 	raft_can_unshare || { raft_exec "$@"; exit; }
 	seconds=$1 data=$2 script=$3
@@ -17,6 +18,7 @@ raft_read_in_place() (
 )
 
 # SECONDS DIR SCRIPT [OUTPUT]: runs SCRIPT in a copy of the data, which it sees at DIR. It may also write to the directory OUTPUT.
+# Reads: quorate_become (from quorate_unit_user); raft_needs_copy (from src/playbook/short/identity.ts).
 raft_read_copy() (
 	seconds=$1 script=$3 output=${4-} scratch='' why='this host cannot confine a unit'
 	data=$(quorate_real_path "$2") || exit
@@ -59,6 +61,7 @@ raft_remove_abandoned_copies() (
 )
 
 # DIR: prints the size of the member's data.
+# Reads: raft_shared_file (from src/playbook/short/identity.ts).
 raft_data_kib() (
 	raft_settings
 	du -skD --exclude='.quorate-*' -- "$1/${raft_shared_file:-.}" | cut -f 1
@@ -66,6 +69,7 @@ raft_data_kib() (
 
 # SECONDS DIR SCRATCH: copies the member's data to SCRATCH/data, as the unit's user. A running member may delete a file meanwhile.
 # Sets: the variables of quorate_unit_user.
+# Reads: raft_shared_file (from src/playbook/short/identity.ts).
 raft_copy_data() {
 	raft_settings
 	quorate_unit_user

@@ -2,6 +2,7 @@
 
 # PID PATTERN: prints for each open file of a process the nearest directory above it in which PATTERN matches. With
 # $raft_shares_dir, that very file must be open.
+# Reads: raft_shares_dir (from src/playbook/short/discovery.ts).
 # shellcheck disable=SC2086 # The pattern is expanded.
 raft_find_data() {
 	readlink "/proc/$1"/fd/* | grep '^/' | grep -vE '^/(dev|proc|sys|run|var/log)/' | while IFS= read -r path; do

@@ -2,6 +2,7 @@
 # shellcheck disable=SC2086,SC2154 # $quorate_become is a list of words, and $raft_file is a pattern.
 
 # SECONDS DIR SCRIPT: runs a command of the author in DIR, as the unit's user.
+# Reads: quorate_become (from quorate_unit_user).
 raft_exec() (
 	cd -- "$2" && quorate_export_secrets "$3" || exit
 	quorate_unit_user
@@ -28,6 +29,7 @@ raft_write() {
 }
 
 # DIR: it has a member's data.
+# Reads: raft_file (from src/playbook/short/identity.ts).
 raft_has_data() {
 	raft_settings
 	set -- "$1"/$raft_file
@@ -35,6 +37,7 @@ raft_has_data() {
 }
 
 # DIR: prints the ids that Quorate has recorded beside the data. `-` is an id that was not known yet.
+# Reads: raft_ids_file (from src/playbook/short/identity.ts).
 raft_recorded_ids() {
 	raft_settings
 	[ -e "$1/$raft_ids_file" ] || { echo - -; return; }
@@ -42,6 +45,7 @@ raft_recorded_ids() {
 }
 
 # DIR: the IDFN of src/node/shell/data.sh.
+# Reads: raft_cluster_script, raft_member_script (from src/playbook/short/identity.ts).
 raft_disk_id() (
 	[ ! -e "$1" ] || ls -A -- "$1/" >/dev/null || exit 2
 	raft_has_data "$1" || exit 1
@@ -52,6 +56,7 @@ raft_disk_id() (
 )
 
 # DIR NAME SCRIPT RECORDED: prints one id.
+# Reads: raft_id_seconds (from src/playbook/short/identity.ts).
 raft_id() {
 	raft_value=$4
 	[ -z "$3" ] || raft_value=$(raft_limited "data.$2" statusTimeout raft_read_in_place "$raft_id_seconds" "$1" "$3") || return
@@ -63,6 +68,7 @@ raft_id() {
 }
 
 # DIR CLUSTER MEMBER: records the ids beside the data, so that they move with it.
+# Reads: raft_ids_file (from src/playbook/short/identity.ts).
 raft_record_ids() {
 	raft_settings
 	quorate_replace "$1/$raft_ids_file" 644 "$2 $3"
@@ -79,6 +85,7 @@ raft_must_be_empty() {
 }
 
 # The step is run again only to wait for a slow start (src/engine/steps/slow_start.ts).
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 raft_is_starting() {
 	[ "${quorate_waited:-0}" -gt 0 ]
 }
@@ -108,6 +115,7 @@ raft_backup() (
 )
 
 # WORK FILE DIR SCRIPT: the same in a copy of DIR.
+# Reads: raft_copy_seconds (from src/playbook/short/identity.ts).
 raft_backup_offline() (
 	raft_settings
 	raft_work_dir "$1" && raft_limited backupOffline copyTimeout raft_read_copy "$raft_copy_seconds" "$3" "$4" "$1" &&
@@ -122,6 +130,7 @@ raft_keep_backup() (
 )
 
 # DIR SCRIPT [SERVER ADDRESS LIVE]: SCRIPT creates the data of a member in DIR, or loads the backup into SERVER.
+# Reads: raft_copy_seconds, raft_file, raft_ids_file (from src/playbook/short/identity.ts).
 raft_restore_into() {
 	raft_settings
 	if [ $# = 2 ]; then raft_limited restore copyTimeout raft_exec "$raft_copy_seconds" "$1" "$2"; else raft_restore_online "$@"; fi || return
@@ -132,6 +141,7 @@ raft_restore_into() {
 
 # DIR SCRIPT SERVER ADDRESS LIVE: copies the data of a temporary server to DIR. The real unit starts only on the complete data, so no
 # client sees an empty cluster, and an interrupted restore leaves none.
+# Reads: raft_work (from raft_work_dir).
 raft_restore_online() (
 	scratch=$raft_work-server
 	trap 'raft_remove_server "$scratch"' EXIT
@@ -143,6 +153,7 @@ raft_restore_online() (
 )
 
 # SCRATCH: stops the temporary server, and deletes its files. The expiry timer of a running backup must stay.
+# Reads: quorate_scratch (from quorate_scratch_name).
 raft_remove_server() {
 	quorate_scratch_name "$1"
 	timeout 60 systemctl stop -- "$quorate_scratch.service" 2>/dev/null
@@ -152,6 +163,8 @@ raft_remove_server() {
 # SCRATCH SCRIPT SERVER ADDRESS LIVE: runs SERVER until SCRIPT has succeeded. A member may be running on this host, and SCRIPT would
 # replace the data of its whole cluster. So both get a private network with the node's ADDRESS, and see neither the data directory LIVE
 # nor the sockets in /run and /tmp.
+# Reads: quorate_become (from quorate_unit_user); quorate_scratch (from quorate_scratch_name).
+# Reads: quorate_scratch_pid (from quorate_scratch_start); raft_copy_seconds (from src/playbook/short/identity.ts).
 raft_load() (
 	address=$(getent ahosts "$4" | sed -n '1s/ .*//p')
 	quorate_export_secrets "$2" || exit
@@ -171,6 +184,7 @@ raft_load() (
 )
 
 # WORK FILE SCRIPT…: restores the backup FILE, and deletes the result.
+# Reads: raft_work (from raft_work_dir).
 raft_test_restore() (
 	raft_work_dir "$1" "$2" && shift 2 && raft_restore_into "$raft_work/data" "$@"
 )
@@ -189,6 +203,7 @@ raft_test_recovery() (
 )
 
 # WORK FILE DIR MEMBER SCRIPT…: prepares the data of a new cluster beside DIR from the backup FILE. It appears whole or not at all.
+# Reads: quorate_next (from quorate_next).
 raft_prepare_cluster() (
 	raft_work_dir "$1" "$2" && quorate_next "$3" || exit
 	half=$quorate_next.half

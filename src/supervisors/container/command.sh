@@ -75,6 +75,7 @@ container_parse() {
 }
 
 # UNIT: sets container_parts, the output of container_parse, and variables for the parts that occur once. 1: it runs no container.
+# Reads: quorate_tool (from quorate_find_tool).
 container_read() {
 	[ "${container_of-}" != "$1" ] || return 0
 	container_parts=$(container_parse "$1") container_of='' container_runtime='' container_global='' container_name=''
@@ -123,6 +124,7 @@ container_add_mount() {
 }
 
 # KIND: prints the parts of this kind, one a line.
+# Reads: container_parts (from container_read).
 container_all() {
 	printf '%s\n' "$container_parts" | sed -n "s/^$1 //p"
 }
@@ -152,6 +154,7 @@ container_translate() {
 }
 
 # PATH: this path of the host is visible in the container.
+# Reads: container_mounts (from container_read or container_paths).
 container_sees() (
 	set -f
 	path=$1
@@ -166,6 +169,7 @@ container_sees() (
 
 # DIR…: prints a path of the container inside one of these directories that is stored elsewhere, or nowhere on the host. A check
 # of the host's directory would miss that part of the data, and a rename would leave it behind.
+# Reads: container_mounts (from container_paths).
 container_covered() (
 	set -f
 	own=$(printf '%s\n' "$@" | container_paths inside)
@@ -192,6 +196,7 @@ container_as_service() {
 }
 
 # DIR…: if one of these directories of data is stored only in the container, prints that, and then what helps.
+# Reads: container_network, container_of (from container_read).
 container_volatile() (
 	for one; do
 		one=${one#"/(container)"}
@@ -211,6 +216,7 @@ container_volatile() (
 
 # UNIT DIR…: prints why Quorate cannot change the member of this unit, and then what helps. DIR has data of the member.
 # The third line is `unseen` if the host's directories show only a part of the data, and `volatile` if they show none.
+# Reads: container_foreign, container_network, container_restart, container_unit_user, container_volumes (from container_read).
 container_obstacle() {
 	container_read "$1" || {
 		[ -z "$container_foreign" ] || {

@@ -2,10 +2,12 @@
 # client, so stops, fences and the search for processes also ask the runtime.
 
 # UNIT: it is the service's own unit and runs a container, which container_read has now read.
+# Reads: container_unit (from src/supervisors/container/mod.ts); unit (from the caller).
 container_is() {
 	[ "$1" = "${container_unit:-$unit}" ] && container_read "$1"
 }
 
+# Reads: dir (from etcd_check_data); quorate_log_dir (from src/node/shell.ts).
 sv_check() {
 	# The folder of the answers, where container_tools reports that it has stopped waiting.
 	container_answers=$PWD
@@ -23,6 +25,7 @@ sv_show() (
 	printf '%s\n' "$shown"
 )
 
+# Reads: unit (from etcd_try or zk_try).
 quorate_unit_show() {
 	plain_quorate_unit_show || return
 	! container_is "$unit" || trial_shown=$(printf '%s\n' "$trial_shown" | container_as_service)
@@ -52,6 +55,7 @@ sv_kill() {
 }
 
 # A container that has outlived its unit would keep the new one from starting.
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 sv_restart() {
 	[ "${quorate_waited:-0}" -gt 0 ] || [ "$(sv_state "$1")" = active ] || sv_stop "$1" 60 || return
 	plain_sv_restart "$1"
@@ -65,12 +69,14 @@ sv_reset() {
 	plain_sv_reset "$1"
 }
 
+# Reads: container_restart, container_runtime (from container_read).
 sv_can_fence() {
 	! container_is "$1" || [ -z "$container_restart" ] || { ! container_daemon_stopped && container_pid >/dev/null; } ||
 		{ quorate_fail "$container_runtime does not answer, and would restart the container later (--restart=$container_restart): start it"; return; }
 	plain_sv_can_fence "$1"
 }
 
+# Reads: quorate_log_dir (from src/node/shell.ts).
 quorate_can_return() {
 	node=$1 unit=$2
 	if container_is "$2" && container_said=$(container_volatile "$4" ${quorate_log_dir:+"$quorate_log_dir"}); then
@@ -80,11 +86,13 @@ quorate_can_return() {
 	fi
 }
 
+# Reads: container_image (from container_read); unit (from the caller).
 sv_can_start() {
 	plain_sv_can_start "$@" || return
 	! container_is "$unit" || container_image_id >/dev/null || quorate_stays "it no longer has the image $container_image" "pull or load the image"
 }
 
+# Reads: container_unit (from src/supervisors/container/mod.ts); unit (from the caller).
 sv_exec() {
 	container_tools "${container_unit:-$unit}" 2 && plain_sv_exec "$@"
 }
@@ -109,6 +117,7 @@ quorate_unit_user() {
 }
 
 # Settings name paths as the container sees them.
+# Reads: container_of (from container_read); container_unit (from src/supervisors/container/mod.ts); unit (from the caller).
 quorate_set_keys() (
 	container_read "${container_unit:-$unit}" || { quorate_fail "$(container_obstacle "${container_unit:-$unit}" | head -n 1)"; exit; }
 	file=$1

@@ -1,6 +1,7 @@
 # Queries and removes the container that container_read has found, and unpacks its image.
 
 # SECONDS ARGUMENT…: runs the runtime's command line, with the global flags of the unit.
+# Reads: container_global, container_runtime (from container_wanted_unit or container_read).
 container_cli() {
 	container_seconds=$1
 	shift
@@ -9,12 +10,14 @@ container_cli() {
 }
 
 # The runtime has a daemon, and that is stopped. A question to Docker's socket would start it.
+# Reads: container_runtime (from container_read or container_wanted_unit).
 container_daemon_stopped() {
 	case $container_runtime in *docker) set -- docker.service ;; *ctr) set -- containerd.service ;; *) return 1 ;; esac
 	case $(timeout 5 systemctl show -p LoadState -p ActiveState -- "$1" | tr '\n' ' ') in *=not-found*) return 1 ;; *=inactive* | *=failed*) ;; *) return 1 ;; esac
 }
 
 # Prints the first process of the container, if it runs. Fails if the runtime does not answer.
+# Reads: container_name (from the caller); container_runtime (from container_read or container_wanted_unit).
 container_pid() (
 	case $container_runtime in
 	*ctr) said=$(container_cli 4 task list) && said=$(printf '%s\n' "$said" | awk -v name="$container_name" '$1 == name { print $2 }') ;;
@@ -25,6 +28,7 @@ container_pid() (
 )
 
 # SECONDS: removes the container, which its unit creates again at each start. One that runs has SECONDS to exit.
+# Reads: container_name (from container_read or container_preflight); container_runtime (from container_read).
 container_remove() (
 	exec >/dev/null 2>&1
 	! container_daemon_stopped || exit 0
@@ -60,6 +64,7 @@ container_mounting() (
 )
 
 # Prints the id of the image. 1: the host does not have it.
+# Reads: container_image, container_runtime (from container_read).
 container_image_id() {
 	case $container_runtime in
 	*ctr) container_cli 4 images list | awk -v name="$container_image" '$1 == name { print $3 }' ;;
@@ -70,6 +75,7 @@ container_image_id() {
 # UNIT [SECONDS]: puts the service's tools on the PATH. They come from a copy of the unit's image, so they also run while the member
 # is down, and nothing that a running container has written is executed on the host. SECONDS is for a check: it waits no longer for the
 # copy, and does not ask the runtime whether the image's tag has moved.
+# Reads: container_answers (from sv_check); container_image, container_runtime (from container_read).
 container_tools() {
 	container_cache=/var/cache/quorate/images/$1
 	case :$PATH: in *":$container_cache/bin:"*) return 0 ;; esac
@@ -98,6 +104,7 @@ container_tools() {
 }
 
 # Copies the files of the image to container_cache/root, and links the tools into container_cache/bin. The file `id` comes last.
+# Reads: container_cache, container_id (from container_tools); container_image (from container_read).
 container_unpack() (
 	trap '' HUP
 	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
@@ -114,6 +121,7 @@ container_unpack() (
 )
 
 # Prints the files of the image as a tar archive. No container is started.
+# Reads: container_id (from container_tools); container_image, container_name, container_runtime (from container_read).
 container_export() (
 	case $container_runtime in
 	*ctr)
@@ -137,6 +145,8 @@ container_export() (
 )
 
 # Prints UID:GID of the container's process, or nothing for root.
+# Reads: container_cache (from container_tools).
+# Reads: container_image, container_of, container_runtime, container_user (from container_read).
 container_owner() (
 	user=$container_user
 	case ${user:-$container_runtime} in
@@ -152,6 +162,8 @@ container_owner() (
 
 # TOOL ARGUMENT: the preflight (S12); the caller sets `node`, `unit` and `dir`. Runs this tool of the image in a temporary container
 # with the unit's options, and then on the host. That proves the runtime, the image and the mounts, but not the service's settings.
+# Reads: container_cache (from container_tools); container_image, container_runtime (from container_read).
+# Reads: dir, node, unit (from etcd_try); quorate_log_dir (from src/node/shell.ts).
 container_preflight() (
 	tool=$1 argument=$2 obstacle=$(container_obstacle "$unit" "$dir" ${quorate_log_dir:+"$quorate_log_dir"})
 	[ -z "$obstacle" ] || { quorate_refuse "$node: $(echo "$obstacle" | head -n 1)" "$(echo "$obstacle" | sed -n 2p)"; exit; }
@@ -185,6 +197,7 @@ container_preflight() (
 )
 
 # UNIT DROP-IN WORD…: the next start of UNIT, and only that, gets these words. KEY=VALUE is a variable; all others are arguments.
+# Reads: container_image, container_name, container_runtime (from container_read).
 container_amend() (
 	unit=$1 drop=$2
 	shift 2

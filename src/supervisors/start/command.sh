@@ -127,11 +127,13 @@ start_is_exact() (
 )
 
 # Prints the words of the command, one a line.
+# Reads: start_text (from the caller).
 start_words() {
 	printf '%s\n' "$start_text" | sed '1,/^--$/d'
 }
 
 # Prints the variables as NAME=VALUE, after an unknown line if a script may set further ones.
+# Reads: start_text (from the caller).
 start_variables() {
 	printf '%s\n' "$start_text" | sed '1,2d;/^--$/,$d'
 }
@@ -145,6 +147,7 @@ start_flags() {
 }
 
 # PATH: prints it as an absolute path. Fails if it is empty, unknown, or YAML that is not a plain value.
+# Reads: start_text (from zk_as_java or start_read).
 start_path() {
 	case $1 in '' | [\>\|\&\*\!~]*) return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
 	case $1 in *[[:cntrl:]\$\\]*) return 1 ;; esac

@@ -2,6 +2,7 @@
 # unit would start (quorate_find_stopped). Nothing here masks secrets.
 
 # ID: finds its folder. Reads: quorate_proc. Sets: quorate_process.
+# Reads: quorate_proc (from the caller).
 quorate_locate_process() {
 	case $1 in 0?*) quorate_process=$quorate_proc/$1 ;; *) quorate_process=/proc/$1 ;; esac
 }
@@ -12,6 +13,7 @@ quorate_process_words() {
 }
 
 # ID: prints its variables in the same way, as NAME=VALUE.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_process_variables() {
 	quorate_locate_process "$1"
 	tr '\000\n' '\n ' <"$quorate_process/environ"
@@ -28,6 +30,7 @@ quorate_process_start() {
 }
 
 # ID COMMAND…: runs COMMAND with the words on standard input. Each ends with NUL. This saves a process in the node check.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_filter_words() {
 	quorate_locate_process "$1"
 	shift
@@ -35,6 +38,7 @@ quorate_filter_words() {
 }
 
 # ID COMMAND…: runs COMMAND with two more arguments: the files with the variables and with the words, in that same format.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_filter_process() {
 	quorate_locate_process "$1"
 	shift
@@ -47,6 +51,7 @@ quorate_process_has_word() {
 }
 
 # ID TEXT: its command contains TEXT. This starts no process: `read` drops the NULs between the words.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_process_mentions() {
 	quorate_locate_process "$1"
 	while IFS= read -r quorate_words || [ -n "$quorate_words" ]; do
@@ -62,6 +67,7 @@ quorate_pids_with_word() {
 }
 
 # ID: copies a Java command from standard input, with the words of each @FILE in its place.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_with_argument_files() (
 	quorate_locate_process "$1"
 	while IFS= read -r word; do
@@ -94,6 +100,7 @@ systemd_would_start() (
 )
 
 # ID WORD…: replaces the command of a stopped unit by the one that its start script would run.
+# Reads: quorate_process (from quorate_locate_process).
 quorate_replace_words() {
 	quorate_locate_process "$1"
 	shift

@@ -16,6 +16,7 @@ start_names_file() {
 }
 
 # Prints the environment files among the properties on standard input. A later one overrides an earlier one.
+# Reads: start_file (from start_names_file).
 start_environment_files() {
 	while IFS= read -r start_line; do
 		if start_names_file "$start_line"; then printf '%s\n' "$start_file"; fi
@@ -29,6 +30,7 @@ start_environment_files() {
 #   property     all properties by name
 #   ARGV         the environment files
 # The properties may have secrets, so they are no argument of awk.
+# Reads: start_file (from start_names_file).
 start_awk() (
 	export PROPERTIES="$1"
 	program=$2

@@ -3,6 +3,7 @@
 
 # Prints the live processes of the pod. Other pods may use the same path in their own containers. If the data directory was
 # deleted, the pod is recognised by its id, which has no dashes only for a static pod.
+# Reads: pod_argument, pod_data, pod_name (from src/supervisors/static_pod/mod.ts).
 pod_pids() (
 	pod_settings
 	for p in /proc/[0-9]*; do
@@ -16,6 +17,7 @@ pod_pids() (
 )
 
 # Sets pod_pid (0 for none) and pod_state. `activating`: no process runs, and the kubelet may start one at any time.
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts).
 pod_read_state() {
 	pod_settings
 	pod_pid=$(pod_pids) pod_state=active
@@ -52,6 +54,7 @@ pod_signal() {
 }
 
 # The kubelet deletes the folder of a pod once it has stopped all its containers, and starts none of them after that.
+# Reads: pod_name (from src/supervisors/static_pod/mod.ts).
 pod_is_known() {
 	for pod_folder in /var/lib/kubelet/pods/*/containers/"$pod_name"; do
 		case ${pod_folder#/var/lib/kubelet/pods/} in *-*/*/*) ;; *) [ ! -d "$pod_folder" ] || return 0 ;; esac
@@ -61,6 +64,7 @@ pod_is_known() {
 
 # PATH SECONDS: moves the manifest from the kubelet's folder to PATH, and waits until the pod is gone. The kubelet gets 5 s to stop
 # the process. It does nothing while it is down, or if it has not reached an API server since its own start.
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts).
 pod_stop() {
 	pod_settings
 	pod_has_no_strays || return
@@ -86,6 +90,8 @@ pod_stop() {
 }
 
 # Waits until one process has run for a second; returns as sv_start does. The playbook then waits until the member serves.
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts); pod_log (from pod_find_log).
+# Reads: pod_pid, pod_state (from pod_read_state); quorate_patience, quorate_waited (from src/engine/steps/step_context.ts).
 pod_await_start() {
 	pod_polls=0 pod_first='' pod_lived=0 pod_most=$((${quorate_patience:-120} < 120 ? ${quorate_patience:-120} : 120))
 	while :; do
@@ -115,6 +121,7 @@ pod_await_start() {
 }
 
 # Sets pod_log to the newest log of the container. The service must log its arguments when it starts.
+# Reads: pod_argument, pod_name (from src/supervisors/static_pod/mod.ts).
 pod_find_log() {
 	pod_settings
 	pod_log=''
@@ -127,11 +134,13 @@ pod_find_log() {
 }
 
 # Prints the end of that log, without the runtime's prefixes and without stack traces.
+# Reads: pod_log (from pod_find_log).
 pod_print_log() {
 	tail -n 500 -- "$pod_log" | sed -E -e 's/^[^ ]+ std(out|err) [FP] //' -e '/^goroutine [0-9].*\[/,$d' | tail -n 60 | cut -c 1-2000
 }
 
 # The same for the node check. A log from before the last change of the data says nothing about the data that is there now.
+# Reads: pod_data (from src/supervisors/static_pod/mod.ts); pod_log (from pod_find_log).
 pod_last_log() {
 	pod_find_log || return
 	pod_time=$(stat -c %Y -- "$pod_log") || return

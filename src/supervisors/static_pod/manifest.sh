@@ -2,17 +2,20 @@
 # shellcheck shell=sh disable=SC2154 # pod_settings (mod.ts) sets these variables.
 
 # Sets pod_file to the manifest. One in the kubelet's folder is newer than one that was moved out of it.
+# Reads: pod_disabled, pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts).
 pod_find_manifest() {
 	pod_settings
 	for pod_file in "$pod_live" "$pod_stopped" "$pod_disabled"; do [ ! -e "$pod_file" ] || return 0; done
 	quorate_fail "there is no manifest $pod_live"
 }
 
+# Reads: pod_file (from pod_find_manifest).
 pod_manifest() {
 	pod_find_manifest && cat -- "$pod_file"
 }
 
 # Prints the other files from which the kubelet would start the same pod. It reads all files, whatever their extension.
+# Reads: pod_live, pod_pattern (from src/supervisors/static_pod/mod.ts).
 pod_strays() (
 	pod_settings
 	set --
@@ -29,6 +32,7 @@ pod_has_no_strays() {
 }
 
 # PATH: renames the manifest, and deletes outdated ones. Its new time tells the logs of the next start from older ones.
+# Reads: pod_disabled, pod_stopped (from src/supervisors/static_pod/mod.ts); pod_file (from pod_find_manifest).
 pod_move() {
 	pod_find_manifest || return
 	[ "$pod_file" = "$1" ] || { touch -- "$pod_file" && mv -f -- "$pod_file" "$1"; } || return
@@ -38,6 +42,7 @@ pod_move() {
 
 # COMMAND…: passes the manifest through this filter. If that changes it, the pod is stopped first, and stays stopped: the kubelet
 # would restart it at a time that nobody has checked. The former text is kept among the marks.
+# Reads: pod_file (from pod_find_manifest); pod_live, pod_marks, pod_stopped (from src/supervisors/static_pod/mod.ts).
 pod_edit() (
 	before=$(pod_manifest) && after=$(printf '%s\n' "$before" | "$@") || exit
 	[ "$after" != "$before" ] || exit 0

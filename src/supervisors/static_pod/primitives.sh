@@ -2,6 +2,7 @@
 # are the temporary instances of recoveries and backups, which systemd runs on these hosts too.
 # shellcheck shell=sh disable=SC2034,SC2154 # pod_settings (mod.ts) and the node check share variables with these functions.
 
+# Reads: pod_pid, pod_state (from pod_read_state).
 sv_check() {
 	ask unit 0 sv_show 0 "$1"
 	main=${pod_pid#0} cgroup=''
@@ -14,6 +15,7 @@ sv_check() {
 }
 
 # Prints all properties that it knows. A missing manifest counts as disabled: an operator has moved it away.
+# Reads: pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts); pod_pid, pod_state (from pod_read_state).
 sv_show() {
 	pod_read_state
 	pod_boot=disabled
@@ -28,22 +30,26 @@ sv_value() {
 	esac
 }
 
+# Reads: pod_state (from pod_read_state).
 sv_state() {
 	pod_read_state
 	echo "$pod_state"
 }
 
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 sv_start() {
 	[ "${quorate_waited:-0}" -gt 0 ] || sv_launch "$1" || return
 	pod_await_start
 }
 
+# Reads: quorate_waited (from src/engine/steps/step_context.ts).
 sv_restart() {
 	[ "${quorate_waited:-0}" -gt 0 ] || { pod_can_start && sv_stop "$1" 30; } || return
 	sv_start "$1"
 }
 
 # Stopping a pod that has failed ends the kubelet's back-off.
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts); pod_state (from pod_read_state).
 sv_launch() {
 	! sv_fenced "$1" || { quorate_fail "the pod is fenced"; return; }
 	pod_read_state
@@ -56,6 +62,7 @@ sv_extend() {
 	:
 }
 
+# Reads: pod_stopped (from src/supervisors/static_pod/mod.ts).
 sv_stop() {
 	case $1 in
 	quorate-*) timeout "$2" systemctl stop -- "$1" ;;
@@ -73,6 +80,7 @@ sv_reset() {
 
 # A manifest in the kubelet's folder starts both now and at boot. So `enable` only allows Quorate to start a stopped pod, and
 # `disable` stops a running one.
+# Reads: pod_disabled, pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts).
 sv_boot() {
 	pod_settings
 	case $1 in
@@ -87,6 +95,7 @@ sv_fence() {
 }
 
 # The caller of sv_fence has written the mark. A manifest that kubeadm writes later ends the fence.
+# Reads: pod_marks (from src/supervisors/static_pod/mod.ts).
 sv_fenced() {
 	pod_settings
 	[ -e "$pod_marks/fenced" ] && ! sv_boot check "$1" && [ -z "$(pod_strays)" ]
@@ -101,6 +110,7 @@ sv_dependents() {
 	:
 }
 
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts).
 sv_logs() {
 	case $1 in
 	quorate-*) timeout 10 journalctl -q -n 8 --no-pager -o cat -u "$1" ;;
@@ -109,6 +119,7 @@ sv_logs() {
 }
 
 # Without current copies, an older copy or a tool of the host serves.
+# Reads: pod_why (from pod_check_tools).
 sv_exec() {
 	pod_check_tools || quorate_find_tool "$2" || { quorate_fail "$pod_why"; return; }
 	quorate_exec_tool "$@"

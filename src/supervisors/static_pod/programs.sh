@@ -3,6 +3,7 @@
 # shellcheck shell=sh disable=SC2154 # pod_settings (mod.ts) sets these variables.
 
 # For client commands, which also work with the copies of an earlier image. Those help if the disk is full.
+# Reads: pod_bin (from pod_check_tools).
 pod_tools() {
 	pod_settings
 	pod_why=$(pod_update_copies 300 2>&1) || [ -e "$pod_bin/image" ] || { quorate_fail "$pod_why"; return; }
@@ -10,6 +11,7 @@ pod_tools() {
 }
 
 # The same for a check, which must not write among the marks, and cannot wait long. Fails with the reason in pod_why.
+# Reads: pod_cache (from src/supervisors/static_pod/mod.ts).
 pod_check_tools() {
 	pod_settings
 	PATH=$pod_bin:$PATH
@@ -19,17 +21,21 @@ pod_check_tools() {
 }
 
 # Uses copies of the image that the manifest names.
+# Reads: pod_bin (from pod_check_tools).
 pod_copy_tools() {
 	pod_settings
 	pod_update_copies 300 && PATH=$pod_bin:$PATH
 }
 
+# Reads: pod_live (from src/supervisors/static_pod/mod.ts).
 pod_read_image() {
 	pod_image=$(pod_manifest | sed -n "s/^[ -]*image: *[\"']\{0,1\}\([^\"' ]*\).*/\1/p")
 	[ -n "$pod_image" ] || quorate_fail "$pod_live names no image"
 }
 
 # SECONDS: copies the binaries into pod_bin, unless they are there. After SECONDS, the copy is finished in the background.
+# Reads: pod_bin (from pod_check_tools); pod_binaries, pod_marks (from src/supervisors/static_pod/mod.ts).
+# Reads: pod_image (from pod_read_image).
 pod_update_copies() {
 	pod_read_image || return
 	! pod_has_copies || return 0
@@ -45,11 +51,13 @@ pod_update_copies() {
 }
 
 # Copies from layers also record those: the container may have been older than the manifest.
+# Reads: pod_bin (from pod_check_tools); pod_image (from pod_read_image).
 pod_has_copies() {
 	grep -qsxF -e "$pod_image" "$pod_bin/image" || return
 	[ ! -e "$pod_bin/layers" ] || ! pod_now=$(pod_layers) || [ "$pod_now" = "$(cat -- "$pod_bin/layers")" ]
 }
 
+# Reads: pod_bin (from pod_check_tools); pod_image (from pod_read_image).
 pod_copy_image() (
 	trap '' HUP
 	exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&-
@@ -66,6 +74,7 @@ pod_copy_image() (
 )
 
 # ROOT…: copies each binary into $new, from the first ROOT that has it. Some images lack a tool, but never the service itself.
+# Reads: new (from pod_copy_image); pod_binaries, pod_name (from src/supervisors/static_pod/mod.ts).
 pod_copy_from() {
 	for binary in $pod_binaries; do
 		for layer; do [ ! -e "$layer/usr/local/bin/$binary" ] || break; done
@@ -75,6 +84,7 @@ pod_copy_from() {
 	[ -e "$new/$pod_name" ] || quorate_fail "the image has no /usr/local/bin/$pod_name"
 }
 
+# Reads: pod_image (from pod_read_image).
 pod_copy_from_containerd() {
 	command -v ctr >/dev/null || { quorate_fail "the host has no ctr"; return; }
 	snapshotter=$(containerd config dump 2>/dev/null | sed -n "s/^ *snapshotter = [\"']\([a-z].*\)[\"']\$/\1/p" | head -n 1)
@@ -88,6 +98,7 @@ pod_copy_from_containerd() {
 }
 
 # For CRI-O and Docker, and while containerd is down.
+# Reads: new (from pod_copy_image).
 pod_copy_from_layers() {
 	layers=$(pod_layers) || return
 	# shellcheck disable=SC2086
@@ -96,6 +107,7 @@ pod_copy_from_layers() {
 
 # Prints the read-only layers of the running container's image, the top one first. They are read from the host's mount table, because
 # a container may be able to change its own.
+# Reads: pod_pid, pod_state (from pod_read_state).
 pod_layers() (
 	pod_read_state
 	[ "$pod_state" = active ] && pod_is_static "$pod_pid" || exit

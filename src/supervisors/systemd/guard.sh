@@ -3,6 +3,7 @@
 
 # UNIT DIR PATTERN [DIR PATTERN]: the unit starts only while each DIR has a file that matches its PATTERN. If the start would use
 # another directory, that one is judged too (guard_script.sh).
+# Reads: quorate_name (from quorate_name); systemd_heading (from systemd_has_proven_guard).
 sv_guard() (
 	[ -w /etc/systemd/system ] || exit 0
 	systemd_require_own "$1" || exit
@@ -42,6 +43,7 @@ ExecStartPre=$as_root/bin/sh -c '/usr/bin/env -i PATH=/usr/bin:/bin timeout 30 s
 )
 
 # FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
+# Reads: quorate_launch_command, quorate_launch_directories (from src/playbook/contract/launch.ts).
 systemd_write_guard_script() (
 	umask 022
 	text=$(
@@ -80,6 +82,7 @@ systemd_has_proven_guard() {
 
 # UNIT KEY=VALUE…: variables for a start on an empty disk. They win over the unit's own, also after a reboot, and no file of another
 # tool is edited for them. They take the place of the guard, and end as soon as the guard is back.
+# Reads: quorate_name (from quorate_name); quorate_written (from quorate_value).
 systemd_first_start() (
 	quorate_name "$1"
 	first=/etc/systemd/system/$quorate_name.d/zz-quorate-first text=''
@@ -97,6 +100,7 @@ EnvironmentFile=$(printf '%s\n' "$first.env" | tr '\134' '?')" && systemd_reload
 )
 
 # UNIT: deletes those variables. A process that runs keeps them.
+# Reads: quorate_name (from quorate_name).
 systemd_end_first_start() {
 	quorate_name "$1"
 	set -- "/etc/systemd/system/$quorate_name.d/zz-quorate-first"
@@ -106,6 +110,8 @@ systemd_end_first_start() {
 }
 
 # UNIT: a join has ended early. The guard takes over again, because a fence is removed before the next join writes its settings.
+# Reads: quorate_data_files, quorate_guarded_dir, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
+# Reads: quorate_name (from quorate_name).
 systemd_give_up_first_start() {
 	quorate_name "$1"
 	[ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-first.env" ] && [ -n "${quorate_guarded_dir-}" ] || return 0
@@ -113,12 +119,14 @@ systemd_give_up_first_start() {
 }
 
 # UNIT: it has a guard.
+# Reads: quorate_name (from quorate_name).
 sv_has_guard() {
 	quorate_name "$1"
 	[ -e "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" ]
 }
 
 # UNIT: removes its guard, if it has one.
+# Reads: quorate_name (from quorate_name).
 sv_unguard() {
 	quorate_name "$1"
 	systemd_remove_drop_in "/etc/systemd/system/$quorate_name.d/zz-quorate-guard.conf" &&
@@ -128,6 +136,7 @@ sv_unguard() {
 }
 
 # DIR [LOGDIR]: after sv_check, answers `guard` with `missing` or `outdated` if sv_guard would help, or with the reason why it would not.
+# Reads: systemd_heading (from systemd_has_proven_guard); unit (from the caller).
 sv_check_guard() {
 	guard_unit='' guard_runs=''
 	while IFS='=' read -r key value; do

@@ -2,6 +2,7 @@
 # Reads: guard_unit, guard_command, guard_dir, guard_files, guard_log_dir, guard_log_files; and what guard_calibrate has printed.
 
 # Prints as NAME=VALUE all that may name the data directory of a service whose plugin does not say what does.
+# Reads: guard_files (from src/supervisors/systemd/guard.sh); start_text (from start_read).
 guard_candidates() {
 	case $start_text in container*)
 		start_flags | sed -nE 's/^(v|volume)=(\/[^:]*):([^:]*).*/volume:\3=\2/p'
@@ -19,6 +20,7 @@ guard_candidates() {
 }
 
 # Prints NAME=REST for the candidates that name the data directory now. REST is its path inside a container's volume.
+# Reads: guard_dir (from src/supervisors/systemd/guard.sh).
 guard_find_sources() {
 	guard_candidates | while IFS='=' read -r name value; do
 		value=$(start_path "${value%/}") || continue
@@ -31,6 +33,7 @@ guard_find_sources() {
 }
 
 # Prints the directory that guard_sources name. One of them may be for other files, so the data has moved only if all say so.
+# Reads: guard_dir (from src/supervisors/systemd/guard.sh); guard_sources (from guard_calibrate or guard_judge).
 guard_follow_sources() {
 	candidates=$(guard_candidates)
 	printf '%s\n' "$guard_sources" | {
@@ -45,6 +48,7 @@ guard_follow_sources() {
 }
 
 # Sets start_data and start_log, each to a directory or to nothing if that is unknown.
+# Reads: start_text (from start_read).
 guard_find_directories() {
 	start_data='' start_log=''
 	if [ "${start_text#host}" != "$start_text" ] && command -v start_directories >/dev/null; then
@@ -60,12 +64,15 @@ guard_find_directories() {
 }
 
 # The reading cannot be wrong: all paths are plain, and none is a default.
+# Reads: guard_dir, guard_log_dir (from src/supervisors/systemd/guard.sh); guard_unit (from sv_check_guard).
+# Reads: start_is_guess (from guard_find_directories).
 guard_reads_exactly() {
 	case $guard_dir$guard_log_dir in *[!A-Za-z0-9/._@-]*) return 1 ;; esac
 	[ -z "${start_is_guess-}" ] && start_is_exact "$guard_unit"
 }
 
 # Prints what the unit seems to use while the guard is installed: a line for each directory, and then the sources.
+# Reads: guard_command, guard_dir (from src/supervisors/systemd/guard.sh); guard_unit (from sv_check_guard).
 guard_calibrate() {
 	start_read "$guard_unit" "$guard_command" || { [ $? = 1 ]; return; }
 	guard_sources=$(guard_find_sources)
@@ -98,6 +105,9 @@ guard_judge_directory() {
 	exit 3
 }
 
+# Reads: guard_calibration, guard_command, guard_dir, guard_files, guard_log_dir (from src/supervisors/systemd/guard.sh).
+# Reads: guard_log_files, start_log_inside (from start_directories); guard_unit (from sv_check_guard).
+# Reads: start_data, start_log (from guard_find_directories).
 guard_judge() {
 	start_read "$guard_unit" "$guard_command" || return 0
 	guard_sources=$(printf '%s\n' "$guard_calibration" | sed 1,2d)

@@ -2,6 +2,7 @@
 
 # UNIT SERVICE PROCESS DIR IDFN: fences a node without data, whether or not its unit exists yet. This fence is a condition and no
 # assertion, so the start in an installer or in a package's script succeeds, and starts nothing. quorate_fence replaces it.
+# Reads: quorate_name (from quorate_name).
 quorate_hold() (
 	systemd_require_own "$1" && quorate_stopped "$1" "$3" "$4" || exit
 	ids=$("$5" "$4")

@@ -69,6 +69,7 @@ quorate_installed() {
 # The refusal is systemd's own, so it also holds for scripts of packages, and for what looks for services with old libraries. A
 # service that crashes is started again all the same. It does not hold for a stop that comes from a unit that this one is part of, so
 # those refuse too: a script of Ceph's packages stops ceph.target.
+# Reads: command, job, owners, unit, work (from quorate_install).
 quorate_install_begins() {
 	cat <<-end
 		exec </dev/null >>'$work/log' 2>&1
@@ -88,6 +89,7 @@ quorate_install_begins() {
 }
 
 # A package may replace a file of settings that is not the one it brought.
+# Reads: job, owners, unit, work (from quorate_install).
 quorate_install_ends() {
 	quorate_print_writer
 	cat <<-end

@@ -3,6 +3,7 @@
 # Reads: the quorate_launch_* variables (src/playbook/contract/launch.ts).
 
 # PID: it is a process of the service.
+# Reads: quorate_launch_marker, quorate_launch_process (from src/playbook/contract/launch.ts).
 systemd_is_member() {
 	read -r systemd_text 2>/dev/null <"/proc/$1/comm" && [ "$systemd_text" = "${quorate_launch_process-}" ] && ! quorate_is_shell "$1" || return
 	[ -z "${quorate_launch_marker-}" ] || quorate_process_mentions "$1" "$quorate_launch_marker"
@@ -28,12 +29,14 @@ systemd_wraps() {
 }
 
 # TEXT: a word in it begins with a name of the service.
+# Reads: quorate_launch_names (from src/playbook/contract/launch.ts).
 systemd_names_service() {
 	printf '%s\n' "$1" | grep -qiE "(^|[^a-z])($quorate_launch_names)"
 }
 
 # MEMBER SCOPE PID…: prints the name of a process that does other work, or fails. SCOPE says what counts: `servers`; `twins`, which are
 # servers with the member's binary; or `all`, which adds lasting processes beside the member, unless they read a pipe as a logger does.
+# Reads: quorate_launch_process (from src/playbook/contract/launch.ts).
 systemd_other_work() (
 	member=$1 scope=$2
 	shift 2
@@ -56,6 +59,7 @@ systemd_other_work() (
 )
 
 # MAIN PID…: prints the member among the processes of a unit. A main process of another name counts if it has the data open.
+# Reads: quorate_service_dir (from src/node/shell.ts).
 systemd_member_among() {
 	for systemd_pid; do
 		if systemd_is_member "$systemd_pid"; then echo "$systemd_pid" && return; fi
@@ -65,6 +69,8 @@ systemd_member_among() {
 }
 
 # UNIT: its command or its scripts start the service. A container must name the service, or mount its data. 2: unknown.
+# Reads: quorate_launch_command, quorate_launch_names (from src/playbook/contract/launch.ts).
+# Reads: quorate_service_dir (from src/node/shell.ts); start_text (from start_read).
 systemd_starts_service() {
 	start_read "$1" "$quorate_launch_command" "(^|[^a-z])($quorate_launch_names)" || return
 	# An adoption knows no data directory yet, but has found the member in this very container.
@@ -74,6 +80,8 @@ systemd_starts_service() {
 
 # UNIT [MEMBER]: prints why the unit is not the service's, as a clause. Prints nothing if it is, or if it does not exist.
 # Fails if systemd does not answer.
+# Reads: quorate_launch_command (from src/playbook/contract/launch.ts); start_file (from start_names_file).
+# Reads: start_text (from start_read).
 systemd_why_foreign() (
 	exec 2>/dev/null
 	shown=$(start_show 10 "$1" -p Id -p Description -p ExecStop -p User \
@@ -142,6 +150,7 @@ systemd_why_foreign() (
 )
 
 # UNIT: fails if this is the unit in the config, and is not proven to be the service's. Every guard, fence and stop begins with it.
+# Reads: quorate_launch_process (from src/playbook/contract/launch.ts); quorate_service_unit (from src/node/shell.ts).
 systemd_require_own() {
 	[ "$1" = "${quorate_service_unit-}" ] && [ -n "${quorate_launch_process-}" ] && [ "$1" != "${systemd_proven_unit-}" ] || return 0
 	systemd_objection=$(systemd_why_foreign "$1") || { quorate_fail "systemd does not answer what $1 runs"; return; }
@@ -150,6 +159,7 @@ systemd_require_own() {
 }
 
 # UNIT MAIN DIR: part of the node check; see src/node/foreign_unit.ts. A healthy member costs no process here.
+# Reads: quorate_launch_process (from src/playbook/contract/launch.ts); systemd_heading (from systemd_has_proven_guard).
 systemd_check_owner() {
 	[ -n "${quorate_launch_process-}" ] || return 0
 	if [ -z "$2" ] || [ -e "/run/systemd/transient/$1" ] || ! { systemd_has_proven_guard "$1" || systemd_is_member "$2"; }; then
@@ -166,6 +176,7 @@ systemd_check_owner() {
 
 # UNIT FILE: adds the unit to the answer `stray-guards` if FILE guards this service's data there, and the unit is seen
 # to exist for something else. A lack of proof is not enough: the guard may be all that keeps a wiped member from starting.
+# Reads: quorate_data_files (from src/node/shell.ts).
 systemd_check_stray_guard() {
 	grep -qF -- "/${quorate_data_files-};" "$2" || return 0
 	case $(systemd_why_foreign "$1") in 'it exists to run '*) ;; *) return 0 ;; esac

@@ -5,6 +5,7 @@
 # Custom plugins call and override these functions, and use the `trial_*` variables, so both keep their released names.
 
 # Sets trial_shown, what systemd knows of the unit. A question costs it a hundredth of a second, so all is asked at once.
+# Reads: unit (from etcd_try or zk_try).
 quorate_unit_show() {
 	trial_shown=$(start_show 10 "$unit" -p Id -p LoadState -p User -p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory \
 		-p StateDirectory -p CacheDirectory -p LogsDirectory) || quorate_fail "systemctl show $unit failed"
@@ -12,6 +13,8 @@ quorate_unit_show() {
 
 # Checks that the user, folder and environment files of the unit in trial_shown exist. Sets trial_own if the unit has a user or a
 # root that another unit cannot get.
+# Reads: called, file (from the caller); dir, node, unit (from etcd_try or zk_try); start_file (from start_names_file).
+# Reads: trial_shown (from quorate_unit_show or sv_can_start).
 quorate_unit_fits() {
 	trial_own='' trial_makes='' trial_name=$unit quorate_user='' trial_now="correct $unit on $node, or what it names"
 	while IFS= read -r trial_line; do
@@ -65,6 +68,7 @@ quorate_after() {
 }
 
 # Begins a test start. Sets trial_unit, the name of its unit, and trial_dir, the folder of its files.
+# Reads: dir, unit (from etcd_try or zk_try); quorate_near, quorate_path (from quorate_near).
 quorate_trial() {
 	quorate_end_if_read_only
 	quorate_check_links "$dir" && quorate_near "$dir" || return
@@ -77,6 +81,7 @@ quorate_trial() {
 }
 
 # Removes a test start, also one that a killed run has left. Its unit does the same when it stops.
+# Reads: trial_dir, trial_unit (from quorate_trial).
 quorate_trial_over() {
 	[ -e "$trial_dir" ] || return 0
 	sv_stop "$trial_unit" 60 2>/dev/null
@@ -85,6 +90,7 @@ quorate_trial_over() {
 
 # This node can start a unit as $unit is, in a network and with mounts of its own. Otherwise quorate_cannot or trial_why says
 # why not.
+# Reads: trial_own (from quorate_unit_fits); unit (from etcd_try or zk_try).
 quorate_can_try() {
 	trial_why=''
 	quorate_can_bind || return
@@ -99,6 +105,8 @@ quorate_can_try() {
 # [COMMAND]: makes trial_dir, and trial_scratch, the empty folder in place of the data. The script `over`, which removes all of it and
 # runs COMMAND, is written first. Nothing has to survive a crash. A function named by $preflight_fill puts files into
 # /proc/self/fd/6, which is that folder before its user gets it.
+# Reads: preflight_fill (from the caller); trial_dir, trial_near, trial_real, trial_unit (from quorate_trial).
+# Reads: trial_elsewhere (from quorate_has_spare_memory); unit (from etcd_try or zk_try).
 quorate_trial_files() {
 	quorate_sync() { :; }
 	umask 022
@@ -122,6 +130,7 @@ quorate_trial_files() {
 
 # LINES HOST…: writes the unit of the test start, with these lines of the service's own; names of HOSTs are known there. trial_env, if set,
 # is read in place of `file`.
+# Reads: trial_dir, trial_unit (from quorate_trial).
 quorate_trial_unit() {
 	trial_lines=$1
 	shift
@@ -130,6 +139,7 @@ quorate_trial_unit() {
 }
 
 # Writes the script that gives this node's addresses to a private network. It never changes the node's own network.
+# Reads: trial_dir (from quorate_trial).
 quorate_trial_network() {
 	cat >"$trial_dir/network" <<-end && { ip -o addr show 2>/dev/null || echo; } | while read -r _ _ family address _; do
 		[ ! /proc/self/ns/net -ef /proc/1/ns/net ] || exit 1
@@ -157,6 +167,9 @@ quorate_trial_hosts() {
 # The text of a unit that runs the service as $unit does, and nothing beside it: in a network of its own, with an empty folder in
 # place of the data, and with all else read-only. What systemd would read of the unit's name is written out. Beside a running member it
 # sends no signals, because a start script may first kill what it takes for a stale process.
+# Reads: file (from the caller); quorate_beside (from quorate_can_return); trial_dir, trial_real (from quorate_trial).
+# Reads: trial_env (from etcd_preflight_files); trial_lines (from quorate_trial_unit); trial_name (from quorate_unit_fits).
+# Reads: trial_scratch (from quorate_trial_files); trial_text (from quorate_can_try or zk_preflight_files).
 quorate_trial_text() {
 	name=${trial_name%.service} prefix=${trial_name%.service} instance=''
 	case $name in *@*) prefix=${name%%@*} instance=${name#*@} ;; esac
@@ -216,6 +229,7 @@ quorate_trial_text() {
 }
 
 # Starts the unit of the preflight.
+# Reads: trial_unit (from quorate_trial).
 quorate_trial_start() {
 	timeout 60 systemctl start -- "$trial_unit" 2>/dev/null
 }
@@ -223,6 +237,8 @@ quorate_trial_start() {
 # CODE PATTERN: ends the test start, which has exited with CODE. Sets trial_said, the output of the service, and trial_why, the end of that.
 # 1: it proves nothing about the service. PATTERN: the service itself was reached, as this shows. All before it, such as a script
 # that asks a server, may fail only because the test start is isolated.
+# Reads: quorate_beside (from quorate_can_return); trial_text (from quorate_can_try or zk_preflight_files).
+# Reads: trial_unit (from quorate_trial).
 quorate_trial_tells() {
 	sv_stop "$trial_unit" 30 2>/dev/null
 	# Java repeats variables that it reads, such as the hash of a password.
@@ -260,6 +276,7 @@ $trial_said"
 
 # Ends a test start that has proven that the service starts. Nobody waits for that end: the next steps need the folders that it leaves,
 # which are empty.
+# Reads: trial_dir, trial_unit (from quorate_trial).
 quorate_trial_well() {
 	# With `:` a shell would end here if the unit's deadline has removed its files.
 	{ true >"$trial_dir/well"; } 2>/dev/null || return 0

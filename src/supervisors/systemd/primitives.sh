@@ -2,6 +2,7 @@
 
 # UNIT: the supervisor's part of the node check. Asks `unit` (for Supervisor.read), `fence` (exit code 0: it is on the disk), and
 # optionally `dependents`, `boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
+# Reads: dir (from etcd_check_data).
 sv_check() {
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
 		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
@@ -105,6 +106,7 @@ sv_can_fence() {
 }
 
 # UNIT: prevents every start, also after a reboot, and then stops it. The caller proves that no process is left.
+# Reads: quorate_name (from quorate_name).
 sv_fence() {
 	sv_can_fence "$1" || return
 	# A drop-in of an alias has no effect once that alias is deleted.
@@ -125,12 +127,14 @@ AssertPathExists=!/" || return
 }
 
 # UNIT: succeeds if its fence is on the disk.
+# Reads: quorate_name (from quorate_name).
 sv_fenced() {
 	quorate_name "$1"
 	[ -e "/etc/systemd/system/$quorate_name.d/quorate-fence.conf" ]
 }
 
 # UNIT: removes its fence, if it has one.
+# Reads: quorate_name (from quorate_name).
 sv_unfence() (
 	quorate_name "$1"
 	# 0.1.0 fenced an alias under the name of the alias.
@@ -181,6 +185,7 @@ sv_logs() {
 }
 
 # [reload]: after quorate_can_return, refuses with quorate_stays if it could not start $unit again. Optional.
+# Reads: trial_name, trial_own (from quorate_unit_fits); unit (from the caller).
 sv_can_start() (
 	# An edit of the unit counts from the next reload on, which may come at any time. So it is loaded and tested before a stop.
 	[ "${1-}" != reload ] || ! systemd_is_edited "$unit" || systemd_reload || exit
@@ -199,6 +204,7 @@ sv_can_start() (
 )
 
 # The units that the one in trial_shown requires exist, and are not masked. systemd quotes escaped names, which are those of devices and mounts.
+# Reads: trial_shown (from sv_can_start); unit (from the caller).
 systemd_has_requirements() {
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$trial_shown" | sed -nE 's/^(Requires|Requisite|BindsTo)=//p' | tr ' ' '\n' | grep -v '["\\*?]')
@@ -212,6 +218,7 @@ systemd_has_requirements() {
 }
 
 # With a failed condition on a path, systemd stops the unit and skips its start. A list that is reset, or has specifiers, is not judged.
+# Reads: unit (from the caller).
 systemd_meets_conditions() {
 	conditions=$(systemctl cat -- "$unit" 2>/dev/null | grep -E '^(Condition|Assert)(Path|File|Directory)[A-Za-z]*=') || return 0
 	! printf '%s\n' "$conditions" | grep -qE '%|=[[:space:]]*$' || return 0
@@ -222,6 +229,7 @@ systemd_meets_conditions() {
 
 # UNIT: after sv_check, prints the last lines that the running process has logged. Optional.
 # If the service keeps crashing, it may also ask `crash-log`: the end of the log of the process that exited last.
+# Reads: started_as (from sv_check).
 sv_recent_log() {
 	! grep -qE '^NRestarts=([2-9]|[1-9][0-9])' unit.out || (ask crash-log 0 systemd_crash_log)
 	[ -z "$started_as" ] || timeout 2 journalctl -q -n 200 --no-pager -o cat "_SYSTEMD_INVOCATION_ID=$started_as" | cut -c 1-1000

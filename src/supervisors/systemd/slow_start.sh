@@ -2,6 +2,8 @@
 
 # VERB UNIT: starts or restarts it, and waits until it is ready. Only systemd aborts the start, after $quorate_patience seconds.
 # In a run, this returns 75 after a while, and is called again with $quorate_waited. In an operator's shell it keeps waiting.
+# Reads: quorate_patience, quorate_waited (from src/engine/steps/step_context.ts).
+# Reads: quorate_result, quorate_state (from quorate_goes_on).
 quorate_up() {
 	quorate_tries=0 quorate_id=''
 	[ "${quorate_waited:-0}" -gt 0 ] || {
@@ -30,6 +32,7 @@ quorate_up() {
 }
 
 # Pauses for half a second, or until the unit is up: it then deletes the drop-in of quorate_limit.
+# Reads: quorate_drop (from quorate_limit).
 quorate_await_up() {
 	[ -e "${quorate_drop-}" ] || { sleep 0.5; return; }
 	for _ in 1 2 3 4; do sleep 0.125 && [ -e "$quorate_drop" ] || break; done
@@ -58,6 +61,7 @@ quorate_goes_on() {
 
 # UNIT [SECONDS]: systemd lets the start that goes on take SECONDS more, once for each start, and never less than its unit says.
 # Without SECONDS the unit has its own limit again. systemd counts from the last change of state, so what has passed is added.
+# Reads: quorate_tries (from quorate_up); quorate_waited (from src/engine/steps/step_context.ts).
 quorate_limit() {
 	quorate_drop=/run/systemd/system/$1.d/zz-quorate-start.conf
 	if [ $# -eq 1 ]; then

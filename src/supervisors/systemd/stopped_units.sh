@@ -11,6 +11,7 @@ quorate_find_stopped() {
 	ask stopped 0 systemd_stopped_units "$@"
 }
 
+# Reads: quorate_proc (from quorate_find_stopped).
 systemd_stopped_units() (
 	word=$1 command=$2 count=0
 	shift 2

@@ -13,6 +13,7 @@ quorate_name() {
 
 # VERB UNIT: enable or disable, on disk only. Those of a SysV script are nothing to systemd where there is a unit, and
 # cost Debian half a second. systemd enables nothing by an alias.
+# Reads: quorate_name (from quorate_name).
 quorate_boot() {
 	quorate_name "$2"
 	if [ "$1" = disable ] && [ -L "/etc/systemd/system/$2" ]; then
@@ -128,6 +129,7 @@ quorate_last_words() {
 
 # INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
 # say nothing about the data that is there now: an operator may have repaired it since.
+# Reads: dir (from etcd_check_data); quorate_log_dir (from src/node/shell.ts).
 systemd_last_log() {
 	changed=0
 	for time in $(quorate_change_times "$dir" ${quorate_log_dir:+"$quorate_log_dir"/*/*}); do

@@ -9,6 +9,7 @@ rates_clock() {
 }
 
 # Finds the files that have the counters. A disk that hangs can block findmnt, and also the memory map of a process.
+# Reads: log_dir, own_pid (from the caller).
 rates_locate() {
 	device=$(timeout -s KILL 1 findmnt -n -r -o MAJ:MIN -T "$log_dir" | tail -n 1)
 	awk 'FNR == NR {
@@ -27,6 +28,8 @@ rates_locate() {
 	name_at=$(timeout 1 grep -aboF -m 1 sun.rt.safepointTime "$jvm") || jvm=''
 }
 
+# Reads: cpu_group, device, jvm, name_at, own_group (from rates_locate); now (from rates_clock); own_pid (from the caller).
+# Reads: sockets (from src/features/diagnosis/rates/measure.ts).
 rates_counters() {
 	rates_clock
 	printf '@@ clock\n%s\n@@ cpu\n' "$now"
@@ -63,6 +66,7 @@ rates_counters() {
 
 # Prints lines of TIME STATE THREAD:CALLS…, with each thread that is in fsync, in fdatasync or in an uninterruptible wait. CALLS is
 # its count of reads and writes, which tells one long wait from many short ones. A `?` says that the kernel does not show that count.
+# Reads: centiseconds (from src/features/diagnosis/rates/measure.ts); now (from rates_clock); own_pid (from the caller).
 rates_samples() (
 	cd "/proc/$own_pid/task" || exit
 	case $(uname -m) in x86_64) flush='|^7[45] 0x' ;; aarch64) flush='|^8[23] 0x' ;; *) flush='' ;; esac

@@ -6,7 +6,7 @@ declare const QUORATE_COMMIT: string;
 export const VERSION: string = about.version;
 
 /** How Quorate was built: `scripts/compile.ts` makes two kinds of executables. */
-export type BuildKind = "deno compile" | "self-extracting" | "from source";
+type BuildKind = "deno compile" | "self-extracting" | "from source";
 const EXECUTABLE_KIND: BuildKind = Deno.build.standalone ? "deno compile" : "self-extracting";
 export const KIND: BuildKind = typeof QUORATE_COMMIT === "undefined" ? "from source" : EXECUTABLE_KIND;
 

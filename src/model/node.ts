@@ -11,7 +11,7 @@ import type { Connections } from "./clients.ts";
 import type { Fingerprint, Identity, RecordedMember, ServiceView } from "./service_view.ts";
 import type { Notice } from "./notice.ts";
 
-export * from "./notice.ts";
+export { type Expiry, EXPIRY_WARNING_MS, type Notice } from "./notice.ts";
 export type * from "./service_view.ts";
 
 /** A host of the config. */

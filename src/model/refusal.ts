@@ -11,7 +11,7 @@ import type { Remedy } from "./remedy.ts";
 import type { Risk } from "./risk.ts";
 import type { RuleName } from "./rule_name.ts";
 
-export * from "./rule_name.ts";
+export { type RuleName, ruleNames } from "./rule_name.ts";
 
 /** A problem that keeps Quorate from making a change. */
 export type Refusal = Problem & {

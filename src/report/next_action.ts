@@ -19,7 +19,7 @@ export interface Invocation {
 }
 
 /** A command of Quorate for the config of this invocation. */
-export const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
+const commandLine = (words: readonly string[], { args = [] }: Invocation): string =>
   ["quorate", ...words, ...args].map(quote).join(" ");
 
 /** The options that a way sets, as flags of a search, so that no editor is needed. */

@@ -59,7 +59,7 @@ const startByHand = (unit: string): string =>
   setsid -f xargs -0 -a /run/words setpriv --reuid=\${user:-root} --regid=\${user:-root} --init-groups env -i </dev/null >/dev/null 2>&1`;
 
 for (const { name, up, setting: [file, key], flags = [], needsNoGuard } of SUBJECTS) {
-  furtherTest(`${name}: Quorate notices where and how a member is started`, async (t) => {
+  furtherTest(`${name}: Quorate notices where and how a member is started`, async (test) => {
     await using site = await up();
     const { lab } = site;
     const config = await site.formed(["n1"]);
@@ -75,13 +75,13 @@ for (const { name, up, setting: [file, key], flags = [], needsNoGuard } of SUBJE
     );
 
     if (!needsNoGuard) {
-      await t.step("the guard prevents a start in an empty directory", async () => {
+      await test.step("the guard prevents a start in an empty directory", async () => {
         await onHost(`! systemctl start ${unit} && systemctl stop ${unit} && test ! -e ${other}`);
         await lab.awaits("n1", `journalctl -o cat | grep -F 'would use ${other}, which has no data'`);
       });
     }
 
-    await t.step(
+    await test.step(
       "a member that serves from a copy is a problem, also after its settings are corrected",
       async () => {
         await onHost(`cp -a ${data} ${other}; ${start}`);
@@ -93,7 +93,7 @@ for (const { name, up, setting: [file, key], flags = [], needsNoGuard } of SUBJE
       },
     );
 
-    await t.step("a member that was started by hand is audited, and the printed unit runs it", async () => {
+    await test.step("a member that was started by hand is audited, and the printed unit runs it", async () => {
       await onHost(`systemctl stop ${unit}; rm -r ${data}; mv ${other} ${data}; ${start}`);
       await serves();
       await overSsh(lab, "n1", startByHand(unit));

@@ -72,7 +72,7 @@ async function adoptWithoutProof(lab: Lab): Promise<void> {
   }
 }
 
-releaseTest("members that sshd, cron and supervisord have started get units of their own", async (t) => {
+releaseTest("members that sshd, cron and supervisord have started get units of their own", async (test) => {
   await using site = await TheirEtcd.up("own-unit", "3.5", () => "", undefined, { hosts: 3 });
   const { lab } = site;
   const areHealthy = (): Promise<unknown> =>
@@ -86,7 +86,7 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
   await site.etcdctl("n1", "put witness kept");
   const starts = await lab.each(THREE, STARTS);
 
-  await t.step("apply removes the guards of an earlier release, and says so", async () => {
+  await test.step("apply removes the guards of an earlier release, and says so", async () => {
     await adoptWithoutProof(lab);
     assert.deepEqual(await lab.each(THREE, GUARDED), LAUNCHERS.map(({ unit }) => `${unit}.d`));
     assert.match((await site.quorate("plan")).out, /remove-guard on n3/);
@@ -95,7 +95,7 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
     assert.deepEqual(await lab.each(THREE, GUARDED), ["", "", ""]);
   });
 
-  await t.step("a config with those units gets backups, but no guard, stop or fence", async () => {
+  await test.step("a config with those units gets backups, but no guard, stop or fence", async () => {
     const { out } = await site.exits(3, "status --check");
     assert.match(out, /not\s+this\s+service's\s+own\s+unit/);
     await site.exits(0, "backup etcd");
@@ -106,7 +106,7 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
     assert.deepEqual(await lab.each(THREE, STARTS), starts);
   });
 
-  await t.step("audit works, and the printed units take over one at a time", async () => {
+  await test.step("audit works, and the printed units take over one at a time", async () => {
     await Deno.remove(site.config);
     assert.match((await site.quorate("audit", "--from", "n1")).out, /3 of 3 voters/);
     const { out, err } = await site.exits(0, "init --from n1 -");
@@ -126,7 +126,7 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
     }
   });
 
-  await t.step("Quorate then guards the new units, and repairs a wiped member", async () => {
+  await test.step("Quorate then guards the new units, and repairs a wiped member", async () => {
     await site.exits(0, "init --from n1");
     await site.edit(...THREE);
     await site.apply();
@@ -136,7 +136,7 @@ releaseTest("members that sshd, cron and supervisord have started get units of t
     assert.match(await site.etcdctl("n1", "get witness"), /kept/);
   });
 
-  await t.step(
+  await test.step(
     "a guard that is installed after an edit of the directory prevents the start there",
     async () => {
       await lab.must(
@@ -172,12 +172,12 @@ const SCRIPTS = [
   },
 ];
 
-furtherTest("a running unit is judged by its processes", async (t) => {
+furtherTest("a running unit is judged by its processes", async (test) => {
   await using site = await TheirEtcd.up("own-unit", "3.5", () => "", undefined, { hosts: 1 });
   const { lab } = site;
   const call = "systemd_why_foreign app.service";
   for (const { kind, script, settings = "", why } of SCRIPTS) {
-    await t.step(kind, async () => {
+    await test.step(kind, async () => {
       await lab.must(
         "n1",
         `systemctl stop app; printf '%s\\n' '#!/bin/sh' ${quote(script)} >/srv/start; chmod 755 /srv/start

@@ -178,7 +178,7 @@ for (const subject of subjects) {
   const rollbackTest = subject.name === "etcd" ? releaseTest : furtherTest;
   rollbackTest(
     `${subject.name}: a rollback of all disks is reported until an operator accepts it`,
-    async (t) => {
+    async (test) => {
       await using site = await subject.up(`back${Deno.pid}`);
       const scene = new Scene(site, subject);
       const oldData = `${site.dataOn("n1")}.quorate-20200101T000000Z-c1-m1`;
@@ -194,7 +194,7 @@ for (const subject of subjects) {
       const oldBackup = subject.hasBackups ? scene.addExpiredBackup("first") : undefined;
       await scene.rollBack();
 
-      await t.step("the rollback is the first problem, and both managers alert", async () => {
+      await test.step("the rollback is the first problem, and both managers alert", async () => {
         const screen = await scene.run("first", "status --check", 3);
         assert.match(screen, /^Problem +The cluster's data was rolled back/m);
         for (const manager of ["first", "second"]) {
@@ -206,7 +206,7 @@ for (const subject of subjects) {
         assert.deepEqual([keys.has("kept"), keys.has("lost0")], [true, false]);
       });
 
-      await t.step(
+      await test.step(
         "the rollback is still reported after the cluster has passed the recorded position",
         async () => {
           await scene.pass(recorded);
@@ -215,7 +215,7 @@ for (const subject of subjects) {
         },
       );
 
-      await t.step(
+      await test.step(
         "data and backups stay, while starts and the repair of an empty member continue",
         async () => {
           await scene.on(["n1"], `mkdir -p ${oldData}/member ${oldData.replace("0101", "0102")}/member`);
@@ -232,7 +232,7 @@ for (const subject of subjects) {
         },
       );
 
-      await t.step("one command accepts the rollback for all managers", async () => {
+      await test.step("one command accepts the rollback for all managers", async () => {
         await scene.run("first", "accept-rollback --dry-run");
         assert.match(await scene.run("second", "apply", 3), ROLLED_BACK);
         await scene.run("first", "accept-rollback", 0);
@@ -245,45 +245,48 @@ for (const subject of subjects) {
     },
   );
 
-  furtherTest(`${subject.name}: ordinary events and recoveries are not reported as a rollback`, async (t) => {
-    await using site = await subject.up(`back${Deno.pid}`);
-    const scene = new Scene(site, subject);
-    await scene.mustBeQuiet("first", "second");
+  furtherTest(
+    `${subject.name}: ordinary events and recoveries are not reported as a rollback`,
+    async (test) => {
+      await using site = await subject.up(`back${Deno.pid}`);
+      const scene = new Scene(site, subject);
+      await scene.mustBeQuiet("first", "second");
 
-    await t.step("a crash of the leader, and then of all members", async () => {
-      for (const hosts of [[await site.leader(THREE)], THREE]) {
-        await scene.on(hosts, "systemctl kill -s KILL $unit; systemctl stop $unit");
-        await scene.mustBeQuiet("first");
-      }
-      await scene.mustBeQuiet("second");
-    });
+      await test.step("a crash of the leader, and then of all members", async () => {
+        for (const hosts of [[await site.leader(THREE)], THREE]) {
+          await scene.on(hosts, "systemctl kill -s KILL $unit; systemctl stop $unit");
+          await scene.mustBeQuiet("first");
+        }
+        await scene.mustBeQuiet("second");
+      });
 
-    await t.step("recover from a disk that is behind, also for a manager that did not run it", async () => {
-      await scene.on(["n3"], "systemctl disable -q --now $unit");
-      await scene.write("lost");
-      for (const manager of ["first", "second"]) await scene.run(manager, "apply");
-      await scene.wipe(["n1", "n2"]);
-      await scene.on(["n3"], "systemctl enable -q $unit");
-      await scene.run("first", "recover --yes-lose-writes", 0);
-      await scene.mustBeQuiet("second", "first");
-    });
-
-    if (subject.hasBackups) {
-      await t.step("restore, also for a manager that did not run it", async () => {
-        await scene.run("first", "backup", 0);
-        await scene.write("late");
-        await scene.mustBeQuiet("first", "second");
-        await scene.wipe(THREE);
-        await scene.run("first", "restore --yes-lose-writes", 0);
+      await test.step("recover from a disk that is behind, also for a manager that did not run it", async () => {
+        await scene.on(["n3"], "systemctl disable -q --now $unit");
+        await scene.write("lost");
+        for (const manager of ["first", "second"]) await scene.run(manager, "apply");
+        await scene.wipe(["n1", "n2"]);
+        await scene.on(["n3"], "systemctl enable -q $unit");
+        await scene.run("first", "recover --yes-lose-writes", 0);
         await scene.mustBeQuiet("second", "first");
       });
-    }
 
-    await t.step("a lost state directory", async () => {
-      Deno.removeSync(scene.stateOf("first"), { recursive: true });
-      await scene.mustBeQuiet("first");
-    });
-  });
+      if (subject.hasBackups) {
+        await test.step("restore, also for a manager that did not run it", async () => {
+          await scene.run("first", "backup", 0);
+          await scene.write("late");
+          await scene.mustBeQuiet("first", "second");
+          await scene.wipe(THREE);
+          await scene.run("first", "restore --yes-lose-writes", 0);
+          await scene.mustBeQuiet("second", "first");
+        });
+      }
+
+      await test.step("a lost state directory", async () => {
+        Deno.removeSync(scene.stateOf("first"), { recursive: true });
+        await scene.mustBeQuiet("first");
+      });
+    },
+  );
 }
 
 furtherTest("etcd: one command accepts a restore by hand that has changed the cluster id", async () => {

@@ -37,7 +37,7 @@ export const hostOf = (member: Pick<RecordedMember, "peerUrls"> | undefined): st
 export const hasWildcard = (member: Pick<RecordedMember, "peerUrls">): boolean => isWildcard(hostOf(member));
 
 /** The same server with this host in place of a wildcard. */
-export function atHost<M extends RecordedMember>(member: M, host: string | undefined): M {
+function atHost<M extends RecordedMember>(member: M, host: string | undefined): M {
   const withHost = (url: string): string =>
     host !== undefined && isWildcard(hostIn(url))
       ? url.replace(/^(\[[^\]]+\]|[^:]+)/, () => bracketed(plainHost(host)))

@@ -37,7 +37,7 @@ export class Rejected extends Error {
   }
 }
 
-export interface S3Client {
+interface S3Client {
   readonly host: string;
   /** One attempt. `sink` gets the body of a successful answer. */
   send(call: S3Call, sink: Sink): Promise<Headers>;

@@ -73,7 +73,7 @@ export function condensed(text: string): string {
 }
 
 /** An exception and its cause, without the names of their packages. */
-export const thrownText = (thrown: readonly string[]): string =>
+const thrownText = (thrown: readonly string[]): string =>
   thrown.map((one) => one.replaceAll(/\b(?:[a-z]\w*\.)+(?=[\w$]+(?:Exception|Error)\b)/g, ""))
     .reduce((outer, inner) => outer.includes(inner) ? outer : `${outer}: ${inner}`);
 

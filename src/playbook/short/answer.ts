@@ -13,7 +13,7 @@ import { secondsFor } from "./timeouts.ts";
 type On = OnNode<BaseOptions>;
 
 /** Why a question has no answer, and what an operator has to do if the login was refused. */
-export type QuestionFailure = Pick<ServiceView, "trouble" | "toQuery" | "missingPathOption">;
+type QuestionFailure = Pick<ServiceView, "trouble" | "toQuery" | "missingPathOption">;
 export type StatusAnswer = { readonly status: RaftStatus } | { readonly failure: QuestionFailure };
 
 /** The exit code of `timeout`. */

@@ -241,7 +241,8 @@ zk_can_tls() {
 	done
 	zk_path=$(quorate_class_path "$zk_pid")
 	# The main process may be a start script, whose CLASSPATH is not complete yet.
-	[ -z "$zk_path" ] || quorate_is_shell "$zk_pid" || zk_has_netty "$zk_path" "$zk_unit"
+	if quorate_is_shell "$zk_pid" && ! quorate_process_mentions "$zk_pid" org.apache.zookeeper.server.; then return 0; fi
+	[ -z "$zk_path" ] || zk_has_netty "$zk_path" "$zk_unit"
 }
 
 # PID FILE: the process can read the file, now or after a restart. Also succeeds if that cannot be tested.

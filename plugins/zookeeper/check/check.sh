@@ -213,8 +213,10 @@ zk_read() {
 }
 
 # HOST PORT: `zk_read`, unless the server runs standalone (6). A session is a write, which such a server would add to a history of its own.
+# Prints `unused` for a standalone server without any write.
 zk_read_member() {
 	zk_stat=$(zk_talk "$1" "$2" 3 srvr) || return
+	case $zk_stat in *'Zxid: 0x0'?'Mode: standalone'*) echo unused ;; esac
 	case $zk_stat in *'Mode: standalone'*) echo 'it runs as a standalone server' >&2 && return 6 ;; esac
 	zk_read "$1" "$2"
 }

@@ -336,6 +336,8 @@ export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Reado
 function peerOf(asked: Asked | undefined, member: RecordedMember): Tri {
   if (asked === undefined) return "unknown";
   if (asked.code === "timedOut") return "no";
+  // A package's default server has the member's address.
+  if (asked.out === "unused\n") return "no";
   if (asked.code !== 0) {
     return /Connection refused|No route to host|timed out|is unreachable/.test(asked.err) ? "no" : "unknown";
   }

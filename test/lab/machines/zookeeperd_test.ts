@@ -37,7 +37,7 @@ furtherTest(
     await site.apply();
 
     await reinstall("n3");
-    const { err } = await site.exits(3, "apply -v");
+    const { err } = await site.exits(5, "apply -v");
     assert.match(err, /allowPause/);
     assert.match(err, /quorate rebuild/);
     editConfig(site.config, (service) => service.options.allowPause = true);

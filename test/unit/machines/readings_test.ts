@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Asks, NodeReading } from "quorate";
 import { newNameIn } from "../../../plugins/ceph-mon/settings/new_name.ts";
 import { withPackageDefault } from "../../../plugins/zookeeper/check/package_default.ts";
+import { readPeers } from "../../../plugins/zookeeper/check/read.ts";
 import { view } from "../core_samples.ts";
 
 const answers = (outputs: Readonly<Record<string, string>>): Asks =>
@@ -57,4 +58,10 @@ Deno.test("withPackageDefault() ignores the sample's dataDir only if nothing was
   };
   assert.equal(withPackageDefault(reading, answers({ sample: "" })).dataPath, undefined);
   assert.equal(withPackageDefault(reading, { sample: { code: 1, out: "", err: "" } }), reading);
+});
+
+Deno.test("readPeers() reports a member as dead only if the standalone server at its address is unused", () => {
+  const member = { id: "3", name: "3", role: "voter", peerUrls: [], clientUrls: [] } as const;
+  const answerFor = (out: string) => readPeers({ "peer.3": { code: 6, out, err: "" } }, [member])["3"];
+  assert.deepEqual([answerFor("unused\n"), answerFor("")], ["no", "unknown"]);
 });

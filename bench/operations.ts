@@ -37,7 +37,7 @@ export async function operations({ rounds = 3, against }: OperationsOptions = {}
   const walkers: Walker[] = [];
   for (const name of names) {
     const lab = labs.use(await labUp({ name: `bench-${name}`, hosts: 5 }));
-    const tree = name === "ours" ? HERE : name === "older" ? against : undefined;
+    const tree = new Map<string, string | undefined>([["ours", HERE], ["older", against]]).get(name);
     const program = tree === undefined ? undefined : await shippedOf(tree, `${lab.dir}/program`);
     const carry = async (operation: Operation): Promise<void> => {
       const ran = await carryOut(lab, operation, name, state, program);

@@ -25,11 +25,13 @@ const MEMBERS = 5;
 /** What is desired of six nodes, and what is seen on them. */
 const changes:
   readonly ((nodes: readonly HostNode[]) => readonly [HostNode[], (target: Target) => Observation])[] = [
-    (n) => [n.slice(0, 5), (t) => sampleCluster(t, n.slice(0, 4))],
-    (n) => [n.slice(0, 4), (t) => sampleCluster(t, n.slice(0, 5))],
-    (n) => [[...n.slice(0, 4), ...n.slice(5)], (t) => sampleCluster(t, n.slice(0, 5))],
-    (n) => [n.slice(0, 5), (t) => sampleCase(t, "repairCrashed").seen],
-    (n) => [n.slice(0, 5), (t) => sampleCase(t, "repairWiped").seen],
+    (nodes) => [nodes.slice(0, 5), (target) => sampleCluster(target, nodes.slice(0, 4))],
+    (nodes) => [nodes.slice(0, 4), (target) => sampleCluster(target, nodes.slice(0, 5))],
+    (
+      nodes,
+    ) => [[...nodes.slice(0, 4), ...nodes.slice(5)], (target) => sampleCluster(target, nodes.slice(0, 5))],
+    (nodes) => [nodes.slice(0, 5), (target) => sampleCase(target, "repairCrashed").seen],
+    (nodes) => [nodes.slice(0, 5), (target) => sampleCase(target, "repairWiped").seen],
   ];
 
 export async function plan(rounds = 5): Promise<readonly Row[]> {

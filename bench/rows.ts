@@ -58,7 +58,7 @@ function cells(row: Row): readonly string[] {
     peer === undefined ? "" : number(median(peer.values)),
     peer === undefined ? "" : (median(ours) / median(peer.values)).toFixed(3),
     budgetText(row),
-    ok === undefined ? "" : ok ? "within" : "OVER",
+    verdictText(ok),
   ];
 }
 
@@ -87,3 +87,8 @@ export function markdown(head: readonly string[], rows: readonly (readonly strin
 }
 
 export const verdict = (isMet: boolean): string => isMet ? "met" : "MISSED";
+
+function verdictText(isWithin: boolean | undefined): string {
+  if (isWithin === undefined) return "";
+  return isWithin ? "within" : "OVER";
+}

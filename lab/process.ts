@@ -131,8 +131,10 @@ export function spawn(argv: readonly string[], options: SpawnOptions = {}): Runn
       for (;;) {
         const match = pattern.exec(said.stdout) ?? pattern.exec(said.stderr);
         if (match) return match;
-        const why = over ? "it ended" : performance.now() >= deadline ? `${timeoutMs} ms passed` : undefined;
-        if (why) throw new Error(`${argv.join(" ")}: ${why} before ${pattern}\n${said.stdout}${said.stderr}`);
+        if (over || performance.now() >= deadline) {
+          const why = over ? "it ended" : `${timeoutMs} ms passed`;
+          throw new Error(`${argv.join(" ")}: ${why} before ${pattern}\n${said.stdout}${said.stderr}`);
+        }
         await within(heard.promise, deadline - performance.now());
       }
     },

@@ -33,13 +33,15 @@ const etcd = etcdVersion(version);
 const unknown = args.find((arg) => arg !== "--simulated");
 const kind = kinds.find((one) => one === service);
 if (unknown !== undefined || kind === undefined || etcd === undefined) {
-  console.error(
-    unknown !== undefined
-      ? `demo: unknown flag ${unknown}; use --simulated, --service ${kinds.join("|")} or --etcd VERSION`
-      : etcd === undefined
-      ? `demo: unknown etcd version ${version}; use 3.4, 3.5, 3.6, 3.7, or a release from 3.5.0 on`
-      : `demo: unknown service ${service}; use ${kinds.join(" or ")}`,
-  );
+  if (unknown !== undefined) {
+    console.error(
+      `demo: unknown flag ${unknown}; use --simulated, --service ${kinds.join("|")} or --etcd VERSION`,
+    );
+  } else if (etcd === undefined) {
+    console.error(
+      `demo: unknown etcd version ${version}; use 3.4, 3.5, 3.6, 3.7, or a release from 3.5.0 on`,
+    );
+  } else console.error(`demo: unknown service ${service}; use ${kinds.join(" or ")}`);
   Deno.exit(64);
 }
 

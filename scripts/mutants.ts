@@ -85,11 +85,9 @@ async function bySeeds(copy: Copy, mutant: Mutant, most = MOST_SEEDS): Promise<D
 /** Tries first what caught the bug last time: all seeds cost a minute for each bug that the simulator does not catch. */
 async function byAnybody(copy: Copy, mutant: RuleMutant): Promise<Detection | undefined> {
   const by = before[mutant.name]?.by;
-  const again = by === "planner"
-    ? await byPlanner(copy)
-    : by === "test"
-    ? await byTests(copy, mutant.tests)
-    : undefined;
+  let again;
+  if (by === "planner") again = await byPlanner(copy);
+  else if (by === "test") again = await byTests(copy, mutant.tests);
   return again ?? await bySeeds(copy, mutant, seeds) ??
     (mutant.beyondPlanner ? undefined : await byPlanner(copy)) ??
     await byTests(copy, mutant.tests);

@@ -29,11 +29,8 @@ if (!Number.isInteger(every) || every < 1) {
   Deno.exit(64);
 }
 const { all, large } = rangesOf(own);
-const advice = which === "advice"
-  ? shortAdviceRanges(own)
-  : which === "all-advice"
-  ? adviceRanges(own)
-  : undefined;
+const allAdvice = which === "all-advice" ? adviceRanges(own) : undefined;
+const advice = which === "advice" ? shortAdviceRanges(own) : allAdvice;
 const blind = which === "blind" ? blindRanges : undefined;
 const ranges = blind ?? advice ?? (which === "all" ? all : large);
 const checkRange = (blind && checkBlinded) ?? (advice && checkAdvice) ?? check;

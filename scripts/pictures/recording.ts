@@ -27,8 +27,9 @@ function lineSvg(line: xterm.IBufferLine | undefined): string {
   for (let column = 0; column < COLUMNS; column++) {
     const cell = line?.getCell(column);
     if (cell === undefined) break;
+    const dim = cell.isDim() ? ["c0"] : [];
     const style = [
-      ...cell.isFgPalette() ? [`c${cell.getFgColor() % 8}`] : cell.isDim() ? ["c0"] : [],
+      ...cell.isFgPalette() ? [`c${cell.getFgColor() % 8}`] : dim,
       ...cell.isBold() ? ["b"] : [],
     ].join(" ");
     const last = runs.at(-1);

@@ -31,8 +31,8 @@ text{font:13px system-ui,sans-serif;fill:var(--text)}.b{font-weight:bold}.dim{fi
 .mid{text-anchor:middle}.end{text-anchor:end}.role{font-size:11px}line{stroke:var(--rule)}circle{fill:var(--text)}
 .back{fill:var(--back)}.voter{fill:var(--voter)}.down{fill:var(--down)}.learner{fill:var(--learner)}`;
 
-const text = (x: number, y: number, style: string, words: string): string =>
-  `<text x="${x}" y="${y}"${style && ` class="${style}"`}>${escaped(words)}</text>`;
+const text = (left: number, top: number, style: string, words: string): string =>
+  `<text x="${left}" y="${top}"${style && ` class="${style}"`}>${escaped(words)}</text>`;
 
 /** `before` has the role of each node before the first step. */
 export function replacementSvg(

@@ -76,39 +76,42 @@ for (const [name, service] of Object.entries(services)) {
   }
 }
 
-furtherTest("etcd, partial evidence: it never leads to a bootstrap, or to data being given up", async (t) => {
-  const { setUp } = scenarioOf("etcd tls=mutual");
-  const cluster = await (services.etcd ?? assert.fail()).up({ name: "first-contact", hosts: 3 }, setUp);
-  await using lab = cluster.lab;
-  await cluster.start();
-  using manager = new Manager(lab, await programAt(), cluster.name, console.log);
-  const [data = ""] = cluster.dataDirs("n1");
-  const unit = cluster.unit("n1");
-  const adopts = async (): Promise<void> => {
-    if (exists(manager.config)) Deno.removeSync(manager.config);
-    await manager.run("init", "--from", "n1");
-    assert.deepEqual([manager.get("members"), manager.get("existing")], [HOSTS, true]);
-  };
+furtherTest(
+  "etcd, partial evidence: it never leads to a bootstrap, or to data being given up",
+  async (test) => {
+    const { setUp } = scenarioOf("etcd tls=mutual");
+    const cluster = await (services.etcd ?? assert.fail()).up({ name: "first-contact", hosts: 3 }, setUp);
+    await using lab = cluster.lab;
+    await cluster.start();
+    using manager = new Manager(lab, await programAt(), cluster.name, console.log);
+    const [data = ""] = cluster.dataDirs("n1");
+    const unit = cluster.unit("n1");
+    const adopts = async (): Promise<void> => {
+      if (exists(manager.config)) Deno.removeSync(manager.config);
+      await manager.run("init", "--from", "n1");
+      assert.deepEqual([manager.get("members"), manager.get("existing")], [HOSTS, true]);
+    };
 
-  await t.step("members whose certificates have expired are adopted", async () => {
-    for (const host of HOSTS) await (cluster.reissue ?? assert.fail()).call(cluster, host, -60);
-    await lab.each(HOSTS, `systemctl stop ${unit}; systemctl start --no-block ${unit}`);
-    await adopts();
-  });
+    await test.step("members whose certificates have expired are adopted", async () => {
+      for (const host of HOSTS) await (cluster.reissue ?? assert.fail()).call(cluster, host, -60);
+      await lab.each(HOSTS, `systemctl stop ${unit}; systemctl start --no-block ${unit}`);
+      await adopts();
+    });
 
-  await lab.each(HOSTS, `systemctl stop ${unit}; mv ${data}/member /var/tmp/`);
-  await t.step("a cluster without any data is not bootstrapped", async () => {
-    await adopts();
-    assert.match((await manager.runOnce()).text, /^refused: S1 etcd is expected to exist/);
-    assert.deepEqual(await lab.each(HOSTS, `ls -A ${data}`), ["", "", ""]);
-  });
+    await lab.each(HOSTS, `systemctl stop ${unit}; mv ${data}/member /var/tmp/`);
+    await test.step("a cluster without any data is not bootstrapped", async () => {
+      await adopts();
+      assert.match((await manager.runOnce()).text, /^refused: S1 etcd is expected to exist/);
+      assert.deepEqual(await lab.each(HOSTS, `ls -A ${data}`), ["", "", ""]);
+    });
 
-  await t.step("a disk that is not mounted is not taken for a wiped one", async () => {
-    await lab.must("n1", `mv /var/tmp/member ${data}/`);
-    await lab.must("n2", `echo 'UUID=0 ${data} ext4 nofail 0 0' >>/etc/fstab`);
-    await adopts();
-    const { code, err } = await manager.run("recover", "etcd", "--dry-run");
-    assert.equal(code, 3);
-    assert.match(err, /the data on n2 cannot be read, and may be newer .* is not mounted/s);
-  });
-});
+    await test.step("a disk that is not mounted is not taken for a wiped one", async () => {
+      await lab.must("n1", `mv /var/tmp/member ${data}/`);
+      await lab.must("n2", `echo 'UUID=0 ${data} ext4 nofail 0 0' >>/etc/fstab`);
+      await adopts();
+      const { code, err } = await manager.run("recover", "etcd", "--dry-run");
+      assert.equal(code, 3);
+      assert.match(err, /the data on n2 cannot be read, and may be newer .* is not mounted/s);
+    });
+  },
+);

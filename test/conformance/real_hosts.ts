@@ -46,13 +46,13 @@ export function conformsOnHosts(adapter: Adapter, usual: string, { effects = fal
     assert.equal(Object.keys(chosen).length, usual.match(/\w+/g)?.length ?? 0, "unknown keys");
   }
   const test = testNeeding("--long", () => left.length > 0);
-  test(`${adapter.name} conforms on real hosts`, async (t) => {
+  test(`${adapter.name} conforms on real hosts`, async (test) => {
     await using site = await adapter.up(long || only ? 5 : 4);
     const suite = new Suite(
       adapter,
       new RealHosts(site, adapter, effects || Deno.args.includes("--effects")),
     );
-    await suite.play(t, Object.fromEntries(left), (name) => {
+    await suite.play(test, Object.fromEntries(left), (name) => {
       if (file !== undefined) Deno.writeTextFileSync(file, `${lineOf(name)}\n`, { append: true });
     });
     if (effects && only === undefined && file === undefined) suite.mustHaveSeenEachEffect();

@@ -81,22 +81,27 @@ const PROFILES: Readonly<Record<string, Profile>> = {
 
 const profileOf = ({ simulator }: Adapter): Profile | undefined => PROFILES[simulator.plugin.name];
 
-const on = (site: Managed, host: string, p: Profile | undefined, script: string): Promise<string> =>
+const on = (site: Managed, host: string, profile: Profile | undefined, script: string): Promise<string> =>
   site.lab.must(
     host,
-    `host=${host} address=${site.address(host)} file=${p?.file ?? ""}
+    `host=${host} address=${site.address(host)} file=${profile?.file ?? ""}
     pid=$(systemctl show -p MainPID --value ${site.unitOn(host)})\n${script}`,
   );
 
 /** The sockets and the settings of a member. Java opens a random port for JMX. */
-async function stateOf(site: Managed, host: string, p: Profile | undefined): Promise<readonly string[]> {
-  const sockets = await on(site, host, p, `ss -ltnpH | grep -F "pid=$pid," | awk '{ print $4 }'`);
+async function stateOf(
+  site: Managed,
+  host: string,
+  profile: Profile | undefined,
+): Promise<readonly string[]> {
+  const sockets = await on(site, host, profile, `ss -ltnpH | grep -F "pid=$pid," | awk '{ print $4 }'`);
   const fixed = sockets.split("\n").filter((one) => {
     const port = Number(one.split(":").at(-1));
-    return port < 32768 && port !== p?.leaderPort;
+    return port < 32768 && port !== profile?.leaderPort;
   });
   assert.notDeepEqual(fixed, [], `${host} listens`);
-  return [...fixed, ...p === undefined ? [] : (await on(site, host, p, p.read)).split("\n")].sort();
+  return [...fixed, ...profile === undefined ? [] : (await on(site, host, profile, profile.read)).split("\n")]
+    .sort();
 }
 
 /** Notes the sockets and settings of a member, and returns the check that they are the same. */
@@ -125,11 +130,11 @@ const append = (lines: readonly string[]): string =>
 
 /** An operator edits the file of each member, and restarts it. */
 const editsByHand = (profile: Profile): ScenarioStep =>
-  withSite(Managed, async (site, s) => {
-    for (const host of s.members.toReversed()) {
+  withSite(Managed, async (site, scene) => {
+    for (const host of scene.members.toReversed()) {
       await on(site, host, profile, `${append(profile.byHand)} && systemctl restart ${site.unitOn(host)}`);
-      await s.bed.until(`${host} serves again`, () => s.bed.write(host));
-      await site.mustBe(...s.members);
+      await scene.bed.until(`${host} serves again`, () => scene.bed.write(host));
+      await site.mustBe(...scene.members);
     }
   });
 
@@ -180,9 +185,9 @@ function configuredSettings(
   [option, key, good, typo, [badKey, badValue]]: NonNullable<Profile["configured"]>,
 ): Scenarios {
   const sets = (name: string, value: string): ScenarioStep =>
-    withSite(Managed, (site, s) => {
+    withSite(Managed, (site, scene) => {
       const own: Readonly<Record<string, object | undefined>> = { ...site.defaultOptions };
-      return step.config({ options: { [option]: { ...own[option], [name]: value } } })(s);
+      return step.config({ options: { [option]: { ...own[option], [name]: value } } })(scene);
     });
   return {
     "ignoredSetting: a setting that the service ignores or rejects restarts no member": {

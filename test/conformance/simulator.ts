@@ -320,8 +320,8 @@ export class Simulator implements Testbed {
   }
 
   async killAfter(step: string): Promise<void> {
-    const { code, text } = await this.run(["apply"], (h, process) => {
-      if (h.event === "stepDone" && h.step.id === step) process.kill();
+    const { code, text } = await this.run(["apply"], (happening, process) => {
+      if (happening.event === "stepDone" && happening.step.id === step) process.kill();
     });
     assert.equal(code, 137, text);
   }
@@ -332,7 +332,7 @@ export class Simulator implements Testbed {
     return await this.#await(watchChanges(most, () => {
       const started = this.#start();
       assert.ok(typeof started !== "string", `${started}`);
-      return { ...started.run, follow: (h) => started.process.follow(h) };
+      return { ...started.run, follow: (happening) => started.process.follow(happening) };
     }));
   };
 

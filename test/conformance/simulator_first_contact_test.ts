@@ -101,20 +101,20 @@ function otherRoutes(adapter: Adapter, bed: FirstContact): Scenarios {
 /** ZooKeeper has no cluster id, and Quorate names an ensemble only if it can account for each voter. By key: what follows a fault. */
 function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<string, ScenarioStep>> {
   const refusal = (host: string) => `"what":"unnamed","nodes":\\["${host}"\\]`;
-  const confirmsLoss: ScenarioStep = async (s) => {
+  const confirmsLoss: ScenarioStep = async (scene) => {
     if (bed.met === undefined) return;
     const { host } = bed.met;
     const id = await bed.memberId(host);
-    await step.leavesAlone(3, "apply", refusal(host), `options.goneServers: { ${host}: ."${id}." }`)(s);
+    await step.leavesAlone(3, "apply", refusal(host), `options.goneServers: { ${host}: ."${id}." }`)(scene);
     bed.addOptions({ goneServers: { [host]: id } });
-    await s.bed.run(["apply"]);
-    assert.doesNotMatch((await s.bed.run(["status"])).text, /has no name/);
+    await scene.bed.run(["apply"]);
+    assert.doesNotMatch((await scene.bed.run(["status"])).text, /has no name/);
   };
-  const isReachedOnce: ScenarioStep = async (s) => {
+  const isReachedOnce: ScenarioStep = async (scene) => {
     const { fault, host } = bed.met ?? assert.fail();
-    await refuses("S22", refusal(host))(s);
+    await refuses("S22", refusal(host))(scene);
     await bed.end(fault, host);
-    await applies()(s);
+    await applies()(scene);
     await bed.causeAgain(fault, host);
   };
   return adapter.simulator.plugin.name !== "zookeeper" ? {} : {
@@ -124,7 +124,7 @@ function beforeNaming(adapter: Adapter, bed: FirstContact): Readonly<Record<stri
     runsOn: isReachedOnce,
     unmanaged: isReachedOnce,
     // Only `apply` names an ensemble.
-    maintain: (s) => bed.met?.fault === "stopped" ? step.exits(0, "apply")(s) : undefined,
+    maintain: (scene) => bed.met?.fault === "stopped" ? step.exits(0, "apply")(scene) : undefined,
   };
 }
 
@@ -148,7 +148,7 @@ function asFirstContact(bed: FirstContact, key: string, { steps }: Scenario): re
 for (const adapter of simulatedAdapters) {
   furtherTest(
     `${adapter.name} conforms in the simulator without a config, latches or stored state`,
-    async (t) => {
+    async (test) => {
       const bed = new FirstContact(adapter, adapter.simulator.versions.at(-1));
       await bed.reset();
       const instead = { ...adapter.instead, ...otherRoutes(adapter, bed) };
@@ -156,7 +156,7 @@ for (const adapter of simulatedAdapters) {
         // Without a cluster, the first play has no latches either, and there is nothing to adopt.
         .filter(([, { steps, empty }]) => steps.some(isFault) && !empty)
         .map(([name, one]) => [name, { ...one, steps: asFirstContact(bed, name.split(":")[0] ?? "", one) }]);
-      await new Suite(adapter, bed).play(t, Object.fromEntries(scenarios));
+      await new Suite(adapter, bed).play(test, Object.fromEntries(scenarios));
     },
   );
 }

@@ -21,8 +21,8 @@ async function play(test: Deno.TestContext, bed: Simulator, keys?: readonly stri
 
 for (const adapter of simulatedAdapters) {
   for (const seed of long ? [1, 2, 3, 4, 5] : [1]) {
-    Deno.test(`${adapter.name} conforms in the simulator, seed ${seed}`, async (t) => {
-      const suite = await play(t, new Simulator(adapter, adapter.simulator.versions.at(-1), seed));
+    Deno.test(`${adapter.name} conforms in the simulator, seed ${seed}`, async (test) => {
+      const suite = await play(test, new Simulator(adapter, adapter.simulator.versions.at(-1), seed));
       const { cases, refused } = suite.seen;
       const missing = caseNames.filter((kind) => !cases.has(kind) && !refused.has(kind));
       assert.deepEqual(missing, ["restore"], "every other case has occurred, or was refused");
@@ -34,10 +34,10 @@ for (const adapter of simulatedAdapters) {
 const MAIN_CASES =
   "bootstrap add replace replaceStopped retire repairCrashed repairWiped latch restart peerUrl";
 for (const version of versions.slice(0, -1)) {
-  Deno.test(`etcd ${version} conforms in the simulator`, async (t) => {
+  Deno.test(`etcd ${version} conforms in the simulator`, async (test) => {
     const etcd = etcdVersion(version.slice(0, 3)) ?? assert.fail();
     const adapter = etcdAdapter({ etcd });
     const lacks = { ...adapter.lacks, ...version === "3.5.12" && needsAllVoters };
-    await play(t, new Simulator({ ...adapter, lacks }, version), long ? undefined : MAIN_CASES.split(" "));
+    await play(test, new Simulator({ ...adapter, lacks }, version), long ? undefined : MAIN_CASES.split(" "));
   });
 }

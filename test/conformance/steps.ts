@@ -15,24 +15,25 @@ export const withSite = <S extends Managed>(
   kind: { readonly prototype: S },
   step: (site: S, scene: Scene) => unknown,
 ): ScenarioStep =>
-async (s) => {
-  const site = "site" in s.bed ? s.bed.site : undefined;
+async (scene) => {
+  const site = "site" in scene.bed ? scene.bed.site : undefined;
   assert.ok(Object.prototype.isPrototypeOf.call(kind.prototype, site ?? {}));
-  await step(site as S, s);
+  await step(site as S, scene);
 };
 
-export const withSigner: ScenarioStep = (s) => config({ options: s.suite.adapter.tls?.options ?? {} })(s);
+export const withSigner: ScenarioStep = (scene) =>
+  config({ options: scene.suite.adapter.tls?.options ?? {} })(scene);
 
 /** On real hosts, these steps change what `read` returns for each member. */
 const renews = (
   read: (site: Managed, host: string, scene: Scene) => Promise<string>,
   ...steps: readonly ScenarioStep[]
 ) =>
-  withSite(Managed, async (site, s) => {
-    const before = await Promise.all(s.members.map((host) => read(site, host, s)));
-    await inTurn(...steps)(s);
-    for (const [at, host] of s.members.entries()) {
-      assert.notEqual(await read(site, host, s), before[at], host);
+  withSite(Managed, async (site, scene) => {
+    const before = await Promise.all(scene.members.map((host) => read(site, host, scene)));
+    await inTurn(...steps)(scene);
+    for (const [at, host] of scene.members.entries()) {
+      assert.notEqual(await read(site, host, scene), before[at], host);
     }
   });
 

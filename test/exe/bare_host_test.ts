@@ -60,7 +60,7 @@ const LAB = "exe-bare";
 const MGMT = "mg";
 const NODES = ["n1", "n2", "n3"];
 
-Deno.test("the executable installs itself on a bare host, and manages a cluster as docs/install.md says", async (t) => {
+Deno.test("the executable installs itself on a bare host, and manages a cluster as docs/install.md says", async (test) => {
   await provide({ nftables: "counts the connections of a management node" });
   const exe = await build(scratch());
   await using lab = await labUp({ name: LAB, hosts: [MGMT, ...NODES, "n4"] });
@@ -94,7 +94,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     return lab.must(MGMT, `cd /root; set -eu\n${snippet.text}`, { timeoutMs: 240_000 });
   };
 
-  await t.step("the file is checked and put in place", async () => {
+  await test.step("the file is checked and put in place", async () => {
     const said = await type("Check the file, and put it in place");
     assert.match(
       said,
@@ -103,7 +103,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.deepEqual((await lab.must(MGMT, "ls /var/cache/quorate")).split("\n").length, 2);
   });
 
-  await t.step("the config is written, looked at and applied", async () => {
+  await test.step("the config is written, looked at and applied", async () => {
     await type("The config", 0);
     const config = {
       version: 1,
@@ -136,7 +136,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.deepEqual(await lab.on(MGMT, "quorate apply"), { code: 0, stdout: "", stderr: "" });
   });
 
-  await t.step(
+  await test.step(
     "an SSH agent and a Match block of ssh_config work as they do for OpenSSH",
     async () => {
       const home = scratch();
@@ -167,7 +167,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     },
   );
 
-  await t.step("a copy of the built-in playbook, with one more phase, replaces a member", async () => {
+  await test.step("a copy of the built-in playbook, with one more phase, replaces a member", async () => {
     const config = parse(await lab.must(MGMT, "cat /etc/quorate/quorate.yaml"));
     config.nodes.n4 = { host: nodes.find((n) => n.name === "n4")?.address };
     Object.assign(config.services.metadata, { playbook: "./my.ts", members: ["n1", "n2", "n4"] });
@@ -196,7 +196,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.deepEqual(members(await lab.must("n1", "ETCDCTL_API=3 etcdctl member list")), ["n1", "n2", "n4"]);
   });
 
-  await t.step("a systemd timer runs the executable with an empty cache and few writable paths", async () => {
+  await test.step("a systemd timer runs the executable with an empty cache and few writable paths", async () => {
     await lab.must("n2", "systemctl stop etcd");
     assert.match(
       await type("A timer"),
@@ -217,7 +217,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     );
   });
 
-  await t.step("the executable is upgraded, and then removed completely", async () => {
+  await test.step("the executable is upgraded, and then removed completely", async () => {
     assert.match(await type("Upgrade"), /^quorate [\s\S]* in sync, nothing to do/);
     const seen = await counted();
     assert.deepEqual([seen["others"], seen["local"]], [0, 0], "connections to others than sshd of the nodes");
@@ -228,7 +228,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.equal(left, "");
   });
 
-  await t.step("the packet filter counts traffic to other destinations", async () => {
+  await test.step("the packet filter counts traffic to other destinations", async () => {
     const [n1 = { address: "" }] = nodes;
     await lab.must(MGMT, `bash -c 'echo >/dev/udp/${n1.address}/53'`);
     await lab.on(MGMT, `timeout 5 bash -c ': </dev/tcp/${n1.address}/2379'`);

@@ -30,11 +30,11 @@ const both = (() => {
     })();
 })();
 
-Deno.test("compile reports an invalid DENORT_BIN, and still builds a working executable", async (t) => {
+Deno.test("compile reports an invalid DENORT_BIN, and still builds a working executable", async (test) => {
   const name = `quorate-${version}-linux-${here().name}`;
   const deb = `quorate_${version}_${here().name === "x86_64" ? "amd64" : "arm64"}.deb`;
   const out = scratch();
-  await t.step("deno itself", async () => {
+  await test.step("deno itself", async () => {
     const made = await compile(out, ["--arch", here().name], { DENORT_BIN: Deno.execPath() });
     assert.equal(made.code, 0, made.err);
     assert.match(made.out, /\n {2}\d+\.\d MB, self-extracting, because /);
@@ -55,7 +55,7 @@ Deno.test("compile reports an invalid DENORT_BIN, and still builds a working exe
       /^quorate \S+ \(commit [0-9a-f]{7,}(\+changes)?, Deno 2\.9\.5, self-extracting\)\n$/,
     );
   });
-  await t.step("the Debian package has the same file, its man page and its completions", async () => {
+  await test.step("the Debian package has the same file, its man page and its completions", async () => {
     assert.equal((await run("dpkg-deb", { args: ["-x", deb, "tree"], cwd: out })).code, 0);
     assert.equal((await run("cmp", { args: [name, "tree/usr/bin/quorate"], cwd: out })).code, 0);
     const { out: page } = await run("zcat", { args: ["tree/usr/share/man/man1/quorate.1.gz"], cwd: out });
@@ -63,7 +63,7 @@ Deno.test("compile reports an invalid DENORT_BIN, and still builds a working exe
     const completion = "tree/usr/share/bash-completion/completions/quorate";
     assert.equal((await run("bash", { args: ["-n", completion], cwd: out })).code, 0);
   });
-  await t.step("no program", async () => {
+  await test.step("no program", async () => {
     const empty = scratch();
     await Deno.writeTextFile(`${empty}/main.js`, "");
     Deno.env.set("DENORT_BIN", `${root}README.md`);
@@ -72,7 +72,7 @@ Deno.test("compile reports an invalid DENORT_BIN, and still builds a working exe
     assert.match(why ?? "", /not an ELF file/i);
     assert.deepEqual(listed(empty), ["main.js"]);
   });
-  await furtherStep(t, "the same source gives the same bytes", async () => {
+  await furtherStep(test, "the same source gives the same bytes", async () => {
     const sums = (folder: string) => Deno.readTextFileSync(`${folder}/SHA256SUMS`).trim().split("\n");
     const again = sums((await both()).folder);
     assert.deepEqual(sums(out).filter((line) => !again.includes(line)), []);

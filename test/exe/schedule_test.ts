@@ -20,7 +20,7 @@ const SHELL_CONFIG = `"${CONFIG.replace("$", "\\$")}"`;
 const SECRET = "s3cret-path";
 const PROM = "/var/lib/node_exporter/quorate.prom";
 
-Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cleanly", async (t) => {
+Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cleanly", async (test) => {
   await provide({ cron: "runs Quorate where systemd does not", logrotate: "rotates its journal" });
   const exe = await build(scratch());
   await using lab = await labUp({ name: "tm-exe", hosts: [MGMT, CRON, ...NODES, "n4"] });
@@ -39,7 +39,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
   const before = await files(lab, MGMT);
   const cron = byCron(lab).then(() => undefined, (error) => error);
 
-  await t.step("the timer forms the cluster by itself, and a second install changes nothing", async () => {
+  await test.step("the timer forms the cluster by itself, and a second install changes nothing", async () => {
     const said = await type("Install the timer", ` -c ${SHELL_CONFIG} --every 2s`);
     assert.match(said, /^--- \/dev\/null\n\+\+\+ \/etc\/systemd\/system\/quorate.service\n/);
     await Promise.all(NODES.map((node) => up(lab, node)));
@@ -52,7 +52,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
     assert.equal(await type("Install the timer", ` -c ${SHELL_CONFIG} --every 2s`), "");
   });
 
-  await t.step("a member that is killed is repaired by the timer alone", async () => {
+  await test.step("a member that is killed is repaired by the timer alone", async () => {
     await kill(lab, "n2");
     await up(lab, "n2");
     await until("people are told of it", () => told.length > 1);
@@ -73,7 +73,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
     await type("Install the timer", ` -c ${SHELL_CONFIG} --every 2s`);
   });
 
-  await t.step("an incident sends one alert and one for its end, however many runs see it", async () => {
+  await test.step("an incident sends one alert and one for its end, however many runs see it", async () => {
     await lab.must("n3", "systemctl mask --now etcd");
     await until("people are told", () => told.length > 2);
     const runs = (): Promise<string> => lab.must(MGMT, `grep '^quorate_runs_total.*refused' ${PROM}`);
@@ -99,7 +99,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
     assert.ok(log.includes("the unit on n3 is masked") && !log.includes(SECRET));
   });
 
-  await t.step("the metrics have a valid Prometheus format", async () => {
+  await test.step("the metrics have a valid Prometheus format", async () => {
     const promtool = await unpacked("promtool", "prometheus");
     const said = await run([promtool, "check", "metrics"], {
       stdin: await lab.must(MGMT, `cat ${PROM}`) + "\n",
@@ -109,7 +109,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
     assert.notEqual(wrong.code, 0, "it would say so");
   });
 
-  await t.step("the timer is uninstalled", async () => {
+  await test.step("the timer is uninstalled", async () => {
     const said = await type("Remove the timer");
     assert.match(said, /^--- \/etc\/systemd\/system\/quorate.service\n\+\+\+ \/dev\/null\n/);
     assert.deepEqual(await files(lab, MGMT), before);
@@ -119,7 +119,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
     );
   });
 
-  await t.step("cron works in place of the timer", async () => {
+  await test.step("cron works in place of the timer", async () => {
     const failed = await cron;
     if (failed !== undefined) throw failed;
   });

@@ -131,13 +131,13 @@ Deno.test("twelve first starts at once all work, and leave one build", async () 
   assert.equal(builds(cache)?.length, 1);
 });
 
-Deno.test("a damaged executable reports the damage, and unpacks nothing", async (t) => {
+Deno.test("a damaged executable reports the damage, and unpacks nothing", async (test) => {
   const whole = Deno.readFileSync(exe);
   const begin = Number(
     /^size=\d+ begin=(\d+) /m.exec(new TextDecoder().decode(whole.subarray(0, 16_384)))?.[1],
   );
   const damaged = async (name: string, bytes: Uint8Array, said: RegExp) =>
-    await t.step(name, async () => {
+    await test.step(name, async () => {
       const path = `${folder}/damaged`;
       const cache = fresh();
       Deno.writeFileSync(path, bytes, { mode: 0o755 });

@@ -11,7 +11,7 @@ const KEY = "/root/quorate-etcd.key";
 const METRICS = "/srv/metrics/quorate.prom";
 const UNIT = "quorate-watch.service";
 
-Deno.test("a cluster that was built by hand runs unattended after a few commands", async (t) => {
+Deno.test("a cluster that was built by hand runs unattended after a few commands", async (test) => {
   const exe = await build(scratch());
   await using lab = await labUp({ name: "unattended", hosts: ["mg", ...MEMBERS, "n4"] });
   const at = (host: string): string => lab.hosts.find(({ name }) => name === host)?.address ?? "";
@@ -53,11 +53,11 @@ systemctl enable -q --now etcd`,
   const target = `ssh://${at("n4")}/srv/copies`;
   const flags = `--copy-to ${target} --new-key ${KEY} --alert /usr/local/bin/notify --metrics ${METRICS}`;
 
-  await t.step("audit finds unprotected events, without a config", async () => {
+  await test.step("audit finds unprotected events, without a config", async () => {
     assert.match((await type(`quorate audit --from ${at("n1")}`)).stdout, /^unprotected +A host is lost/m);
   });
 
-  await furtherStep(t, "a wrong flag is named, and nothing is written", async () => {
+  await furtherStep(test, "a wrong flag is named, and nothing is written", async () => {
     const wrong = [
       [`--spare ${at("n2")} ${flags}`, /--spare: \S+ is the member n2/],
       [`--spare none ${flags} --copy-to /mnt/nothing`, /--copy-to: \/mnt\/nothing cannot be used/],
@@ -67,7 +67,7 @@ systemctl enable -q --now etcd`,
     await must(`! [ -e ${CONFIG} ] && ! [ -e ${KEY} ] && ! [ -e /srv/metrics ]`);
   });
 
-  await furtherStep(t, "on a terminal it asks, and asks again after a wrong answer", async () => {
+  await furtherStep(test, "on a terminal it asks, and asks again after a wrong answer", async () => {
     const answers = [
       at("n3"),
       "n4",
@@ -95,7 +95,7 @@ systemctl enable -q --now etcd`,
     assert.equal(await must("stat -c %a asked.yaml asked.key | xargs echo -n"), "600 600");
   });
 
-  await t.step("init writes the config, and the first apply stores an encrypted copy", async () => {
+  await test.step("init writes the config, and the first apply stores an encrypted copy", async () => {
     const zones = [...MEMBERS, "n4"].map((node) => `--zone ${node}=zone-${node}`).join(" ");
     const said = await must(
       `${init} --spare ${at("n4")} ${flags} ${zones} --reboot-window 'Sun 02:00-05:00 Europe/Berlin'`,
@@ -105,7 +105,7 @@ systemctl enable -q --now etcd`,
     await lab.must("n4", "ls /srv/copies/etcd/*.snapshot.zst.age");
   });
 
-  await t.step(
+  await test.step(
     "schedule install keeps its kind and its settings, and the service can write its metrics",
     async () => {
       await must("rm -r /srv/metrics");
@@ -134,7 +134,7 @@ systemctl enable -q --now etcd`,
     },
   );
 
-  await t.step("the new key opens the copy in a drill, and audit finds nothing unprotected", async () => {
+  await test.step("the new key opens the copy in a drill, and audit finds nothing unprotected", async () => {
     assert.match(await must(`quorate drill --identity ${KEY}`), /^passed +Restore of the newest copy/m);
     const { code, stdout } = await type("quorate audit");
     assert.match(stdout, /^automatic +A host is lost/m);
@@ -142,7 +142,7 @@ systemctl enable -q --now etcd`,
     assert.equal(code, 0, stdout);
   });
 
-  await furtherStep(t, "the journal names a reboot, and its cause", async () => {
+  await furtherStep(test, "the journal names a reboot, and its cause", async () => {
     await lab.must("n3", "touch /run/reboot-required");
     await must("quorate reboot --if-needed n3");
     assert.match(await must("quorate journal --since 1h"), /converged .* reboot on n3 \(update\)$/m);

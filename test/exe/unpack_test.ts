@@ -45,9 +45,9 @@ Deno.test("an executable for another architecture or libc reports the mismatch",
 
 rootTest(
   "the executable refuses a cache folder of another user, even if a build is unpacked there",
-  async (t) => {
+  async (test) => {
     const refused = async (name: string, prepare: (cache: string) => void | Promise<void>, said: RegExp) =>
-      await t.step(name, async () => {
+      await test.step(name, async () => {
         for (const before of ["nothing", "this build"]) {
           const cache = fresh();
           if (before === "nothing") Deno.mkdirSync(cache);
@@ -65,17 +65,17 @@ rootTest(
       (c) => Deno.chownSync(c, 61234, 61234),
       /belongs to another user, or is a link/,
     );
-    await refused("a link", (c) => {
-      Deno.renameSync(c, `${c}-real`);
-      Deno.symlinkSync(`${c}-real`, c);
+    await refused("a link", (cache) => {
+      Deno.renameSync(cache, `${cache}-real`);
+      Deno.symlinkSync(`${cache}-real`, cache);
     }, /belongs to another user, or is a link/);
-    await t.step("a folder that others can write is refused", async () => {
+    await test.step("a folder that others can write is refused", async () => {
       const cache = fresh();
       Deno.mkdirSync(cache);
       Deno.chmodSync(cache, 0o777);
       mustRefuse(await start(cache), /others may write there: chmod go-w '.*'\n/);
     });
-    await t.step("a build that another user has planted is refused", async () => {
+    await test.step("a build that another user has planted is refused", async () => {
       const cache = fresh();
       mustWork(await start(cache));
       const [name = ""] = builds(cache) ?? [];
@@ -91,10 +91,10 @@ const AS = `
   mkdir /var/tmp/home; chown 61234 /var/tmp/home
   run() { as 61234 env -u QUORATE_CACHE HOME=/var/tmp/home "$EXE" --version; }`;
 
-mountTest("the executable skips an unusable cache folder, and reports it once", async (t) => {
+mountTest("the executable skips an unusable cache folder, and reports it once", async (test) => {
   const next = "/var/tmp/quorate-61234";
   const passed = async (name: string, script: string, said: RegExp, where = next) =>
-    await t.step(name, async () => {
+    await test.step(name, async () => {
       const { code, out, err } = await apart(`${AS}\n${script}\nrun; run; ls -d ${where}/0.0.0-test-*`, {
         EXE: exe,
       });
@@ -175,7 +175,7 @@ Deno.test("a cached build that has lost a file is unpacked again", async () => {
 
 Deno.test("unpacking deletes only the builds that have not been started for a week", async () => {
   const cache = fresh();
-  const days = (n: number): Date => new Date(Date.now() - n * 86_400_000);
+  const days = (count: number): Date => new Date(Date.now() - count * 86_400_000);
   for (const [name, age] of [["0.0.1-old", 8], ["0.0.2-young", 6], ["part.killed", 1]] as const) {
     Deno.mkdirSync(`${cache}/${name}`, { recursive: true });
     Deno.writeTextFileSync(`${cache}/${name}/quorate-last-start`, "");

@@ -98,20 +98,20 @@ export async function noStepCostTheQuorum(stage: Stage, voters: readonly string[
   const hasMajority = voters.filter((host) => !stage.isHurt(host)).length > voters.length / 2;
   const events = manager.events();
   const stepAt = (at: number): string | undefined =>
-    events.flatMap((e, index) => {
-      if (e.event !== "stepStarted" || Date.parse(e.time) > at + 1_000) return [];
+    events.flatMap((event, index) => {
+      if (event.event !== "stepStarted" || Date.parse(event.time) > at + 1_000) return [];
       const end = events.slice(index).find((later) =>
-        later.run === e.run && (later.event === "stepDone" || later.event === "stepFailed") &&
-        later.step.id === e.step.id
+        later.run === event.run && (later.event === "stepDone" || later.event === "stepFailed") &&
+        later.step.id === event.step.id
       );
-      const isRecent = Date.parse((end ?? e).time) > at - 5_000;
-      return isRecent && (hasMajority || INTERRUPTS.test(e.step.id)) ? [e.step.id] : [];
+      const isRecent = Date.parse((end ?? event).time) > at - 5_000;
+      return isRecent && (hasMajority || INTERRUPTS.test(event.step.id)) ? [event.step.id] : [];
     }).at(-1);
   // `recover` and `restore` begin again with one voter.
   const isSmall = (at: number): boolean =>
-    events.some((e) =>
-      e.event === "stepStarted" && e.step.id.startsWith("succeed:") && Date.parse(e.time) < at &&
-      !witness.threeVotersAt.some((seen) => Date.parse(e.time) < seen && seen < at)
+    events.some((event) =>
+      event.event === "stepStarted" && event.step.id.startsWith("succeed:") && Date.parse(event.time) < at &&
+      !witness.threeVotersAt.some((seen) => Date.parse(event.time) < seen && seen < at)
     );
   const times = () => witness.writes().map(({ at }) => at).filter((at) => at > stage.quietSince + 500);
   const last = times().at(-1);

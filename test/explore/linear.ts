@@ -88,8 +88,8 @@ function step(state: Value, { does, end }: Operation): Value | undefined {
   if ("put" in does) return does.put;
   if ("get" in does) return state === does.get ? state : undefined;
   if (does.found === undefined) return state === does.cas ? does.to : undefined;
-  const swapped = does.found === does.cas;
-  return state !== does.found || end === null ? undefined : swapped ? does.to : state;
+  if (state !== does.found || end === null) return undefined;
+  return does.found === does.cas ? does.to : state;
 }
 
 /**
@@ -100,7 +100,10 @@ function seenOrAnswered(history: readonly Operation[]): readonly Operation[] {
   let kept = history.filter((op) => op.end !== null);
   for (;;) {
     const seen = new Set(
-      kept.flatMap(({ does }) => "get" in does ? does.get : "cas" in does ? sawOf(does) : []),
+      kept.flatMap(({ does }) => {
+        if ("get" in does) return does.get;
+        return "cas" in does ? sawOf(does) : [];
+      }),
     );
     const more = history.filter((op) => !kept.includes(op) && seen.has(writtenBy(op)));
     if (more.length === 0) return kept;

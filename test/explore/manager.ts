@@ -41,13 +41,14 @@ export function endOf({ code, out, err }: Ran): RunEnd {
 
 function summary(events: readonly Event[], otherwise: string): RunEnd {
   const end = events.findLast((e) => e.event === "runEnded");
-  const refusals = events.flatMap((e) =>
-    e.event === "refused" ? e.refusals : e.event === "quorumLost" ? [e.refusal] : []
-  );
+  const refusals = events.flatMap((event) => {
+    if (event.event === "refused") return event.refusals;
+    return event.event === "quorumLost" ? [event.refusal] : [];
+  });
   const reasons = [
-    ...events.flatMap((e) =>
-      e.event === "stepFailed"
-        ? `${e.step.id}: ${e.failure.what}: ${e.failure.output?.slice(-400) ?? ""}`
+    ...events.flatMap((event) =>
+      event.event === "stepFailed"
+        ? `${event.step.id}: ${event.failure.what}: ${event.failure.output?.slice(-400) ?? ""}`
         : []
     ),
     ...refusals.map((r) => `${r.rule} ${r.evidence} (fix: ${r.unblock})`),

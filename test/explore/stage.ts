@@ -108,9 +108,10 @@ export class Stage implements Scene {
   /** A fault is on the host, or its member has not served since one. The fourth host has no member at first. */
   isHurt(host: string): boolean {
     const hasMember = () => host !== "n4" || this.witness.voters.includes(host);
-    return this.faults.some((f) =>
-      f.hosts.includes(host) &&
-      (f.remove !== undefined && !f.isRemoved || hasMember() && !this.witness.hasServedSince(host, f.at))
+    return this.faults.some((fault) =>
+      fault.hosts.includes(host) &&
+      (fault.remove !== undefined && !fault.isRemoved ||
+        hasMember() && !this.witness.hasServedSince(host, fault.at))
     );
   }
 
@@ -187,9 +188,9 @@ export class Stage implements Scene {
       );
     // A monitor stops itself on a nearly full disk, and an expiring certificate ends the service with or without a restart.
     const failsAnyway = (host: string) =>
-      this.faults.some((f) =>
-        f.hosts.includes(host) && !f.isRemoved &&
-        (f.mayStop && !wasRestarted(host) || (f.strikesAt ?? Infinity) < Date.now())
+      this.faults.some((fault) =>
+        fault.hosts.includes(host) && !fault.isRemoved &&
+        (fault.mayStop && !wasRestarted(host) || (fault.strikesAt ?? Infinity) < Date.now())
       );
     let lost: readonly string[] = [];
     const areBack = async () => {

@@ -138,7 +138,8 @@ export function placesOf(setUp: SetUp): Places {
     user: inContainer ? "1000" : described.user ?? "zookeeper",
     logDir: inContainer || setUp.disks === "log" ? logDisk : undefined,
     disks: [
-      ...(setUp.disks === "data" ? [layout.dataDisk] : setUp.disks === "log" ? [logDisk] : []),
+      ...(setUp.disks === "data" ? [layout.dataDisk] : []),
+      ...(setUp.disks === "log" ? [logDisk] : []),
       ...(inContainer ? ["/var/lib/containers"] : []),
     ],
   };
@@ -153,7 +154,8 @@ function zooCfg(lab: Lab, setUp: SetUp, { described, logDir }: Places): string {
     `4lw.commands.whitelist=${WORDS[setUp.words ?? ""]}`,
     `dataDir=${data}`,
     ...(log === undefined ? [] : [`dataLogDir=${log}`]),
-    ...(dynamic ? ["reconfigEnabled=true", "standaloneEnabled=false"] : plain ? ["clientPort=2181"] : []),
+    ...(dynamic ? ["reconfigEnabled=true", "standaloneEnabled=false"] : []),
+    ...(!dynamic && plain ? ["clientPort=2181"] : []),
     ...SECURITY[setUp.security ?? ""] ?? [],
     ...lab.hosts.slice(0, 3).map(({ name, address }, index) =>
       `server.${index + 1}=${setUp.discovery === "names" ? name : address}:2888:3888${

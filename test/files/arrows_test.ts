@@ -47,9 +47,9 @@ for (const folder of pure) {
     );
     assert.deepEqual(listed(foreign), [], "no package and nothing of the runtime");
     // `process.roles` is a setting of Kafka.
-    const doing = [...reached].filter((f) =>
+    const doing = [...reached].filter((file) =>
       /\b(Deno|process|performance|localStorage)\.(?!roles\b)|\bDate\.now\(|new Date\(\)|Math\.random\(|\b(setTimeout|setInterval)\(/
-        .test(codeOf(f))
+        .test(codeOf(file))
     );
     assert.deepEqual(doing.filter((f) => !f.startsWith("src/engine/")), []);
     assert.deepEqual([...reached].filter((f) => /^src\/(ssh|cli|config|report)\//.test(f)), []);

@@ -13,9 +13,10 @@ export interface Import {
 }
 
 export function filesIn(folder: string): readonly string[] {
-  return [...Deno.readDirSync(join(root, folder))].flatMap((e) => {
-    const path = `${folder}/${e.name}`;
-    return e.isDirectory ? filesIn(path) : path.endsWith(".ts") ? [path] : [];
+  return [...Deno.readDirSync(join(root, folder))].flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory) return filesIn(path);
+    return path.endsWith(".ts") ? [path] : [];
   });
 }
 
@@ -29,11 +30,8 @@ export function importsOf(path: string): readonly Import[] {
   const code = codeOf(path);
   return [...code.matchAll(named), ...code.matchAll(bare)].map(([, type, first, lazy]) => {
     const target = first ?? lazy ?? "";
-    const to = target === "quorate"
-      ? "mod.ts"
-      : target.startsWith(".")
-      ? normalize(join(dirname(path), target))
-      : target;
+    const resolved = target.startsWith(".") ? normalize(join(dirname(path), target)) : target;
+    const to = target === "quorate" ? "mod.ts" : resolved;
     return { from: path, to, typeOnly: type === " type", lazy: lazy !== undefined };
   });
 }

@@ -63,10 +63,13 @@ export function readFleet(name: string): ReturnType<typeof parse> {
 /** Each file of a set-up by its path on a host. */
 function filesOf(name: string, under = "root"): readonly (readonly [path: string, text: string])[] {
   const dir = new URL(`${name}/${under}/`, folder);
-  return [...Deno.readDirSync(dir)].flatMap((e) =>
-    e.isDirectory
-      ? filesOf(name, `${under}/${e.name}`)
-      : [[`${under.slice("root".length)}/${e.name}`, Deno.readTextFileSync(new URL(e.name, dir))] as const]
+  return [...Deno.readDirSync(dir)].flatMap((entry) =>
+    entry.isDirectory ? filesOf(name, `${under}/${entry.name}`) : [
+      [
+        `${under.slice("root".length)}/${entry.name}`,
+        Deno.readTextFileSync(new URL(entry.name, dir)),
+      ] as const,
+    ]
   );
 }
 

@@ -33,11 +33,11 @@ export async function live(
   if ("kafka" in fleet) return await liveKafka(name, fleet, step, onlyAudit);
   const { noted = ":" } = fleet;
   const hosts = onlyAudit && fleet.network === undefined ? 3 : 5;
-  const { site, begin, adoption, follow } = "etcd" in fleet
-    ? await setUpEtcd(name, fleet, hosts)
-    : "zookeeper" in fleet
-    ? await setUpZooKeeper(name, fleet, hosts)
-    : await setUpCeph(name, fleet, hosts);
+  const setUp = () => {
+    if ("etcd" in fleet) return setUpEtcd(name, fleet, hosts);
+    return "zookeeper" in fleet ? setUpZooKeeper(name, fleet, hosts) : setUpCeph(name, fleet, hosts);
+  };
+  const { site, begin, adoption, follow } = await setUp();
   await using _ = site;
   const { lab } = site;
   const unitOn = (host: string) => filled(fleet.unit, host, lab);

@@ -56,10 +56,10 @@ const read = (text: string): Input => parse(text, { merge: true });
 
 function planned(input: Input): ShownPlan {
   const names = input.hosts ?? [...new Set([...input.desired, ...input.recorded ?? []])].sort();
-  const nodes = names.map((name, i): HostNode => ({
+  const nodes = names.map((name, index): HostNode => ({
     name,
     host: name,
-    address: `10.0.0.${11 + i}`,
+    address: `10.0.0.${11 + index}`,
     labels: {},
   }));
   const some = (which: readonly string[]) =>
@@ -110,4 +110,4 @@ function planned(input: Input): ShownPlan {
 }
 
 /** `node: "-"` is a member on no node of the config. */
-const unhosted = (m: Member): Member => m.node === "-" ? { ...m, node: undefined } : m;
+const unhosted = (member: Member): Member => member.node === "-" ? { ...member, node: undefined } : member;

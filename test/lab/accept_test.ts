@@ -12,7 +12,7 @@ const no = (): string => "";
 const startOf = (site: Site, host: string): Promise<string> =>
   site.lab.must(host, "systemctl show -p ExecMainStartTimestampMonotonic,ActiveState etcd");
 
-furtherTest("an operator accepts the objection that was shown, and no other", async (t) => {
+furtherTest("an operator accepts the objection that was shown, and no other", async (test) => {
   await using site = await Site.up("accept", { hosts: 5 });
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;
@@ -29,7 +29,7 @@ furtherTest("an operator accepts the objection that was shown, and no other", as
   await lab.must("n5", mask);
   const before = await startOf(site, "n1");
 
-  await t.step("without a terminal or a confirmation, nothing is passed", async () => {
+  await test.step("without a terminal or a confirmation, nothing is passed", async () => {
     assert.match(
       await site.prints(config, 3, "maintain n1 --accept S7"),
       /is ignored[^]*S7 .*lower the margin/,
@@ -39,7 +39,7 @@ furtherTest("an operator accepts the objection that was shown, and no other", as
     assert.equal(await startOf(site, "n1"), before);
   });
 
-  await t.step("a state that gets worse during the question is not accepted", async () => {
+  await test.step("a state that gets worse during the question is not accepted", async () => {
     const { code, text } = await atTerminal(site, config, "maintain n1 --accept S7", async (word) => {
       await lab.must("n4", mask);
       await lab.awaits("n1", "etcdctl put after n4");
@@ -50,7 +50,7 @@ furtherTest("an operator accepts the objection that was shown, and no other", as
     assert.equal(await startOf(site, "n1"), before);
   });
 
-  await t.step("an accepted outage lasts for the maintenance, and is recorded", async () => {
+  await test.step("an accepted outage lasts for the maintenance, and is recorded", async () => {
     const { code, text } = await atTerminal(site, config, "maintain n1 --accept S6", yes);
     assert.equal(code, 0, text);
     assert.match(text, /risk +clients get no service/);
@@ -62,14 +62,14 @@ furtherTest("an operator accepts the objection that was shown, and no other", as
     await lab.awaits("n4", "etcdctl get kept");
   });
 
-  await t.step("a removal may lower the margin", async () => {
+  await test.step("a removal may lower the margin", async () => {
     const { text } = await atTerminal(site, configOf(["n1", "n2", "n3", "n5"]), "apply --accept S7", yes);
     assert.deepEqual((await site.members("n1")).map((m) => m.name).sort(), ["n1", "n2", "n3", "n5"], text);
     await lab.must("n5", `${unmask}; systemctl enable --now etcd`);
     await site.converges(configOf(["n1", "n2"]), "n1", "n2");
   });
 
-  await t.step("each restart of a cluster of two is confirmed", async () => {
+  await test.step("each restart of a cluster of two is confirmed", async () => {
     const starts = () => Promise.all([startOf(site, "n1"), startOf(site, "n2")]);
     const old = await starts();
     const { code, text } = await atTerminal(

@@ -5,7 +5,7 @@ import { DATA, Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherStep } from "./scope.ts";
 
-Deno.test("policy.allow holds back the work that it does not list", async (t) => {
+Deno.test("policy.allow holds back the work that it does not list", async (test) => {
   await using site = await Site.up("allowed", { hosts: 4 });
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;
@@ -15,7 +15,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
   const sent = () => Deno.readTextFileSync(alerts).trim().split("\n").map((line) => JSON.parse(line));
   const follower = (await site.etcdctl("n3", "endpoint status")).out.split(", ")[4] === "true" ? "n2" : "n3";
 
-  await t.step("with an empty list, a stopped member is reported once, and stays stopped", async () => {
+  await test.step("with an empty list, a stopped member is reported once, and stays stopped", async () => {
     set({ allow: [] });
     await lab.must(follower, "systemctl stop etcd");
     await site.apply(config, 3);
@@ -28,13 +28,13 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
     assert.match(await site.prints(config, 0, "plan --allow all"), /1 change pending/);
   });
 
-  await t.step("--allow approves it for one run", async () => {
+  await test.step("--allow approves it for one run", async () => {
     await site.exits(config, 3, "apply --allow add");
     await site.exits(config, 0, "apply --allow restart");
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "a listed repair runs beside a replacement that is not listed", async () => {
+  await furtherStep(test, "a listed repair runs beside a replacement that is not listed", async () => {
     set({ allow: ["restart", "rejoin"] });
     await lab.must(follower, `systemctl stop etcd && rm -rf ${DATA}/member`);
     editConfig(config, (service) => service.members = ["n4", "n2", "n3"]);
@@ -43,7 +43,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
     editConfig(config, (service) => service.members = THREE);
   });
 
-  await furtherStep(t, "an operator's request needs no approval", async () => {
+  await furtherStep(test, "an operator's request needs no approval", async () => {
     set({ allow: [] });
     await site.exits(config, 0, `rebuild metadata ${follower}`);
     await site.exits(config, 0, `maintain ${follower}`);
@@ -51,7 +51,7 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "an unattended reboot is held back", async () => {
+  await furtherStep(test, "an unattended reboot is held back", async () => {
     const boot = await site.bootId("n1");
     const hour = new Date().getUTCHours();
     const at = (offset: number) => `${String((hour + offset + 24) % 24).padStart(2, "0")}:00`;
@@ -65,15 +65,19 @@ Deno.test("policy.allow holds back the work that it does not list", async (t) =>
     editConfig(config, (service) => delete service.policy.reboot);
   });
 
-  await furtherStep(t, "a stopped cluster counts as a lost quorum until its start is approved", async () => {
-    set({ allow: [] });
-    for (const host of THREE) await lab.must(host, "systemctl stop etcd");
-    assert.match(await site.prints(config, 4, "apply"), /--allow restart/);
-    await site.exits(config, 0, "apply --allow restart");
-    await site.mustBe(...THREE);
-  });
+  await furtherStep(
+    test,
+    "a stopped cluster counts as a lost quorum until its start is approved",
+    async () => {
+      set({ allow: [] });
+      for (const host of THREE) await lab.must(host, "systemctl stop etcd");
+      assert.match(await site.prints(config, 4, "apply"), /--allow restart/);
+      await site.exits(config, 0, "apply --allow restart");
+      await site.mustBe(...THREE);
+    },
+  );
 
-  await furtherStep(t, "a spare waits for approval", async () => {
+  await furtherStep(test, "a spare waits for approval", async () => {
     editConfig(config, (service) => service.spares = ["n4"]);
     set({ replaceAfter: "2s" });
     await lab.kill("n1");

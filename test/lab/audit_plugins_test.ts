@@ -7,7 +7,7 @@ import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 for (const [name, setUp] of [["zookeeper-bound", setUpZooKeeper], ["ceph-manual", setUpCeph]] as const) {
-  furtherTest(`the audit of ${name} predicts what a lost disk and a lost host do`, async (t) => {
+  furtherTest(`the audit of ${name} predicts what a lost disk and a lost host do`, async (test) => {
     const fleet = readFleet(name);
     const { site: theirs, begin, adoption } = await setUp(name, fleet, 4);
     await using site = theirs;
@@ -16,7 +16,7 @@ for (const [name, setUp] of [["zookeeper-bound", setUpZooKeeper], ["ceph-manual"
     const [unit, data] = [filled(fleet.unit, "n3", lab), filled(fleet.dataDir, "n3", lab)];
     await begin();
 
-    await t.step("unmanaged: a wiped member stays down", async () => {
+    await test.step("unmanaged: a wiped member stays down", async () => {
       await audited.predicts({ diskLoss: ["unprotected", /stays down/], hostLoss: "unprotected" });
       await lab.must("n3", `systemctl stop ${unit}; cp -a ${data} /var/tmp/data`);
       await lab.wipe("n3", data);
@@ -30,14 +30,14 @@ for (const [name, setUp] of [["zookeeper-bound", setUpZooKeeper], ["ceph-manual"
       );
       await audited.serves(...THREE);
     });
-    await t.step("managed: a wiped member rejoins", async () => {
+    await test.step("managed: a wiped member rejoins", async () => {
       await audited.adopt();
       audited.watch();
       await audited.predicts({ diskLoss: "handled", hostLoss: "alertOnly" });
       await lab.must("n3", `find ${data}/ -mindepth 1 -delete; systemctl kill -s KILL ${unit}`);
       await audited.serves(...THREE);
     });
-    await t.step("a lost host is reported without a spare, and replaced with one", async () => {
+    await test.step("a lost host is reported without a spare, and replaced with one", async () => {
       await audited.predicts({ hostLoss: "alertOnly" });
       await audited.alerts(/n3/, () => lab.kill("n3"));
       await lab.boot("n3");

@@ -33,7 +33,7 @@ ETCD_QUOTA_BACKEND_BYTES=${8 * 2 ** 20}
   return site;
 }
 
-Deno.test("the audit of etcd predicts what each event does", async (t) => {
+Deno.test("the audit of etcd predicts what each event does", async (test) => {
   await using site = await builtByHand();
   const { lab } = site;
   const audited = new Audited(site);
@@ -67,7 +67,7 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
     await Promise.all(THREE.map((host) => lab.boot(host)));
   };
 
-  await t.step(
+  await test.step(
     "unmanaged: a crashed member stays down, and a wiped one starts a second cluster",
     async () => {
       await lab.must(
@@ -89,7 +89,7 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
     },
   );
 
-  await furtherStep(t, "unmanaged: after the loss of all data, clients get an empty cluster", async () => {
+  await furtherStep(test, "unmanaged: after the loss of all data, clients get an empty cluster", async () => {
     await audited.predicts({
       totalLoss: ["dangerous", /emptyCluster/],
       diskLoss: "unprotected",
@@ -103,7 +103,7 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
   });
 
   await furtherStep(
-    t,
+    test,
     "unmanaged: after a power cut, only the members without a trap come back",
     async () => {
       await lab.must("n2", "systemctl disable -q etcd");
@@ -128,22 +128,26 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
     },
   );
 
-  await furtherStep(t, "with alerts only: a full database and a crash stay, and are reported", async () => {
-    await audited.adopt();
-    audited.set({ allow: ["rejoin"] });
-    audited.watch("--listen", "9463");
-    await audited.predicts({
-      databaseFull: "alertOnly",
-      processCrash: "alertOnly",
-      hostLoss: "alertOnly",
-      diskLoss: "handled",
-    });
-    await audited.alerts(/NOSPACE/, fill);
-    await audited.alerts(/n2/, () => crash("n2"));
-    assert.deepEqual([await isActive("n2"), await answer("n1", "put a b")], [false, undefined]);
-  });
+  await furtherStep(
+    test,
+    "with alerts only: a full database and a crash stay, and are reported",
+    async () => {
+      await audited.adopt();
+      audited.set({ allow: ["rejoin"] });
+      audited.watch("--listen", "9463");
+      await audited.predicts({
+        databaseFull: "alertOnly",
+        processCrash: "alertOnly",
+        hostLoss: "alertOnly",
+        diskLoss: "handled",
+      });
+      await audited.alerts(/NOSPACE/, fill);
+      await audited.alerts(/n2/, () => crash("n2"));
+      assert.deepEqual([await isActive("n2"), await answer("n1", "put a b")], [false, undefined]);
+    },
+  );
 
-  await furtherStep(t, "protected: a crash, a wiped disk and a full database are repaired", async () => {
+  await furtherStep(test, "protected: a crash, a wiped disk and a full database are repaired", async () => {
     const window = [-1, 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16)).join(
       "-",
     );
@@ -174,7 +178,7 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
   });
 
   await furtherStep(
-    t,
+    test,
     "a zone with two voters takes the quorum; with three zones, a spare replaces the lost host",
     async () => {
       const label = (...zones: readonly string[]) =>
@@ -204,7 +208,7 @@ Deno.test("the audit of etcd predicts what each event does", async (t) => {
   );
 
   await furtherStep(
-    t,
+    test,
     "the management node dies, and all data is lost: a restore brings it back",
     async () => {
       const left = ["n1", "n2", "n4"];

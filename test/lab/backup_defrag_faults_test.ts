@@ -7,7 +7,7 @@ import { furtherTest } from "./scope.ts";
 const members = ["n1", "n2", "n3"];
 const SCRATCH = "/var/lib/quorate/metadata/backup";
 
-furtherTest("faults during maintenance cost no backup and delay no repair", async (t) => {
+furtherTest("faults during maintenance cost no backup and delay no repair", async (test) => {
   await using site = await Site.up("faults", { hosts: 3, etcd: "3.5" });
   const { lab } = site;
   const plain = site.config(members);
@@ -17,7 +17,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
   const backups = () =>
     [...Deno.readDirSync(`${site.state}/snapshots/metadata`)].filter((e) => e.name.endsWith(".json"));
 
-  await t.step("a member is repaired while a copy hangs", async () => {
+  await test.step("a member is repaired while a copy hangs", async () => {
     const silent = 'const l = Deno.listen({ hostname: "127.0.0.1", port: 8444 }); await Array.fromAsync(l);';
     lab.spawn([Deno.execPath(), "eval", "--no-config", silent]);
     const credentialsFile = `${lab.dir}/credentials`;
@@ -37,7 +37,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     assert.equal(backups().length, 1);
   });
 
-  await t.step("a backup that restores to other data is rejected", async () => {
+  await test.step("a backup that restores to other data is rejected", async () => {
     // The restore tool gets the snapshot of the last step.
     const [old] = backups();
     const stale = await Deno.readFile(
@@ -62,7 +62,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     assert.deepEqual([backups().length, await onAll(`ls -d ${SCRATCH} 2>/dev/null || :`)], [1, ""]);
   });
 
-  await t.step("the node cleans up after a manager that is killed during the verification", async () => {
+  await test.step("the node cleans up after a manager that is killed during the verification", async () => {
     const run = site.start(
       site.config(members, { policy: { deadline: "8s" } }),
       "backup",
@@ -78,7 +78,7 @@ furtherTest("faults during maintenance cost no backup and delay no repair", asyn
     await until("nothing is left", async () => await onAll(traces) === "", 120_000);
   });
 
-  await t.step(
+  await test.step(
     "after a member dies during its defragmentation, it is repaired before the next one starts",
     async () => {
       const leader = await site.leader(members);

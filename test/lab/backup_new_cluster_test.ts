@@ -32,7 +32,7 @@ async function copiesIn({ lab }: Managed): Promise<string> {
 
 const RESTORE = "--yes-lose-writes";
 
-furtherTest("etcd with issued certificates comes back after a total loss, and not empty", async (t) => {
+furtherTest("etcd with issued certificates comes back after a total loss, and not empty", async (test) => {
   await using etcd = await cluster("3.5", 3);
   const { site, config, run, ctl } = etcd;
   const copies = await copiesIn(site);
@@ -46,7 +46,7 @@ furtherTest("etcd with issued certificates comes back after a total loss, and no
   await run("backup metadata");
   await loseAll(site, DIR);
 
-  await t.step("restore issues the certificates, and names its file", async () => {
+  await test.step("restore issues the certificates, and names its file", async () => {
     const { out, err } = await run("restore metadata --dry-run");
     assert.match(err, /snapshot +\S+copies\/metadata\/manual-\S+\.zst, .* old/);
     assert.match(out, /issue \S+server\.crt on n1/);
@@ -56,7 +56,7 @@ furtherTest("etcd with issued certificates comes back after a total loss, and no
   });
   await loseAll(site);
   let word = "";
-  await t.step("no run forms a cluster beside the copies, or while they cannot be listed", async () => {
+  await test.step("no run forms a cluster beside the copies, or while they cannot be listed", async () => {
     await Deno.rename(copies, `${copies}.away`);
     await Deno.mkdir(copies);
     try {
@@ -71,7 +71,7 @@ furtherTest("etcd with issued certificates comes back after a total loss, and no
     word = /--despite (\S+)/.exec((await run("bootstrap metadata", 64)).err)?.[1] ?? "";
     assert.deepEqual(await site.running(), []);
   });
-  await t.step("a confirmed empty cluster does not become the default of restore", async () => {
+  await test.step("a confirmed empty cluster does not become the default of restore", async () => {
     await run(`bootstrap metadata --despite ${word}`);
     assert.equal(await ctl("n1", "get kept"), "");
     assert.match(
@@ -111,7 +111,7 @@ for (const version of ["3.4", "3.5", "3.7"] as const) {
 
 furtherTest(
   "etcd that is rebuilt with the same id, or emptied, expires no backup of the old data",
-  async (t) => {
+  async (test) => {
     await using site = await Site.up("rebuilt", { hosts: 1, etcd: "3.5" });
     const { lab } = site;
     const target = `ssh://root@${lab.hosts[0]?.address}/srv/share`;
@@ -142,7 +142,7 @@ furtherTest(
     await rebuild();
     await fill("old", 20);
     const old = await backUp();
-    await t.step(
+    await test.step(
       "rebuilt, with more writes than the old cluster had, and a new state directory",
       async () => {
         await rebuild();
@@ -159,13 +159,13 @@ furtherTest(
         );
       },
     );
-    await t.step("all keys are deleted", async () => {
+    await test.step("all keys are deleted", async () => {
       const full = (await copies()).at(-1) ?? "";
       await lab.must("n1", "etcdctl del --prefix new/");
       for (let i = 0; i < 2; i++) await backUp();
       assert.ok((await copies()).includes(full));
     });
-    await t.step("a share of the SSH target is not mounted", async () => {
+    await test.step("a share of the SSH target is not mounted", async () => {
       await lab.must("n1", "echo 'nas:/b /srv/share nfs noauto 0 0' >>/etc/fstab");
       assert.match(
         (await site.exits(config, 1, "backup metadata")).err,
@@ -189,7 +189,7 @@ async function session({ lab }: Ensemble, resumed = `${"\\0".repeat(11)}\\020${"
     : bytes.slice(12).map((b) => `\\${b}`).join("");
 }
 
-furtherTest("clients of ZooKeeper notice a second restore of the same backup", async (t) => {
+furtherTest("clients of ZooKeeper notice a second restore of the same backup", async (test) => {
   await using site = await Ensemble.up("zkrerestore", 3);
   const config = site.config(THREE, {
     policy: { deadAfter: "0s", backup: { copyTo: [await copiesIn(site)] } },
@@ -200,7 +200,7 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
   const open = await session(site);
   assert.equal(await session(site, open), open);
   const { err } = await site.exits(config, 0, "backup coordination");
-  await t.step("the manifest has the number of znodes, and when the ensemble was created", async () => {
+  await test.step("the manifest has the number of znodes, and when the ensemble was created", async () => {
     const { entries, landmarks } = JSON.parse(
       await Deno.readTextFile(`${/(\S+)\.snapshot$/m.exec(err)?.[1]}.json`),
     );
@@ -213,7 +213,7 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
     );
   });
   for (let round = 1; round <= 2; round++) {
-    await t.step(`restore ${round}`, async () => {
+    await test.step(`restore ${round}`, async () => {
       const seen = await zxid();
       await loseAll(site, "/etc/zookeeper/quorate");
       await site.exits(config, 0, `restore coordination ${RESTORE}`);
@@ -222,7 +222,7 @@ furtherTest("clients of ZooKeeper notice a second restore of the same backup", a
       assert.equal(await session(site, open), undefined);
     });
   }
-  await t.step("no ensemble is formed beside the copy", async () => {
+  await test.step("no ensemble is formed beside the copy", async () => {
     await site.exits(config, 0, "backup coordination");
     await loseAll(site, "/etc/zookeeper/quorate");
     assert.match((await site.apply(config, 3)).err, /S1 .*it has 2 backups/);
@@ -253,30 +253,33 @@ furtherTest(
   },
 );
 
-furtherTest("recover and restore find a missing tool before any ZooKeeper server is stopped", async (t) => {
-  await using site = await Ensemble.up("zktools", 3);
-  const { lab } = site;
-  const config = site.config(THREE, { policy: { deadAfter: "0s" } });
-  await site.apply(config);
-  await site.exits(config, 0, "backup coordination");
-  // The running server keeps its open files.
-  await lab.must("n1", "mkdir /root/jars && mv /usr/share/java/slf4j-api*.jar /root/jars/");
-  await t.step("while the ensemble serves", async () => {
-    const { err } = await site.exits(config, 3, "restore coordination --dry-run");
-    assert.match(err, /restore would fail on n1: .*lacks jars[^]*the quorum is held[^]*policy\.paused/);
-  });
-  await t.step("after the quorum is lost", async () => {
-    await lab.each(["n2", "n3"], `systemctl stop zookeeper; rm -rf ${site.data}/*`);
-    await until("n1 has no leader", async () => await site.mode("n1") === undefined, 60_000);
-    for (const command of ["recover", "restore"]) {
-      const { err } = await site.quorate(config, command, "coordination", RESTORE);
-      assert.equal((await lab.on("n1", "systemctl is-active zookeeper")).code, 0, err);
-      assert.match(err, new RegExp(`${command} would fail on n1`));
-    }
-  });
-  await t.step("once the tool is back", async () => {
-    await lab.must("n1", "mv /root/jars/* /usr/share/java/");
-    await site.exits(config, 0, `restore coordination --from n2 ${RESTORE}`);
-    await site.mustBe(...THREE);
-  });
-});
+furtherTest(
+  "recover and restore find a missing tool before any ZooKeeper server is stopped",
+  async (test) => {
+    await using site = await Ensemble.up("zktools", 3);
+    const { lab } = site;
+    const config = site.config(THREE, { policy: { deadAfter: "0s" } });
+    await site.apply(config);
+    await site.exits(config, 0, "backup coordination");
+    // The running server keeps its open files.
+    await lab.must("n1", "mkdir /root/jars && mv /usr/share/java/slf4j-api*.jar /root/jars/");
+    await test.step("while the ensemble serves", async () => {
+      const { err } = await site.exits(config, 3, "restore coordination --dry-run");
+      assert.match(err, /restore would fail on n1: .*lacks jars[^]*the quorum is held[^]*policy\.paused/);
+    });
+    await test.step("after the quorum is lost", async () => {
+      await lab.each(["n2", "n3"], `systemctl stop zookeeper; rm -rf ${site.data}/*`);
+      await until("n1 has no leader", async () => await site.mode("n1") === undefined, 60_000);
+      for (const command of ["recover", "restore"]) {
+        const { err } = await site.quorate(config, command, "coordination", RESTORE);
+        assert.equal((await lab.on("n1", "systemctl is-active zookeeper")).code, 0, err);
+        assert.match(err, new RegExp(`${command} would fail on n1`));
+      }
+    });
+    await test.step("once the tool is back", async () => {
+      await lab.must("n1", "mv /root/jars/* /usr/share/java/");
+      await site.exits(config, 0, `restore coordination --from n2 ${RESTORE}`);
+      await site.mustBe(...THREE);
+    });
+  },
+);

@@ -27,7 +27,7 @@ const traces = async ({ lab }: Managed): Promise<string> =>
     "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'",
   )).join("");
 
-furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => {
+furtherTest("etcd is restored from an encrypted copy in S3 alone", async (test) => {
   await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
   const { lab } = site;
   const s3 = s3Server(lab);
@@ -50,7 +50,7 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
   for (let i = 0; i < 10; i++) ok(await site.etcdctl("n1", `put large/${i} <"/root/value"`));
   await site.note("n1", "first");
 
-  await t.step(
+  await test.step(
     "a scheduled backup is planned, verified on a follower and copied, without an alert",
     async () => {
       assert.match(ok(await site.quorate(config, "plan", "-v")), /backup on n\d[^]*etcd_verify/);
@@ -69,7 +69,7 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
     },
   );
 
-  await t.step("a failed copy is an incident until it is retried, and no secret is written", async () => {
+  await test.step("a failed copy is an incident until it is retried, and no secret is written", async () => {
     const credentials = await Deno.readTextFile(bucket.credentialsFile);
     await Deno.writeTextFile(bucket.credentialsFile, credentials.replace("testsecret", "wrongsecret"));
     await site.note("n1", "last");
@@ -88,7 +88,7 @@ furtherTest("etcd is restored from an encrypted copy in S3 alone", async (t) => 
     assert.doesNotMatch(failed.err + journal.out + JSON.stringify(sent), /testkey|(test|wrong)secret/);
   });
 
-  await t.step("a new management node restores every key", async () => {
+  await test.step("a new management node restores every key", async () => {
     await site.note("n1", "lost");
     await destroy(site);
     const listed = ok(await site.quorate(config, "snapshots"));

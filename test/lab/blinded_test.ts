@@ -25,7 +25,7 @@ async function installStores(lab: Lab): Promise<void> {
   );
 }
 
-furtherTest("etcd is left alone if Quorate cannot query it", async (t) => {
+furtherTest("etcd is left alone if Quorate cannot query it", async (test) => {
   await using site = await Site.up("blinded-etcd", { hosts: 3, etcd: "3.5", tls: true });
   const ctlEnv = `${DIR}/ctl.env`;
   const options = { ctlEnv };
@@ -35,7 +35,7 @@ furtherTest("etcd is left alone if Quorate cannot query it", async (t) => {
     assert.equal((await site.etcdctl("n1", command)).code, 0);
   }
   await site.lab.each(THREE, `printf 'ETCDCTL_%s\\n' USER=root:secret CACERT=${DIR}/ca.pem >${ctlEnv}`);
-  await playBlindings(t, site, options, {
+  await playBlindings(test, site, options, {
     login: { onHost: edited(ctlEnv, "s/secret/wrong/"), names: /put ETCDCTL_USER/ },
     CA: { onHost: OTHER_CA, names: /options\.tls\.ca/ },
     address: { inConfig: wrongAddress, names: MISMATCH },
@@ -44,7 +44,7 @@ furtherTest("etcd is left alone if Quorate cannot query it", async (t) => {
   });
 });
 
-furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (t) => {
+furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (test) => {
   await using site = await Ensemble.up("blinded-zk", 3);
   const jaas = `${DIR}/jaas.conf`;
   const module = "org.apache.zookeeper.server.auth.DigestLoginModule required";
@@ -67,7 +67,7 @@ furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (t) => {
     },
   };
   await site.exits(await site.formed(THREE, { options }), 0, `backup ${site.service}`);
-  await playBlindings(t, site, options, {
+  await playBlindings(test, site, options, {
     login: { onHost: edited(jaas, "/Client/s/secret/wrong/"), names: /put a login/ },
     CA: { onHost: OTHER_CA, names: /ssl\.trustStore\.location/ },
     address: { inConfig: wrongAddress, names: MISMATCH },
@@ -77,12 +77,12 @@ furtherTest("ZooKeeper is left alone if Quorate cannot query it", async (t) => {
 });
 
 // Monitors have no CA. Their admin socket is taken away instead.
-furtherTest("Ceph is left alone if Quorate cannot query it", async (t) => {
+furtherTest("Ceph is left alone if Quorate cannot query it", async (test) => {
   await using site = await Monitors.up("blinded-ceph", 3);
   await site.exits(await site.formed(THREE), 0, `backup ${site.service}`);
   const keyring = "/var/lib/ceph/mon/ceph-$(hostname)/keyring";
   const socket = "/run/ceph/ceph-mon.$(hostname).asok";
-  await playBlindings(t, site, {}, {
+  await playBlindings(test, site, {}, {
     login: { onHost: edited(keyring, "s/.......==$/AAAAAAA==/"), names: /ceph auth get mon\./ },
     socket: { onHost: [`mv ${socket} /run/ceph/away`, `mv /run/ceph/away ${socket}`], names: /was deleted/ },
     address: { inConfig: wrongAddress, names: /: serving.*\.111\b/ },
@@ -95,7 +95,7 @@ furtherTest("Ceph is left alone if Quorate cannot query it", async (t) => {
   });
 });
 
-furtherTest("Kafka is left alone if Quorate cannot query it", async (t) => {
+furtherTest("Kafka is left alone if Quorate cannot query it", async (test) => {
   await using site = await Controllers.up("blinded-kafka", 3, "4.4");
   const { lab, properties } = site;
   const own = "listener.name.controller";
@@ -114,7 +114,7 @@ furtherTest("Kafka is left alone if Quorate cannot query it", async (t) => {
   ];
   await lab.each(THREE, `mkdir -p /etc/kafka; echo '${lines.join("\n")}' >${properties}`);
   await site.formed(THREE, { options });
-  await playBlindings(t, site, options, {
+  await playBlindings(test, site, options, {
     login: { onHost: edited(properties, "s/secret/wrong/"), names: /rejects the login/ },
     CA: { onHost: OTHER_CA, names: /certificate of \S+ is not accepted/ },
     address: { inConfig: wrongAddress, names: MISMATCH },

@@ -15,7 +15,7 @@ const HANGING = `#!/bin/sh
 case $1 in start) while [ -e /run/hang ]; do sleep 0.05; done ;; esac
 `;
 
-furtherTest("a bootstrap that was killed is finished by the next run", async (t) => {
+furtherTest("a bootstrap that was killed is finished by the next run", async (test) => {
   await using site = await Site.up("killed", { hosts: 3 });
   const { lab } = site;
   const three = site.config(HOSTS);
@@ -74,14 +74,14 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (t)
     await site.put("n2", "early", "bird");
   }
 
-  await t.step("killed after the first start", async () => {
+  await test.step("killed after the first start", async () => {
     await killedAfter("n1");
     await site.apply(three);
     await isFormed();
   });
 
   for (const started of [["n1", "n2"], HOSTS]) {
-    await t.step(
+    await test.step(
       `killed after the start of ${started.join(", ")}: keys that were written are kept`,
       async () => {
         await site.reset();
@@ -93,7 +93,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (t)
     );
   }
 
-  await t.step("killed after the first start, whose data is wiped since", async () => {
+  await test.step("killed after the first start, whose data is wiped since", async () => {
     await site.reset();
     await killedAfter("n1");
     await lab.must("n1", "systemctl stop etcd");
@@ -104,7 +104,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (t)
     assert.equal(await startedAsNew("n1"), 1, "not again");
   });
 
-  await t.step("killed after the second start, and the first node's data is wiped since", async () => {
+  await test.step("killed after the second start, and the first node's data is wiped since", async () => {
     await site.reset();
     await killedWithAKey("n1", "n2");
     const id = await idOf("n1");
@@ -117,7 +117,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (t)
     assert.equal(await site.get("n1", "early"), "bird");
   });
 
-  await t.step("killed after the second start, and both nodes' data is wiped since", async () => {
+  await test.step("killed after the second start, and both nodes' data is wiped since", async () => {
     await site.reset();
     await killedWithAKey("n1", "n2");
     for (const host of ["n1", "n2"]) {
@@ -127,7 +127,7 @@ furtherTest("a bootstrap that was killed is finished by the next run", async (t)
     await site.refuses(three, "S1", /unfinished bootstrap started the service on n1, n2,/);
   });
 
-  await t.step("killed after the second start, and the first node has a new disk since", async () => {
+  await test.step("killed after the second start, and the first node has a new disk since", async () => {
     await site.reset();
     await killedWithAKey("n1", "n2");
     const id = await idOf("n1");

@@ -8,7 +8,7 @@ import { furtherStep } from "./scope.ts";
 const STRAY = "--name stray --initial-cluster-token another --initial-cluster stray=http://127.0.0.1:2380 " +
   "--initial-advertise-peer-urls http://127.0.0.1:2380 --listen-peer-urls http://127.0.0.1:2380";
 
-Deno.test("a bootstrap is refused if any host may have held the service", async (t) => {
+Deno.test("a bootstrap is refused if any host may have held the service", async (test) => {
   await using site = await Site.up("boot", { hosts: 3 });
   const { lab } = site;
   const three = site.config(["n1", "n2", "n3"]);
@@ -22,19 +22,23 @@ Deno.test("a bootstrap is refused if any host may have held the service", async 
   const cleared = (host: string, data = DATA) =>
     lab.must(host, `systemctl stop stray; rm -rf /var/lib/quorate ${data}`);
 
-  await furtherStep(t, "the bootstrap is refused while a node is down", async () => {
+  await furtherStep(test, "the bootstrap is refused while a node is down", async () => {
     await lab.kill("n3");
     await site.refuses(three, "S1", { kind: "unreachable", node: "n3" });
     await lab.boot("n3");
   });
 
-  await furtherStep(t, "the bootstrap is refused while a host that is no member is unreachable", async () => {
-    await lab.cut("n3");
-    await site.refuses(site.config(["n1", "n2"]), "S1", { kind: "unreachable", node: "n3" });
-    await lab.heal();
-  });
+  await furtherStep(
+    test,
+    "the bootstrap is refused while a host that is no member is unreachable",
+    async () => {
+      await lab.cut("n3");
+      await site.refuses(site.config(["n1", "n2"]), "S1", { kind: "unreachable", node: "n3" });
+      await lab.heal();
+    },
+  );
 
-  await t.step("the bootstrap is refused if a node has the latch of another cluster", async () => {
+  await test.step("the bootstrap is refused if a node has the latch of another cluster", async () => {
     await lab.must(
       "n2",
       `mkdir -p /var/lib/quorate/metadata
@@ -45,19 +49,19 @@ Deno.test("a bootstrap is refused if any host may have held the service", async 
     await cleared("n2");
   });
 
-  await t.step("the bootstrap is refused while a stray etcd runs on a node", async () => {
+  await test.step("the bootstrap is refused while a stray etcd runs on a node", async () => {
     await stray("n2");
     await site.refuses(three, "S1", { kind: "notThisService", nodes: ["n2"] });
   });
 
-  await t.step("the bootstrap is refused if a node holds data", async () => {
+  await test.step("the bootstrap is refused if a node holds data", async () => {
     await lab.must("n2", "systemctl stop stray");
     await site.refuses(three, "S1", { kind: "holdsData", node: "n2" });
     await cleared("n2");
   });
 
   await furtherStep(
-    t,
+    test,
     "the bootstrap is refused while a stray etcd runs with another data directory",
     async () => {
       await stray("n2", "/var/lib/etcd/stray");
@@ -66,7 +70,7 @@ Deno.test("a bootstrap is refused if any host may have held the service", async 
     },
   );
 
-  await t.step("the bootstrap is refused if a package's default instance has been written to", async () => {
+  await test.step("the bootstrap is refused if a package's default instance has been written to", async () => {
     await lab.must("n3", "systemctl start etcd && ETCDCTL_API=3 etcdctl put a b");
     await site.refuses(three, "S1", { kind: "notThisService", nodes: ["n3"] });
     await lab.must("n3", "systemctl stop etcd");
@@ -74,7 +78,7 @@ Deno.test("a bootstrap is refused if any host may have held the service", async 
     await lab.wipe("n3", DATA);
   });
 
-  await t.step("the package's pristine default is no service, and is set aside", async () => {
+  await test.step("the package's pristine default is no service, and is set aside", async () => {
     await lab.must("n2", "systemctl start etcd");
     await lab.must("n3", "systemctl start etcd && systemctl stop etcd");
     await site.reaches(three, "n1", "n2", "n3");

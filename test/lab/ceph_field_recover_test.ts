@@ -8,7 +8,7 @@ import { furtherTest } from "./scope.ts";
 const STORAGE = { n1: "172.29.7.11", n2: "172.29.7.12", n3: "172.29.7.13" };
 
 for (const [release, options] of Object.entries(RELEASES)) {
-  furtherTest(`Ceph ${release}: recover rebuilds three monitors from one intact disk`, async (t) => {
+  furtherTest(`Ceph ${release}: recover rebuilds three monitors from one intact disk`, async (test) => {
     await using site = await FieldMonitors.field("ceph-lost", 3, options);
     const { lab } = site;
     for (const [host, address] of Object.entries(STORAGE)) await site.link("add", host, address);
@@ -25,7 +25,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
       assert.deepEqual(await keyTypes(), before);
     };
 
-    await t.step("all addresses change at once", async () => {
+    await test.step("all addresses change at once", async () => {
       await site.unit("stop", ...THREE);
       for (const [host, address] of Object.entries(STORAGE)) {
         await site.link("delete", host, address);
@@ -36,7 +36,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
       await operatorLogsIn();
     });
 
-    await t.step("two stores are damaged", async () => {
+    await test.step("two stores are damaged", async () => {
       await Promise.all([
         site.damage("n1", "a table has a corrupt block"),
         site.damage("n3", "a table is missing"),
@@ -45,7 +45,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
       await operatorLogsIn();
     });
 
-    await t.step(
+    await test.step(
       "an operator has removed a monitor since the last run, and then one of the other two is wiped",
       async () => {
         assert.equal((await ceph(lab, "n1", "mon remove n3")).code, 0);
@@ -56,7 +56,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
       },
     );
 
-    await t.step(
+    await test.step(
       "an operator has added a monitor that does not exist, and one of the others is wiped",
       async () => {
         assert.equal((await ceph(lab, "n1", "mon add ghost 127.0.0.9")).code, 0);
@@ -68,7 +68,7 @@ for (const [release, options] of Object.entries(RELEASES)) {
       },
     );
 
-    await t.step("all stores are damaged, and a snapshot is left", async () => {
+    await test.step("all stores are damaged, and a snapshot is left", async () => {
       await Promise.all(THREE.map((host) => site.damage(host, "MANIFEST is empty")));
       await site.says(3, /quorate restore/, "recover", "ceph-mon", "--dry-run");
       await site.beginsAgain("restore");

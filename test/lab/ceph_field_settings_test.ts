@@ -6,14 +6,14 @@ import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("Ceph monitors without cephx are managed like any others", async (t) => {
+furtherTest("Ceph monitors without cephx are managed like any others", async (test) => {
   await using site = await FieldMonitors.field("ceph-open", 4);
   const { lab } = site;
   const conf = ["cluster", "service", "client"].map((part) => `auth ${part} required = none`);
   await site.takeOver({ conf }, "test ! -e keyring && rm /etc/ceph/*.keyring");
   await site.set(["nodes", "n4"], { host: site.address("n4") });
 
-  await t.step(
+  await test.step(
     "a node joins only with the same settings, and only inside the config database's network",
     async () => {
       await site.setMembers("n1", "n2", "n4");
@@ -31,7 +31,7 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (t)
   );
 
   // https://github.com/ceph/ceph-ansible/issues/1392
-  await t.step("an enabled monitor whose target is disabled is reported", async () => {
+  await test.step("an enabled monitor whose target is disabled is reported", async () => {
     await lab.must("n2", "systemctl disable -q ceph-mon.target");
     await site.says(0, /n2: the member would not start again: ceph-mon\.target is disabled/, "status");
     await site.says(3, /systemctl enable ceph-mon\.target/, "audit");
@@ -39,13 +39,13 @@ furtherTest("Ceph monitors without cephx are managed like any others", async (t)
     await site.says(2, /the members start at boot/, "audit");
   });
 
-  await t.step("they are recovered from one disk", async () => {
+  await test.step("they are recovered from one disk", async () => {
     await site.setMembers(...THREE);
     await Promise.all(["n2", "n4"].map((host) => site.damage(host, "a table is missing")));
     await site.recovers(/n2 is damaged/);
   });
 
-  await t.step(
+  await test.step(
     "Ceph's targets are no dependents, and no script of a package stops the monitor through them",
     async () => {
       const call = (command: string) => lab.on("n1", `${shellFor(command, "")}\n${command}`);

@@ -6,14 +6,14 @@ import { DAMAGE, FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
 import { furtherTest } from "./scope.ts";
 
 for (const release of ["16.2", "20.2"] as const) {
-  furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (t) => {
+  furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (test) => {
     await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
     const { lab } = site;
     // The client that writes is of Ceph 16, and knows no newer keys.
     await site.takeOver({ oldKeys: release === "20.2" }, "touch done systemd");
     const aside = (host: string) => lab.must(host, `ls -d ${dataOf(host)}.quorate-*/store.db | tail -n 1`);
 
-    await t.step("only the store was deleted: marks of tools stay, and another file is named", async () => {
+    await test.step("only the store was deleted: marks of tools stay, and another file is named", async () => {
       await site.unit("stop", "n3");
       await lab.must("n3", `cd ${dataOf("n3")} && rm -r store.db && touch external_log_to notes.txt`);
       await site.says(3, /files that are not Ceph's: notes\.txt/, "apply");
@@ -23,7 +23,7 @@ for (const release of ["16.2", "20.2"] as const) {
     });
 
     for (const [i, how] of (Object.keys(DAMAGE) as (keyof typeof DAMAGE)[]).entries()) {
-      await t.step(how, async () => {
+      await test.step(how, async () => {
         const host = THREE[i % 3] ?? "";
         const before = await aside(host);
         await site.damage(host, how);
@@ -34,7 +34,7 @@ for (const release of ["16.2", "20.2"] as const) {
       });
     }
 
-    await t.step("a table that the monitor may not read is no damage", async () => {
+    await test.step("a table that the monitor may not read is no damage", async () => {
       const before = await aside("n2");
       const tables = `${dataOf("n2")}/store.db/*.sst`;
       await site.unit("stop", "n2");
@@ -47,7 +47,7 @@ for (const release of ["16.2", "20.2"] as const) {
       assert.equal(await aside("n2"), before);
     });
 
-    await t.step(
+    await test.step(
       "a monitor with a damaged store is removed, and added again while a client writes",
       async () => {
         await site.damage("n3", "a table is missing");
@@ -65,7 +65,7 @@ for (const release of ["16.2", "20.2"] as const) {
       },
     );
 
-    await t.step("the leader lacks a key: no other monitor is removed, and rebuild repairs it", async () => {
+    await test.step("the leader lacks a key: no other monitor is removed, and rebuild repairs it", async () => {
       await site.unit("stop", "n1");
       await site.editStore("n1", "rm mon_config_key witness");
       await site.unit("start", "n1");

@@ -19,7 +19,7 @@ const BY_HAND = `
 
 furtherTest(
   "Ceph monitors that somebody else has touched are repaired, and never removed from a quorum of two",
-  async (t) => {
+  async (test) => {
     await using site = await Monitors.up("ceph-hands", 3);
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { deadAfter: "0s" } });
@@ -36,7 +36,7 @@ furtherTest(
     const location = async () =>
       (await ceph(lab, "n2", "mon dump")).stdout.match(/mon\.n1;.*datacenter=a/)?.[0];
 
-    await t.step("one with a location has crashed, and then loses its disk", async () => {
+    await test.step("one with a location has crashed, and then loses its disk", async () => {
       assert.equal((await ceph(lab, "n2", "mon set_location n1 datacenter=a")).code, 0);
       assert.ok(await location());
       await end("n1");
@@ -54,7 +54,7 @@ furtherTest(
       assert.ok(await location());
     });
 
-    await t.step("a store was made by hand, and its repair is killed", async () => {
+    await test.step("a store was made by hand, and its repair is killed", async () => {
       await ceph(lab, "n1", "mon getmap -o /tmp/map");
       const [map, key] = await Promise.all([
         lab.must("n1", "base64 -w 0 /tmp/map"),
@@ -71,7 +71,7 @@ furtherTest(
       assert.deepEqual(await changes(), ["repairWiped n2"]);
     });
 
-    await t.step("another release was installed, and nobody has restarted the monitor", async () => {
+    await test.step("another release was installed, and nobody has restarted the monitor", async () => {
       const exchange =
         "printf '#!/bin/sh\\necho ceph version 18.2.7\\n' >/usr/bin/other && chmod 755 /usr/bin/other";
       await lab.must(
@@ -90,7 +90,7 @@ furtherTest(
       await site.mustBe(...THREE);
     };
     for (const seconds of [2, 8]) {
-      await t.step(`n3 was cut off ${seconds} s before n2 is to be removed`, async () => {
+      await test.step(`n3 was cut off ${seconds} s before n2 is to be removed`, async () => {
         await site.lead("n1", THREE);
         await lab.isolate("n3");
         // The wait is the case itself: how long the monitors have had to notice.
@@ -101,7 +101,7 @@ furtherTest(
       });
     }
     for (const event of ["changeStarted", "stepDone"]) {
-      await t.step(`n3 is cut off while n2 is about to be removed: ${event}`, async () => {
+      await test.step(`n3 is cut off while n2 is about to be removed: ${event}`, async () => {
         await site.lead("n1", THREE);
         const run = site.start(two, "apply", "-o", "json");
         await run.says(new RegExp(`"event":"${event}"`), 120_000);
@@ -110,10 +110,10 @@ furtherTest(
         await serves(`cut-${event}`);
       });
     }
-    await t.step("n2 is removed where nothing is cut off", async () => {
+    await test.step("n2 is removed where nothing is cut off", async () => {
       await site.reaches(two, "n1", "n3");
     });
-    await t.step("n2 loses power right after a lone monitor has recorded it", async () => {
+    await test.step("n2 loses power right after a lone monitor has recorded it", async () => {
       await site.formed(["n1"], { policy: { deadAfter: "0s" } });
       const pair = site.config(["n1", "n2"], { policy: { deadAfter: "0s" } });
       const run = site.start(pair, "apply");

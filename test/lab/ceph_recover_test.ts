@@ -10,7 +10,7 @@ import { furtherTest } from "./scope.ts";
 
 const ROUNDS = 3;
 
-furtherTest("Ceph monitors are recovered from one disk, with every acknowledged write", async (t) => {
+furtherTest("Ceph monitors are recovered from one disk, with every acknowledged write", async (test) => {
   await using site = await Monitors.up("ceph-again", 3);
   const { lab } = site;
   const config = await site.formed(THREE, { policy: { deadAfter: "0s", stabilize: "0s" } });
@@ -26,7 +26,7 @@ furtherTest("Ceph monitors are recovered from one disk, with every acknowledged 
     return said;
   };
   for (let round = 1; round <= ROUNDS; round++) {
-    await t.step(`two hosts are lost, ${round}`, async () => {
+    await test.step(`two hosts are lost, ${round}`, async () => {
       const leader = await site.leader(THREE);
       const [survivor = "", other = ""] = THREE.filter((host) => host !== leader);
       {
@@ -43,7 +43,7 @@ furtherTest("Ceph monitors are recovered from one disk, with every acknowledged 
       await site.mustBe(...THREE);
     });
   }
-  await t.step(
+  await test.step(
     "the recovered monitor loses its only disk: a person may go back to what another host has",
     async () => {
       await Promise.all(["n2", "n3"].map((host) => lab.kill(host)));

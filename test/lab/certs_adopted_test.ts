@@ -6,7 +6,7 @@ import { setIssue, THREE } from "./certs_kit.ts";
 import { provideCfssl } from "./outside_programs.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("Kubespray's certificates are renewed, and its clients keep working", async (t) => {
+furtherTest("Kubespray's certificates are renewed, and its clients keep working", async (test) => {
   const fleet: EtcdFleet = readFleet("kubespray");
   const setUp = await setUpEtcd("kubespray", fleet);
   await using site = setUp.site;
@@ -30,8 +30,8 @@ furtherTest("Kubespray's certificates are renewed, and its clients keep working"
     await site.mustBe(...THREE);
   };
 
-  await t.step("with the CA's folder", () => renews({ ca: "tls" }));
-  await t.step("with Debian's cfssl", async () => {
+  await test.step("with the CA's folder", () => renews({ ca: "tls" }));
+  await test.step("with Debian's cfssl", async () => {
     const bin = await provideCfssl();
     const sign = `${bin}/cfssl sign -ca tls/ca.crt -ca-key tls/ca.key - | ${bin}/cfssljson -bare -stdout`;
     await renews({ command: ["sh", "-c", sign] });

@@ -5,7 +5,7 @@ import { expire, listed, setIssue } from "./certs_kit.ts";
 import { furtherTest } from "./scope.ts";
 import { editConfig } from "./managed.ts";
 
-furtherTest("bad signers and clocks get a clear error, and the member keeps its files", async (t) => {
+furtherTest("bad signers and clocks get a clear error, and the member keeps its files", async (test) => {
   await using c = await cluster("3.5", 1);
   const { site, config, run, ctl } = c;
   const { lab } = site;
@@ -20,7 +20,7 @@ furtherTest("bad signers and clocks get a clear error, and the member keeps its 
   await run(`ca init ${lab.dir}/pki --lifetime 20d`);
   setIssue(config, { ca: "pki" });
   const fails = async (name: string, issue: object, error: RegExp) =>
-    await t.step(name, async () => {
+    await test.step(name, async () => {
       const before = await files();
       setIssue(config, issue);
       assert.match((await run("certs renew metadata", 1)).err.replace(/\s+/g, " "), error);
@@ -29,7 +29,7 @@ furtherTest("bad signers and clocks get a clear error, and the member keeps its 
     });
   const by = (script: string) => ({ command: ["sh", "-c", script], caFile: "pki/ca.crt" });
 
-  await t.step("a CA that expires before the certificate", async () => {
+  await test.step("a CA that expires before the certificate", async () => {
     assert.match((await run("apply -v")).err, /valid only until its CA expires/);
     assert.equal(new Set((await listed(site, config)).certificates.map((one) => one.notAfter)).size, 1);
     assert.match(Deno.readTextFileSync(alerts), /a CA expires within 30 days/);
@@ -62,7 +62,7 @@ case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
   );
   await lab.must("n1", "rm /usr/local/bin/stat");
 
-  await t.step(
+  await test.step(
     "without a signer, the expiry is in status, metrics and alerts, and nothing is written",
     async () => {
       editConfig(config, (service) => delete service.options.tls.issue);
@@ -81,7 +81,7 @@ case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
     },
   );
 
-  await t.step("a lost quorum names what keeps the certificates from being renewed", async () => {
+  await test.step("a lost quorum names what keeps the certificates from being renewed", async () => {
     await expire(site, "n1", tls.cert, "pki");
     setIssue(config, { ca: "nowhere" });
     const { code, err } = await site.quorate(config, "apply");
@@ -89,7 +89,7 @@ case "$*" in *%.3Z*) ;; *) exec /usr/bin/stat "$@" ;; esac
     assert.match(err.replace(/\s+/g, " "), /nowhere\/ca.crt does not exist/);
   });
 
-  await t.step("no key is in the plan, the journal or an alert", async () => {
+  await test.step("no key is in the plan, the journal or an alert", async () => {
     setIssue(config, { ca: "pki" });
     const plan = (await site.quorate(config, "plan", "-o", "json")).out;
     await run("apply");

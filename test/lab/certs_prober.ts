@@ -32,8 +32,7 @@ async function errorAt(turn: number): Promise<string | undefined> {
 for (let turn = 0;; turn++) {
   const first = await errorAt(turn);
   const second = first && await errorAt(turn + 1);
-  console.log(
-    first === undefined ? "ok" : second === undefined ? `retried ${first}` : `failed ${first}; ${second}`,
-  );
+  if (first === undefined) console.log("ok");
+  else console.log(second === undefined ? `retried ${first}` : `failed ${first}; ${second}`);
   await new Promise((resolve) => setTimeout(resolve, 150));
 }

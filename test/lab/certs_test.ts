@@ -43,7 +43,7 @@ Deno.test("a member gets a certificate, and then presents a renewed one", async 
 });
 
 for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
-  furtherTest(`etcd ${version} gets its certificates from a CA on the management node`, async (t) => {
+  furtherTest(`etcd ${version} gets its certificates from a CA on the management node`, async (test) => {
     await using c = await cluster(version, 4);
     const { site, config, run, ctl, starts } = c;
     const { lab } = site;
@@ -58,7 +58,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
       return retried;
     };
 
-    await t.step("hosts without any file are bootstrapped", async () => {
+    await test.step("hosts without any file are bootstrapped", async () => {
       await run(`ca init ${lab.dir}/old`);
       setIssue(config, { ca: "old" }, { spares: ["n4"] });
       assert.match((await run("plan")).out, /issue \/etc\/etcd\/pki\/peer.crt on n3: it is missing/);
@@ -68,7 +68,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
       await newClient(site, config, "metadata");
     });
 
-    await t.step("a renewal restarts nothing, and fails no new connection", async () => {
+    await test.step("a renewal restarts nothing, and fails no new connection", async () => {
       const [before, started] = [await leafIds(site, config), await starts()];
       const renewals = async () => {
         for (let count = 0; count < 3; count++) await run("certs renew metadata");
@@ -82,7 +82,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
       );
     });
 
-    await t.step("files that the service does not present are taken back", async () => {
+    await test.step("files that the service does not present are taken back", async () => {
       const other = await withCopy(site, "old");
       const before = await leafIds(site, other);
       const { err } = await site.exits(other, 1, "certs renew metadata");
@@ -91,7 +91,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
       await run("certs renew metadata");
     });
 
-    await t.step("the CA is rotated, although the manager is killed", async () => {
+    await test.step("the CA is rotated, although the manager is killed", async () => {
       await run(`ca init ${lab.dir}/new`);
       setIssue(config, { ca: "new" });
       assert.match((await run("apply", 3)).err, /does not trust the CA in[^]*certs rotate metadata trust/);
@@ -120,7 +120,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
       assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
     });
 
-    await t.step("a spare without files replaces a dead host", async () => {
+    await test.step("a spare without files replaces a dead host", async () => {
       await lab.must("n4", `rm -r ${DIR}`);
       await writing(async () => {
         await lab.kill("n3");
@@ -131,7 +131,7 @@ for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
   });
 }
 
-furtherTest("etcd serves again after one apply when everything has expired", async (t) => {
+furtherTest("etcd serves again after one apply when everything has expired", async (test) => {
   await using c = await cluster("3.5", 3);
   const { site, config, run, ctl, starts } = c;
   const { lab } = site;
@@ -146,7 +146,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
   await run("apply");
   await ctl("n1", "put kept yes");
 
-  await t.step("expired certificates are renewed without a restart", async () => {
+  await test.step("expired certificates are renewed without a restart", async () => {
     await outage(tls.cert, tls.peerCert);
     const started = await starts();
     assert.match((await run("apply -v")).err, /it expired on/);
@@ -154,7 +154,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     assert.deepEqual(await starts(), started);
   });
 
-  await t.step("apply also replaces an expired CA", async () => {
+  await test.step("apply also replaces an expired CA", async () => {
     await outage(tls.cert, tls.peerCert, tls.ca);
     await run(`ca init ${lab.dir}/long`);
     setIssue(config, { ca: "long" });
@@ -162,7 +162,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     assert.match(await ctl("n2", "get kept"), /yes/);
   });
 
-  await t.step("apply renews a certificate within renewBefore", async () => {
+  await test.step("apply renews a certificate within renewBefore", async () => {
     const before = await leafIds(site, config);
     setIssue(config, { ca: "long", lifetime: "800d", renewBefore: "400d" });
     await run("apply");
@@ -170,7 +170,7 @@ furtherTest("etcd serves again after one apply when everything has expired", asy
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   });
 
-  await t.step("a member that fails its test after a restart gets its old files back", async () => {
+  await test.step("a member that fails its test after a restart gets its old files back", async () => {
     await run(`ca init ${lab.dir}/next`);
     const other = await withCopy(site, "next");
     const { err } = await site.exits(other, 1, "certs rotate metadata trust");

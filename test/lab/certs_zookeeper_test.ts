@@ -9,7 +9,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const DIR = "/etc/zookeeper/pki";
 
-furtherTest("ZooKeeper gets its certificates from a CA on the management node", async (t) => {
+furtherTest("ZooKeeper gets its certificates from a CA on the management node", async (test) => {
   await using site = await Ensemble.up("certszk", 4);
   const { lab } = site;
   const config = site.config(THREE, {
@@ -54,7 +54,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     console.log(await writer.judged(["n1"]));
   };
 
-  await t.step("hosts without any file are bootstrapped", async () => {
+  await test.step("hosts without any file are bootstrapped", async () => {
     await run(`ca init ${lab.dir}/old`);
     setIssue(config, { ca: "old" });
     await run("apply");
@@ -63,7 +63,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     assert.equal(await lab.must("n2", `stat -c '%U %a' ${DIR}/own.pem`), "zookeeper 600");
   });
 
-  await t.step("a renewal restarts one server at a time", async () => {
+  await test.step("a renewal restarts one server at a time", async () => {
     const before = await leafIds(site, config);
     await writing(async () => {
       const { err } = await run("certs renew coordination -v");
@@ -73,7 +73,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   });
 
-  await t.step("without a signer, status has the expiry", async () => {
+  await test.step("without a signer, status has the expiry", async () => {
     const text = Deno.readTextFileSync(config);
     const unsigned = `${config}.unsigned.yaml`;
     const all = parse(text);
@@ -85,7 +85,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     );
   });
 
-  await t.step("one apply ends the outage after all certificates have expired", async () => {
+  await test.step("one apply ends the outage after all certificates have expired", async () => {
     await Promise.all(THREE.map(async (host) => {
       await expire(site, host, `${DIR}/own.pem`, "old");
       await lab.must(host, "systemctl restart zookeeper");
@@ -94,7 +94,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     await serves("n3");
   });
 
-  await t.step("the CA is rotated, although the manager is killed", async () => {
+  await test.step("the CA is rotated, although the manager is killed", async () => {
     await run(`ca init ${lab.dir}/new`);
     setIssue(config, { ca: "new" });
     for (const phase of ["trust", "reissue --clients-ready", "drop --clients-ready"]) {
@@ -112,7 +112,7 @@ furtherTest("ZooKeeper gets its certificates from a CA on the management node", 
     assert.deepEqual(await run("apply"), { code: 0, out: "", err: "" });
   });
 
-  await t.step("a spare without files replaces a dead host", async () => {
+  await test.step("a spare without files replaces a dead host", async () => {
     setIssue(config, { ca: "new" }, { spares: ["n4"] });
     await writing(async () => {
       await lab.kill("n3");

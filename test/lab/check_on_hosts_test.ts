@@ -65,7 +65,7 @@ async function emptyHosts(): Promise<Managed> {
   return site;
 }
 
-furtherTest("check --on changes only hosts that are proven empty, and restores them", async (t) => {
+furtherTest("check --on changes only hosts that are proven empty, and restores them", async (test) => {
   await using site = await emptyHosts();
   const { lab } = site;
   const start = async (until: RegExp) => {
@@ -74,11 +74,11 @@ furtherTest("check --on changes only hosts that are proven empty, and restores t
     return running;
   };
 
-  await t.step("nothing starts without a confirmation", async () => {
+  await test.step("nothing starts without a confirmation", async () => {
     assert.match(await checked(site, 64, [], ...ON.slice(0, 2)), /add --yes-destroy-data/);
   });
 
-  await t.step("data, a latch and a process are refused, although the plugin finds nothing", async () => {
+  await test.step("data, a latch and a process are refused, although the plugin finds nothing", async () => {
     await lab.must("n1", `echo precious >${DATA}/.hidden`);
     await lab.must(
       "n2",
@@ -103,13 +103,13 @@ furtherTest("check --on changes only hosts that are proven empty, and restores t
   await lab.must("n3", "systemctl stop stray");
   await lab.must("n4", "rm -r /srv/real /etc/default/metad");
 
-  await t.step("a host that cannot be reached is not empty", async () => {
+  await test.step("a host that cannot be reached is not empty", async () => {
     await lab.cutManagement("n4");
     const output = await checked(site, 3, [], ...ON).finally(() => lab.heal("n4"));
     assert.match(output, /not proven empty.*\n +n4 /);
   });
 
-  await t.step("SIGINT during a change ends with clean hosts", async () => {
+  await test.step("SIGINT during a change ends with clean hosts", async () => {
     const before = await stateOf(site);
     const running = await start(/bootstrap +passed/);
     await until(
@@ -122,7 +122,7 @@ furtherTest("check --on changes only hosts that are proven empty, and restores t
     assert.deepEqual(await stateOf(site), before);
   });
 
-  await t.step("after SIGKILL, only --clean-up touches the hosts, and it keeps the data", async () => {
+  await test.step("after SIGKILL, only --clean-up touches the hosts, and it keeps the data", async () => {
     const before = await stateOf(site);
     const config = site.config(THREE);
     const running = await start(/bootstrap +passed/);
@@ -201,10 +201,10 @@ const MISTAKES: readonly (readonly [name: string, edit: Edit, only: string, code
     ],
   ];
 
-furtherTest("check --on finds the mistakes that need hosts", async (t) => {
+furtherTest("check --on finds the mistakes that need hosts", async (test) => {
   await using site = await emptyHosts();
   for (const [name, edit, only, code, output] of MISTAKES) {
-    await t.step(
+    await test.step(
       name,
       async () => assert.match(await checked(site, code, [edit], ...ON, "--only", only), output),
     );

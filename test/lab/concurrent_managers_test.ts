@@ -34,7 +34,7 @@ case "$*" in *"member add"*) echo "Error: etcdserver: unhealthy cluster" >&2; ex
 exec /usr/bin/etcdctl "$@"
 `;
 
-furtherTest("concurrent, stopped, killed or disconnected managers do not harm the cluster", async (t) => {
+furtherTest("concurrent, stopped, killed or disconnected managers do not harm the cluster", async (test) => {
   await using site = await Site.up("managers", { hosts: 4 });
   const { lab } = site;
   const three: Goal = { config: site.config(THREE, { policy }), hosts: THREE };
@@ -79,13 +79,13 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(goal);
   };
 
-  await t.step("two applies at once on two hosts: one acts, the other leaves quietly with 0", async () => {
+  await test.step("two applies at once on two hosts: one acts, the other leaves quietly with 0", async () => {
     const between = [/"observed"/, /"changeStarted"/];
     const moments = [undefined, ...between, began("remove:n4")];
     for (const [i, moment] of moments.entries()) await atOnce(i % 2 === 0 ? four : three, moment, true);
   });
 
-  await t.step(
+  await test.step(
     "two applies at once on one host: one acts, the other exits with 5, or waits with --wait",
     async () => {
       await atOnce(four, undefined, false);
@@ -101,7 +101,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     },
   );
 
-  await t.step("the manager that loses the lock prints nothing when it runs unattended", async () => {
+  await test.step("the manager that loses the lock prints nothing when it runs unattended", async () => {
     await using first = apply(four.config);
     await first.says(/"changeStarted"/, 60_000);
     site.forget();
@@ -110,7 +110,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(four);
   });
 
-  await t.step(
+  await test.step(
     "SIGTERM: the running step is finished, no other begun, exit 5; the next run goes on",
     async () => {
       await using running = apply(three.config);
@@ -129,7 +129,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     },
   );
 
-  await t.step(
+  await test.step(
     'SIGTERM while etcd says "not yet": nothing has failed, and the next run goes on at once',
     async () => {
       // Within five seconds of a start etcd refuses new members; here it does so for as long as it takes.
@@ -147,7 +147,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     },
   );
 
-  await t.step("SIGKILL frees the locks at once, and blocks nobody", async () => {
+  await test.step("SIGKILL frees the locks at once, and blocks nobody", async () => {
     await using running = apply(three.config);
     await running.says(began("hand-over:n4|remove:n4"), 60_000);
     assert(!(await free("n1")), "the lock is held through a change");
@@ -159,7 +159,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(three);
   });
 
-  await t.step("a manager that sleeps longer than its locks live does no harm when it wakes up", async () => {
+  await test.step("a manager that sleeps longer than its locks live does no harm when it wakes up", async () => {
     const before = await adds();
     await using sleeper = apply(four.config);
     await sleeper.says(began("register-learner:n4"), 60_000);
@@ -177,7 +177,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     assert.equal(await adds(), before + 1, "added once");
   });
 
-  await t.step("a manager whose connections were cut does not undo what another has done since", async () => {
+  await test.step("a manager whose connections were cut does not undo what another has done since", async () => {
     await using sleeper = apply(three.config);
     await sleeper.says(began("hand-over:n4|remove:n4"), 60_000);
     Deno.kill(sleeper.pid, "SIGSTOP");
@@ -192,7 +192,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(four);
   });
 
-  await t.step(
+  await test.step(
     "SSH sessions that die in mid-step: the run looks again, and nothing is done twice",
     async () => {
       const before = await adds();
@@ -212,7 +212,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     },
   );
 
-  await t.step("a network that is silent for three seconds in mid-step: the same run goes on", async () => {
+  await test.step("a network that is silent for three seconds in mid-step: the same run goes on", async () => {
     await using running = apply(four.config);
     await running.says(began("start-existing:n4"), 60_000);
     await lab.cutManagement("n4");
@@ -222,7 +222,7 @@ furtherTest("concurrent, stopped, killed or disconnected managers do not harm th
     await crash.landed(four);
   });
 
-  await t.step(
+  await test.step(
     "a node that stays cut off in mid-step: the run says so, and one after it is back goes on",
     async () => {
       await using running = apply(three.config);

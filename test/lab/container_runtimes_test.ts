@@ -5,7 +5,7 @@ import { until } from "../../lab/mod.ts";
 import { TheirEtcd } from "./adopt_etcd.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (t) => {
+furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (test) => {
   await using site = await TheirEtcd.up("runtimes", "3.5", () => "", undefined, { hosts: 3, netAdmin: true });
   const { lab } = site;
   await installContainers(lab, "docker", "etcd", ["n1", "n2"]);
@@ -38,7 +38,7 @@ furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (t) 
   const holds = (command: string) =>
     until(command, () => site.etcdctl("n1", command).then(() => true, () => false), 120_000);
 
-  await t.step("a container with a restart policy is refused, and its printed unit is adopted", async () => {
+  await test.step("a container with a restart policy is refused, and its printed unit is adopted", async () => {
     await lab.must("n1", dockerRun("n1", "--detach --restart=always"));
     await holds("put witness kept");
     const { err } = await site.exits(78, "init --from n1");
@@ -52,7 +52,7 @@ furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (t) 
     await site.apply();
   });
 
-  await t.step("a member joins by flags of a script, and one by variables of a command", async () => {
+  await test.step("a member joins by flags of a script, and one by variables of a command", async () => {
     await lab.shadow("n2", "start", `#!/bin/sh\nexec ${dockerRun("n2", "--restart=on-failure:5")} "$@"\n`);
     await write("n2", unitOf("/usr/local/bin/start"));
     const variables = settings("n3").map(([key, value]) =>
@@ -70,7 +70,7 @@ furtherTest("etcd under Docker and ctr is adopted, grown and fenced", async (t) 
     assert.match(again.out, /container: true/, again.err);
   });
 
-  await t.step("containers that have outlived their units are fenced", async () => {
+  await test.step("containers that have outlived their units are fenced", async () => {
     for (const host of ["n2", "n3"]) await lab.must(host, "systemctl kill --kill-who=main -s KILL etcd");
     await site.mustBe("n1", "n2", "n3");
     await site.becomes("n1");

@@ -109,10 +109,10 @@ export class Crash {
   }
 
   /** Starts a run and kills it at its k-th step, counted over all of its changes; undefined when it ends before that. */
-  async killAt(config: string, k: number): Promise<Death | undefined> {
+  async killAt(config: string, step: number): Promise<Death | undefined> {
     const begun = `"event":"step(?:Started|Skipped)"`;
     // There is one way only to match it: else it is tried in 2^k ways as long as there are fewer.
-    const come = await this.#until(config, new RegExp(`^(?:(?:(?!${begun})[^])*${begun}){${k}}.*\n`));
+    const come = await this.#until(config, new RegExp(`^(?:(?:(?!${begun})[^])*${begun}){${step}}.*\n`));
     if (come === undefined) return undefined;
     const { running, said } = come;
     const delayMs = this.#random(DELAYS) ?? 0;
@@ -167,13 +167,14 @@ export class Crash {
     const events = eventsOf(out);
     const end = events.at(-1);
     assert(end?.event === "runEnded", `no end was told: ${code} ${out} ${err}`);
-    const told = events.flatMap((e) =>
-      e.event === "stepFailed"
-        ? [`${e.step.id} on ${e.failure.on}: ${e.failure.what}: ${e.failure.output ?? ""}`]
-        : e.event === "refused"
-        ? e.refusals.map((r) => `${r.rule}: ${r.evidence}`)
-        : []
-    );
+    const told = events.flatMap((event) => {
+      if (event.event === "stepFailed") {
+        return [
+          `${event.step.id} on ${event.failure.on}: ${event.failure.what}: ${event.failure.output ?? ""}`,
+        ];
+      }
+      return event.event === "refused" ? event.refusals.map((r) => `${r.rule}: ${r.evidence}`) : [];
+    });
     return { code, outcome: end.outcome, told: [`${end.outcome}: ${end.why ?? ""}`, ...told].join("\n") };
   }
 

@@ -159,12 +159,12 @@ export async function formationAndRepairs(up: Up, options: CrashOptions): Promis
   };
   await play({ name: "restart", round: restart });
 
-  const repairCrashed = async (k: number) => {
-    await stop(THREE[k % 3] ?? "");
+  const repairCrashed = async (step: number) => {
+    await stop(THREE[step % 3] ?? "");
     return three;
   };
-  const repairWiped = async (k: number) => {
-    const host = THREE[1 + k % 2] ?? "";
+  const repairWiped = async (step: number) => {
+    const host = THREE[1 + step % 2] ?? "";
     await stop(host);
     await lab.wipe(host, site.dataOn(host));
     return three;

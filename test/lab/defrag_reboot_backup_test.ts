@@ -7,13 +7,13 @@ import { Site } from "./kit.ts";
 import { fill } from "./backup_defrag_kit.ts";
 import { THREE } from "./managed.ts";
 
-Deno.test("one etcd cluster is maintained, lost and restored", async (t) => {
+Deno.test("one etcd cluster is maintained, lost and restored", async (test) => {
   await using site = await Site.up("upkeep", { hosts: 3, etcd: "3.5" });
   const { lab } = site;
   const config = await site.formed(THREE);
   await site.put("n1", "early", "kept");
 
-  await t.step("defrag frees the space of deleted values on each member", async () => {
+  await test.step("defrag frees the space of deleted values on each member", async () => {
     const sizes = async () => (await lab.each(THREE, `stat -c %s ${site.data}/member/snap/db`)).map(Number);
     assert.equal(await fill(site, "large/$i", 4), "");
     await site.etcdctl("n1", "del --prefix large/");
@@ -24,7 +24,7 @@ Deno.test("one etcd cluster is maintained, lost and restored", async (t) => {
     assert.deepEqual((await sizes()).filter((bytes) => bytes > 1e6), []);
   });
 
-  await t.step("reboot takes only the host that needs it, although it leads", async () => {
+  await test.step("reboot takes only the host that needs it, although it leads", async () => {
     const boots = () => Promise.all(THREE.map((host) => site.bootId(host)));
     const [leader, before] = [await site.leader(THREE), await boots()];
     await lab.must(leader, "touch /run/reboot-required");
@@ -34,7 +34,7 @@ Deno.test("one etcd cluster is maintained, lost and restored", async (t) => {
     await site.mustBe(...THREE);
   });
 
-  await t.step(
+  await test.step(
     "a scheduled backup is verified and copied, and its copy alone restores the data",
     async () => {
       const copies = `${lab.dir}/copies`;

@@ -9,12 +9,12 @@ const members = ["n1", "n2", "n3"];
 const quota = (mib: number) => ({ env: { ETCD_QUOTA_BACKEND_BYTES: String(mib * 1024 ** 2) } });
 
 for (const etcd of ["3.5", "3.7"] as const) {
-  furtherTest(`etcd ${etcd} is defragmented, and leaves NOSPACE without an operator`, async (t) => {
+  furtherTest(`etcd ${etcd} is defragmented, and leaves NOSPACE without an operator`, async (test) => {
     await using site = await Site.up("defrag", { hosts: 3, etcd, diskMiB: 4096 });
     const config = await site.formed(members, { options: quota(16), policy: { defrag: { compact: true } } });
     const alerts = withSignals(config);
 
-    await t.step("history fills the quota: one alert at the start, and one at the end", async () => {
+    await test.step("history fills the quota: one alert at the start, and one at the end", async () => {
       assert.match(await fill(site, "same", 30), /database space exceeded/);
       const { out } = await site.quorate(config, "plan");
       assert.match(out, /compact on n\d[^]*(defrag-full on n\d[^]*){3}disarm on n\d/);
@@ -24,7 +24,7 @@ for (const etcd of ["3.5", "3.7"] as const) {
       assert.deepEqual(alerts().map(({ kind }) => kind), ["refusal", "recovery"]);
     });
 
-    await t.step("live data fills the quota: exit code 3 with the figures", async () => {
+    await test.step("live data fills the quota: exit code 3 with the figures", async () => {
       // etcd raises the alarm for a value that does not fit, so the first alarms leave room.
       for (let round = 1, code = 0; code === 0 && round <= 5; round++) {
         assert.match(await fill(site, `live/${round}/$i`, 200, 100_000), /database space exceeded/);
@@ -38,12 +38,12 @@ for (const etcd of ["3.5", "3.7"] as const) {
     const policy = { defrag: { compact: true, minSizeMiB: 10, unusedPercent: 30 } };
     const roomy = site.config(members, { options: quota(2048), policy });
 
-    await t.step("a higher quota ends the alarm", async () => {
+    await test.step("a higher quota ends the alarm", async () => {
       await site.apply(roomy);
       await site.put("n2", "after", "raised");
     });
 
-    await t.step(
+    await test.step(
       "a requested defragmentation under a writer loses no write, and the leader is last",
       async () => {
         assert.equal(await fill(site, "large/$i", megabytes), "");
@@ -66,7 +66,7 @@ for (const etcd of ["3.5", "3.7"] as const) {
       },
     );
 
-    await t.step("a routine defragmentation shrinks the files, and sends no alert", async () => {
+    await test.step("a routine defragmentation shrinks the files, and sends no alert", async () => {
       site.forget();
       const alerts = withSignals(roomy);
       await site.etcdctl("n1", "del --prefix large/");

@@ -47,112 +47,115 @@ furtherTest("a custom plugin gets the diagnosis without any code", async () => {
   );
 });
 
-furtherTest("status, a failed step, the alert and explain name a fault's cause, and no secret", async (t) => {
-  await using site = await Site.up("diagnosis", { hosts: 3 });
-  const { lab } = site;
-  const alerts = `${lab.dir}/alerts`;
-  await site.formed(THREE);
-  for (const host of THREE) await lab.must(host, plant(host));
-  await lab.must("n3", RECORD);
-  site.forget();
-  const config = editConfig(
-    site.config(THREE),
-    (_, all) => Object.assign(all, { alerts: { command: ["/usr/bin/tee", "-a", alerts] } }),
-  );
-  await site.apply(config);
-  const shown: string[] = [];
-  const prints = async (code: number, line: string): Promise<string> => {
-    const text = await site.prints(config, code, line);
-    shown.push(text);
-    return text;
-  };
+furtherTest(
+  "status, a failed step, the alert and explain name a fault's cause, and no secret",
+  async (test) => {
+    await using site = await Site.up("diagnosis", { hosts: 3 });
+    const { lab } = site;
+    const alerts = `${lab.dir}/alerts`;
+    await site.formed(THREE);
+    for (const host of THREE) await lab.must(host, plant(host));
+    await lab.must("n3", RECORD);
+    site.forget();
+    const config = editConfig(
+      site.config(THREE),
+      (_, all) => Object.assign(all, { alerts: { command: ["/usr/bin/tee", "-a", alerts] } }),
+    );
+    await site.apply(config);
+    const shown: string[] = [];
+    const prints = async (code: number, line: string): Promise<string> => {
+      const text = await site.prints(config, code, line);
+      shown.push(text);
+      return text;
+    };
 
-  await t.step("a healthy member has no diagnosis in status", async () => {
-    assert.doesNotMatch(await prints(0, "status"), /Problem|Cause/);
-    assert.match(await prints(0, "explain n3"), /n3 is healthy[^]*its own healthy state of/);
-  });
+    await test.step("a healthy member has no diagnosis in status", async () => {
+      assert.doesNotMatch(await prints(0, "status"), /Problem|Cause/);
+      assert.match(await prints(0, "explain n3"), /n3 is healthy[^]*its own healthy state of/);
+    });
 
-  await t.step("a limit in a drop-in is named as the cause", async () => {
-    await lab.must(
-      "n3",
-      `systemctl stop etcd; printf '[Service]\\nLimitNOFILE=12\\n' >${DROP_INS}/site.conf
+    await test.step("a limit in a drop-in is named as the cause", async () => {
+      await lab.must(
+        "n3",
+        `systemctl stop etcd; printf '[Service]\\nLimitNOFILE=12\\n' >${DROP_INS}/site.conf
       systemctl daemon-reload; ! systemctl start etcd`,
-    );
-    const cause = /LimitNOFILE is 12 in \S+site\.conf \(n1, n2, and when last healthy: 65536\)/;
-    assert.match(await prints(0, "status -v"), new RegExp(`evidence on n3.*\\n.*${cause.source}`));
-    assert.match(await prints(1, "apply"), cause);
-    assert.match(Deno.readTextFileSync(alerts), new RegExp(`Evidence on n3: [^"]*${cause.source}`));
-    assert.match(
-      JSON.parse(await prints(0, "explain n3 -o json")).services[0].diagnosis.findings[0].text,
-      cause,
-    );
-    await lab.must("n3", `rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
-  });
+      );
+      const cause = /LimitNOFILE is 12 in \S+site\.conf \(n1, n2, and when last healthy: 65536\)/;
+      assert.match(await prints(0, "status -v"), new RegExp(`evidence on n3.*\\n.*${cause.source}`));
+      assert.match(await prints(1, "apply"), cause);
+      assert.match(Deno.readTextFileSync(alerts), new RegExp(`Evidence on n3: [^"]*${cause.source}`));
+      assert.match(
+        JSON.parse(await prints(0, "explain n3 -o json")).services[0].diagnosis.findings[0].text,
+        cause,
+      );
+      await lab.must("n3", `rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
+    });
 
-  await t.step("a start that fails, and prints its secrets without their names", async () => {
-    // An open incident sends no second alert.
-    await prints(0, "apply --retry");
-    await lab.must(
-      "n3",
-      `${
-        careless("exit 1")
-      }; printf '[Service]\\nExecStart=\\nExecStart=/usr/local/bin/careless --token planted-k\\n' >${DROP_INS}/site.conf
+    await test.step("a start that fails, and prints its secrets without their names", async () => {
+      // An open incident sends no second alert.
+      await prints(0, "apply --retry");
+      await lab.must(
+        "n3",
+        `${
+          careless("exit 1")
+        }; printf '[Service]\\nExecStart=\\nExecStart=/usr/local/bin/careless --token planted-k\\n' >${DROP_INS}/site.conf
       systemctl daemon-reload; ! systemctl restart etcd; journalctl -u etcd | grep -q 'cannot use .*planted-k'`,
-    );
-    assert.match(await prints(0, "status"), new RegExp(`the service has failed: ${QUOTED.source}`));
-    assert.match(await prints(1, "apply --retry"), new RegExp(`output .*\\n +${QUOTED.source}`));
-    for (const line of ["explain n3", "status -o json", "status -o html", "journal -o json"]) {
-      assert.match(await prints(0, line), QUOTED, line);
-    }
-    assert.match(Deno.readTextFileSync(alerts), QUOTED);
-    await prints(0, "journal");
-    await lab.must("n3", `rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
-  });
+      );
+      assert.match(await prints(0, "status"), new RegExp(`the service has failed: ${QUOTED.source}`));
+      assert.match(await prints(1, "apply --retry"), new RegExp(`output .*\\n +${QUOTED.source}`));
+      for (const line of ["explain n3", "status -o json", "status -o html", "journal -o json"]) {
+        assert.match(await prints(0, line), QUOTED, line);
+      }
+      assert.match(Deno.readTextFileSync(alerts), QUOTED);
+      await prints(0, "journal");
+      await lab.must("n3", `rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
+    });
 
-  await t.step("a member that runs, does not serve, and prints its secrets", async () => {
-    await lab.must(
-      "n3",
-      `${
-        careless("exec sleep 999")
-      }; printf '[Service]\\nType=simple\\nExecStart=\\nExecStart=/usr/local/bin/careless\\n' >${DROP_INS}/site.conf
+    await test.step("a member that runs, does not serve, and prints its secrets", async () => {
+      await lab.must(
+        "n3",
+        `${
+          careless("exec sleep 999")
+        }; printf '[Service]\\nType=simple\\nExecStart=\\nExecStart=/usr/local/bin/careless\\n' >${DROP_INS}/site.conf
       systemctl daemon-reload; systemctl reset-failed etcd; systemctl start etcd`,
-    );
-    assert.match(await prints(0, "status"), new RegExp(`its log repeats: ${QUOTED.source}`));
-    await lab.must("n3", `systemctl stop etcd; rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
-  });
+      );
+      assert.match(await prints(0, "status"), new RegExp(`its log repeats: ${QUOTED.source}`));
+      await lab.must("n3", `systemctl stop etcd; rm ${DROP_INS}/site.conf; systemctl daemon-reload`);
+    });
 
-  await t.step("a start that hangs, logs its secrets, and has its data held by another process", async () => {
-    await lab.must(
-      "n3",
-      `printf '#!/bin/sh\\nenv | sed "s/.*=/ERROR: cannot use /" | grep -e -[abij]-\\nsleep 999\\n' >/usr/local/bin/hang
+    await test.step("a start that hangs, logs its secrets, and has its data held by another process", async () => {
+      await lab.must(
+        "n3",
+        `printf '#!/bin/sh\\nenv | sed "s/.*=/ERROR: cannot use /" | grep -e -[abij]-\\nsleep 999\\n' >/usr/local/bin/hang
       chmod +x /usr/local/bin/hang; printf '[Service]\\nExecStartPre=/usr/local/bin/hang planted-k\\n' >${DROP_INS}/site.conf
       systemd-run -q -u holder flock ${DATA}/member/snap/db sh -c 'sleep 999; : planted-l'
       systemctl daemon-reload; systemctl reset-failed etcd; systemctl start --no-block etcd
       until journalctl -u etcd | grep -q 'cannot use planted'; do sleep 0.2; done`,
-    );
-    const text = await prints(0, "explain n3");
-    assert.match(text, /snap\/db is held by `\S*flock .*holder\.service/);
-    assert.match(text, /in the phase start-pre .*\/usr\/local\/bin\/hang/);
-    assert.match(text, /it logs: ERROR: cannot use \(hidden\)/);
-    await prints(0, "status -o json");
-  });
+      );
+      const text = await prints(0, "explain n3");
+      assert.match(text, /snap\/db is held by `\S*flock .*holder\.service/);
+      assert.match(text, /in the phase start-pre .*\/usr\/local\/bin\/hang/);
+      assert.match(text, /it logs: ERROR: cannot use \(hidden\)/);
+      await prints(0, "status -o json");
+    });
 
-  await t.step("the host has sent no secret over SSH", async () => {
-    const sent = await lab.must(
-      "n3",
-      `{ cat /var/tmp/sent/*; grep -ahoE '"bytes":"[^"]*' /var/tmp/sent/* | cut -c 10- | base64 -d; } |
+    await test.step("the host has sent no secret over SSH", async () => {
+      const sent = await lab.must(
+        "n3",
+        `{ cat /var/tmp/sent/*; grep -ahoE '"bytes":"[^"]*' /var/tmp/sent/* | cut -c 10- | base64 -d; } |
       grep -aE 'planted|DB_PASSWORD' | sort -u`,
-    );
-    assert.match(sent, /DB_PASSWORD=\(secret\)/);
-    // Nothing marks the short arguments planted-k and planted-l as secrets, so only the manager hides them.
-    assert.equal(sent.match(/.{0,80}planted-[^kl].{0,20}/g), null);
-  });
+      );
+      assert.match(sent, /DB_PASSWORD=\(secret\)/);
+      // Nothing marks the short arguments planted-k and planted-l as secrets, so only the manager hides them.
+      assert.equal(sent.match(/.{0,80}planted-[^kl].{0,20}/g), null);
+    });
 
-  await t.step("no output and no stored file has a secret", async () => {
-    const stored = await lab.exec(["grep", "-rh", "", site.state, alerts]);
-    assert.match(stored.stdout, /"name":"DB_PASSWORD","value":"\(hidden\)"/);
-    for (const text of [...shown, stored.stdout]) {
-      assert.equal(PLANTED.exec(text) && text.match(/.{0,80}planted.{0,20}/i)?.[0], null);
-    }
-  });
-});
+    await test.step("no output and no stored file has a secret", async () => {
+      const stored = await lab.exec(["grep", "-rh", "", site.state, alerts]);
+      assert.match(stored.stdout, /"name":"DB_PASSWORD","value":"\(hidden\)"/);
+      for (const text of [...shown, stored.stdout]) {
+        assert.equal(PLANTED.exec(text) && text.match(/.{0,80}planted.{0,20}/i)?.[0], null);
+      }
+    });
+  },
+);

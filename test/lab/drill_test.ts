@@ -43,7 +43,7 @@ const traces = async ({ lab }: Managed, hosts = [...THREE, "n4"]): Promise<strin
     "ls -d /var/lib/quorate/*/backup /var/lib/quorate/.trial 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*' 'quorate-trial*'",
   )).join("");
 
-Deno.test("a drill of etcd proves a sound set-up, and names what is broken", async (t) => {
+Deno.test("a drill of etcd proves a sound set-up, and names what is broken", async (test) => {
   await using site = await Site.up("drill", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const webhook = lab.spawn([Deno.execPath(), "eval", WEBHOOK]);
@@ -69,7 +69,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     all.alerts = { webhook, format: "pagerduty", routingKeyFile: `${lab.dir}/routing-key` };
   });
 
-  await t.step("it passes, touches no member, and leaves a report and a journal entry", async () => {
+  await test.step("it passes, touches no member, and leaves a report and a journal entry", async () => {
     const members = () =>
       lab.each(
         THREE,
@@ -90,12 +90,12 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     assert.match(Deno.readTextFileSync(file), /^From 2\d{3}-[^]*^Result: passed \(5 passed\)/m);
   });
 
-  await furtherStep(t, "without the key, the restore is not proven", async () => {
+  await furtherStep(test, "without the key, the restore is not proven", async () => {
     assert.match(await drill(5), /^unproven restore .* neither decrypted nor restored$/m);
   });
 
   await furtherStep(
-    t,
+    test,
     "a spare that cannot start, and a CA that the members do not trust, fail",
     async () => {
       await site.exits(config, 0, `ca init ${lab.dir}/other`);
@@ -113,7 +113,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     },
   );
 
-  await furtherStep(t, "--live transfers leadership and rebuilds a follower", async () => {
+  await furtherStep(test, "--live transfers leadership and rebuilds a follower", async () => {
     const found = await drill(0, "--identity", key, "--live");
     assert.match(found, /^passed leadership : leadership moved from (n\d) to (?!\1)n\d \(.*\d s\)$/m);
     const [, node = ""] = /^passed rebuild : (n\d) gave up its data.*\d s\)$/m.exec(found) ??
@@ -134,14 +134,14 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
   };
   await Deno.writeTextFile(`${lab.dir}/wrong.txt`, await generateIdentity());
 
-  await furtherStep(t, "a scheduled drill that fails is an incident", async () => {
+  await furtherStep(test, "a scheduled drill that fails is an incident", async () => {
     await schedule("wrong.txt");
     await site.apply(config, 1);
     await webhook.says(/"trigger".*no key in the identity file/, 10_000);
     assert.match(await site.prints(config, 3, "status --check"), /drill/);
   });
 
-  await furtherStep(t, "under watch a drill delays no repair, and runs once in its interval", async () => {
+  await furtherStep(test, "under watch a drill delays no repair, and runs once in its interval", async () => {
     await schedule("key.txt");
     // The drill waits for this lock, as it would for a slow backup.
     const lock = lockFile(`${site.state}/locks/.backup-metadata`).take() ?? assert.fail();
@@ -159,7 +159,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     assert.deepEqual(record(), { last });
   });
 
-  await t.step("--live is refused without a full margin, and a wrong key fails", async () => {
+  await test.step("--live is refused without a full margin, and a wrong key fails", async () => {
     const stopped = await stopFollower();
     assert.match(
       await drill(3, "--identity", key, "--live"),
@@ -170,7 +170,7 @@ Deno.test("a drill of etcd proves a sound set-up, and names what is broken", asy
     assert.match(found, /^failed restore .*no key in the identity file decrypts the copy/m);
   });
 
-  await t.step("a truncated copy, an unreachable spare and a dead webhook fail", async () => {
+  await test.step("a truncated copy, an unreachable spare and a dead webhook fail", async () => {
     const copy = [...Deno.readDirSync(copies)].find(({ name }) => name.endsWith(".age")) ?? assert.fail();
     await Deno.truncate(`${copies}/${copy.name}`, 100);
     webhook.kill("SIGKILL");

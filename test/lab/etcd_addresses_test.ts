@@ -47,7 +47,7 @@ systemctl enable -q --now etcd`,
 const sockets = (site: Site, host: string): Promise<string> =>
   site.lab.must(host, `ss -ltnpH | grep '"etcd"' | awk '{ print $4 }' | sort | xargs`);
 
-furtherTest("members that advertise names and listen on one address keep doing so", async (t) => {
+furtherTest("members that advertise names and listen on one address keep doing so", async (test) => {
   await using site = await Site.up("etcd-urls", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const { apply, addFourth } = await adopted(
@@ -72,13 +72,13 @@ ETCD_INITIAL_CLUSTER=infra-na=http://n1:2380,infra-nb=http://n2:2380,infra-nc=ht
     "its settings there too": `${WIPE} ${FILE}`,
   };
   for (const [lost, script] of Object.entries(faults)) {
-    await t.step(`a member has lost ${lost}`, async () => {
+    await test.step(`a member has lost ${lost}`, async () => {
       await lab.must("n3", script);
       await apply();
       assert.deepEqual([await sockets(site, "n3"), await listed()], before);
     });
   }
-  await t.step("a new member with a second address listens only in the network of its peers", async () => {
+  await test.step("a new member with a second address listens only in the network of its peers", async () => {
     await lab.must("n4", "ip addr add 192.0.2.4/32 dev lo");
     await addFourth();
     assert.equal(await sockets(site, "n4"), before[0]?.replaceAll(site.address("n3"), site.address("n4")));

@@ -17,7 +17,7 @@ const damages: Readonly<Record<string, string>> = {
 };
 
 for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
-  furtherTest(`etcd ${etcd}: a member with damaged data is repaired`, async (t) => {
+  furtherTest(`etcd ${etcd}: a member with damaged data is repaired`, async (test) => {
     await using site = await Site.up("etcd-damage", { hosts: 3, etcd });
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { repairTries: 10, backup: { keep: 10 } } });
@@ -28,14 +28,14 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
     };
 
     for (const [name, script] of Object.entries(damages)) {
-      await t.step(`${name} is set aside, and the member joins again`, async () => {
+      await test.step(`${name} is set aside, and the member joins again`, async () => {
         await site.put("n3", "marker", "v");
         await damage(site, "n3", script);
         await repaired();
       });
     }
 
-    await t.step("a disk that was rolled back is found by the run that starts it", async () => {
+    await test.step("a disk that was rolled back is found by the run that starts it", async () => {
       await lab.must("n3", `systemctl stop etcd && cp -a ${DATA}/member /root/old && systemctl start etcd`);
       await site.lead("n1", THREE);
       await write(site, "n3", "later", 5);
@@ -44,7 +44,7 @@ for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
       assert.deepEqual(await counts(site, ["n3"], "later"), [5]);
     });
 
-    await t.step("a database that belongs to root is named, and stays", async () => {
+    await test.step("a database that belongs to root is named, and stays", async () => {
       const members = await site.members("n1");
       await damage(site, "n3", "chown root snap/db");
       assert.match((await site.apply(config, 1)).err, /db: permission denied/);

@@ -5,41 +5,47 @@ import { counts, diverge, enablePasswords, KEYS, THREE } from "./etcd_field_kit.
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("under a writer, a diverged leader goes first, and two replacements lose no write", async (t) => {
-  await using site = await Site.up("etcd-diverged", { hosts: 4, etcd: "3.5" });
-  await site.formed(THREE);
+furtherTest(
+  "under a writer, a diverged leader goes first, and two replacements lose no write",
+  async (test) => {
+    await using site = await Site.up("etcd-diverged", { hosts: 4, etcd: "3.5" });
+    await site.formed(THREE);
 
-  await t.step("members with the same data are never reported as diverged", async () => {
+    await test.step("members with the same data are never reported as diverged", async () => {
+      await using writer = await site.driver.writer(0);
+      await writer.goesOn("at first");
+      const four = site.config([...THREE, "n4"]);
+      for (let i = 0; i < 15; i++) {
+        const revision = /"revision":(\d+)/.exec((await site.etcdctl("n1", "get x -w json")).out)?.[1];
+        const compaction = site.etcdctl("n1", `compact ${revision}`);
+        assert.doesNotMatch(
+          await site.prints(four, 0, "plan"),
+          /has diverged|different data|not be compared/,
+        );
+        await compaction;
+      }
+    });
+
+    await diverge(site, "n3", "n1", "lost");
+    await site.lead("n3", THREE);
     await using writer = await site.driver.writer(0);
-    await writer.goesOn("at first");
-    const four = site.config([...THREE, "n4"]);
-    for (let i = 0; i < 15; i++) {
-      const revision = /"revision":(\d+)/.exec((await site.etcdctl("n1", "get x -w json")).out)?.[1];
-      const compaction = site.etcdctl("n1", `compact ${revision}`);
-      assert.doesNotMatch(await site.prints(four, 0, "plan"), /has diverged|different data|not be compared/);
-      await compaction;
-    }
-  });
+    await writer.goesOn("with a diverged leader");
 
-  await diverge(site, "n3", "n1", "lost");
-  await site.lead("n3", THREE);
-  await using writer = await site.driver.writer(0);
-  await writer.goesOn("with a diverged leader");
+    await test.step("no member of the majority is replaced", async () => {
+      await site.refuses(site.config(["n4", "n2", "n3"]), "S27", /data of n3 has diverged/);
+    });
 
-  await t.step("no member of the majority is replaced", async () => {
-    await site.refuses(site.config(["n4", "n2", "n3"]), "S27", /data of n3 has diverged/);
-  });
-
-  await t.step("the diverged leader is replaced first, although another member leaves too", async () => {
-    await site.lab.add("n5");
-    const config = site.config(["n4", "n2", "n5"]);
-    const { err } = await site.apply(config);
-    assert.doesNotMatch(err, /snapshot on n3/);
-    await site.mustBe("n4", "n2", "n5");
-    assert.deepEqual(await counts(site, ["n4", "n2", "n5"], "lost"), [KEYS, KEYS, KEYS]);
-    await writer.judged(["n5"]);
-  });
-});
+    await test.step("the diverged leader is replaced first, although another member leaves too", async () => {
+      await site.lab.add("n5");
+      const config = site.config(["n4", "n2", "n5"]);
+      const { err } = await site.apply(config);
+      assert.doesNotMatch(err, /snapshot on n3/);
+      await site.mustBe("n4", "n2", "n5");
+      assert.deepEqual(await counts(site, ["n4", "n2", "n5"], "lost"), [KEYS, KEYS, KEYS]);
+      await writer.judged(["n5"]);
+    });
+  },
+);
 
 for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
   furtherTest(`etcd ${etcd} with TLS and passwords: a changed value is found by its hash`, async () => {

@@ -85,7 +85,7 @@ furtherTest(
   },
 );
 
-furtherTest("recover uses the member list that an operator has changed since the last run", async (t) => {
+furtherTest("recover uses the member list that an operator has changed since the last run", async (test) => {
   await using site = await Site.up("etcd-recover", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const config = await site.formed(THREE, { policy });
@@ -94,7 +94,7 @@ furtherTest("recover uses the member list that an operator has changed since the
   const byHand = (command: string): Promise<string> =>
     lab.must("n1", `for _ in $(seq 60); do etcdctl ${command} && exit; sleep 0.5; done; exit 1`);
 
-  await t.step("a fourth voter was added, and two of the four disks are lost", async () => {
+  await test.step("a fourth voter was added, and two of the four disks are lost", async () => {
     const [peer, client] = [site.url("n4").replace(":2379", ":2380"), site.url("n4")];
     const settings = (await byHand(`member add n4 --peer-urls=${peer}`)).split("\n").filter((l) =>
       l.startsWith("ETCD_")
@@ -116,7 +116,7 @@ furtherTest("recover uses the member list that an operator has changed since the
     assert.deepEqual(await counts(site, THREE, "kept"), [5, 5, 5]);
   });
 
-  await t.step("a voter was removed, and one of the other two disks is lost", async () => {
+  await test.step("a voter was removed, and one of the other two disks is lost", async () => {
     await byHand(`member remove ${(await site.members("n1")).find((m) => m.name === "n3")?.id}`);
     await write(site, "n1", "later", 5);
     for (const host of THREE) await lab.must(host, "systemctl stop etcd");

@@ -4,12 +4,12 @@ import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./et
 import { DATA, Site } from "./kit.ts";
 import { furtherStep } from "./scope.ts";
 
-Deno.test("etcd survives diverged data, damaged data, a dependent unit and a firewall", async (t) => {
+Deno.test("etcd survives diverged data, damaged data, a dependent unit and a firewall", async (test) => {
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const three = await site.formed(THREE);
 
-  await t.step("a diverged leader is reported, blocks other changes, and is rebuilt", async () => {
+  await test.step("a diverged leader is reported, blocks other changes, and is rebuilt", async () => {
     await diverge(site, "n3", "n1", "first");
     await site.lead("n3", THREE);
     await site.refuses(site.config(["n4", "n2", "n3"]), "S27", /quorate rebuild metadata n3/);
@@ -20,17 +20,17 @@ Deno.test("etcd survives diverged data, damaged data, a dependent unit and a fir
   });
 
   // firewall_test.ts has dependent units and firewalls in the default run.
-  await furtherStep(t, "a member with a dependent unit is not removed", async () => {
+  await furtherStep(test, "a member with a dependent unit is not removed", async () => {
     await addDependent(site, "n2");
     await site.refuses(site.config(["n1", "n3"]), "S29", /patroni\.service/);
   });
 
-  await furtherStep(t, "a dependent unit runs again after its member was rebuilt", async () => {
+  await furtherStep(test, "a dependent unit runs again after its member was rebuilt", async () => {
     await site.prints(three, 0, "rebuild metadata n2");
     await lab.awaits("n2", "systemctl is-active -q patroni");
   });
 
-  await t.step("a member with a damaged database is repaired", async () => {
+  await test.step("a member with a damaged database is repaired", async () => {
     await damage(site, "n1", ZEROED);
     assert.match((await site.quorate(three, "status")).out, /invalid database/);
     await site.reaches(three, ...THREE);
@@ -39,7 +39,7 @@ Deno.test("etcd survives diverged data, damaged data, a dependent unit and a fir
 
   for (const verdict of ["REJECT", "DROP"]) {
     await furtherStep(
-      t,
+      test,
       `a new host whose firewall has ${verdict} for the peer port gets no vote`,
       async () => {
         const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
@@ -50,7 +50,7 @@ Deno.test("etcd survives diverged data, damaged data, a dependent unit and a fir
     );
   }
 
-  await furtherStep(t, "the host joins once its firewall is open", async () => {
+  await furtherStep(test, "the host joins once its firewall is open", async () => {
     await site.applied(site.config([...THREE, "n4"]));
     await site.mustBe(...THREE, "n4");
   });

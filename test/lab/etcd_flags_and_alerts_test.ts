@@ -13,7 +13,7 @@ const three = ["n1", "n2", "n3"];
 
 furtherTest(
   "members that flags configure in part survive their next restart, and come back after a wipe",
-  async (t) => {
+  async (test) => {
     await using site = await Site.up("told", { hosts: 3, etcd: "3.4" });
     const { lab } = site;
     const peers = lab.hosts.map((h) => `${h.name}=http://${h.address}:2380`).join(",");
@@ -36,7 +36,7 @@ systemctl enable -q --now etcd`,
     const env = { ETCD_QUOTA_BACKEND_BYTES: "8589934592", ETCD_HEARTBEAT_INTERVAL: "150" };
     const config = site.config(three, { options: { env } });
 
-    await t.step("settings from flags get no variables, and each member starts again", async () => {
+    await test.step("settings from flags get no variables, and each member starts again", async () => {
       await site.apply(config);
       for (const host of three) {
         await lab.must(host, "grep -q HEARTBEAT_INTERVAL=150 /etc/default/etcd");
@@ -50,7 +50,7 @@ systemctl enable -q --now etcd`,
       await site.mustBeSteady(config, ...three);
     });
 
-    await t.step(
+    await test.step(
       "a variable that was written beside its flag is taken out, also where it has ended a member",
       async () => {
         for (const host of ["n1", "n2"]) {
@@ -62,7 +62,7 @@ systemctl enable -q --now etcd`,
       },
     );
 
-    await t.step("a member that was wiped joins again beside a flag that says otherwise", async () => {
+    await test.step("a member that was wiped joins again beside a flag that says otherwise", async () => {
       await lab.must("n3", `systemctl stop etcd && find ${DATA} -mindepth 1 -delete`);
       await site.converges(config, ...three);
       await lab.must("n3", "grep -q -- --initial-cluster-state=new /etc/default/etcd");
@@ -94,7 +94,7 @@ furtherTest("clients without a certificate are served where the config lets them
 });
 
 /** What `alerts.command` was given, and what the metrics say, run by run. */
-Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert each, one at the end, true metrics", async (t) => {
+Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert each, one at the end, true metrics", async (test) => {
   await using site = await Site.up("alerted", { hosts: 3 });
   const { lab } = site;
   const told = `${lab.dir}/told`;
@@ -127,7 +127,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
 
   assert.deepEqual(await kinds(run(later)), ["change"]);
 
-  await t.step("two of three hosts are locked out, and their members serve", async () => {
+  await test.step("two of three hosts are locked out, and their members serve", async () => {
     for (const host of ["n2", "n3"]) await lab.must(host, "mv /root/.ssh/authorized_keys /root/.ssh/aside");
     assert.deepEqual(await kinds(run(later)), [], "a blip until it has lasted");
     await measured(
@@ -156,7 +156,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     await measured(manageable("n2", 1), manageable("n3", 1));
   });
 
-  await t.step("the cluster refuses writes until a person has typed what the alert says", async () => {
+  await test.step("the cluster refuses writes until a person has typed what the alert says", async () => {
     const raise = `const answer = await fetch("${site.url("n1")}/v3/maintenance/alarm", {
       method: "POST", body: JSON.stringify({ action: "ACTIVATE", alarm: "NOSPACE" })
     });
@@ -174,7 +174,7 @@ Deno.test("locked-out hosts, a NOSPACE alarm and a cut-off manager: one alert ea
     await measured(metric("writes_refused", 0));
   });
 
-  await t.step("the manager has no network", async () => {
+  await test.step("the manager has no network", async () => {
     for (const host of three) await lab.cutManagement(host);
     assert.deepEqual(await kinds(run(later, 3)), []);
     const [message, ...others] = await run(now, 3);

@@ -99,9 +99,9 @@ const OTHER_DATABASE = {
   fault: "BindPaths=/root/zeros:$PWD/member/snap/db",
 };
 
-Deno.test("etcd that cannot see its database keeps its data", async (t) => {
+Deno.test("etcd that cannot see its database keeps its data", async (test) => {
   await using site = await Site.up("false-etcd", { hosts: 3, etcd: "3.5" });
-  await play(t, site, { ...OTHER_DATABASE, damage: `cd member && ${ZEROED}` });
+  await play(test, site, { ...OTHER_DATABASE, damage: `cd member && ${ZEROED}` });
 });
 
 furtherTest("etcd under a limit on file size keeps its data", async () => {
@@ -177,20 +177,20 @@ furtherTest("etcd with damaged data is rebuilt while systemd keeps restarting it
   assert.notEqual(await beside(site, "n3"), "");
 });
 
-furtherTest("ZooKeeper that cannot see its epoch keeps its data", async (t) => {
+furtherTest("ZooKeeper that cannot see its epoch keeps its data", async (test) => {
   await using site = await Ensemble.up("false-zk", 3, "dynamic", "3.8", OPTIONS);
   const file = "version-2/currentEpoch";
-  await play(t, site, { prepare: EMPTY, fault: hidden(file), damage: `: >${file}` });
+  await play(test, site, { prepare: EMPTY, fault: hidden(file), damage: `: >${file}` });
 });
 
-furtherTest("a Ceph monitor that cannot see a file of its store keeps its data", async (t) => {
+furtherTest("a Ceph monitor that cannot see a file of its store keeps its data", async (test) => {
   await using site = await Monitors.up("false-ceph", 3);
   const file = "store.db/CURRENT";
-  await play(t, site, { prepare: EMPTY, fault: hidden(file), damage: `: >$(ls store.db/MANIFEST-*)` });
+  await play(test, site, { prepare: EMPTY, fault: hidden(file), damage: `: >$(ls store.db/MANIFEST-*)` });
 });
 
-furtherTest("a Kafka controller that cannot see its quorum state keeps its data", async (t) => {
+furtherTest("a Kafka controller that cannot see its quorum state keeps its data", async (test) => {
   await using site = await Controllers.up("false-kafka", 3, "4.4");
   const file = "__cluster_metadata-0/quorum-state";
-  await play(t, site, { prepare: EMPTY, fault: hidden(file), damage: `printf '{"leaderId":' >${file}` });
+  await play(test, site, { prepare: EMPTY, fault: hidden(file), damage: `printf '{"leaderId":' >${file}` });
 });

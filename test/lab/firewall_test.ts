@@ -8,7 +8,7 @@ import { furtherStep } from "./scope.ts";
 const DEPENDENT = (needs: string) =>
   `[Unit]\nAfter=${needs}\nRequires=${needs}\n[Service]\nExecStart=/bin/sleep infinity\n`;
 
-Deno.test("a change is refused if a port is blocked, or if it would stop a dependent unit", async (t) => {
+Deno.test("a change is refused if a port is blocked, or if it would stop a dependent unit", async (test) => {
   await provide({ iptables: "a firewall that rejects connections" });
   await using site = await Site.up("network", { hosts: 4 });
   const { lab } = site;
@@ -20,7 +20,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
     assert.equal(code, 0, new TextDecoder().decode(stderr));
   };
 
-  await t.step("a dead member stays until the new node's peer port can be reached", async () => {
+  await test.step("a dead member stays until the new node's peer port can be reached", async () => {
     await firewall("n4", "-A INPUT -p tcp --dport 2380 -j REJECT");
     await lab.must("n3", "systemctl stop etcd");
     const { err } = await site.apply(site.config(["n1", "n2", "n4"]), 3);
@@ -30,7 +30,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
     await site.formed(["n1", "n2", "n3"]);
   });
 
-  await t.step("status and hosts report voters that cannot reach each other", async () => {
+  await test.step("status and hosts report voters that cannot reach each other", async () => {
     const n2 = lab.hosts.find((h) => h.name === "n2")?.address;
     await firewall("n3", `-A INPUT -s ${n2} -p tcp --dport 2380 --syn -j REJECT`);
     const config = site.config(["n1", "n2", "n3"]);
@@ -44,7 +44,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
   });
 
   await furtherStep(
-    t,
+    test,
     "a voter is tested at its recorded endpoint, also if that is not the config's",
     async () => {
       const config = site.config(["n1", "n2", "n3"], { options: { configureMembers: false } });
@@ -78,7 +78,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
     },
   );
 
-  await t.step("a removal that stops other units is refused, and a rebuild starts them again", async () => {
+  await test.step("a removal that stops other units is refused, and a rebuild starts them again", async () => {
     await lab.must("n3", "cat >/etc/systemd/system/patroni.service", { stdin: DEPENDENT("etcd.service") });
     await lab.must("n3", "cat >/etc/systemd/system/pool.service", { stdin: DEPENDENT("patroni.service") });
     await lab.must("n3", "systemctl daemon-reload && systemctl start pool");
@@ -93,7 +93,7 @@ Deno.test("a change is refused if a port is blocked, or if it would stop a depen
     await site.mustBeSteady(config);
   });
 
-  await t.step("a playbook that opens the ports runs before the network is checked", async () => {
+  await test.step("a playbook that opens the ports runs before the network is checked", async () => {
     const config = site.config(["n1", "n2", "n3", "n4"]);
     const withStep = async (name: string, command: string) => {
       await Deno.writeTextFile(

@@ -241,9 +241,9 @@ function spansOf(text: string, who: string): readonly Span[] {
 function stepsOf(who: Manager, events: readonly Event[]): readonly Span[] {
   return events.flatMap((event, index): readonly Span[] => {
     if (event.event !== "stepStarted" || event.command === undefined) return [];
-    const end = events.slice(index).find((e) =>
-      (e.event === "stepDone" || e.event === "stepFailed") && e.run === event.run &&
-      e.step.id === event.step.id
+    const end = events.slice(index).find((entry) =>
+      (entry.event === "stepDone" || entry.event === "stepFailed") && entry.run === event.run &&
+      entry.step.id === event.step.id
     );
     const from = Date.parse(event.time);
     return [{ what: event.step.id, who, from, to: end === undefined ? from : Date.parse(end.time) }];

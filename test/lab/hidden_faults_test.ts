@@ -8,7 +8,7 @@ import { furtherStep, furtherTest } from "./scope.ts";
 
 const PID = "systemctl show -p MainPID --value etcd";
 
-Deno.test("a member is not stopped if it could not start again, and is restarted if it is frozen", async (t) => {
+Deno.test("a member is not stopped if it could not start again, and is restarted if it is frozen", async (test) => {
   await using site = await Site.up("hidden", { hosts: 3 });
   const { lab } = site;
   const policy = { restartAfter: "1s", repairTries: 1 };
@@ -24,26 +24,26 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
   };
   const restore = "cp /root/env /etc/default/etcd";
 
-  await t.step(
+  await test.step(
     "a member is not stopped if etcd would reject a setting",
     refused(/does not start.*heartbeat/is, "echo ETCD_SNAPSHOT_COUNT=heartbeat >>/etc/default/etcd", restore),
   );
-  await t.step(
+  await test.step(
     "a member is not stopped if its log belongs to root",
     refused(/may not use.*\.wal/s, `chown root ${DATA}/member/wal/*.wal`, `chown -R etcd ${DATA}`),
   );
   await furtherStep(
-    t,
+    test,
     "a member is not stopped if its settings are gone",
     refused(/etcd on n\d/, ": >/etc/default/etcd", restore),
   );
   await furtherStep(
-    t,
+    test,
     "a member is not stopped if its binary is not executable",
     refused(/missing or not executable/, "chmod a-x /usr/bin/etcd", "chmod a+x /usr/bin/etcd"),
   );
 
-  await furtherStep(t, "a wrong setting in the config reaches no member", async () => {
+  await furtherStep(test, "a wrong setting in the config reaches no member", async () => {
     const wrong = site.config(THREE, { policy, options: { env: { ETCD_SNAPSHOT_COUNT: "many" } } });
     await site.refuses(wrong, "S12", /does not start/);
     const slow = site.config(THREE, { policy, options: { env: { ETCD_HEARTBEAT_INTERVAL: "500" } } });
@@ -51,7 +51,7 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
     site.config(THREE, { policy });
   });
 
-  await t.step("a frozen member is diagnosed and restarted", async () => {
+  await test.step("a frozen member is diagnosed and restarted", async () => {
     const pid = await lab.must(host, `kill -STOP $(${PID}); ${PID}`);
     assert.match(await site.prints(config, 0, "status"), /a signal has stopped its process/);
     await site.apply(config);
@@ -59,7 +59,7 @@ Deno.test("a member is not stopped if it could not start again, and is restarted
     await site.mustBe(...THREE);
   });
 
-  await furtherStep(t, "a start that has failed too often is tried again on request", async () => {
+  await furtherStep(test, "a start that has failed too often is tried again on request", async () => {
     await lab.must(
       host,
       "cp /etc/default/etcd /root/env; echo ETCD_SNAPSHOT_COUNT=x >>/etc/default/etcd; systemctl stop etcd",

@@ -10,7 +10,8 @@ const knock = async (from: string, to: string): Promise<"greets" | "refuses" | "
   const { code, stderr } = from === "mgmt"
     ? await lab.exec(argv)
     : await lab.on(from, `timeout 1 bash -c '${script}'`);
-  return code === 0 ? "greets" : /refused/.test(stderr) ? "refuses" : "silent";
+  if (code === 0) return "greets";
+  return /refused/.test(stderr) ? "refuses" : "silent";
 };
 
 /** Waits until every one of the ways is as said: on a busy machine an answer may be late. */

@@ -51,13 +51,13 @@ async function without({ lab }: Managed, path: string): Promise<AsyncDisposable>
 const remains = (site: Managed, file: string): Promise<string> =>
   site.lab.must("n4", `cat ${site.dataOn("n4")}.quorate-*-none-none/${file}`);
 
-Deno.test("an etcd node joins only with its credentials, and on a bare directory", async (t) => {
+Deno.test("an etcd node joins only with its credentials, and on a bare directory", async (test) => {
   await using site = await Site.up("needs-etcd", { hosts: 4, etcd: "3.6" });
   await site.formed(THREE);
   const options = await enablePasswords(site);
   const config = site.config(FOUR, { options });
 
-  await t.step("a missing tool, a missing ctlEnv and a port in use are named at once", async () => {
+  await test.step("a missing tool, a missing ctlEnv and a port in use are named at once", async () => {
     await using _tool = await without(site, "$(command -v etcdctl)");
     await using _file = await without(site, options.ctlEnv);
     await using _port = await squat(site, 2380);
@@ -70,13 +70,13 @@ Deno.test("an etcd node joins only with its credentials, and on a bare directory
     );
   });
 
-  await furtherStep(t, "a wrong password is named before the node becomes a learner", async () => {
+  await furtherStep(test, "a wrong password is named before the node becomes a learner", async () => {
     await using _file = await without(site, options.ctlEnv);
     await site.lab.must("n4", `echo ETCDCTL_USER=root:wrong >${options.ctlEnv}`);
     await refusesAll(site, config, /authentication failed/);
   });
 
-  await t.step("a torn database without a log is set aside", async () => {
+  await test.step("a torn database without a log is set aside", async () => {
     await site.lab.must(
       "n4",
       `mkdir -p ${DATA}/member/snap && yes torn | head -c 8192 >${DATA}/member/snap/db && chown -R etcd: ${DATA}`,

@@ -7,7 +7,7 @@ import { furtherTest } from "./scope.ts";
 
 const ELECT = "kafka-run-class.sh org.apache.kafka.tools.LeaderElectionCommand --election-type";
 
-furtherTest("combined nodes gain and lose their votes, and keep their topics", async (t) => {
+furtherTest("combined nodes gain and lose their votes, and keep their topics", async (test) => {
   await using site = await CombinedNodes.up("kafka-comb", 3, "4.4");
   const { lab, unit, data } = site;
   await site.provision("n1", "replica.lag.time.max.ms=5000");
@@ -17,7 +17,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
   assert.ok(await site.note("n1", "kept"));
   const pid = (host: string) => lab.must(host, `systemctl show -p MainPID --value ${unit}`);
 
-  await t.step("a stop that would take a partition offline or below its minimum is refused", async () => {
+  await test.step("a stop that would take a partition offline or below its minimum is refused", async () => {
     await site.topic("single", 1, ["n3"]);
     await site.eventually("n3", "produce single only");
     await site.topic("tight", 2, ["n2", "n3"]);
@@ -28,7 +28,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     assert.equal(await site.revisions(), before);
   });
 
-  await t.step("a broker loses its vote and gets it back, in the same process", async () => {
+  await test.step("a broker loses its vote and gets it back, in the same process", async () => {
     const before = await pid("n3");
     const two = site.config(["n1", "n2"]);
     await site.apply(two);
@@ -38,7 +38,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     assert.equal(await pid("n3"), before);
   });
 
-  await t.step(
+  await test.step(
     "a former voter that had voted for itself starts again, by hand or when it joins",
     async () => {
       const leader = await site.leader(THREE);
@@ -63,7 +63,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     },
   );
 
-  await t.step("a node that has lost only its metadata log keeps its topics", async () => {
+  await test.step("a node that has lost only its metadata log keeps its topics", async () => {
     const before = await site.memberId("n3");
     await lab.must("n3", `systemctl stop ${unit} && rm -r ${data}/__cluster_metadata-0`);
     await site.reaches(config, ...THREE);
@@ -78,7 +78,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     }, 120_000);
   });
 
-  await t.step("a node that has lost all its directories gets the topics from the others", async () => {
+  await test.step("a node that has lost all its directories gets the topics from the others", async () => {
     await site.topic("tight", 2, ["n2", "n3"]);
     await lab.must("n2", `systemctl stop ${unit} && find ${data} /var/lib/topics-? -mindepth 1 -delete`);
     await site.reaches(config, ...THREE);
@@ -86,7 +86,7 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     assert.ok((await site.noted("n2")).has("kept"));
   });
 
-  await t.step("a stop waits for a lagging replica, and is then made", async () => {
+  await test.step("a stop waits for a lagging replica, and is then made", async () => {
     await site.topic("lag", 1, THREE);
     const before = await pid("n1");
     const noFetches = "ipproto tcp dport 9092 blackhole";
@@ -107,14 +107,14 @@ furtherTest("combined nodes gain and lose their votes, and keep their topics", a
     assert.match(await lab.must("n2", `${read} --partition 0 --offset earliest --max-messages 2`), /^kept$/m);
   });
 
-  await t.step("the steps that `rebuild` names bring the node back", async () => {
+  await test.step("the steps that `rebuild` names bring the node back", async () => {
     await lab.must("n1", `mv ${data}/__cluster_metadata-0 /root`);
     await site.exits(config, 0, "maintain n1 --done");
     await site.mustBeSteady(config, ...THREE);
   });
 });
 
-furtherTest("the partitions decide when a combined node stops, and when it returns empty", async (t) => {
+furtherTest("the partitions decide when a combined node stops, and when it returns empty", async (test) => {
   await using site = await CombinedNodes.up("kafka-last", 4, "3.9");
   const { lab, unit, data } = site;
   const first = ["n1", "n2", "n4"];
@@ -122,18 +122,18 @@ furtherTest("the partitions decide when a combined node stops, and when it retur
   const config = site.config(THREE);
   assert.ok(await site.note("n1", "kept"));
 
-  await t.step("a rolling restart checks the replicas before each stop", async () => {
+  await test.step("a rolling restart checks the replicas before each stop", async () => {
     const said = await site.prints(former, 0, "restart metadata -v");
     for (const host of first) assert.match(said, new RegExp(`the other work on ${host} allows a stop`));
     await site.topic("notes", 2, first);
   });
 
-  await t.step("a new node replaces a voter, whose broker keeps running", async () => {
+  await test.step("a new node replaces a voter, whose broker keeps running", async () => {
     await site.reaches(config, ...THREE);
     await site.topic("pair", 1, ["n3", "n4"]);
   });
 
-  await t.step("a broker without a vote is not handed over while a partition needs it", async () => {
+  await test.step("a broker without a vote is not handed over while a partition needs it", async () => {
     await site.topic("voteless", 2, ["n1", "n4"]);
     assert.match(await site.prints(config, 3, "maintain n4 -- true"), /would take voteless-0 below/);
     await lab.must(
@@ -143,7 +143,7 @@ furtherTest("the partitions decide when a combined node stops, and when it retur
     await site.exits(config, 0, "maintain n4 -- true");
   });
 
-  await t.step("a setting on which only the broker fails is taken back", async () => {
+  await test.step("a setting on which only the broker fails is taken back", async () => {
     const wrong = site.config(THREE, {
       options: { settings: { "replica.selector.class": "no.such.Class" } },
     });
@@ -155,7 +155,7 @@ furtherTest("the partitions decide when a combined node stops, and when it retur
     await site.topic("pair", 1, ["n3", "n4"]);
   });
 
-  await t.step("the last in-sync replica neither stops nor returns empty", async () => {
+  await test.step("the last in-sync replica neither stops nor returns empty", async () => {
     await site.eventually("n3", "produce pair both");
     await lab.must("n4", `systemctl stop ${unit}`);
     await site.eventually("n3", "synced pair", "3003");
@@ -175,7 +175,7 @@ furtherTest("the partitions decide when a combined node stops, and when it retur
   });
 });
 
-furtherTest("a broker with SASL and many partitions becomes a voter", async (t) => {
+furtherTest("a broker with SASL and many partitions becomes a voter", async (test) => {
   await using site = await CombinedNodes.up("kafka-role", 3, "4.4");
   const { lab, unit, properties } = site;
   const login =
@@ -210,7 +210,7 @@ furtherTest("a broker with SASL and many partitions becomes a voter", async (t) 
   });
   await site.mustBeSteady(two);
 
-  await t.step(
+  await test.step(
     "a broker that cannot start as a controller runs again with its former properties",
     async () => {
       const fails =
@@ -230,7 +230,7 @@ furtherTest("a broker with SASL and many partitions becomes a voter", async (t) 
     },
   );
 
-  await t.step("it gets its vote, and keeps its directory", async () => {
+  await test.step("it gets its vote, and keeps its directory", async () => {
     const id = await site.memberId("n3");
     await site.apply(config);
     const table = await lab.must(
@@ -241,7 +241,7 @@ furtherTest("a broker with SASL and many partitions becomes a voter", async (t) 
     await site.mustBeSteady(config);
   });
 
-  await t.step("a stop is judged by all partitions", async () => {
+  await test.step("a stop is judged by all partitions", async () => {
     await lab.must(
       "n1",
       `cat >/root/client && kafka-topics.sh --bootstrap-server ${

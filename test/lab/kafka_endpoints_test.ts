@@ -27,7 +27,7 @@ async function recorded(site: Controllers): Promise<readonly string[]> {
   return [...voters.matchAll(/CONTROLLER:\/\/([^:]+):9093/g)].map(([, host = ""]) => host).sort();
 }
 
-furtherTest("the voters of a static quorum keep their endpoints when it becomes dynamic", async (t) => {
+furtherTest("the voters of a static quorum keep their endpoints when it becomes dynamic", async (test) => {
   await using site = await Controllers.up("kafka-ends", 3, "4.4");
   const { lab, unit, data, properties } = site;
   const addresses = THREE.map((host) => site.address(host));
@@ -49,7 +49,7 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
   const dynamic = site.config(THREE, { options: { convertStaticQuorum: true } });
   await site.applied(config);
 
-  await t.step(
+  await test.step(
     "the conversion is refused while a process advertises a name that the others cannot resolve",
     async () => {
       assert.match(
@@ -66,14 +66,14 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
     },
   );
 
-  await t.step("the endpoints stay without controller.quorum.voters", async () => {
+  await test.step("the endpoints stay without controller.quorum.voters", async () => {
     for (const host of THREE) await lab.must(host, `sed -i /^controller.quorum.voters/d ${properties}`);
     await site.exits(dynamic, 0, "restart metadata");
     assert.deepEqual(await recorded(site), addresses);
     await site.mustBeSteady(dynamic, ...THREE);
   });
 
-  await t.step("the leader is not stopped while its followers are recorded at such names", async () => {
+  await test.step("the leader is not stopped while its followers are recorded at such names", async () => {
     const leader = await site.leader(THREE);
     const followers = THREE.filter((host) => host !== leader);
     for (const host of followers) {
@@ -107,7 +107,7 @@ furtherTest("the voters of a static quorum keep their endpoints when it becomes 
 
 furtherTest(
   "combined nodes are repaired and promoted although their certificates have only advertised names",
-  async (t) => {
+  async (test) => {
     await using site = await CombinedNodes.up("kafka-names", 3, "4.4");
     const { lab, unit, data, properties } = site;
     const addresses = THREE.map((host) => site.address(host));
@@ -134,7 +134,7 @@ furtherTest(
     }
     const config = await site.formed(THREE);
 
-    await t.step("a wiped one returns, and advertises its address for the controller", async () => {
+    await test.step("a wiped one returns, and advertises its address for the controller", async () => {
       const host = await site.follower();
       const before = await site.memberId(host);
       await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
@@ -148,7 +148,7 @@ furtherTest(
       assert.deepEqual(await recorded(site), addresses);
     });
 
-    await t.step("a broker that was migrated from ZooKeeper gets a vote", async () => {
+    await test.step("a broker that was migrated from ZooKeeper gets a vote", async () => {
       const host = await site.follower();
       const id = await site.memberId(host);
       await site.formed(THREE.filter((one) => one !== host));

@@ -62,7 +62,7 @@ const write = (site: Controllers, host: string, lines: readonly string[]) =>
   });
 const keep = (site: Controllers, host: string) => site.lab.must(host, `cp ${site.properties} /root/kept`);
 
-furtherTest("a node connects with its own credentials, and says why it cannot", async (t) => {
+furtherTest("a node connects with its own credentials, and says why it cannot", async (test) => {
   await using site = await Controllers.up("kafka-secured", 1, "4.4");
   const { lab, unit, data, properties } = site;
   const address = site.address("n1");
@@ -91,7 +91,7 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
     ],
   };
   for (const [name, lines] of Object.entries(working)) {
-    await t.step(name, async () => {
+    await test.step(name, async () => {
       await write(site, "n1", lines);
       await site.mustBeSteady(config);
     });
@@ -114,13 +114,13 @@ furtherTest("a node connects with its own credentials, and says why it cannot", 
     [/CONTROLLER uses GSSAPI/, "sasl.mechanism.controller.protocol=GSSAPI"],
   ];
   for (const [message, ...lines] of faults) {
-    await t.step(message.source, async () => {
+    await test.step(message.source, async () => {
       await write(site, "n1", lines);
       await mustSay(message);
     });
   }
 
-  await t.step("a broker's listener with SCRAM, and Kafka's own tools", async () => {
+  await test.step("a broker's listener with SCRAM, and Kafka's own tools", async () => {
     const urls = `CONTROLLER://${address}:9093,INSIDE://${address}:9092`;
     const digests = ["256", "512"];
     const scram = (digest: string, password = SECRET) => [

@@ -4,7 +4,7 @@ import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("the properties of controllers follow the config", async (t) => {
+furtherTest("the properties of controllers follow the config", async (test) => {
   await using site = await Controllers.up("kafka-drift", 3, "4.4");
   const { lab, properties, unit } = site;
   const KEY = "num.io.threads";
@@ -17,7 +17,7 @@ furtherTest("the properties of controllers follow the config", async (t) => {
     site.config(members, { options: { settings: { [KEY]: value } } });
   await site.formed(THREE);
 
-  await t.step("a new value restarts each controller", async () => {
+  await test.step("a new value restarts each controller", async () => {
     const before = await pids();
     const config = withValue("3");
     await site.apply(config);
@@ -26,7 +26,7 @@ furtherTest("the properties of controllers follow the config", async (t) => {
     await site.mustBeSteady(config);
   });
 
-  await t.step("a value with which a controller does not start is taken back", async () => {
+  await test.step("a value with which a controller does not start is taken back", async () => {
     await site.apply(
       site.config(THREE, { options: { settings: { [KEY]: "many" } }, policy: { startCheck: false } }),
       1,
@@ -36,7 +36,7 @@ furtherTest("the properties of controllers follow the config", async (t) => {
     await site.converges(withValue("3"), ...THREE);
   });
 
-  await t.step("the bootstrap servers follow the voters without a restart", async () => {
+  await test.step("the bootstrap servers follow the voters without a restart", async () => {
     const before = await pids(TWO);
     const servers = TWO.map((host) => `${site.address(host)}:9093`).join();
     await site.reaches(withValue("3", TWO), ...TWO);
@@ -44,7 +44,7 @@ furtherTest("the properties of controllers follow the config", async (t) => {
     assert.deepEqual(await pids(TWO), before);
   });
 
-  await t.step("the removed controller is no longer registered", async () => {
+  await test.step("the removed controller is no longer registered", async () => {
     const list = `kafka-cluster.sh list-endpoints --bootstrap-controller ${site.address("n1")}:9093`;
     assert.deepEqual((await lab.must("n1", list)).match(/^300\d/gm)?.sort(), ["3001", "3002"]);
   });

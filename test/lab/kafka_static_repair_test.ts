@@ -6,7 +6,7 @@ import { furtherTest } from "./scope.ts";
 
 const CLUSTER = "staticClusterOfKafka0A";
 
-furtherTest("a static voter is repaired after a confirmation", async (t) => {
+furtherTest("a static voter is repaired after a confirmation", async (test) => {
   await using site = await Controllers.up("kafka-repair", 4, "3.9");
   const { lab, unit, data, properties } = site;
   const MOVED = ["n1", "n2", "n4"];
@@ -34,7 +34,7 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
   await site.applied(config);
   assert.ok(await site.note("n1", "kept"));
 
-  await t.step("a wiped leader waits for the confirmation, and keeps its file", async () => {
+  await test.step("a wiped leader waits for the confirmation, and keeps its file", async () => {
     const host = await site.leader(THREE);
     const before = await file(host);
     await lab.must(host, `systemctl stop ${unit} && find ${data} -mindepth 1 -delete`);
@@ -49,7 +49,7 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
     await site.mustBeSteady(config);
   });
 
-  await t.step("a voter with data gets a new copy", async () => {
+  await test.step("a voter with data gets a new copy", async () => {
     const host = await site.follower();
     const id = await site.memberId(host);
     await site.exits(config, 0, `rebuild metadata ${host} --yes`);
@@ -58,7 +58,7 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
   });
 
   const moved = site.config(MOVED, { options: { ids: { n1: "3001", n2: "3002", n3: "3003" } } });
-  await t.step("a bare host takes the id of a lost one, and the others get its address", async () => {
+  await test.step("a bare host takes the id of a lost one, and the others get its address", async () => {
     await lab.kill("n3");
     await site.leader(["n1", "n2"]);
     await site.refuses(site.config(MOVED), "S22", /n4 needs the node\.id of n3/);
@@ -69,7 +69,7 @@ furtherTest("a static voter is repaired after a confirmation", async (t) => {
     for (const host of MOVED) assert.ok((await file(host)).includes(`voters=${list(MOVED)}`), host);
   });
 
-  await t.step("the lost host is fenced if it returns", async () => {
+  await test.step("the lost host is fenced if it returns", async () => {
     await lab.boot("n3");
     await site.applied(moved);
     assert.deepEqual((await site.running()).map(({ name }) => name), MOVED);

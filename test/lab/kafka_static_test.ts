@@ -38,7 +38,7 @@ async function staticQuorum(site: Controllers): Promise<void> {
   await site.leader(THREE);
 }
 
-furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
+furtherTest("a static quorum is kept, upgraded and made dynamic", async (test) => {
   await using site = await Controllers.up("kafka-static", 3, "3.9");
   const { lab, unit, data, properties } = site;
   const TWO = ["n1", "n2"];
@@ -51,7 +51,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
   const options = { installCommands };
   const upgraded = site.config(THREE, { version: "4.4", options });
 
-  await t.step("status, audit, and latches with the ids of the disks", async () => {
+  await test.step("status, audit, and latches with the ids of the disks", async () => {
     await site.applied(config);
     assert.ok(await site.note("n1", "kept"));
     assert.deepEqual(await latches(), await ids());
@@ -60,7 +60,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     await site.mustBeSteady(config);
   });
 
-  await t.step("a crashed leader is started again, and maintenance stops and starts a voter", async () => {
+  await test.step("a crashed leader is started again, and maintenance stops and starts a voter", async () => {
     await lab.must(await site.leader(THREE), `systemctl kill -s KILL ${unit}`);
     await site.applied(config);
     await site.exits(config, 0, "maintain n2");
@@ -69,7 +69,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     assert.ok((await site.noted("n2")).has("kept"));
   });
 
-  await t.step("a removal is refused, and so is a conversion on 3.9", async () => {
+  await test.step("a removal is refused, and so is a conversion on 3.9", async () => {
     await site.refuses(site.config(TWO), "S22", /the quorum is static[^]*convertStaticQuorum/);
     await site.refuses(
       site.config(THREE, { options: { convertStaticQuorum: true } }),
@@ -78,7 +78,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     );
   });
 
-  await t.step(
+  await test.step(
     "a wiped voter is refused, does not start if it is only formatted, and returns on a copy of the log",
     async () => {
       const leader = await site.leader(THREE);
@@ -102,7 +102,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     },
   );
 
-  await t.step("a release that does not start is rolled back, and not tried again", async () => {
+  await test.step("a release that does not start is rolled back, and not tried again", async () => {
     const broken = `cp -a /opt/kafka-4.4.0 /opt/kafka-broken; rm /opt/kafka-broken/libs/kafka-raft-*; ${
       link("broken")
     }`;
@@ -117,7 +117,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     site.forget();
   });
 
-  await t.step("an interrupted upgrade can be given up", async () => {
+  await test.step("an interrupted upgrade can be given up", async () => {
     await site.killApplyAt(upgraded, /"stepDone"[^\n]*"wait-all"/);
     assert.deepEqual((await releases()).sort(), ["3.9.2", "3.9.2", "4.4.0"]);
     await site.applied(
@@ -126,7 +126,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     assert.deepEqual(await releases(), ["3.9.2", "3.9.2", "3.9.2"]);
   });
 
-  await t.step("an upgrade resumes after an installation, and leaves metadata.version alone", async () => {
+  await test.step("an upgrade resumes after an installation, and leaves metadata.version alone", async () => {
     await site.killApplyAt(upgraded, /"stepDone"[^\n]*"install:/);
     await site.applied(upgraded, 400_000);
     assert.deepEqual(await releases(), ["4.4.0", "4.4.0", "4.4.0"]);
@@ -136,7 +136,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     await site.mustBeSteady(upgraded);
   });
 
-  await t.step("an interrupted conversion is finished, with the same ids and processes", async () => {
+  await test.step("an interrupted conversion is finished, with the same ids and processes", async () => {
     const dynamic = site.config(THREE, { options: { convertStaticQuorum: true } });
     const before = [await latches(), await onAll("pgrep -x java")];
     assert.match((await site.quorate(dynamic, "plan")).out, /cannot be undone/);
@@ -151,7 +151,7 @@ furtherTest("a static quorum is kept, upgraded and made dynamic", async (t) => {
     await site.mustBeSteady(dynamic);
   });
 
-  await t.step(
+  await test.step(
     "a wiped voter returns although its file lists voters, and a removed one is reported",
     async () => {
       await site.exits(config, 0, "restart metadata");

@@ -81,7 +81,7 @@ async function race(
   }
 }
 
-furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", async (t) => {
+furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", async (test) => {
   await using site = await Controllers.up("kafka-traps", 3, "4.4");
   const { lab, unit, data, properties } = site;
   const config = await site.formed(THREE);
@@ -106,7 +106,7 @@ furtherTest("Kafka's traps cost neither the quorum nor an acknowledged write", a
     play: (leader: string, follower: string, other: string) => Promise<void>,
   ) =>
     assert.ok(
-      await t.step(name, async () => {
+      await test.step(name, async () => {
         site.forget();
         await site.converges(config, ...THREE);
         const leader = await site.leader(THREE);

@@ -65,7 +65,7 @@ const CERTIFICATES = `
   cd ..; cp ca.pem elsewhere/
   sign elsewhere/server serverAuth,clientAuth IP:127.9.9.9`;
 
-Deno.test("leases work over TLS by address and by name, and faults of their etcd are reported promptly", async (t) => {
+Deno.test("leases work over TLS by address and by name, and faults of their etcd are reported promptly", async (test) => {
   const dir = await Deno.makeTempDir();
   try {
     await sh(CERTIFICATES, [dir]);
@@ -78,7 +78,7 @@ Deno.test("leases work over TLS by address and by name, and faults of their etcd
       return reply.kind === "refused" ? reply.refusal.evidence : reply.kind;
     };
     await using etcd = await etcdUp(`${dir}/data`, dir);
-    await t.step("let in", async () => {
+    await test.step("let in", async () => {
       const byName = etcd.url.replace("127.0.0.1", "localhost");
       for (const url of [etcd.url, byName]) assert.equal(await said({ endpoints: [url], ...ours }), "held");
       const dead = `https://127.0.0.1:${freePort()}`;
@@ -88,7 +88,7 @@ Deno.test("leases work over TLS by address and by name, and faults of their etcd
         "the next endpoint is asked",
       );
     });
-    await t.step("a rejected client gets an error", async () => {
+    await test.step("a rejected client gets an error", async () => {
       const strange = { ...ours, ca: await pem("other/ca.pem") };
       assert.match(
         await said({ endpoints: [etcd.url], ...strange }),
@@ -105,7 +105,7 @@ Deno.test("leases work over TLS by address and by name, and faults of their etcd
         /127\.0\.0\.1 is not in the cert's list: 127\.9\.9\.9/,
       );
     });
-    await t.step(
+    await test.step(
       "a hanging etcd causes a timeout, also for a held lease, and leases work again afterwards",
       async () => {
         const leases = leasesIn({ endpoints: [etcd.url], ...ours }, "a:1");

@@ -83,11 +83,8 @@ class Losses {
   ): Promise<void> {
     const args = ["--yes-lose-writes", ...lost.flatMap((host) => ["--gone", host]), "-o", "json"];
     await using running = this.site.start(this.config, "recover", this.site.service, ...args);
-    const id = step === "wait-quorum"
-      ? step
-      : step === "fence-other"
-      ? `fence:${behind[0]}`
-      : `${step}:${survivor}`;
+    const idOnNode = step === "fence-other" ? `fence:${behind[0]}` : `${step}:${survivor}`;
+    const id = step === "wait-quorum" ? step : idOnNode;
     await running.says(new RegExp(`"event":"stepDone","step":{"id":"${id}"`), 120_000);
     running.kill("SIGKILL");
     await running.exited;

@@ -24,13 +24,13 @@ async function bootCounter(site: Managed, hosts: readonly string[]) {
 
 furtherTest(
   "maintenance, reboots and leadership transfers keep the quorum of three etcd members",
-  async (t) => {
+  async (test) => {
     await using site = await Site.up("maintain", { hosts: 3 });
     const config = await site.formed(THREE);
     const must = commandsOf(site, config);
     const running = async () => (await site.running()).map(({ name }) => name);
 
-    await t.step("leadership moves to the named node, and a reboot takes the leader last", async () => {
+    await test.step("leadership moves to the named node, and a reboot takes the leader last", async () => {
       await must(0, "move-leader", "metadata", "n3");
       await must(0, "move-leader", "metadata", "n1");
       assert.equal(await site.leader(THREE), "n1");
@@ -42,7 +42,7 @@ furtherTest(
       await site.mustBe(...THREE);
     });
 
-    await t.step("a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
+    await test.step("a scheduled shutdown elsewhere, and Ceph OSDs, stop planned work", async () => {
       await site.lab.must(
         "n2",
         "mkdir -p /run/systemd/shutdown /var/lib/ceph/x/osd.1 && touch /run/systemd/shutdown/scheduled",
@@ -52,13 +52,13 @@ furtherTest(
       await site.lab.must("n2", "rm -r /run/systemd/shutdown/scheduled /var/lib/ceph");
     });
 
-    await t.step("a mark expires, and the member is started", async () => {
+    await test.step("a mark expires, and the member is started", async () => {
       await must(0, "maintain", "n3", "--for", "2s");
       await until("the mark expires", async () => /maintenance-expired on n3/.test(await must(0, "plan")));
       await site.reaches(config, ...THREE);
     });
 
-    await t.step("a command runs in between, and may reboot the host or fail", async () => {
+    await test.step("a command runs in between, and may reboot the host or fail", async () => {
       assert.match(await must(0, "maintain", "n1", "--", "systemctl is-active etcd || :"), /^inactive$/m);
       const before = await site.bootId("n1");
       await must(0, "maintain", "n1", "--", "systemctl", "reboot");
@@ -68,7 +68,7 @@ furtherTest(
       await site.mustBe(...THREE);
     });
 
-    await t.step("of five requests at once, from five managers, exactly one succeeds", async () => {
+    await test.step("of five requests at once, from five managers, exactly one succeeds", async () => {
       const nodes = ["n1", "n2", "n3", "n1", "n2"];
       const ends = await Promise.all(
         nodes.map((node) => (site.forget(), site.start(config, "maintain", node).exited)),
@@ -78,7 +78,7 @@ furtherTest(
       await must(0, "maintain", nodes[ends.findIndex(({ code }) => code === 0)]!, "--done");
     });
 
-    await t.step("policy.reboot takes the hosts that ask for it, within its window and once", async () => {
+    await test.step("policy.reboot takes the hosts that ask for it, within its window and once", async () => {
       const boots = await bootCounter(site, THREE);
       const window = (hours: number) =>
         [hours - 1, hours + 1].map((h) => new Date(Date.now() + h * 3_600_000).toISOString().slice(11, 16))
@@ -99,7 +99,7 @@ furtherTest(
       assert.deepEqual(await boots(), [1, 0, 1]);
     });
 
-    await t.step("hosts warns about automatic restarts", async () => {
+    await test.step("hosts warns about automatic restarts", async () => {
       await site.lab.must(
         "n1",
         `mkdir -p /etc/needrestart/conf.d && echo "\\$nrconf{restart} = 'a';" >/etc/needrestart/needrestart.conf`,
@@ -123,7 +123,7 @@ furtherTest(
       assert.deepEqual((await codes())[0], []);
     });
 
-    await t.step("a reboot that is killed at each step reboots no host twice", async () => {
+    await test.step("a reboot that is killed at each step reboots no host twice", async () => {
       const boots = await bootCounter(site, THREE);
       const STEP = /"event":"(?:stepStarted|stepDone|changeDone|runEnded)"/g;
       // Each run gets one event further than the one before it, until a host is finished.
@@ -151,7 +151,7 @@ furtherTest(
       await must(0, "wait");
     });
 
-    await t.step("recover ends the maintenance of the only host that is left", async () => {
+    await test.step("recover ends the maintenance of the only host that is left", async () => {
       await must(0, "maintain", "n2");
       for (const host of ["n1", "n3"]) await site.lab.kill(host);
       const alone = site.config(["n2"], { policy: { deadAfter: "1s" } });

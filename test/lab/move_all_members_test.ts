@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { DATA, Site } from "./kit.ts";
 import { furtherStep } from "./scope.ts";
 
-Deno.test("a config that moves all members is refused, unless it says so", async (t) => {
+Deno.test("a config that moves all members is refused, unless it says so", async (test) => {
   await using site = await Site.up("moves", { hosts: 6 });
   const { lab } = site;
   const before = ["n1", "n2", "n3"];
@@ -15,20 +15,20 @@ Deno.test("a config that moves all members is refused, unless it says so", async
   await site.apply(old);
   await site.put("n1", "kept", "yes");
 
-  await t.step("the old members hold the quorum", async () => {
+  await test.step("the old members hold the quorum", async () => {
     await site.refuses(moved, "S10", /keeps none of the current members \((n[123](, )?){3}\)/);
     site.forget();
     await site.refuses(moved, "S10", /keeps none of the current members \((n[123](, )?){3}\)/);
   });
 
-  await furtherStep(t, "the old members are unknown to all that Quorate left", async () => {
+  await furtherStep(test, "the old members are unknown to all that Quorate left", async () => {
     site.forget();
     for (const host of before) await lab.must(host, "rm -r /var/lib/quorate");
     await site.refuses(moved, "S1", /already answers on n1, n2, n3/);
     await site.apply(old);
   });
 
-  await furtherStep(t, "the old members are stopped", async () => {
+  await furtherStep(test, "the old members are stopped", async () => {
     for (const host of before) await lab.must(host, "systemctl stop etcd");
     site.forget();
     await site.refuses(moved, "S1", /n1 was member/);
@@ -38,7 +38,7 @@ Deno.test("a config that moves all members is refused, unless it says so", async
     await site.reaches(old, ...before);
   });
 
-  await t.step("with moveAll, the members move one by one and keep the keys", async () => {
+  await test.step("with moveAll, the members move one by one and keep the keys", async () => {
     const all = site.config(after, { policy: { moveAll: true } });
     await site.converges(all, ...after);
     assert.equal(await site.get("n6", "kept"), "yes");

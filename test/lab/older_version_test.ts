@@ -25,7 +25,7 @@ async function wipeAll(site: Managed): Promise<void> {
   await Promise.all(THREE.map((host) => wipe(site, host)));
 }
 
-furtherTest("etcd under watch is upgraded from the older version, and rolled back", async (t) => {
+furtherTest("etcd under watch is upgraded from the older version, and rolled back", async (test) => {
   const { older, current } = await executables();
   await using site = await Site.up("older-etcd", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
@@ -190,7 +190,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     },
   };
   // Each step needs the result of the one before.
-  for (const [name, step] of Object.entries(steps)) if (!await t.step(name, step)) break;
+  for (const [name, step] of Object.entries(steps)) if (!await test.step(name, step)) break;
 });
 
 const others: Readonly<Record<string, () => Promise<Managed>>> = {

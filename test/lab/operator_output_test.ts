@@ -7,7 +7,7 @@ import { inFolder } from "../files/cli/run.ts";
 import { Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("the output guides an operator through a dead host and a lost quorum", async (t) => {
+furtherTest("the output guides an operator through a dead host and a lost quorum", async (test) => {
   await using site = await Site.up("operator", { hosts: 4 });
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;
@@ -31,13 +31,13 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
     JSON.parse((await Deno.readTextFile(alerts)).trim().split("\n").at(-1) ?? "").text;
   const [three, other] = [await configOf("n1", "n2", "n3"), await configOf("n1", "n2", "n4")];
 
-  await t.step("status has the size, the lag and the uptime of each member", async () => {
+  await test.step("status has the size, the lag and the uptime of each member", async () => {
     await site.apply(three);
     const rows = /^ {2}n\d +[\d.]+ +(leader|voter) +healthy +3\S+ +\d+Ki\/2\.0Gi +\d+ +\d+[sm]$/gm;
     assert.equal((await printed(0, three, "status", "--check")).match(rows)?.length, 3);
   });
 
-  await t.step("a command that works in a shell fails under the restrictions of the timer", async () => {
+  await test.step("a command that works in a shell fails under the restrictions of the timer", async () => {
     const schedule = { program: ["/bin/true"], config: "/etc/q.yaml", state: "/var/lib/q", everyMs: 60_000 };
     for (
       const { path, text } of units({ ...schedule, limitMs: 60_000, unpacks: false, writes: ["/srv/a b"] })
@@ -56,7 +56,7 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
     assert.equal(await lab.must("n4", "cat '/srv/a b/notify'"), "sent");
   });
 
-  await t.step("a dead host is named with the margin, and its replacement has a short plan", async () => {
+  await test.step("a dead host is named with the margin, and its replacement has a short plan", async () => {
     await lab.kill("n3");
     await site.serving("n1");
     const down = /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. Next: .*n3/;
@@ -70,7 +70,7 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
     assert.doesNotMatch(await printed(0, other, "apply"), /register-learner|not: /);
   });
 
-  await t.step("a recovery ends with success, on the screen and as an alert", async () => {
+  await test.step("a recovery ends with success, on the screen and as an alert", async () => {
     await Promise.all(["n2", "n4"].map((host) => lab.kill(host)));
     const gone = ["n2", "n3", "n4"].flatMap((host) => ["--gone", host]);
     const { code, err } = await (async () => {

@@ -7,7 +7,7 @@ import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("etcd: the installer's file is never edited, and never starts a wiped member", async (t) => {
+furtherTest("etcd: the installer's file is never edited, and never starts a wiped member", async (test) => {
   await using site = await Site.up("owner-etcd", { hosts: 3 });
   const { lab } = site;
   const file = "/etc/default/etcd";
@@ -37,7 +37,7 @@ ETCD_MAX_WALS=6
     await lab.must(host, `systemctl stop etcd; ! ls ${DATA}/member/wal/*.wal`);
   };
 
-  await t.step("adoption, a backup, a restart and a repair", async () => {
+  await test.step("adoption, a backup, a restart and a repair", async () => {
     const before = await stamps();
     await site.apply(config);
     await site.exits(config, 0, "backup metadata");
@@ -52,7 +52,7 @@ ETCD_MAX_WALS=6
     await site.mustBeSteady(config);
   });
 
-  await t.step("a file that an earlier release sealed is restored, and stays so", async () => {
+  await test.step("a file that an earlier release sealed is restored, and stays so", async () => {
     await lab.must(
       "n2",
       `sed -i 's/=new$/=existing/; /^ETCD_INITIAL_CLUSTER=/s|=.*|=kv-n2=${url("n2", 2380)}|' ${file}`,
@@ -62,7 +62,7 @@ ETCD_MAX_WALS=6
     await site.mustBeSteady(config);
   });
 
-  await t.step("a setting that the installer reverts twice stays with the installer", async () => {
+  await test.step("a setting that the installer reverts twice stays with the installer", async () => {
     const other = site.config(THREE, { options: { env: { ETCD_MAX_WALS: "7" } } });
     assert.match(await site.prints(other, 0, "plan"), /Ansible generates[^]*ETCD_MAX_WALS=7/);
     for (const _ of [1, 2]) {
@@ -74,7 +74,7 @@ ETCD_MAX_WALS=6
     await site.apply(config);
   });
 
-  await t.step("a repair seals the file of a member whose guard has no effect", async () => {
+  await test.step("a repair seals the file of a member whose guard has no effect", async () => {
     const reset = `${drops}/zzz-site.conf`;
     const kept = site.config(THREE, { options: { configureMembers: false } });
     await lab.must(
@@ -88,7 +88,7 @@ ETCD_MAX_WALS=6
     await install("n1");
   });
 
-  await t.step("in the middle of a repair, a wiped member forms no cluster either", async () => {
+  await test.step("in the middle of a repair, a wiped member forms no cluster either", async () => {
     await lab.must("n3", "systemctl stop etcd");
     await lab.wipe("n3", DATA);
     // The first start passes the guard's removal, and then hangs.
@@ -112,12 +112,14 @@ ETCD_MAX_WALS=6
   });
 });
 
-furtherTest("static ZooKeeper: a repair edits nothing, and an empty server still has no vote", async (t) => {
-  await using site = await TheirZooKeeper.up("owner-zk", 3);
-  const { lab } = site;
-  const file = "/etc/zk/zoo.cfg";
-  const drops = "/etc/systemd/system/zk.service.d";
-  const template = `# Ansible managed
+furtherTest(
+  "static ZooKeeper: a repair edits nothing, and an empty server still has no vote",
+  async (test) => {
+    await using site = await TheirZooKeeper.up("owner-zk", 3);
+    const { lab } = site;
+    const file = "/etc/zk/zoo.cfg";
+    const drops = "/etc/systemd/system/zk.service.d";
+    const template = `# Ansible managed
 dataDir = /srv/zk
 clientPort=2181
 ${THREE.map((host, i) => `server.${i + 1}=${site.address(host)}:2888:3888`).join("\n")}
@@ -127,51 +129,55 @@ syncLimit=30
 preAllocSize=64
 admin.enableServer=false
 4lw.commands.whitelist=srvr, conf`;
-  const java =
-    `/usr/bin/java -Xmx96m ${SMALL_JVM} -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar ` +
-    `org.apache.zookeeper.server.quorum.QuorumPeerMain ${file}`;
-  await Promise.all(THREE.map((host, index) =>
-    lab.must(
-      host,
-      `install -d -o zookeeper /srv/zk /etc/zk; echo ${index + 1} >/srv/zk/myid; cat >${file}
+    const java =
+      `/usr/bin/java -Xmx96m ${SMALL_JVM} -cp /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar ` +
+      `org.apache.zookeeper.server.quorum.QuorumPeerMain ${file}`;
+    await Promise.all(THREE.map((host, index) =>
+      lab.must(
+        host,
+        `install -d -o zookeeper /srv/zk /etc/zk; echo ${index + 1} >/srv/zk/myid; cat >${file}
       printf '%s\\n' '[Service]' User=zookeeper 'ExecStart=${
-        host === "n2" ? "/usr/bin/env -i " : ""
-      }${java}' SuccessExitStatus=143 \\
+          host === "n2" ? "/usr/bin/env -i " : ""
+        }${java}' SuccessExitStatus=143 \\
         '[Install]' WantedBy=multi-user.target >/etc/systemd/system/zk.service
       systemctl daemon-reload; systemctl -q enable --now zk`,
-      { stdin: template },
-    )
-  ));
-  await zkServe(lab, ...THREE);
-  assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
-  const { err } = await site.exits(0, "init -v --from n1");
-  const said = err.replace(/\s+/g, " ");
-  assert.match(said, /Ansible generates .etc.zk.zoo.cfg on n1, n2, n3/);
-  assert.match(said, /has spaces[^:]*: 4lw.commands.whitelist/);
-  assert.match(await Deno.readTextFile(site.config), /configureMembers: false/);
-  assert.match((await site.quorate("audit")).out, /Ansible generates/);
-  await site.edit(...THREE);
-  await site.apply();
-  const sums = () => lab.each(THREE, `sha256sum ${file}`);
-  const before = await sums();
+        { stdin: template },
+      )
+    ));
+    await zkServe(lab, ...THREE);
+    assert.match(await site.shell("n1", 'create /kept "from the start"'), /Created/);
+    const { err } = await site.exits(0, "init -v --from n1");
+    const said = err.replace(/\s+/g, " ");
+    assert.match(said, /Ansible generates .etc.zk.zoo.cfg on n1, n2, n3/);
+    assert.match(said, /has spaces[^:]*: 4lw.commands.whitelist/);
+    assert.match(await Deno.readTextFile(site.config), /configureMembers: false/);
+    assert.match((await site.quorate("audit")).out, /Ansible generates/);
+    await site.edit(...THREE);
+    await site.apply();
+    const sums = () => lab.each(THREE, `sha256sum ${file}`);
+    const before = await sums();
 
-  for (
-    const [host, how] of [["n3", "a drop-in"], ["n2", "a line, where the unit passes no variables"]] as const
-  ) {
-    await t.step(how, async () => {
-      const stamp = await lab.must(host, `stat -c '%i %y' ${file}`);
-      await lab.must(host, "systemctl stop zk; rm -r /srv/zk/*");
-      await site.apply();
-      await lab.must(host, "journalctl -u zk -o cat | grep -q 'empty data tree, setting zxid to -1'");
-      assert.deepEqual(await sums(), before);
-      assert.equal(await lab.must(host, `stat -c '%i %y' ${file}`) === stamp, host === "n3");
-      assert.equal(await lab.must(host, `ls ${drops}`), "zz-quorate-guard.conf");
-      assert.match(await site.shell(host, "get /kept"), /from the start/);
-    });
-  }
-});
+    for (
+      const [host, how] of [["n3", "a drop-in"], [
+        "n2",
+        "a line, where the unit passes no variables",
+      ]] as const
+    ) {
+      await test.step(how, async () => {
+        const stamp = await lab.must(host, `stat -c '%i %y' ${file}`);
+        await lab.must(host, "systemctl stop zk; rm -r /srv/zk/*");
+        await site.apply();
+        await lab.must(host, "journalctl -u zk -o cat | grep -q 'empty data tree, setting zxid to -1'");
+        assert.deepEqual(await sums(), before);
+        assert.equal(await lab.must(host, `stat -c '%i %y' ${file}`) === stamp, host === "n3");
+        assert.equal(await lab.must(host, `ls ${drops}`), "zz-quorate-guard.conf");
+        assert.match(await site.shell(host, "get /kept"), /from the start/);
+      });
+    }
+  },
+);
 
-furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later unit wins", async (t) => {
+furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later unit wins", async (test) => {
   await using site = await Controllers.up("owner-kafka", 3, "4.4");
   const { lab, properties, unit } = site;
   const config = await site.formed(THREE);
@@ -184,14 +190,14 @@ furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later u
   );
   const isUnchanged = () => lab.each(THREE, `cmp /root/template ${properties}`);
 
-  await t.step("a repair", async () => {
+  await test.step("a repair", async () => {
     await lab.must("n3", `systemctl stop ${unit}`);
     await lab.wipe("n3", site.data);
     await site.converges(config, ...THREE);
     await isUnchanged();
   });
 
-  await t.step("another node.id, before and after a restart", async () => {
+  await test.step("another node.id, before and after a restart", async () => {
     const renumber = `sed -i 's/^node.id=.*/node.id=3009/' ${properties}`;
     await lab.must("n3", renumber);
     assert.match(await site.prints(config, 0, "plan"), /node\.id: 3009 → 3003/);
@@ -204,7 +210,7 @@ furtherTest("Kafka: a repair edits nothing, a changed id is drift, and a later u
     await site.refuses(config, "S8", /node\.id on n3 was reverted twice[^]*3003[^]*3009/);
   });
 
-  await t.step("an installer's unit replaces Quorate's, wherever it is put", async () => {
+  await test.step("an installer's unit replaces Quorate's, wherever it is put", async () => {
     for (const folder of ["/lib", "/usr/local/lib", "/etc"]) {
       const shown = await lab.must(
         "n3",

@@ -50,15 +50,15 @@ async function addWhileThirdIsSilent(
   await writer.judged(["n1"]);
 }
 
-furtherTest("an add keeps the quorum while the third member is silent, on etcd 3.5", async (t) => {
+furtherTest("an add keeps the quorum while the third member is silent, on etcd 3.5", async (test) => {
   await using site = await Site.up("partition35", { hosts: 4, etcd: "3.5" });
   // etcd takes a member for connected until five seconds have passed.
-  await addWhileThirdIsSilent(site, t, [[5, "cut"], [8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [
+  await addWhileThirdIsSilent(site, test, [[5, "cut"], [8, "isolate"], [0, "cut"], [2, "cut"], [12, "cut"], [
     30,
     "cut",
   ]]);
 
-  await t.step("the control: etcd itself accepts the add that costs the quorum", async () => {
+  await test.step("the control: etcd itself accepts the add that costs the quorum", async () => {
     await site.applied(site.config(["n1", "n2", "n3"]));
     await site.lab.cut("n3");
     // Within about five seconds of a connection etcd refuses every change, so it is asked again like by any operator.
@@ -71,7 +71,10 @@ furtherTest("an add keeps the quorum while the third member is silent, on etcd 3
   });
 });
 
-furtherTest("an add keeps the quorum while the third member is silent, on Debian's etcd 3.4", async (t) => {
-  await using site = await Site.up("partition34", { hosts: 4, etcd: "3.4" });
-  await addWhileThirdIsSilent(site, t, [[0, "cut"], [5, "cut"]]);
-});
+furtherTest(
+  "an add keeps the quorum while the third member is silent, on Debian's etcd 3.4",
+  async (test) => {
+    await using site = await Site.up("partition34", { hosts: 4, etcd: "3.4" });
+    await addWhileThirdIsSilent(site, test, [[0, "cut"], [5, "cut"]]);
+  },
+);

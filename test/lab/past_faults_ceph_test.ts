@@ -13,7 +13,7 @@ const BEHIND = `LD_PRELOAD=${LIBRARY} FAKETIME=-30 FAKETIME_DONT_FAKE_MONOTONIC=
   "FAKETIME_FORCE_MONOTONIC_FIX=0 FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1";
 const CLOCK = "/etc/systemd/system/ceph-mon@.service.d/clock.conf";
 
-furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", async (t) => {
+furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", async (test) => {
   await provide({ libfaketime: "gives a host's programs another time" });
   await using site = await Monitors.up("past-faults", 4);
   const { lab } = site;
@@ -28,13 +28,13 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", 
     return said;
   };
 
-  await t.step("an idle cluster is proven", async () => {
+  await test.step("an idle cluster is proven", async () => {
     await new Promise((resolve) => setTimeout(resolve, 10_000));
     assert.doesNotMatch(await site.prints(config, 0, "status"), /unproven/);
   });
 
   // https://dev.to/kkadzielawa/post-mortem-diagnosing-and-fixing-ceph-quorum-breakdown-time-drift-in-a-hybrid-proxmox-ve-cluster-3d3d
-  await t.step("the leader's clock is behind: the others do not count, and are not blamed", async () => {
+  await test.step("the leader's clock is behind: the others do not count, and are not blamed", async () => {
     const leader = await site.leader(THREE);
     const [peon = ""] = THREE.filter((host) => host !== leader);
     const library = (await sh("ls /usr/lib/*/faketime/libfaketimeMT.so.1")).trim();
@@ -56,7 +56,7 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", 
   });
 
   // https://github.com/ceph/ceph-ansible/issues/4634
-  await t.step("a monitor that was added by hand with another key says why it does not join", async () => {
+  await test.step("a monitor that was added by hand with another key says why it does not join", async () => {
     await ceph(lab, "n1", "mon getmap -o /tmp/map");
     const map = await lab.must("n1", "base64 -w 0 /tmp/map");
     await lab.must(
@@ -72,7 +72,7 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", 
     await lab.must("n4", `systemctl stop ceph-mon@n4; rm -r ${dataOf("n4")}`);
   });
 
-  await t.step("a host name as the address of a new monitor is named", async () => {
+  await test.step("a host name as the address of a new monitor is named", async () => {
     const path = site.config([...THREE, "n4"]);
     editConfig(path, (_, all) => all.nodes.n4.address = "n4");
     const { code, out, err } = await site.quorate(path, "apply");
@@ -81,7 +81,7 @@ furtherTest("Ceph: a wrong clock, a failed join and a full disk are diagnosed", 
     await site.mustBe(...THREE);
   });
 
-  await t.step("the diagnosis names the directory on a full disk", async () => {
+  await test.step("the diagnosis names the directory on a full disk", async () => {
     const host = await site.follower();
     const data = dataOf(host);
     await lab.on(

@@ -10,14 +10,14 @@ import { DATA, Ensemble } from "./zookeeper_kit.ts";
 
 const DROP_INS = "/etc/systemd/system/etcd.service.d";
 
-furtherTest("etcd: a crash loop and the certificates of another host are detected", async (t) => {
+furtherTest("etcd: a crash loop and the certificates of another host are detected", async (test) => {
   await using site = await Site.up("past-faults", { hosts: 3, tls: true });
   const { lab } = site;
   const config = await site.formed(THREE);
   const status = async (): Promise<string> => (await site.quorate(config, "status")).out;
 
   // https://github.com/bitnami/containers/issues/80381
-  await t.step("a member that serves for a moment between its crashes never counts", async () => {
+  await test.step("a member that serves for a moment between its crashes never counts", async () => {
     assert.match(await status(), /tolerates 1 failure/);
     const host = await site.follower();
     await lab.must(
@@ -32,7 +32,7 @@ furtherTest("etcd: a crash loop and the certificates of another host are detecte
   });
 
   // https://github.com/kubernetes/kubernetes/issues/118216
-  await t.step("copied certificates are named although no member is healthy", async () => {
+  await test.step("copied certificates are named although no member is healthy", async () => {
     const copies = await lab.must("n1", "tar -C /etc/etcd/tls -c peer.crt peer.key | base64 -w 0");
     await lab.each(["n2", "n3"], `echo ${copies} | base64 -d | tar -C /etc/etcd/tls -x`);
     await lab.each(THREE, "systemctl kill -s KILL etcd; systemctl restart --no-block etcd");
@@ -45,7 +45,7 @@ const LOG = "/srv/txnlog";
 
 furtherTest(
   "ZooKeeper: a crash loop, a chown, a loopback name and a full log disk are detected",
-  async (t) => {
+  async (test) => {
     await using site = await Ensemble.up("past-faults", 3, "static", "3.8", { dataLogDir: LOG });
     const { lab } = site;
     await lab.each(THREE, `mkdir -p ${LOG} && mount -t tmpfs -o size=16m,mode=755 log ${LOG}`);
@@ -67,7 +67,7 @@ furtherTest(
     };
 
     // https://issues.apache.org/jira/browse/ZOOKEEPER-2561
-    await t.step(
+    await test.step(
       "a server that serves for a moment between its crashes never counts",
       () =>
         mustNotCountCrashLoop(
@@ -78,14 +78,14 @@ furtherTest(
     );
 
     // https://github.com/TOSIT-IO/tdp-collection/issues/754
-    await t.step("a server that writes only through its open files does not count", async () => {
+    await test.step("a server that writes only through its open files does not count", async () => {
       const host = await site.follower();
       await lab.must(host, `chown -R root: ${DATA} ${LOG}`);
       await mustNotCount(1).finally(() => lab.must(host, `chown -R zookeeper: ${DATA} ${LOG}`));
       await counts();
     });
 
-    await t.step("a server whose directory is read-only does not count", async () => {
+    await test.step("a server whose directory is read-only does not count", async () => {
       const host = await site.follower();
       const epochs = `${DATA}/version-2`;
       const inUnit = "nsenter -m -t $(systemctl show -p MainPID --value zookeeper)";
@@ -95,7 +95,7 @@ furtherTest(
     });
 
     // https://github.com/confluentinc/cp-ansible/issues/263
-    await t.step("a server that listens on its loopback name", async () => {
+    await test.step("a server that listens on its loopback name", async () => {
       const host = await site.follower();
       const address = site.address(host);
       await lab.must(
@@ -115,7 +115,7 @@ furtherTest(
     });
 
     // https://github.com/soabase/exhibitor/issues/131
-    await t.step("a server whose log disk is full does not count", async () => {
+    await test.step("a server whose log disk is full does not count", async () => {
       const host = await site.follower();
       const others = THREE.filter((name) => name !== host);
       await lab.on(host, `cat /dev/zero >${LOG}/filler`);

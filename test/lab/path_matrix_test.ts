@@ -8,7 +8,7 @@ import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("status shows the faults of the paths between members", async (t) => {
+furtherTest("status shows the faults of the paths between members", async (test) => {
   await provide({
     iptables: "a firewall that drops packets",
     "iputils-ping": "the probe where UDP is dropped",
@@ -31,13 +31,13 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     cells.flatMap((cell) => faultOf(cell) ? [`${cell.from}>${cell.to} ${faultOf(cell)}`] : []);
   const firstFinding = (matrix: PathMatrix) => pathFindings(matrix, "n3")[0]?.text ?? "";
 
-  await t.step("a healthy network has no fault", async () => {
+  await test.step("a healthy network has no fault", async () => {
     const { out } = await site.quorate(config, "status", "-v");
     assert.match(out, new RegExp(`from n1 +${n1} +${n2} ok \\(1500 B\\) +${n3} ok \\(1500 B\\)`));
     assert.doesNotMatch(out, /^ +network /m);
   });
 
-  await t.step("an MTU black hole is named, and lowers the margin", async () => {
+  await test.step("an MTU black hole is named, and lowers the margin", async () => {
     await inNetworkOf("n3", `iptables -A INPUT -s ${n1},${n2} -m length --length 1493:1500 -j DROP`);
     const { out } = await site.quorate(config, "status");
     assert.doesNotMatch(out, /tolerates 1 failure/);
@@ -45,7 +45,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     assert.doesNotMatch(out, /bytes from n3/);
   });
 
-  await t.step("a lower MTU that the host knows is no fault", async () => {
+  await test.step("a lower MTU that the host knows is no fault", async () => {
     await inNetworkOf("n3", "ip link set eth0 mtu 1400");
     const matrix = await measure();
     assert.deepEqual(faultsIn(matrix), []);
@@ -54,7 +54,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     await inNetworkOf("n3", "ip link set eth0 mtu 1500");
   });
 
-  await t.step("a firewall that drops UDP and large pings is no fault", async () => {
+  await test.step("a firewall that drops UDP and large pings is no fault", async () => {
     await inNetworkOf("n3", "iptables -A INPUT -p udp -j DROP");
     await inNetworkOf("n3", "iptables -A INPUT -p icmp -m length --length 1025:65535 -j DROP");
     const matrix = await measure();
@@ -65,7 +65,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     await inNetworkOf("n3", "iptables -F INPUT");
   });
 
-  await t.step("a firewall that drops the probes gives unknown, not a fault", async () => {
+  await test.step("a firewall that drops the probes gives unknown, not a fault", async () => {
     await inNetworkOf("n3", "iptables -A INPUT ! -p tcp -j DROP");
     const matrix = await measure();
     assert.deepEqual(faultsIn(matrix), []);
@@ -73,7 +73,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     await inNetworkOf("n3", "iptables -F INPUT");
   });
 
-  await t.step(
+  await test.step(
     "a planned stop needs paths that carry large TCP segments, even if only TCP passes",
     async () => {
       await inNetworkOf("n3", "iptables -A INPUT ! -p tcp -j DROP");
@@ -88,14 +88,14 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     },
   );
 
-  await t.step("a stopped member is no fault of the network", async () => {
+  await test.step("a stopped member is no fault of the network", async () => {
     await lab.must("n3", "systemctl stop etcd");
     const matrix = await measure();
     assert.deepEqual(faultsIn(matrix), []);
     assert.deepEqual(matrix.cells[2]?.ports.map(({ state }) => state), ["closed", "closed"]);
   });
 
-  await t.step("a one-way filter is found while the member is down", async () => {
+  await test.step("a one-way filter is found while the member is down", async () => {
     await inNetworkOf("n3", `iptables -A INPUT -s ${n2} -p tcp --syn --dport 2380 -j DROP`);
     const matrix = await measure();
     assert.deepEqual(faultsIn(matrix), ["n2>n3 blocked"]);
@@ -106,7 +106,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     await inNetworkOf("n3", "iptables -F INPUT");
   });
 
-  await t.step("a missing route and a blackhole route are named", async () => {
+  await test.step("a missing route and a blackhole route are named", async () => {
     await inNetworkOf("n3", `ip route add blackhole ${n1}`);
     await inNetworkOf("n3", `ip route add throw ${n2}`);
     assert.deepEqual(pathFindings(await measure(), "n3").map(({ text }) => text), [
@@ -116,7 +116,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     await inNetworkOf("n3", `ip route del ${n2}`);
   });
 
-  await t.step("a name that resolves to another member on one host is named", async () => {
+  await test.step("a name that resolves to another member on one host is named", async () => {
     await lab.must(
       "n3",
       `sed 's/^.* n1$/${n2} n1/' /etc/hosts >/root/hosts; mount --bind /root/hosts /etc/hosts`,
@@ -129,7 +129,7 @@ furtherTest("status shows the faults of the paths between members", async (t) =>
     );
   });
 
-  await t.step("the paths from a dead host are unknown", async () => {
+  await test.step("the paths from a dead host are unknown", async () => {
     await lab.kill("n3");
     const fromDead = (await measure()).cells.filter(({ from }) => from === "n3");
     assert.deepEqual(fromDead.map(faultOf), [undefined, undefined, undefined]);

@@ -18,7 +18,7 @@ const messagesIn = (text: string): readonly Message[] =>
 const gist = (all: readonly Message[]): readonly string[] =>
   all.map(({ kind, protection }) => `${kind} ${protection ?? "service"}`);
 
-Deno.test("a protection that stops working is an incident of its own", async (t) => {
+Deno.test("a protection that stops working is an incident of its own", async (test) => {
   await using site = await Site.up("protections", { hosts: long ? 5 : 4 });
   const { lab } = site;
   const log = `${lab.dir}/alerts`;
@@ -72,7 +72,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
     assert.notEqual(brokenMetric(protection), "1");
   };
 
-  await t.step("working protections send nothing", async () => {
+  await test.step("working protections send nothing", async () => {
     assert.deepEqual([await alertsOf(1), brokenMetric("spares"), metric("quorate_spares_ready")], [
       [],
       "0",
@@ -82,7 +82,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
   });
 
   await furtherStep(
-    t,
+    test,
     "a dead spare and a missing CA neither hide nor resolve each other",
     () =>
       incident(
@@ -109,7 +109,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
       ),
   );
 
-  await furtherStep(t, "a CA key that cannot be used is found before a renewal needs it", () => {
+  await furtherStep(test, "a CA key that cannot be used is found before a renewal needs it", () => {
     const key = `${lab.dir}/pki/ca.key`;
     return incident(
       "ca",
@@ -120,7 +120,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
   });
 
   await furtherStep(
-    t,
+    test,
     "a readiness check that fails",
     () =>
       incident("readiness", /repair would fail on n3: .*notes\.txt/, async () => {
@@ -131,7 +131,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
   );
 
   await furtherStep(
-    t,
+    test,
     "a client certificate that has expired, until it is no longer tracked",
     () =>
       incident("clientCertificates", /the client certificate app expired/, async () => {
@@ -149,7 +149,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
       }),
   );
 
-  await furtherStep(t, "a copy that fails", async () => {
+  await furtherStep(test, "a copy that fails", async () => {
     const copies = `${lab.dir}/copies`;
     await incident("copies", /the copy to \S+ failed/, async () => {
       await Deno.writeTextFile(copies, "");
@@ -162,7 +162,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
     editConfig(config, (service) => delete service.policy.backup);
   });
 
-  await furtherStep(t, "the alert for a failed start quotes the service's error", async () => {
+  await furtherStep(test, "the alert for a failed start quotes the service's error", async () => {
     await lab.must(
       "n3",
       `systemctl stop etcd; systemd-run -q --unit=other perl -MIO::Socket::INET -e \\
@@ -176,12 +176,12 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
   });
 
   await furtherStep(
-    t,
+    test,
     "an installed scheduler that stops, or cannot write its metrics",
     () => installed(site, config),
   );
 
-  await t.step("the wait for a spare needs nobody, and the dead host is one message", async () => {
+  await test.step("the wait for a spare needs nobody, and the dead host is one message", async () => {
     await lab.kill("n2");
     await until("n2 counts as down", async () => {
       assert.deepEqual(await alertsOf(1), []);
@@ -207,7 +207,7 @@ Deno.test("a protection that stops working is an incident of its own", async (t)
     }]]);
   });
 
-  await furtherStep(t, "the incident ends when the replaced host is back", async () => {
+  await furtherStep(test, "the incident ends when the replaced host is back", async () => {
     await lab.boot("n2");
     await until("n2 is a spare", async () => gist(await alertsOf(1)).includes("recovery spares"), LIMIT_MS);
     assert.match(await status(0), /^ {2}spares +n2 ready$/m);

@@ -55,14 +55,14 @@ async function missing(site: Site, writer: Writer, host: string) {
   return { lost, first };
 }
 
-Deno.test("recover survives the loss of two of three hosts, which then rejoin one by one (etcd 3.4)", async (t) => {
+Deno.test("recover survives the loss of two of three hosts, which then rejoin one by one (etcd 3.4)", async (test) => {
   const { site, config } = await up("rc34", 3, "3.4");
   await using _site = site;
   const { lab } = site;
   await using writer = await site.driver.writer();
   await writer.goesOn("at first");
 
-  await t.step(
+  await test.step(
     "recover changes nothing until exactly the lost hosts are declared gone",
     async () => {
       await lab.kill("n2");
@@ -81,7 +81,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
   );
 
   await furtherStep(
-    t,
+    test,
     "a host that returns before the commit brings back the old cluster without loss",
     async () => {
       await killedAfter(site, config, "ready:n1", GONE);
@@ -118,7 +118,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
 
   let received = 0;
   let acknowledged = 0;
-  await t.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
+  await test.step("recover starts from the last disk, and reports the writes that may be lost", async () => {
     received = writer.count;
     await until("n1 has them", async () => (await site.etcdctl("n1", "get any")).code === 0);
     // Off, not cut off: what a leader's host still held for it would reach it after all.
@@ -144,7 +144,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
     await killedAfter(site, config, "succeed:n1", GONE);
   });
 
-  await t.step("a host that returns after the commit is fenced, and rejoins", async () => {
+  await test.step("a host that returns after the commit is fenced, and rejoins", async () => {
     await lab.boot("n2");
     const { err } = await site.apply(config, 5);
     assert.match(err, /restart n1[\s\S]*retire n2[\s\S]*add n2/);
@@ -152,7 +152,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
     await writer.goesOn("in the new cluster");
   });
 
-  await t.step("the last host returns to a healthy cluster, is retired, and rejoins", async () => {
+  await test.step("the last host returns to a healthy cluster, is retired, and rejoins", async () => {
     await lab.boot("n3");
     const { err } = await site.apply(config);
     assert.match(err, /retire n3/);
@@ -171,7 +171,7 @@ Deno.test("recover survives the loss of two of three hosts, which then rejoin on
 // `deno task loss --hosts 5` plays the same with deaths in between.
 furtherTest(
   "recover survives the loss of three of five hosts, which then rejoin together (etcd 3.5)",
-  async (t) => {
+  async (test) => {
     const { site, config } = await up("rc35", 5, "3.5");
     await using _site = site;
     const { lab } = site;
@@ -181,7 +181,7 @@ furtherTest(
     const two = site.config(["n1", "n2"], { nodes: ["n1", "n2"] });
     let acknowledged = 0;
 
-    await t.step("recover takes the newer of two disks, with its whole log", async () => {
+    await test.step("recover takes the newer of two disks, with its whole log", async () => {
       await lab.kill("n1");
       await writer.goesOn("without n1");
       // Three others are a majority without it; a read through it comes back when it has what they acknowledged.
@@ -204,7 +204,7 @@ furtherTest(
       await writer.goesOn("in the new cluster");
     });
 
-    await t.step(
+    await test.step(
       "a returning majority of the old cluster is fenced, and rejoins",
       async () => {
         await Promise.all(lostHosts.map((host) => lab.boot(host)));

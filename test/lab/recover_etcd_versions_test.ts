@@ -8,7 +8,7 @@ import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
 for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
-  furtherTest(`etcd ${etcd} is recovered from one disk`, async (t) => {
+  furtherTest(`etcd ${etcd} is recovered from one disk`, async (test) => {
     await using site = await Site.up("again", { hosts: 3, etcd });
     const { lab } = site;
     const config = site.config(["n1", "n2", "n3"], { policy: { deadAfter: "0s", stabilize: "0s" } });
@@ -29,7 +29,7 @@ for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
     await Promise.all(lost.map((host) => lab.kill(host)));
 
     if (etcd !== "3.4" && etcd !== "3.5") {
-      await t.step("without etcdutl nothing is fenced", async () => {
+      await test.step("without etcdutl nothing is fenced", async () => {
         await lab.must("n1", "mv /usr/bin/etcdutl /root/");
         const { code, err } = await recover();
         assert.equal(code, 3, err);
@@ -40,13 +40,13 @@ for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
       });
     }
 
-    await t.step("recover keeps every write of the remaining disk", async () => {
+    await test.step("recover keeps every write of the remaining disk", async () => {
       const { code, err } = await recover();
       assert.equal(code, 5, err);
       assert.equal(await site.get("n1", "early"), "x".repeat(1000));
     });
 
-    await t.step(
+    await test.step(
       "after the recovered voter loses its disk, an operator may recover from an older disk",
       async () => {
         await lab.must("n1", `systemctl stop etcd && rm -rf ${DATA}/member`);
@@ -67,7 +67,7 @@ for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
       },
     );
 
-    await t.step("the others join when they are back", async () => {
+    await test.step("the others join when they are back", async () => {
       await Promise.all(off.map((host) => lab.boot(host)));
       await site.applied(config);
       await site.mustBeSteady(config, "n1", "n2", "n3");

@@ -15,7 +15,7 @@ const withLines = (...lines: readonly string[]) =>
 
 furtherTest(
   "the restart preflight of etcd 3.7 finds faults in a unit that an operator has changed",
-  async (t) => {
+  async (test) => {
     await using site = await Site.up("can-return", { hosts: 3, etcd: "3.7" });
     const { lab } = site;
     const config = await site.formed(THREE);
@@ -35,24 +35,24 @@ furtherTest(
       await site.mustBe(...THREE);
     };
 
-    await t.step(
+    await test.step(
       "a wrong setting is found although the unit has a command of its own before etcd",
       refused(
         /starts it: failed to verify flags.*many/,
         `${withLines("[Service]", "ExecStartPre=/bin/true")}; ${WRONG}`,
       ),
     );
-    await t.step(
+    await test.step(
       "a required unit that is gone",
       refused(/requires gone\.service/, withLines("[Unit]", "Requires=gone.service")),
     );
     // The restart for https://github.com/confluentinc/cp-ansible/issues/2081 follows such an edit.
-    await t.step(
+    await test.step(
       "an edit of the unit that systemd has not loaded yet",
       refused(/requires gone\.service/, `printf '%s\\n' '[Unit]' Requires=gone.service >${DROP_IN}`),
     );
     // https://github.com/TOSIT-IO/tdp-collection/issues/754
-    await t.step("another member that cannot write its data is named, and is not relied on", async () => {
+    await test.step("another member that cannot write its data is named, and is not relied on", async () => {
       // etcd lists these directories every 30 s, and exits if it cannot read them.
       await lab.must("n3", `chmod -R go+rX ${DATA}; chown -R root: ${DATA}`);
       const status = await site.quorate(config, "status", "--check");
@@ -64,17 +64,17 @@ furtherTest(
       assert.match(stop.err, /needs the vote of n3, which cannot write its data/);
       assert.match(stop.err, /has 3 of 3 voters and cannot lose any/);
     });
-    await t.step("`audit` does not load such an edit", async () => {
+    await test.step("`audit` does not load such an edit", async () => {
       await lab.must("n2", `printf '%s\\n' '[Unit]' Description=edited >${DROP_IN}`);
       await site.quorate(config, "audit");
       assert.equal(await lab.must("n2", "systemctl show -p NeedDaemonReload --value etcd"), "yes");
       await undo();
     });
-    await t.step(
+    await test.step(
       "a condition that fails",
       refused(/ConditionPathExists=\/etc\/gone failed/, withLines("[Unit]", "ConditionPathExists=/etc/gone")),
     );
-    await t.step("a start script reaches neither the running member nor a home directory", async () => {
+    await test.step("a start script reaches neither the running member nor a home directory", async () => {
       await refused(
         /does not start/,
         `install -d -o etcd /home/etcd; touch /home/etcd/pid
@@ -83,7 +83,7 @@ furtherTest(
       )();
       await lab.must("n2", "test -e /home/etcd/pid");
     });
-    await t.step("a test start that proves nothing is reported", async () => {
+    await test.step("a test start that proves nothing is reported", async () => {
       await lab.must(
         "n2",
         withLines(
@@ -100,7 +100,7 @@ furtherTest(
       assert.match(said, /warning: whether etcd would start again on n2 is not known/);
     });
 
-    await t.step("the guard follows data that an operator has moved", async () => {
+    await test.step("the guard follows data that an operator has moved", async () => {
       const moved = "/var/lib/etcd/moved";
       await lab.each(["n1", "n3"], `ln -s default ${moved}`);
       await lab.must("n2", `systemctl stop etcd; mv ${DATA} ${moved}`);

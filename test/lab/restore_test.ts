@@ -16,7 +16,7 @@ async function unpacked(name: string, to: string): Promise<string> {
   return to;
 }
 
-Deno.test("restore rebuilds etcd from a snapshot, over a broken cluster and on empty hosts", async (t) => {
+Deno.test("restore rebuilds etcd from a snapshot, over a broken cluster and on empty hosts", async (test) => {
   await using site = await Site.up("rcrest", { hosts: 3, tls: true });
   const { lab } = site;
   const policy = { deadAfter: "0s", stabilize: "0s" };
@@ -33,7 +33,7 @@ Deno.test("restore rebuilds etcd from a snapshot, over a broken cluster and on e
   const kept = `${lab.dir}/kept.db`;
   await Deno.copyFile(`${folder}/${newest}`, kept);
 
-  await t.step(
+  await test.step(
     "restore refuses a truncated, foreign, newer or invalid snapshot, and a serving cluster",
     async () => {
       const cut = `${lab.dir}/cut.db`;
@@ -63,7 +63,7 @@ Deno.test("restore rebuilds etcd from a snapshot, over a broken cluster and on e
     },
   );
 
-  await t.step("restore replaces a broken cluster with the newest snapshot", async () => {
+  await test.step("restore replaces a broken cluster with the newest snapshot", async () => {
     await lab.wipe("n1", DATA);
     await lab.wipe("n2", DATA);
     await lab.must("n3", "systemctl start --no-block etcd");
@@ -90,7 +90,7 @@ Deno.test("restore rebuilds etcd from a snapshot, over a broken cluster and on e
     assert.match(await lab.must("n3", `ls -d ${DATA}.quorate-*`), /default\.quorate-\S+/, "set aside");
   });
 
-  await furtherStep(t, "restore works on empty hosts", async () => {
+  await furtherStep(test, "restore works on empty hosts", async () => {
     await site.reset();
     const { code, err } = await restore("--snapshot", kept, "--from", "n2");
     assert.equal(code, 0, err);

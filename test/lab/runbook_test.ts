@@ -24,7 +24,7 @@ function sectionsOf(runbook: string): readonly Section[] {
   });
 }
 
-Deno.test("a runbook that a person types does what apply does", async (t) => {
+Deno.test("a runbook that a person types does what apply does", async (test) => {
   await using site = await Site.up("runbook", { hosts: 4, tls: true });
   const { lab } = site;
   const policy = { stabilize: "0s" };
@@ -48,25 +48,25 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     assert.deepEqual(steps?.filter((id) => !id.startsWith("latch:")) ?? [], []);
   };
 
-  await t.step("a runbook that is run as a whole stops before its first step", async () => {
+  await test.step("a runbook that is run as a whole stops before its first step", async () => {
     const { out } = await site.quorate(three, "plan", "-o", "sh");
     const { code, stderr } = await lab.on("n1", "sh -s", { stdin: out });
     assert.equal(code, 64);
     assert.match(stderr, /one by one/);
   });
 
-  await t.step("bootstrap", async () => {
+  await test.step("bootstrap", async () => {
     await type(three);
     await site.mustBeSteady(three, "n1", "n2", "n3");
     await site.put("n1", "kept", "yes");
   });
 
-  await furtherStep(t, "add", async () => {
+  await furtherStep(test, "add", async () => {
     await type(four);
     await site.mustBeSteady(four, "n1", "n2", "n3", "n4");
   });
 
-  await furtherStep(t, "the runbook removes the leader", async () => {
+  await furtherStep(test, "the runbook removes the leader", async () => {
     await site.lead("n4", ["n1", "n2", "n3", "n4"]);
     await type(three);
     await site.mustBeSteady(three, "n1", "n2", "n3");
@@ -77,12 +77,12 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     );
   });
 
-  await t.step("replace", async () => {
+  await test.step("replace", async () => {
     await type(other);
     await site.mustBeSteady(other, "n1", "n2", "n4");
   });
 
-  await t.step("repairWiped", async () => {
+  await test.step("repairWiped", async () => {
     await lab.must("n2", "systemctl stop etcd");
     await lab.wipe("n2", DATA);
     await site.serving("n1");
@@ -91,7 +91,7 @@ Deno.test("a runbook that a person types does what apply does", async (t) => {
     assert.equal(await site.get("n2", "kept"), "yes");
   });
 
-  await furtherStep(t, "repairConfig", async () => {
+  await furtherStep(test, "repairConfig", async () => {
     const config = site.config(["n1", "n2", "n4"], {
       policy,
       options: { env: { ETCD_SNAPSHOT_COUNT: "20000" } },

@@ -29,7 +29,7 @@ async function mustBeWhole(site: Managed, config: string): Promise<void> {
 for (const { owner, user } of [{ owner: "zookeeper", user: "zookeeper" }, { owner: "1500", user: "root" }]) {
   furtherTest(
     `ZooKeeper runs as ${user}, and root runs nothing that the user ${owner} has planted`,
-    async (t) => {
+    async (test) => {
       // Java is root's, and records who runs it. The other user owns only the first folder of the class path.
       const java = "/usr/local/bin/java";
       const classes = "/opt/classes";
@@ -57,17 +57,17 @@ for (const { owner, user } of [{ owner: "zookeeper", user: "zookeeper" }, { owne
         await planted.plant(links(VICTIM, `${data}.quorate-new`, `${data}.quorate-next`));
       };
 
-      await t.step("readiness, and a backup with its test restore", async () => {
+      await test.step("readiness, and a backup with its test restore", async () => {
         await site.exits(config, 0, "status --check");
         assert.match(await site.prints(config, 0, "backup coordination"), /verified: /);
         await planted.mustBeHarmless(["dry-run", "copy"], ofUnit);
       });
-      await t.step("a member is rebuilt", async () => {
+      await test.step("a member is rebuilt", async () => {
         await plantLinks();
         await site.exits(config, 0, `rebuild coordination ${await site.follower()}`);
         await planted.mustBeHarmless([], ofUnit);
       });
-      await t.step("a lost quorum is recovered", async () => {
+      await test.step("a lost quorum is recovered", async () => {
         await wipe(site, ["n2", "n3"]);
         await plantLinks();
         if (user === owner) {
@@ -83,7 +83,7 @@ for (const { owner, user } of [{ owner: "zookeeper", user: "zookeeper" }, { owne
         await mustBeWhole(site, config);
         await planted.mustBeHarmless(["copy", "shell"], ofUnit);
       });
-      await t.step("a snapshot is restored", async () => {
+      await test.step("a snapshot is restored", async () => {
         await wipe(site, THREE);
         await site.exits(config, 0, "restore coordination --yes-lose-writes");
         await mustBeWhole(site, config);
@@ -97,7 +97,7 @@ for (const user of ["kafka", "root"]) {
   const owner = "1500";
   furtherTest(
     `Kafka runs as ${user}, and root runs nothing that the owner of its tools has planted`,
-    async (t) => {
+    async (test) => {
       await using site = await Controllers.up("service-user", 3, "4.4");
       const { lab, properties } = site;
       const planted = await Planted.on(site, owner);
@@ -111,7 +111,7 @@ for (const user of ["kafka", "root"]) {
       await keeps(site);
       await planted.mustBeHarmless(["kafka-storage.sh"]);
 
-      await t.step("a repair does not copy the target of a link in place of the properties", async () => {
+      await test.step("a repair does not copy the target of a link in place of the properties", async () => {
         const host = await site.follower();
         const folder = properties.replace(/\/[^/]*$/, "");
         await lab.each(THREE, `chown -R ${owner} ${folder}`);
@@ -124,7 +124,7 @@ for (const user of ["kafka", "root"]) {
         await mustBeWhole(site, config);
         await planted.mustBeHarmless(["kafka-storage.sh"]);
       });
-      await t.step("a lost quorum is recovered", async () => {
+      await test.step("a lost quorum is recovered", async () => {
         await wipe(site, ["n2", "n3"]);
         await site.exits(config, 0, "recover metadata --yes-lose-writes");
         await mustBeWhole(site, config);
@@ -136,7 +136,7 @@ for (const user of ["kafka", "root"]) {
 
 furtherTest(
   "root runs no program of Ceph with the settings of the user ceph, and follows none of its links",
-  async (t) => {
+  async (test) => {
     await using site = await Monitors.up("service-user", 3);
     const { lab } = site;
     const config = await site.formed(THREE, { policy });
@@ -161,12 +161,12 @@ furtherTest(
         );
       }));
 
-    await t.step("readiness, and a backup with its test restore", async () => {
+    await test.step("readiness, and a backup with its test restore", async () => {
       await site.exits(config, 0, "status --check");
       assert.match(await site.prints(config, 0, "backup storage"), /verified: /);
       await planted.mustBeHarmless([]);
     });
-    await t.step("a link in the store does not bring a file of root into a backup", async () => {
+    await test.step("a link in the store does not bring a file of root into a backup", async () => {
       const link = (host: string): string => `${site.dataOn(host)}/done`;
       for (const host of THREE) await planted.plant(links(SECRET, link(host)), [host]);
       assert.match(
@@ -175,13 +175,13 @@ furtherTest(
       );
       for (const host of THREE) await planted.plant(`rm ${link(host)}`, [host]);
     });
-    await t.step("a wiped monitor is repaired", async () => {
+    await test.step("a wiped monitor is repaired", async () => {
       await plantLinks();
       await wipe(site, ["n3"]);
       await mustBeWhole(site, config);
       await planted.mustBeHarmless(["ceph-conf"]);
     });
-    await t.step("a lost quorum is recovered", async () => {
+    await test.step("a lost quorum is recovered", async () => {
       await plantLinks();
       await wipe(site, ["n2", "n3"]);
       const status = "ceph -c /dev/null --admin-daemon /run/ceph/ceph-mon.n1.asok mon_status";

@@ -37,7 +37,7 @@ for (
     user: "root",
   }])
 ) {
-  test(`etcd runs as ${user}, and root runs nothing that the user ${owner} has planted`, async (t) => {
+  test(`etcd runs as ${user}, and root runs nothing that the user ${owner} has planted`, async (test) => {
     await using site = await Site.up("service-user", { hosts: 3, etcd: "3.5", tls: true });
     const { lab } = site;
     const planted = await Planted.on(site, owner);
@@ -69,7 +69,7 @@ for (
     const plantLinks = (): Promise<void> => user === owner ? planted.plant(FOLDERS) : Promise.resolve();
     await planted.mustBeHarmless(["ctl.env"], ofUnit);
 
-    await t.step("status and readiness", async () => {
+    await test.step("status and readiness", async () => {
       await planted.plant(marker(`${HOME}/etcd.quorate-former`, `${HOME}/real/etcd`));
       await planted.plant(links(SECRET, `${HOME}/etcd.quorate-failed`));
       assert.doesNotMatch(await site.prints(config, 0, "status -o json"), /only_root/);
@@ -79,12 +79,12 @@ for (
       await planted.mustBeHarmless(["etcdctl", "etcdutl"], ofUnit);
     });
 
-    await t.step("a backup and its test restore", async () => {
+    await test.step("a backup and its test restore", async () => {
       assert.match(await site.prints(config, 0, "backup metadata"), /verified: /);
       await planted.mustBeHarmless(TOOLS);
     });
 
-    await t.step("a member is rebuilt", async () => {
+    await test.step("a member is rebuilt", async () => {
       const host = await site.follower();
       await plantLinks();
       await lab.must(host, `rm -f ${DATA}.quorate-trial`);
@@ -93,7 +93,7 @@ for (
       await planted.mustBeHarmless(["etcdctl"], ofUnit);
     });
 
-    await furtherStep(t, "a lost quorum is recovered", async () => {
+    await furtherStep(test, "a lost quorum is recovered", async () => {
       await lab.each(["n2", "n3"], `systemctl stop etcd && rm -rf ${DATA}/member`);
       await plantLinks();
       await lab.each(THREE, `rm -f ${DATA}.quorate-trial`);
@@ -103,7 +103,7 @@ for (
       await planted.mustBeHarmless(TOOLS, ofUnit);
     });
 
-    await furtherStep(t, "a snapshot is restored", async () => {
+    await furtherStep(test, "a snapshot is restored", async () => {
       await lab.each(THREE, `systemctl stop etcd && rm -rf ${DATA}/member`);
       await site.exits(config, 0, "restore metadata --yes-lose-writes");
       await site.converges(config, ...THREE);
@@ -111,7 +111,7 @@ for (
       await planted.mustBeHarmless(["etcdutl"], ofUnit);
     });
 
-    await furtherStep(t, "an upgrade", async () => {
+    await furtherStep(test, "an upgrade", async () => {
       // Quorate replaces only a binary that the unit itself runs.
       await planted.plant(`mv ${HOME}/real/etcd ${HOME}/etcd`);
       for (const host of THREE) {

@@ -6,7 +6,7 @@ import { THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 import { packetLoss, slowFlushes } from "./slow_faults.ts";
 
-furtherTest("status and audit name the follower with a stalling disk or a lossy link", async (t) => {
+furtherTest("status and audit name the follower with a stalling disk or a lossy link", async (test) => {
   await provide({ strace: "delays the flushes of a server", iptables: "drops packets between hosts" });
   await using site = await Site.up("slow", { hosts: 3, netAdmin: true });
   const config = await site.formed(THREE);
@@ -15,7 +15,7 @@ furtherTest("status and audit name the follower with a stalling disk or a lossy 
   const screen = async (command: string, ...args: readonly string[]): Promise<string> =>
     (await site.quorate(config, command, ...args)).out.replaceAll(/\s+/g, " ");
 
-  await t.step("the follower with a stalling disk is named", async () => {
+  await test.step("the follower with a stalling disk is named", async () => {
     const host = await site.follower();
     {
       await using _fault = await slowFlushes(400)(site, host);
@@ -28,7 +28,7 @@ furtherTest("status and audit name the follower with a stalling disk or a lossy 
     assert.doesNotMatch(explained, /its I\/O was stalled/, "a stall that has ended is not reported");
   });
 
-  await t.step("the follower with a lossy link is named", async () => {
+  await test.step("the follower with a lossy link is named", async () => {
     const host = await site.follower();
     await using _fault = await packetLoss(0.15, "both")(site, host);
     await site.lab.awaits(

@@ -118,7 +118,7 @@ const anew = (starts: boolean) =>
 sed -i /^ETCD_/d /etc/default/etcd; systemctl daemon-reload; systemctl enable -q ${starts ? "--now" : ""} etcd
 sed -i '/^HostCertificate/d; /^TrustedUserCAKeys/d' /etc/ssh/sshd_config`;
 
-Deno.test("each kind of SSH access supports a bootstrap and the repair of a reinstalled host", async (t) => {
+Deno.test("each kind of SSH access supports a bootstrap and the repair of a reinstalled host", async (test) => {
   await using site = await Site.up("ways", { hosts: ["n1", "n2", "n3", "n4", GATE] });
   const { lab } = site;
   const nodes = ["n1", "n2", "n3", "n4"];
@@ -150,6 +150,6 @@ Deno.test("each kind of SSH access supports a bootstrap and the repair of a rein
       await site.mustBeSteady(config, "n1", "n2", "n4");
       assert.equal(await Deno.readTextFile(`${person.home}/.ssh/known_hosts`), known);
     };
-    await t.step({ ...needing("--long", at === 0 || long, way.name), fn });
+    await test.step({ ...needing("--long", at === 0 || long, way.name), fn });
   }
 });

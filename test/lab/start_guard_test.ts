@@ -7,7 +7,7 @@ import { DATA, Site } from "./kit.ts";
 
 const ALL = ["n1", "n2", "n3"];
 
-Deno.test("a wiped etcd member does not start although its unit lists all members", async (t) => {
+Deno.test("a wiped etcd member does not start although its unit lists all members", async (test) => {
   await using site = await Site.up("start-guard", { hosts: 3 });
   const { lab } = site;
   const config = await site.formed(ALL);
@@ -15,7 +15,7 @@ Deno.test("a wiped etcd member does not start although its unit lists all member
   const list = lab.hosts.map((h) => `${h.name}=http://${h.address}:2380`).join(",");
   const drops = "/etc/systemd/system/etcd.service.d";
 
-  await t.step(
+  await test.step(
     "status reports a member that an earlier release left open, and apply corrects it",
     async () => {
       await lab.must(
@@ -34,7 +34,7 @@ Deno.test("a wiped etcd member does not start although its unit lists all member
     },
   );
 
-  await t.step("the guard holds whatever the settings say, and the repair passes it", async () => {
+  await test.step("the guard holds whatever the settings say, and the repair passes it", async () => {
     await lab.must(
       "n3",
       "systemctl restart etcd; systemctl stop etcd; grep -q =existing /etc/default/etcd",

@@ -14,7 +14,7 @@ export default withTasks(etcdPlaybook, {
   steps: (f) => [step("reboot", run(sh\`COMMAND\`), { on: node(f.node), effect: reboots(f.node), idempotent: true })],
 });`;
 
-Deno.test("a task runs when it is due, one member at a time", async (t) => {
+Deno.test("a task runs when it is due, one member at a time", async (test) => {
   await using site = await Site.up("task", { hosts: 3 });
   const members = ["n1", "n2", "n3"];
   const config = await site.formed(members);
@@ -30,7 +30,7 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
   };
   const START = "systemctl show -p InvocationID etcd";
 
-  await t.step("the example restarts the members above its limit, once", async () => {
+  await test.step("the example restarts the members above its limit, once", async () => {
     await use("high", EXAMPLE);
     assert.deepEqual(await changed(START, () => site.apply(config)), [false, false, false]);
     await use("low", EXAMPLE.replace("4096", "1"));
@@ -40,7 +40,7 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
     assert.deepEqual(await changed(START, () => site.apply(config)), [false, false, false]);
   });
 
-  await t.step("one run reboots two hosts in turn", async () => {
+  await test.step("one run reboots two hosts in turn", async () => {
     await use("reboot", REBOOT.replace("COMMAND", "systemctl reboot"));
     assert.deepEqual(await changed("cut -d ' ' -f 22 /proc/1/stat", () => site.apply(config)), [
       false,
@@ -51,7 +51,7 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
   });
 
   await furtherStep(
-    t,
+    test,
     "a pending reboot stops other restarts, and is not sent again by the next run",
     async () => {
       site.forget();
@@ -76,7 +76,7 @@ Deno.test("a task runs when it is due, one member at a time", async (t) => {
     },
   );
 
-  await t.step("a check that fails is reported", async () => {
+  await test.step("a check that fails is reported", async () => {
     await use("typo", EXAMPLE.replace("grep VmRSS", "gerp VmRSS").replace("free-memory", "typo"));
     assert.match(
       (await site.apply(config, 3)).err,

@@ -7,7 +7,7 @@ import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
-furtherTest("the mistakes of a plugin cost no data", async (t) => {
+furtherTest("the mistakes of a plugin cost no data", async (test) => {
   await using site = await metadAdapter.up(4);
   const { lab, data } = site;
   const four = [...THREE, "n4"];
@@ -25,7 +25,7 @@ furtherTest("the mistakes of a plugin cost no data", async (t) => {
     });
   };
 
-  await t.step("a wrong file name does not make a crashed member a wiped one", async () => {
+  await test.step("a wrong file name does not make a crashed member a wiped one", async () => {
     const wrong = withMistake(four, "metad.ts", '[ -e "$1" ] ||', '[ -e "$1/misspelt" ] ||');
     const { out } = await site.quorate(wrong, "status");
     assert.match(out, /the state of the data is unknown/);
@@ -35,7 +35,7 @@ furtherTest("the mistakes of a plugin cost no data", async (t) => {
     await site.reaches(config, ...four);
   });
 
-  await t.step("a removal of the wrong member is named, alerted and not repeated", async () => {
+  await test.step("a removal of the wrong member is named, alerted and not repeated", async () => {
     const victim = await site.follower();
     const identity = await site.memberId(victim);
     const wrong = withMistake(

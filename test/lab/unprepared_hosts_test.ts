@@ -15,7 +15,7 @@ const HARDENED = `mv /usr/bin/etcdctl /usr/local/bin/ && rm -rf /var/lib/etcd
 printf 'Defaults secure_path="/sbin:/bin:/usr/sbin:/usr/bin"\\nDefaults umask=0077\\n' >/etc/sudoers.d/hardened
 chmod 440 /etc/sudoers.d/hardened`;
 
-Deno.test("`hosts` names what each host lacks, and apply works after that is fixed", async (t) => {
+Deno.test("`hosts` names what each host lacks, and apply works after that is fixed", async (test) => {
   await using site = await Site.up("evening", { hosts: 5 });
   const { lab } = site;
   const members = ["n1", "n3", "n5"];
@@ -31,7 +31,7 @@ Deno.test("`hosts` names what each host lacks, and apply works after that is fix
     return Deno.writeTextFile(path, stringify(config));
   };
 
-  await t.step("each host that cannot be managed says why", async () => {
+  await test.step("each host that cannot be managed says why", async () => {
     await lab.must("n2", "mv /root/.ssh/authorized_keys /root/.ssh/aside");
     await lab.must("n5", FORCED);
     await logins({ n3: "nosudo" });
@@ -42,7 +42,7 @@ Deno.test("`hosts` names what each host lacks, and apply works after that is fix
     assert.match(out, /^n1 .*: can be managed$/m);
   });
 
-  await t.step("after the repairs all can be managed, hardened ones too", async () => {
+  await test.step("after the repairs all can be managed, hardened ones too", async () => {
     const { hosts }: HostsDocument = JSON.parse((await site.quorate(path, "hosts", "-o", "json")).out);
     const add = hosts[3]?.troubles[0]?.unblock.split("if they are equal: ")[1] ?? "";
     assert.equal((await lab.exec(["sh", "-c", add])).code, 0, add);
@@ -61,7 +61,7 @@ Deno.test("`hosts` names what each host lacks, and apply works after that is fix
     assert.match(out, /^5 hosts: 5 can be managed\n/);
   });
 
-  await t.step("apply succeeds on the repaired hosts", async () => {
+  await test.step("apply succeeds on the repaired hosts", async () => {
     await site.apply(path);
     await site.mustBeSteady(path, ...members);
     assert.equal(await lab.must("n3", "stat -c %a /var/lib/etcd"), "755");

@@ -22,13 +22,13 @@ async function isRebuilt(
   await site.exits(config, 0, "rebuild coordination", host);
 }
 
-furtherTest("a ZooKeeper server with damaged or diverged data gets the data of the others", async (t) => {
+furtherTest("a ZooKeeper server with damaged or diverged data gets the data of the others", async (test) => {
   await using site = await Ensemble.up("zfdata", 3, "dynamic", "3.8", OPTIONS);
   const { lab } = site;
   const config = await site.formed(THREE);
   await site.shell(["n1"], "create /value before", "create /later x");
 
-  await t.step(
+  await test.step(
     "a znode with other contents is found by the digest before a healthy server is removed",
     async () => {
       const host = await site.follower();
@@ -49,7 +49,7 @@ furtherTest("a ZooKeeper server with damaged or diverged data gets the data of t
     },
   );
 
-  await furtherStep(t, "wrong permissions are no damage", async () => {
+  await furtherStep(test, "wrong permissions are no damage", async () => {
     const host = await site.follower();
     const before = await asides(site, host);
     await lab.must(host, `systemctl stop zookeeper; chmod 0 ${DATA}/version-2/snapshot.*`);
@@ -69,7 +69,7 @@ furtherTest("a ZooKeeper server with damaged or diverged data gets the data of t
       ["a myid that is no number", "echo x >myid"],
     ] as const
   ) {
-    await furtherStep(t, `${what}: the server is repaired automatically`, async () => {
+    await furtherStep(test, `${what}: the server is repaired automatically`, async () => {
       const repaired = await Promise.all(THREE.map((host) => asides(site, host)));
       const host = THREE[repaired.findIndex((count) => count > 0)] ?? assert.fail();
       await lab.must(host, `systemctl stop zookeeper; cd ${DATA}; ${damage}`);
@@ -83,7 +83,7 @@ furtherTest("a ZooKeeper server with damaged or diverged data gets the data of t
 
 furtherTest(
   "damage and divergence are found in a static ensemble that does not allow `hash`",
-  async (t) => {
+  async (test) => {
     const logs = "/srv/txnlog";
     await using site = await Ensemble.up("zfstatic", 4, "static", "3.8", {
       jvm: `${OPTIONS.jvm} -Dorg.slf4j.simpleLogger.logFile=/var/lib/zookeeper/server.log`,
@@ -97,7 +97,7 @@ furtherTest(
     await site.apply(config);
     await site.shell(["n1"], "create /lost x", "create /later x");
 
-    await t.step(
+    await test.step(
       "damage that only the log file shows is repaired; placeholders are no obstacle",
       async () => {
         const host = await site.follower();
@@ -109,7 +109,7 @@ furtherTest(
       },
     );
 
-    await t.step("under load, equal data is never reported as different", async () => {
+    await test.step("under load, equal data is never reported as different", async () => {
       await using _writer = await writer(lab, "n1");
       for (let run = 0; run < 5; run++) {
         const { out, err } = await site.quorate(four, "plan");
@@ -120,7 +120,7 @@ furtherTest(
       assert.match(await site.shell(["n2"], "getAllChildrenNumber /"), /^\d{3,}$/m);
     });
 
-    await t.step("a missing znode is found by the count, also under load", async () => {
+    await test.step("a missing znode is found by the count, also under load", async () => {
       await site.shell(["n1"], "create /missing x", "create /after x");
       const host = await site.follower();
       await editLog(lab, host, "drop", "/missing", logs);
@@ -137,7 +137,7 @@ furtherTest(
       assert.match(await site.shell([host], "get /missing"), /^x$/m);
     });
 
-    await t.step("a host that accepts no connection on the election port gets no vote", async () => {
+    await test.step("a host that accepts no connection on the election port gets no vote", async () => {
       const rules = THREE.map((to) => `ip rule add to ${site.address(to)} ipproto tcp sport 3888 blackhole`);
       await lab.must("n4", rules.join("\n"));
       assert.match((await site.apply(four, 3)).err, /S28 +n4 cannot get a vote: [^]*3888/);

@@ -73,7 +73,7 @@ export async function startAndFail(lab: Lab, host: string): Promise<void> {
   await lab.awaits(host, "systemctl is-failed zookeeper", 60_000);
 }
 
-const int = (n: number): number[] => [n >>> 24, n >> 16 & 255, n >> 8 & 255, n & 255];
+const int = (value: number): number[] => [value >>> 24, value >> 16 & 255, value >> 8 & 255, value & 255];
 const string = (text: string): number[] => [...int(text.length), ...new TextEncoder().encode(text)];
 const packet = (...bytes: readonly number[]): string =>
   [...int(bytes.length), ...bytes].map((byte) => `\\${byte.toString(8).padStart(3, "0")}`).join("");

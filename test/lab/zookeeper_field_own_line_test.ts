@@ -66,12 +66,12 @@ const wipe = (site: TheirZooKeeper, host: string): Promise<string> =>
 for (const wildcard of ["0.0.0.0", "[::]"]) {
   furtherTest(
     `a static ensemble with ${wildcard} in its own lines is adopted, repaired, changed and recovered`,
-    async (t) => {
+    async (test) => {
       await using site = await TheirZooKeeper.up("zfown", 4);
       await build(site, (host) => `set -f; printf '%s\\n' ${list(host, wildcard)} >>/etc/zk/zoo.cfg`);
       await zkServe(site.lab, ...THREE);
 
-      await t.step("init asks the other servers before it reports a lost quorum", async () => {
+      await test.step("init asks the other servers before it reports a lost quorum", async () => {
         await site.lab.isolate("n1");
         await until(
           "n1 is out",
@@ -95,21 +95,21 @@ for (const wildcard of ["0.0.0.0", "[::]"]) {
         await site.lab.must("n3", "systemctl start zookeeper");
       });
 
-      await t.step("a host that has lost its data and zoo.cfg gets a wildcard again", async () => {
+      await test.step("a host that has lost its data and zoo.cfg gets a wildcard again", async () => {
         await adopt(site);
         await wipe(site, "n1");
         await site.apply();
         await areServing(site, THREE, true);
       });
 
-      await t.step("a new host takes the place of a healthy one", async () => {
+      await test.step("a new host takes the place of a healthy one", async () => {
         await site.edit("n1", "n2", "n4");
         await editConfig(site, (text) => text.replace(site.address("n4"), "n4"));
         await site.apply();
         await areServing(site, ["n1", "n2", "n4"], true);
       });
 
-      await t.step("recover starts from the last disk", async () => {
+      await test.step("recover starts from the last disk", async () => {
         await site.lab.must("n1", "systemctl stop zookeeper");
         for (const host of ["n2", "n4"]) await wipe(site, host);
         await editConfig(site, (text) => text.replace("deadline: 2m", "deadline: 4m, deadAfter: 0s"));
@@ -126,18 +126,18 @@ printf '%s\\n' reconfigEnabled=true standaloneEnabled=false dynamicConfigFile=/e
 
 furtherTest(
   "a dynamic ensemble keeps its wildcards in a repair, and gets addresses before its members change",
-  async (t) => {
+  async (test) => {
     await using site = await TheirZooKeeper.up("zfowndyn", 4);
     await build(site, (host) => dynamic(list(host, "0.0.0.0")));
     await adopt(site);
 
-    await t.step("a wiped server does not take over the leader's wildcard", async () => {
+    await test.step("a wiped server does not take over the leader's wildcard", async () => {
       await wipe(site, "n1");
       await site.apply();
       await areServing(site, THREE, true);
     });
 
-    await t.step("names that resolve to 127.0.1.1 are not written; the advice works", async () => {
+    await test.step("names that resolve to 127.0.1.1 are not written; the advice works", async () => {
       await site.edit("n1", "n2", "n4");
       const { err } = await site.exits(3, "apply");
       assert.match(err, /loopback address[^]*nodes\.n1\.address,\s+nodes\.n2\.address,\s+nodes\.n3\.address/);
@@ -149,7 +149,7 @@ furtherTest(
       await areServing(site, ["n1", "n2", "n4"], false);
     });
 
-    await t.step("recover starts from the last disk", async () => {
+    await test.step("recover starts from the last disk", async () => {
       await site.lab.must("n1", "systemctl stop zookeeper");
       for (const host of ["n2", "n4"]) await wipe(site, host);
       await editConfig(site, (text) => text.replace("deadline: 2m", "deadline: 4m, deadAfter: 0s"));

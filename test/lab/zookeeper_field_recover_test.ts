@@ -15,12 +15,12 @@ async function recovers(site: Ensemble, config: string, ...args: readonly string
 for (const membership of ["dynamic", "static"] as const) {
   furtherTest(
     `a ${membership} ensemble is recovered after damage, a changed list and new addresses`,
-    async (t) => {
+    async (test) => {
       await using site = await Ensemble.up(`zfr-${membership}`, 3, membership, "3.8", OPTIONS);
       const { lab } = site;
       const config = await site.formed(THREE, { policy });
 
-      await t.step("two servers are damaged, and the log of the third has a hole", async () => {
+      await test.step("two servers are damaged, and the log of the third has a hole", async () => {
         await site.shell(["n1"], "create /kept x", "create /hole x", "create /behind x");
         await editLog(lab, "n1", "zero", "/hole");
         for (const host of ["n2", "n3"]) await editLog(lab, host, "flip", "/kept");
@@ -31,7 +31,7 @@ for (const membership of ["dynamic", "static"] as const) {
         assert.match(await site.shell(["n3"], "ls /"), /^\[kept, quorate, zookeeper\]$/m);
       });
 
-      await t.step(
+      await test.step(
         "an operator has added servers that do not exist, so that those that run are no majority",
         async () => {
           const net = site.address("n1").replace(/\d+$/, "");
@@ -53,7 +53,7 @@ for (const membership of ["dynamic", "static"] as const) {
         },
       );
 
-      await t.step("all hosts get new addresses at once", async () => {
+      await test.step("all hosts get new addresses at once", async () => {
         const moved = (text: string): string => text.replaceAll(/(10\.\d+\.\d+)\.1([123])\b/g, "$1.2$2");
         await zkServe(lab, ...THREE);
         for (const host of THREE) {

@@ -10,13 +10,13 @@ const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 
 furtherTest(
   "a static ensemble stays safe with wrong settings, a frozen server and an empty disk",
-  async (t) => {
+  async (test) => {
     await using site = await Ensemble.up("zk-hidden", 3, "static");
     const { lab } = site;
     const config = await site.formed(THREE, { policy: { restartAfter: "1s" } });
     const host = await site.follower();
 
-    await t.step("a server with a wrong zoo.cfg is not stopped", async () => {
+    await test.step("a server with a wrong zoo.cfg is not stopped", async () => {
       const pid = await lab.must(
         host,
         `cp ${CONFIG} /root/cfg; echo maxClientCnxns=many >>${CONFIG}; ${PID}`,
@@ -26,26 +26,26 @@ furtherTest(
     });
 
     // https://github.com/TOSIT-IO/tdp-collection/issues/754
-    await t.step("no server is stopped while another cannot write its data", async () => {
+    await test.step("no server is stopped while another cannot write its data", async () => {
       const other = THREE.find((name) => name !== host) ?? assert.fail();
       await lab.must(host, `chown root: ${DATA}/version-2`);
       assert.match(await site.prints(config, 3, "maintain", other), /cannot write its data/);
       await lab.must(host, `chown zookeeper: ${DATA}/version-2`);
     });
 
-    await t.step("a stop and a restart ask the other servers first", async () => {
+    await test.step("a stop and a restart ask the other servers first", async () => {
       assert.match(await site.prints(config, 0, "maintain", host, "-v"), /can spare/);
       await site.prints(config, 0, "maintain", host, "--done");
       assert.match(await site.prints(config, 0, "restart coordination -v"), /have a quorum without it/);
     });
 
-    await t.step("a frozen server is restarted", async () => {
+    await test.step("a frozen server is restarted", async () => {
       const pid = await lab.must(host, `kill -STOP $(${PID}); ${PID}`);
       await site.apply(config);
       assert.notEqual(await lab.must(host, PID), pid);
     });
 
-    await t.step("a wiped server does not start, although it would create a database", async () => {
+    await test.step("a wiped server does not start, although it would create a database", async () => {
       await lab.must(
         host,
         `systemctl stop zookeeper; sed -i /^db.autocreate/d ${CONFIG}; rm -r ${DATA}/version-2`,

@@ -21,7 +21,7 @@ gone() { umount $2; losetup -j $1 -n -O NAME | xargs -r losetup -d; rm -f $1; }
 `;
 
 for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
-  test(`a ${membership} ensemble with a separate log disk is repaired after the loss of either disk`, async (t) => {
+  test(`a ${membership} ensemble with a separate log disk is repaired after the loss of either disk`, async (test) => {
     await provide({ e2fsprogs: "ext4 on disks of the hosts" });
     await using site = await Ensemble.up(`zklog-${membership}`, long ? 4 : 3, membership);
     const { lab } = site;
@@ -44,7 +44,7 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
       await writer.goesOn("at first");
       const [one = "", other = ""] = await followers(all);
 
-      await t.step(
+      await test.step(
         "a server that has lost its log disk is not started, and gets its data from the others",
         async () => {
           await on(one, `${crash}; umount ${LOG}`);
@@ -66,14 +66,14 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
         },
       );
 
-      await furtherStep(t, "a server that has lost its data disk is repaired", async () => {
+      await furtherStep(test, "a server that has lost its data disk is repaired", async () => {
         await on(other, `${crash}; rm -rf ${DATA}/*`);
         await become(...all);
         await on(other, `ls -d ${LOG}/.quorate-*/version-2/log.* && ls -d ${DATA}/version-2/snapshot.*`);
       });
 
       await furtherStep(
-        t,
+        test,
         "a member gives way to another host: both parts are set aside under one name",
         async () => {
           const [leaves = ""] = await followers(all);
@@ -86,14 +86,14 @@ for (const [membership, test] of variants([], ["dynamic", "static"] as const)) {
         },
       );
 
-      await t.step("no acknowledged write was lost", async () => {
+      await test.step("no acknowledged write was lost", async () => {
         await writer.goesOn("after all of it");
         await writer.judged(members);
       });
 
       if (membership === "static") return;
       await furtherStep(
-        t,
+        test,
         "after the loss of two hosts, the ensemble is recovered, and then restored from a snapshot",
         async () => {
           const [left = ""] = await followers(members);

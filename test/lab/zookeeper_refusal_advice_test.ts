@@ -60,7 +60,7 @@ async function allowConf(site: TheirZooKeeper): Promise<void> {
 
 furtherTest(
   "a host that is gone with its address is replaced, and does no harm when it returns",
-  async (t) => {
+  async (test) => {
     await using site = await TheirZooKeeper.up("zkway", 4);
     const { lab } = site;
     await adopt(site, 3);
@@ -68,7 +68,7 @@ furtherTest(
     await lab.kill("n2");
     await zkServe(site.lab, "n1", "n3");
 
-    await t.step("nothing is restarted before the operator allows the pause", async () => {
+    await test.step("nothing is restarted before the operator allows the pause", async () => {
       const started = () => lab.each(["n1", "n3"], "systemctl show -p MainPID zookeeper");
       const before = await started();
       await advises(site, /put another node in its place under `members:`/);
@@ -77,7 +77,7 @@ furtherTest(
       assert.deepEqual(await started(), before);
     });
 
-    await t.step("the change is interrupted with two lists in use, and the lost host returns", async () => {
+    await test.step("the change is interrupted with two lists in use, and the lost host returns", async () => {
       await using run = startTool(lab, ["apply", "-v"], lab.dir);
       await run.says(/try:n4 … started/, 240_000);
       // The leader gets the new list last. So the list reaches only the follower, which restarts as after a reboot.
@@ -95,7 +95,7 @@ furtherTest(
       await writer.goesOn("with two lists in use");
     });
 
-    await t.step("the next runs finish the replacement, although one is killed", async () => {
+    await test.step("the next runs finish the replacement, although one is killed", async () => {
       await using run = startTool(lab, ["apply", "-v"], lab.dir);
       await run.says(/add n4 .* reload:n\d … started/, 240_000);
       run.kill("SIGKILL");
@@ -106,7 +106,7 @@ furtherTest(
       assert.equal((await lab.must("n4", "cat /srv/zk/myid")).trim(), "4", "the id 2 is not used again");
     });
 
-    await t.step("the former server is fenced once it can be reached, and no write is lost", async () => {
+    await test.step("the former server is fenced once it can be reached, and no write is lost", async () => {
       assert.notEqual(await zkMode(site.lab, "n2"), "leader");
       await lab.heal();
       await site.apply();

@@ -18,7 +18,7 @@ const file = (user: string, password: string) =>
 for (const membership of ["dynamic", "static"] as const) {
   furtherTest(
     `a ${membership} ensemble whose clients need SASL is changed, repaired and recovered`,
-    async (t) => {
+    async (test) => {
       await using site = await Ensemble.up(`zkin-${membership}`, 4, membership);
       const { lab } = site;
       const all = lab.hosts.map((h) => h.name);
@@ -59,7 +59,7 @@ for (const membership of ["dynamic", "static"] as const) {
       await shell("n1", 'create /kept "from the start"');
       let left: readonly string[] = ["n1", "n2", "n3"];
 
-      await t.step("the members change while a client writes", async () => {
+      await test.step("the members change while a client writes", async () => {
         await using writer = await new ZooKeeperDriver(lab, { flags }).writer();
         await writer.goesOn("at first");
         await become("n1", "n2", "n3", "n4");
@@ -74,7 +74,7 @@ for (const membership of ["dynamic", "static"] as const) {
         await writer.judged(left);
       });
 
-      await t.step("a failed login is reported with its cause, and no server is changed", async () => {
+      await test.step("a failed login is reported with its cause, and no server is changed", async () => {
         const refused = async (says: RegExp, ...members: readonly string[]) => {
           const before = await site.revisions();
           const { err } = await site.exits(config(...members), 3, "apply -v");
@@ -95,7 +95,7 @@ for (const membership of ["dynamic", "static"] as const) {
         await lab.each(left, `mv /root/super ${own}`);
       });
 
-      await t.step("the ensemble is recovered from one server", async () => {
+      await test.step("the ensemble is recovered from one server", async () => {
         const [kept = "", ...gone] = left;
         await Promise.all(gone.map((host) => lab.kill(host)));
         const args = ["--yes-lose-writes", ...gone.flatMap((host) => ["--gone", host])];

@@ -7,52 +7,58 @@ import { Ensemble } from "./zookeeper_kit.ts";
 
 const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 
-furtherTest("Quorate knows which settings ZooKeeper reads, and where a new server must listen", async (t) => {
-  await using site = await Ensemble.up("zk-settings", 4, "dynamic", "3.9");
-  const { lab } = site;
-  await site.formed(THREE);
-  const plan = (settings: object, code: number) =>
-    site.prints(site.config(THREE, { options: { settings } }), code, "plan");
+furtherTest(
+  "Quorate knows which settings ZooKeeper reads, and where a new server must listen",
+  async (test) => {
+    await using site = await Ensemble.up("zk-settings", 4, "dynamic", "3.9");
+    const { lab } = site;
+    await site.formed(THREE);
+    const plan = (settings: object, code: number) =>
+      site.prints(site.config(THREE, { options: { settings } }), code, "plan");
 
-  await t.step("each key that counts as read directly is a constant of ZooKeeper's parser", async () => {
-    const constants = await lab.must(
-      "n1",
-      "unzip -p /usr/share/java/zookeeper.jar '*/QuorumPeerConfig.class' | tr -c 'A-Za-z0-9.-' '\\n'",
-    );
-    assert.deepEqual(
-      READ_DIRECTLY.filter((key) => !constants.split("\n").some((word) => word.endsWith(key))),
-      [],
-    );
-  });
+    await test.step("each key that counts as read directly is a constant of ZooKeeper's parser", async () => {
+      const constants = await lab.must(
+        "n1",
+        "unzip -p /usr/share/java/zookeeper.jar '*/QuorumPeerConfig.class' | tr -c 'A-Za-z0-9.-' '\\n'",
+      );
+      assert.deepEqual(
+        READ_DIRECTLY.filter((key) => !constants.split("\n").some((word) => word.endsWith(key))),
+        [],
+      );
+    });
 
-  await t.step("the keys that are system properties are known", async () => {
-    const keys =
-      `snapCount preAllocSize globalOutstandingLimit forceSync skipACL leaderServes admin.serverPort admin.enableServer
+    await test.step("the keys that are system properties are known", async () => {
+      const keys =
+        `snapCount preAllocSize globalOutstandingLimit forceSync skipACL leaderServes admin.serverPort admin.enableServer
       4lw.commands.whitelist ssl.quorum.protocol ssl.keyStore.location ssl.clientAuth ssl.quorum.hostnameVerification authProvider.1
       metricsProvider.httpPort serverCnxnFactory extendedTypesEnabled snapshot.trust.empty audit.enable client.portUnification
       fsync.warningthresholdms maxCnxns digest.enabled tcpKeepAlive cnxTimeout sessionRequireClientSASLAuth datadir.autocreate
       kerberos.removeHostFromPrincipal DigestAuthenticationProvider.digestAlg snapshot.compression.method`
-        .split(/\s+/);
-    const said = await plan({ ...Object.fromEntries(keys.map((key) => [key, "1"])), noSuchKey: "1" }, 3);
-    assert.match(said.replace(/\s+/g, " "), /has no setting noSuchKey, and/);
-  });
+          .split(/\s+/);
+      const said = await plan({ ...Object.fromEntries(keys.map((key) => [key, "1"])), noSuchKey: "1" }, 3);
+      assert.match(said.replace(/\s+/g, " "), /has no setting noSuchKey, and/);
+    });
 
-  await t.step("a key with the prefix of a system property, and a flag of Java, are ignored", async () => {
-    assert.match(
-      (await plan({ "zookeeper.forceSync": "no" }, 3)).replace(/\s+/g, " "),
-      /did you mean forceSync\?/,
+    await test.step("a key with the prefix of a system property, and a flag of Java, are ignored", async () => {
+      assert.match(
+        (await plan({ "zookeeper.forceSync": "no" }, 3)).replace(/\s+/g, " "),
+        /did you mean forceSync\?/,
+      );
+      assert.match(await plan({ "jute.maxbuffer": "4194304" }, 3), /no setting jute.maxbuffer/);
+    });
+
+    await test.step(
+      "a new server gets the address of its own for the admin server, as its peers have theirs",
+      async () => {
+        for (const host of THREE) {
+          await lab.must(host, `echo admin.serverAddress=${site.address(host)} >>${CONFIG}`);
+        }
+        await site.reaches(site.config([...THREE, "n4"]), ...THREE, "n4");
+        assert.equal(
+          await lab.must("n4", `sed -n 's/^admin.serverAddress=//p' ${CONFIG}`),
+          site.address("n4"),
+        );
+      },
     );
-    assert.match(await plan({ "jute.maxbuffer": "4194304" }, 3), /no setting jute.maxbuffer/);
-  });
-
-  await t.step(
-    "a new server gets the address of its own for the admin server, as its peers have theirs",
-    async () => {
-      for (const host of THREE) {
-        await lab.must(host, `echo admin.serverAddress=${site.address(host)} >>${CONFIG}`);
-      }
-      await site.reaches(site.config([...THREE, "n4"]), ...THREE, "n4");
-      assert.equal(await lab.must("n4", `sed -n 's/^admin.serverAddress=//p' ${CONFIG}`), site.address("n4"));
-    },
-  );
-});
+  },
+);

@@ -23,34 +23,37 @@ async function writeAlone(site: Ensemble, writers: readonly string[], key: strin
   }
 }
 
-furtherTest("stopped servers that have run standalone are started without losing their writes", async (t) => {
-  await using site = await Ensemble.up("zkalone", 3, "static");
-  const config = await site.formed(THREE);
+furtherTest(
+  "stopped servers that have run standalone are started without losing their writes",
+  async (test) => {
+    await using site = await Ensemble.up("zkalone", 3, "static");
+    const config = await site.formed(THREE);
 
-  await t.step("the writes of a single server survive, although it starts slowly", async () => {
-    await writeAlone(site, ["n3"], "single");
-    await site.lab.must(
-      "n3",
-      `mkdir -p ${DROP_INS}; printf '[Service]\\nExecStartPre=/bin/sleep 20\\n' >${DROP_INS}/slow.conf
+    await test.step("the writes of a single server survive, although it starts slowly", async () => {
+      await writeAlone(site, ["n3"], "single");
+      await site.lab.must(
+        "n3",
+        `mkdir -p ${DROP_INS}; printf '[Service]\\nExecStartPre=/bin/sleep 20\\n' >${DROP_INS}/slow.conf
       systemctl daemon-reload`,
-    );
-    await site.applied(config, 240_000);
-    await site.lab.must("n3", `rm ${DROP_INS}/slow.conf; systemctl daemon-reload`);
-    for (const host of THREE) assert.ok((await site.noted(host)).has("single-n3"), host);
-  });
+      );
+      await site.applied(config, 240_000);
+      await site.lab.must("n3", `rm ${DROP_INS}/slow.conf; systemctl daemon-reload`);
+      for (const host of THREE) assert.ok((await site.noted(host)).has("single-n3"), host);
+    });
 
-  await t.step("if that server cannot start, the others wait until it is repaired", async () => {
-    await writeAlone(site, ["n3"], "broken");
-    await site.lab.must("n3", `echo syncLimit=5s >>${CONFIG}`);
-    assert.match(await site.prints(config, 4, "apply"), /n3 has writes that n1, n2 lack/);
-    await site.lab.must("n3", `cat /root/zoo.cfg >${CONFIG}`);
-    await site.applied(config, 240_000);
-    for (const host of THREE) assert.ok((await site.noted(host)).has("broken-n3"), host);
-  });
+    await test.step("if that server cannot start, the others wait until it is repaired", async () => {
+      await writeAlone(site, ["n3"], "broken");
+      await site.lab.must("n3", `echo syncLimit=5s >>${CONFIG}`);
+      assert.match(await site.prints(config, 4, "apply"), /n3 has writes that n1, n2 lack/);
+      await site.lab.must("n3", `cat /root/zoo.cfg >${CONFIG}`);
+      await site.applied(config, 240_000);
+      for (const host of THREE) assert.ok((await site.noted(host)).has("broken-n3"), host);
+    });
 
-  await t.step("two histories are not started", async () => {
-    await writeAlone(site, ["n1", "n2"], "both");
-    assert.match(await site.prints(config, 4, "apply"), /its disks hold different histories/);
-    assert.deepEqual(await site.running(), []);
-  });
-});
+    await test.step("two histories are not started", async () => {
+      await writeAlone(site, ["n1", "n2"], "both");
+      assert.match(await site.prints(config, 4, "apply"), /its disks hold different histories/);
+      assert.deepEqual(await site.running(), []);
+    });
+  },
+);

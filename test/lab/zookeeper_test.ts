@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { policy } from "./managed.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
-Deno.test("a ZooKeeper 3.9 ensemble grows from one server to two, beside etcd on the same nodes", async (t) => {
+Deno.test("a ZooKeeper 3.9 ensemble grows from one server to two, beside etcd on the same nodes", async (test) => {
   await using site = await Ensemble.up("zk-one", 2, "dynamic", "3.9");
   const { lab } = site;
   const metadata = { plugin: "etcd", members: ["n1", "n2"], policy };
 
-  await t.step("a refusal for one service does not stop another", async () => {
+  await test.step("a refusal for one service does not stop another", async () => {
     await lab.must("n2", "mkdir -p /var/lib/etcd/default && touch /var/lib/etcd/default/mine");
     const { err } = await site.apply(site.config(["n1"], { others: { metadata } }), 3);
     assert.match(err, /holds what is not etcd's: mine/);
@@ -21,7 +21,7 @@ Deno.test("a ZooKeeper 3.9 ensemble grows from one server to two, beside etcd on
     assert.deepEqual(await site.quorate(both, "apply"), { code: 0, out: "", err: "" });
   });
 
-  await t.step(
+  await test.step(
     "a second server follows without a vote before it is added",
     () => site.becomes("n1", "n2"),
   );

@@ -28,7 +28,7 @@ const tls = {
 for (const membership of ["dynamic", "static"] as const) {
   furtherTest(
     `TLS is turned on among servers of a ${membership} ensemble while a client writes`,
-    async (t) => {
+    async (test) => {
       await using site = await Ensemble.up(`zktls-${membership}`, 4, membership);
       const { lab } = site;
       const files = await installTls(lab);
@@ -62,7 +62,7 @@ for (const membership of ["dynamic", "static"] as const) {
         }:3888 -CAfile ${files.ca} </dev/null 2>&1`;
         return (await lab.on("n4", ask)).stdout.includes("BEGIN CERTIFICATE");
       };
-      await t.step("TLS is turned on, and in the end no server accepts plaintext", async () => {
+      await test.step("TLS is turned on, and in the end no server accepts plaintext", async () => {
         assert.equal(await speaks("n1"), false);
         settings = { ...sasl, ...tls };
         await become("n1", "n2", "n3");
@@ -75,7 +75,7 @@ for (const membership of ["dynamic", "static"] as const) {
         await writer.goesOn("with TLS");
       });
 
-      await t.step("a server joins, one that was wiped is repaired, and one leaves", async () => {
+      await test.step("a server joins, one that was wiped is repaired, and one leaves", async () => {
         await become("n1", "n2", "n3", "n4");
         const leader = await site.leader(["n1", "n2", "n3", "n4"]);
         const [victim = ""] = ["n1", "n2", "n3"].filter((h) => h !== leader);
@@ -86,7 +86,7 @@ for (const membership of ["dynamic", "static"] as const) {
         await become(...left);
       });
 
-      await t.step("no acknowledged write was lost", async () => {
+      await test.step("no acknowledged write was lost", async () => {
         await writer.goesOn("after all of it");
         await writer.judged(left);
       });

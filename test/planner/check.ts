@@ -19,8 +19,8 @@ export interface Checked {
 }
 
 /** The world of a case. */
-export function worldOf(c: Case, habits: Habits): SmallWorld {
-  const { recorded, kept, coming, beside } = c;
+export function worldOf(testCase: Case, habits: Habits): SmallWorld {
+  const { recorded, kept, coming, beside } = testCase;
   const old = recorded.map((_, i) => `n${i + 1}`);
   const fresh = coming.map((_, i) => `n${i + 6}`);
   const others = beside === undefined ? [] : [BESIDE];
@@ -38,9 +38,11 @@ export function worldOf(c: Case, habits: Habits): SmallWorld {
     inSync: true,
     ...kind.member,
   }));
-  const { found, besideId } = foundOf(c, record);
+  const { found, besideId } = foundOf(testCase, record);
   const spots = new Map([
-    ...recorded.map((kind, i) => [`n${i + 1}`, latchedAs(c, i, kind.spot(record[i]?.id ?? ""))] as const),
+    ...recorded.map((kind, i) =>
+      [`n${i + 1}`, latchedAs(testCase, i, kind.spot(record[i]?.id ?? ""))] as const
+    ),
     ...coming.map((kind, index) => {
       const spot = kind.spot("");
       // A member of a bootstrap that has begun.
@@ -48,11 +50,10 @@ export function worldOf(c: Case, habits: Habits): SmallWorld {
     }),
     ...(beside === undefined ? [] : [[BESIDE, beside.spot(besideId)] as const]),
   ]);
-  const world = habits.lists
-    ? new StaticWorld(t, spots, record, habits, found)
-    : habits.joinsByStart
-    ? new CephWorld(t, spots, record, habits)
-    : new SmallWorld(t, spots, record, habits);
+  let world: SmallWorld;
+  if (habits.lists) world = new StaticWorld(t, spots, record, habits, found);
+  else if (habits.joinsByStart) world = new CephWorld(t, spots, record, habits);
+  else world = new SmallWorld(t, spots, record, habits);
   world.begin();
   return world;
 }
@@ -120,13 +121,13 @@ function wrongEnd(world: SmallWorld, end: ReturnType<typeof follow>): string | u
     : `${verdict.kind}, although it could ${safe}: ${reasonsOf(verdict).join("; ")}`;
 }
 
-export const told = (c: Case, story: readonly string[]): string => {
-  const { recorded, kept, coming, beside } = c;
+export const told = (testCase: Case, story: readonly string[]): string => {
+  const { recorded, kept, coming, beside } = testCase;
   return [
     ...recorded.map((k, i) => `n${i + 1} is recorded${i < kept ? " and desired" : ""}: it ${k.name}`),
     ...coming.map((k, i) => `n${i + 6} is desired: it ${k.name}`),
     ...(beside === undefined ? [] : [`${BESIDE} is a host beside them: it ${beside.name}`]),
-    ...toldOf(c),
+    ...toldOf(testCase),
     ...story,
   ].join("\n");
 };

@@ -109,12 +109,10 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
   return { ...end, wrong: "it never comes to rest" };
 }
 
-export const refusalsOf = (verdict: Verdict): readonly Refusal[] =>
-  verdict.kind === "refused" || verdict.kind === "wait"
-    ? verdict.refusals
-    : verdict.kind === "quorumLost"
-    ? [verdict.refusal]
-    : [];
+export function refusalsOf(verdict: Verdict): readonly Refusal[] {
+  if (verdict.kind === "refused" || verdict.kind === "wait") return verdict.refusals;
+  return verdict.kind === "quorumLost" ? [verdict.refusal] : [];
+}
 
 const withoutTries = (refusal: Refusal): string =>
   refusal.reason?.kind === "triedInVain" ? refusal.reason.change : keyOf(refusal);
@@ -228,9 +226,9 @@ const unknown = (step: string): Ended => ({
 export function safeAction(world: SmallWorld, { seen, memory }: End): string | undefined {
   const { target } = world;
   // Nobody wrote down whose the service is, and it is on few of the desired nodes: it may be anybody's (S1).
-  const latched = world.record.some((m) => {
-    const s = world.spot(m.node);
-    return s.reached && s.marks && s.latch === m.id;
+  const latched = world.record.some((member) => {
+    const s = world.spot(member.node);
+    return s.reached && s.marks && s.latch === member.id;
   });
   const kept = target.desired.filter((n) => world.voters.some((m) => m.node === n.name)).length;
   if (world.record.length > 0 && !latched && 2 * kept <= target.desired.length) return undefined;
@@ -241,15 +239,17 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     return s.reached && s.readable && s.mounted && s.scanned && s.marks && !s.held && !s.lacks && s.starts;
   };
   const wanted = (node: string) => target.desired.some((n) => n.name === node);
-  const down = world.record.filter((m) =>
-    known(m.node) && !spot(m.node).process && spot(m.node).data === m.id && !spot(m.node).blank &&
-    !spot(m.node).damaged
+  const down = world.record.filter((member) =>
+    known(member.node) && !spot(member.node).process && spot(member.node).data === member.id &&
+    !spot(member.node).blank &&
+    !spot(member.node).damaged
   );
   if (seen.state !== "held") {
     if (world.record.length === 0) {
-      const empty = target.nodes.every((n) => {
-        const s = spot(n.name);
-        return known(n.name) && s.latch === undefined && !s.started && (s.data === undefined || s.pristine);
+      const empty = target.nodes.every((node) => {
+        const s = spot(node.name);
+        return known(node.name) && s.latch === undefined && !s.started &&
+          (s.data === undefined || s.pristine);
       });
       return empty && !target.nodes.some((n) => tried(`bootstrap:${n.name}`)) ? "bootstrap" : undefined;
     }
@@ -262,7 +262,7 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
   for (const m of down) {
     if (m.voter && m.named && wanted(m.node) && !tried(`repairCrashed:${m.node}`)) return `start ${m.node}`;
   }
-  const well = (m: Recorded) => memberById(seen, m.id)?.health === "healthy";
+  const well = (member: Recorded) => memberById(seen, member.id)?.health === "healthy";
   const without = (gone: Recorded) => world.record.filter((m) => m !== gone);
   const ill = world.voters.filter((m) => !well(m));
   const margin = (gone: string) => {

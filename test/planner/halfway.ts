@@ -71,13 +71,15 @@ export function* atRest(all: Iterable<Case>): Generator<Case> {
 }
 
 /** Nobody is registered before a change of the list is through, unless an id is taken over. */
-function changesOf(c: Case): readonly Change[] {
-  const joins = c.recorded.findIndex((k) => k.member?.voter === false);
+function changesOf(testCase: Case): readonly Change[] {
+  const joins = testCase.recorded.findIndex((k) => k.member?.voter === false);
   if (joins >= 0) {
-    const begun = c.recorded[joins]?.spot("x").data === "x";
+    const begun = testCase.recorded[joins]?.spot("x").data === "x";
     return begun ? formers.map((beside) => ({ change: "tookOver", who: joins, beside })) : [];
   }
-  const firsts = c.recorded.flatMap((k, i) => isFirst(c, i) && k.spot("x").data === "x" ? [i] : []);
+  const firsts = testCase.recorded.flatMap((k, i) =>
+    isFirst(testCase, i) && k.spot("x").data === "x" ? [i] : []
+  );
   return [
     ...firsts.map((who) => ({ change: "came", who }) as const),
     ...firsts.flatMap((who) => formers.map((beside) => ({ change: "tookOver", who, beside }) as const)),
@@ -93,29 +95,30 @@ const alike = ({ recorded }: Case, { change, who }: Change): boolean =>
   change === "tookOver" && recorded[who]?.member?.voter === false;
 
 const states: readonly State[] = ["new", "written", "before"];
-function* listings(c: Case, who: number, before: boolean, at: number): Generator<readonly State[]> {
-  const k = c.recorded[at];
+function* listings(testCase: Case, who: number, before: boolean, at: number): Generator<readonly State[]> {
+  const k = testCase.recorded[at];
   if (k === undefined) return yield [];
   const runs = k.spot("x").process;
-  const own = at === who ? ["new"] as const : before ? ["before"] as const : states;
+  const ofOthers = before ? ["before"] as const : states;
+  const own = at === who ? ["new"] as const : ofOthers;
   for (const state of own) {
     if (state === "written" && !runs) continue;
-    for (const rest of listings(c, who, before, at + 1)) {
+    for (const rest of listings(testCase, who, before, at + 1)) {
       // Of those that are alike the order does not matter.
       const next = rest[0];
-      const sorted = next === undefined || isFirst(c, at + 1) || at === who || at + 1 === who ||
+      const sorted = next === undefined || isFirst(testCase, at + 1) || at === who || at + 1 === who ||
         states.indexOf(state) <= states.indexOf(next);
       if (sorted) yield [state, ...rest];
     }
   }
 }
 
-function leaders(c: Case, lists: readonly State[], beside?: Kind): readonly number[] {
-  const able = c.recorded.flatMap((k, index) => {
-    const { process, serves } = k.spot("x");
-    const last = c.recorded[index - 1];
-    return process && serves && k.member?.voter &&
-        (isFirst(c, index) || last === undefined || lists[index] !== lists[index - 1])
+function leaders(testCase: Case, lists: readonly State[], beside?: Kind): readonly number[] {
+  const able = testCase.recorded.flatMap((kind, index) => {
+    const { process, serves } = kind.spot("x");
+    const last = testCase.recorded[index - 1];
+    return process && serves && kind.member?.voter &&
+        (isFirst(testCase, index) || last === undefined || lists[index] !== lists[index - 1])
       ? [index]
       : [];
   });
@@ -144,8 +147,8 @@ export function foundOf(
       ? pairs.filter(([id]) => !changed || id !== who?.id)
       : [...pairs.filter(([id]) => id !== who?.id), [besideId, BESIDE] as const],
   );
-  const listsOf = (m: Recorded, state: State): Lists => {
-    const next: List = new Map([...pairs, [m.id, m.node]]);
+  const listsOf = (member: Recorded, state: State): Lists => {
+    const next: List = new Map([...pairs, [member.id, member.node]]);
     return { running: state === "new" ? next : before, written: state === "before" ? before : next };
   };
   const leads = halfway.leads === -1 ? BESIDE : record[halfway.leads]?.node;

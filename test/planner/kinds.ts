@@ -56,8 +56,8 @@ const combined = (all: readonly Part[], member: Partial<Recorded>, role: string)
   );
   // What is not known makes no difference where there is nothing to know.
   const seen = new Set<string>();
-  return kinds.filter((k) => {
-    const s = k.spot("x");
+  return kinds.filter((kind) => {
+    const s = kind.spot("x");
     const key = JSON.stringify({
       ...s,
       answers: s.answers || !s.process || !s.reached || !s.scanned,

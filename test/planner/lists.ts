@@ -38,8 +38,8 @@ export const majority = (list: List, ids: ReadonlySet<string>): boolean =>
   2 * [...list.keys()].filter((id) => ids.has(id)).length > list.size;
 export const idsOf = (servers: Iterable<Server>): ReadonlySet<string> =>
   new Set([...servers].map((s) => s.id));
-export const same = (a: List, b: List): boolean =>
-  a.size === b.size && [...a].every(([id, node]) => b.get(id) === node);
+export const same = (first: List, second: List): boolean =>
+  first.size === second.size && [...first].every(([id, node]) => second.get(id) === node);
 
 /** Who follows this leader: its list has the leader at that address, and it finds a majority by its list among them. */
 export function groupOf(leader: Server, servers: readonly Server[]): readonly Server[] {
@@ -81,9 +81,10 @@ export function unsafe(
     if (twin !== undefined) return `${a.node} and ${twin.node} both run as server ${a.id}`;
   }
   // Who is in nobody's list but its own is followed by nobody.
-  const inUse = processes.filter((a) =>
-    a.list.get(a.id) === a.node &&
-    (recorded.get(a.id) === a.node || processes.some((b) => b !== a && b.list.get(a.id) === a.node))
+  const inUse = processes.filter((process) =>
+    process.list.get(process.id) === process.node &&
+    (recorded.get(process.id) === process.node ||
+      processes.some((b) => b !== process && b.list.get(process.id) === process.node))
   );
   for (const [at, a] of inUse.entries()) {
     for (const b of inUse.slice(at + 1)) {

@@ -44,15 +44,13 @@ export class Operator {
 
   /** The remedies of the last answer that this world allows: it has no snapshot, fixed options, and no host beyond those of the config. */
   get remedies(): readonly Remedy[] {
-    return this.refusals.flatMap((r) => r.remedies ?? []).filter((remedy) =>
-      remedy.do === "removeMember"
-        ? !remedy.replace || this.#freeNode() !== undefined
-        : remedy.do === "set"
-        ? !remedy.key.startsWith("options.")
-        // `--retry` only saves the wait after a precondition is met, and nobody has destroyed the cluster on purpose.
-        : remedy.do !== "quorate" ||
-          !["restore", "forget", "--retry"].some((word) => remedy.args.includes(word))
-    );
+    return this.refusals.flatMap((r) => r.remedies ?? []).filter((remedy) => {
+      if (remedy.do === "removeMember") return !remedy.replace || this.#freeNode() !== undefined;
+      if (remedy.do === "set") return !remedy.key.startsWith("options.");
+      // `--retry` only saves the wait after a precondition is met, and nobody has destroyed the cluster on purpose.
+      return remedy.do !== "quorate" ||
+        !["restore", "forget", "--retry"].some((word) => remedy.args.includes(word));
+    });
   }
 
   follow(remedy: Remedy): void {
@@ -64,14 +62,9 @@ export class Operator {
       case "again":
         return this.#run([...this.command, ...remedy.args]);
       case "unit":
-        world.change(
-          remedy.node,
-          remedy.verb === "stop"
-            ? { process: false }
-            : remedy.verb === "restart"
-            ? { answers: true, deceived: false }
-            : { held: false, fenced: false, enabled: true },
-        );
+        if (remedy.verb === "stop") world.change(remedy.node, { process: false });
+        else if (remedy.verb === "restart") world.change(remedy.node, { answers: true, deceived: false });
+        else world.change(remedy.node, { held: false, fenced: false, enabled: true });
         break;
       case "removeMember": {
         const free = remedy.replace ? this.#freeNode() : undefined;
@@ -96,11 +89,10 @@ export class Operator {
   meet(preconditions: readonly Precondition[]): void {
     const { world } = this;
     for (const one of preconditions) {
-      const nodes = "nodes" in one
-        ? one.nodes
-        : "node" in one && one.node !== undefined
-        ? [one.node]
-        : world.record.flatMap((m) => "member" in one && m.id === one.member ? m.node : []);
+      let nodes: readonly string[];
+      if ("nodes" in one) nodes = one.nodes;
+      else if ("node" in one && one.node !== undefined) nodes = [one.node];
+      else nodes = world.record.flatMap((m) => "member" in one && m.id === one.member ? m.node : []);
       for (const node of nodes) world.change(node, metBy(one));
     }
     this.#run(this.command);
@@ -198,14 +190,11 @@ export class Operator {
       n
     );
     return Object.fromEntries(
-      [...spots].filter(([, s]) => s.reached).map(([node, s]): readonly [string, Surveyed] => [node, {
-        log: !s.readable || s.damaged
-          ? "unknown"
-          : s.data && s.mounted && !s.blank
-          ? { term: 3n, index: 100n }
-          : "none",
-        answering,
-      }]),
+      [...spots].filter(([, s]) => s.reached).map(([node, spot]): readonly [string, Surveyed] => {
+        if (!spot.readable || spot.damaged) return [node, { log: "unknown", answering }];
+        const hasLog = spot.data && spot.mounted && !spot.blank;
+        return [node, { log: hasLog ? { term: 3n, index: 100n } : "none", answering }];
+      }),
     );
   }
 }

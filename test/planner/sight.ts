@@ -21,73 +21,85 @@ export function look(world: SmallWorld): Observation {
   const first = observe(service, nodes, { facts, peers: {}, at: 0 });
   const asked = toAskPeers(first);
   if (asked.length === 0) return first;
-  const some = first.members.some((m) =>
-    m.role === "voter" && m.health === "healthy" && facts[m.node ?? ""]?.reached &&
-    !world.spot(m.node ?? "").blindness?.peers
+  const some = first.members.some((member) =>
+    member.role === "voter" && member.health === "healthy" && facts[member.node ?? ""]?.reached &&
+    !world.spot(member.node ?? "").blindness?.peers
   );
-  const peers = Object.fromEntries(asked.map((a) => {
-    const m = world.record.find((r) => r.id === a.id);
-    const said: Tri = m === undefined || !some || !world.spot(m.node).told
-      ? "unknown"
-      : world.up(m)
-      ? "yes"
-      : "no";
-    return [a.id, said];
+  const peers = Object.fromEntries(asked.map(({ id }): readonly [string, Tri] => {
+    const member = world.record.find((r) => r.id === id);
+    if (member === undefined || !some || !world.spot(member.node).told) return [id, "unknown"];
+    return [id, world.up(member) ? "yes" : "no"];
   }));
   return observe(service, nodes, { facts, peers, at: 0 });
 }
 
 function factsOf(world: SmallWorld, node: HostNode): NodeFacts {
-  const s = world.spot(node.name);
+  const spot = world.spot(node.name);
   const base = sampleNode(node.name);
-  if (!s.reached) return { ...base, ...unreachable };
-  const there = s.mounted ? place : { ...place, fsId: "2" };
-  const latch: Latch = {
-    clusterId: s.cluster,
-    memberId: s.latch ?? "",
-    ...place,
-    voters: world.votersLatched(node.name),
-  };
-  const identity = { clusterId: s.cluster, memberId: s.data ?? "" };
-  const seen = s.mounted || s.blank ? s.data : undefined;
-  const bare = s.blank && !s.process;
+  if (!spot.reached) return { ...base, ...unreachable };
+  const process = spot.process ? "yes" : "no";
   return {
     ...base,
     unit: {
       ...base.unit,
-      ...(s.held ? masked.unit : {}),
-      enabled: s.held
-        ? "masked"
-        : s.fenced || s.enabled === false || (s.data === undefined && s.latch === undefined && !s.enabled)
-        ? "disabled"
-        : "enabled",
-      active: s.process ? "active" : "inactive",
+      ...(spot.held ? masked.unit : {}),
+      enabled: enabledOf(spot),
+      active: spot.process ? "active" : "inactive",
     },
-    process: s.scanned ? (s.process ? "yes" : "no") : "unknown",
-    data: !s.readable
-      ? { state: "unknown", identity: "unknown", place: there, why: "it cannot be read" }
-      : bare && (!s.mounted || !s.marks)
-      ? { state: "unknown", identity, place: there, why: "it holds nothing" }
-      : bare
-      ? { state: "blank", identity, place: there }
-      : seen !== undefined && s.damaged && s.scanned
-      ? { state: "damaged", identity, place: there, why: "checksum mismatch" }
-      : seen !== undefined
-      ? { state: s.pristine ? "pristine" : "present", identity, place: there }
-      : !s.mounted && (s.latch !== undefined || s.started)
-      ? { state: "unknown", identity: "none", place: there, why: "it is not mounted" }
-      : { state: "empty", identity: "none", place: there },
-    latch: !s.marks ? "unknown" : s.latch === undefined ? "none" : latch,
-    intent: !s.marks
-      ? "unknown"
-      : s.intent
-      ? { token: TOKEN, members: world.target.desired.map((d) => d.name) }
-      : "none",
-    started: !s.marks ? "unknown" : s.started ? place : "none",
-    fenced: s.fenced ? "yes" : "no",
-    missing: s.lacks ? [world.habits.program] : [],
-    view: s.process && s.scanned ? viewOf(world, node.name, s) : undefined,
+    process: spot.scanned ? process : "unknown",
+    data: dataOf(spot),
+    ...marksOf(world, node.name, spot),
+    fenced: spot.fenced ? "yes" : "no",
+    missing: spot.lacks ? [world.habits.program] : [],
+    view: spot.process && spot.scanned ? viewOf(world, node.name, spot) : undefined,
     ...world.told(node.name),
+  };
+}
+
+function enabledOf(spot: Spot): NodeFacts["unit"]["enabled"] {
+  if (spot.held) return "masked";
+  const isUnused = spot.data === undefined && spot.latch === undefined && !spot.enabled;
+  return spot.fenced || spot.enabled === false || isUnused ? "disabled" : "enabled";
+}
+
+function dataOf(spot: Spot): NodeFacts["data"] {
+  const there = spot.mounted ? place : { ...place, fsId: "2" };
+  const identity = { clusterId: spot.cluster, memberId: spot.data ?? "" };
+  if (!spot.readable) {
+    return { state: "unknown", identity: "unknown", place: there, why: "it cannot be read" };
+  }
+  if (spot.blank && !spot.process) {
+    return spot.mounted && spot.marks
+      ? { state: "blank", identity, place: there }
+      : { state: "unknown", identity, place: there, why: "it holds nothing" };
+  }
+  if ((spot.mounted || spot.blank) && spot.data !== undefined) {
+    if (spot.damaged && spot.scanned) {
+      return { state: "damaged", identity, place: there, why: "checksum mismatch" };
+    }
+    return { state: spot.pristine ? "pristine" : "present", identity, place: there };
+  }
+  return !spot.mounted && (spot.latch !== undefined || spot.started)
+    ? { state: "unknown", identity: "none", place: there, why: "it is not mounted" }
+    : { state: "empty", identity: "none", place: there };
+}
+
+function marksOf(
+  world: SmallWorld,
+  node: string,
+  spot: Spot,
+): Pick<NodeFacts, "latch" | "intent" | "started"> {
+  if (!spot.marks) return { latch: "unknown", intent: "unknown", started: "unknown" };
+  const latch: Latch = {
+    clusterId: spot.cluster,
+    memberId: spot.latch ?? "",
+    ...place,
+    voters: world.votersLatched(node),
+  };
+  return {
+    latch: spot.latch === undefined ? "none" : latch,
+    intent: spot.intent ? { token: TOKEN, members: world.target.desired.map((d) => d.name) } : "none",
+    started: spot.started ? place : "none",
   };
 }
 

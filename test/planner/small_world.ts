@@ -47,9 +47,9 @@ export class SmallWorld {
     this.spots.set(node, { ...this.spot(node), ...over });
   }
   /** It runs as the member that the record means, and hears the others. */
-  up(m: Recorded): boolean {
-    const s = this.spot(m.node);
-    return s.process && s.serves && s.data === m.id;
+  up(member: Recorded): boolean {
+    const s = this.spot(member.node);
+    return s.process && s.serves && s.data === member.id;
   }
   /** The node can be reached, and has a member's data that a new cluster could start from. */
   hasCopy(node: string, cluster = clusterId): boolean {
@@ -121,14 +121,14 @@ export class SmallWorld {
   }
   /** The members as the process on a node lists them. */
   listBy(_node: string): readonly RecordedMember[] {
-    return this.record.map((m) => {
-      const host = this.target.nodes.find((n) => n.name === m.node);
+    return this.record.map((member) => {
+      const host = this.target.nodes.find((n) => n.name === member.node);
       return {
-        id: m.id,
-        name: m.named || !this.habits.namesLate ? m.node : "",
-        role: m.voter ? "voter" : "learner",
+        id: member.id,
+        name: member.named || !this.habits.namesLate ? member.node : "",
+        role: member.voter ? "voter" : "learner",
         peerUrls: host === undefined ? [] : [this.habits.peerUrl(host)],
-        clientUrls: m.named ? [`http://${host?.address}:2379`] : [],
+        clientUrls: member.named ? [`http://${host?.address}:2379`] : [],
       };
     });
   }
@@ -141,7 +141,9 @@ export class SmallWorld {
   }
   get judge(): Judge {
     return {
-      drift: (f) => ({ settings: this.spot(f.node).drifted ? { SETTING: "as the config says" } : {} }),
+      drift: (facts) => ({
+        settings: this.spot(facts.node).drifted ? { SETTING: "as the config says" } : {},
+      }),
       forbids: () => undefined,
     };
   }
@@ -302,11 +304,11 @@ export class SmallWorld {
     if (this.record.length > 0) {
       for (const m of this.record) if (this.up(m)) this.member(m.id, { named: true });
     } else if (run.length > names.length / 2) {
-      this.record = names.map((n) => ({
-        id: `b${n}`,
-        node: n,
+      this.record = names.map((name) => ({
+        id: `b${name}`,
+        node: name,
         voter: true,
-        named: run.includes(n),
+        named: run.includes(name),
         inSync: true,
       }));
     }

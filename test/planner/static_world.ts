@@ -109,8 +109,8 @@ export class StaticWorld extends SmallWorld {
   override follows(node: string): boolean {
     return this.#serving.some((s) => s.node === node);
   }
-  override up(m: Recorded): boolean {
-    return super.up(m) && this.follows(m.node);
+  override up(member: Recorded): boolean {
+    return super.up(member) && this.follows(member.node);
   }
 
   override get unsafe(): string | undefined {
@@ -170,22 +170,22 @@ export class StaticWorld extends SmallWorld {
     return { ...super.joining(node), id: this.#vacant ?? "new" };
   }
   /** Not who may have another list than the rest, or has an id that they count. */
-  override canLeave(m: Recorded): boolean {
-    if (!m.voter) {
-      const others = this.#serving.filter((s) => s.node !== m.node);
-      const count = others.filter((s) => s.list.has(m.id));
+  override canLeave(member: Recorded): boolean {
+    if (!member.voter) {
+      const others = this.#serving.filter((s) => s.node !== member.node);
+      const count = others.filter((s) => s.list.has(member.id));
       return count.length === 0 ||
-        (this.spot(m.node).reached && count.every((s) => majority(s.list, idsOf(others))));
+        (this.spot(member.node).reached && count.every((s) => majority(s.list, idsOf(others))));
     }
-    const left = this.record.filter((r) => r !== m);
+    const left = this.record.filter((r) => r !== member);
     return this.canRoll(left) && this.late.length === 0 &&
-      (this.spot(m.node).reached ||
+      (this.spot(member.node).reached ||
         left.every((r) => this.votersLatched(r.node).join() === this.voters.map((v) => v.node).join()));
   }
   override get late(): readonly Recorded[] {
-    return this.voters.filter((m) => {
-      const list = this.#running.get(m.node);
-      return this.up(m) && list !== undefined && !same(list, this.recorded);
+    return this.voters.filter((member) => {
+      const list = this.#running.get(member.node);
+      return this.up(member) && list !== undefined && !same(list, this.recorded);
     });
   }
 
@@ -317,10 +317,10 @@ export class StaticWorld extends SmallWorld {
   #parse(lines: readonly string[]) {
     const nodeOf = (url: string | undefined) =>
       this.target.nodes.find((n) => this.habits.peerUrl(n) === url)?.name ?? "";
-    return (readServers(lines, 2181, () => true) ?? []).map((m) => ({
-      id: m.id,
-      node: nodeOf(m.peerUrls[0]),
-      voter: m.role === "voter",
+    return (readServers(lines, 2181, () => true) ?? []).map((member) => ({
+      id: member.id,
+      node: nodeOf(member.peerUrls[0]),
+      voter: member.role === "voter",
     }));
   }
   #listIn(text: string): List {
@@ -329,11 +329,11 @@ export class StaticWorld extends SmallWorld {
   /** `/quorate` holds this from now on. */
   #note(text: string): void {
     const name = readName(text);
-    this.record = this.#parse(name?.servers ?? []).map((m) => ({
+    this.record = this.#parse(name?.servers ?? []).map((member) => ({
       named: false,
       inSync: false,
-      ...this.record.find((r) => r.node === m.node),
-      ...m,
+      ...this.record.find((r) => r.node === member.node),
+      ...member,
     }));
     this.#highest = name?.highest ?? 0;
     this.#writes++;

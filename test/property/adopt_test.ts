@@ -188,9 +188,9 @@ Deno.test("generated node names are valid, distinct and unambiguous", () => {
   forAll(100, [fc.array(fc.array(name, { maxLength: 4 }), { maxLength: 5 })], (hosts) => {
     const names = namesFor(hosts);
     assert.equal(new Set(names).size, hosts.length);
-    names.forEach((n, index) => {
-      assert.match(n, /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/);
-      assert.ok(hosts.every((other, k) => k === index || !other.includes(n)), n);
+    names.forEach((name, index) => {
+      assert.match(name, /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/);
+      assert.ok(hosts.every((other, k) => k === index || !other.includes(name)), name);
     });
   });
 });

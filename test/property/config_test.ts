@@ -16,12 +16,15 @@ function problemsOf(text: string): readonly string[] {
   const { config, problems } = parseConfig(text, "q.yaml", configFormat);
   const lines = text.split("\n");
   assert.equal(config === undefined, problems.some((p) => p.severity === "error"));
-  return problems.map((p) => {
-    assert.ok(p.line >= 1 && p.line <= lines.length, `line ${p.line} of ${lines.length}`);
-    assert.ok(p.column >= 1 && p.column <= (lines[p.line - 1] ?? "").length + 1, `column ${p.column}`);
-    assert.ok(p.endColumn === undefined || p.endColumn > p.column);
-    renderProblem(p, text, { colour: true });
-    return p.severity;
+  return problems.map((problem) => {
+    assert.ok(problem.line >= 1 && problem.line <= lines.length, `line ${problem.line} of ${lines.length}`);
+    assert.ok(
+      problem.column >= 1 && problem.column <= (lines[problem.line - 1] ?? "").length + 1,
+      `column ${problem.column}`,
+    );
+    assert.ok(problem.endColumn === undefined || problem.endColumn > problem.column);
+    renderProblem(problem, text, { colour: true });
+    return problem.severity;
   });
 }
 

@@ -75,10 +75,10 @@ const factsOn = (node: HostNode, index: number, list: readonly RecordedMember[])
       fc.constantFrom("none", "unknown"),
     ),
   })
-    .map((f): Partial<NodeFacts> => ({
-      ...f,
+    .map((facts): Partial<NodeFacts> => ({
+      ...facts,
       process: "yes",
-      data: { state: "present", identity: f.view.identity ?? "unknown", place },
+      data: { state: "present", identity: facts.view.identity ?? "unknown", place },
     }));
   const stopped: fc.Arbitrary<Partial<NodeFacts>> = fc.record({
     process: mostly<Tri>("no", tri),
@@ -144,37 +144,37 @@ const situation: fc.Arbitrary<Input> = fc.record({
         ),
         formed: fc.boolean(),
         chore: fc.constantFrom("none", "upgrade", "downgrade", "task", "task"),
-      }).map((x): Input => {
+      }).map((drawn): Input => {
         const target: Target = {
           service: "kv",
           desired: asked ?? (members.length > 0 ? members : all.slice(0, 3)),
           nodes: all,
-          ...(x.chore.endsWith("grade") ? { version: "2" } : {}),
+          ...(drawn.chore.endsWith("grade") ? { version: "2" } : {}),
           policy: {
             ...policy,
-            moveAll: x.moveAll,
-            removeUnfenced: x.removeUnfenced,
-            paused: x.paused,
-            backup: x.keep > 0 && { keep: x.keep },
+            moveAll: drawn.moveAll,
+            removeUnfenced: drawn.removeUnfenced,
+            paused: drawn.paused,
+            backup: drawn.keep > 0 && { keep: drawn.keep },
           },
         };
-        const facts = Object.fromEntries(x.facts.map((f) => [f.node, f]));
-        const seen = observe(reader, all, { facts, peers: x.peers, at: 0 });
+        const facts = Object.fromEntries(drawn.facts.map((f) => [f.node, f]));
+        const seen = observe(reader, all, { facts, peers: drawn.peers, at: 0 });
         return {
           target,
           seen,
-          memory: { attempts: x.tried, ...(x.formed ? { clusterId: "c1" } : {}) },
+          memory: { attempts: drawn.tried, ...(drawn.formed ? { clusterId: "c1" } : {}) },
           judge: {
-            drift: (_, node) => ({ settings: x.drifts.includes(node.name) ? { A: "b" } : {} }),
+            drift: (_, node) => ({ settings: drawn.drifts.includes(node.name) ? { A: "b" } : {} }),
             forbids: () => undefined,
             upgrades: (to, { members }) =>
               members.flatMap((member) =>
                 all.filter((n) => n.name === member.node).map((node) => (
-                  { member, node, from: "1", to, ...(x.chore === "downgrade" && { down: true as const }) }
+                  { member, node, from: "1", to, ...(drawn.chore === "downgrade" && { down: true as const }) }
                 ))
               ),
           },
-          tasks: x.chore !== "task" ? [] : [{
+          tasks: drawn.chore !== "task" ? [] : [{
             name: "pause",
             everyMs: 1,
             due: () => "always",
@@ -184,8 +184,8 @@ const situation: fc.Arbitrary<Input> = fc.record({
           }],
           wallMs: 1_000_000,
           token: "fresh",
-          removals: { done: x.done, votersAtStart: voters(seen).length },
-          mayWait: x.mayWait,
+          removals: { done: drawn.done, votersAtStart: voters(seen).length },
+          mayWait: drawn.mayWait,
         };
       })
     )
@@ -228,15 +228,11 @@ Deno.test("the generated situations cover every case and every kind of verdict",
   assert.deepEqual([...unseen], []);
 });
 
-holds("the same situation gives the same verdict, and a refusal says why and what to do", (i) => {
-  const v = classify(i);
-  assert.deepEqual(classify(i), v);
-  const refusals = v.kind === "refused" || v.kind === "wait"
-    ? v.refusals
-    : v.kind === "quorumLost"
-    ? [v.refusal]
-    : undefined;
-  if (refusals === undefined) return;
+holds("the same situation gives the same verdict, and a refusal says why and what to do", (situation) => {
+  const v = classify(situation);
+  assert.deepEqual(classify(situation), v);
+  if (v.kind !== "refused" && v.kind !== "wait" && v.kind !== "quorumLost") return;
+  const refusals = v.kind === "quorumLost" ? [v.refusal] : v.refusals;
   assert.ok(refusals.length > 0);
   for (const r of refusals) {
     assert.ok(r.evidence.length > 0 && r.unblock.length > 0 && !r.evidence.includes("undefined"));
@@ -246,12 +242,12 @@ holds("the same situation gives the same verdict, and a refusal says why and wha
 
 holds(
   "classify() proposes no forbidden change, and none during a conflict or a pause",
-  (i) => {
-    const change = changeOf(i);
+  (situation) => {
+    const change = changeOf(situation);
     if (change === undefined) return;
-    assert.deepEqual(i.seen.conflicts, []);
-    assert.equal(i.target.policy.paused, false);
-    assert.equal(forbidsChange(i.seen, change), undefined);
+    assert.deepEqual(situation.seen.conflicts, []);
+    assert.equal(situation.target.policy.paused, false);
+    assert.equal(forbidsChange(situation.seen, change), undefined);
   },
 );
 
@@ -289,13 +285,13 @@ function path(seen: Observation, change: Change): readonly Observation[] {
 
 holds(
   "S6, S7: no proposed change loses the quorum, or lowers the margin while another voter is down",
-  (i) => {
-    const change = changeOf(i);
+  (situation) => {
+    const change = changeOf(situation);
     if (change === undefined) return;
     const touched = "member" in change ? change.member.id : undefined;
-    const hurt = voters(i.seen).some((m) => m.health !== "healthy" && m.id !== touched);
-    let before = i.seen.quorum;
-    for (const after of path(i.seen, change)) {
+    const hurt = voters(situation.seen).some((m) => m.health !== "healthy" && m.id !== touched);
+    let before = situation.seen.quorum;
+    for (const after of path(situation.seen, change)) {
       // Who has no vote takes none away.
       if (change.case === "remove" && change.member.role === "learner") continue;
       assert.ok(after.quorum.margin >= 0, `${change.case}: margin ${after.quorum.margin}`);
@@ -312,12 +308,14 @@ holds(
 
 holds(
   "S1: a bootstrap needs every host checked, and starts no node as new a second time",
-  (i) => {
-    const change = changeOf(i);
+  (situation) => {
+    const change = changeOf(situation);
     if (change?.case !== "bootstrap") return;
-    if (i.seen.state !== "held") assert.ok(Object.values(i.seen.nodes).every((f) => f.reached));
+    if (situation.seen.state !== "held") {
+      assert.ok(Object.values(situation.seen.nodes).every((f) => f.reached));
+    }
     for (const n of change.nodes) {
-      const f = i.seen.nodes[n.name];
+      const f = situation.seen.nodes[n.name];
       assert.ok(f !== undefined && f.reached);
       assert.ok(
         f.started === "none" || f.data.state === "present",
@@ -327,52 +325,60 @@ holds(
   },
 );
 
-holds("S3: a member is repaired as wiped only where its data is proven to be gone", (i) => {
-  const change = changeOf(i);
+holds("S3: a member is repaired as wiped only where its data is proven to be gone", (situation) => {
+  const change = changeOf(situation);
   if (change?.case !== "repairWiped") return;
-  const f = i.seen.nodes[change.node.name];
+  const f = situation.seen.nodes[change.node.name];
   assert.equal(f?.data.state, "empty");
   assert.equal(f?.process, "no");
   assert.ok(typeof f?.latch !== "string" || typeof f?.started !== "string");
 });
 
-holds("only members that the config no longer lists are removed", (i) => {
-  const change = changeOf(i);
-  const desired = (name: string | undefined) => i.target.desired.some((n) => n.name === name);
+holds("only members that the config no longer lists are removed", (situation) => {
+  const change = changeOf(situation);
+  const desired = (name: string | undefined) => situation.target.desired.some((n) => n.name === name);
   if (change?.case === "remove") {
     assert.ok(!desired(change.member.node) || change.member.role === "learner" || change.member.name === "");
   }
   if (change?.case === "replace") assert.ok(!desired(change.member.node) && desired(change.node.name));
   if (change?.case === "add") assert.ok(desired(change.node.name));
-  if (change?.case === "retire") assert.ok(!i.seen.members.some((m) => m.node === change.node.name));
+  if (change?.case === "retire") assert.ok(!situation.seen.members.some((m) => m.node === change.node.name));
 });
 
 holds(
   "only older data of a cluster is pruned, only when nothing else differs, and as much as the policy says",
-  (i) => {
-    const change = changeOf(i);
+  (situation) => {
+    const change = changeOf(situation);
     if (change?.case !== "prune") return;
-    const { backup } = i.target.policy;
-    const aside = i.seen.nodes[change.node.name]?.aside ?? [];
+    const { backup } = situation.target.policy;
+    const aside = situation.seen.nodes[change.node.name]?.aside ?? [];
     const left = aside.filter((a) => !change.paths.includes(a.path));
     for (const one of aside) {
       const newer = left.filter((a) => a.clusterId === one.clusterId && a.at > one.at);
-      const current = i.seen.members.some((m) => m.id === one.memberId);
+      const current = situation.seen.members.some((m) => m.id === one.memberId);
       const surplus = backup !== false && newer.length >= backup.keep;
       assert.equal(change.paths.includes(one.path), surplus && !current);
     }
-    if (i.memory.attempts[`add:${change.node.name}`] !== undefined) return;
-    const without = Object.entries(i.seen.nodes).map(([n, f]) => [n, { ...f, aside: [] }]);
-    assert.deepEqual(classify({ ...i, tasks: [], seen: { ...i.seen, nodes: Object.fromEntries(without) } }), {
-      kind: "steady",
-    });
+    if (situation.memory.attempts[`add:${change.node.name}`] !== undefined) return;
+    const without = Object.entries(situation.seen.nodes).map(([n, f]) => [n, { ...f, aside: [] }]);
+    assert.deepEqual(
+      classify({ ...situation, tasks: [], seen: { ...situation.seen, nodes: Object.fromEntries(without) } }),
+      {
+        kind: "steady",
+      },
+    );
   },
 );
 
-holds("a plan ends, never throws, and its first change is the one that runs now", (i) => {
-  const service = { ...fakeService, drift: i.judge.drift };
-  const verdict = classify(i);
-  const plan = planService(service, i.target, { seen: i.seen, verdict, memory: i.memory, wallMs: i.wallMs });
+holds("a plan ends, never throws, and its first change is the one that runs now", (situation) => {
+  const service = { ...fakeService, drift: situation.judge.drift };
+  const verdict = classify(situation);
+  const plan = planService(service, situation.target, {
+    seen: situation.seen,
+    verdict,
+    memory: situation.memory,
+    wallMs: situation.wallMs,
+  });
   assert.ok(plan.changes.length <= 128);
   if (verdict.kind === "change" && plan.changes.length > 0) {
     assert.deepEqual(plan.changes[0]?.change, verdict.change);

@@ -29,8 +29,8 @@ Deno.test("a truncated answer of etcd yields either the same facts or none", () 
     const whole = readEtcd(asks, n1, options);
     const length = (asks[name]?.out ?? "").trimEnd().length;
     const torn = readEtcd(changed(asks, name, (out) => out.slice(0, at % length)), n1, options);
-    const same = (a: unknown, b: unknown, nothing: unknown, what: string) => {
-      if (a !== nothing) assert.deepEqual(a, b, what);
+    const same = (first: unknown, second: unknown, nothing: unknown, what: string) => {
+      if (first !== nothing) assert.deepEqual(first, second, what);
     };
     same(torn.view?.identity, whole.view?.identity, undefined, "identity");
     same(torn.view?.members, whole.view?.members, undefined, "members");
@@ -109,14 +109,12 @@ Deno.test("an arbitrary answer of etcd with the maximum length is read without a
 });
 
 Deno.test("any JSON is either parsed with exact integers or rejected", () => {
-  const bare = (value: Json): unknown =>
-    typeof value === "bigint"
-      ? Number(value)
-      : Array.isArray(value)
-      ? value.map(bare)
-      : typeof value === "object" && value !== null
-      ? Object.fromEntries(Object.entries(value).map(([k, v]) => [k, v === undefined ? v : bare(v)]))
-      : value;
+  const bare = (value: Json): unknown => {
+    if (typeof value === "bigint") return Number(value);
+    if (Array.isArray(value)) return value.map(bare);
+    if (typeof value !== "object" || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([k, v]) => [k, v === undefined ? v : bare(v)]));
+  };
   forAll(300, [fc.oneof(fc.json(), fc.string(), fc.string({ unit: "binary" }))], (text) => {
     let plain: unknown;
     try {

@@ -17,8 +17,8 @@ import { forAll } from "./for_all.ts";
 await using host = new Host();
 const etcd: Service = service(host, {
   shell: etcdShell,
-  check: (n) => etcdCheck({ ...options, dataDir: host.path("data"), envFile: host.path("etc/env") }, n),
-  read: (asks, n) => readEtcd(asks, n, options),
+  check: (node) => etcdCheck({ ...options, dataDir: host.path("data"), envFile: host.path("etc/env") }, node),
+  read: (asks, node) => readEtcd(asks, node, options),
 });
 const real = (await host.sh(checkScript([etcd], n1))).bytes;
 const clock = { sentMs: 0, receivedMs: 0 };
@@ -65,9 +65,9 @@ Deno.test("arbitrary bytes as a check document cause no error, and prove nothing
     fc.uint8Array({ maxLength: 2000 }),
     fc.string({ maxLength: 500, unit: "binary" }).map((s) => new TextEncoder().encode(`\n{"quorate":1,${s}`)),
     fc.json().map((s) => new TextEncoder().encode(`\n{"quorate":1,"missing":[],"services":${s}}\n`)),
-    fc.json().map((s) =>
+    fc.json().map((json) =>
       new TextEncoder().encode(
-        `\n{"quorate":1,"missing":[],"services":[{"name":"metadata","files":${s},"bytes":""}]}\n`,
+        `\n{"quorate":1,"missing":[],"services":[{"name":"metadata","files":${json},"bytes":""}]}\n`,
       )
     ),
   );

@@ -58,12 +58,12 @@ Deno.test("the bugs that make commands disagree can still be planted", () => {
   for (const mutant of bugs) assert.equal(edited(mutant).size, 1);
 });
 
-furtherTest("the agreement check detects each planted disagreement or broken promise", async (t) => {
+furtherTest("the agreement check detects each planted disagreement or broken promise", async (test) => {
   using copy = new Copy();
   const hunt = () => copy.deno("run", "-A", "--no-check", "test/sim/agreement/hunt.ts", "1", "10", "etcd");
   assert.equal((await hunt()).code, 0, "these seeds must pass without a bug");
   for (const mutant of bugs) {
-    await t.step(mutant.name, async () => {
+    await test.step(mutant.name, async () => {
       const { out, err } = await copy.with(mutant, hunt);
       assert.ok(out.includes(`] ${mutant.invariant}\n`), out + err);
     });

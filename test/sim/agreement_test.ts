@@ -25,10 +25,10 @@ function reportSizes(played: readonly Judge[]): void {
 Deno.test("all commands agree and keep their promises, before and after adoption", {
   // A command that misses a double must fail, and not reach a real host.
   permissions: { read: true, write: true, env: true, sys: true, net: false, run: false },
-}, async (t) => {
+}, async (test) => {
   const played: Judge[] = [];
   for (const [at, service] of Object.keys(services).entries()) {
-    await t.step(service, async () => {
+    await test.step(service, async () => {
       const judges: Judge[] = [];
       // A seed draws the same faults for every service, so each service gets its own range.
       for (let seed = at * SEEDS + 1; seed <= (at + 1) * SEEDS; seed++) {

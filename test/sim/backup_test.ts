@@ -62,9 +62,9 @@ async function cluster({ service, target, model }: SimulatedService, version = "
     /** `afterSnapshot` is called when the node has written the snapshot. */
     take(afterSnapshot: (stop: AbortController) => void = () => {}) {
       const stop = new AbortController();
-      return simulated(takeBackup(serviceRun, backups, (h) => {
-        events.push(h);
-        if (h.event === "stepDone" && h.step.id === "snapshot") afterSnapshot(stop);
+      return simulated(takeBackup(serviceRun, backups, (happening) => {
+        events.push(happening);
+        if (happening.event === "stepDone" && happening.step.id === "snapshot") afterSnapshot(stop);
       }, stop.signal));
     },
     done: () => events.flatMap((h) => h.event === "stepDone" ? h.step.id : []),
@@ -138,8 +138,10 @@ Deno.test("a playbook adds steps before and after those of a backup", async () =
     backup: {
       before: {
         snapshot: (
-          f,
-        ) => [step("announce", run(sh`logger ${f.node.name}`), { ...harmless, on: node(f.node) })],
+          context,
+        ) => [
+          step("announce", run(sh`logger ${context.node.name}`), { ...harmless, on: node(context.node) }),
+        ],
       },
       after: { "clean-up": () => [step("report", run(sh`logger done`), { ...harmless, on: management })] },
     },

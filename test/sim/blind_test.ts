@@ -8,10 +8,10 @@ import { subjects } from "./subject.ts";
 const FIXED = long ? 500 : 24;
 const FRESH = long ? 50 : 2;
 
-Deno.test("a blinded observer states nothing false and does no harm", async (t) => {
+Deno.test("a blinded observer states nothing false and does no harm", async (test) => {
   const played: Blinded[] = [];
   for (const [at, name] of (["etcd", "zookeeper", "static", "ceph-mon", "kafka-kraft"] as const).entries()) {
-    await t.step(name, async () => {
+    await test.step(name, async () => {
       // A seed draws the same faults for every service, so each service gets its own range.
       const seeds = [...upTo(FIXED, 1 + at * FIXED), ...freshSeeds(FRESH)];
       played.push(...await allHold(playBlinded, subjects[name](), seeds));

@@ -42,10 +42,10 @@ export class Scene {
     const aim = { ...target, desired: target.nodes.filter((n) => hosts.includes(n.name)) };
     const run = newRun(this.world, this.#manager, new Random(++this.#runs), aim);
     const request = node === undefined ? undefined : { do: "rebuild", node } as const;
-    const applied = applyIn(run, { service, target: aim, request }, (e) => {
-      if (e.event === "changeStarted") said.push(`${e.case} ${e.subject}`);
-      if (e.event === "warned") this.warnings.push(e.text);
-      if (e.event === "quorumLost") said.push(`${e.refusal.evidence}: ${e.refusal.unblock}`);
+    const applied = applyIn(run, { service, target: aim, request }, (event) => {
+      if (event.event === "changeStarted") said.push(`${event.case} ${event.subject}`);
+      if (event.event === "warned") this.warnings.push(event.text);
+      if (event.event === "quorumLost") said.push(`${event.refusal.evidence}: ${event.refusal.unblock}`);
     });
     const outcome = await finished(this.world, applied);
     assert.equal(this.world.violation, undefined);

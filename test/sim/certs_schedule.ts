@@ -43,8 +43,8 @@ const playbook = extend(etcdPlaybook, {
   certificates: {
     after: {
       install: (
-        f,
-      ) => [step("notify", run(sh`true`), { on: node(f.node), effect: nothing, idempotent: true })],
+        context,
+      ) => [step("notify", run(sh`true`), { on: node(context.node), effect: nothing, idempotent: true })],
     },
   },
 });
@@ -160,7 +160,7 @@ class Schedule {
       if (wrong !== undefined && !isForbidden) world.violate("one apply ends an expiry", wrong);
     }
     for (
-      let left = isCalm ? 0 : story === "rotation" ? random.int(1, 3) : random.int(1, 2);
+      let left = isCalm ? 0 : random.int(1, story === "rotation" ? 3 : 2);
       left > 0;
       left--
     ) {

@@ -32,10 +32,12 @@ Deno.test("members are not restarted together after one of their hosts has gone"
   const beginning = /certificates n\d(,n\d)+$/m;
   let isOff = false;
   const play = (isFaulty: boolean) =>
-    playCertificates(5, (h, world) => {
-      if (!isFaulty || isOff || h.event !== "changeStarted" || !h.subject.includes(",")) return;
+    playCertificates(5, (happening, world) => {
+      if (!isFaulty || isOff || happening.event !== "changeStarted" || !happening.subject.includes(",")) {
+        return;
+      }
       isOff = true;
-      const host = world.host(h.subject.split(",").at(-1)!);
+      const host = world.host(happening.subject.split(",").at(-1)!);
       world.fault(host.name, "a host is off", "a host is off");
       powerOff(world, host, 200_000, 200_000);
     });

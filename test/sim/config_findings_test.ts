@@ -34,8 +34,8 @@ async function cluster(plugin: string, names: string, options: Record<string, un
       const { service, target } = configured(keys);
       run = newRun(world, manager, random.fork(), target);
       let refusals: readonly Refusal[] = [];
-      const applied = applyIn(run, { service, target, request }, (h) => {
-        if (h.event === "refused") refusals = h.refusals;
+      const applied = applyIn(run, { service, target, request }, (happening) => {
+        if (happening.event === "refused") refusals = happening.refusals;
       });
       const outcome = await finished(world, applied);
       await world.settle(60_000);

@@ -94,13 +94,13 @@ const layout = () => ({
   diskId: "id",
 });
 const operations = {
-  context: (f: q.CaseContext<Metad>) => q.planContext(f, {}),
+  context: (change: q.CaseContext<Metad>) => q.planContext(change, {}),
   layout,
-  snapshot: (c: q.PlanContext<object>) =>
-    q.snapshotSteps(c, undefined, "copy", () => ({ title: "copy", command: q.sh`copy` })),
-  configureNew: (n: q.HostNode) => [q.configureNewStep(n, layout(), q.sh`format --standalone`)],
-  configure: (n: q.HostNode) => [q.configureStep(n, layout(), q.sh`format`)],
-  remove: (m: q.Member) => [q.removeStep(m, q.sh`remove ${m.id}`, { elects: true })],
+  snapshot: (context: q.PlanContext<object>) =>
+    q.snapshotSteps(context, undefined, "copy", () => ({ title: "copy", command: q.sh`copy` })),
+  configureNew: (node: q.HostNode) => [q.configureNewStep(node, layout(), q.sh`format --standalone`)],
+  configure: (node: q.HostNode) => [q.configureStep(node, layout(), q.sh`format`)],
+  remove: (member: q.Member) => [q.removeStep(member, q.sh`remove ${member.id}`, { elects: true })],
 };
 const serviceWith = (playbook: q.Cases<never>): Service =>
   bound({ plugin: metad, playbook, spares: ["n4", "n5"] }).service;
@@ -108,28 +108,28 @@ const serviceWith = (playbook: q.Cases<never>): Service =>
 Deno.test("a service like Kafka's controllers fits: one founder, learners by their start, no transfer", async () => {
   const usual = q.standardPlaybook({
     ...operations,
-    promote: (n: q.HostNode) => [q.promoteStep(n, q.sh`add-controller`)],
+    promote: (node: q.HostNode) => [q.promoteStep(node, q.sh`add-controller`)],
   });
-  const bootstrap: typeof usual.bootstrap = (f) => {
-    const first = f.desired.slice(0, 1);
-    return usual.bootstrap({ ...f, nodes: first, desired: first });
+  const bootstrap: typeof usual.bootstrap = (change) => {
+    const first = change.desired.slice(0, 1);
+    return usual.bootstrap({ ...change, nodes: first, desired: first });
   };
   assert.match(await traceOf(serviceWith({ ...usual, bootstrap }), 25), / n2 joins: n1 \?\*\n/);
 });
 
 Deno.test("a service without learners fits: a member votes by its start, and keeps its id after a wipe", async () => {
-  const start = (n: q.HostNode) => [
-    q.step(`start-existing:${n.name}`, q.run(q.sh`start`), {
-      on: q.node(n),
-      effect: q.starts(n, "existing", { votes: true }),
-      unless: q.up(n),
+  const start = (node: q.HostNode) => [
+    q.step(`start-existing:${node.name}`, q.run(q.sh`start`), {
+      on: q.node(node),
+      effect: q.starts(node, "existing", { votes: true }),
+      unless: q.up(node),
     }),
   ];
   const service = serviceWith(
     q.standardPlaybook({
       ...operations,
       start,
-      rejoin: (n: q.HostNode) => [q.stageNode(n, layout()), q.startExisting(n, layout())],
+      rejoin: (node: q.HostNode) => [q.stageNode(node, layout()), q.startExisting(node, layout())],
     }),
   );
   const trace = await traceOf({ ...service, joinsAs: "voter" }, 20);

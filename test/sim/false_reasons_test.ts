@@ -53,10 +53,10 @@ Deno.test("the planted false reasons still apply to the source", () => {
   for (const lie of lies) assert.equal(edited(lie).size, 1);
 });
 
-furtherTest("the simulator detects a refusal with a false reason", async (t) => {
+furtherTest("the simulator detects a refusal with a false reason", async (test) => {
   using copy = new Copy();
   for (const lie of lies) {
-    await t.step(lie.name, async () => {
+    await test.step(lie.name, async () => {
       const { invariant } = await copy.with(lie, () => copy.hunt(lie, SEEDS));
       assert.match(invariant ?? "nothing", /true reason/);
     });

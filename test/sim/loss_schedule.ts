@@ -266,8 +266,8 @@ class Played {
           way === "recover"
             ? (this.lostAgain ? withOlderData : judgeRecovery)(run.target, seen, surveyed, { gone })
             : judgeRestore(run.target, seen, surveyed, { gone }),
-        change: (b, token) =>
-          b.kind === "snapshot" ? restoreChange(b, token, SNAPSHOT) : recoveryChange(b, token),
+        change: (begins, token) =>
+          begins.kind === "snapshot" ? restoreChange(begins, token, SNAPSHOT) : recoveryChange(begins, token),
         watching: () => {},
         confirm: () => Promise.resolve(true),
       };

@@ -51,9 +51,9 @@ async function play(seed: number, allowPause: boolean) {
     spares: [spare],
     policy: { ...first.policy, replaceAfterMs: 10_000 },
   };
-  const cut = (a: string, b: string, closed: boolean) => {
-    world.cut(a, b, closed);
-    world.cut(b, a, closed);
+  const cut = (first: string, second: string, closed: boolean) => {
+    world.cut(first, second, closed);
+    world.cut(second, first, closed);
     world.lastCut = world.time.now;
   };
   const returns = allowPause && random.percent(70);

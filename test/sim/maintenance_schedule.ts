@@ -36,9 +36,12 @@ export async function playMaintenance(subject: SimulatedService, seed: number) {
   const runOnce = async (manager: SimulatedManager, mayDie: boolean, request?: Request) => {
     const run = start(manager);
     if (mayDie && random.percent(30)) run.diesAt = random.int(1, 80);
-    const outcome = await applyIn(run, { service: subject.service, target, request }, (h) => {
-      if (h.event === "changeStarted" && h.case === "replace" && granted.has(h.subject.split("→")[0]!)) {
-        world.violate("no spare replaces a node in maintenance", h.subject);
+    const outcome = await applyIn(run, { service: subject.service, target, request }, (happening) => {
+      if (
+        happening.event === "changeStarted" && happening.case === "replace" &&
+        granted.has(happening.subject.split("→")[0]!)
+      ) {
+        world.violate("no spare replaces a node in maintenance", happening.subject);
       }
     });
     const succeeded = outcome === "converged" || outcome === "steady";

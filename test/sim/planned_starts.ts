@@ -89,11 +89,11 @@ function withChangingUrls(model: Model): Model {
       const view = cluster.view.bind(cluster);
       cluster.view = (host) => {
         const { members, ...rest } = view(host);
-        const published = members?.map((m) => {
-          const url = [...hosts.values()].find((h) => h.peer?.id === m.id)?.told?.get(
+        const published = members?.map((member) => {
+          const url = [...hosts.values()].find((h) => h.peer?.id === member.id)?.told?.get(
             "ETCD_ADVERTISE_CLIENT_URLS",
           );
-          return url === undefined || m.name === "" ? m : { ...m, clientUrls: [url] };
+          return url === undefined || member.name === "" ? member : { ...member, clientUrls: [url] };
         });
         return { ...rest, members: published };
       };
@@ -162,9 +162,9 @@ export async function planAndApply(seed: number): Promise<Compared> {
     signal = new AbortController().signal,
     onChange = (_: string) => {},
   ) =>
-    finish(applyService(runOf(subject), (h) => {
-      if (h.event === "changeStarted") onChange(`${h.case} ${h.subject}`);
-      if (h.event === "stepFailed") story.push(`failed: ${h.step.id}`);
+    finish(applyService(runOf(subject), (happening) => {
+      if (happening.event === "changeStarted") onChange(`${happening.case} ${happening.subject}`);
+      if (happening.event === "stepFailed") story.push(`failed: ${happening.step.id}`);
     }, signal));
 
   world.cluster.form(desired);

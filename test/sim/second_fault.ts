@@ -114,12 +114,8 @@ export async function playSecondFault(
         ("outage" in happening || (happening.state === "unknown" && majorityRuns)));
     if (isReport && lostAt !== undefined) reportedMs = Math.min(reportedMs, world.time.now - lostAt);
     if (happening.event === "changeStarted" || happening.event === "stabilizing") actedOn.clear();
-    const wait = happening.event === "stepStarted"
-      ? happening.step.id
-      : happening.event === "stabilizing"
-      ? STABILIZE
-      : undefined;
-    if (wait === undefined) return;
+    if (happening.event !== "stepStarted" && happening.event !== "stabilizing") return;
+    const wait = happening.event === "stepStarted" ? happening.step.id : STABILIZE;
     waits.add(wait);
     if (wait !== during || !isDue) return;
     isDue = false;

@@ -30,9 +30,11 @@ async function recovered(isLastBroken: boolean) {
   const args = ["recover", service.name, "--gone", "n2", "--gone", "n3"];
   await finished(
     world,
-    runCommand({ service, target, outside: run.outside() }, args, (h) => {
-      run.follow(h);
-      if (h.event === "stepDone" && /^(promote|fetch-snapshot)/.test(h.step.id)) done.push(h.step.id);
+    runCommand({ service, target, outside: run.outside() }, args, (happening) => {
+      run.follow(happening);
+      if (happening.event === "stepDone" && /^(promote|fetch-snapshot)/.test(happening.step.id)) {
+        done.push(happening.step.id);
+      }
     }),
   );
   assert.equal(world.violation, undefined, world.trace.slice(-40).join("\n"));

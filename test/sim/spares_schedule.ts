@@ -40,13 +40,13 @@ export async function playSpares(subject: SimulatedService, seed: number) {
   const runOnce = async (manager: SimulatedManager, mayDie: boolean) => {
     const run = newRun(world, manager, random.fork(), { ...target, desired: nodes });
     if (mayDie && random.percent(40)) run.diesAt = random.int(1, 150);
-    outcome = await applyIn(run, { service: subject.service, target }, (h) => {
-      if (h.event === "changeStarted") judge(h.case, h.subject);
-      if (h.event === "stepDone" && h.step.id.startsWith("provision:")) provisioned++;
-      if (h.event === "stepSkipped" && h.step.id === "snapshot") {
+    outcome = await applyIn(run, { service: subject.service, target }, (happening) => {
+      if (happening.event === "changeStarted") judge(happening.case, happening.subject);
+      if (happening.event === "stepDone" && happening.step.id.startsWith("provision:")) provisioned++;
+      if (happening.event === "stepSkipped" && happening.step.id === "snapshot") {
         reused++;
         if (run.history.storedAt < Math.max(...died.values())) {
-          world.violate("a reused snapshot is newer than the death of the member", h.why);
+          world.violate("a reused snapshot is newer than the death of the member", happening.why);
         }
       }
     });

@@ -11,8 +11,14 @@ for (const effect of [restarts, pauses, reboots]) {
       name: "chore",
       every: "1d",
       steps: (
-        f,
-      ) => [step("chore", run(sh`chore`), { on: node(f.node), effect: effect(f.node), idempotent: true })],
+        context,
+      ) => [
+        step("chore", run(sh`chore`), {
+          on: node(context.node),
+          effect: effect(context.node),
+          idempotent: true,
+        }),
+      ],
     });
     const subject = etcdOnFive();
     const { service: name, nodes } = subject.target;

@@ -12,15 +12,15 @@ import { subjects } from "./subject.ts";
 
 /** Each strikes the two other members at the moment of the stop, so no rule can see it. */
 const faults: Readonly<Record<string, (world: World, a: string, b: string) => void>> = {
-  "the others cannot reach each other": (world, a, b) => {
-    world.fault(a, "is cut off from a member", "a second fault");
-    world.cut(a, b, true);
-    world.cut(b, a, true);
+  "the others cannot reach each other": (world, first, second) => {
+    world.fault(first, "is cut off from a member", "a second fault");
+    world.cut(first, second, true);
+    world.cut(second, first, true);
   },
-  "another member crashes": (world, a) => {
-    world.fault(a, "crashes", "a second fault");
-    world.end(world.host(a), "exit-code");
-    world.host(a).loadsMs = 600_000;
+  "another member crashes": (world, first) => {
+    world.fault(first, "crashes", "a second fault");
+    world.end(world.host(first), "exit-code");
+    world.host(first).loadsMs = 600_000;
   },
 };
 
@@ -32,9 +32,9 @@ async function maintainWith({ service, model, target }: SimulatedService, fault?
   const apply = (request?: Request) =>
     finished(
       world,
-      applyIn(newRun(world, manager, random.fork(), target), { service, target, request }, (h) => {
-        events.push({ ...h, at: world.time.now });
-        if (h.event === "stepDone" && h.step.id === `stop:${node}`) fault?.(world, a, b);
+      applyIn(newRun(world, manager, random.fork(), target), { service, target, request }, (happening) => {
+        events.push({ ...happening, at: world.time.now });
+        if (happening.event === "stepDone" && happening.step.id === `stop:${node}`) fault?.(world, a, b);
       }),
     );
   world.cluster.form(target.desired);

@@ -46,9 +46,9 @@ export function cluster(target: Target, recorded: string, over: Over = {}): Obse
   return recount({
     ...base,
     state: over.state ?? base.state,
-    members: base.members.map((m) => {
-      const member = { ...m, ...over.members?.[m.node ?? ""] };
-      const facts = base.nodes[m.node ?? ""];
+    members: base.members.map((recorded) => {
+      const member = { ...recorded, ...over.members?.[recorded.node ?? ""] };
+      const facts = base.nodes[recorded.node ?? ""];
       const unproven = facts && member.role === "voter" && member.health === "healthy" &&
         unprovenOf(member, { ...facts, view: view(member.id), ...over.nodes?.[facts.node] });
       return unproven ? { ...member, unproven } : member;
@@ -140,11 +140,11 @@ export const input = (target: Target, seen: Observation, over: Partial<Input> = 
 
 /** The rules of refusals of ours, for comparing; and each has to say why, also as data, and what to do. */
 export function rulesOf(refusals: readonly (Refusal | undefined)[]): readonly string[] {
-  return refusals.flatMap((r) => {
-    if (r === undefined) return [];
-    if (r.evidence === "" || r.unblock === "" || r.reason === undefined) {
-      throw new Error(`${r.rule} does not say why or what to do: ${JSON.stringify(r)}`);
+  return refusals.flatMap((refusal) => {
+    if (refusal === undefined) return [];
+    if (refusal.evidence === "" || refusal.unblock === "" || refusal.reason === undefined) {
+      throw new Error(`${refusal.rule} does not say why or what to do: ${JSON.stringify(refusal)}`);
     }
-    return [r.rule];
+    return [refusal.rule];
   });
 }

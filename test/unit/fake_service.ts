@@ -32,65 +32,65 @@ import {
   wait,
 } from "../../mod.ts";
 
-const start = (n: HostNode) =>
-  step(`start:${n.name}`, run(sh`start ${n.name}`), {
-    on: node(n),
-    effect: starts(n, "itself"),
-    unless: running(n),
+const start = (host: HostNode) =>
+  step(`start:${host.name}`, run(sh`start ${host.name}`), {
+    on: node(host),
+    effect: starts(host, "itself"),
+    unless: running(host),
   });
-const leave = (m: { readonly id: string }, from: HostNode | undefined): readonly Step[] => [
-  step("hand-over", run(sh`hand-over ${m.id}`), {
-    on: anyVoter({ not: m.id }),
-    effect: movesLeaderFrom(m),
-    onlyIf: leader(member(m.id)),
-    verify: not(leader(member(m.id))),
+const leave = (candidate: { readonly id: string }, from: HostNode | undefined): readonly Step[] => [
+  step("hand-over", run(sh`hand-over ${candidate.id}`), {
+    on: anyVoter({ not: candidate.id }),
+    effect: movesLeaderFrom(candidate),
+    onlyIf: leader(member(candidate.id)),
+    verify: not(leader(member(candidate.id))),
   }),
-  step("remove", run(sh`remove ${m.id}`), {
-    on: anyVoter({ not: m.id }),
-    effect: removes(m),
-    onlyIf: recorded(member(m.id)),
-    verify: not(recorded(member(m.id))),
+  step("remove", run(sh`remove ${candidate.id}`), {
+    on: anyVoter({ not: candidate.id }),
+    effect: removes(candidate),
+    onlyIf: recorded(member(candidate.id)),
+    verify: not(recorded(member(candidate.id))),
     retry: { forMs: 30_000, everyMs: 300, when: "not yet" },
   }),
-  ...(from === undefined ? [] : putAway(from, m.id)),
+  ...(from === undefined ? [] : putAway(from, candidate.id)),
 ];
-const putAway = (n: HostNode, whose: string): readonly Step[] => [
-  step(`fence:${n.name}`, run(sh`fence ${n.name}`), {
-    on: node(n),
-    effect: effect("fences", n),
-    unless: fenced(n),
+const putAway = (host: HostNode, whose: string): readonly Step[] => [
+  step(`fence:${host.name}`, run(sh`fence ${host.name}`), {
+    on: node(host),
+    effect: effect("fences", host),
+    unless: fenced(host),
   }),
-  step(`set-aside:${n.name}`, run(sh`set-aside ${n.name}`), {
-    on: node(n),
-    effect: setsAside(n, whose),
+  step(`set-aside:${host.name}`, run(sh`set-aside ${host.name}`), {
+    on: node(host),
+    effect: setsAside(host, whose),
     idempotent: true,
   }),
 ];
-const join = (n: HostNode, joinTimeoutMs: number): readonly Step[] => [
-  step(`stage:${n.name}`, run(sh`stage ${n.name}`), {
-    on: node(n),
-    effect: effect("unfences", n),
-    unless: running(n),
+const join = (host: HostNode, joinTimeoutMs: number): readonly Step[] => [
+  step(`stage:${host.name}`, run(sh`stage ${host.name}`), {
+    on: node(host),
+    effect: effect("unfences", host),
+    unless: running(host),
   }),
-  step(`register:${n.name}`, run(sh`register ${n.name}`), {
+  step(`register:${host.name}`, run(sh`register ${host.name}`), {
     on: anyVoter(),
-    effect: effect("registersLearner", n),
-    unless: recorded(n),
+    effect: effect("registersLearner", host),
+    unless: recorded(host),
     retry: { forMs: 30_000, everyMs: 300, when: "not yet" },
     undo: {
-      command: sh`remove ${memberId({ node: n.name })}`,
-      if: all(recorded(n), learner(n)),
+      command: sh`remove ${memberId({ node: host.name })}`,
+      if: all(recorded(host), learner(host)),
       effect: { does: "nothing" },
     },
   }),
-  start(n),
-  step(`wait-in-sync:${n.name}`, wait(any(caughtUp(n), all(voter(n), healthy(n)))), {
+  start(host),
+  step(`wait-in-sync:${host.name}`, wait(any(caughtUp(host), all(voter(host), healthy(host)))), {
     timeoutMs: joinTimeoutMs,
   }),
-  step(`promote:${n.name}`, run(sh`promote ${memberId({ node: n.name })}`), {
+  step(`promote:${host.name}`, run(sh`promote ${memberId({ node: host.name })}`), {
     on: anyVoter(),
-    effect: effect("promotes", n),
-    unless: voter(n),
+    effect: effect("promotes", host),
+    unless: voter(host),
     retry: { forMs: 30_000, everyMs: 300 },
   }),
 ];
@@ -146,8 +146,8 @@ export const fakeService: Service = {
   }),
   askPeers: () => "",
   readPeers: () => ({}),
-  claims: (m, node) => m.peerUrls.includes(`http://${node.address}:2380`),
-  caughtUp: (l) => l.local,
+  claims: (member, node) => member.peerUrls.includes(`http://${node.address}:2380`),
+  caughtUp: (learner) => learner.local,
   drift: () => ({ settings: {} }),
   forbids: () => undefined,
   derived: () => undefined,

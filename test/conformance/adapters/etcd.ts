@@ -32,18 +32,18 @@ const env = { ETCD_SNAPSHOT_COUNT: "20000" };
 const { ctlEnv: _, ...files } = TLS;
 
 /** The removed member on `spare` serves nobody, and does not join again. */
-const staysAway = withSite(Site, async (site, s) => {
-  for (let tries = 0; tries < 3; tries++) assert.ok(!await site.note(s.host("spare"), "away"));
-  await site.mustBe(...s.members);
+const staysAway = withSite(Site, async (site, scene) => {
+  for (let tries = 0; tries < 3; tries++) assert.ok(!await site.note(scene.host("spare"), "away"));
+  await site.mustBe(...scene.members);
 });
 
 let learnerId: string | undefined;
 /** An interrupted join has left one learner that never started, and no such voter. Writes go on. */
-const learnerWaits = withSite(Site, async (site, s) => {
-  const odd = (await site.members(s.host("leader"))).filter((m) => m.learner || !m.started);
+const learnerWaits = withSite(Site, async (site, scene) => {
+  const odd = (await site.members(scene.host("leader"))).filter((m) => m.learner || !m.started);
   assert.deepEqual(odd.map((m) => [m.learner, m.started]), [[true, false]]);
   learnerId = odd[0]?.id;
-  await s.write();
+  await scene.write();
 });
 const interruptedJoin = [
   members("all spare"),
@@ -116,14 +116,14 @@ export const etcdAdapter = (
       ),
     },
     "ownLines: a setting reaches each process, and an operator's lines stay": onHosts(scenario(
-      withSite(Site, async ({ lab }, s) => {
+      withSite(Site, async ({ lab }, scene) => {
         const add = "printf '%s\\n' '# a line of mine' ETCD_MAX_TXN_OPS=256 >>/etc/default/etcd";
-        for (const host of s.members) await lab.must(host, add);
+        for (const host of scene.members) await lab.must(host, add);
       }),
       config({ options: { env: { ETCD_SNAPSHOT_COUNT: "30000" } } }),
       applies("repairConfig"),
-      withSite(Site, async ({ lab }, s) => {
-        for (const host of s.members) {
+      withSite(Site, async ({ lab }, scene) => {
+        for (const host of scene.members) {
           const both = await lab.must(
             host,
             "cat /etc/default/etcd; tr '\\0' '\\n' </proc/$(pidof etcd)/environ",
@@ -138,18 +138,18 @@ export const etcdAdapter = (
       }),
     )),
     "packageDefault: a host joins on which the package's default runs": onHosts(scenario(
-      withSite(Site, async ({ lab }, s) => {
-        await lab.freshDisk(s.host("fifth"));
-        await lab.must(s.host("fifth"), "systemctl enable -q --now etcd");
+      withSite(Site, async ({ lab }, scene) => {
+        await lab.freshDisk(scene.host("fifth"));
+        await lab.must(scene.host("fifth"), "systemctl enable -q --now etcd");
       }),
       withSite(Site, (site) => site.prepare()),
       becomes("leader follower fifth", "replace"),
     )),
     "onlyBinary: a host joins that has no unit and no settings": onHosts(scenario(
-      withSite(Site, async (site, s) => {
+      withSite(Site, async (site, scene) => {
         const files = "/etc/default/etcd /etc/init.d/etcd /usr/lib/systemd/system/etcd.service";
-        await site.lab.freshDisk(s.host("spare"));
-        await site.lab.must(s.host("spare"), `rm -f ${files}; systemctl daemon-reload`);
+        await site.lab.freshDisk(scene.host("spare"));
+        await site.lab.must(scene.host("spare"), `rm -f ${files}; systemctl daemon-reload`);
         await site.prepare();
       }),
       becomes("follower other spare", "replace"),
@@ -169,10 +169,10 @@ export const etcdAdapter = (
     "learnerWaits: a host that is cut off during its join finishes it later, with the same id": onHosts(
       scenario(
         members("all spare"),
-        withSite(Site, async (site, s) => {
-          await using run = site.start(site.config(s.members), "apply", "-o", "json");
+        withSite(Site, async (site, scene) => {
+          await using run = site.start(site.config(scene.members), "apply", "-o", "json");
           await run.says(/"event":"stepDone","step":{"id":"register-learner:/, 120_000);
-          await site.lab.cut(s.host("spare"));
+          await site.lab.cut(scene.host("spare"));
           assert.equal((await run.exited).code, 5, run.stdout());
         }),
         learnerWaits,
@@ -202,8 +202,8 @@ export const etcdAdapter = (
       becomes("all", "remove"),
     )),
     "alarm: NOSPACE is refused with the command that helps": onHosts(scenario(
-      withSite(Site, async (site, s) => {
-        const host = s.host("leader");
+      withSite(Site, async (site, scene) => {
+        const host = scene.host("leader");
         const alarm = '{"action":"ACTIVATE","alarm":"NOSPACE"}';
         const own = (path: string) => `${site.lab.dir}/tls/${host}/${basename(path)}`;
         const tls = hosts.tls

@@ -35,8 +35,8 @@ const DROP_IN = `${DROP_INS}/format.conf`;
 
 /** The unit formats an empty disk before each start, as many set-ups do. `how` gives the flags, from the member's ids. */
 const formatsAtStart = (how: (voter: string) => string): ScenarioStep =>
-  withSite(Controllers, async (site, s) => {
-    const host = s.host("follower");
+  withSite(Controllers, async (site, scene) => {
+    const host = scene.host("follower");
     const cluster = await site.meta(host, "cluster.id");
     const voter = (await site.memberId(host)).replace(":", `@${site.address(host)}:9093:`);
     const format = `/opt/kafka/bin/kafka-storage.sh format -g -t ${cluster} -c ${site.properties} ${
@@ -131,10 +131,10 @@ const traps: Scenarios = {
   "secondQuorum: a reinstalled host that leads alone does not replace the stopped cluster": scenario(
     fault("stopped", "all"),
     hidesFromClients("add"),
-    withSite(Controllers, async (site, s) => {
-      const host = s.host("follower");
+    withSite(Controllers, async (site, scene) => {
+      const host = scene.host("follower");
       const cluster = await site.meta(host, "cluster.id");
-      await s.bed.cause("wiped", host);
+      await scene.bed.cause("wiped", host);
       await site.lab.must(
         host,
         `set -e; mv /var/lib/quorate ${DROP_INS} /root; systemctl daemon-reload
@@ -166,15 +166,15 @@ const traps: Scenarios = {
 
 const forAll: Scenarios = {
   "endpoints: the voters' addresses are printed, and an audit changes nothing": scenario(
-    withSite(Controllers, async (site, s) => {
-      const { text } = await s.bed.run(["endpoints", site.service]);
+    withSite(Controllers, async (site, scene) => {
+      const { text } = await scene.bed.run(["endpoints", site.service]);
       assert.deepEqual(
         [...new Set(text.match(/[\d.]+(?=:9093)/g))].sort(),
-        s.members.map((host) => site.address(host)).sort(),
+        scene.members.map((host) => site.address(host)).sort(),
       );
-      const before = await s.bed.fingerprint();
-      assert.match((await s.bed.run(["audit"])).text, new RegExp(site.service));
-      assert.equal(await s.bed.fingerprint(), before);
+      const before = await scene.bed.fingerprint();
+      assert.match((await scene.bed.run(["audit"])).text, new RegExp(site.service));
+      assert.equal(await scene.bed.fingerprint(), before);
     }),
   ),
   "drift: each member is restarted for a new setting": scenario(
@@ -244,24 +244,27 @@ export const simulatedKafka: Adapter = {
 
 /** A former voter keeps its data and its unit, and its broker runs unless a fault has stopped it. */
 const keepsBroker = (role: string): ScenarioStep =>
-  withSite(Controllers, async ({ lab, unit, data, service }, s) => {
-    const host = s.host(role);
-    assert.equal((await s.bed.setAside(host)).at(-1), s.newestAside.get(host));
+  withSite(Controllers, async ({ lab, unit, data, service }, scene) => {
+    const host = scene.host(role);
+    assert.equal((await scene.bed.setAside(host)).at(-1), scene.newestAside.get(host));
     await lab.must(
       host,
       `set -ex; test -s ${data}/meta.properties; test ! -e /var/lib/quorate/${service}/latch; systemctl is-enabled ${unit}`,
     );
-    if (s.down.has(host)) return;
-    await s.bed.until(`the broker on ${host} runs`, async () => await s.bed.process(host) !== undefined);
+    if (scene.down.has(host)) return;
+    await scene.bed.until(
+      `the broker on ${host} runs`,
+      async () => await scene.bed.process(host) !== undefined,
+    );
   });
 
 /** If Kafka waits for the wiped node to lead a partition, `apply` refuses until the operator has followed its advice. */
 const electsIfAdvised = withSite(
   CombinedWithLoad,
-  (site, s) =>
-    s.bed.until("the wiped node has joined", async () => {
-      const { text } = await s.bed.run(["apply"]);
-      const host = s.host("follower");
+  (site, scene) =>
+    scene.bed.until("the wiped node has joined", async () => {
+      const { text } = await scene.bed.run(["apply"]);
+      const host = scene.host("follower");
       if (text.includes("kafka-leader-election.sh --election-type unclean")) {
         await site.lab.on(
           host,

@@ -29,9 +29,9 @@ export const unnamedEnsemble: NonNullable<Adapter["simulator"]["firstContact"]> 
     const [newest] = reached.filter((h) => h.own.disk)
       .toSorted((a, b) => (b.own.disk?.log.index ?? 0) - (a.own.disk?.log.index ?? 0));
     const members = newest === undefined ? [] : zk.stored(newest);
-    const unnamed = members.flatMap((m) => {
-      const h = world.host(world.nodeOf(m)?.name ?? "");
-      return reached.includes(h) && session(zk, h) ? [] : [[h.name, m.id]];
+    const unnamed = members.flatMap((member) => {
+      const h = world.host(world.nodeOf(member)?.name ?? "");
+      return reached.includes(h) && session(zk, h) ? [] : [[h.name, member.id]];
     });
     return {
       ensemble: `adopted${Math.round(world.time.now)} ${Math.max(0, ...members.map(({ id }) => Number(id)))}`,

@@ -135,7 +135,8 @@ export class EtcdCluster extends EtcdDriver implements Cluster {
     return file.replace(
       /(listen|advertise).(peer|client).urls\W+\S+/gi,
       (urls, use: string, side: string) => {
-        const secured = (/peer/i.test(side) ? peers : clients) ? urls.replaceAll("http:", "https:") : urls;
+        const hasTls = /peer/i.test(side) ? peers : clients;
+        const secured = hasTls ? urls.replaceAll("http:", "https:") : urls;
         return /advertise/i.test(use) ? named(secured) : secured;
       },
     );

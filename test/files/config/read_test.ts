@@ -368,7 +368,8 @@ Deno.test("parseConfig() takes two services on one node that share nothing", () 
 });
 
 Deno.test("parseConfig() sees a data directory inside another service's, in either order", () => {
-  const inside = (a: string, b: string) => seen(service(`  options: { dataDir: ${a} }`, "etcd", beside(b)));
+  const inside = (first: string, second: string) =>
+    seen(service(`  options: { dataDir: ${first} }`, "etcd", beside(second)));
   const both = "10:14 error: a and b would break each other on n1, n2, n3";
   assert.deepEqual(inside("/d", "/d/x/y"), [`${both}: dataDir /d and dataDir /d/x/y`]);
   assert.deepEqual(inside("/d/x/y", "/d"), [`${both}: dataDir /d/x/y and dataDir /d`]);

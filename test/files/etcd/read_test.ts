@@ -13,16 +13,17 @@ const recorded = async (name: string): Promise<Asks> =>
   JSON.parse(await Deno.readTextFile(new URL(`../../unit/etcd/asks/${name}.json`, import.meta.url)));
 const asks = Object.fromEntries(
   await Promise.all(
-    ["3.4.23", "3.5.30"].flatMap((v) =>
+    ["3.4.23", "3.5.30"].flatMap((version) =>
       ["healthy", "no-quorum", "learner", "pristine", "auth", "stopped"].map(async (c) =>
-        [`${v}-${c}`, await recorded(`${v}-${c}`)] as const
+        [`${version}-${c}`, await recorded(`${version}-${c}`)] as const
       )
     ),
   ),
 );
-const sight = (name: string, more: Asks = {}, o = options) => readEtcd({ ...asks[name], ...more }, n1, o);
-const viewIn = (name: string, more: Asks = {}, o = options): ServiceView => {
-  const { view } = sight(name, more, o);
+const sight = (name: string, more: Asks = {}, given = options) =>
+  readEtcd({ ...asks[name], ...more }, n1, given);
+const viewIn = (name: string, more: Asks = {}, given = options): ServiceView => {
+  const { view } = sight(name, more, given);
   assert.ok(view !== undefined);
   return view;
 };
@@ -194,8 +195,8 @@ Deno.test("an etcd that does not listen yet yields no view of the cluster", () =
 
 Deno.test("a unit that does not read the environment file is reported only if etcd lacks a setting", () => {
   const other = "LoadState=loaded\nEnvironmentFiles=/other (ignore_errors=no)\n";
-  const lacking = (given: string, o = options, unit = other) =>
-    readEtcd({ unit: answered(unit), told: answered(`process\n${given}`) }, n1, o).notices
+  const lacking = (given: string, ownOptions = options, unit = other) =>
+    readEtcd({ unit: answered(unit), told: answered(`process\n${given}`) }, n1, ownOptions).notices
       .flatMap(({ text }) => /does not read \S+, so Quorate cannot set (.*?)\./.exec(text)?.[1] ?? []).join();
   const flags = ["listen-peer", "listen-client", "advertise-client"].map((name) =>
     `--${name}-urls=http://a:1\nETCD_${name.toUpperCase().replace("-", "_")}_URLS=http://a:1\n`
@@ -280,10 +281,10 @@ Deno.test("a learner is asked for its status", () => {
 
 Deno.test("a TLS mismatch between the config and the members is reported in both directions", () => {
   const late = { code: 1, out: "", err: "Error: context deadline exceeded\n" };
-  const trouble = (listens: string, o = options) => {
+  const trouble = (listens: string, given = options) => {
     const told = { code: 0, out: `process\nETCD_LISTEN_CLIENT_URLS=${listens}\n`, err: "" };
     const env = { code: 0, out: `ETCD_LISTEN_CLIENT_URLS=${listens}\n`, err: "" };
-    return viewIn("3.5.30-healthy", { status: late, told, env }, o).trouble ?? "";
+    return viewIn("3.5.30-healthy", { status: late, told, env }, given).trouble ?? "";
   };
   assert.match(
     trouble("http://10.9.0.11:2379", { ...options, tls }),
@@ -320,7 +321,8 @@ Deno.test("a TLS error is reported instead of the timeout with which etcdctl exi
 
 Deno.test("a wrong password is reported as wrong, not as missing", () => {
   const err = "Error: etcdserver: authentication failed, invalid user ID or password\n";
-  const trouble = (o = options) => viewIn("3.5.30-healthy", { status: answered("", 1, err) }, o).trouble;
+  const trouble = (given = options) =>
+    viewIn("3.5.30-healthy", { status: answered("", 1, err) }, given).trouble;
   assert.equal(
     trouble({ ...options, ctlEnv: "/root/ctl" }),
     "etcd does not accept the user and the password in /root/ctl",

@@ -347,8 +347,9 @@ Deno.test("the cases of a static ensemble keep the order of the rules, and resta
 
 Deno.test("a server that lacks the recorded list gets it, unless the server is only projected by a plan", () => {
   const seen = seenOf([1, 2, 3, 4]);
-  const drift = (more: ZooKeeperDetails, o = seen) =>
-    zookeeperDrift(options, { settings: {}, details: { ...seen.nodes["n2"]?.details, ...more } }, o).settings;
+  const drift = (more: ZooKeeperDetails, given = seen) =>
+    zookeeperDrift(options, { settings: {}, details: { ...seen.nodes["n2"]?.details, ...more } }, given)
+      .settings;
   assert.deepEqual(drift({}), {});
   assert.deepEqual(drift({ running: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });
   assert.deepEqual(drift({ written: list(1, 2, 3) }), { [SERVERS]: list(1, 2, 3, 4) });

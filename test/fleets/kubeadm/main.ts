@@ -15,14 +15,14 @@ import { reportFigures } from "../../figures.ts";
 
 const words = Deno.args.filter((word) => !word.startsWith("-"));
 
-Deno.test("the etcd of a kubeadm cluster is adopted and managed", async (t) => {
+Deno.test("the etcd of a kubeadm cluster is adopted and managed", async (test) => {
   await using site = new KubeadmSite(await labUp({ name: "kubeadm", hosts: 3 }));
   await build(site);
-  await t.step("audit finds the traps of kubeadm's manifests, and changes nothing", () => audit(site));
+  await test.step("audit finds the traps of kubeadm's manifests, and changes nothing", () => audit(site));
   const chosen = Object.entries({ ...stages, ...security, ...readiness, ...kills })
     .filter(([title]) => words.length === 0 || words.some((word) => title.includes(word)));
   for (const [title, stage] of [["Quorate adopts what kubeadm has built", adopt] as const, ...chosen]) {
-    const passed = await t.step(title, async () => {
+    const passed = await test.step(title, async () => {
       await stage(site);
       await site.mustBe(...THREE);
     });

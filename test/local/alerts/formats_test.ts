@@ -210,7 +210,7 @@ Deno.test("the alert for a change that only writes a latch does not say that a m
   const { run } = world("n1 n2 n3");
   for (const [name, latchOnly] of [["n1", true], ["n2", false]] as const) {
     const change = { case: "repairConfig", node: host(name), latchOnly } as Change;
-    reportStart({ run, emit: (h) => void events.push(h) }, namedChange(change), [])();
+    reportStart({ run, emit: (happening) => void events.push(happening) }, namedChange(change), [])();
   }
   const [alert] = await posted({}, [...events, {
     event: "runEnded",

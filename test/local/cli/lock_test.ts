@@ -20,9 +20,9 @@ services:
 `;
 const read = (lock: string) => parseConfig(config(lock), "q.yaml", configFormat);
 const said = (lock: string): readonly string[] =>
-  read(lock).problems.filter((p) => p.severity === "error").map((p) =>
-    `${p.line}:${p.column} ${p.message}; ${p.expected}${
-      p.didYouMean === undefined ? "" : `; ${p.didYouMean}?`
+  read(lock).problems.filter((problem) => problem.severity === "error").map((problem) =>
+    `${problem.line}:${problem.column} ${problem.message}; ${problem.expected}${
+      problem.didYouMean === undefined ? "" : `; ${problem.didYouMean}?`
     }`
   );
 

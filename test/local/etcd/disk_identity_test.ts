@@ -67,7 +67,8 @@ Deno.test("with options.walDir, the log inside the data counts only while it is 
   assert.equal(await read(), logs["3.4.23, a member that joined"][1]);
 });
 
-const varint = (n: bigint): number[] => n < 128n ? [Number(n)] : [Number(n & 127n) | 128, ...varint(n >> 7n)];
+const varint = (value: bigint): number[] =>
+  value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
 function frame(record: readonly number[]): number[] {
   const padding = (8 - (record.length % 8)) % 8;
   const length = [record.length & 255, record.length >> 8, 0, 0, 0, 0, 0, padding === 0 ? 0 : 128 | padding];

@@ -91,8 +91,8 @@ exit "$(cat answers/$name.code)"
   service(options: EtcdOptions): Service {
     return service(this, {
       shell: etcdShell,
-      check: (n) => etcdCheck(options, n),
-      read: (asks, n) => readEtcd(asks, n, options),
+      check: (node) => etcdCheck(options, node),
+      read: (asks, node) => readEtcd(asks, node, options),
       askPeers: (members, from) => etcdAskPeers(options, members, from),
       readPeers,
     });

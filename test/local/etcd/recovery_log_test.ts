@@ -9,7 +9,8 @@ import { options } from "../../unit/etcd/options.ts";
 
 const folder = "data/member/wal";
 const first = `${folder}/0000000000000000-0000000000000000.wal`;
-const varint = (n: bigint): number[] => n < 128n ? [Number(n)] : [Number(n & 127n) | 128, ...varint(n >> 7n)];
+const varint = (value: bigint): number[] =>
+  value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
 
 /** CRC-32 with Castagnoli's polynomial, going on from a former one: what etcd keeps of all data in a segment. */
 function sumOf(data: readonly number[], former: number): number {

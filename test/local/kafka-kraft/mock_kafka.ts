@@ -13,8 +13,8 @@ export interface MockKafka extends AsyncDisposable {
 }
 
 export const hexOf = (text: string): string => new TextEncoder().encode(text).toHex();
-export const intOf = (bytes: number, n: number): string =>
-  BigInt.asUintN(8 * bytes, BigInt(n)).toString(16).padStart(2 * bytes, "0");
+export const intOf = (bytes: number, value: number): string =>
+  BigInt.asUintN(8 * bytes, BigInt(value)).toString(16).padStart(2 * bytes, "0");
 
 /** `answer` returns the hex of the answer. Undefined closes the connection. */
 export function mockKafka(

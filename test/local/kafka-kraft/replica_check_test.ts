@@ -10,8 +10,8 @@ import { cluster, target } from "../../unit/core_samples.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 import { hexOf, intOf, type MockKafka, mockKafka, onNode } from "./mock_kafka.ts";
 
-const size = (n: number): string =>
-  n < 127 ? intOf(1, n + 1) : intOf(1, (n + 1) | 128) + intOf(1, (n + 1) >> 7);
+const size = (value: number): string =>
+  value < 127 ? intOf(1, value + 1) : intOf(1, (value + 1) | 128) + intOf(1, (value + 1) >> 7);
 const text = (value: string): string => size(value.length) + hexOf(value);
 const list = (elements: readonly string[]): string => size(elements.length) + elements.join("");
 const ids = (...all: readonly number[]): string => list(all.map((id) => intOf(4, id)));
@@ -51,13 +51,12 @@ async function judgeStop({ topics = { t: [1, 2] }, folders = [], foreign, closes
         ),
     ) + "00";
   const broker = (id: number): MockKafka =>
-    mockKafka((request) =>
-      closes?.(id, request)
-        ? undefined
-        : request.startsWith("00030009")
+    mockKafka((request) => {
+      if (closes?.(id, request)) return undefined;
+      return request.startsWith("00030009")
         ? metadata(id === foreign ? "theirs" : "ours")
-        : minimums(request)
-    );
+        : minimums(request);
+    });
   await using one = broker(1);
   await using two = broker(2);
   const brokers = [one, two];

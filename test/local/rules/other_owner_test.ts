@@ -22,13 +22,13 @@ const generated = { file: "/etc/etcd.env", by: "Ansible", isMarked: true, listsM
 
 /** n2 has this value, and the others have that of the config. */
 function seenWith(value: string, details: (node: string) => object = () => ({ generated })): Observation {
-  const nodes = Object.fromEntries(t.nodes.map((n) => [n.name, {
-    details: details(n.name),
+  const nodes = Object.fromEntries(t.nodes.map((node) => [node.name, {
+    details: details(node.name),
     settings: {
-      ETCD_LISTEN_PEER_URLS: `http://${n.address}:2380`,
-      ETCD_LISTEN_CLIENT_URLS: `http://${n.address}:2379`,
-      ETCD_ADVERTISE_CLIENT_URLS: `http://${n.address}:2379`,
-      [KEY]: n.name === "n2" ? value : "9",
+      ETCD_LISTEN_PEER_URLS: `http://${node.address}:2380`,
+      ETCD_LISTEN_CLIENT_URLS: `http://${node.address}:2379`,
+      ETCD_ADVERTISE_CLIENT_URLS: `http://${node.address}:2379`,
+      [KEY]: node.name === "n2" ? value : "9",
     },
   }]));
   const seen = cluster(t, "n1 n2 n3", { nodes });

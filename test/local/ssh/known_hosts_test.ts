@@ -10,7 +10,7 @@ import {
 /** Keys with which nothing can be signed, but which every program takes for keys. */
 const key = (seed: number): string => {
   const type = Buffer.from("ssh-ed25519");
-  const length = (n: number) => Buffer.from([0, 0, 0, n]);
+  const length = (value: number) => Buffer.from([0, 0, 0, value]);
   return Buffer.concat([length(type.length), type, length(32), Buffer.alloc(32, seed)]).toString("base64");
 };
 const A = key(1);

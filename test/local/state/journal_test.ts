@@ -17,7 +17,7 @@ const run = (id: string, service: string, happenings: readonly Happening[]): rea
   events(service, happenings).map((e) => ({ ...e, run: id }));
 const recorded = (happenings: readonly Happening[]): readonly string[] => {
   const lines: string[] = [];
-  events("metadata", happenings).forEach(recorder({ append: (e) => lines.push(e.event) }));
+  events("metadata", happenings).forEach(recorder({ append: (event) => lines.push(event.event) }));
   return lines;
 };
 const file = (dir: string): string => join(dir, "journal.jsonl");

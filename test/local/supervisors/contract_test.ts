@@ -28,7 +28,7 @@ async function play(test: Deno.TestContext, host: Host, supervisor: Supervisor):
   }
 }
 
-Deno.test("systemd fulfils the supervisor contract", async (t) => {
+Deno.test("systemd fulfils the supervisor contract", async (test) => {
   await using host = new Host();
   const { start, stop } = processOn(host);
   const wants = "$root/units/multi-user.target.wants";
@@ -41,10 +41,10 @@ Deno.test("systemd fulfils the supervisor contract", async (t) => {
     disable: `rm -f ${wants}/etcd.service; put UnitFileState disabled`,
     "daemon-reload": 'put DropInPaths "$(ls $root/units/etcd.service.d/* 2>/dev/null)"',
   });
-  await play(t, host, systemd);
+  await play(test, host, systemd);
 });
 
-Deno.test("a supervisor without systemd fulfils the contract with only its own functions", async (t) => {
+Deno.test("a supervisor without systemd fulfils the contract with only its own functions", async (test) => {
   await using host = new Host();
   const { start, stop } = processOn(host);
   const [unit, fence] = [host.path("unit"), host.path("fence")];
@@ -69,7 +69,7 @@ Deno.test("a supervisor without systemd fulfils the contract with only its own f
   };
   const shell = Object.entries(bodies).map(([name, body]) => `${name}() {\n${body}\n}\n`).join("");
   const bare: Supervisor = { shell, programs: [], read: systemd.read };
-  await play(t, host, bare);
+  await play(test, host, bare);
   assert.ok(!host.list(".").includes("called"), "systemctl was called");
   const { code, err } = await host.sh(`${shellFor("quorate_install", "", bare)}quorate_install x y z`);
   assert.deepEqual([code, err], [1, "quorate_install needs systemd\n"]);

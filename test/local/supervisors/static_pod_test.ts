@@ -105,9 +105,9 @@ class Node implements AsyncDisposable {
   }
 }
 
-Deno.test("a static pod fulfils the supervisor contract", async (t) => {
+Deno.test("a static pod fulfils the supervisor contract", async (test) => {
   await using node = new Node();
-  await supervisorContract(t, { service: node.service, sh: node.sh, startEnables: true });
+  await supervisorContract(test, { service: node.service, sh: node.sh, startEnables: true });
 });
 
 Deno.test("a pod that could not start again is not stopped for a restart or an edit, and a fence needs no kubelet", async () => {
@@ -152,9 +152,9 @@ Deno.test("a start that fails prints the container's log, and the check reports 
   assert.deepEqual([unit.active, lastError], ["failed", "no such key"]);
 });
 
-Deno.test("the log of the former container is no failed start, also if the kubelet deletes it meanwhile", async (t) => {
+Deno.test("the log of the former container is no failed start, also if the kubelet deletes it meanwhile", async (test) => {
   for (const fate of ["is deleted while it is read", "has the time of the manifest"]) {
-    await t.step(`it ${fate}`, async () => {
+    await test.step(`it ${fate}`, async () => {
       await using node = new Node();
       const { host } = node;
       const live = host.path("manifests/pod.yaml");

@@ -341,7 +341,7 @@ Deno.test("a leader that is to go is not stopped where the others hold no majori
 
 /** A session's bytes as hexadecimal digits: the hello, /quorate that was written `version` times, and the rest. */
 function sessionHex(text: string, version: number): string {
-  const int = (n: number) => n.toString(16).padStart(8, "0");
+  const int = (value: number) => value.toString(16).padStart(8, "0");
   const packet = (body: string) => int(body.length / 2) + body;
   const bytes = new TextEncoder().encode(text);
   const hello = int(0) + int(4000) + "02".padEnd(16, "0") + int(16) + "0".repeat(34);

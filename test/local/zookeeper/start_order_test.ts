@@ -24,13 +24,9 @@ function starts(disks: readonly Partial<NodeFacts>[], mayWait = true): string {
     ...input(t, cluster(t, "", { nodes: Object.fromEntries(facts), state: "lost" })),
     mayWait,
   });
-  return v.kind === "change" && v.change.case === "restart"
-    ? v.change.nodes.map((n) => n.name).join(" ")
-    : v.kind === "quorumLost"
-    ? v.refusal.rule
-    : v.kind === "wait"
-    ? `wait ${v.refusals[0]?.rule}`
-    : v.kind;
+  if (v.kind === "change" && v.change.case === "restart") return v.change.nodes.map((n) => n.name).join(" ");
+  if (v.kind === "quorumLost") return v.refusal.rule;
+  return v.kind === "wait" ? `wait ${v.refusals[0]?.rule}` : v.kind;
 }
 
 Deno.test("no majority starts without the newest log", () => {

@@ -57,7 +57,8 @@ function down(...disks: readonly Partial<NodeFacts>[]) {
 
 function verdictOn(...disks: readonly Partial<NodeFacts>[]): string {
   const v = classify(input(t, down(...disks)));
-  return v.kind === "change" ? v.change.case : v.kind === "quorumLost" ? v.refusal.rule : v.kind;
+  if (v.kind === "change") return v.change.case;
+  return v.kind === "quorumLost" ? v.refusal.rule : v.kind;
 }
 
 const keptOut: Partial<NodeFacts> = { ...masked, fenced: "no" };

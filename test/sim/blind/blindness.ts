@@ -92,8 +92,9 @@ function blindedView(view: ServiceView, { queries, status, read, members }: Blin
   // A connection to a wrong address or port is refused, just like one to a member that does not listen yet.
   const unanswered: ServiceView = { ...noAnswer, local: failure === "refused" ? "no" : "unknown" };
   const { inQuorum: _, ...own } = view;
+  const answered = read ? own : view;
   return {
-    ...queries || status ? unanswered : read ? own : view,
+    ...queries || status ? unanswered : answered,
     linearizable: queries || read ? "unknown" : view.linearizable,
     members: queries || members ? undefined : view.members,
     ...read && { durable: "unknown" },

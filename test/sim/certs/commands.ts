@@ -22,13 +22,18 @@ const REPLACED = "certificates-replaced";
 const FAILED = "certificates-failed";
 const FULL = failed("cannot write: No space left on device");
 
-const isRestarted = (w: TrustWorld, host: Host): boolean =>
-  host.process && w.pki(host.name).starts > Number(host.marks.get(REPLACED)?.get("starts") ?? Infinity);
+const isRestarted = (world: TrustWorld, host: Host): boolean =>
+  host.process && world.pki(host.name).starts > Number(host.marks.get(REPLACED)?.get("starts") ?? Infinity);
 
-export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, clients: Clients): Commands {
-  const pki = w.pki(host.name);
-  const { leaf } = w;
-  const paths = filesOf(w.certificates);
+export function certificateCommands(
+  world: TrustWorld,
+  host: Host,
+  by: RunHistory,
+  clients: Clients,
+): Commands {
+  const pki = world.pki(host.name);
+  const { leaf } = world;
+  const paths = filesOf(world.certificates);
   const { boots } = host;
   const closed = new Set<string>();
   const stamp = (starts: number) => host.marks.set(REPLACED, pairs([`starts=${starts}`]));
@@ -42,14 +47,14 @@ export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, c
     return tidy();
   };
   const undo = () => {
-    w.tell(host.name, "puts the previous files back");
-    w.count("files are put back");
-    w.changeFiles(host, ({ files, previous }) => {
+    world.tell(host.name, "puts the previous files back");
+    world.count("files are put back");
+    world.changeFiles(host, ({ files, previous }) => {
       for (const [path, file] of previous) file === undefined ? files.delete(path) : files.set(path, file);
       previous.clear();
     });
     if (host.marks.has(RESTART)) stamp(pki.starts);
-    host.marks.set(FAILED, pairs([`failed=${Math.floor(w.wallMs / 1000)}`]));
+    host.marks.set(FAILED, pairs([`failed=${Math.floor(world.wallMs / 1000)}`]));
     return ok;
   };
   return {
@@ -57,18 +62,18 @@ export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, c
     certs_request: () => {
       if (pki.files.get(leaf.key)?.key === undefined && pki.newKey === undefined) {
         if (pki.room-- <= 0) return FULL;
-        pki.newKey = w.random.int(1, 1e9);
+        pki.newKey = world.random.int(1, 1e9);
       }
       return { code: 0, out: host.name };
     },
     certs_begin: () => {
-      if (isRestarted(w, host)) loaded();
+      if (isRestarted(world, host)) loaded();
       pki.staged.clear();
       return tidy();
     },
     certs_stage: ([, path = "", , text = ""]) => {
       if (pki.room-- <= 0) {
-        w.count("a disk is full while files are written");
+        world.count("a disk is full while files are written");
         pki.staged.clear();
         return FULL;
       }
@@ -91,10 +96,13 @@ export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, c
       for (const path of paths) {
         const file = pki.staged.get(path);
         if (file === undefined) continue;
-        await w.time.sleep(w.random.int(2, 40));
+        await world.time.sleep(world.random.int(2, 40));
         if (!host.up || host.boots !== boots) return failed("the host has lost its power");
-        w.tell(host.name, `${path} now has ${file.certificates.map(({ ca }) => ca).join(", ") || "a key"}`);
-        replaces(w, host, by, clients, ({ files }) => files.set(path, file));
+        world.tell(
+          host.name,
+          `${path} now has ${file.certificates.map(({ ca }) => ca).join(", ") || "a key"}`,
+        );
+        replaces(world, host, by, clients, ({ files }) => files.set(path, file));
         pki.staged.delete(path);
         if (path === leaf.key) pki.newKey = undefined;
       }
@@ -113,16 +121,16 @@ export function certificateCommands(w: TrustWorld, host: Host, by: RunHistory, c
       return ok;
     },
     certs_prove: ([, port = ""]) => {
-      const [used, disk] = [w.inUse(host.name), w.onDisk(host.name)];
+      const [used, disk] = [world.inUse(host.name), world.onDisk(host.name)];
       const works = host.peer !== undefined && used.own === disk.own &&
-        w.handshake(host.name, host.name, used, disk);
+        world.handshake(host.name, host.name, used, disk);
       return works || closed.has(port) ? ok : failed(`a new connection to ${port} fails`);
     },
   };
 }
 
-function withFiles(w: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
-  const pki = w.pki(host.name);
+function withFiles(world: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
+  const pki = world.pki(host.name);
   const output = [
     `pid=${host.process ? 1 : ""}`,
     ...[RESTART, FAILED, "certificates-rotation"].flatMap((mark) =>
@@ -133,11 +141,11 @@ function withFiles(w: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
       ...key === undefined ? [] : ["key"],
       ...certificates.map(({ pem }) => pem),
     ]),
-    ...isRestarted(w, host) ? ["restarted=yes"] : [],
+    ...isRestarted(world, host) ? ["restarted=yes"] : [],
   ].join("\n");
   // etcd is checked over TLS, with the files on the disk. ZooKeeper has a plain client port here.
-  const isDeaf = w.certificates.reloads && facts.view !== undefined &&
-    !w.handshake(host.name, host.name, w.inUse(host.name), w.onDisk(host.name));
+  const isDeaf = world.certificates.reloads && facts.view !== undefined &&
+    !world.handshake(host.name, host.name, world.inUse(host.name), world.onDisk(host.name));
   return {
     ...facts,
     tasks: { [CERTIFICATES]: output },
@@ -148,9 +156,9 @@ function withFiles(w: TrustWorld, host: Host, facts: NodeFacts): NodeFacts {
 }
 
 /** The outside of a run, whose checks list the PEM files. */
-export function outsideOf(w: TrustWorld, run: Run): Outside {
+export function outsideOf(world: TrustWorld, run: Run): Outside {
   const outside = run.outside();
-  run.manager.clockMs = w.wallMs - w.time.now;
+  run.manager.clockMs = world.wallMs - world.time.now;
   return {
     ...outside,
     // Most of a seed's cost is in the checks of a manager that waits.
@@ -159,7 +167,7 @@ export function outsideOf(w: TrustWorld, run: Run): Outside {
       ...outside.checks,
       async check(service, node) {
         const facts = await outside.checks.check(service, node);
-        return facts.reached ? withFiles(w, w.host(node.name), facts) : facts;
+        return facts.reached ? withFiles(world, world.host(node.name), facts) : facts;
       },
     },
     fleet: {
@@ -167,8 +175,8 @@ export function outsideOf(w: TrustWorld, run: Run): Outside {
       // The only command outside a lock asks whether a restart is pending.
       run: (node) =>
         run.move(Promise.resolve(
-          w.linked(run.manager.name, node)
-            ? exited(w.host(node).marks.has(RESTART) ? 0 : 1)
+          world.linked(run.manager.name, node)
+            ? exited(world.host(node).marks.has(RESTART) ? 0 : 1)
             : unreachable(node, "timed out"),
         )),
     },

@@ -14,53 +14,58 @@ export interface Clients {
 }
 
 /** A member has its credentials in use, and may be restarted with those on its disk at any moment. */
-const variantsOf = (w: TrustWorld, host: Host): readonly (Credentials | undefined)[] => [
-  host.process ? w.inUse(host.name) : undefined,
-  w.onDisk(host.name),
+const variantsOf = (world: TrustWorld, host: Host): readonly (Credentials | undefined)[] => [
+  host.process ? world.inUse(host.name) : undefined,
+  world.onDisk(host.name),
 ];
 
 /** For each other voter, and each combination of their variants: whether the two can connect. */
-const trustOf = (w: TrustWorld, host: Host, others: readonly Host[]) =>
+const trustOf = (world: TrustWorld, host: Host, others: readonly Host[]) =>
   others.flatMap((other) =>
-    variantsOf(w, host).flatMap((own) =>
-      variantsOf(w, other).map((theirs) => ({
+    variantsOf(world, host).flatMap((own) =>
+      variantsOf(world, other).map((theirs) => ({
         other: other.name,
-        holds: own !== undefined && theirs !== undefined && w.handshake(host.name, other.name, own, theirs),
+        holds: own !== undefined && theirs !== undefined &&
+          world.handshake(host.name, other.name, own, theirs),
       }))
     )
   );
 
 /** A run replaces a file on a host. */
 export function replaces(
-  w: TrustWorld,
+  world: TrustWorld,
   host: Host,
   by: RunHistory,
   clients: Clients,
   change: (pki: Pki) => void,
 ): void {
   const { name } = host;
-  const voters = w.voters();
+  const voters = world.voters();
   // Nobody can know the clock of a host that is not checked, and that of a stopped member matters only once it runs.
   const isJudged = (host: Host): boolean =>
-    w.pki(host.name).clockBehindMs === 0 || (host.process && !by.missed.has(host.name) && known(w));
+    world.pki(host.name).clockBehindMs === 0 || (host.process && !by.missed.has(host.name) && known(world));
   const others = voters.includes(host) ? voters.filter((h) => h !== host && isJudged(h)) : [];
-  const [trusted, before, couldStart] = [trustOf(w, host, others), w.onDisk(name), !w.cannotStart(name)];
-  w.changeFiles(host, change);
-  const after = w.onDisk(name);
-  if (couldStart && w.cannotStart(name)) {
-    w.violate("no member has files that it cannot start with", `${name}: ${w.cannotStart(name)}`);
+  const [trusted, before, couldStart] = [
+    trustOf(world, host, others),
+    world.onDisk(name),
+    !world.cannotStart(name),
+  ];
+  world.changeFiles(host, change);
+  const after = world.onDisk(name);
+  if (couldStart && world.cannotStart(name)) {
+    world.violate("no member has files that it cannot start with", `${name}: ${world.cannotStart(name)}`);
   }
-  const lost = trustOf(w, host, others).find(({ holds }, at) => !holds && trusted[at]?.holds);
+  const lost = trustOf(world, host, others).find(({ holds }, at) => !holds && trusted[at]?.holds);
   if (lost !== undefined) {
-    w.violate("members keep trusting each other", `${name} and ${lost.other} no longer do`);
+    world.violate("members keep trusting each other", `${name} and ${lost.other} no longer do`);
   }
-  if (!voters.includes(host) || !w.isValid(before)) return;
+  if (!voters.includes(host) || !world.isValid(before)) return;
   const isDropped = before.cas.some((one) =>
-    one.until > w.wallMs && !after.cas.includes(one) && one.ca !== "new"
+    one.until > world.wallMs && !after.cas.includes(one) && one.ca !== "new"
   );
   const isReissued = before.own?.ca !== "new" && after.own?.ca === "new";
   if ((isDropped && !clients.haveNewCertificates) || (isReissued && !clients.trustNewCa)) {
-    w.violate(
+    world.violate(
       "no client is locked out",
       `${name} ${isDropped ? "drops a CA" : "presents the new CA"} too early`,
     );
@@ -68,52 +73,56 @@ export function replaces(
 }
 
 /** A run is about to restart a member. */
-export function restarts(w: TrustWorld, host: Host): void {
-  const voters = w.voters();
+export function restarts(world: TrustWorld, host: Host): void {
+  const voters = world.voters();
   const isMajority = (test: (host: Host) => boolean): boolean =>
     2 * voters.filter(test).length > voters.length;
-  if (host.process && !w.isValid(w.onDisk(host.name))) {
-    w.violate("no member is restarted with expired files", host.name);
+  if (host.process && !world.isValid(world.onDisk(host.name))) {
+    world.violate("no member is restarted with expired files", host.name);
   }
-  if (!host.process || w.isValid(w.inUse(host.name))) return;
-  if (isMajority((h) => !h.process || w.isValid(w.inUse(h.name)))) return;
+  if (!host.process || world.isValid(world.inUse(host.name))) return;
+  if (isMajority((h) => !h.process || world.isValid(world.inUse(h.name)))) return;
   // The quorum depends on expired members, so no order of restarts keeps it.
-  if (isMajority((h) => w.isValid(w.onDisk(h.name)))) w.outageUntil = w.time.now + 15_000;
+  if (isMajority((h) => world.isValid(world.onDisk(h.name)))) world.outageUntil = world.time.now + 15_000;
 }
 
 /** A node is about to become a member. */
-export function joins(w: TrustWorld, host: Host): void {
-  const own = w.onDisk(host.name);
-  const stranger = w.voters().find((h) =>
-    h !== host && h.peer?.ready && w.isValid(w.inUse(h.name)) && w.pki(h.name).clockBehindMs === 0 &&
-    !w.handshake(h.name, h.name, own, w.inUse(h.name))
+export function joins(world: TrustWorld, host: Host): void {
+  const own = world.onDisk(host.name);
+  const stranger = world.voters().find((voter) =>
+    voter !== host && voter.peer?.ready && world.isValid(world.inUse(voter.name)) &&
+    world.pki(voter.name).clockBehindMs === 0 &&
+    !world.handshake(voter.name, voter.name, own, world.inUse(voter.name))
   );
-  if (stranger !== undefined && known(w)) {
-    w.violate("a node joins only with files that the members accept", `${host.name} and ${stranger.name}`);
+  if (stranger !== undefined && known(world)) {
+    world.violate(
+      "a node joins only with files that the members accept",
+      `${host.name} and ${stranger.name}`,
+    );
   }
 }
 
 /** What is wrong when all faults have ended and the operator is done. `signer`: undefined while no renewal is allowed. */
 export function unconverged(
-  w: TrustWorld,
+  world: TrustWorld,
   size: number,
   cas: readonly string[],
   signer: string | undefined,
 ): string | undefined {
-  w.cluster.catchUp();
-  const voters = w.voters();
+  world.cluster.catchUp();
+  const voters = world.voters();
   if (voters.length !== size) return `there are ${voters.length} voters`;
   return voters.flatMap((host) => {
-    const [disk, used] = [w.onDisk(host.name), w.inUse(host.name)];
-    const trusted = used.cas.filter(({ until }) => until > w.wallMs).map(({ ca }) => ca).sort().join();
-    if (host.peer === undefined || w.cluster.leaderOf(host.peer) === undefined) {
+    const [disk, used] = [world.onDisk(host.name), world.inUse(host.name)];
+    const trusted = used.cas.filter(({ until }) => until > world.wallMs).map(({ ca }) => ca).sort().join();
+    if (host.peer === undefined || world.cluster.leaderOf(host.peer) === undefined) {
       return `${host.name} does not serve`;
     }
-    if (!w.isValid(used) || used.own !== disk.own) return `${host.name} has not loaded valid files`;
+    if (!world.isValid(used) || used.own !== disk.own) return `${host.name} has not loaded valid files`;
     if (trusted !== cas.toSorted().join()) return `${host.name} trusts ${trusted}`;
     if (signer === undefined) return [];
     if (used.own?.ca !== signer) return `${host.name} presents a certificate of ${used.own?.ca}`;
-    return 3 * (used.own.until - w.wallMs) < used.own.until - used.own.from
+    return 3 * (used.own.until - world.wallMs) < used.own.until - used.own.from
       ? `${host.name} is not renewed`
       : [];
   })[0];

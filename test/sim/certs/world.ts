@@ -108,19 +108,19 @@ export class TrustWorld extends World {
   isValid(credentials: Credentials): boolean {
     return this.accepts("a correct clock", credentials, credentials);
   }
-  handshake(a: string, b: string, ofA = this.inUse(a), ofB = this.inUse(b)): boolean {
-    return this.accepts(a, ofA, ofB) && this.accepts(b, ofB, ofA);
+  handshake(first: string, second: string, ofA = this.inUse(first), ofB = this.inUse(second)): boolean {
+    return this.accepts(first, ofA, ofB) && this.accepts(second, ofB, ofA);
   }
 
-  override linked(a: string, b: string): boolean {
-    if (!super.linked(a, b)) return false;
-    const [one, other] = [this.hosts.get(a)?.peer, this.hosts.get(b)?.peer];
-    if (a === b || one === undefined || other === undefined) return true;
-    const pair = a < b ? `${a} ${b}` : `${b} ${a}`;
-    const starts = this.pki(a).starts + this.pki(b).starts;
+  override linked(first: string, second: string): boolean {
+    if (!super.linked(first, second)) return false;
+    const [one, other] = [this.hosts.get(first)?.peer, this.hosts.get(second)?.peer];
+    if (first === second || one === undefined || other === undefined) return true;
+    const pair = first < second ? `${first} ${second}` : `${second} ${first}`;
+    const starts = this.pki(first).starts + this.pki(second).starts;
     // ZooKeeper's followers connect to each new leader.
     const lasts = this.certificates.reloads || one.leads || other.leads;
-    if (this.handshake(a, b)) this.#connections.set(pair, starts);
+    if (this.handshake(first, second)) this.#connections.set(pair, starts);
     else if (!lasts) this.#connections.delete(pair);
     return this.#connections.get(pair) === starts;
   }

@@ -39,7 +39,7 @@ Deno.test("a member whose map was overwritten is not called a failed join, and i
   const members = t.nodes.map(({ name }) => recorded(name, name));
   const reader: ObservedService = {
     name: "storage",
-    claims: (m, n) => m.name === n.name,
+    claims: (member, node) => member.name === node.name,
     caughtUp: () => "yes",
     compareClusterIds,
   };

@@ -59,7 +59,8 @@ function outage(factsOf: (node: string) => Facts, policy: Partial<Policy> = {}) 
   const i = input(t, seen);
   const verdict = classify(i);
   const status = ink(statusText(assessed({ plugin: "kv", target: t, seen, verdict })), false);
-  const refusals = "refusals" in verdict ? verdict.refusals : "refusal" in verdict ? [verdict.refusal] : [];
+  const single = "refusal" in verdict ? [verdict.refusal] : [];
+  const refusals = "refusals" in verdict ? verdict.refusals : single;
   const fixes = [...new Set(refusals.map(({ unblock }) => unblock))];
   return { verdict, status, fixes, fix: fixes.join("\n"), ways: wayOut(i, verdict).ways };
 }
@@ -139,9 +140,10 @@ Deno.test("units that are all disabled get one instruction, and the command that
 
 // https://github.com/etcd-io/etcd/issues/3505
 Deno.test("only a node with a latch is said to have lost its data", () => {
-  const { status } = outage((n) =>
-    n === "n1" ? leaderless(n) : n === "n2" ? { ...stopped(n), ...empty } : empty
-  );
+  const { status } = outage((node) => {
+    if (node === "n1") return leaderless(node);
+    return node === "n2" ? { ...stopped(node), ...empty } : empty;
+  });
   assert.match(status, /n2 has lost its data; n3 has no data/);
 });
 

@@ -100,7 +100,7 @@ Deno.test("a member that an operator removed and added again is not bootstrapped
 
 // ---- without a quorum ----------------------------------------------------------------------------------------------
 
-const stopped = (n: string) => [n, { process: "no" }] as const;
+const stopped = (name: string) => [name, { process: "no" }] as const;
 /** The facts of a stopped member with its own data, whose latch names these voters. */
 const latched = (seen: Observation) => (name: string, voters: string, over: Partial<NodeFacts> = {}) => {
   const own = { clusterId, memberId: idOf(seen, name) };

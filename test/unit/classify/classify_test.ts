@@ -25,14 +25,14 @@ import { crashed, hosts, judge, over, text, three } from "./judge.ts";
 
 const inSync: Partial<Member> = { role: "learner", caughtUp: "yes" };
 const unstarted: Partial<Member> = { role: "learner", name: "", health: "unhealthy" };
-const both = (a: Over, b: Over): Over => ({
-  members: { ...a.members, ...b.members },
-  nodes: { ...a.nodes, ...b.nodes },
+const both = (first: Over, second: Over): Over => ({
+  members: { ...first.members, ...second.members },
+  nodes: { ...first.nodes, ...second.nodes },
 });
 const gone = over(["n3"], unreachable);
-const wiped = (n: string) => over([n], empty);
+const wiped = (name: string) => over([name], empty);
 const [four, five] = ["n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
-const id = (n: number) => ({ clusterId, memberId: `a${n}00000000000000` });
+const id = (number: number) => ({ clusterId, memberId: `a${number}00000000000000` });
 const own = id(2);
 const oldLatch = latch({ clusterId, memberId: "old" });
 /** The latches name the voters, and a learner is none. */
@@ -241,7 +241,7 @@ for (const [what, desired, recorded, seen, verdict] of [...cases, ...refusals]) 
 
 Deno.test("a leaving member gets shared settings, but no new latch", () => {
   const of = (shared: { readonly shared?: true }): Input["judge"] => ({
-    drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, ...shared } : { settings: {} },
+    drift: (facts) => facts.node === "n3" ? { settings: { LIST: "new" }, ...shared } : { settings: {} },
     forbids: () => undefined,
   });
   assert.equal(judge("n1 n2 n4", three, {}, { judge: of({}) }), "replace n3→n4");
@@ -250,8 +250,8 @@ Deno.test("a leaving member gets shared settings, but no new latch", () => {
 
 Deno.test("a leaving member gets the settings that its peers wait for, without a restart", () => {
   const of = (more: { readonly awaited?: true }): Input["judge"] => ({
-    drift: (f) =>
-      f.node === "n3" ? { settings: { OWN: "new" }, firstStart: { A: "b" }, ...more } : { settings: {} },
+    drift: (facts) =>
+      facts.node === "n3" ? { settings: { OWN: "new" }, firstStart: { A: "b" }, ...more } : { settings: {} },
     forbids: () => undefined,
   });
   assert.equal(judge("n1 n2 n4", three, {}, { judge: of({}) }), "replace n3→n4");
@@ -261,7 +261,7 @@ Deno.test("a leaving member gets the settings that its peers wait for, without a
 Deno.test("a stopped member is reconfigured if its address has changed or a start has failed", () => {
   const seen: Over = { members: { n3: sick }, nodes: { n3: down } };
   const on = (drift: ReturnType<Input["judge"]["drift"]>): Input["judge"] => ({
-    drift: (f) => f.node === "n3" ? drift : { settings: {} },
+    drift: (facts) => facts.node === "n3" ? drift : { settings: {} },
     forbids: () => undefined,
   });
   const tried = { attempts: { "repairCrashed:n3": { count: 1, lastMs: 0 } } };

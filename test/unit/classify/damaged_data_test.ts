@@ -191,7 +191,7 @@ Deno.test("a member that keeps crashing under its supervisor needs an operator a
       memory: { attempts: { "repairCrashed:n3": { count: 1, lastMs: 999_000 } } },
       judge: {
         drift: () => ({ settings: {} }),
-        forbids: (c) => c.case === "rebuild" ? objection : undefined,
+        forbids: (change) => change.case === "rebuild" ? objection : undefined,
       },
     }));
     return JSON.stringify(verdict);

@@ -50,12 +50,12 @@ Deno.test("the data or latch of a replaced cluster is retired, and its running m
 Deno.test("a replaced cluster is no conflict, even if it serves with its own majority", () => {
   const members = ["n4", "n5"].map((n) => recorded(`o${n.slice(1)}`, n));
   const own = [recorded("a1", "n1")];
-  const facts = (n: string): NodeFacts => base.nodes[n] ?? assert.fail(n);
-  const serving = (n: string): NodeFacts => ({
-    ...facts(n),
-    ...former(n, {
+  const facts = (name: string): NodeFacts => base.nodes[name] ?? assert.fail(name);
+  const serving = (name: string): NodeFacts => ({
+    ...facts(name),
+    ...former(name, {
       process: "yes",
-      view: view(`o${n.slice(1)}`, { identity: old(n), members, leaderId: "o4", term: 90n }),
+      view: view(`o${name.slice(1)}`, { identity: old(name), members, leaderId: "o4", term: 90n }),
     }),
   });
   const one: NodeFacts = {

@@ -22,7 +22,7 @@ Deno.test("a drift whose restart would cost the quorum does not hold back the re
 Deno.test("an unhealthy member that leaves is replaced rather than repaired, unless it cannot be replaced", () => {
   const ill = over(["n3"], { process: "yes" });
   const of = (forbids: Input["judge"]["forbids"]): Input["judge"] => ({
-    drift: (f) => f.node === "n3" ? { settings: { LIST: "new" }, shared: true } : { settings: {} },
+    drift: (facts) => facts.node === "n3" ? { settings: { LIST: "new" }, shared: true } : { settings: {} },
     forbids,
   });
   const stop = { rule: "S6", evidence: "nobody can be spared", unblock: "wait" } as const;
@@ -37,8 +37,8 @@ Deno.test("a healthy member stays while the plugin refuses the node that is to j
   const refusing = (node: string, cause = "n1") => {
     const reason = { kind: "unsupported", what: "olderThanMembers", node } as const;
     const stop = { rule: "S22", evidence: "too old", unblock: "upgrade", reason } as const;
-    const forbids: Input["judge"]["forbids"] = (c, { members }) =>
-      c.case === "replace" && members.some((m) => m.node === cause) ? stop : undefined;
+    const forbids: Input["judge"]["forbids"] = (change, { members }) =>
+      change.case === "replace" && members.some((m) => m.node === cause) ? stop : undefined;
     return { judge: { drift: () => ({ settings: {} }), forbids } };
   };
   assert.equal(judge("n1 n2 n5", four, {}, refusing("n5")), "refused S22");

@@ -98,7 +98,7 @@ Deno.test("a spare takes a vacant place whose node fails the preflight of every 
     const first = decide(seen, memory, NOW + minute * 60_000).input;
     const judge = {
       ...first.judge,
-      unable: (n: { readonly name: string }) => n.name === "n2" ? refusal : undefined,
+      unable: (node: { readonly name: string }) => node.name === "n2" ? refusal : undefined,
     };
     const refused = withSpares({ ...first, target: t, judge });
     memory = refused.input.memory;

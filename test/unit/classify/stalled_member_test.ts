@@ -92,16 +92,16 @@ function restartMinute(
 Deno.test("a member whose data does not grow is restarted, whatever it transfers", () => {
   const GB = 1e9;
   const afterTimeout = wanted.policy.joinTimeoutMs / MINUTE + 1;
-  const chatter = (m: number) => ({ workBytes: m * 1e7, storedBytes: GB });
+  const chatter = (minute: number) => ({ workBytes: minute * 1e7, storedBytes: GB });
   assert.equal(restartMinute(chatter), 1);
-  const sameSnapshot = (m: number) => ({ workBytes: m * GB, storedBytes: m % 2 * GB });
+  const sameSnapshot = (minute: number) => ({ workBytes: minute * GB, storedBytes: minute % 2 * GB });
   assert.equal(restartMinute(sameSnapshot), 7);
   assert.equal(restartMinute((m) => ({ memoryBytes: m * 1e7, storedBytes: GB })), afterTimeout, "a leak");
   assert.equal(restartMinute((m) => ({ workBytes: m * GB })), afterTimeout, "its data is not measured");
 });
 
 Deno.test("a member that loads for longer than policy.joinTimeout gets more time after each restart", () => {
-  const loads = (m: number) => ({ memoryBytes: m * 1e8, storedBytes: 1e11 });
+  const loads = (minute: number) => ({ memoryBytes: minute * 1e8, storedBytes: 1e11 });
   const after = (count: number) => restartMinute(loads, { "repairCrashed:n2": { count, lastMs: 0 } });
   assert.deepEqual([restartMinute(loads), after(1), after(2)], [31, 61, undefined]);
   const loading = running({ memoryBytes: 1e8 });
@@ -118,9 +118,9 @@ Deno.test("a check without an answer does not start the grace period again", () 
 
 Deno.test("a large snapshot may take hours to reach the disk, and many minutes to load", () => {
   assert.equal(restartMinute((m) => ({ workBytes: m * 5e6, storedBytes: m * 5e6 })), undefined);
-  const viaMemory = (m: number) => ({
-    memoryBytes: Math.min(m, 9) * 1e9,
-    storedBytes: Math.max(0, m - 9) * 1e8,
+  const viaMemory = (minute: number) => ({
+    memoryBytes: Math.min(minute, 9) * 1e9,
+    storedBytes: Math.max(0, minute - 9) * 1e8,
   });
   assert.equal(restartMinute(viaMemory), undefined);
   assert.equal(restartMinute((m) => ({ workBytes: Math.min(m, 9) * 1e9, storedBytes: 9e9 })), 10);
@@ -230,8 +230,8 @@ Deno.test("a member with a full disk may be taken out for maintenance, but not r
 });
 
 Deno.test("the error that a log repeats most often is quoted without its time", () => {
-  const zap = (n: number): string =>
-    `{"level":"warn","ts":"${n}","msg":"prober failed","error":"dial 10.0.0.${n}: refused"}`;
+  const zap = (count: number): string =>
+    `{"level":"warn","ts":"${count}","msg":"prober failed","error":"dial 10.0.0.${count}: refused"}`;
   assert.equal(
     repeatedError([zap(1), '{"level":"warn","msg":"slow"}', zap(2)].join("\n")),
     "prober failed: dial 10.0.0.2: refused",

@@ -14,9 +14,9 @@ import { planCase } from "../../../src/authoring/testing/mod.ts";
 import { input, target } from "../core_samples.ts";
 
 const work = (
-  n: HostNode,
+  host: HostNode,
   effect: Effect,
-) => [step("work", run(sh`work`), { on: node(n), effect, idempotent: true })];
+) => [step("work", run(sh`work`), { on: node(host), effect, idempotent: true })];
 const DAY = 86_400_000;
 
 function inputOf(effect: (node: HostNode) => Effect, members = "n1 n2 n3", down?: string): Input {
@@ -70,7 +70,7 @@ Deno.test("a task does not pause a member of two, nor run in a paused service", 
 Deno.test("the plugin's rules for restarts hold for a task that disturbs a member", () => {
   const i = inputOf(pauses);
   const stop = { rule: "S22", evidence: "it would not start again", unblock: "" } as const;
-  const forbids = (c: { case: string }) => c.case === "repairConfig" ? stop : undefined;
+  const forbids = (change: { case: string }) => change.case === "repairConfig" ? stop : undefined;
   const judge = { ...i.judge, forbids };
   assert.deepEqual(rulesOf({ ...i, judge }), ["S22"]);
 });
@@ -91,7 +91,11 @@ Deno.test("an unknown case or effect is refused", () => {
 });
 
 Deno.test("etcd transfers leadership before a task, and ZooKeeper elects", () => {
-  const task = { name: "chore", every: "1d", steps: (f: { node: HostNode }) => work(f.node, pauses(f.node)) };
+  const task = {
+    name: "chore",
+    every: "1d",
+    steps: (facts: { node: HostNode }) => work(facts.node, pauses(facts.node)),
+  };
   const ids = (of: Parameters<typeof planCase>[0]) => planCase(of, "task", { form: "chore" }).ids;
   const etcdSteps = ids({ plugin: etcd, playbook: withTasks(etcdPlaybook, task) });
   assert.deepEqual(etcdSteps, ["can-return", "hand-over", "work", "wait-all"]);

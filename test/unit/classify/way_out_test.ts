@@ -147,7 +147,8 @@ Deno.test("a mask is named beside missing data, and is lifted before the rebuild
 
 Deno.test("a member behind a blocked port is not rebuilt: every blocked path has to be opened", () => {
   const memory = { attempts: { "repairCrashed:n3": { count: 3, lastMs: 1_000_000 } } };
-  const advises = (r: Refusal | undefined) => JSON.stringify([r?.remedies, r?.unblock]).includes("rebuild");
+  const advises = (refusal: Refusal | undefined) =>
+    JSON.stringify([refusal?.remedies, refusal?.unblock]).includes("rebuild");
   assert.ok(advises(refusalsFor(down, { memory })[0]));
   const paths = ["n1", "n2"].map((from): BlockedPath => (
     { from, to: "n3", address: "10.0.0.13", port: 2380, use: "peer", why: "timed out" }

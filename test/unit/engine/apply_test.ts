@@ -382,10 +382,10 @@ Deno.test("a change that is due elsewhere does not turn a slow host into a dead 
     // It has just been started, and listens to nobody yet.
     peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
   };
-  const ended = await applyService(w.runWith({ checks }), (h) => {
-    events.push(h);
+  const ended = await applyService(w.runWith({ checks }), (happening) => {
+    events.push(happening);
     // Later than the look that follows the change.
-    if (h.event === "changeDone") setTimeout(slow.resolve, 20);
+    if (happening.event === "changeDone") setTimeout(slow.resolve, 20);
   }, w.stop.signal);
   assert.deepEqual([ended, events.filter((e) => e.event === "refused")], [{
     outcome: "converged",
@@ -406,9 +406,9 @@ Deno.test("a host that is back but slow is not reported as unmanageable", async 
       return w.check(node);
     },
   };
-  const ended = await applyService(w.runWith({ checks }), (h) => {
-    events.push(h);
-    if (h.event !== "changeDone") return;
+  const ended = await applyService(w.runWith({ checks }), (happening) => {
+    events.push(happening);
+    if (happening.event !== "changeDone") return;
     w.silent.delete("n3");
     w.running.add("n3");
     w.now += 3_000;

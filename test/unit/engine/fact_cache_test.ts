@@ -20,8 +20,8 @@ function looked(joinsAs?: "learner" | "voter"): FactCache {
   }
   return cache;
 }
-const services = (l: FactCache) =>
-  [n1, n2, n3, n4].map((n) => n.name).filter((name) => l.knowsService(name, MAX_MS)).join(" ");
+const services = (cache: FactCache) =>
+  [n1, n2, n3, n4].map((n) => n.name).filter((name) => cache.knowsService(name, MAX_MS)).join(" ");
 const after = (
   effect: Effect,
   over: Partial<AppliedEffect> = {},
@@ -134,8 +134,8 @@ Deno.test("the member list is read again after a change, unless the reply contai
   const members = [recorded("a1", "n1"), recorded("a4", "n4", { role: "learner", name: "" })];
   const told = after(effect("registersLearner", n4), { record: members });
   assert.deepEqual([told.knowsRecord("n2", MAX_MS), told.knowsRecord("n1", MAX_MS)], [true, false]);
-  const listOn = (l: FactCache, name: string) =>
-    l.current.find((k) => k.facts.node === name)?.facts.view?.members;
+  const listOn = (cache: FactCache, name: string) =>
+    cache.current.find((k) => k.facts.node === name)?.facts.view?.members;
   assert.deepEqual([listOn(told, "n2"), listOn(told, "n1")], [members, undefined]);
   assert.equal(after(effect("registersLearner", n4)).knowsRecord("n2", MAX_MS), false);
   // Somebody else's change, or one of ours whose answer was lost.

@@ -16,9 +16,9 @@ const THREE = "n1 n2 n3";
 function ledBy(world: World, own: string, term: () => bigint | undefined) {
   return world.runWith({
     checks: {
-      async check(_service, n): Promise<NodeFacts> {
-        const facts = await world.check(n);
-        const other = n.name === own ? term() : undefined;
+      async check(_service, node): Promise<NodeFacts> {
+        const facts = await world.check(node);
+        const other = node.name === own ? term() : undefined;
         return other === undefined || facts.view === undefined
           ? facts
           : { ...facts, view: { ...facts.view, leaderId: world.idOf(own), term: other } };
@@ -72,7 +72,10 @@ function adopted(hashes: Readonly<Record<string, readonly Fingerprint[]>> | unde
   };
   const serviceRun = w.runWith({
     checks: {
-      check: async (_service, n) => ({ ...await w.check(n), ...!latched.has(n.name) && { latch: "none" } }),
+      check: async (_service, node) => ({
+        ...await w.check(node),
+        ...!latched.has(node.name) && { latch: "none" },
+      }),
       fingerprints: (_service, { name }) => (asked.push(name), Promise.resolve(hashes?.[name] ?? [])),
     },
   });

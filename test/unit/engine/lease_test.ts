@@ -59,7 +59,8 @@ for (
       const w = world(leases);
       const { outcome } = await w.apply();
       assert.deepEqual(w.log, steps.slice(0, k - 1), `before step ${k}`);
-      assert.equal(outcome, k > 1 ? "unfinished" : name === "lost" ? "yielded" : "refused", `step ${k}`);
+      const beforeAnyStep = name === "lost" ? "yielded" : "refused";
+      assert.equal(outcome, k > 1 ? "unfinished" : beforeAnyStep, `step ${k}`);
       assert.equal(told.open, 0, "it is let go all the same");
     }
   });
@@ -78,9 +79,9 @@ Deno.test("a manager that has lost the lease reports neither a refusal nor a los
     world.silent.add("n2");
   };
   const gone = (world: World) =>
-    ["n2", "n3"].forEach((n) => {
-      world.kill(n);
-      world.data.delete(n);
+    ["n2", "n3"].forEach((name) => {
+      world.kill(name);
+      world.data.delete(name);
     });
   const held: LeaseHold = { kind: "held" };
   for (const [change, outcome] of [[dead, "refused"], [gone, "quorumLost"]] as const) {

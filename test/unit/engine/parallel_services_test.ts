@@ -25,12 +25,12 @@ Deno.test("parallel work respects its limit, runs every item, and keeps the orde
   const { clock, asleep } = handClock();
   let now = 0;
   let most = 0;
-  const results = await sideBySide([1, 2, 3, 4, 5], 2, clock, async (n) => {
+  const results = await sideBySide([1, 2, 3, 4, 5], 2, clock, async (item) => {
     most = Math.max(most, ++now);
     await turn();
     now--;
-    if (n === 3) throw new Error("three");
-    return n * 10;
+    if (item === 3) throw new Error("three");
+    return item * 10;
   });
   assert.equal(most, 2);
   assert.deepEqual(results.map((r) => r.status === "fulfilled" ? r.value : r.reason.message), [

@@ -22,11 +22,11 @@ const serviceWith = (first: readonly Step[]): Service => ({
     if (change.case !== "recover") return fakeService.steps(change, context);
     return [
       ...first,
-      ...[...change.others, change.node].map((n) =>
-        step(`fence:${n.name}`, run(sh`fence ${n.name}`), {
-          on: node(n),
-          effect: effect("fences", n),
-          unless: fenced(n),
+      ...[...change.others, change.node].map((host) =>
+        step(`fence:${host.name}`, run(sh`fence ${host.name}`), {
+          on: node(host),
+          effect: effect("fences", host),
+          unless: fenced(host),
         })
       ),
       step("succeed", run(sh`succeed ${change.node.name} ${change.former.join(",")}`), {
@@ -62,9 +62,9 @@ function lost(
   const watched: number[] = [];
   const how: RecoveryMethod = {
     judge: (seen, surveyed) => judgeRecovery(all, seen, surveyed, { gone: ["n3", "n4", "n5"] }),
-    change: (b, token) => {
-      if (b.kind === "snapshot") throw new TypeError("no snapshot here");
-      return recoveryChange(b, token);
+    change: (begins, token) => {
+      if (begins.kind === "snapshot") throw new TypeError("no snapshot here");
+      return recoveryChange(begins, token);
     },
     watching: (ms) => watched.push(ms),
     confirm,
@@ -82,9 +82,9 @@ const deeds = (world: World): readonly string[] => world.log.filter((l) => !l.en
 
 Deno.test("all reachable nodes are fenced, the most advanced last, before the recovery is committed", async () => {
   let locked = -1;
-  const { world, go, watched } = lost((p) => {
+  const { world, go, watched } = lost((proposal) => {
     locked = world.open.size;
-    assert.deepEqual(p.planned.steps.map((s) => s.id), ["fence:n1", "fence:n2", "succeed"]);
+    assert.deepEqual(proposal.planned.steps.map((s) => s.id), ["fence:n1", "fence:n2", "succeed"]);
     return yes();
   });
   const { changed } = await go();
@@ -245,9 +245,9 @@ Deno.test("a quorum that has served meanwhile ends the recovery before the first
 Deno.test("a recovery continues if only the evidence of damage changes meanwhile", async () => {
   const { deeds } = await rehearsed(({ world }) => {
     const check = world.check.bind(world);
-    world.check = async (n) => {
-      const facts = await check(n);
-      return n.name === "n1" ? { ...facts, data: { ...facts.data, state: "damaged" } } : facts;
+    world.check = async (node) => {
+      const facts = await check(node);
+      return node.name === "n1" ? { ...facts, data: { ...facts.data, state: "damaged" } } : facts;
     };
   });
   assert.deepEqual(deeds.slice(0, 2), ["n2: rehearse", "n1: fence n1"]);

@@ -83,9 +83,9 @@ Deno.test("a member with an expired certificate is not waited for as if it were 
     managed: false,
   } as const;
   const check = w.check.bind(w);
-  w.check = async (n) => ({
-    ...await check(n),
-    notices: n.name === "n2" && w.running.has("n2") ? [{ code: "certificate", text: "", expiry }] : [],
+  w.check = async (node) => ({
+    ...await check(node),
+    notices: node.name === "n2" && w.running.has("n2") ? [{ code: "certificate", text: "", expiry }] : [],
   });
   w.kill("n2");
   w.loads.set("n2", 1_500_000);

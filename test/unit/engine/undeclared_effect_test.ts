@@ -80,8 +80,8 @@ for (const [active, outcome] of [["inactive", "failed"], ["failed", "converged"]
     w.onRun = (command) => command === "hook" && w.kill("n2");
     const end = await w.apply(w.runWith({
       checks: {
-        check: async (_, n) => {
-          const facts = await w.check(n);
+        check: async (_, node) => {
+          const facts = await w.check(node);
           return facts.process === "no" ? { ...facts, unit: { ...facts.unit, active } } : facts;
         },
       },

@@ -63,8 +63,8 @@ Deno.test("the time that a check has waited for a dead host counts, so a second 
     if (w.silent.has(node.name) && !hasTimedOut) [hasTimedOut, w.now] = [true, w.now + 22_000];
     return check(node);
   };
-  await applyService(w.run, (h) => {
-    if (h.event === "observed" && h.outage) reportedAt = Math.min(reportedAt, w.now);
+  await applyService(w.run, (happening) => {
+    if (happening.event === "observed" && happening.outage) reportedAt = Math.min(reportedAt, w.now);
   }, w.stop.signal);
   assert.ok(reportedAt - diedAt <= 30_000, `${reportedAt - diedAt}`);
 });
@@ -154,12 +154,12 @@ Deno.test("runs with a near deadline restart a stalled member once, and then adv
   const w = new World(target, "n1 n2 n3", { ...fakeService, steps });
   const check = w.check.bind(w);
   let restarts = 0;
-  w.check = async (n) => {
-    const facts = await check(n);
+  w.check = async (node) => {
+    const facts = await check(node);
     const activity = { run: `${restarts}@1`, workBytes: 0 };
     const view = facts.view && { ...facts.view, local: "no", linearizable: "no" } as const;
     const unit = { ...facts.unit, active: "active" } as const;
-    return n.name === "n2" ? { ...facts, unit, view, activity } : facts;
+    return node.name === "n2" ? { ...facts, unit, view, activity } : facts;
   };
   w.onRun = (command) => void (restarts += Number(command === "restart n2"));
   for (let runs = 0; runs < 8; runs++, w.now += 30_000) await w.apply();

@@ -16,9 +16,9 @@ const facts = (settings: Readonly<Record<string, string>> | undefined): NodeFact
 const own = ownSettings(options, n1);
 const drift = (
   settings: Readonly<Record<string, string>> | undefined,
-  o = options,
-  m: Partial<Member> = {},
-) => etcdDrift(o, facts(settings), n1, { ...member, ...m });
+  given = options,
+  recorded: Partial<Member> = {},
+) => etcdDrift(given, facts(settings), n1, { ...member, ...recorded });
 
 Deno.test("the settings that Quorate writes cause no drift, also with TLS and extra variables", () => {
   assert.deepEqual(drift(own), { settings: {} });

@@ -19,10 +19,10 @@ import { sampleNode } from "../../../src/plan/sample.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import captured from "./asks-4.4.0.json" with { type: "json" };
 
-const host = (n: number): HostNode => ({
-  name: `n${n}`,
-  host: `n${n}`,
-  address: `10.90.186.1${n}`,
+const host = (number: number): HostNode => ({
+  name: `n${number}`,
+  host: `n${number}`,
+  address: `10.90.186.1${number}`,
   labels: {},
 });
 const [n1, n2, n3, n4] = [host(1), host(2), host(3), host(4)];

@@ -118,7 +118,7 @@ export class Host implements AsyncDisposable {
     await writer.write(new TextEncoder().encode(moved));
     await writer.close();
     const { code, stdout, stderr } = await child.output();
-    const decode = (b: Uint8Array) => new TextDecoder().decode(b);
+    const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
     return { code, out: decode(stdout), err: decode(stderr), bytes: stdout };
   }
 

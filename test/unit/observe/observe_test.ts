@@ -25,10 +25,10 @@ const all = "n1 n2 n3 n4";
 const t = target("n1 n2 n3", all);
 const reader: ObservedService = {
   name: "kv",
-  claims: (m, n) => m.peerUrls.includes(`http://${n.address}:2380`),
-  caughtUp: (l, leader) => {
-    if (l.index === undefined || leader.index === undefined) return "unknown";
-    return l.index === leader.index ? "yes" : "no";
+  claims: (member, node) => member.peerUrls.includes(`http://${node.address}:2380`),
+  caughtUp: (learner, leader) => {
+    if (learner.index === undefined || leader.index === undefined) return "unknown";
+    return learner.index === leader.index ? "yes" : "no";
   },
 };
 const list = [recorded("a1", "n1"), recorded("a2", "n2"), recorded("a3", "n3")];

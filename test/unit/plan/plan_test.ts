@@ -35,10 +35,10 @@ const latching: Service = {
     ) => (m.node === undefined || m.node === goes ? [] : [m.node]));
     return [
       ...fakeService.steps(change, context),
-      ...new Set([...stay, ...comes]).values().map((n) =>
-        step(`latch:${n}`, run(sh`latch`), {
-          on: node(host(n)),
-          effect: effect("latches", host(n)),
+      ...new Set([...stay, ...comes]).values().map((hostNode) =>
+        step(`latch:${hostNode}`, run(sh`latch`), {
+          on: node(host(hostNode)),
+          effect: effect("latches", host(hostNode)),
           idempotent: true,
         })
       ),
@@ -55,7 +55,7 @@ const plan = (
   const i = input(t, cluster(t, recorded, over), { judge: service });
   return planService(service, t, { seen: i.seen, verdict: classify(i), memory: i.memory, wallMs: i.wallMs });
 };
-const cases = (p: ServicePlan) => p.changes.map(({ change }) => `${change.case} ${subjectOf(change)}`);
+const cases = (plan: ServicePlan) => plan.changes.map(({ change }) => `${change.case} ${subjectOf(change)}`);
 
 Deno.test("the plan of a steady cluster is empty", () => {
   const p = plan("n1 n2 n3", "n1 n2 n3");

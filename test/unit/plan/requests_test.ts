@@ -111,8 +111,8 @@ Deno.test("the plan of a reboot has the steps that a playbook adds, and no reboo
     rebootHost: {
       before: {
         reboot: (
-          f,
-        ) => [step("drain", run(sh`drain`), { on: node(f.node), effect: nothing, idempotent: true })],
+          context,
+        ) => [step("drain", run(sh`drain`), { on: node(context.node), effect: nothing, idempotent: true })],
       },
     },
   });
@@ -146,7 +146,7 @@ Deno.test("work on a host holds no lock, so it has no step that affects another 
 Deno.test("a member of unknown health keeps its data if the plugin would not let it join again", () => {
   const i = input(three, unsure, { request: { do: "rebuild", node: "n2" } });
   const stop = { rule: "S22", evidence: "it could not join", unblock: "" } as const;
-  const forbids = (c: { case: string }) => c.case === "repairWiped" ? stop : undefined;
+  const forbids = (change: { case: string }) => change.case === "repairWiped" ? stop : undefined;
   assert.equal(requestedRebuild(i)?.kind, "change");
   assert.equal(requestedRebuild({ ...i, judge: { ...i.judge, forbids } })?.kind, "refusal");
 });

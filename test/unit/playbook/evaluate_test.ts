@@ -24,8 +24,8 @@ import {
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const seen = (over: Over = {}) => cluster(t, "n1 n2 n3", over);
-const as = (m: Partial<Member>) => seen({ members: { n3: m } });
-const on = (f: Partial<NodeFacts>) => seen({ nodes: { n3: f } });
+const as = (member: Partial<Member>) => seen({ members: { n3: member } });
+const on = (facts: Partial<NodeFacts>) => seen({ nodes: { n3: facts } });
 const n3 = host("n3");
 const learner: Partial<Member> = { role: "learner", caughtUp: "unknown" };
 

@@ -10,20 +10,21 @@ import { bound } from "../../../src/authoring/testing/subject.ts";
 type Context = q.PlanContext<undefined>;
 const layout = () => ({ service: "s", unit: "s.service", dataDir: "/s", process: "s", diskId: "s_id" });
 const required = {
-  context: (f: q.CaseContext<Metad>) => q.planContext(f, undefined),
+  context: (change: q.CaseContext<Metad>) => q.planContext(change, undefined),
   layout,
-  snapshot: (c, m) => q.snapshotSteps(c, m, "file", () => ({ title: "save", command: q.sh`save` })),
-  remove: (m) => [q.removeStep(m, q.sh`remove`)],
-  configureNew: (n) => [q.configureNewStep(n, layout(), q.sh`format`)],
+  snapshot: (context, member) =>
+    q.snapshotSteps(context, member, "file", () => ({ title: "save", command: q.sh`save` })),
+  remove: (member) => [q.removeStep(member, q.sh`remove`)],
+  configureNew: (node) => [q.configureNewStep(node, layout(), q.sh`format`)],
 } satisfies q.Operations<Metad, Context>;
 
 /** Like the controllers of Kafka: a node is a learner by starting, and n3 is also a broker. */
 const kraft = q.standardPlaybook({
   ...required,
-  configure: (n) => [q.configureStep(n, layout(), q.sh`format`)],
-  promote: (n) => [q.promoteStep(n, q.sh`add-controller`)],
+  configure: (node) => [q.configureStep(node, layout(), q.sh`format`)],
+  promote: (node) => [q.promoteStep(node, q.sh`add-controller`)],
   removesDeadAfterSync: true,
-  sharesProcess: (n) => n.name === "n3",
+  sharesProcess: (node) => node.name === "n3",
 });
 const planned = (kind: q.Case, node: string, form = "") =>
   planCase({ plugin: metad, playbook: kraft }, kind, { node, form });

@@ -98,7 +98,8 @@ async function typesOf(
   module: string,
   names?: readonly string[],
 ): Promise<readonly (readonly [string, readonly string[]])[]> {
-  const modules = [module, ...BASES[module] ?? []], args = ["doc", "--json", ...modules];
+  const modules = [module, ...BASES[module] ?? []];
+  const args = ["doc", "--json", ...modules];
   const { stdout } = await new Deno.Command(Deno.execPath(), { args, cwd: root }).output();
   const { nodes } = JSON.parse(new TextDecoder().decode(stdout));
   const symbols: readonly Documented[] = modules.flatMap((one) => nodes[new URL(one, root).href].symbols);
@@ -111,7 +112,8 @@ async function typesOf(
     });
   const inherited = ({ repr, value }: TypeReference): readonly string[] => {
     if (repr !== "Omit") return wordsOf(repr);
-    const [base, keys] = value?.typeParams ?? [], omitted = [...found(keys, "")].map((word) => word.slice(1));
+    const [base, keys] = value?.typeParams ?? [];
+    const omitted = [...found(keys, "")].map((word) => word.slice(1));
     return wordsOf(base?.repr).filter((word) => !omitted.includes(word.replace(/[.=].*/, "")));
   };
   return symbols.filter(({ name }) => names?.includes(name) ?? true)

@@ -46,11 +46,11 @@ export const steps = ids.map((id) => ({ id, title: id }));
 
 /** Events of one service, one a second. */
 export const events = (service: string, happenings: readonly Happening[]): readonly Event[] =>
-  happenings.map((h, index) => ({
+  happenings.map((happening, index) => ({
     time: `2026-01-02T03:04:${String(index).padStart(2, "0")}.000Z`,
     run: "r1",
     service,
-    ...h,
+    ...happening,
   }));
 
 const began: readonly Happening[] = [

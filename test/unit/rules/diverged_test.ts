@@ -14,9 +14,9 @@ import { cluster, idOf, input, target, view } from "../core_samples.ts";
 const voters = (...ids: string[]) => ids.map((id) => ({ id, role: "voter" as const }));
 /** "32=22 h=7": the value at each point of the history. */
 const prints = (words: string): Fingerprint[] =>
-  words.split(" ").filter((w) => w !== "").map((w) => ({
-    at: w.split("=")[0] ?? "",
-    is: w.split("=")[1] ?? "",
+  words.split(" ").filter((word) => word !== "").map((word) => ({
+    at: word.split("=")[0] ?? "",
+    is: word.split("=")[1] ?? "",
   }));
 const minority = (all: Record<string, string>) =>
   divergenceOf(
@@ -70,13 +70,13 @@ function observed(desired: string, revisions: string, more: Partial<Fingerprint>
   const t = target(desired, "n1 n2 n3 n4");
   const sample = cluster(t, "n1 n2 n3");
   const facts = { ...sample.nodes };
-  sample.members.forEach((m, index) => {
-    const own = sample.nodes[m.node ?? ""];
+  sample.members.forEach((member, index) => {
+    const own = sample.nodes[member.node ?? ""];
     assert.ok(own !== undefined);
     const fingerprints = [{ at: "index 32", is: `revision ${revisions.split(" ")[index]}`, ...more }];
     facts[own.node] = {
       ...own,
-      view: view(m.id, { members: sample.members, leaderId: idOf(sample, "n1"), fingerprints }),
+      view: view(member.id, { members: sample.members, leaderId: idOf(sample, "n1"), fingerprints }),
     };
   });
   const reader = { name: "kv", claims: () => false, caughtUp: () => "no" as const };

@@ -185,7 +185,8 @@ Deno.test("writing only a latch is never refused for the quorum's sake", () => {
 // ---- what an effect leaves ----------------------------------------------------------------------------------------
 
 Deno.test("a promoted learner counts as down unless it was seen in sync", () => {
-  const of = (m: Partial<Member>) => project(seenWith(three, { n3: m }), on("promotes", "n3")()).quorum;
+  const of = (member: Partial<Member>) =>
+    project(seenWith(three, { n3: member }), on("promotes", "n3")()).quorum;
   assert.deepEqual(of(inSync), { voters: 3, healthy: 3, needed: 2, margin: 1 });
   const without = { voters: 3, healthy: 2, needed: 2, margin: 0 };
   assert.deepEqual(of(behind), without);

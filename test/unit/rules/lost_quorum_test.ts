@@ -42,10 +42,10 @@ Deno.test("the advice for hosts that are off is to boot them, and to recover onl
   const ofThree = told("n1 n2 n3", (v) => ({ n1: stopped("n1", v), n2: unreachable, n3: unreachable }));
   assert.equal(ofThree, `bring n2 or n3 back${last("--gone n2 --gone n3", "n2 or n3")}`);
   assert.equal(
-    told("n1 n2 n3 n4 n5", (v) => ({
-      n1: stopped("n1", v),
-      n2: wiped("n2", v),
-      n3: wiped("n3", v),
+    told("n1 n2 n3 n4 n5", (view) => ({
+      n1: stopped("n1", view),
+      n2: wiped("n2", view),
+      n3: wiped("n3", view),
       n4: unreachable,
       n5: unreachable,
     })),

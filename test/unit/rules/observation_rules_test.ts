@@ -101,7 +101,7 @@ const began = (nodes: Readonly<Record<string, Partial<NodeFacts>>>, desired = "n
 };
 const ran = { ...holds(id), intent, started: place };
 const wiped = { ...empty, intent, started: place };
-const names = (r: ReturnType<typeof began>) => r.startable.map((n) => n.name).join(" ");
+const names = (result: ReturnType<typeof began>) => result.startable.map((n) => n.name).join(" ");
 
 Deno.test("a bootstrap that has started no node begins again with its stored token", () => {
   const r = began({ n2: { intent } });
@@ -232,8 +232,8 @@ Deno.test("S3: the leftovers of a failed join are not called another cluster, an
   const identity = { clusterId: "ffff", memberId: "b1" };
   const running = facts({ ...holds(identity), view: view("b1", { identity, neverJoined: true }) });
   const stopped = facts({ data: { state: "blank", identity, place } });
-  const nodes = [{ ...running, node: "n4" }, { ...stopped, node: "n5" }].map((f) => ({
-    ...f,
+  const nodes = [{ ...running, node: "n4" }, { ...stopped, node: "n5" }].map((facts) => ({
+    ...facts,
     latch: "none" as const,
   }));
   assert.match(

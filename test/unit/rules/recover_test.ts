@@ -448,8 +448,8 @@ Deno.test("a restore reports the prepared data of an interrupted recovery", () =
 
 Deno.test("a snapshot of other hosts is refused, and one without a member list is accepted", () => {
   const sight = { revision: 1n, hash: "", damage: undefined };
-  const claims = (m: { readonly peerUrls: readonly string[] }, n: { readonly address: string }) =>
-    m.peerUrls.some((u) => u.includes(`//${n.address}:`));
+  const claims = (member: { readonly peerUrls: readonly string[] }, node: { readonly address: string }) =>
+    member.peerUrls.some((u) => u.includes(`//${node.address}:`));
   assert.equal(whySnapshotIsForeign(sight, t, claims), undefined);
   const members = [recorded("a1", "n1"), recorded("a9", "n9")];
   assert.equal(whySnapshotIsForeign({ ...sight, members }, t, claims), undefined);

@@ -46,7 +46,7 @@ Deno.test("a full disk counts although the member has answered only its peers", 
     },
   });
   const seen = observe(
-    { name: "kv", claims: (m, n) => m.name === n.name, caughtUp: () => "yes" },
+    { name: "kv", claims: (member, node) => member.name === node.name, caughtUp: () => "yes" },
     t.nodes,
     { facts, peers: { a2: "yes" }, at: 0 },
   );

@@ -113,8 +113,8 @@ export const why = (change: Change, seen: Observation): string | undefined => {
   );
   return [`${stop.rule}: ${kind}`, ...told].join(" ");
 };
-export const stepsOf = (change: Change, seen: Observation, o: ZooKeeperOptions = options) =>
-  zookeeper.bind({ name: "kv", options: o, nodes }).steps(change, {
+export const stepsOf = (change: Change, seen: Observation, given: ZooKeeperOptions = options) =>
+  zookeeper.bind({ name: "kv", options: given, nodes }).steps(change, {
     seen,
     desired: nodes.slice(0, 3),
     backup: true,

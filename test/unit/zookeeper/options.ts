@@ -19,10 +19,10 @@ export const options: ZooKeeperOptions = {
 };
 
 /** The hosts from which the answers in `asks/` were recorded, with ZooKeeper 3.8.0. */
-export const nodes: readonly HostNode[] = [1, 2, 3, 4].map((i) => ({
-  name: `n${i}`,
-  host: `10.90.132.1${i}`,
-  address: `10.90.132.1${i}`,
+export const nodes: readonly HostNode[] = [1, 2, 3, 4].map((number) => ({
+  name: `n${number}`,
+  host: `10.90.132.1${number}`,
+  address: `10.90.132.1${number}`,
   labels: {},
 }));
 export const cluster = "52e2738c2ffbc3cb312d3b0e8f5cfc31";

@@ -91,8 +91,8 @@ Deno.test("SASL between servers is turned on and off by three applies, and not a
       assert.equal(why(restart(seen, id, first(count)), seen), undefined, `${count} of them on n${id}`);
       seen = setting(seen, `n${id}`, first(count));
     }
-    const atOnce = count === 1 ? 3 : count === 3 ? 0 : undefined;
-    if (atOnce !== undefined) {
+    if (count === 1 || count === 3) {
+      const atOnce = count === 1 ? 3 : 0;
       assert.match(why(restart(seen, 1, first(atOnce)), seen) ?? "", /saslAtOnce/);
     }
   }

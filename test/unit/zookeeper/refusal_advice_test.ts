@@ -38,8 +38,8 @@ function losing(ids: readonly number[], ...lost: readonly number[]): Observation
 /** The server on n1 serves, and does not report its list. */
 const withoutConf = (seen: Observation): Observation =>
   withNode(detail(seen, "n1", { running: undefined }), "n1", { view: view("1") });
-const refusal = (change: Change, seen: Observation, o: ZooKeeperOptions = options) =>
-  zookeeperForbids(o, nodes, change, seen);
+const refusal = (change: Change, seen: Observation, given: ZooKeeperOptions = options) =>
+  zookeeperForbids(given, nodes, change, seen);
 const pausesIn = (change: Change, seen: Observation): readonly string[] =>
   stepsOf(change, seen, pausing).filter((s) => s.title?.includes("unavailable")).map((s) => s.id);
 
@@ -134,8 +134,9 @@ Deno.test("a refused rebuild advises finishing the list by hand only if each vot
     "n3",
     { view: view("3") },
   );
-  const advice = (s: Observation) =>
-    refusal({ case: "rebuild", member, node: node("n3") }, s)?.unblock ?? assert.fail("not refused");
+  const advice = (observation: Observation) =>
+    refusal({ case: "rebuild", member, node: node("n3") }, observation)?.unblock ??
+      assert.fail("not refused");
   assert.match(advice(seen), /Stop and disable ZooKeeper on n3\. On n1, n2, leave exactly these voters/);
   assert.doesNotMatch(advice(withNode(seen, "n2", { reached: false })), /leave exactly these voters/);
   assert.match(advice(withNode(seen, "n2", { reached: false })), /list of servers on n2 must be known/);

@@ -19,7 +19,8 @@ furtherTest(
     let incidents = 0;
     for (let tick = 1; tick <= 4 * 365; tick++) {
       m.world.nowMs += TICK;
-      const fault = tick % 97 < 9 ? "fails" : tick % 31 === 0 ? "rots" : "none";
+      const rot = tick % 31 === 0 ? "rots" : "none";
+      const fault = tick % 97 < 9 ? "fails" : rot;
       const isOff = tick % 211 < 15;
       const wasDue = m.schedule().isDue;
       const code = isOff || !wasDue ? 0 : await m.run(fault);

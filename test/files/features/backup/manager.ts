@@ -44,7 +44,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
       request: isManual ? { do: "backup" } : undefined,
       stop: new AbortController().signal,
-      emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
+      emit: (happening) => void (happening.event === "warned" && warnings.push(happening.text)),
       take() {
         if (fault === "fails") return Promise.resolve({ outcome: "failed", why: "the disk is full" });
         const name = backupName(isManual, world.nowMs);
@@ -72,7 +72,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       clock: { now: () => 0, wall: () => world.nowMs, sleep: unused },
       request: { do: "backup" },
       stop: stop.signal,
-      emit: (h) => void (h.event === "warned" && warnings.push(h.text)),
+      emit: (happening) => void (happening.event === "warned" && warnings.push(happening.text)),
       async take(onDownload) {
         const name = backupName(true, world.nowMs);
         const path = snapshotPath(backups, name);
@@ -99,7 +99,8 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
       { snapshot: undefined, localMs: undefined, identities, warn: (text) => warnings.push(text) },
       world.nowMs,
     );
-    return found === undefined ? "" : "why" in found ? found.why : Deno.readTextFileSync(found.path);
+    if (found === undefined) return "";
+    return "why" in found ? found.why : Deno.readTextFileSync(found.path);
   };
   const schedule = () => scheduleOf(backups, world.nowMs);
   return {

@@ -37,10 +37,10 @@ export function cluster(
   const seen = sampleCluster(usual.target, usual.target.nodes.filter(({ name }) => names.includes(name)));
   const isDown = (name: string): boolean => facts[name]?.process === "no" || facts[name]?.reached === false;
   const quorum = quorumOf(names.length, names.filter((name) => !isDown(name)).length);
-  const members = seen.members.map((m): Member => ({
-    ...m,
-    health: isDown(m.name) ? "unhealthy" : "healthy",
-    ...each[m.name],
+  const members = seen.members.map((member): Member => ({
+    ...member,
+    health: isDown(member.name) ? "unhealthy" : "healthy",
+    ...each[member.name],
   }));
   return {
     ...seen,

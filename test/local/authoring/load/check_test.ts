@@ -184,11 +184,11 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
     options,
   );
   assert.deepEqual(
-    ts.getPreEmitDiagnostics(program).map((d) => [
-      d.file?.fileName,
-      d.file?.fileName.endsWith("/wrong.ts")
-        ? d.file.text.slice(d.start).split(",")[0]
-        : ts.flattenDiagnosticMessageText(d.messageText, "\n"),
+    ts.getPreEmitDiagnostics(program).map((diagnostic) => [
+      diagnostic.file?.fileName,
+      diagnostic.file?.fileName.endsWith("/wrong.ts")
+        ? diagnostic.file.text.slice(diagnostic.start).split(",")[0]
+        : ts.flattenDiagnosticMessageText(diagnostic.messageText, "\n"),
     ]),
     [
       [

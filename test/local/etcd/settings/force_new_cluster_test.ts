@@ -42,7 +42,7 @@ Deno.test("force-new-cluster in the environment file is turned off before a star
 
 Deno.test("a member is not started or restarted if Quorate cannot turn off its force-new-cluster", () => {
   for (const change of starts) {
-    const refusal = (told: EtcdSettings, o = options) => wouldLeave(o, change, saying(told));
+    const refusal = (told: EtcdSettings, given = options) => wouldLeave(given, change, saying(told));
     assert.match(
       refusal({ [FORCED]: "--force-new-cluster" })?.unblock ?? "",
       /^remove --force-new-cluster from/,

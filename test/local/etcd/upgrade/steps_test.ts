@@ -32,11 +32,11 @@ function context(
   });
   const [member, node] = [memberOn(seen, "n3") ?? assert.fail(), host("n3")];
   const from = change === "downgrade" ? "3.7.4" : "3.5.33";
-  const of: Change = change === "repairCrashed"
-    ? { case: change, member, node }
-    : change === "repairConfig"
-    ? { case: change, member, node, settings: { ETCD_LOG_LEVEL: "debug" }, latchOnly: false }
-    : { case: change, member, node, from, to };
+  let of: Change;
+  if (change === "repairCrashed") of = { case: change, member, node };
+  else if (change === "repairConfig") {
+    of = { case: change, member, node, settings: { ETCD_LOG_LEVEL: "debug" }, latchOnly: false };
+  } else of = { case: change, member, node, from, to };
   return { seen, steps: service.steps(of, { seen, desired: t.desired, backup: true, joinTimeoutMs }) };
 }
 const ids = (steps: ReturnType<typeof stepsOf>) => steps.map((s) => s.id.split(":")[0]).join(" ");

@@ -191,12 +191,12 @@ Deno.test("a public value is shown only if both its name and its form fit", () =
 
 // https://github.com/bitnami/charts/issues/32637
 Deno.test("in an outage, a member's ids and its own state are no differences", () => {
-  const member = (n: number, id = n) =>
-    running(host(n, {
-      ...settings(`node.id=${id}`, `tick=${n === 3 ? 5 : 100}`),
+  const member = (number: number, id = number) =>
+    running(host(number, {
+      ...settings(`node.id=${id}`, `tick=${number === 3 ? 5 : 100}`),
       files: `@@ named\n@@ data\n${stat("/srv/kv/vote", 1)}\n${stat("/srv/kv/id", 900)}
-${stat("/srv/kv/checkpoint", 1, n === 3 ? "regular file" : "regular empty file")}`,
-      checksums: `${n === 3 ? 1 : 2} 1 /srv/kv/vote\n${n} 1 /srv/kv/id`,
+${stat("/srv/kv/checkpoint", 1, number === 3 ? "regular file" : "regular empty file")}`,
+      checksums: `${number === 3 ? 1 : 2} 1 /srv/kv/vote\n${number} 1 /srv/kv/id`,
     }));
   const names = (...peers: readonly Gathered[]) =>
     inOutage(member(3), peers).map((one) => one.replace(/ is .*/, ""));
@@ -251,9 +251,9 @@ Deno.test("a lookup that runs out of time is not reported as an unknown name", a
 Deno.test("an address is reported as missing from the interfaces only if the address is known", () => {
   const network = "@@ addr\n2: eth0 inet 10.0.0.9/24";
   const found = (answers: Answers) =>
-    differences({ network, ...answers }, (n) => ({
-      network: `@@ addr\n2: eth0 inet 10.0.0.${n}/24`,
-      names: `10.0.0.${n}|10.0.0.${n}|`,
+    differences({ network, ...answers }, (number) => ({
+      network: `@@ addr\n2: eth0 inet 10.0.0.${number}/24`,
+      names: `10.0.0.${number}|10.0.0.${number}|`,
     }));
   assert.match(found({ names: "10.0.0.3|10.0.0.3|" }).join(), /on no interface/);
   assert.deepEqual(found({}), []);

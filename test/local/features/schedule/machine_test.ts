@@ -145,14 +145,16 @@ const NOW = new Date("2026-11-27T08:30:20Z");
 Deno.test("the timer's next run and last result are read from systemd", async () => {
   const said = (state: string, next: string, timer = "active"): ManagementNode => ({
     root: "",
-    sh: (line) =>
-      Promise.resolve(
+    sh: (line) => {
+      if (line.endsWith("quorate.timer")) {
+        return Promise.resolve(`ActiveState=${timer}\nNextElapseUSecMonotonic=${next}\n`);
+      }
+      return Promise.resolve(
         line.endsWith("quorate.service")
           ? `Result=exit-code\nExecMainExitTimestamp=Fri 2026-11-27 08:30:01 UTC\nExecMainStatus=3\nActiveState=${state}\n`
-          : line.endsWith("quorate.timer")
-          ? `ActiveState=${timer}\nNextElapseUSecMonotonic=${next}\n`
           : "1000.25 3900.00\n",
-      ),
+      );
+    },
   });
   assert.deepEqual(await runsOf(said("failed", "17min 20.250000s"), "systemd", schedule, NOW), {
     next: "2026-11-27 08:31:00Z, in 40 s",

@@ -9,17 +9,21 @@ import metad from "../../../../examples/metad/metad.ts";
 const playbook = extend(etcdPlaybook, {
   add: {
     before: {
-      "register-learner": (f) => [
-        step("open-firewall", run(sh`fw open ${f.options.etcd.peerPort}`), {
-          on: node(f.node),
+      "register-learner": (change) => [
+        step("open-firewall", run(sh`fw open ${change.options.etcd.peerPort}`), {
+          on: node(change.node),
           effect: nothing,
           idempotent: true,
         }),
       ],
     },
     after: {
-      promote: (f) => [
-        step("tell", run(sh`logger ${f.node.name}`), { on: management, effect: nothing, idempotent: true }),
+      promote: (change) => [
+        step("tell", run(sh`logger ${change.node.name}`), {
+          on: management,
+          effect: nothing,
+          idempotent: true,
+        }),
       ],
     },
   },
@@ -103,8 +107,8 @@ Deno.test("a failed step after a completed change is not repeated, as docs/playb
     add: {
       after: {
         promote: (
-          f,
-        ) => [step("tell", run(sh`tell`), { on: node(f.node), effect: nothing, idempotent: true })],
+          context,
+        ) => [step("tell", run(sh`tell`), { on: node(context.node), effect: nothing, idempotent: true })],
       },
     },
   });

@@ -46,9 +46,9 @@ const entry = (index: number): Member => ({
 
 /** n3 has these settings, and this entry in the member list. */
 function cluster(own: EtcdSettings, third: Member | undefined, more: Partial<EtcdOptions> = {}) {
-  const facts = nodes.map((n, at) => [n.name, {
-    ...unreached(n, { kind: "lost", detail: "" }),
-    settings: n === nodes[2] ? own : file(at + 1),
+  const facts = nodes.map((node, at) => [node.name, {
+    ...unreached(node, { kind: "lost", detail: "" }),
+    settings: node === nodes[2] ? own : file(at + 1),
     addresses: { all: ["203.0.113.3", "10.0.0.3", "10.8.0.3"], named: ["10.0.0.3"] },
   }]);
   const members = [entry(1), entry(2), ...third ? [third] : []];

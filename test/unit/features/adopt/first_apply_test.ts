@@ -12,19 +12,19 @@ import { cluster, input, target } from "../../core_samples.ts";
 const t = target("n1 n2 n3");
 const planOf = (env: Readonly<Record<string, string>>, latched: boolean) => {
   const service = etcd.bind({ name: t.service, options: { ...etcdOptions, env }, nodes: t.nodes });
-  const nodes = Object.fromEntries(t.nodes.map((n) => [n.name, {
+  const nodes = Object.fromEntries(t.nodes.map((node) => [node.name, {
     ...(latched ? {} : { latch: "none" as const }),
     settings: {
-      ETCD_LISTEN_PEER_URLS: `http://${n.address}:2380`,
-      ETCD_LISTEN_CLIENT_URLS: `http://${n.address}:2379`,
-      ETCD_ADVERTISE_CLIENT_URLS: `http://${n.address}:2379`,
+      ETCD_LISTEN_PEER_URLS: `http://${node.address}:2380`,
+      ETCD_LISTEN_CLIENT_URLS: `http://${node.address}:2379`,
+      ETCD_ADVERTISE_CLIENT_URLS: `http://${node.address}:2379`,
       ...(latched ? {} : { ETCD_INITIAL_CLUSTER: "n1=a,n2=b,n3=c", unguarded: "yes" }),
     },
   }]));
   const seen = cluster(t, "n1 n2 n3", { nodes });
-  const members = seen.members.map((m) => ({
-    ...m,
-    peerUrls: t.nodes.filter((n) => n.name === m.node).map((n) => `http://${n.address}:2380`),
+  const members = seen.members.map((member) => ({
+    ...member,
+    peerUrls: t.nodes.filter((n) => n.name === member.node).map((n) => `http://${n.address}:2380`),
   }));
   const i = input(t, { ...seen, members }, { judge: service });
   return planService(service, t, { seen: i.seen, verdict: classify(i), memory: i.memory, wallMs: i.wallMs });

@@ -30,7 +30,7 @@ export function differences(
   before?: Answers,
 ): readonly string[] {
   const secrets = new Secrets(["n1", "n2", "n3"]);
-  const stateOf = (n: number, answers: Answers) => hostStateOf(host(n, answers), secrets);
+  const stateOf = (number: number, answers: Answers) => hostStateOf(host(number, answers), secrets);
   const healthy = before && stateOf(3, before);
   return differencesOf({
     own: stateOf(3, own),
@@ -68,10 +68,10 @@ export function findingsAlone(address: string, answers: Readonly<Record<string, 
   return differencesOf({ own, peers: [], errors: "", nowMs: NOW_MS }).map(({ text }) => text);
 }
 
-export const nodes = [1, 2, 3].map((n) => ({
-  name: `n${n}`,
-  host: `10.0.0.${n}`,
-  address: `10.0.0.${n}`,
+export const nodes = [1, 2, 3].map((number) => ({
+  name: `n${number}`,
+  host: `10.0.0.${number}`,
+  address: `10.0.0.${number}`,
   labels: {},
 }));
 

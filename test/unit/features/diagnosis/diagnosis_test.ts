@@ -6,8 +6,8 @@ import { quotesOf } from "../../../../src/features/diagnosis/logs.ts";
 import { Secrets } from "../../../../src/features/diagnosis/secrets.ts";
 import { type Answers, differences, host, journal, NOW_MS, settings } from "./answers.ts";
 
-const usual = (n: number, ...more: readonly string[]): Answers =>
-  settings(`id=${n}`, `listen=10.0.0.${n}:7000`, "peers=n1,n2,n3", "tick=100", ...more);
+const usual = (number: number, ...more: readonly string[]): Answers =>
+  settings(`id=${number}`, `listen=10.0.0.${number}:7000`, "peers=n1,n2,n3", "tick=100", ...more);
 
 Deno.test("the diagnosis omits expected differences between healthy peers", () => {
   assert.deepEqual(differences(usual(3), usual), []);

@@ -32,9 +32,9 @@ function next(
   } = {},
 ): readonly [string, readonly Step[]] {
   const members = Object.fromEntries(
-    running.split(" ").map((v, index) => [
+    running.split(" ").map((version, index) => [
       `n${index + 1}`,
-      v === "-" ? { health: "unhealthy", version: undefined } as const : { version: v },
+      version === "-" ? { health: "unhealthy", version: undefined } as const : { version },
     ]),
   );
   const t = { ...base, version, policy, desired };

@@ -34,13 +34,17 @@ async function recreate(scene: Scene, host: string): Promise<void> {
 async function clone(scene: Scene, host: string): Promise<void> {
   const { lab, cluster } = scene;
   requireFreeHost(scene);
-  const paths = [
-    ...cluster.dataDirs(host),
-    ...cluster.files(host),
-    "/etc/systemd/system",
-    "/var/lib/quorate",
-  ];
-  const image = await lab.must(host, `tar -cS ${paths.join(" ")} 2>/dev/null | gzip -1 | base64`);
+  const { service } = scene.scenario;
+  if (service === "ceph-mon") {
+    throw new Skip("the copied monitor has another unit and directory, which only an operator clears");
+  }
+  // A controller needs its own node.id and listeners, so n4 keeps the file that it was provisioned with.
+  const settings = service === "kafka-kraft" ? [] : cluster.files(host);
+  const paths = [...cluster.dataDirs(host), ...settings, "/etc/systemd/system", "/var/lib/quorate"];
+  const image = await lab.must(
+    host,
+    `tar -cS $(realpath -m ${paths.join(" ")}) 2>/dev/null | gzip -1 | base64`,
+  );
   scene.fault({ hosts: ["n4"] });
   await lab.must("n4", "base64 -d | tar -xz -C /", { stdin: image });
   await lab.reboot("n4");

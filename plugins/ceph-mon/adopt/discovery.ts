@@ -26,15 +26,15 @@ import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
 /** The exit status after SIGALRM, which ends the wait for a monitor that hangs. */
 const TIMED_OUT = 142;
 const UNIT = /^ceph-mon@(.+)\.service$/;
-const isName = new RegExp(MONITOR_NAME);
-const isUnit = (unit: string): boolean => isName.test(UNIT.exec(unit)?.[1] ?? "");
+const NAME_PATTERN = new RegExp(MONITOR_NAME);
+const isUnit = (unit: string): boolean => NAME_PATTERN.test(UNIT.exec(unit)?.[1] ?? "");
 
-export function nameInUnit({ name, asks = {} }: FoundHost, wishes: Wishes): string | undefined {
-  const found = findProcess(name, asks, { called: "Ceph monitor", isUnit }, wishes);
+export function nameInUnit({ name, asks = {} }: FoundHost, adoptOptions: Wishes): string | undefined {
+  const found = findProcess(name, asks, { called: "Ceph monitor", isUnit }, adoptOptions);
   return "kind" in found ? undefined : UNIT.exec(found.unit)?.[1];
 }
 
-/** The monitor of a host on which no unit runs one. Without `-f`, it would detach from its new unit. */
+/** Finds a monitor that runs outside any unit. Its new unit adds `-f`, without which the monitor would detach. */
 export function unitlessOn({ name: host, asks = {} }: FoundHost): readonly Unitless[] {
   const [only, ...others] = processesOf(asks).filter(({ where }) => where === "host");
   const unit = asks[`unit-for.${only?.pid}`]?.out;
@@ -48,20 +48,20 @@ export function unitlessOn({ name: host, asks = {} }: FoundHost): readonly Unitl
   }];
 }
 
-/** What runs on a host, or why no config keeps it. */
+/** Returns the monitor that runs on a host, or the reason why it cannot be adopted. */
 export function monitorAt(
   host: FoundHost,
-  wishes: Wishes,
+  adoptOptions: Wishes,
 ): Pick<MonitorStatus, "name" | "members"> | SetupProblem {
   const asks = host.asks ?? {};
-  const stop = obstacleOn(host.name);
-  const managed = otherManager(host);
-  if (managed !== undefined) return managed;
+  const problemOnHost = obstacleOn(host.name);
+  const managerProblem = otherManager(host);
+  if (managerProblem !== undefined) return managerProblem;
   const monitor = unitlessOn(host)[0] ??
-    findProcess(host.name, asks, { called: "Ceph monitor", isUnit }, wishes);
+    findProcess(host.name, asks, { called: "Ceph monitor", isUnit }, adoptOptions);
   if ("kind" in monitor) return monitor;
   if (asks.ceph?.code !== 0) {
-    return stop(
+    return problemOnHost(
       "there is no `ceph` program",
       "install ceph-common there: Quorate needs that package to query the cluster",
     );
@@ -76,7 +76,7 @@ export function monitorAt(
   const error = asks.status?.err.trim().split("\n").at(-1) ?? "it was not asked";
   return status ?? {
     effect: { does: "restarts" },
-    ...stop(
+    ...problemOnHost(
       `its admin socket gave an incomplete answer: ${error}`,
       "check that /run/ceph exists and that perl is installed. If the socket was deleted, a restart of the monitor creates it again",
     ),
@@ -84,16 +84,16 @@ export function monitorAt(
 }
 
 function otherManager({ name: host, asks = {} }: FoundHost): SetupProblem | undefined {
-  const stop = obstacleOn(host);
+  const problemOnHost = obstacleOn(host);
   const processes = processesOf(asks);
   if (processes.some((p) => linesOf(asks[`started.${p.pid}`]?.out).includes("rook"))) {
-    return stop(
+    return problemOnHost(
       "Rook runs this monitor, and starts it again whenever somebody stops it",
       "leave this cluster's monitors to Rook",
     );
   }
   if (asks.cephadm?.code === 0 && !processes.some((p) => UNIT.test(p.unit))) {
-    return stop(
+    return problemOnHost(
       "cephadm runs this monitor, and redeploys the monitor whenever it is missing",
       "change this cluster's monitors with `ceph orch apply mon`",
     );
@@ -101,14 +101,14 @@ function otherManager({ name: host, asks = {} }: FoundHost): SetupProblem | unde
   return undefined;
 }
 
-/** The other monitors or Quorate cannot connect to it. */
+/** Returns a problem if the other monitors or Quorate cannot connect to this monitor. */
 function unreachableMonitor(
   { name: host, asks = {} }: FoundHost,
   monitor: Pick<Unitless, "pid" | "unit">,
   name: string,
   status: MonitorStatus | undefined,
 ): SetupProblem | undefined {
-  const stop = obstacleOn(host);
+  const problemOnHost = obstacleOn(host);
   const obstacles = [
     loopbackProblem(asks, status ?? readStatus(answersIn(asks, "other-status")[0])),
     otherClusterName(asks[`started.${monitor.pid}`]) ?? otherSocket(asks, name),
@@ -117,7 +117,7 @@ function unreachableMonitor(
     return {
       comesFirst: true,
       effect: obstacles.find(({ effect }) => effect)?.effect,
-      ...stop(
+      ...problemOnHost(
         obstacles.map(({ evidence }) => evidence).join(". Also, "),
         obstacles.map(({ unblock }) => unblock).join(". Also, "),
       ),
@@ -132,28 +132,28 @@ function obstacleToRepair(
   name: string,
   status: MonitorStatus | undefined,
 ): SetupProblem | undefined {
-  const stop = obstacleOn(host);
+  const problemOnHost = obstacleOn(host);
   const { dataDir } = placeOf(name);
-  const [data] = linesOf((asks[`elsewhere.${monitor.pid}`] ?? asks.elsewhere)?.out);
-  if (data !== undefined) {
-    return stop(
-      `the monitor's data is in ${data}, but Quorate expects it in ${dataDir}`,
-      `run \`ln -sT ${quote(data)} ${dataDir}\` on that host, after you have moved any existing ` +
+  const [actualDataDir] = linesOf((asks[`elsewhere.${monitor.pid}`] ?? asks.elsewhere)?.out);
+  if (actualDataDir !== undefined) {
+    return problemOnHost(
+      `the monitor's data is in ${actualDataDir}, but Quorate expects it in ${dataDir}`,
+      `run \`ln -sT ${quote(actualDataDir)} ${dataDir}\` on that host, after you have moved any existing ` +
         "file out of the way. The monitor needs no restart",
     );
   }
-  const lacks = linesOf(asks.lacks?.out);
-  if (lacks.length > 0) {
-    return stop(
-      `a repair needs ${lacks.join(", ")}, which the host does not have`,
+  const missingPrograms = linesOf(asks.lacks?.out);
+  if (missingPrograms.length > 0) {
+    return problemOnHost(
+      `a repair needs ${missingPrograms.join(", ")}, which the host does not have`,
       "install ceph-base, ceph-common, tar and gzip there",
     );
   }
   if (isLoginRefused(asks.login)) {
-    // A monitor reads the file only when it starts. One that has found the others already has a key that they accept.
+    // A monitor reads its keyring only when it starts. If it has found the other monitors, its key in memory is valid.
     return {
       comesFirst: true,
-      ...stop(
+      ...problemOnHost(
         `the key in ${dataDir}/keyring is missing or not valid, and a repair needs that key`,
         status?.state === "probing"
           ? `write the current key into that file: ${
@@ -166,7 +166,7 @@ function obstacleToRepair(
   return undefined;
 }
 
-/** The name is part of every path of the monitor. */
+/** Rejects a custom cluster name, because that name is part of every path that the monitor uses. */
 function otherClusterName(started: Asked | undefined): Problem | undefined {
   const [, name = "ceph"] = /^--cluster[=\n](.+)/m.exec(started?.out ?? "") ?? [];
   return name === "ceph" ? undefined : {

@@ -10,7 +10,10 @@
  */
 import { type Comparison, type Fingerprint, outputOf } from "quorate";
 
-/** The nodes do not start at the same time, and a busy cluster commits about once a second. Of two samples one is mostly shared. */
+/**
+ * Each node takes two samples, so that the nodes usually have one version in common. They do not start at the same
+ * time, and a busy cluster commits about once a second.
+ */
 const SAMPLES = [1, 2];
 
 export const storeComparison: Comparison = {
@@ -24,6 +27,6 @@ export const storeComparison: Comparison = {
         ? []
         : [{ at: `version ${version}`, is: `${keys} keys with hash ${hash}` }];
     });
-    return [...new Map(found.map((one) => [one.at, one])).values()];
+    return [...new Map(found.map((fingerprint) => [fingerprint.at, fingerprint])).values()];
   },
 };

@@ -28,13 +28,13 @@ export function sharedSettings(hosts: readonly HostWithEtcd[]): Pick<Tls, "env" 
   return {
     env: Object.fromEntries(publicKeys.filter(isShared).map((key) => [key, valuesOf(key)[0] ?? ""])),
     problems: [
-      ...leftOut(publicKeys.filter((key) => !isShared(key)), "differ between members"),
-      ...leftOut(keys.filter(isSecret), "may be secret"),
+      ...omissionNotes(publicKeys.filter((key) => !isShared(key)), "differ between members"),
+      ...omissionNotes(keys.filter(isSecret), "may be secret"),
     ],
   };
 }
 
-const leftOut = (keys: readonly string[], why: string): readonly SetupProblem[] =>
+const omissionNotes = (keys: readonly string[], why: string): readonly SetupProblem[] =>
   keys.length === 0 ? [] : [{
     kind: "note",
     evidence: `these settings are not in this config, because they ${why}: ${keys.join(", ")}`,
@@ -62,7 +62,7 @@ export const optionsOf = (
   ...(tls === undefined ? {} : { tls }),
 });
 
-/** What Quorate would change on members with these options: such members are left as they are. */
+/** Returns a note that lists the settings which differ from these options. Adoption leaves them unchanged. */
 export function driftOf(
   hosts: readonly MemberHost[],
   optionsOn: (host: MemberHost) => EtcdOptions,
@@ -79,8 +79,8 @@ export function driftOf(
     return [...Object.keys(drift.settings), ...urls].map((setting) => ({ setting, name }));
   });
   if (differing.length === 0) return [];
-  const differences = [...Map.groupBy(differing, (d) => d.setting)].map(([setting, all]) =>
-    `${setting} on ${all.map((d) => d.name).join(", ")}`
+  const differences = [...Map.groupBy(differing, (entry) => entry.setting)].map(([setting, entries]) =>
+    `${setting} on ${entries.map((entry) => entry.name).join(", ")}`
   );
   return [{
     kind: "note",

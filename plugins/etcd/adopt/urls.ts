@@ -39,8 +39,8 @@ export function urlsOf(
 }
 
 /**
- * An advertised URL counts only if the member listens with its scheme on its port: it may be that of a proxy, or be wrong. The member
- * list has no client URLs before the first election.
+ * Chooses among the advertised URLs whose scheme and port the member listens on. The others may belong to a proxy, or
+ * be wrong. The member list has no client URLs before the first election.
  */
 function clientUrlOf(advertised: readonly string[], listening: readonly string[]): Url | undefined {
   const schemeAndPort = (text: string): string => {
@@ -51,17 +51,21 @@ function clientUrlOf(advertised: readonly string[], listening: readonly string[]
   return preferredUrl(advertised.filter((url) => served.length === 0 || served.includes(schemeAndPort(url))));
 }
 
-/** The hosts of the initial cluster. A member without a quorum lists no members, so only its settings say whom else to ask. */
+/** The hosts of the initial cluster. Without a quorum there is no member list, so only the settings name the peers. */
 export function peersOf(hosts: readonly MemberHost[]): Pick<Discovered, "peers"> {
   const urls = hosts.flatMap(({ etcd }) => {
-    const { ETCD_INITIAL_CLUSTER = "", ETCD_INITIAL_ADVERTISE_PEER_URLS: own, ETCD_NAME } = etcd?.settings ??
-      {};
+    const { ETCD_INITIAL_CLUSTER = "", ETCD_INITIAL_ADVERTISE_PEER_URLS: ownUrls, ETCD_NAME } =
+      etcd?.settings ??
+        {};
     const entries = ETCD_INITIAL_CLUSTER.split(",").map((entry) => entry.split("="));
-    // One name may have several URLs. But if this member does not advertise one of its own, hosts share the name.
+    // One member may have several URLs. But an entry with this member's name and a URL that it does not advertise
+    // belongs to another host with the same name.
     const isClone = ([name, url = ""]: readonly string[]): boolean =>
-      name === ETCD_NAME && own?.includes(url) === false;
+      name === ETCD_NAME && ownUrls?.includes(url) === false;
     const byMember = Map.groupBy(entries, (entry) => isClone(entry) ? entry : entry[0]);
-    return [...byMember.values()].map((same) => preferredUrl(same.map(([, url = ""]) => url)));
+    return [...byMember.values()].map((memberEntries) =>
+      preferredUrl(memberEntries.map(([, url = ""]) => url))
+    );
   });
   const peers = new Set(urls.flatMap((url) => url?.host ?? []));
   return peers.size > 1 ? { peers: [...peers] } : {};

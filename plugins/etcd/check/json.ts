@@ -1,6 +1,6 @@
 /**
- * What `etcdctl -w json` prints. Ids are bare 64-bit numbers, which a plain `JSON.parse` rounds to another member's
- * id: whole numbers become bigints, from their source text.
+ * Parses the output of `etcdctl -w json`. Ids are unquoted 64-bit numbers, which a plain `JSON.parse` would round. So
+ * integers are converted from their source text to bigints.
  *
  * @module
  */
@@ -37,7 +37,7 @@ export function wholeOf(value: Json | undefined): bigint | undefined {
   return typeof value === "bigint" && value >= 0n ? value : undefined;
 }
 
-/** An id as etcd prints it: lower-case hex without leading zeros. 0, which protobuf leaves out, is nobody's. */
+/** An id as etcd prints it: lower-case hex without leading zeros. Undefined for 0, which means "no member". */
 export function idOf(value: Json | undefined): string | undefined {
   const id = wholeOf(value);
   return id === undefined || id === 0n || id >= 2n ** 64n ? undefined : id.toString(16);

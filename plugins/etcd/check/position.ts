@@ -19,11 +19,14 @@ export function committedPosition(asks: Asks, status: JsonObject | undefined): P
   };
 }
 
-/** A follower's commit index may lag. So may a leader's, until it has committed an entry in its own term. */
+/**
+ * The commit index, if this member is the leader and has committed an entry between the two statuses. Any other index
+ * may lag: that of a follower, and that of a leader before its first commit in its own term.
+ */
 function leadersIndex(first: JsonObject, later: JsonObject): bigint | undefined {
   const leader = idOf(first.leader);
-  const leads = leader !== undefined && leader === identityOf(first.header)?.memberId;
-  if (!leads || wholeOf(first.raftTerm) !== wholeOf(later.raftTerm)) return undefined;
+  const isLeader = leader !== undefined && leader === identityOf(first.header)?.memberId;
+  if (!isLeader || wholeOf(first.raftTerm) !== wholeOf(later.raftTerm)) return undefined;
   const before = wholeOf(first.raftIndex);
   const after = wholeOf(later.raftIndex);
   return before !== undefined && after !== undefined && after > before ? after : undefined;

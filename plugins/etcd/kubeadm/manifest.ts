@@ -6,7 +6,7 @@
 import { type EtcdSettings, isOn } from "../settings/sources.ts";
 
 export interface PodManifest {
-  /** By their names with dashes, such as `--data-dir`. */
+  /** The flags of etcd, keyed by their full names, such as `--data-dir`. */
   readonly flags: EtcdSettings;
   /** From the tag of the image. */
   readonly version: string | undefined;
@@ -19,10 +19,10 @@ export interface PodManifest {
   readonly livenessSeconds?: number;
 }
 
-/** Never throws: what it does not understand is left out. */
+/** Parses a manifest. Never throws: lines that it does not recognize are ignored. */
 export function readManifest(text: string): PodManifest {
   const lines = text.split("\n").map((line) => line.replace(/\s#.*/, "").replace(/["']/g, "").trim());
-  const values = (key: string): readonly string[] =>
+  const valuesOf = (key: string): readonly string[] =>
     lines.map((line) => line.replace(/^- +/, "")).filter((line) => line.startsWith(`${key}: `))
       .map((line) => line.slice(key.length + 2).trim());
   const flags = lines.flatMap((line) => {
@@ -31,10 +31,10 @@ export function readManifest(text: string): PodManifest {
   });
   return {
     flags: Object.fromEntries(flags),
-    version: /:v?(3\.\d+\.\d+)[^/]*$/.exec(values("image")[0] ?? "")?.[1],
-    mounts: values("mountPath").filter((path) => values("path").includes(path)),
-    targets: values("mountPath"),
-    hostNetwork: values("hostNetwork").includes("true"),
+    version: /:v?(3\.\d+\.\d+)[^/]*$/.exec(valuesOf("image")[0] ?? "")?.[1],
+    mounts: valuesOf("mountPath").filter((path) => valuesOf("path").includes(path)),
+    targets: valuesOf("mountPath"),
+    hostNetwork: valuesOf("hostNetwork").includes("true"),
     ...livenessOf(text),
   };
 }
@@ -43,15 +43,15 @@ function livenessOf(text: string): Pick<PodManifest, "livenessSeconds"> {
   const probe = /^( +)livenessProbe:.*(?:\n\1 .*)*/m.exec(text)?.[0];
   if (probe === undefined) return {};
   // The defaults are those of Kubernetes.
-  const value = (key: string, usual: number): number =>
-    Number(new RegExp(`\\b${key}: *(\\d+)`).exec(probe)?.[1]) || usual;
+  const value = (key: string, defaultValue: number): number =>
+    Number(new RegExp(`\\b${key}: *(\\d+)`).exec(probe)?.[1]) || defaultValue;
   return {
     livenessSeconds: value("failureThreshold", 3) *
       Math.max(value("periodSeconds", 10), value("timeoutSeconds", 1)),
   };
 }
 
-/** On an empty disk etcd would exit: it has to join an existing cluster, and knows no other member to ask. */
+/** Whether etcd would exit on an empty disk, because its flags require an existing cluster but name no other member. */
 export const isSealed = ({ flags }: PodManifest): boolean =>
   flags["--initial-cluster-state"] === "existing" &&
   new Set(flags["--initial-cluster"]?.split(",").map((entry) => entry.split("=")[0])).size === 1;
@@ -61,18 +61,18 @@ export function flawOf(
   { flags, mounts, targets, hostNetwork }: PodManifest,
   dataDir: string,
 ): string | undefined {
-  const other = ["--config-file", "--wal-dir", "--discovery", "--discovery-srv"].find((flag) =>
+  const unsupportedFlag = ["--config-file", "--wal-dir", "--discovery", "--discovery-srv"].find((flag) =>
     flag in flags
   );
-  const missing = ["--name", "--data-dir", "--initial-advertise-peer-urls"].find((flag) => !flags[flag]);
-  if (other !== undefined) return `it has the flag ${other}`;
-  if (missing !== undefined) return `it has no line \`- ${missing}=VALUE\``;
+  const missingFlag = ["--name", "--data-dir", "--initial-advertise-peer-urls"].find((flag) => !flags[flag]);
+  if (unsupportedFlag !== undefined) return `it has the flag ${unsupportedFlag}`;
+  if (missingFlag !== undefined) return `it has no line \`- ${missingFlag}=VALUE\``;
   if (flags["--data-dir"] !== dataDir) return `its data directory is ${flags["--data-dir"]}, not ${dataDir}`;
   if (!mounts.includes(dataDir)) return `it does not mount ${dataDir} from the same path on the host`;
-  const inner = targets?.find((path) => path.startsWith(`${dataDir}/`) && path !== `${dataDir}/`);
-  if (inner !== undefined) return `part of its data is on a separate mount, ${inner}`;
+  const nestedMount = targets?.find((path) => path.startsWith(`${dataDir}/`) && path !== `${dataDir}/`);
+  if (nestedMount !== undefined) return `part of its data is on a separate mount, ${nestedMount}`;
   return hostNetwork ? undefined : "it does not use the host's network";
 }
 
-/** At its next start etcd would remove all other members. */
+/** Whether etcd would remove all other members at its next start. */
 export const forcesNewCluster = ({ flags }: PodManifest): boolean => isOn(flags["--force-new-cluster"]);

@@ -21,68 +21,70 @@ export const sought = {
 export const hostIn = (url: string | undefined): string | undefined =>
   /^(?:.*(?::\/\/|@))?\[?([\w.:-]+?)\]?:\d+$/.exec(url ?? "")?.[1];
 
-/** What runs on a host, or why no config describes it. */
-export function controllerOn(name: string, all: Asks, wishes: Wishes) {
-  const running = q.findProcess(name, all, sought, wishes);
-  const stop = q.obstacleOn(name);
+/** Returns the controller that runs on a host, or the reason why it cannot be adopted. */
+export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes) {
+  const running = q.findProcess(name, hostAsks, sought, givenOptions);
+  const obstacle = q.obstacleOn(name);
   if ("kind" in running) return running;
   // The answers about this process, under the names that a node check gives them.
   const asks: Asks = Object.fromEntries(
-    Object.entries(all).map(([key, asked]) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
+    Object.entries(hostAsks).map((
+      [key, asked],
+    ) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
   );
-  const valueOf = (key: string) => wishes[key] ?? q.linesOf(q.outputOf(asks[key]))[0];
+  const valueOf = (key: string) => givenOptions[key] ?? q.linesOf(q.outputOf(asks[key]))[0];
   const config = valueOf("config");
   const home = valueOf("home");
   const settings = settingsIn(asks);
   if (!q.isPath(config) || settings === undefined) {
-    return stop(
+    return obstacle(
       `${config ?? "its properties file"} cannot be read`,
       "save it as text with Unix line endings",
     );
   }
-  const stops: SetupProblem[] = [];
+  const obstacles: SetupProblem[] = [];
   if (!q.isPath(home)) {
-    stops.push(stop("Kafka's tools were not found beside its jars", "pass --option home=FOLDER"));
+    obstacles.push(obstacle("Kafka's tools were not found beside its jars", "pass --option home=FOLDER"));
   }
   const dataDir = metadataDirIn(settings)?.replace(/\/$/, "");
   if (!q.isPath(dataDir)) {
-    stops.push(stop(
+    obstacles.push(obstacle(
       `${config} has no absolute path in log.dirs`,
       "write the full path there; Kafka needs no restart",
     ));
   }
   if (asks["stops-all"] !== undefined && parseInt(q.outputOf(asks.servers) ?? "") > 1) {
-    stops.push(stop(
+    obstacles.push(obstacle(
       `${running.unit} runs kafka-server-stop, which also stops the other Kafka process on that host`,
       "delete ExecStop= from that unit, and run `systemctl daemon-reload`; systemd sends the same signal",
     ));
   }
   const [listener = "CONTROLLER"] = listIn(settings["controller.listener.names"]?.toUpperCase());
   const urlIn = (key: string) =>
-    listIn(settings[key]).find((one) => one.toUpperCase().startsWith(`${listener}:`));
+    listIn(settings[key]).find((entry) => entry.toUpperCase().startsWith(`${listener}:`));
   const id = settings["node.id"];
   const voters = listIn(settings["controller.quorum.voters"]);
   const ownEndpoints = [
-    voters.find((one) => one.startsWith(`${id}@`)),
+    voters.find((entry) => entry.startsWith(`${id}@`)),
     urlIn("advertised.listeners"),
     urlIn("listeners"),
   ];
   const port = Number(
-    ownEndpoints.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? wishes.port,
+    ownEndpoints.flatMap((url) => /:(\d+)$/.exec(url ?? "")?.[1] ?? []).at(-1) ?? givenOptions.port,
   );
   if (Number.isNaN(port)) {
-    stops.push(stop(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
+    obstacles.push(obstacle(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
   }
   const user = valueOf("user")?.match(spec.user.pattern)?.[0];
   const hasUnit = running.unit !== "-";
   return {
-    stops,
-    withoutUnit: hasUnit ? undefined : { host: name, asks: all, pid: running.pid },
+    stops: obstacles,
+    withoutUnit: hasUnit ? undefined : { host: name, asks: hostAsks, pid: running.pid },
     options: {
       unit: hasUnit ? running.unit : undefined,
       config,
-      dataDir: [dataDir].find(q.isPath),
-      home: [home].find(q.isPath),
+      dataDir: q.isPath(dataDir) ? dataDir : undefined,
+      home: q.isPath(home) ? home : undefined,
       user,
       listener,
       port: port || undefined,
@@ -91,8 +93,8 @@ export function controllerOn(name: string, all: Asks, wishes: Wishes) {
     // Kafka advertises the host's name for a listener without a host.
     address: ownEndpoints.map(hostIn).find((host) => host !== undefined && !q.isNowhere(host)) ??
       valueOf("hostname"),
-    peers: [...voters, ...listIn(settings["controller.quorum.bootstrap.servers"])].flatMap((one) =>
-      hostIn(one) ?? []
+    peers: [...voters, ...listIn(settings["controller.quorum.bootstrap.servers"])].flatMap((entry) =>
+      hostIn(entry) ?? []
     ),
     notes: notesOf(name, asks, config, settings),
   };

@@ -1,5 +1,5 @@
 /**
- * What a running controller and its leader say about the quorum.
+ * Builds a controller's view of the quorum from its own answers and those of its leader.
  *
  * @module
  */
@@ -38,7 +38,7 @@ export function readView(
   node: HostNode,
   options: KafkaKraftOptions,
 ): ServiceView | undefined {
-  if (typeof disk !== "object" || asks.quorum === undefined) return withoutData(asks, options);
+  if (typeof disk !== "object" || asks.quorum === undefined) return viewWithoutData(asks, options);
   // With these set-ups, the check cannot distinguish a healthy member from an unhealthy one.
   if (unsupported?.what === "idleInterval" || unsupported?.what === "listenerSecurity") return NO_ANSWER;
   return withMarks(viewOf(answers, quorum, disk, asks.quorum, options), disk, asks, node, options);
@@ -59,7 +59,7 @@ const NO_ANSWER: ServiceView = {
   trouble: undefined,
 };
 
-function withoutData(asks: Asks, { port, unit, dataDir }: KafkaKraftOptions): ServiceView | undefined {
+function viewWithoutData(asks: Asks, { port, unit, dataDir }: KafkaKraftOptions): ServiceView | undefined {
   if (asks.arguments !== undefined) {
     return { ...NO_ANSWER, trouble: `Kafka runs, but its ids cannot be read from ${dataDir}` };
   }
@@ -79,23 +79,27 @@ function viewOf(
   asked: Asked,
   options: KafkaKraftOptions,
 ): ServiceView {
-  const { own } = answers;
+  const { own: ownAnswer } = answers;
   const { memberId } = identity;
   const failure = lastErrorOf(asked) ??
     (asked.code === 0 ? "an answer was incomplete" : "a request timed out");
-  if (own === undefined) return { ...NO_ANSWER, trouble: failure };
-  if (own.error !== 0) {
-    const trouble = own.error === ERRORS.INCONSISTENT_CLUSTER_ID
+  if (ownAnswer === undefined) return { ...NO_ANSWER, trouble: failure };
+  if (ownAnswer.error !== 0) {
+    const trouble = ownAnswer.error === ERRORS.INCONSISTENT_CLUSTER_ID
       ? "the controller that answers belongs to another cluster than the data on the disk"
-      : `the controller answered with ${errorText(own.error)}`;
+      : `the controller answered with ${errorText(ownAnswer.error)}`;
     return { ...NO_ANSWER, trouble };
   }
-  const answering = { ...NO_ANSWER, identity, term: own.epoch === undefined ? undefined : BigInt(own.epoch) };
-  if (own.leader === undefined) {
-    return { ...answering, local: "no", linearizable: "no", trouble: "the controller knows no leader" };
+  const answeringView = {
+    ...NO_ANSWER,
+    identity,
+    term: ownAnswer.epoch === undefined ? undefined : BigInt(ownAnswer.epoch),
+  };
+  if (ownAnswer.leader === undefined) {
+    return { ...answeringView, local: "no", linearizable: "no", trouble: "the controller knows no leader" };
   }
-  const following: ServiceView = {
-    ...answering,
+  const followerView: ServiceView = {
+    ...answeringView,
     local: "yes",
     ...quorum && {
       members: membersOf(quorum, options),
@@ -106,25 +110,25 @@ function viewOf(
       index: replicaIn(quorum, memberId)?.logEnd,
     },
   };
-  const error = [answers.first, answers.last].find((one) => typeof one === "number");
+  const error = [answers.first, answers.last].find((answer) => typeof answer === "number");
   if (error !== undefined) {
-    const trouble = `its leader, controller ${own.leader}, answered with ${errorText(error)}`;
-    return { ...following, linearizable: "no", trouble };
+    const trouble = `its leader, controller ${ownAnswer.leader}, answered with ${errorText(error)}`;
+    return { ...followerView, linearizable: "no", trouble };
   }
   const progress = progressIn(answers);
   if (progress === undefined) {
     const trouble = answers.last === undefined
       ? failure
       : "the leader or the voters changed during the check";
-    return { ...following, trouble };
+    return { ...followerView, trouble };
   }
   if (hasReached(progress, memberId)) {
-    return { ...following, linearizable: "yes", committed: committedPosition(progress.last) };
+    return { ...followerView, linearizable: "yes", committed: committedPosition(progress.last) };
   }
   const trouble = hasCommitted(progress)
     ? "the controller does not get the leader's newest records"
     : "the leader commits no records";
-  return { ...following, linearizable: "no", trouble };
+  return { ...followerView, linearizable: "no", trouble };
 }
 
 const memberOf = (id: string, role: RecordedMember["role"], url: string | undefined): RecordedMember => {
@@ -140,7 +144,10 @@ const membersOf = (
   voters.toSorted((a, b) => a.nodeId - b.nodeId)
     .map(({ id, nodeId }) => memberOf(id, "voter", endpoints.get(nodeId)?.get(options.listener)));
 
-/** What only Quorate's marks can tell: that an observer is joining, and whether a single voter is the cluster that was latched. */
+/**
+ * Adds two facts that only Quorate's marks provide: whether an observer is joining, and whether a single voter belongs
+ * to the latched cluster.
+ */
 function withMarks(
   view: ServiceView,
   identity: Identity,

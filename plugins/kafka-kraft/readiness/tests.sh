@@ -5,7 +5,8 @@ kafka_needs_java() {
 	[ -n "$(kafka_java_home "$unit")" ] || quorate_needs_programs "or set JAVA_HOME in $unit" java
 }
 
-# HOME: this Java runs this Kafka, which can format an observer. Other tests report that one of them is missing.
+# HOME: tests that the Kafka in HOME runs with the installed Java, and can format an observer. Passes if Java or Kafka
+# is missing, because other tests report that.
 # Reads: unit (from the caller).
 kafka_needs_release() (
 	tool=$(kafka_find_tool "$1" kafka-storage 2>/dev/null) && kafka_needs_java 2>/dev/null || exit 0
@@ -24,7 +25,8 @@ kafka_needs_release() (
 	esac
 )
 
-# What the unit names exists, and it can start a controller that joins. A node without a unit gets one from Quorate.
+# Tests that everything the unit refers to exists, and that the unit can start a joining controller. A node without a
+# unit gets one from Quorate.
 # Reads: unit (from the caller).
 kafka_needs_unit() {
 	called=Kafka file=''

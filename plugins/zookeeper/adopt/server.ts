@@ -9,7 +9,7 @@ import { isTrue, readServers } from "../check/member_list.ts";
 import type { ClientSession } from "../check/session.ts";
 import { hasWildcard, hostOf } from "../settings/wildcard_address.ts";
 
-/** One server. */
+/** A ZooKeeper server that adoption has found on a host. */
 export interface FoundServer {
   /** It was read from a unit that is not running. */
   readonly isStopped: boolean;
@@ -40,9 +40,9 @@ export interface FoundServer {
   readonly logOpen: string | undefined;
   /** The log directory in its settings, with links resolved. */
   readonly configuredLogDir: string | undefined;
-  /** Ids that its files, also former ones, name. */
+  /** The server ids in its current and former files. */
   readonly ids: readonly number[];
-  /** The holder of all rights: the user of `superDigest`, anybody (`skipACL`), or nobody. */
+  /** Who has all permissions: the user of `superDigest`, every client (`skipACL`), or no client. */
   readonly superUser: "digest" | "anybody" | "none";
   /** A setting that ZooKeeper reads as a system property, from zoo.cfg or from a flag of Java. */
   readonly property: (key: string) => string | undefined;
@@ -61,45 +61,49 @@ export interface FoundServer {
     | undefined;
 }
 
-/** Clients have to log in with SASL. */
+/** Whether clients have to log in with SASL. */
 export const needsLogin = ({ logins }: FoundServer): boolean => logins.includes("sasl");
 
-/** ZooKeeper itself stores the list of servers. Otherwise each zoo.cfg has it. */
+/** Whether ZooKeeper itself stores the list of servers. Otherwise the list is in each zoo.cfg. */
 export const hasDynamicList = ({ settings }: FoundServer): boolean => isTrue(settings.reconfigEnabled);
 
-/** Clients need TLS: there is no other port for them. A client port in a server.N line has no TLS. */
+/** Whether the only client port uses TLS. A client port in a server.N line never does. */
 export const onlyByTls = ({ settings, list, myid }: FoundServer): boolean =>
   settings.clientPort === undefined && settings.secureClientPort !== undefined &&
   !(ownLine({ list, myid })?.includes(";"));
 
-/** `10.0.0.11:2888:3888:participant;2181`, of the server itself. */
+/** The value of the server's own server.N line, such as `10.0.0.11:2888:3888:participant;2181`. */
 export const ownLine = ({ list, myid }: Pick<FoundServer, "list" | "myid">): string | undefined =>
   list.find((line) => line.startsWith(`server.${Number(myid)}=`))?.replace(/^[^=]*=/, "");
 
-/** The one address at which it takes clients; undefined if it takes them at all addresses. */
-export function boundTo(zk: FoundServer): string | undefined {
-  const { settings } = zk;
-  const host = /;(.*):\d+$/.exec(ownLine(zk) ?? "")?.[1] ??
-    (onlyByTls(zk) ? settings.secureClientPortAddress : settings.clientPortAddress);
+/** The address on which the server listens for clients; undefined if it listens on all addresses. */
+export function boundTo(server: FoundServer): string | undefined {
+  const { settings } = server;
+  const host = /;(.*):\d+$/.exec(ownLine(server) ?? "")?.[1] ??
+    (onlyByTls(server) ? settings.secureClientPortAddress : settings.clientPortAddress);
   return host === undefined || /^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(host)
     ? undefined
     : plainHost(host.replace(/^\[|\]$/g, ""));
 }
 
 /** Its own line has `0.0.0.0` or `[::]` instead of its address. */
-export const hasOwnWildcard = (zk: FoundServer): boolean => isWildcard(hostIn(ownLine(zk) ?? ""));
+export const hasOwnWildcard = (server: FoundServer): boolean => isWildcard(hostIn(ownLine(server) ?? ""));
 
-/** Where its files say that the voters are, by id. A wildcard is no address. */
+/** The voters' addresses in the server's files, by id. The address is undefined for a wildcard. */
 export const addressesIn = ({ list }: Pick<FoundServer, "list">): ReadonlyMap<string, string | undefined> =>
   new Map(
     (readServers(list.map((line) => line.replace(/\s+/g, "")), 1, () => false) ?? [])
-      .filter((m) => m.role === "voter").map((m) => [m.id, hasWildcard(m) ? undefined : hostOf(m)]),
+      .filter((member) => member.role === "voter").map((
+        member,
+      ) => [member.id, hasWildcard(member) ? undefined : hostOf(member)]),
   );
 
-/** The directory of its log, where that is not the data directory. */
+/** The directory of the transaction log; undefined if that is the data directory. */
 export function ownLogDir({ settings }: FoundServer): string | undefined {
-  const logs = settings.dataLogDir && trimmed(settings.dataLogDir);
-  return logs === undefined || logs === "" || logs === trimmed(settings.dataDir ?? "") ? undefined : logs;
+  const logDir = settings.dataLogDir && trimmed(settings.dataLogDir);
+  return logDir === undefined || logDir === "" || logDir === trimmed(settings.dataDir ?? "")
+    ? undefined
+    : logDir;
 }
 export const trimmed = (path: string): string =>
   path.length > 1 && path.endsWith("/") ? path.slice(0, -1) : path;

@@ -1,7 +1,8 @@
 /**
  * Compares a server's id in `myid` with its line in the list of servers, and with its latch.
  *
- * Quorate never writes that file back, because it is all that tells this server's data from a copy of another server's.
+ * Quorate never repairs `myid`, because only that file distinguishes this server's data from a copy of another
+ * server's.
  *
  * @module
  */
@@ -9,24 +10,26 @@ import { type Asks, type HostNode, linesOf, type Notice, outputOf } from "quorat
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { hasWildcard, listedIn, ownId } from "../settings/wildcard_address.ts";
 
-/** What a server's files say about its id. */
+/** A server's id according to its files. */
 interface Ids {
   readonly dataDir: string;
-  /** In `myid`. */
+  /** The id in `myid`. */
   readonly found: string | undefined;
-  /** In the line with its host's address. */
+  /** The id in the `server.N` line that has this host's address. */
   readonly listed: string;
 }
 
 /** The mismatch, and the change that removes it. Without a latch, nothing proves that the list is right. */
-export const idMismatch = ({ dataDir, found, listed }: Ids): Record<"text" | "cure", string> => ({
-  text: `${dataDir}/myid ${
-    found === undefined ? "is missing or holds no id" : `has the id ${found}`
-  }, but the list of servers has this host as server.${listed}`,
-  cure: `write ${listed} into ${dataDir}/myid${
-    found === undefined ? "" : ` (or, if ${found} is right, correct the list on all servers)`
-  }`,
-});
+export function idMismatch({ dataDir, found, listed }: Ids): Record<"text" | "cure", string> {
+  const content = found === undefined ? "is missing or holds no id" : `has the id ${found}`;
+  const alternative = found === undefined
+    ? ""
+    : ` (or, if ${found} is right, correct the list on all servers)`;
+  return {
+    text: `${dataDir}/myid ${content}, but the list of servers has this host as server.${listed}`,
+    cure: `write ${listed} into ${dataDir}/myid${alternative}`,
+  };
+}
 
 /** Reads `zk_epochs`. A server that starts on an empty disk writes the epoch 0, and an empty snapshot. */
 export const hasSynchronized = (epochs = ""): boolean => / [1-9]\d*$/m.test(epochs);
@@ -47,7 +50,7 @@ export function idNotices(
   const { dataDir } = options;
   const mismatch = listed === undefined || listed === found || serves || !hasMemberData(asks)
     ? undefined
-    : explained({ dataDir, found, listed }, latched);
+    : explainMismatch({ dataDir, found, listed }, latched);
   if (mismatch !== undefined) {
     const restart = asks.port === undefined ? "" : ", and restart ZooKeeper";
     const risk = hasSynchronized(outputOf(asks.epochs)) ? "" : MAY_OUTVOTE;
@@ -59,7 +62,8 @@ export function idNotices(
       ...restart !== "" && { effect: { does: "restarts" } },
     }];
   }
-  return latched === undefined || found === undefined || found === latched ? [] : [{
+  if (latched === undefined || found === undefined || found === latched) return [];
+  return [{
     code: "unit",
     certainty: "proven",
     text:
@@ -69,7 +73,7 @@ export function idNotices(
 }
 
 /** The latch shows which of the two files has changed. Undefined if it agrees with neither. */
-function explained(ids: Ids, latched: string | undefined): ReturnType<typeof idMismatch> | undefined {
+function explainMismatch(ids: Ids, latched: string | undefined): ReturnType<typeof idMismatch> | undefined {
   const { dataDir, found, listed } = ids;
   const { text, cure } = idMismatch(ids);
   if (latched === undefined) return { text, cure };
@@ -79,7 +83,8 @@ function explained(ids: Ids, latched: string | undefined): ReturnType<typeof idM
       cure: `write ${listed} into ${dataDir}/myid, unless the data is a copy of another server's`,
     };
   }
-  return latched !== found ? undefined : {
+  if (latched !== found) return undefined;
+  return {
     text: `${text}: change that key back to server.${found} on all servers`,
     cure: `keep myid, and rename server.${listed} to server.${found} in the list of every server`,
   };
@@ -87,15 +92,19 @@ function explained(ids: Ids, latched: string | undefined): ReturnType<typeof idM
 
 /** The id of the only line with this node's address, or with a wildcard for it. */
 function listedId(asks: Asks, options: ZooKeeperOptions, node: HostNode): string | undefined {
-  const all = listedIn(asks, options.clientPort) ?? [];
-  const own = all.filter((m) => hasWildcard(m) || m.peerUrls.includes(peerAddress(node, options)));
+  const servers = listedIn(asks, options.clientPort) ?? [];
+  const ownLines = servers.filter((server) =>
+    hasWildcard(server) || server.peerUrls.includes(peerAddress(node, options))
+  );
   // A key that is used twice hides a line.
-  return own.length === 1 && all.length === linesOf(outputOf(asks.list)).length ? own[0]?.id : undefined;
+  return ownLines.length === 1 && servers.length === linesOf(outputOf(asks.list)).length
+    ? ownLines[0]?.id
+    : undefined;
 }
 
 /**
- * An id would let a wiped server vote, or a standalone one, which has no epoch files. A node with an intent or a fence is between two
- * ids.
+ * Whether it is safe to advise writing an id. It is not for a wiped server or a standalone one (which has no epoch
+ * files), because the id would let it vote. Nor is it for a node with an intent or a fence, whose id is changing.
  */
 const hasMemberData = (asks: Asks): boolean =>
   asks.epochs?.code === 0 && asks.disk?.code !== 1 && !asks.disk?.out.endsWith(" blank\n") &&

@@ -10,7 +10,7 @@ import type { Problem } from "./problem.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Way } from "./way.ts";
 
-/** In the order of the rows. */
+/** The failures that an audit considers, in the order of its rows. */
 export const auditEvents = [
   "processCrash",
   "diskLoss",
@@ -50,20 +50,20 @@ type Trap =
   | "uncoordinatedStops";
 
 export interface AuditFinding extends Problem {
-  /** Left out: a detail, which does not decide the row. */
+  /** Omitted for a finding that only adds detail, and does not decide the outcome of its row. */
   readonly outcome?: AuditOutcome;
   readonly trap?: Trap;
 }
 
 export interface AuditRow {
   readonly event: AuditEvent;
-  /** That of the first finding. */
+  /** The outcome of the first finding. */
   readonly outcome: AuditOutcome;
   /** The worst first. */
   readonly findings: readonly AuditFinding[];
 }
 
-/** What one node has of the data. `newest`: no copy that could be read goes further. */
+/** The copy of the data on one node. It is `newest` if no readable copy has later writes. */
 export interface DataCopy {
   readonly node: string;
   readonly state: "newest" | "older" | "damaged" | "none" | "unknown";
@@ -99,10 +99,10 @@ export interface Audit {
   readonly management: string;
   /** The files that another tool owns, and what follows from that. Left out: none was recognized. */
   readonly otherOwner?: readonly Problem[];
-  /** False: an unhealthy member or a host without an answer has kept checks from running. */
+  /** False if some checks could not run, because a member is unhealthy or a host did not answer. */
   readonly complete: boolean;
   readonly rows: readonly AuditRow[];
-  /** The next command on the way to unattended operation. Left out: none is left. */
+  /** The next command towards unattended operation. Omitted if the set-up is complete. */
   readonly next?: string | undefined;
   /** Left out: the service accepts writes, or has never existed. */
   readonly outage?: Outage;
@@ -110,10 +110,10 @@ export interface Audit {
 
 /** 4: the quorum is lost. 3: a row is dangerous. 1: the audit is incomplete. 2: a row is unprotected. */
 export function auditExitCode(audits: readonly Audit[]): number {
-  const has = (outcome: AuditOutcome): boolean =>
+  const hasOutcome = (outcome: AuditOutcome): boolean =>
     audits.some(({ rows }) => rows.some((row) => row.outcome === outcome));
   if (audits.some(({ state }) => state === "lost")) return 4;
-  if (has("dangerous")) return 3;
+  if (hasOutcome("dangerous")) return 3;
   if (audits.some(({ complete }) => !complete)) return 1;
-  return has("unprotected") ? 2 : 0;
+  return hasOutcome("unprotected") ? 2 : 0;
 }

@@ -10,17 +10,20 @@ export interface BackupPolicy {
   readonly dir?: string;
   /** How many snapshots before changes are kept. */
   readonly keep: number;
-  /** Left out: no scheduled backups. */
+  /** The interval of scheduled backups. Omitted if there is no schedule. */
   readonly everyMs?: number;
   /** False: backups are not restored as a test. */
   readonly verify?: boolean;
   readonly retain?: Retention;
   readonly copyTo?: readonly CopyTarget[];
-  /** Recipients of age. */
+  /** The public keys (recipients of the `age` tool) for which backups are encrypted. */
   readonly encryptTo?: readonly string[];
 }
 
-/** How many scheduled backups are kept: the newest ones, and the newest one of so many days and weeks. */
+/**
+ * Which scheduled backups are kept: the newest `last`, plus one a day for `daily` days and one a week for `weekly`
+ * weeks.
+ */
 export interface Retention {
   readonly last: number;
   readonly daily: number;

@@ -12,19 +12,19 @@ interface Causes {
   readonly loses?: string;
 }
 
-/** Undefined if no node has a notice with a cure. */
+/** Summarizes the notices that have a cure. Undefined if there are none. */
 export function causesIn({ nodes }: Pick<Observation, "nodes">): Causes | undefined {
   const found = Object.values(nodes).flatMap(({ node, notices }) =>
     notices.flatMap(({ text, cure, loses }) => cure === undefined ? [] : [{ node, text, cure, loses }])
   );
   if (found.length === 0) return undefined;
-  const withNodes = (key: "text" | "cure"): readonly string[] =>
-    [...Map.groupBy(found, (one) => one[key])]
-      .map(([words, those]) => `${[...new Set(those.map(({ node }) => node))].join(", ")}: ${words}`);
-  const loses = [...new Set(found.flatMap((one) => one.loses ?? []))].join(", and ");
+  const prefixedWithNodes = (key: "text" | "cure"): readonly string[] =>
+    [...Map.groupBy(found, (cause) => cause[key])]
+      .map(([text, causes]) => `${[...new Set(causes.map(({ node }) => node))].join(", ")}: ${text}`);
+  const loses = [...new Set(found.flatMap((cause) => cause.loses ?? []))].join(", and ");
   return {
-    evidence: withNodes("text").join("; "),
-    cure: `on ${withNodes("cure").join("; on ")}`,
+    evidence: prefixedWithNodes("text").join("; "),
+    cure: `on ${prefixedWithNodes("cure").join("; on ")}`,
     ...loses !== "" && { loses },
   };
 }

@@ -8,12 +8,12 @@
 import { type Case, type Change, isCase, subjectOf } from "./change.ts";
 import type { Memory } from "./observation.ts";
 
-/** What a key names. `case` is undefined for a join, and for a key of a later release. */
+/** A parsed key. `case` is undefined for a join, and for a key that a later release has written. */
 interface Named {
   readonly case: Case | undefined;
   readonly subject: string;
   readonly task?: string;
-  /** The nodes, if the subject is nothing else. */
+  /** The subject split into node names. Empty for a task and if `case` is undefined. */
   readonly nodes: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export const tryKey = (change: Change): string =>
 export const completedKey = (change: Change): string =>
   change.case === "repairConfig" ? `${tryKey(change)} ${JSON.stringify(change.settings)}` : tryKey(change);
 
-/** A change that one run completes this often does not last, so it counts as failed. */
+/** If one run completes the same change this many times, something keeps undoing it, and it counts as failed. */
 export const SAME_CHANGE_LIMIT = 3;
 
 export function namedBy(key: string): Named {

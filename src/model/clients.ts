@@ -7,11 +7,11 @@ import type { Problem } from "./problem.ts";
 
 /** The established TCP connections of one host on the service's ports. All addresses are canonical IP addresses. */
 export interface Connections {
-  /** The host's own ends. */
+  /** The local addresses of the connections. */
   readonly own: readonly string[];
   /** The addresses that are connected to this host, including those of peers. */
   readonly incoming: readonly string[];
-  /** There are more of them than the check lists. */
+  /** True if there are more connections than the check lists. */
   readonly isTruncated: boolean;
   /** The addresses that are logged in over SSH. */
   readonly logins: readonly string[];
@@ -22,7 +22,7 @@ export interface Connections {
     readonly pid?: number;
     readonly isUnit: boolean;
   }[];
-  /** Of the service's client configuration. Left out: the host has none. */
+  /** The checksum of the service's client configuration. Omitted if the host has none. */
   readonly configChecksum?: string;
   /** Reading that file did not finish, so its checksum is unknown. */
   readonly isConfigHung?: true;
@@ -36,7 +36,7 @@ export interface StartList {
   readonly hosts: readonly string[];
   /** The client connects over the loopback interface, so only the member on its own host is assumed. */
   readonly isLocal?: true;
-  /** Where it was read. */
+  /** The files from which the list was read. */
   readonly files?: readonly string[] | undefined;
 }
 
@@ -52,11 +52,11 @@ export interface ClientUnit {
 export interface ProcessReading {
   /** `PID/START`, which changes with each start. */
   readonly id: string;
-  /** The list that it started with. Undefined: none was found, or its file has changed since. */
+  /** The list that the process started with. Undefined if none was found, or if its file has changed since. */
   readonly hosts: readonly string[] | undefined;
 }
 
-/** The addresses that a running process knows, whatever its files say by now. */
+/** The addresses that a running process knows, even if its files have changed since it started. */
 export interface RunningList {
   readonly id: string;
   readonly hosts: readonly string[];
@@ -77,9 +77,9 @@ export type ConnectResult =
 
 /** The state of the service's own client configuration on a host. */
 interface ConfigState {
-  /** Of the last attempt to connect with it. */
+  /** The result of the last attempt to connect with this configuration. */
   readonly result?: ConnectResult | undefined;
-  /** It counts for nothing now: its host is unreachable, or it is only for a member that does not serve. */
+  /** True if its host is unreachable, or if the configuration is only for a member that is not serving. */
   readonly isIgnored?: boolean | undefined;
 }
 
@@ -92,7 +92,7 @@ export interface Client {
   /** The members that it was connected to at the last check. */
   readonly connectedTo: readonly string[];
   readonly firstSeenMs: number;
-  /** Since when every check has found it connected, or since when none has. */
+  /** When the client last changed between connected and disconnected. */
   readonly sinceMs: number;
   /** It has stayed connected for a while. */
   readonly isRegular?: boolean | undefined;
@@ -101,7 +101,7 @@ export interface Client {
   readonly hasFailed?: boolean | undefined;
   /** Its unit has been asked for its list. */
   readonly isSurveyed?: boolean | undefined;
-  /** The list of its next start. */
+  /** The list that the client will use at its next start. */
   readonly list: StartList;
   readonly running?: RunningList | undefined;
   /** Set if this is a client configuration, which stands for every new client on its host. */
@@ -112,7 +112,7 @@ export interface Client {
   readonly followsPublished?: boolean | undefined;
   /** The most voters that this list has named at one time. */
   readonly mostListed: number;
-  /** A dead member of this list was removed, so no operator may have seen a plan. */
+  /** A dead member on this list was removed, possibly without an operator having seen the plan. */
   readonly lostDeadMember?: boolean | undefined;
 }
 
@@ -127,7 +127,7 @@ export interface VoterAddress {
 
 export interface ClientRecord {
   readonly clients: readonly Client[];
-  /** At the last check with a quorum. */
+  /** The voters at the last check that found a quorum. */
   readonly voters: readonly VoterAddress[];
   /** By node: its address in the config, and the IP addresses that it was seen to use. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
@@ -137,7 +137,7 @@ export interface ClientRecord {
   readonly isDown?: boolean | undefined;
   /** When a check first found the quorum held after the last outage. */
   readonly returnedMs?: number | undefined;
-  /** The hosts have not been searched for failed units since then. */
+  /** The hosts have not been searched for failed units since `returnedMs`. */
   readonly needsSurvey?: boolean | undefined;
 }
 
@@ -146,7 +146,7 @@ export interface ListedMembers {
   readonly origin: StartList["origin"] | "published";
   readonly files?: readonly string[];
   readonly isLocal?: true;
-  /** This is the list of the running process. That of its next start may be longer. */
+  /** Set if this is the list of the running process. The list for its next start may be longer. */
   readonly isRunning?: true;
   readonly members: readonly string[];
 }
@@ -158,13 +158,13 @@ export interface Stranding {
   readonly endpoints?: string;
 }
 
-/** A client that is away for less than this has not left. It covers one missed check of a timer that runs each minute. */
+/** How long a client may be absent before it counts as gone. This covers one missed run of a one-minute timer. */
 export const RECONNECT_MS = 90_000;
 
-/** The bound on a record. */
+/** The maximum number of clients in a record. */
 export const MOST_CLIENTS = 200;
 
-/** The names of those members that the list has an address of. */
+/** The sorted names of the members that have an address on the list. */
 export const listedAmong = (
   list: Pick<StartList, "hosts">,
   members: readonly VoterAddress[],
@@ -172,7 +172,10 @@ export const listedAmong = (
   members.filter(({ hosts }) => hosts.some((host) => list.hosts.includes(host))).map(({ name }) => name)
     .sort();
 
-/** The shorter one of the client's two lists. A list that was read from the process replaces an assumption. */
+/**
+ * The members that a client knows: those of its running process or those of its next start, whichever are fewer. A list
+ * that was read from the process always takes precedence over an assumed one.
+ */
 export function listedMembers(client: Client, members: readonly VoterAddress[]): ListedMembers {
   const next = listedAtNextStart(client, members);
   const running = listedByProcess(client, members);

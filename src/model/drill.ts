@@ -7,7 +7,7 @@ import type { Problem } from "./problem.ts";
 
 /** `policy.drill`. */
 export interface DrillPolicy {
-  /** Left out: no scheduled drills. */
+  /** The interval of scheduled drills. Omitted if there is no schedule. */
   readonly everyMs?: number;
   /** The file with the private key that decrypts the copies. */
   readonly identity?: string;
@@ -23,7 +23,7 @@ export type DrillPart = typeof drillParts[number];
  */
 export const drillResults = ["passed", "failed", "unproven", "refused", "unused", "unsupported"] as const;
 
-/** A check that has passed has only the evidence. */
+/** One test of a drill. If it has passed, `evidence` is the only field of `Problem` that is set. */
 export interface DrillCheck extends Problem {
   readonly part: DrillPart;
   /** A destination, a spare, a CA or an alert channel; empty if there is none. */
@@ -45,7 +45,7 @@ export interface Drill {
   readonly checks: readonly DrillCheck[];
 }
 
-/** `passed` needs one passed check, and none that has failed, was refused or is unproven. */
+/** The overall result. It is `passed` only if a check has passed, and no check is failed, refused or unproven. */
 export function verdictOf(
   checks: readonly Pick<DrillCheck, "result">[],
 ): "passed" | "failed" | "refused" | "unproven" {

@@ -11,6 +11,10 @@ export interface ExistingBackups {
   readonly unlisted: readonly { readonly place: string; readonly why: string }[];
 }
 
-/** What an operator has to type to bootstrap all the same; empty if nothing is in the way. */
-export const confirmationOf = ({ found: [newest], unlisted }: ExistingBackups): string =>
-  [...newest === undefined ? [] : [newest.name], ...unlisted.length === 0 ? [] : ["unlisted"]].join("+");
+/** The text that an operator has to type to bootstrap despite these backups; empty if no confirmation is needed. */
+export function confirmationOf({ found: [newest], unlisted }: ExistingBackups): string {
+  const parts: string[] = [];
+  if (newest !== undefined) parts.push(newest.name);
+  if (unlisted.length > 0) parts.push("unlisted");
+  return parts.join("+");
+}

@@ -1,5 +1,6 @@
 /**
- * A hook that follows a change, and has not succeeded. The change is complete, so no later run would notice that.
+ * The record of a hook that failed after a join or leave. The change itself is complete, so without this record no
+ * later run would notice the failure.
  *
  * @module
  */
@@ -12,9 +13,9 @@ export interface HookCall {
 }
 
 export interface FailedHook extends HookCall {
-  /** What became of its first step that is not complete. */
+  /** The outcome of the hook's first incomplete step. */
   readonly why: string;
-  /** By the wall clock. */
+  /** The wall-clock time of the failure. */
   readonly atMs: number;
 }
 

@@ -12,7 +12,7 @@ export interface Hold {
   readonly why: string;
   /** The cluster whose quorum it protects. It ends when `recover` or `restore` replaces that cluster. */
   readonly cluster: string;
-  /** By the nodes' clocks, in milliseconds since 1970. */
+  /** When the maintenance expires, in milliseconds since 1970 on the nodes' clocks. */
   readonly untilMs: number;
 }
 
@@ -28,10 +28,11 @@ export interface MaintenanceEntry {
 export type Maintenance = Readonly<Record<string, MaintenanceEntry & { readonly copies: number }>>;
 
 /** "n2 is in maintenance until 2026-01-31T04:00Z (set by ops@mgmt: new disk)" */
-export const holdText = (node: string, { untilMs, by, why }: Hold): string =>
-  `${node} is in maintenance until ${new Date(untilMs).toISOString().slice(0, 16)}Z (set by ${by}${
-    why && `: ${why}`
-  })`;
+export function holdText(node: string, { untilMs, by, why }: Hold): string {
+  const until = new Date(untilMs).toISOString().slice(0, 16);
+  const reason = why && `: ${why}`;
+  return `${node} is in maintenance until ${until}Z (set by ${by}${reason})`;
+}
 
 /** The task that ends a maintenance whose time is over. Unlike other tasks, it always sends an alert. */
 export const EXPIRY_TASK = "maintenance-expired";

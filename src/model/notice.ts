@@ -37,7 +37,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly minor?: true;
   /** The node only passes on what the service reports, so the fault may be on another host. */
   readonly relayed?: true;
-  /** The whole service refuses writes until a person has acted. */
+  /** Set if the whole service refuses writes until an operator acts. */
   readonly alarm?: Alarm;
   /** Set if the problem can keep the cluster from forming a quorum: what an operator has to do. */
   readonly cure?: string;
@@ -51,7 +51,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly about?: string;
 }
 
-/** An expiry is reported this long before. */
+/** How long before its expiry a certificate is reported. */
 export const EXPIRY_WARNING_MS = 30 * 86_400_000;
 
 export interface Expiry {
@@ -59,16 +59,16 @@ export interface Expiry {
   readonly use: "ca" | "server" | "peer" | "client";
   /** In milliseconds since 1970. */
   readonly untilMs: number;
-  /** By the node's clock. `expiring`: an operator has to act within 30 days. */
+  /** The state according to the node's clock. `expiring` means that an operator has to act within 30 days. */
   readonly state: "valid" | "expiring" | "expired";
   /** The service has a signer. */
   readonly managed: boolean;
 }
 
 interface Alarm {
-  /** The service's own word: NOSPACE, CORRUPT … */
+  /** The service's name for the alarm, such as NOSPACE or CORRUPT. */
   readonly name: string;
-  /** What a person has to do, with the commands. */
+  /** What an operator has to do, including the commands. */
   readonly unblock: string;
   /** These commands as a script that root can run on this node. Left out: they need an operator's judgment. */
   readonly script?: string;

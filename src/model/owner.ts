@@ -9,18 +9,18 @@ import { memberOn, type Observation } from "./observation.ts";
 /** A settings file that another tool writes. Its next run would undo an edit, and may restart the member for that. */
 export interface Generated {
   readonly file: string;
-  /** "Ansible", or "another tool". */
+  /** The name of the tool: "Ansible", or "another tool". */
   readonly by: string;
-  /** The file says so itself. False: that tool has only been seen to run on the host. */
+  /** True if the file is marked as generated. False if the tool is only known to have run on the host. */
   readonly isMarked: boolean;
   /** A change of the members has to edit the file on every member. */
   readonly listsMembers: boolean;
 }
 
-/** What the details of every plugin may have. */
+/** The optional fields that the node details of all plugins share. */
 export interface OwnerDetails {
   readonly generated: Generated;
-  /** By path: what tells the member's own certificates from others. */
+  /** An identifier of each of the member's own certificates, keyed by its path. */
   readonly certificateIds: Readonly<Record<string, string>>;
 }
 
@@ -39,8 +39,8 @@ export function generatedOn(all: readonly NodeFacts[]): readonly (readonly [Gene
     const { generated } = ownerDetailsOf(facts);
     return generated === undefined ? [] : [{ generated, node: facts.node }];
   });
-  return [...Map.groupBy(found, ({ generated }) => JSON.stringify(generated)).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ generated }) => [generated, same.map(({ node }) => node)] as const)
+  return [...Map.groupBy(found, ({ generated }) => JSON.stringify(generated)).values()].flatMap((group) =>
+    group.slice(0, 1).map(({ generated }) => [generated, group.map(({ node }) => node)] as const)
   );
 }
 
@@ -62,6 +62,6 @@ export function sharedCertificates(
     }))
   );
   return [...Map.groupBy(all, ({ id }) => id).values()]
-    .map((same) => ({ path: same[0]?.path ?? "", nodes: [...new Set(same.map(({ node }) => node))] }))
+    .map((group) => ({ path: group[0]?.path ?? "", nodes: [...new Set(group.map(({ node }) => node))] }))
     .filter(({ nodes }) => nodes.length > 1);
 }

@@ -33,7 +33,7 @@ export interface PathCell {
   readonly address: string;
   /** The IP address that `from` resolves it to. Null: the name does not resolve. Left out: unknown. */
   readonly resolved?: string | null;
-  /** Set if `resolved` is not an address of `to`, and other nodes resolve the name to this one. */
+  /** The IP address that other nodes resolve the name to. Only set if `resolved` is not an address of `to`. */
   readonly expected?: string;
   /** Set if `from` has no usable route: the route that discards the packets, or the kernel's error. */
   readonly noRoute?: string;
@@ -47,11 +47,14 @@ export interface PathMatrix {
   readonly cells: readonly PathCell[];
 }
 
-/** What is wrong with a path. An earlier one causes the later ones. */
+/** The possible faults of a path. Each one can cause those after it. */
 export const PATH_FAULTS = ["name", "route", "blocked", "size"] as const;
 export type PathFault = typeof PATH_FAULTS[number];
 
-/** The first fault of a path, if it has one. Many hosts resolve their own name to a loopback address, so that is none. */
+/**
+ * The first fault of a path, if any. A node's path to itself never has one, because many hosts resolve their own name
+ * to a loopback address.
+ */
 export function faultOf(
   { from, to, resolved, expected, noRoute, ports, fullSize }: PathCell,
 ): PathFault | undefined {

@@ -1,5 +1,5 @@
 /**
- * How far a cluster's history has come, and what a manager remembers of that (S32).
+ * The committed position of a cluster, and the record that a manager keeps to detect a rollback (S32).
  *
  * @module
  */
@@ -16,7 +16,7 @@ export type Position = Readonly<Record<string, string>>;
 export const isCounter = (value: unknown): value is string =>
   typeof value === "string" && /^(\d+|0x[0-9a-f]+)$/.test(value);
 
-/** A serving cluster was found to lack what it had committed. */
+/** Evidence that a serving cluster has lost writes that it had committed. */
 export interface Rollback {
   /** The name of the counter that shows it. */
   readonly counter: string;
@@ -25,7 +25,7 @@ export interface Rollback {
   readonly committedMs: number;
   /** The lower value that was found. Left out: the counter was higher, but the members' logs lack the committed value. */
   readonly found?: string;
-  /** Set if this earlier cluster served again. Its counters say nothing. */
+  /** The id of an earlier cluster that is serving again. Its counters cannot be compared with the recorded ones. */
   readonly earlierCluster?: string;
   readonly foundMs: number;
 }
@@ -36,13 +36,13 @@ export interface PositionRecord {
   readonly position: Position;
   /** The wall clock of the check that has read `position`. */
   readonly atMs: number;
-  /** The highest serial number of an acceptance that this manager has seen, or 0. */
+  /** The highest serial number of an accepted rollback that this manager has seen, or 0. */
   readonly acceptance: number;
   /** The ids that the cluster had before its restores and recoveries. */
   readonly earlierIds?: readonly string[];
-  /** The runs in which too few nodes have answered the search of their logs for `position`. */
+  /** The number of runs in which too few nodes answered when their logs were searched for `position`. */
   readonly failedSearches?: number;
-  /** It stays until an operator decides, because new writes soon carry the cluster past the recorded position. */
+  /** Kept until an operator decides, because new writes soon carry the cluster past the recorded position. */
   readonly rollback?: Rollback;
 }
 

@@ -14,23 +14,23 @@ export type Certainty = "proven" | "probable" | "unknown";
 
 /** Something that is wrong, or that would go wrong, with its remedies. */
 export interface Problem {
-  /** Its subject: the nodes that have the problem. Empty: the whole service. Left out: the nodes that `reason` names. */
+  /** The nodes that have the problem; empty for the whole service. Defaults to the nodes that `reason` names. */
   readonly nodes?: readonly string[];
   /** What was seen, in one or two sentences that name nodes, ids and values. */
   readonly evidence: string;
   /** `evidence` as data. Custom playbooks and plugins may leave it out. */
   readonly reason?: Reason;
-  /** Left out: that of its `reason`. Without a reason, it is unknown. */
+  /** Defaults to the certainty of `reason`, or to `unknown` if there is no reason. */
   readonly certainty?: Certainty;
   /** What an operator can do about it. */
   readonly unblock?: string;
-  /** What the work by hand in `unblock` does to members. Left out: what `remedies` and `preconditions` imply. */
+  /** How the manual work in `unblock` affects members. By default it is derived from `remedies` and `preconditions`. */
   readonly effect?: ManualEffect | undefined;
-  /** The recommended part of `unblock`, if that goes on to name alternatives. */
+  /** The recommended part of `unblock`. Only set if `unblock` also names alternatives. */
   readonly firstStep?: string;
   /** The commands and config edits that `unblock` names, as data. Each one is an alternative; the first is recommended. */
   readonly remedies?: readonly Remedy[];
-  /** What an operator has to make true. That comes before `remedies`. Left out: those that `reason` implies. */
+  /** The conditions that an operator has to meet before using a remedy. By default they are derived from `reason`. */
   readonly preconditions?: readonly Precondition[];
   /** The acknowledged writes that the recommended remedy may lose. Null only with proof that it loses none. Left out: unknown. */
   readonly loses?: string | null;
@@ -40,7 +40,10 @@ export interface Problem {
 
 const URGENT: readonly (ReasonKind | undefined)[] = ["refusesWrites", "diverged", "rolledBack", "unstable"];
 
-/** Clients already feel the problem. Its alert does not wait, and `status --check` fails whatever `apply` is about to do. */
+/**
+ * Whether the problem already affects clients. If so, its alert is sent immediately, and `status --check` fails even if
+ * `apply` is about to repair it.
+ */
 export const isUrgent = ({ reason }: Problem): boolean => URGENT.includes(reason?.kind);
 
 /** The nodes that have the problem. */

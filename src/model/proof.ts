@@ -1,5 +1,5 @@
 /**
- * What a member has not proven: that it can vote, or that it makes progress (S5).
+ * Types for a member that has not proven that it can vote, or that it is making progress (S5).
  *
  * @module
  */
@@ -11,13 +11,13 @@ export interface Unproven {
   readonly why: string;
 }
 
-/** Since when a process that does not serve has made no progress, and how far it had got. All but `run` are numbers. */
+/** A process that is not serving and has made no progress since `sinceMs`. Every field except `run` is a number. */
 export interface Stall {
   readonly run: string;
   readonly sinceMs: number;
-  /** What it had read by then. */
+  /** The bytes that the process had read by `sinceMs`. */
   readonly workBytes: number;
-  /** The most that it has ever held in memory, and on disk. */
+  /** The peak size of its data in memory and on disk. */
   readonly memoryBytes?: number;
   readonly storedBytes?: number;
   /** For how long it has been busy since its data on disk last grew, and what it has read in that time. */

@@ -27,13 +27,13 @@ export type ProtectionProblem = Refusal & {
   readonly subject: string;
   /** The hosts that it is about, so that other reports need not repeat it. */
   readonly nodes?: readonly string[];
-  /** It often ends without an operator, so its alert waits for `policy.alertAfter`. */
+  /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
   readonly mayPass?: true;
 };
 
 /** The spares of a service, by node name. */
 export interface SpareUse {
-  /** Those that could join now. A replaced member counts once its host is back. */
+  /** The spares that could join now. A replaced member counts as a spare once its host is back. */
   readonly ready: readonly string[];
   readonly inUse: readonly { readonly spare: string; readonly member: string; readonly isDown: boolean }[];
 }
@@ -63,9 +63,9 @@ export const broken = (situation: string, problems: readonly ProtectionProblem[]
   problems,
 });
 
-/** "12 s", "17 min", "5 h" or "120 days". */
+/** Formats a duration, for example "12 s", "17 min", "5 h" or "120 days". */
 export function spanText(ms: number): string {
   const units = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000]] as const;
-  const [unit, size] = units.find(([, one]) => ms >= 2 * one) ?? ["s", 1000];
+  const [unit, size] = units.find(([, unitMs]) => ms >= 2 * unitMs) ?? ["s", 1000];
   return `${Math.max(0, Math.floor(ms / size))} ${unit}`;
 }

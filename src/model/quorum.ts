@@ -5,7 +5,7 @@
  * @module
  */
 
-/** The arithmetic of one moment. All fields count voters; `margin` is negative when the quorum is lost. */
+/** The state of a quorum. All fields count voters; `margin` is negative when the quorum is lost. */
 export interface Quorum {
   readonly voters: number;
   readonly healthy: number;
@@ -31,7 +31,7 @@ export function quorumOf(voters: number, healthy: number): Quorum {
   return { voters, healthy, needed, margin: healthy - needed };
 }
 
-/** "2 of 3 voters healthy, 2 needed, margin 0". Where no member was seen there is nothing to count. */
+/** Formats a quorum, for example "2 of 3 voters healthy, 2 needed, margin 0". */
 export const quorumText = (quorum: Quorum): string =>
   quorum.voters === 0
     ? "no member seen"

@@ -10,7 +10,7 @@
 
 export const HIDDEN_VALUE = "(secret)";
 
-/** These words also mark a secret in running text. */
+/** Words that mark a secret, both in names and in running text. */
 export const SECRET_WORD =
   "passwd|password|passphrase|passcode|secret|token|digest|api[_-]?key|credentials?|license|jaas[._]config|user[._]info";
 /** These also occur in sentences and in other words, so they count only as the whole last part of a name. */
@@ -27,10 +27,13 @@ export const SECRET_VALUE = `${INNER_KEY} *=|://[^/ ]*@`;
 
 /** A name whose value may be a secret. */
 export const SUSPECT_NAME = `${SECRET_WORD}|pass([^a-z]|$)|pwd|salt|(${SECRET_KEY}|key|jaas|(^|[._-])auth)$`;
-/** A name that says where a secret is, how it is made, or how long it lasts. */
+/** A name for the location, algorithm or lifetime of a secret, rather than for the secret itself. */
 export const ABOUT_SECRET = "(path|file|dir|location|ttl|timeout|alg(orithm)?|[._]ms)$";
 export const SWITCH = "^(true|false|0|1|none|required|requested|need|want)$";
-/** One base64 secret in 64 begins with a slash. So a path needs a usual first directory, or an extension. */
+/**
+ * A value that is clearly a path: it has a well-known first directory, or an extension. A leading slash is not enough,
+ * because one in 64 base64 secrets has one too.
+ */
 export const USUAL_PATH = "^/(etc|var|usr|opt|srv|run|home|root|mnt|data|tmp|lib)/|^/[a-z0-9_./-]+[.][a-z]+$";
 
 function matcher(pattern: string): (text: string) => boolean {

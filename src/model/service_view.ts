@@ -59,15 +59,16 @@ export interface ServiceView {
    */
   readonly leaderless?: Tri;
   /**
-   * Quorate lacks something to query the running member, such as a login: what an operator has to do. A clause without its full stop.
-   * Such a member is neither restarted nor replaced, so leave this out after a mere timeout.
+   * Set if Quorate lacks something that it needs to query the running member, such as a login. The value is the fix, as
+   * a clause without a full stop. Such a member is neither restarted nor replaced, so do not set this after a mere
+   * timeout.
    */
   readonly toQuery?: string;
   /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
   readonly missingPathOption?: string;
   /**
-   * S5, the proof: this very process has stored a write during the check, or seconds before it. Left out: the plugin cannot test that, and
-   * the member's own answer has to do.
+   * S5, the proof: whether this process has stored a write during the check, or seconds before it. Omit it if the
+   * plugin cannot test that; Quorate then relies on the member's own answer.
    */
   readonly durable?: Tri;
   /**
@@ -75,11 +76,11 @@ export interface ServiceView {
    * commit. `index`: nothing is written, so the member counts for the margin only if it has reached the leader's index.
    */
   readonly storageProof?: "probe" | "index";
-  /** The member list that it gave; `linearizable` says whether it may be taken for the truth (S2). */
+  /** The member list that it reported. `linearizable` decides whether the list is trusted (S2). */
   readonly members: readonly RecordedMember[] | undefined;
   /**
-   * Ids of the members that made up the quorum when `linearizable` was answered with yes, where one such read speaks for all of
-   * them. Theirs may then be `unknown`. Left out: each member reads for itself.
+   * For a service in which one linearizable read covers the whole quorum: the ids of the members in the quorum when
+   * that read succeeded. Their own `linearizable` may then be `unknown`. Omitted if each member makes its own read.
    */
   readonly inQuorum?: readonly string[];
   /**
@@ -100,16 +101,16 @@ export interface ServiceView {
   readonly committed?: Position;
   readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
-  /** For `status` only. No quota: the database has no limit. */
+  /** The size of the database, only for `status`. Without `quotaBytes` it has no limit. */
   readonly database?: { readonly bytes: number; readonly quotaBytes?: number };
-  /** NOSPACE, CORRUPT … */
+  /** The active alarms, such as NOSPACE or CORRUPT. */
   readonly alarms: readonly string[];
-  /** One member, localhost URLs only, nothing ever written (S1). */
+  /** Whether this is an unused installation: one member, only localhost URLs, and nothing ever written (S1). */
   readonly pristine: Tri;
   /** Its data has never listed another member, not even a removed one. `unknown`: it lists none now, and its data could not be read. */
   readonly alwaysAlone?: true | "unknown";
   /** It has never been in a quorum, so its cluster id may be a provisional one. Only changes the advice of S3. */
   readonly neverJoined?: true;
-  /** The error that came in place of an answer. */
+  /** The error, if a query failed. */
   readonly trouble: string | undefined;
 }

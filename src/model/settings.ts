@@ -17,7 +17,7 @@ export interface SettingChange {
   readonly secret?: true;
 }
 
-/** What a running member works with. */
+/** The settings and addresses that a running member actually uses. */
 export interface EffectiveSettings {
   /** Secrets are {@linkcode HIDDEN_VALUE}. Left out: the plugin cannot read them. */
   readonly values?: Settings;
@@ -29,14 +29,14 @@ export interface EffectiveSettings {
 
 /** What a manager remembers of the last process that it saw healthy on a node. It is only used for reports. */
 export interface SettingsRecord {
-  /** `Activity.run` of that process. Left out with `effective`: the node has had no member yet. */
+  /** The `Activity.run` of the process. Both `run` and `effective` are omitted if the node has had no member yet. */
   readonly run?: string;
   readonly effective?: EffectiveSettings;
-  /** The process was young, and may have opened more sockets since. */
+  /** The process had only just started, and may have opened more sockets since. */
   readonly isEarly?: true;
-  /** A change starts another process. `shown` is what its plan showed. */
+  /** Set while a change is about to start a new process. `shown` has the setting changes that its plan listed. */
   readonly awaited?: { readonly change: string; readonly shown: readonly SettingChange[] };
-  /** The report about this process, and its wall clock. */
+  /** The report about this process, and the wall-clock time at which it was made. */
   readonly reported?: { readonly text: string; readonly atMs: number };
 }
 
@@ -49,7 +49,7 @@ export interface WrittenSetting {
   readonly wasInPlace?: true;
 }
 
-/** Those of `keys` whose values differ. */
+/** Returns a change for each of `keys` whose value differs between `from` and `to`. */
 export const settingChanges = (
   from: Settings,
   to: Settings,
@@ -61,7 +61,7 @@ export const settingChanges = (
       : { key, ...from[key] && { from: from[key] }, ...to[key] && { to: to[key] } }
   );
 
-/** "tickTime: 2000 → 3000". */
+/** Formats a change, for example "tickTime: 2000 → 3000". */
 export const settingChangeText = (
   { key, from = "(not set)", to = "(not set)", secret }: SettingChange,
 ): string => `${key}: ${secret ? HIDDEN_VALUE : `${from} → ${to}`}`;

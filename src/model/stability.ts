@@ -20,11 +20,14 @@ export interface Disturbance {
 /** The disturbances of a service, as of one check. */
 export interface Stability {
   readonly checkedMs: number;
-  /** Those that still count, the oldest first. */
+  /** The disturbances that still count, the oldest first. */
   readonly recent: readonly Disturbance[];
-  /** Those that this check was the first to count. */
+  /** The disturbances that are new in this check. */
   readonly added: readonly Disturbance[];
-  /** There are too many (S30): when they began, and when the service is stable again unless another follows. */
+  /**
+   * Set if there are too many disturbances (S30). They began at `sinceMs`. Unless another follows, the service is
+   * stable again at `untilMs`.
+   */
   readonly unstable?: { readonly sinceMs: number; readonly untilMs: number };
 }
 
@@ -49,7 +52,7 @@ export interface Counters {
   readonly clusterId: string;
   /** While nothing changes, this time is renewed only once a minute. */
   readonly atMs: number;
-  /** In decimal. Left out: no serving member has reported it. */
+  /** The election term, in decimal. Omitted if no serving member has reported it. */
   readonly term?: string;
   /** The voters, by node. */
   readonly voters: Readonly<Record<string, VoterCounters>>;
@@ -75,13 +78,13 @@ export interface VoterCounters {
 
 /** Disturbances count together within this time, and a service is stable again after this time without any. */
 export const WINDOW_MS = 15 * 60_000;
-/** As in etcd-mixin's alert `etcdHighNumberOfLeaderChanges`. */
+/** The same threshold as in etcd-mixin's alert `etcdHighNumberOfLeaderChanges`. */
 export const TOO_MANY_ELECTIONS = 4;
-/** Of one member. */
+/** The threshold for the exits of a single member. */
 export const TOO_MANY_EXITS = 3;
 
 export const totalOf = (disturbances: readonly Disturbance[], kind: Disturbance["kind"]): number =>
-  disturbances.reduce((sum, one) => one.kind === kind ? sum + one.count : sum, 0);
+  disturbances.reduce((sum, disturbance) => disturbance.kind === kind ? sum + disturbance.count : sum, 0);
 
 /** "4 elections", or "1 exit of n2 (killed with SIGKILL)". */
 export const disturbanceText = (
@@ -89,15 +92,17 @@ export const disturbanceText = (
     readonly node?: string | undefined;
     readonly how?: string | undefined;
   },
-): string =>
-  `${count} ${kind}${count === 1 ? "" : "s"}${node ? ` of ${node}` : ""}${
-    how ? ` (${count === 1 ? "" : "the last: "}${how})` : ""
-  }`;
+): string => {
+  const counted = count === 1 ? `1 ${kind}` : `${count} ${kind}s`;
+  const subject = node ? `${counted} of ${node}` : counted;
+  if (!how) return subject;
+  return count === 1 ? `${subject} (${how})` : `${subject} (the last: ${how})`;
+};
 
 /** One entry for the elections, and one for the exits of each member. */
 export const sumsOf = (recent: readonly Disturbance[]): readonly Disturbance[] =>
-  [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((same) =>
-    same.slice(-1).map((last) => ({ ...last, count: totalOf(same, last.kind) }))
+  [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((group) =>
+    group.slice(-1).map((last) => ({ ...last, count: totalOf(group, last.kind) }))
   );
 
 export const minutes = (ms: number): string => `${Math.max(1, Math.ceil(ms / 60_000))} min`;

@@ -33,7 +33,7 @@ export interface Store {
 }
 
 export interface LockNote {
-  /** "host:pid since TIME". */
+  /** The process that holds the lock, as "host:pid since TIME". */
   readonly holder: string;
   /** The newest change that the holder has announced. */
   readonly changing: string | undefined;
@@ -50,7 +50,7 @@ export interface SnapshotFile {
 
 /** A file, read in pieces. */
 export interface SnapshotBytes {
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number;
   /** Reads `length` bytes at the offset `at`, or fewer at the end of the file. */
   read(at: number, length: number): Promise<Uint8Array>;

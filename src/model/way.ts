@@ -7,16 +7,16 @@ import type { Precondition } from "./precondition.ts";
 import type { Refusal } from "./refusal.ts";
 import type { Remedy } from "./remedy.ts";
 
-/** The rungs, in the order in which they are tried. Each one costs more than the one before. */
+/** The kinds of way out, called rungs, in the order in which they are tried. Each costs more than the one before. */
 export const rungs = ["wait", "start", "correct", "rebuild", "replace", "recover", "restore"] as const;
 export type Rung = typeof rungs[number];
 
 /** A way to which no rule objects once its preconditions are met. */
 export interface Way {
   readonly rung: Rung;
-  /** The node whose member is repaired, or whose copy is used. Left out: several, or the command chooses it. */
+  /** The node whose member is repaired, or whose copy is used. Omitted if there are several, or the command chooses. */
   readonly node?: string;
-  /** What an operator has to make true first. */
+  /** The conditions that an operator has to meet first. */
   readonly preconditions: readonly Precondition[];
   /** What to run or to edit. These are alternatives. `recover` and `restore` have `--dry-run`. */
   readonly remedies: readonly Remedy[];
@@ -28,7 +28,7 @@ export interface Way {
   readonly restoresView?: true;
   /** The next command repeats the search for the cluster with more hosts. */
   readonly widensSearch?: true;
-  /** The way for people, as an instruction without a full stop. */
+  /** The instruction for the operator, without a full stop. */
   readonly text: string;
   /** For the first screen: what to do before `command`. Left out: nothing. */
   readonly instruction?: string | undefined;

@@ -6,7 +6,7 @@
 import type { NodeFacts } from "./node.ts";
 import type { Observation } from "./observation.ts";
 
-/** The nodes on which a write was tried, if it has succeeded on none. One success proves that a majority commits. */
+/** The nodes whose write probe failed. Empty if any probe succeeded, because that proves that a majority commits. */
 export function failedWriteProbes({ nodes, clusterId }: Observation): readonly NodeFacts[] {
   const probed = Object.values(nodes).filter(({ view }) =>
     view?.storageProof === "probe" && view.identity?.clusterId === clusterId

@@ -6,8 +6,8 @@
  */
 import type { SnapshotBytes } from "../../model/store.ts";
 
-const BLOCK = 512;
-const PIECE = 1024 * 1024;
+const BLOCK_BYTES = 512;
+const CHUNK_BYTES = 1024 * 1024;
 
 /** A sequential source of bytes. */
 export interface TarBytes {
@@ -19,7 +19,7 @@ export interface TarBytes {
 
 /** A file in the archive. Content that is not read is skipped. */
 export interface TarEntry {
-  /** Without the `./` of a folder that was packed as `.`. */
+  /** The path, without a leading `./`. */
   readonly name: string;
   /** Bytes, holes included. */
   readonly size: number;
@@ -28,32 +28,32 @@ export interface TarEntry {
 
 /** The files of an archive, in order. Throws if the archive is truncated, damaged, or in another format. */
 export async function* tarEntries(file: SnapshotBytes): AsyncGenerator<TarEntry> {
-  const source = new Source(unpacked(file));
+  const source = new Source(decompress(file));
   let pax: Pax = new Map();
   for (;;) {
-    const header = await source.exactly(BLOCK);
+    const header = await source.exactly(BLOCK_BYTES);
     if (header.every((byte) => byte === 0)) return await source.toEnd();
-    const { name, type, length: short } = readHeader(header);
+    const { name, type, length: lengthInHeader } = readHeader(header);
     // A pax header describes the entry after it.
-    const length = pax.has("size") ? decimal(pax.get("size")) : short;
+    const length = pax.has("size") ? parseDecimal(pax.get("size")) : lengthInHeader;
     if (type === "x") pax = await readPax(source, length);
     else {
-      const parts = type === "S" ? await sparse(header, source) : await paxParts(pax, source, length);
+      const parts = type === "S" ? await readSparseMap(header, source) : await paxParts(pax, source, length);
       const content = new Content(source, parts.at, parts.size);
       const path = (pax.get("GNU.sparse.name") ?? pax.get("path") ?? name).replace(/^\.\//, "");
       if (type === "0" || type === "\0" || type === "S") yield { name: path, size: parts.size, content };
       await content.finish();
       pax = new Map();
     }
-    await source.skip((BLOCK - length % BLOCK) % BLOCK);
+    await source.skip((BLOCK_BYTES - length % BLOCK_BYTES) % BLOCK_BYTES);
   }
 }
 
-function unpacked(file: SnapshotBytes): AsyncIterable<Uint8Array> {
+function decompress(file: SnapshotBytes): AsyncIterable<Uint8Array> {
   let at = 0;
   const packed = new ReadableStream<BufferSource>({
     async pull(controller) {
-      const bytes = await file.read(at, PIECE);
+      const bytes = await file.read(at, CHUNK_BYTES);
       at += bytes.length;
       if (bytes.length === 0) controller.close();
       else controller.enqueue(new Uint8Array(bytes));
@@ -79,20 +79,20 @@ class Source implements TarBytes {
   }
   async take(length: number): Promise<Uint8Array> {
     const bytes = new Uint8Array(length);
-    for (let have = 0; have < length;) {
-      if (!await this.#more()) return bytes.subarray(0, have);
-      const part = this.#chunk.subarray(0, length - have);
-      bytes.set(part, have);
-      have += part.length;
+    for (let filled = 0; filled < length;) {
+      if (!await this.#more()) return bytes.subarray(0, filled);
+      const part = this.#chunk.subarray(0, length - filled);
+      bytes.set(part, filled);
+      filled += part.length;
       this.#chunk = this.#chunk.subarray(part.length);
     }
     return bytes;
   }
   async skip(length: number): Promise<void> {
-    for (let left = length; left > 0;) {
+    for (let remaining = length; remaining > 0;) {
       if (!await this.#more()) throw new SyntaxError("it ends too early");
-      const part = Math.min(left, this.#chunk.length);
-      left -= part;
+      const part = Math.min(remaining, this.#chunk.length);
+      remaining -= part;
       this.#chunk = this.#chunk.subarray(part);
     }
   }
@@ -150,13 +150,13 @@ class Content implements TarBytes {
   }
 }
 
-const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).replace(/\0.*$/s, "");
+const decodeText = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).replace(/\0.*$/s, "");
 
 /** A number as tar writes it: octal digits, or, with the highest bit set, big-endian. */
-function number(bytes: Uint8Array): number {
+function parseTarNumber(bytes: Uint8Array): number {
   const [first = 0, ...rest] = bytes;
   if (first >= 128) return rest.reduce((sum, byte) => sum * 256 + byte, 0);
-  const digits = text(bytes).trim();
+  const digits = decodeText(bytes).trim();
   if (!/^[0-7]*$/.test(digits)) throw new SyntaxError("it is not a tar file");
   return parseInt(digits || "0", 8);
 }
@@ -164,34 +164,34 @@ function number(bytes: Uint8Array): number {
 function readHeader(header: Uint8Array) {
   // The checksum is computed with blanks in its own field.
   const sum = header.reduce((all, byte, at) => all + (at >= 148 && at < 156 ? 32 : byte), 0);
-  if (sum !== number(header.subarray(148, 156))) throw new SyntaxError("it is not a tar file");
+  if (sum !== parseTarNumber(header.subarray(148, 156))) throw new SyntaxError("it is not a tar file");
   return {
-    name: text(header.subarray(0, 100)),
+    name: decodeText(header.subarray(0, 100)),
     type: String.fromCharCode(header[156] ?? 0),
-    length: number(header.subarray(124, 136)),
+    length: parseTarNumber(header.subarray(124, 136)),
   };
 }
 
 /** Reads the map of a sparse file: four entries in its header, and 21 in each block that follows. */
-async function sparse(header: Uint8Array, source: Source) {
+async function readSparseMap(header: Uint8Array, source: Source) {
   const at: Part[] = [];
   const read = (block: Uint8Array, from: number, count: number): boolean => {
     for (let i = 0; i < count; i++) {
       const entry = block.subarray(from + 24 * i, from + 24 * (i + 1));
       if (entry[0] !== 0) {
-        at.push({ from: number(entry.subarray(0, 12)), length: number(entry.subarray(12)) });
+        at.push({ from: parseTarNumber(entry.subarray(0, 12)), length: parseTarNumber(entry.subarray(12)) });
       }
     }
     return block[from + 24 * count] === 1;
   };
-  for (let more = read(header, 386, 4); more;) more = read(await source.exactly(BLOCK), 0, 21);
-  return { size: number(header.subarray(483, 495)), at };
+  for (let more = read(header, 386, 4); more;) more = read(await source.exactly(BLOCK_BYTES), 0, 21);
+  return { size: parseTarNumber(header.subarray(483, 495)), at };
 }
 
 /** The records of a pax header, by keyword. */
 type Pax = ReadonlyMap<string, string>;
 
-function decimal(digits: string | undefined): number {
+function parseDecimal(digits: string | undefined): number {
   if (!/^\d{1,15}$/.test(digits ?? "")) {
     throw new SyntaxError("a number in a pax header of the archive is damaged");
   }
@@ -200,14 +200,14 @@ function decimal(digits: string | undefined): number {
 
 /** Each record is `LENGTH KEYWORD=VALUE` and a line feed. LENGTH counts all bytes of the record. */
 async function readPax(source: Source, length: number): Promise<Pax> {
-  if (length > PIECE) throw new SyntaxError("a pax header in the archive is too large");
+  if (length > CHUNK_BYTES) throw new SyntaxError("a pax header in the archive is too large");
   const bytes = await source.exactly(length);
   const pax = new Map<string, string>();
   for (let at = 0; at < length;) {
     const blank = bytes.indexOf(32, at);
-    const end = at + decimal(text(bytes.subarray(at, blank)));
+    const end = at + parseDecimal(decodeText(bytes.subarray(at, blank)));
     if (end <= blank || end > length) throw new SyntaxError("a pax header in the archive is damaged");
-    const [keyword = "", ...value] = text(bytes.subarray(blank + 1, end - 1)).split("=");
+    const [keyword = "", ...value] = decodeText(bytes.subarray(blank + 1, end - 1)).split("=");
     pax.set(keyword, value.join("="));
     at = end;
   }
@@ -232,21 +232,21 @@ async function paxParts(
     );
   }
   const numbers: number[] = [];
-  let left = length;
+  let remaining = length;
   let rest = "";
   while (numbers.length < 1 + 2 * (numbers[0] ?? 0)) {
-    if (left < BLOCK) throw new SyntaxError("the map of a sparse file in it is damaged");
-    const lines = (rest + text(await source.exactly(BLOCK))).split("\n");
+    if (remaining < BLOCK_BYTES) throw new SyntaxError("the map of a sparse file in it is damaged");
+    const lines = (rest + decodeText(await source.exactly(BLOCK_BYTES))).split("\n");
     rest = lines.pop() ?? "";
-    numbers.push(...lines.map(decimal));
-    left -= BLOCK;
+    numbers.push(...lines.map(parseDecimal));
+    remaining -= BLOCK_BYTES;
   }
   const at = Array.from({ length: numbers[0] ?? 0 }, (_, index): Part => ({
     from: numbers[2 * index + 1] ?? 0,
     length: numbers[2 * index + 2] ?? 0,
   }));
-  if (at.reduce((sum, part) => sum + part.length, 0) !== left) {
+  if (at.reduce((sum, part) => sum + part.length, 0) !== remaining) {
     throw new SyntaxError("the map of a sparse file in it is damaged");
   }
-  return { size: decimal(pax.get("GNU.sparse.realsize")), at };
+  return { size: parseDecimal(pax.get("GNU.sparse.realsize")), at };
 }

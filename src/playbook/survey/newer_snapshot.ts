@@ -1,7 +1,9 @@
 /**
- * The only usable disk may be that of a member which has been down since before the last backup. A higher revision does not
- * prove that: a rebuilt cluster often has its former id, and counts its revisions from the start. So only an operator can prefer the
- * snapshot, and Quorate neither refuses the disk nor ranks it lower.
+ * Warns if a snapshot may be newer than the disk that a recovery would use. That happens if the disk's member has been
+ * down since before the last backup.
+ *
+ * A higher revision is no proof: a rebuilt cluster often keeps its id, and counts its revisions from the start again.
+ * So the operator decides, and Quorate neither refuses the disk nor ranks it lower.
  *
  * @module
  */
@@ -11,13 +13,13 @@ import type { Surveyed } from "../contract/capabilities/recovery.ts";
 
 /** The snapshot that `restore` uses if the operator names none. */
 export interface DefaultSnapshot {
-  /** As `--snapshot` takes it. */
+  /** The name to pass to `--snapshot`. */
   readonly name: string;
   readonly revision: bigint;
 }
 
 export interface NewestSnapshot extends DefaultSnapshot {
-  /** Left out: unknown. */
+  /** Omitted if unknown. */
   readonly clusterId?: string | undefined;
 }
 
@@ -28,8 +30,9 @@ export function mayBeBehind(
   disk: Surveyed | undefined,
 ): boolean {
   const identity = facts?.data.identity;
-  const isOther = clusterId !== undefined && typeof identity === "object" && identity.clusterId !== clusterId;
-  return !isOther && (disk?.revision ?? revision) < revision;
+  const isOtherCluster = clusterId !== undefined && typeof identity === "object" &&
+    identity.clusterId !== clusterId;
+  return !isOtherCluster && disk?.revision !== undefined && disk.revision < revision;
 }
 
 /** The survey, with a caveat for each disk that may be behind the snapshot. `recover` shows it before it asks for confirmation. */

@@ -39,7 +39,7 @@ export function askClientUnits(
 export const readClientProcess = (asks: Asks, node: HostNode, pid: number): ProcessReading | undefined =>
   processIn(outputOf(asks[`client-pid.${pid}`]) ?? "", node);
 
-/** What the host resolves one of the query's names to. */
+/** The IP addresses to which the host resolves `name`, one of the names in the query. */
 export function resolvedIn(asks: Asks, name: string): readonly string[] {
   const lines = (outputOf(asks["client-names"]) ?? "").split("\n").map((line) => line.split(" "));
   return lines.find(([first]) => first === name)?.slice(1).map(canonicalHost) ?? [];
@@ -64,23 +64,28 @@ export function readClientUnits(
     if (unit === undefined || /^quorate\b/.test(unit) || templateOf(unit) === templateOf(memberUnit)) {
       return [];
     }
-    const needs = ["Requires", "BindsTo", "PartOf", "Wants", "After"].flatMap(values).join(" ").split(" ");
+    const dependencies = ["Requires", "BindsTo", "PartOf", "Wants", "After"].flatMap(values).join(" ").split(
+      " ",
+    );
     return {
       unit,
       state: stateOf((key) => values(key)[0]),
       list: listIn(block, node),
       process: processIn(block, node),
       isDeclared: values("Declared").length > 0,
-      isDependent: values("Declared").length > 0 || needs.includes(memberUnit),
+      isDependent: values("Declared").length > 0 || dependencies.includes(memberUnit),
     };
   });
 }
 
-/** Another instance of the member's unit is a former member, or one of another cluster. */
+/**
+ * The unit name without its instance. Other instances of the member's unit are not clients: they are former members, or
+ * members of another cluster.
+ */
 const templateOf = (unit: string): string => unit.replace(/@.*|\.service$/, "");
 
 function stateOf(value: (key: string) => string | undefined): ClientUnit["state"] {
-  // A job such as a nightly snapshot comes and goes.
+  // A one-shot job, such as a nightly snapshot, is not expected to stay connected.
   if (value("Type") === "oneshot") return "retired";
   const state = value("ActiveState");
   const keepsFailing = value("SubState") === "auto-restart" && value("Result") !== "success";

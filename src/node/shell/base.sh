@@ -6,8 +6,8 @@ quorate_fail() {
 	return 1
 }
 
-# WHAT NOW [SETTING]: the node refuses to join: WHAT is wrong there, and NOW is what helps, such as the removal of SETTING
-# (src/engine/steps/failed_preflight.ts).
+# PROBLEM FIX [SETTING]: reports that the node cannot join, and returns 1. SETTING names a setting whose removal would
+# help. src/engine/steps/failed_preflight.ts parses the output.
 # Reads: quorate_beside (from quorate_can_return).
 quorate_refuse() {
 	[ -z "${3-}" ] || printf 'quorate-remove %s\n' "$3" >&2
@@ -15,7 +15,7 @@ quorate_refuse() {
 	return 1
 }
 
-# TEXT: a test could not find something out. The step goes on, and the operator sees TEXT as a warning.
+# TEXT: reports an inconclusive test. The step continues, and the operator sees TEXT as a warning.
 quorate_warn() {
 	printf 'warning: %s\n' "$1"
 }
@@ -26,13 +26,13 @@ quorate_judged() {
 	[ -n "${quorate_has_judge-}" ] || quorate_fail "this command only fetches facts, so it has to be the whole command of a step"
 }
 
-# SECONDS COMMAND…: up to 0.8, uutils' timeout sees only every 0.1 s whether the command has ended. Ubuntu, which has it, keeps
-# GNU's beside it.
+# SECONDS COMMAND…: prefers GNU timeout, which Ubuntu installs as gnutimeout. Ubuntu's default is from uutils, which up
+# to 0.8 checks only every 0.1 s whether the command has exited.
 timeout() {
 	if command -v gnutimeout >/dev/null; then gnutimeout "$@"; else command timeout "$@"; fi
 }
 
-# SECONDS COMMAND…: the same in place of this shell.
+# SECONDS COMMAND…: like timeout, but replaces this shell.
 quorate_exec_timeout() {
 	if command -v gnutimeout >/dev/null; then exec gnutimeout "$@"; else exec timeout "$@"; fi
 }

@@ -9,7 +9,7 @@ quorate_boot_id() (
 	echo "$boot/${20}"
 )
 
-# BOOT: reboots the host, unless it has another boot id by now. So any number of calls reboot it once.
+# BOOT_ID: reboots the host if it still has this boot id, so that repeated calls reboot it only once.
 quorate_reboot() {
 	[ "$(quorate_boot_id)" != "$1" ] || systemctl reboot
 }

@@ -3,8 +3,8 @@
 # The functions that choose set quorate_become, the words to put before a command, which are empty for root; and quorate_uid and
 # quorate_gid. The unit is $quorate_service_unit, or $unit in a check.
 
-# PATH…: chooses root if only root can replace these programs or files, and otherwise the unit's user. If the unit runs as root, it
-# chooses their owner, or a user without any rights if they have no single one.
+# PATH…: chooses root if only root can replace these programs or files, and otherwise the unit's user. If the unit runs
+# as root, chooses the owner of the files instead, or an unprivileged user if there is no single owner.
 quorate_user_for() {
 	quorate_become='' quorate_uid=0 quorate_gid=0
 	[ -O /proc/1 ] || return 0
@@ -16,13 +16,14 @@ quorate_user_for() {
 	esac
 }
 
-# PATH…: chooses the unit's user in any case, for a program that loads more than its path shows. For root's unit, as quorate_user_for.
+# PATH…: always chooses the unit's user, for a program that also loads code from outside PATH. Falls back to
+# quorate_user_for if the unit runs as root.
 quorate_service_user() {
 	quorate_unit_user || [ $? = 2 ] || quorate_user_for "$@"
 }
 
-# Chooses the unit's user. 1: that is root, or does not exist. 2: the supervisor does not answer, so a user without any rights
-# is chosen.
+# Chooses the unit's user. Returns 1 if that user is root or does not exist. If the supervisor does not answer, chooses
+# an unprivileged user and returns 2.
 # Reads: quorate_noted_group, quorate_noted_groups, quorate_noted_user (from quorate_note_unit_user or quorate_note_property).
 # Reads: quorate_noted_unit (from quorate_note_unit_user); quorate_service_unit (from src/node/shell.ts); unit (from the caller).
 quorate_unit_user() {
@@ -53,7 +54,8 @@ quorate_note_property() {
 	esac
 }
 
-# Moves the first line of $quorate_unread to $quorate_setting. Before 5.1, bash skips a command with a here-document if the disk is full.
+# Moves the first line of $quorate_unread to $quorate_setting. This avoids a here-document: before 5.1, bash skips a
+# command with one if the disk is full.
 quorate_next_line() {
 	[ -n "$quorate_unread" ] || return
 	set -- '
@@ -63,7 +65,8 @@ quorate_next_line() {
 	quorate_unread=${quorate_unread#"$1"}
 }
 
-# USER [GROUP [MORE…]]: chooses this user, by name or number, with its own groups and these. 1: it is root, or does not exist.
+# USER [GROUP [MORE…]]: chooses USER (a name or number), with its own groups and the given ones. Returns 1 if USER is
+# root or does not exist.
 quorate_set_user() {
 	quorate_become='' quorate_uid=0 quorate_gid=0 quorate_number=$1
 	[ -O /proc/1 ] && [ "$1" != root ] || return
@@ -104,7 +107,8 @@ quorate_replacers() (
 			sticky=''
 			case $line in "$closed"/*) continue ;; esac
 			quorate_add_replacer "$owner"
-			# The kinds of file: 4 is a directory, 8 a regular one. In a sticky directory, others can only create what is missing.
+			# The fields are: owner, file type (4 directory, 8 regular file), writable by group or others, sticky, and
+			# searchable by group or others. In a sticky directory, other users can only create missing entries.
 			case $owner/$((mode >> 12))/$((mode & 18))/$((mode & 512))/$((mode & 9)) in
 			0/4/0/*/0) closed=$line ;;
 			0/4/[!0]*/512/*) sticky=shared ;;
@@ -127,8 +131,8 @@ quorate_add_replacer() {
 	case " 0 $users " in *" $1 "*) ;; *) users=${users:+$users }$1 ;; esac
 }
 
-# NAME: sets quorate_tool to the path of a program on the PATH or in $quorate_tools. That folder is not on the PATH itself, where its
-# owner could add a program of any name. 1: there is none.
+# NAME: sets quorate_tool to the path of a program on the PATH or in $quorate_tools, or returns 1. That folder is kept
+# off the PATH, because its owner could otherwise add a program of any name.
 # Reads: quorate_tools (from plugins/etcd/tools_dir.ts).
 quorate_find_tool() {
 	quorate_tool=$1 quorate_folders=$PATH:${quorate_tools-}:
@@ -182,7 +186,7 @@ quorate_load_variables() {
 	while quorate_next_line; do
 		quorate_property=${quorate_setting%%=*}
 		case $quorate_property in "$quorate_setting" | *[!A-Z0-9_]*) continue ;; "$2"*) ;; *) continue ;; esac
-		# OpenSSL takes other names of keys for libraries to load.
+		# OpenSSL may treat a key name that is not an absolute path as a library to load.
 		case $quorate_setting in
 		"$quorate_property=" | "$quorate_property=/"*) ;;
 		*) case $quorate_property in *CERT | *KEY) quorate_fail "$quorate_property in $1 must be an absolute path"; return ;; esac ;;

@@ -31,7 +31,8 @@ pod_has_no_strays() {
 	[ -z "$pod_copies" ] || quorate_fail "the kubelet also starts this pod from $pod_copies: move that file out of the folder"
 }
 
-# PATH: renames the manifest, and deletes outdated ones. Its new time tells the logs of the next start from older ones.
+# PATH: moves the manifest to PATH, and deletes outdated copies. Updates its modification time, which separates the
+# logs of the next start from older ones.
 # Reads: pod_disabled, pod_stopped (from src/supervisors/static_pod/mod.ts); pod_file (from pod_find_manifest).
 pod_move() {
 	pod_find_manifest || return

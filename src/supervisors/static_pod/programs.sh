@@ -2,7 +2,8 @@
 # files of a running container, which that container can change.
 # shellcheck shell=sh disable=SC2154 # pod_settings (mod.ts) sets these variables.
 
-# For client commands, which also work with the copies of an earlier image. Those help if the disk is full.
+# Puts the binaries on the PATH for client commands. If they cannot be updated, for example on a full disk, the copies
+# from an earlier image are good enough.
 # Reads: pod_bin (from pod_check_tools).
 pod_tools() {
 	pod_settings
@@ -10,7 +11,8 @@ pod_tools() {
 	PATH=$pod_bin:$PATH
 }
 
-# The same for a check, which must not write among the marks, and cannot wait long. Fails with the reason in pod_why.
+# Like pod_tools, for a node check, which must not write to the folder of the marks or wait long. On failure, pod_why
+# has the reason.
 # Reads: pod_cache (from src/supervisors/static_pod/mod.ts).
 pod_check_tools() {
 	pod_settings
@@ -20,7 +22,7 @@ pod_check_tools() {
 	pod_why=$(pod_bin=$pod_cache && pod_update_copies 4 2>&1) && PATH=$pod_cache:$PATH || { PATH=$PATH:$pod_cache && return 1; }
 }
 
-# Uses copies of the image that the manifest names.
+# Like pod_tools, but accepts only copies from the image that the manifest names.
 # Reads: pod_bin (from pod_check_tools).
 pod_copy_tools() {
 	pod_settings
@@ -50,7 +52,8 @@ pod_update_copies() {
 		"Copy these binaries of the image into $pod_marks/bin: $pod_binaries. Then run: echo $pod_image >$pod_marks/bin/image"
 }
 
-# Copies from layers also record those: the container may have been older than the manifest.
+# Succeeds if the copies are current. For copies from a container's layers, the layers are compared too, because that
+# container may have been older than the manifest.
 # Reads: pod_bin (from pod_check_tools); pod_image (from pod_read_image).
 pod_has_copies() {
 	grep -qsxF -e "$pod_image" "$pod_bin/image" || return
@@ -97,7 +100,7 @@ pod_copy_from_containerd() {
 	return "$code"
 }
 
-# For CRI-O and Docker, and while containerd is down.
+# The fallback for CRI-O and Docker, and for when containerd is down.
 # Reads: new (from pod_copy_image).
 pod_copy_from_layers() {
 	layers=$(pod_layers) || return
@@ -117,7 +120,8 @@ pod_layers() (
 	done | tail -n 1 | tr ', ' '\n' | sed -n 's/^lowerdir+\{0,1\}=//p' | tr : '\n' | grep '^/'
 )
 
-# PID: any pod can imitate the name and the mounts of a process, but not its cgroup. Only the id of a static pod has no dashes.
+# PID: succeeds if the process belongs to a static pod, the only kind whose id has no dashes. The id is read from the
+# cgroup, because any pod can imitate the name and the mounts of a process.
 pod_is_static() {
 	grep -oE 'pod[0-9a-f]{8}[-_0-9a-f]*' "/proc/$1/cgroup" | head -n 1 | grep -qxE 'pod[0-9a-f]{32}'
 }

@@ -1,5 +1,5 @@
 /**
- * The commands that advice names, as the engine runs them.
+ * Runs the `quorate` commands that advice recommends, by calling the engine directly.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export const simulatedCommands: readonly string[] = ["apply", "rebuild", "recove
 
 /** The values that a flag has among these arguments. */
 export const valuesOf = (args: readonly string[], flag: string): readonly string[] =>
-  args.filter((_, at) => args[at - 1] === flag);
+  args.filter((_, index) => args[index - 1] === flag);
 
 /** Runs `quorate` with these arguments, and confirms whatever it asks. Throws a TypeError for a command that is not simulated. */
 export async function runCommand(
@@ -44,15 +44,15 @@ export async function runCommand(
   }
   const from = valuesOf(args, "--from").at(-1);
   const known = await run.outside.store.readMemory();
-  const wishes = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
-  const how: RecoveryMethod = {
-    judge: (seen, surveyed) => chooseRecovery(run, seen, surveyed, wishes),
-    change: (begins, token) => {
-      if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
-      return recoveryChange(begins, token);
+  const options = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
+  const method: RecoveryMethod = {
+    judge: (seen, surveyed) => chooseRecovery(run, seen, surveyed, options),
+    change: (source, token) => {
+      if (source.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
+      return recoveryChange(source, token);
     },
     watching: () => {},
     confirm: () => Promise.resolve(true),
   };
-  return await runRecovery(run, how, emit, signal);
+  return await runRecovery(run, method, emit, signal);
 }

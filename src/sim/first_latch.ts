@@ -1,5 +1,5 @@
 /**
- * Finds members that have never had a latch. Without one, Quorate lacks the evidence of whose data was where.
+ * Finds members that have never had a latch. Without a latch, Quorate cannot know which member's data a node held.
  *
  * @module
  */

@@ -10,7 +10,7 @@ import type { Host } from "./host.ts";
 import type { Disk, SimulatedPeer } from "./peer.ts";
 import type { World } from "./world.ts";
 
-/** What a check can count, such as etcd's revision: it misses the gaps that only a hash shows. */
+/** A counter like etcd's revision. It does not reflect the missing writes that only a hash reveals. */
 export const countOf = ({ commit, gaps = [] }: Disk): number =>
   commit.index - gaps.filter((g) => g.shows).length;
 
@@ -18,7 +18,7 @@ export const countOf = ({ commit, gaps = [] }: Disk): number =>
 export const contentOf = (disk: Disk | undefined): string =>
   ["all writes", ...(disk?.gaps ?? []).map((g) => g.name)].join(" without ");
 
-/** Another member holds other data, so this one may count as unhealthy although it serves. */
+/** Whether another member holds different data. If so, this member may count as unhealthy although it is serving. */
 export const differs = (world: World, peer: SimulatedPeer): boolean =>
   [...world.cluster.peers].some((p) =>
     p.ready && p.disk.realm === peer.disk.realm && contentOf(p.disk) !== contentOf(peer.disk)

@@ -21,7 +21,10 @@ export interface Simulation {
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 
-/** A simulated host needs up to a minute for a change, and a schedule must come to rest within hours. */
+/**
+ * The limits of the policy's durations. A simulated change takes up to a minute, and a schedule must settle within
+ * hours.
+ */
 const RANGES = [
   ["stabilize", 0, 5 * MINUTE_MS],
   ["deadAfter", 0, 10 * MINUTE_MS],
@@ -29,15 +32,15 @@ const RANGES = [
   ["joinTimeout", MINUTE_MS, 30 * MINUTE_MS],
   ["removalWindow", 0, 10 * MINUTE_MS],
 ] as const;
-const MOST_TRIES = 5;
+const MAX_TRIES = 5;
 
-const DEFAULT_MODEL = [
+const DEFAULT_MODEL_NOTES = [
   "the plugin ran on the default Raft model, which applies the effect that each step declares",
   "the model cannot prove that a command does what it declares: test that on real hosts",
   "the plugin's node check, `drift`, `forbids` and probes that run a command were not used",
 ];
 
-const WITHOUT: Readonly<Record<Feature, string>> = {
+const MISSING_FEATURE_NOTES: Readonly<Record<Feature, string>> = {
   preflight: "the playbook has no preflight, so it may remove a member for a node that cannot start",
   ports: "the plugin has no `ports`, so no firewall that blocks them is simulated",
   comparison: "the plugin has no `comparison`, so no member with diverged data is simulated",
@@ -55,24 +58,24 @@ export function simulationOf(
     ...target.policy.allow ? ["policy.allow is ignored"] : [],
   ];
   let policy: Policy = { ...approving(target.policy), paused: false };
-  for (const [key, leastMs, mostMs] of RANGES) {
+  for (const [key, minMs, maxMs] of RANGES) {
     const configured = policy[`${key}Ms`] ?? 0;
-    const ms = Math.min(Math.max(configured, leastMs), mostMs);
+    const ms = Math.min(Math.max(configured, minMs), maxMs);
     if (ms === configured) continue;
     notes.push(`policy.${key} is simulated as ${durationText(ms)}, not ${durationText(configured)}`);
     policy = { ...policy, [`${key}Ms`]: ms };
   }
-  if (policy.repairTries > MOST_TRIES) {
-    notes.push(`policy.repairTries is simulated as ${MOST_TRIES}, not ${policy.repairTries}`);
-    policy = { ...policy, repairTries: MOST_TRIES };
+  if (policy.repairTries > MAX_TRIES) {
+    notes.push(`policy.repairTries is simulated as ${MAX_TRIES}, not ${policy.repairTries}`);
+    policy = { ...policy, repairTries: MAX_TRIES };
   }
-  const left = [
+  const notSimulated = [
     ...service.certificates?.issue ? ["the issuing of certificates"] : [],
     ...policy.backup && policy.backup.everyMs ? ["scheduled backups"] : [],
     ...policy.reboot ? ["policy.reboot"] : [],
     ...model === undefined && target.version !== undefined ? ["upgrades"] : [],
   ];
-  if (left.length > 0) notes.push(`not simulated: ${left.join(", ")}`);
+  if (notSimulated.length > 0) notes.push(`not simulated: ${notSimulated.join(", ")}`);
   const tasks = (service.tasks ?? []).map(simulatedTask);
   if (model !== undefined) {
     return {
@@ -82,13 +85,13 @@ export function simulationOf(
   }
   const { version: _, ...unversioned } = target;
   const subject = onDefaultModel({ ...service, tasks }, { ...unversioned, policy });
-  const lacking = (subject.model.lacks ?? []).map((feature) => WITHOUT[feature]);
-  return { subject, notes: [...notes, ...lacking, ...DEFAULT_MODEL] };
+  const lacking = (subject.model.lacks ?? []).map((feature) => MISSING_FEATURE_NOTES[feature]);
+  return { subject, notes: [...notes, ...lacking, ...DEFAULT_MODEL_NOTES] };
 }
 
 /**
- * Simulated hosts run no checks of tasks, so nothing ends the need for such a task. Each task is therefore done only once on each
- * member. That includes the restart which follows a renewal of certificates.
+ * Limits a task to one run on each member. Simulated hosts do not run the checks of tasks, so a task would otherwise
+ * stay due forever. This includes the restart after a certificate renewal.
  */
 const simulatedTask = (task: ServiceTask): ServiceTask => ({
   ...task,

@@ -11,34 +11,42 @@ import type { ManualTask } from "./model.ts";
 import type { World } from "./world.ts";
 
 /** The work that makes a precondition true. Undefined if it holds already, or if nobody could make it true. */
-export function taskToMeet(world: World, one: Precondition): ManualTask | undefined {
-  const h = hostOf(world, one);
-  if (h === undefined) return undefined;
-  const task = (isDue: boolean, name: string, work: () => unknown) => isDue ? { name, work } : undefined;
-  if (one.kind === "hostUp") return task(!h.up, "switches a host on", () => switchOn(world, h));
+export function taskToMeet(world: World, precondition: Precondition): ManualTask | undefined {
+  const host = hostOf(world, precondition);
+  if (host === undefined) return undefined;
+  const taskIf = (isDue: boolean, name: string, work: () => unknown) => isDue ? { name, work } : undefined;
+  if (precondition.kind === "hostUp") {
+    return taskIf(!host.up, "switches a host on", () => switchOn(world, host));
+  }
   // Nothing else can be done on a host that is off.
-  if (!h.up) return undefined;
-  const mounting = task(h.volume !== h.own, "mounts a disk", () => mount(world, h));
-  switch (one.kind) {
+  if (!host.up) return undefined;
+  const mounting = taskIf(host.volume !== host.own, "mounts a disk", () => mount(world, host));
+  switch (precondition.kind) {
     case "portOpen":
-      return task(h.closedSince !== undefined, "opens a port", () => setFirewall(world, h, false));
+      return taskIf(host.closedSince !== undefined, "opens a port", () => setFirewall(world, host, false));
     case "freeSpace":
-      return task(h.full, "frees space", () => h.full = false);
+      return taskIf(host.full, "frees space", () => host.full = false);
     case "dataMounted":
       return mounting;
     case "serviceWorks":
-      return task(h.broken !== undefined, "repairs a host", () => h.broken = undefined);
+      return taskIf(host.broken !== undefined, "repairs a host", () => host.broken = undefined);
     case "readable":
       return mounting ??
-        task(hasFormerData(world, h), "moves unreadable data of a former member away", () => erase(h.volume));
+        taskIf(
+          hasFormerData(world, host),
+          "moves unreadable data of a former member away",
+          () => erase(host.volume),
+        );
     default:
       return undefined;
   }
 }
 
-function hostOf(world: World, one: Precondition): Host | undefined {
-  if ("node" in one && one.node !== undefined) return world.hosts.get(one.node);
-  const member = "member" in one ? world.record()?.find(({ id }) => id === one.member) : undefined;
+function hostOf(world: World, precondition: Precondition): Host | undefined {
+  if ("node" in precondition && precondition.node !== undefined) return world.hosts.get(precondition.node);
+  const member = "member" in precondition
+    ? world.record()?.find(({ id }) => id === precondition.member)
+    : undefined;
   return member && world.hosts.get(world.nodeOf(member)?.name ?? "");
 }
 

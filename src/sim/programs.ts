@@ -66,12 +66,12 @@ export class Programs {
   }
 }
 
-/** For how many seconds a new program has run with which the member was not healthy yet. */
+/** The seconds for which a new binary has run. Undefined if none is running, or the member has been healthy with it. */
 export const ageOf = (programs: Programs, host: Host, now: number): string | undefined =>
   !host.process || programs.former(host.name) === undefined || programs.works.has(host.name)
     ? undefined
     : String(Math.floor((now - host.startedAt) / 1000));
 
-/** What `version:` can ask for: each version of the archives, and its minor version. */
+/** The valid values of `version:`: the version of each archive, and its minor version. */
 export const wantedOf = (archives: Readonly<Record<string, string>> = {}): readonly string[] =>
   Object.keys(archives).flatMap((v) => [v, v.replace(/\.\d+$/, "")]);

@@ -43,7 +43,7 @@ export const waited = (env: ReadonlyMap<string, string>): number => Number(env.g
 
 const patienceMs = (env: ReadonlyMap<string, string>): number => Number(env.get("quorate_patience")) * 1000;
 
-/** `quorate_limit`: once for each start, and never shorter than it was. */
+/** Simulates `quorate_limit`: extends the start timeout once for each start, and never shortens it. */
 export function lengthen(world: World, host: Host, env: ReadonlyMap<string, string>): void {
   if (host.lifted === host.turn) return;
   host.lifted = host.turn;
@@ -52,11 +52,11 @@ export function lengthen(world: World, host: Host, env: ReadonlyMap<string, stri
 
 /** `quorate_up`: extends the timeout of a start in progress, and polls it. Only systemd ends the start. */
 export async function up(world: World, host: Host, env: ReadonlyMap<string, string>): Promise<ShellResult> {
-  let said = failed("the start has ended");
+  let result = failed("the start has ended");
   if (waited(env) === 0) {
     host.restarts = 0;
-    said = await startAndWait(world, host, 3_000);
-    if (said.code === 0) return said;
+    result = await startAndWait(world, host, 3_000);
+    if (result.code === 0) return result;
   }
   for (const until = world.time.now + 2_000; host.process && host.restarts === 0;) {
     lengthen(world, host, env);
@@ -64,18 +64,18 @@ export async function up(world: World, host: Host, env: ReadonlyMap<string, stri
     if (world.time.now >= until) return { code: 75 };
     await world.time.sleep(500);
   }
-  return { ...said, code: 1 };
+  return { ...result, code: 1 };
 }
 
-/** `Type=notify`: once the member has heard of a leader. Else it is up at once. */
+/** Whether the start is complete. With `Type=notify`, the member must know a leader; other units are up immediately. */
 function isUp(world: World, host: Host): boolean {
-  world.cluster.catchUp(); // also where nobody writes, heartbeats reach it
+  world.cluster.catchUp(); // Heartbeats reach the member even if no client writes.
   if (world.cluster.notifies && !host.peer?.ready) return false;
   if (host.peer?.ready) host.unit = { ...host.unit, active: "active" };
   return true;
 }
 
-/** `timeout` ends the wait, not the start. */
+/** Starts the unit, and waits up to `forMs`. After a timeout the start continues in the background. */
 export async function startAndWait(world: World, host: Host, forMs = 45_000): Promise<ShellResult> {
   judge.starts(world, host);
   if (!world.start(host)) return failed("Assertion failed on job for the unit.");

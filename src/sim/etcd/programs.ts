@@ -25,9 +25,9 @@ export class EtcdPrograms extends Programs {
 
   /** Called while all voters run: the cluster version rises to their oldest minor version. It only falls by a downgrade. */
   agree(realm: string, voters: readonly SimulatedPeer[]): void {
-    const back = this.#back.get(realm);
-    if (back !== undefined) {
-      if (voters.every((p) => minorOf(this.of(p)) === back)) this.#back.delete(realm);
+    const downgradeTarget = this.#back.get(realm);
+    if (downgradeTarget !== undefined) {
+      if (voters.every((p) => minorOf(this.of(p)) === downgradeTarget)) this.#back.delete(realm);
       return;
     }
     const oldest = Math.min(...voters.map((p) => minorOf(this.of(p))));

@@ -1,5 +1,5 @@
 /**
- * What a node check reads of a simulated etcd: its settings in effect, and what it says of itself.
+ * The details and the status that a node check reads from a simulated etcd.
  *
  * @module
  */
@@ -18,7 +18,9 @@ export const detailsOf = ({ passwords, programs, world }: Etcd, host: Host): Etc
   former: programs.former(host.name),
   age: ageUnproven(programs, host, world.time.now),
   failed: programs.failed.get(host.name),
-  ...(host.peer?.ready && minorOf(programs.of(host.peer)) >= 6 ? formOf(host.peer.disk.realm, programs) : {}),
+  ...(host.peer?.ready && minorOf(programs.of(host.peer)) >= 6
+    ? storageDetailsOf(host.peer.disk.realm, programs)
+    : {}),
 });
 function ageUnproven(programs: Etcd["programs"], host: Host, now: number): string | undefined {
   const former = programs.former(host.name);
@@ -28,35 +30,41 @@ function ageUnproven(programs: Etcd["programs"], host: Host, now: number): strin
   return former === undefined || programs.works.has(host.name) ? undefined : "0";
 }
 
-/** What the status of 3.6 and later has in addition. */
-function formOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
+/** The status fields that etcd 3.6 has added. */
+function storageDetailsOf(realm: string, programs: Etcd["programs"]): EtcdDetails {
   const version = (minor: number | undefined) => minor === undefined ? undefined : `3.${minor}.0`;
   return { downgrade: version(programs.goesBackTo(realm)), stored: version(programs.agreed(realm)) };
 }
 
-const silent: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
+const silentView: ServiceView = { ...noAnswer, pristine: "unknown", trouble: "etcd does not listen yet" };
 
 export function viewOf(etcd: Etcd, peer: SimulatedPeer | undefined): ServiceView {
-  if (peer === undefined || peer.listensAt > etcd.world.time.now) return silent;
-  // It listens from the beginning, and serves once it has heard of a leader.
+  if (peer === undefined || peer.listensAt > etcd.world.time.now) return silentView;
+  // etcd listens as soon as it starts, but serves only once it knows a leader.
   const view = etcd.servingView(peer);
   const leaderless = view.local === "yes" ? "no" : "yes";
   if (!peer.ready) {
     // Until then, only the elections in a voter's log show that it has no leader.
     return view.role === "voter" && etcd.leaderOf(peer) === undefined
-      ? { ...silent, local: "unknown", leaderless: "yes", trouble: "it reports that it has no leader" }
-      : { ...silent, local: "unknown", trouble: "etcdctl did not answer in time" };
+      ? { ...silentView, local: "unknown", leaderless: "yes", trouble: "it reports that it has no leader" }
+      : { ...silentView, local: "unknown", trouble: "etcdctl did not answer in time" };
   }
   // A learner checks no password: it takes the token that a voter has given.
   if (view.role === "learner" && etcd.passwords && etcd.leaderOf(peer) === undefined) {
-    return { ...silent, local: "unknown", leaderless, trouble: "etcdserver: rpc not supported for learner" };
+    return {
+      ...silentView,
+      local: "unknown",
+      leaderless,
+      trouble: "etcdserver: rpc not supported for learner",
+    };
   }
   // etcd before 3.5 answers from its own state; later ones do not answer without a leader.
-  const lists = view.linearizable === "yes" || (view.role === "voter" && listsAlone(etcd.programs.of(peer)));
+  const listsMembers = view.linearizable === "yes" ||
+    (view.role === "voter" && listsAlone(etcd.programs.of(peer)));
   return {
     ...view,
     leaderless,
-    members: lists ? view.members : undefined,
+    members: listsMembers ? view.members : undefined,
     pristine: peer.disk.pristine ? view.linearizable : "no",
     trouble: view.local === "yes" ? undefined : "etcdserver: no leader",
   };

@@ -20,7 +20,7 @@ kafka_find_user() {
 	quorate_unit_user || [ "$kafka_user" = "$(id -u)" ] || quorate_fail "cannot change to the user of $1"
 }
 
-# COMMAND…: runs it as that user, who may own Kafka's directories.
+# COMMAND…: runs COMMAND as the user that kafka_find_user or kafka_tool_user has chosen.
 # Reads: quorate_become (from quorate_unit_user or quorate_user_for).
 kafka_as_user() {
 	# shellcheck disable=SC2086
@@ -36,7 +36,8 @@ kafka_tool_user() {
 	quorate_service_user "$2/bin" "$2/libs" "$2/config" "$2/share/java" "$2/etc/kafka" "$quorate_tool" "${kafka_runtime%/*/*}/lib"
 }
 
-# WORK COMMAND…: runs a tool as that user. WORK is a folder in one of root's, which that user gets for its log.
+# WORK COMMAND…: runs a tool as the chosen user, who becomes the owner of WORK and logs there. The parent folder of
+# WORK belongs to root.
 # Reads: kafka_java (from kafka_tool_user).
 kafka_run_tool() {
 	kafka_work=$1
@@ -44,8 +45,8 @@ kafka_run_tool() {
 	quorate_give "$kafka_work" && kafka_as_user env ${kafka_java:+"JAVA_HOME=$kafka_java"} "LOG_DIR=$kafka_work" "$@" </dev/null
 }
 
-# UNIT DIR: after kafka_find_user, creates a directory that the properties name. A user that can edit them could name any path, so root
-# creates it for that user only on an empty disk.
+# UNIT DIR: creates a directory that the properties name. Call kafka_find_user first. If a user other than root can
+# edit the properties, DIR could be any path. Root then creates it only on an empty disk.
 # Reads: kafka_config (from the caller); kafka_user (from kafka_find_user); quorate_become (from quorate_unit_user).
 # Reads: quorate_near (from quorate_near).
 kafka_topic_dir() {
@@ -91,7 +92,7 @@ kafka_set_line() {
 	separator=${rest%"$value"} && line=${line%%"$key"*}$key${separator:-=}${word#*=}${line#*"$key$rest"}
 }
 
-# FILE WORD…: writes that, unless nothing changes.
+# FILE WORD…: writes the output of kafka_properties to FILE, if it differs.
 kafka_configure() {
 	kafka_text=$(kafka_properties "$@" && echo .) && mkdir -p -- "${1%/*}/" || return
 	[ -e "$1" ] && [ "$(printf %s "${kafka_text%.}")" = "$(quorate_read "$1")" ] || printf %s "${kafka_text%.}" | quorate_write "$1" 644
@@ -163,12 +164,13 @@ kafka_end_join() {
 # SERVICE UNIT DIR CLUSTER: the first start of a founder of a new cluster.
 kafka_start_new() {
 	quorate_first "$1" "$2" "$3" kafka_disk_id java || return
-	# Nothing has run yet that could have forgotten a write.
+	# The mark can be removed after a failure, because no process has run yet that could have lost a write.
 	kafka_activate "$@" || { quorate_unmark "$1" started; return 1; }
 	sv_launch "$2"
 }
 
-# DIR FILE: archives the newest snapshot, and the log. The log grows meanwhile, which tar reports with 1; Kafka drops a torn last batch.
+# DIR FILE: archives the newest snapshot and the log. tar exits with 1 if the log grows meanwhile. That is harmless,
+# because Kafka drops an incomplete last batch.
 kafka_archive() (
 	file=$2
 	mkdir -p -- "${file%/*}" && quorate_check_links "$1/__cluster_metadata-0" && quorate_enter "$1" || exit

@@ -7,8 +7,10 @@ import type { Asks, FatalLine, Notice } from "quorate";
 import { placeOf } from "../options.ts";
 
 /**
- * The expression is also given to `grep -E`. RocksDB says "Corruption" of more than damage: also of a store that a newer release
- * has written, and of a table that it may not open. So the errors are listed one by one, as Ceph 16.2 to 20.2 print them.
+ * The errors that prove damage, as Ceph 16.2 to 20.2 print them. The pattern is also passed to `grep -E`.
+ *
+ * The word "Corruption" alone is no proof: RocksDB also uses it for a store that a newer release has written, and for a
+ * table that it has no permission to open.
  */
 const DAMAGE = [
   "checksum mismatch",
@@ -34,7 +36,7 @@ export const provesDamageShell: string = `ceph_proves_damage() {
 export const damageIn = ({ disk, whole }: Asks): string | undefined =>
   [disk, whole].find((asked) => asked?.code === 3)?.err.trim().split("\n").at(-1);
 
-/** Ceph 16 takes a store whose file kv_backend it cannot read for LevelDB's, and writes that into the file. The store is intact. */
+/** If Ceph 16 cannot read the file kv_backend, it assumes LevelDB and writes that into the file. The store is intact. */
 export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Notice[] {
   const file = `${placeOf(id).dataDir}/kv_backend`;
   const cure = `run \`echo rocksdb >${file}\``;
@@ -58,7 +60,7 @@ export function fatalLine(log: string): FatalLine | undefined {
   const errors = lastStart.split("\n").flatMap((line) => {
     const [, aborted, asserted] = ABORT.exec(line) ?? [];
     const text = (aborted ?? asserted ?? ERROR.exec(line)?.[1] ?? "").trim();
-    // RocksDB looks for a missing table under its former extension, too, and names that.
+    // RocksDB also tries the legacy extension .ldb for a missing table, and reports that name instead of the real one.
     return text === "" || NOISE.test(text) ? [] : [text.replace(/(\d)\.ldb\b/, "$1.sst")];
   });
   const damage = errors.findLast(namesDamage);

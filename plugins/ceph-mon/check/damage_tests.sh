@@ -1,6 +1,6 @@
 # The tests before an unattended rebuild of a monitor.
 
-# 3 if the store has lost its file CURRENT, or if Ceph's tool finds a copy of it damaged.
+# Returns 3 if the store has lost its file CURRENT, or if Ceph's tool finds damage in a copy of the store.
 # Reads: ceph_scanned (from ceph_scan); dir (from the caller).
 ceph_test_data() {
 	ceph_has_store "$dir" || { [ $? = 3 ] && return 3; return 2; }
@@ -10,7 +10,7 @@ ceph_test_data() {
 	ceph_scan && { [ -n "$ceph_scanned" ] || quorate_fail "ceph-kvstore-tool did not read the copy to its end"; }
 }
 
-# ID ADDRESSES PORT: the unit starts a monitor once, as the only one of a cluster of its own.
+# ID ADDRESSES PORT: tests that the unit can start a monitor, as the only member of a temporary cluster.
 # Reads: quorate_cannot (from quorate_trial_tells or quorate_can_bind); trial_why (from quorate_can_try); unit (from the caller).
 ceph_starts_empty() {
 	called='the monitor' file='' preflight_fill=ceph_preflight_store

@@ -1,7 +1,8 @@
 # Tests what backups, repairs and recoveries of Ceph's monitors need on a node; see needs.ts. They write only to a temporary
 # folder in memory.
 
-# ID MONITORS FIX: the key in this monitor's data directory is accepted, as a repair of another monitor needs.
+# ID MONITORS FIX: tests that the cluster accepts the key in this monitor's data directory. The repair of another
+# monitor needs that key.
 # Reads: dir (from the caller).
 ceph_needs_login() {
 	said=$(ceph_ask "$1" "$2" 10 fsid 2>&1) && return
@@ -12,12 +13,13 @@ ceph_needs_login() {
 	esac
 }
 
-# ID MONITORS WHAT FIX: the cluster has no OSDs, so a restore is allowed. If the monitors do not answer, ceph_needs_login reports that.
+# ID MONITORS WHAT FIX: tests that the cluster has no OSDs, which a restore requires. If the monitors do not answer,
+# ceph_needs_login reports that.
 ceph_needs_no_osds() {
 	if quorate_has_osds || ceph_ask "$1" "$2" 10 osd ls 2>/dev/null | grep -q '^[0-9]'; then quorate_refuse "$3" "$4"; fi
 }
 
-# Ceph's tool opens a copy of the store. The monitor may delete a table while the copy is made, so there are several tries.
+# Tests that Ceph's tool can open a copy of the store. Retries, because the monitor may delete a table during the copy.
 # Reads: dir (from the caller).
 ceph_needs_store_tool() {
 	for _ in 1 2 3 4; do
@@ -28,7 +30,7 @@ ceph_needs_store_tool() {
 		"install the ceph-kvstore-tool of the monitor's release, and check that /run has free space"
 }
 
-# Ceph's tools make a map and a key that belong to the user ceph, as a new store needs.
+# Tests that Ceph's tools can create the monmap and the key for a new store, owned by the user ceph.
 # Reads: ceph_work (from ceph_work).
 ceph_needs_new_store() (
 	ceph_work || exit
@@ -45,20 +47,20 @@ ceph_needs_room() {
 		quorate_refuse "$ceph_need MB are needed in $quorate_near, and $ceph_free MB are free" "free some space there"
 }
 
-# The files in the data directory are Ceph's, so that a new store can be made there.
+# Tests that the data directory holds only Ceph's files, so that a new store can be created there.
 # Reads: dir (from the caller).
 ceph_needs_own_files() {
 	strangers=$(ceph_strangers "$dir" | paste -s -d ' ' -)
 	[ -z "$strangers" ] || quorate_refuse "the monitor's data directory holds files that are not Ceph's: $strangers" "move them out of $dir"
 }
 
-# PORT…: no other program uses these ports.
+# PORT…: tests that no other program uses these ports.
 ceph_needs_ports() {
 	called='the monitor'
 	quorate_ports_free ceph-mon "$@"
 }
 
-# Ceph's packages have created their user and the unit, and what the unit names exists.
+# Tests that the user ceph, the unit, and everything that the unit refers to exist.
 # Reads: trial_shown (from quorate_unit_show); unit (from the caller).
 ceph_needs_unit() {
 	called='the monitor' file=''

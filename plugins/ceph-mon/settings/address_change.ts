@@ -13,31 +13,35 @@ export function hasMoved(node: HostNode, seen: Observation, options: CephMonOpti
   const recorded = (seen.members.find((m) => m.id === id)?.peerUrls ?? []).flatMap((url) =>
     ipOf(hostOf(url) ?? "") ?? []
   );
-  const [at] = recorded;
-  const said = ipOf(node.address);
-  const isGone = seen.nodes[node.name]?.staleAddress !== undefined;
-  if (at === undefined || said === undefined || (recorded.includes(said) && !isGone)) return undefined;
+  const [mapAddress] = recorded;
+  const configAddress = ipOf(node.address);
+  const isAddressGone = seen.nodes[node.name]?.staleAddress !== undefined;
+  if (
+    mapAddress === undefined || configAddress === undefined ||
+    (recorded.includes(configAddress) && !isAddressGone)
+  ) return undefined;
   const reason = { kind: "unsupported", what: "addressMoved", node: node.name, member: id } as const;
-  const keep: Remedy = { do: "set", key: `nodes.${node.name}.address`, value: at };
-  const leave: Remedy = { do: "removeMember", node: node.name };
-  if (recorded.includes(said)) {
+  const keepAddress: Remedy = { do: "set", key: `nodes.${node.name}.address`, value: mapAddress };
+  const removeMember: Remedy = { do: "removeMember", node: node.name };
+  if (recorded.includes(configAddress)) {
     return {
       rule: "S22",
-      evidence: `the monitor map has ${id} at ${at}, but ${node.name} no longer has that address`,
+      evidence: `the monitor map has ${id} at ${mapAddress}, but ${node.name} no longer has that address`,
       unblock:
         `give ${node.name} that address again. Or write its new one as \`address:\` under \`nodes:\`, remove ` +
         `${node.name} from \`members:\`, apply, and add it again`,
-      remedies: [leave],
+      remedies: [removeMember],
       reason,
     };
   }
   return {
     rule: "S22",
-    evidence: `the monitor map has ${id} at ${at}, but the config has ${node.name} at ${said}`,
+    evidence:
+      `the monitor map has ${id} at ${mapAddress}, but the config has ${node.name} at ${configAddress}`,
     unblock:
-      `if ${node.name} still has ${at}, write \`address: ${at}\` for it under \`nodes:\`; if it has moved, remove ` +
+      `if ${node.name} still has ${mapAddress}, write \`address: ${mapAddress}\` for it under \`nodes:\`; if it has moved, remove ` +
       `${node.name} from \`members:\`, apply, and add it again`,
-    remedies: isGone ? [leave] : [keep, leave],
+    remedies: isAddressGone ? [removeMember] : [keepAddress, removeMember],
     reason,
   };
 }

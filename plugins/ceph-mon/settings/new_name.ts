@@ -9,13 +9,13 @@ import { type CephMonOptions, monitorOn } from "../options.ts";
 
 const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "");
 
-/** A line of the node check. */
+/** The line of the node check that lists the monitor names on the node. */
 export const askNames = (name: string): string =>
   `ask names 0 ceph_known_names "$service" ${quote(withoutGeneration(name))}\n`;
 
 /**
- * Undefined if the monitor has the configured name. A store decides first, because an operator may have created it since.
- * Without an answer, the `known` name stays.
+ * The monitor's actual name; undefined if that is the configured one. The name of an existing store takes precedence
+ * over the marks, because an operator may have created the store later. If the node did not answer, `known` is kept.
  */
 export function newNameIn(asks: Asks, configured: string, known = configured): string | undefined {
   if (outputOf(asks.names) === undefined) return known === configured ? undefined : known;
@@ -39,7 +39,10 @@ export function withNewNames(options: CephMonOptions, { nodes }: Observation): C
     : { ...options, ids: { ...options.ids, ...Object.fromEntries(renamed) } };
 }
 
-/** By the options of a config: `ids` with the names that the checks have found. A command binds a service several times. */
+/**
+ * For the options of each config: `ids`, updated with the names that checks have found. It is kept here, because one
+ * command binds a service several times.
+ */
 const foundIds = new WeakMap<CephMonOptions, Record<string, string>>();
 
 /** The capability `renaming`, and options whose `ids` follow the checks. */

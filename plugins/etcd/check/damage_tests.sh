@@ -1,7 +1,7 @@
 # The tests before an unattended rebuild of a member; see damage_tests.ts.
 
-# BINARY FATAL DAMAGE ACKNOWLEDGED: 3 if the data cannot be identified, if its log ends before the entry ACKNOWLEDGED, or if etcd
-# finds a copy of it damaged.
+# BINARY FATAL DAMAGE ACKNOWLEDGED: returns 3 if the data is too damaged to identify, if its log ends before the entry
+# ACKNOWLEDGED, or if etcd finds damage in a copy of it.
 # Reads: dir (from the caller); etcd_end_index (from etcd_read_end); quorate_test_dir (from quorate_test_folder).
 etcd_test_data() {
 	etcd_disk_id "$dir" >/dev/null || { [ $? = 3 ] && return 3; return 2; }
@@ -11,11 +11,11 @@ etcd_test_data() {
 	fi
 	# A unit that keeps restarting etcd cannot open the database while this lock is held.
 	if [ -f "$dir/member/snap/db" ] && quorate_open "$dir/member/snap/db"; then exec 4<&8 8<&- && flock -s -w 5 4; fi
-	# etcd allocates the next segment of its log at once.
+	# Reserve 128 MiB more, because etcd preallocates the next segment of its log.
 	quorate_test_copy etcd_data_files 131072 || return
 	exec 4<&-
 	etcd_test_run "$1" "$2" "$3" --force-new-cluster || return
-	# etcd may not read a bad page at its start.
+	# Also test the database itself, because etcd may start without reading a damaged page.
 	etcd_restorer 2>/dev/null && quorate_reclaim /proc/self/fd/6/data || return 0
 	etcd_why=$(etcd_test_database 600 "$quorate_test_dir/data/member/snap/db" 2>&1 | grep -aoE -m 1 "($3).*") || return 0
 	quorate_fail "$etcd_why"
@@ -43,13 +43,13 @@ etcd_test_serves() {
 	grep -qaF 'ready to serve client requests' "$quorate_test_log"
 }
 
-# FILE NAME PEERURL CLIENTURL: the unit starts etcd once, alone.
+# FILE NAME PEERURL CLIENTURL: tests that the unit can start etcd as a single member.
 etcd_starts_empty() {
 	file=$1 called=etcd name=$2 peer=$3 client=$4
 	etcd_start_alone
 }
 
-# BINARY: a pod or a container cannot be started in isolation, so the binary of its image is.
+# BINARY: tests that the image's binary starts. The pod or container itself cannot be started in isolation.
 etcd_image_starts_empty() {
 	quorate_test_folder && etcd_test_run "$1" '^$' '^$'
 }

@@ -1,7 +1,7 @@
 # Tests what backups, repairs and recoveries of etcd need on a node; see needs.ts. They change nothing.
 
-# CLIENT: its user has the role root. etcd checks that role for a hash as it does for a snapshot and for a change of members
-# (IsAdminPermitted). It then refuses a revision in the future, so it hashes nothing and writes nothing to its log.
+# CLIENT: tests that the client's user has the role root. etcd requires that role for a hash, as it does for snapshots
+# and membership changes (IsAdminPermitted). The request names a future revision, so etcd hashes and logs nothing.
 etcd_needs_root() {
 	said=$(etcd_client "$1" endpoint hashkv --rev=9000000000000000000 --dial-timeout=3s --command-timeout=5s 2>&1) && return
 	case $said in *'future revision'*) return 0 ;; esac
@@ -28,12 +28,12 @@ etcd_client_user() (
 	eval "$1" 2>/dev/null
 )
 
-# FIX: a tool that restores a snapshot runs here.
+# FIX: tests that the node has a working tool to restore a snapshot.
 etcd_needs_restorer() {
 	etcd_restorer 2>/dev/null || quorate_refuse "no working etcdutl was found, and this etcdctl cannot restore a snapshot" "$1"
 }
 
-# BINARY: the running member was started by this path, or by another one to the same file.
+# BINARY: tests that the running member was started from this file, by any path.
 # Reads: dir, unit (from the caller).
 etcd_needs_own_binary() {
 	for pid in $(quorate_pids etcd "$unit" "$dir"); do
@@ -43,14 +43,14 @@ etcd_needs_own_binary() {
 	done
 }
 
-# The files in the data directory are etcd's, so that a wiped directory can be recognized.
+# Tests that the data directory holds only etcd's files, so that a wiped directory can be recognized.
 # Reads: dir (from the caller).
 etcd_needs_own_files() {
 	foreign=$(etcd_foreign_files "$dir")
 	[ -z "$foreign" ] || quorate_refuse "the data directory holds files that are not etcd's: $foreign" "move them out of $dir"
 }
 
-# ENVFILE: the unit can start a member that joins. A node without a unit gets one from Quorate.
+# ENVFILE: tests that the unit can start a joining member. A node without a unit gets one from Quorate.
 # Reads: trial_shown (from quorate_unit_show).
 etcd_needs_unit() {
 	file=$1 called=etcd
@@ -59,33 +59,36 @@ etcd_needs_unit() {
 	case $etcd_shown in *LoadState=loaded*) quorate_unit_fits && etcd_data_there ;; esac
 }
 
-# ENVFILE: the same, and the unit can get other settings for one start if a join needs that.
+# ENVFILE: like etcd_needs_unit. Also tests that the unit's settings can be overridden for one start, if a join needs
+# it.
 # Reads: quorate_cannot (from quorate_can_bind).
 etcd_needs_amendable_unit() {
 	etcd_needs_unit "$1" || return
 	quorate_can_bind || etcd_preflight_skipped "$quorate_cannot"
 }
 
-# CLIENT PEER: no other program uses the ports of these URLs.
+# CLIENT PEER: tests that no other program uses the ports of these URLs.
 etcd_needs_ports() {
 	client=$1 peer=$2 called=etcd
 	etcd_ports_free
 }
 
-# CLIENT PEER CERT PEERCERT: the certificates name the hosts of these URLs.
+# CLIENT PEER CERT PEERCERT: tests that the certificates name the hosts of these URLs.
 etcd_needs_names() {
 	etcd_certified "$4" "$2" && etcd_certified "$3" "$1"
 }
 
-# PEER PEERS PEERCERT PEERKEY PEERCA: this node reaches a member, and they trust each other. Another test reports missing files.
+# PEER PEERS PEERCERT PEERKEY PEERCA: tests that this node reaches a member, and that they trust each other. Another
+# test reports missing files.
 etcd_needs_members() {
 	peer=$1 peers=$2 peer_cert=$3 peer_key=$4 peer_ca=$5
 	[ -s "$3" ] && [ -s "$4" ] && [ -s "$5" ] || peer_cert=''
 	etcd_reaches_one
 }
 
-# CLIENT URL own|issued FILE…: the member at URL accepts the credentials in these files. Other tests report missing files and blocked
-# ports. A certificate that Quorate issues is replaced if it is wrong, so then only the password counts.
+# CLIENT URL own|issued FILE…: tests that the member at URL accepts the credentials in these files. Other tests report
+# missing files and blocked ports. With `issued`, only the password counts, because Quorate replaces a wrong
+# certificate.
 # Reads: quorate_host, quorate_port (from quorate_endpoint).
 etcd_needs_login() {
 	client=$1 whose=$3

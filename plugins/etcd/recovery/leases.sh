@@ -1,7 +1,8 @@
 # Ends the leases that have expired since the data was current; see clients.ts. etcd's API takes two requests for each lease. So
 # Quorate reads the leases from a copy's database, and appends their revocations to its log, which etcd applies at its start.
 
-# COPY SECONDS: appends the revocation of each lease that has at most so long to live. No etcd runs on COPY.
+# COPY SECONDS: appends a revocation for each lease whose time to live is at most SECONDS. etcd must not be running on
+# COPY.
 # Sets: etcd_lease_count; etcd_requests, a line for each revocation; and etcd_short_count, their number.
 etcd_revoke_in_log() {
 	etcd_leases=$(etcd_stored_leases "$1/member/snap/db") || { quorate_fail "the leases in the database cannot be read"; return; }
@@ -33,8 +34,8 @@ etcd_stored_leases() (
 	exit 2
 )
 
-# SIZE COUNT: reads so many pages as decimal words of 32 bits. Prints the leases of each leaf, and `page OFFSET` for each child of a branch.
-# A lease has the fields ID, TTL and, after a checkpoint, RemainingTTL.
+# SIZE COUNT: reads COUNT pages of SIZE bytes, as decimal 32-bit words. Prints the leases of each leaf, and `page
+# OFFSET` for each child of a branch. A lease has the fields ID, TTL and, after a checkpoint, RemainingTTL.
 etcd_parse_lease_pages() {
 	awk -v size="$1" -v expected="$2" '
 	function word(at) {
@@ -85,7 +86,7 @@ etcd_replay_without_expired() {
 	etcd_revoke_in_log "$2" "$etcd_expired_seconds" || return
 	etcd_due=$etcd_short_count etcd_total=$etcd_lease_count
 	if [ "$etcd_short_count" != 0 ]; then
-		# The revocations are no writes of the old cluster.
+		# Record the revision first, so that the revocations are not counted as writes of the old cluster.
 		etcd_loaded_revision=${etcd_loaded_revision:-$(etcd_database_revision "$2/member/snap/db")}
 	fi
 	if [ "$etcd_short_count" != 0 ] || [ -n "${4-}" ]; then

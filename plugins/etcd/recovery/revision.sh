@@ -1,9 +1,13 @@
 # Raises the revision of a database that a new cluster starts from, so that clients notice the recovery (S19).
 
-# LAST: prints the revision of the new cluster. Clients may have seen revisions of which no trace is left: those of an earlier
-# restore of the same snapshot, for example. So the revision comes from the clock, at 100,000 a second, which no cluster keeps up
-# with. It has at most 14 digits until 2051, the precision with which Lua clients print numbers. If a known revision is ahead of
-# the clock, a clock is or was wrong; 10^9 then covers a week at 1500 writes a second (Kubernetes' recovery guide).
+# LAST: prints the revision of the new cluster.
+#
+# Clients may have seen revisions that are recorded nowhere, for example after an earlier restore of the same snapshot.
+# So the revision is derived from the clock, at 100,000 per second, which is faster than any cluster writes. Until 2051
+# it has at most 14 digits, the precision with which Lua clients print numbers.
+#
+# If a known revision is ahead of the clock, some clock is or was wrong. In that case 10^9 is added to that revision,
+# which covers a week at 1500 writes per second (Kubernetes' recovery guide).
 # Reads: etcd_bump (from etcd_ready_snapshot); quorate_highest (from src/playbook/standard/recovery.ts).
 etcd_next_revision() (
 	known=$(($1 > ${quorate_highest:-0} ? $1 : ${quorate_highest:-0}))

@@ -1,6 +1,6 @@
 # Changes the properties of a member. The mark `former-settings` has the former lines until the controller is healthy with the new ones.
 
-# FILE KEY…: prints the lines of these keys. 1: there are none.
+# FILE KEY…: prints the lines of these keys. Returns 1 if there are none.
 kafka_lines_of() (
 	[ -e "$1" ] && quorate_open "$1" || exit 2
 	IFS='|'
@@ -24,7 +24,7 @@ kafka_former_settings() (
 	kafka_configure "$file" "$@"
 )
 
-# SERVICE FILE KEY=VALUE…: sets these keys, in place of those of an unfinished change.
+# SERVICE FILE KEY=VALUE…: rolls back any unfinished change, saves the current lines in the mark, and sets these keys.
 kafka_set_settings() (
 	service=$1 file=$2 keys='' lines=''
 	shift 2
@@ -39,19 +39,19 @@ kafka_set_settings() (
 	quorate_mark "$service" former-settings "keys=$keys" "$(printf '%s\n' "$lines" | sed 's/^/line=/')" && kafka_configure "$file" "$@"
 )
 
-# SERVICE FILE: takes an unfinished change back. The controller must be stopped.
+# SERVICE FILE: rolls back an unfinished change. The controller must be stopped.
 kafka_take_back() {
 	kafka_former_settings "$1" "$2" && quorate_unmark "$1" former-settings
 }
 
-# FILE ENDPOINTS: updates the addresses at which a controller of a dynamic quorum looks for it. They override controller.quorum.voters.
-# That line stays, because a `format` in the unit may fail without it.
+# FILE ENDPOINTS: updates the addresses at which a controller finds its dynamic quorum. They override
+# controller.quorum.voters. That line is kept, because a `format` command in the unit may fail without it.
 kafka_bootstrap_servers() {
 	! kafka_lines_of "$1" controller.quorum.bootstrap.servers controller.quorum.voters >/dev/null 2>&1 ||
 		kafka_configure "$1" "controller.quorum.bootstrap.servers=$2"
 }
 
-# FILE ID: sets the id under each of its names that the file has.
+# FILE ID: sets node.id and broker.id, each only if FILE already has it.
 kafka_set_id() {
 	for kafka_key in node.id broker.id; do
 		! kafka_lines_of "$1" "$kafka_key" >/dev/null || kafka_configure "$1" "$kafka_key=$2" || return

@@ -7,7 +7,7 @@
 import { type LogSearch, outputOf, type Position, type Tri } from "quorate";
 import type { ClientSession } from "./session.ts";
 
-/** The session was a write, so the server has applied everything that was committed before it. */
+/** Opening the check's session was a write, so the server has applied everything that was committed before it. */
 export const committedPosition = ({ zxid }: ClientSession): Position => ({
   zxid: `0x${BigInt(`0x${zxid}`).toString(16)}`,
 });

@@ -1,8 +1,12 @@
-# Only ZooKeeper knows whether a snapshot is valid. It verifies the checksum, and falls back through up to 100 older snapshots
-# (FileSnap.deserialize). A copy gets them one at a time, each with all logs since. So a disk that was never purged needs no room for
-# its whole history, and Quorate knows which snapshot was loaded: ZooKeeper does not check that the logs since are complete.
+# Falls back to older snapshots when ZooKeeper rejects one.
+#
+# Only ZooKeeper can validate a snapshot. It verifies the checksum, and tries up to 100 older snapshots
+# (FileSnap.deserialize). Quorate copies them one at a time, each with all later logs. That saves space on a disk that
+# was never purged. It also shows which snapshot was loaded, which matters because ZooKeeper does not check that the
+# later logs are complete.
 
-# COMMAND…: repeats COMMAND while it returns 4, for a rejected snapshot. zk_rejected counts those.
+# COMMAND…: repeats COMMAND while it returns 4, which means that a snapshot was rejected. zk_rejected counts the
+# rejections.
 zk_with_fallback() {
 	zk_rejected=0
 	while [ "$zk_rejected" -lt 100 ]; do

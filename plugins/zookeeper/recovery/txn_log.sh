@@ -5,9 +5,11 @@
 # record, because the file is allocated ahead. ZooKeeper takes the first record without a length or a `B` for the end of the file,
 # whatever follows it, and continues with the next file (FileTxnLog.FileTxnIterator).
 
-# FILE [FROM THROUGH]: prints the offset at which the intact records end, and the zxid of the last one as hexadecimal digits, if there is one.
-# With the two zxids, the records after FROM must be consecutive and must not skip THROUGH; the first that is not is printed too. A
-# follower that has received a snapshot from its leader continues its log without the transactions in between.
+# FILE [FROM THROUGH]: prints the offset at which the intact records end, and the zxid of the last one in hexadecimal.
+#
+# If the zxids FROM and THROUGH are given, the records after FROM must be consecutive and must not skip THROUGH. The
+# zxid of the first record that breaks this rule is printed too. Such a gap occurs when a follower receives a snapshot
+# from its leader, and continues its log without the transactions in between.
 zk_log_scan() {
 	od -An -v -tx8 --endian=big -w4096 -- "$1" | tr -d ' ' | awk -v before="${3:+$(printf x%016x "$2")}" -v through="$(printf x%016x "${3:-0}")" '
 	function number(digits,  at, sum) {

@@ -27,8 +27,11 @@ zk_contents() (
 	echo "$((count > 6 ? count - 6 : 0))${created:+ $created}"
 )
 
-# DIR FILE JAVA CLASSPATH JVM [CONFIG DATA]: ZooKeeper cannot count the znodes at an earlier zxid. So the count may differ from the noted one by
-# as much as there were transactions in between. The long tick keeps the restored sessions from expiring. A drill notes no count.
+# DIR FILE JAVA CLASSPATH JVM [CONFIG DATA]: restores the backup into a temporary server, and compares its totals with
+# those that zk_noted_backup has recorded. A drill records no count.
+#
+# ZooKeeper cannot count the znodes at an earlier zxid, so the counts may differ by the number of transactions in
+# between. The long tickTime keeps the restored sessions from expiring.
 # Reads: quorate_answer (from quorate_scratch_await); quorate_become (from quorate_user_for or quorate_unit_user).
 zk_verify() (
 	dir=$1

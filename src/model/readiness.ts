@@ -1,6 +1,6 @@
 /**
- * Whether the work of an emergency would succeed, as found out while the cluster is healthy. It is plain data, and can be stored
- * as JSON.
+ * Whether emergency work, such as a repair or a restore, would succeed. It is tested while the cluster is healthy. The
+ * result is plain data, and can be stored as JSON.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export type ReadinessResult =
       /** `unsupported`: a limit of Quorate with this release or setup. `unknown`: the test gave no answer. */
       readonly result: "fails" | "unsupported" | "unknown";
       readonly unblock: string;
-      /** The limit is that of an ordinary, healthy cluster, so `status` does not warn. */
+      /** The limitation also applies to an ordinary, healthy cluster, so `status` does not warn. */
       readonly byDesign?: true;
     }
   );

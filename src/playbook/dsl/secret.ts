@@ -9,7 +9,7 @@ import type { Secret, SecretSource } from "./command.ts";
 /** The start of every reference to a secret. */
 export const SECRET_REFERENCE = "${QUORATE_SECRET_";
 
-/** By shell variable. A script cannot ask for a file or a variable that no playbook has named. */
+/** The declared secrets, by shell variable. A script can only get a secret that a playbook has declared. */
 const declared = new Map<string, SecretSource>();
 
 /**

@@ -18,7 +18,7 @@ export type StatusAnswer = { readonly status: RaftStatus } | { readonly failure:
 
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
-/** A driver may append the server's whole reply. */
+/** Truncates an error, because a client library may append the server's whole reply. */
 const LONG_ERROR = /^(.{200}).+/;
 const REFUSED_LOGIN =
   /(un|not )(authori[sz]ed|authenticated)|requires auth|auth\w* (has |is )?(failed|required)|access denied|forbidden|(error|status|code):? 40[13]\b/i;
@@ -29,7 +29,7 @@ const hasTimedOut = (asked: Asked | undefined): boolean =>
 export const lacking = (field: keyof RaftStatus): string =>
   `\`parse\` of the plugin returned no valid \`${field}\``;
 
-/** `name` is the author's function. */
+/** Describes a failed command. `name` is the plugin function that returned the command. */
 export function failureOf(spec: Spec, name: string, asked: Asked | undefined, on: On): QuestionFailure {
   if (hasTimedOut(asked)) {
     const seconds = secondsFor("status", spec, on.options);

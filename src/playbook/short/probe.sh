@@ -13,7 +13,8 @@ raft_find_data() {
 	done | sort -u
 }
 
-# PROCESS UNIT PATTERN DIR
+# PROCESS UNIT PATTERN DIR: lists the processes named PROCESS, with their data directories and listening sockets. UNIT
+# and DIR are the plugin's defaults.
 raft_probe() {
 	ask processes 0 quorate_processes "$1"
 	ask default-unit 0 sv_value "$2" LoadState

@@ -44,7 +44,7 @@ export function scriptText(name: string, command: Command | undefined): string {
   return text;
 }
 
-/** The same as one argument of a step's command, with its late values. */
+/** Like `scriptText`, but returns one argument for a step's command, with late values in place of the placeholders. */
 export function script(name: string, command: Command | undefined): Text {
   const parts = scriptText(name, command).split(PLACEHOLDER);
   return {

@@ -59,7 +59,7 @@ export interface OnVoter<O> {
   /** The address of the voter that runs the command. */
   readonly address: string;
   readonly leaderAddress: string;
-  /** The same two for a URL: an IPv6 address has brackets. */
+  /** `host` and `leaderHost` are those two addresses in URL form: an IPv6 address has brackets. */
   readonly host: string;
   readonly leaderHost: string;
   /** `attributes` are those of `join`. Only `register` and `promote` get them. */
@@ -78,7 +78,7 @@ export interface FirstStart {
   readonly afterStart?: Command;
 }
 
-/** What a running member says. Leave out whatever its answer does not show. */
+/** The status that a running member reports. Omit any field that its answer does not contain. */
 export interface RaftStatus {
   readonly clusterId?: string | undefined;
   readonly memberId: string | undefined;
@@ -122,7 +122,7 @@ export interface RaftData<O = BaseOptions> {
   readonly sharesDir?: true;
   /** Prints the id of the cluster. Left out: Quorate records it in a hidden file beside the data. */
   readonly clusterId?: DataCommand<O>;
-  /** The same for the id of the member. */
+  /** Prints the id of the member. The default is the same as for `clusterId`. */
   readonly memberId?: DataCommand<O>;
   /** Prints `TERM INDEX` of the last log entry, from a writable copy. `recover` needs it. */
   readonly logEnd?: DataCommand<O>;
@@ -139,7 +139,7 @@ export interface RaftFacts<O = BaseOptions> {
 /** A service with one leader and a member list that a majority changes. Its commands run as the user of its unit. */
 export interface RaftService<S extends OptionsSpec = Record<never, never>, O = BaseOptions & OptionsOf<S>> {
   readonly name: string;
-  /** As `/proc/PID/comm` names it. */
+  /** The process name, as in `/proc/PID/comm`. */
   readonly process: string;
   /** The default of `options.unit`. */
   readonly unit: string;
@@ -197,7 +197,10 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
 
   /** Writes a backup of the running member to `file`. */
   backup?(on: OnNode<O> & { readonly file: string }): Command;
-  /** The same from a writable copy of a member's files, confined as `data.logEnd`. `recover` needs it. */
+  /**
+   * Like `backup`, but from a writable copy of a member's files. It runs confined, like `data.logEnd`. `recover` needs
+   * it.
+   */
   backupOffline?(on: OnNode<O> & { readonly file: string }): Command;
   /** Turns the backup `file` into the data of a new cluster of one. The command must write only to its working directory. */
   restore?(on: OnNode<O> & { readonly file: string }): Command | Omit<FirstStart, "afterStart">;
@@ -218,5 +221,5 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   };
 }
 
-/** The same for the code of this folder, which reads only the base options. */
+/** `RaftService` as the code in this folder uses it, with only the base options. */
 export type Spec = RaftService<OptionsSpec, BaseOptions>;

@@ -10,7 +10,7 @@ import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.t
 const ARGUMENTS = "its arguments";
 const ENVIRONMENT = "its environment";
 
-/** One spelling for each host. */
+/** Normalizes a host name or an IP address, so that hosts can be compared as strings. */
 export const canonicalHost = (host: string): string => canonicalIp(host) ?? host.toLowerCase();
 
 export const valuesIn = (text: string, key: string): readonly string[] =>

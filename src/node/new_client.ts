@@ -15,7 +15,7 @@ import shell from "./new_client.sh" with { type: "text" };
 export const CONNECT_TIMEOUT_MS = 20_000;
 const LONGEST_ERROR = 200;
 
-/** A plugin with only `clientConfig` has a list, but no command that connects. */
+/** How a new client connects on this node. With only `clientConfig`, the addresses can be read but not tested. */
 export function newClientOn(
   { newClient, clientConfig }: Pick<Service, "newClient" | "clientConfig">,
   node: HostNode,

@@ -1,6 +1,6 @@
 # Functions for the tests of what an emergency needs (src/playbook/contract/capabilities/readiness.ts). They change nothing.
 
-# ALTERNATIVE PROGRAM…: these programs are on the PATH. ALTERNATIVE is what else helps, or empty.
+# ALTERNATIVE PROGRAM…: tests that these programs are on the PATH. ALTERNATIVE is another fix to suggest, or empty.
 quorate_needs_programs() {
 	quorate_alternative=$1 quorate_absent=''
 	shift
@@ -11,7 +11,8 @@ quorate_needs_programs() {
 		quorate_refuse "the host lacks $quorate_absent" "install $quorate_absent${quorate_alternative:+, $quorate_alternative}"
 }
 
-# DIR COPIES RESERVE FILE…: the file system of DIR has room for so many copies of these files, and RESERVE KiB more.
+# DIR COPIES RESERVE FILE…: tests that the file system of DIR has room for COPIES copies of the files, plus RESERVE
+# KiB.
 # Reads: quorate_near (from quorate_near).
 quorate_needs_room() {
 	quorate_near "$1" || return
@@ -25,7 +26,7 @@ quorate_needs_room() {
 		quorate_refuse "$((quorate_needed / 1024)) MiB are needed in $quorate_near, and $((quorate_free / 1024)) MiB are free" "free some space there"
 }
 
-# DIR: root can create files there, or in the nearest directory above it that exists.
+# DIR: tests that root can create files in DIR, or in its nearest existing parent.
 # Reads: quorate_near (from quorate_near).
 quorate_needs_writable() {
 	quorate_near "$1" || return
@@ -33,7 +34,7 @@ quorate_needs_writable() {
 		quorate_refuse "$quorate_near is not writable" "mount its file system read-write, and remove the immutable attribute if \`lsattr -d\` shows one"
 }
 
-# FIX FILE…: these files exist, and are not empty.
+# FIX FILE…: tests that these files exist, and are not empty.
 quorate_needs_files() {
 	quorate_fix=$1 quorate_absent=''
 	shift
@@ -43,8 +44,9 @@ quorate_needs_files() {
 	[ -z "$quorate_absent" ] || quorate_refuse "missing or empty: $quorate_absent" "$quorate_fix"
 }
 
-# USER [FOLDER]: the unit's user can write to the data directory, or to this folder in it. USER is that of the unit which Quorate
-# writes if there is none. Quorate creates a missing directory, and takes over an empty disk. A unit may correct the owner itself.
+# USER [FOLDER]: tests that the unit's user can write to the data directory, or to FOLDER in it. USER applies if
+# Quorate still has to write the unit. The test is skipped for a missing directory or a mount point, which Quorate
+# prepares itself, and for a unit that may correct the owner.
 # Reads: dir, unit (from the caller); quorate_noted_user (from quorate_note_unit_user or quorate_note_property).
 quorate_needs_data_dir() (
 	[ -d "$dir" ] && ! mountpoint -q -- "$dir" || exit 0

@@ -1,8 +1,9 @@
 # The restart preflight (S12): tests that a running member could start again, and changes nothing. See src/plan/restart_preflight.ts.
 # With $quorate_read_only, no stop follows, and no test start.
 
-# NODE UNIT PROCESS DIR: its data is there, and its user may use it. Sets `node`, `unit`, `dir` and `pid` for the checks that follow,
-# and `quorate_beside`, which tells the preflight that a member runs beside it.
+# NODE UNIT PROCESS DIR: tests that the member's data exists, and that its user can access it. Sets `node`, `unit`,
+# `dir` and `pid` for the checks that follow. Also sets `quorate_beside`, which means that a member runs during the
+# preflight.
 # Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 quorate_can_return() {
 	node=$1 unit=$2 dir=$4 called='the service' file='' quorate_beside=yes
@@ -12,20 +13,21 @@ quorate_can_return() {
 	quorate_may_use "$dir" "$quorate_data_files" && { [ -z "${quorate_log_dir-}" ] || quorate_may_use "$quorate_log_dir" "${quorate_log_files-}"; }
 }
 
-# A read-only check passes here, before the test start writes files and starts a unit.
+# Ends a read-only check with success, before the test start would write files and start a unit.
 # Reads: quorate_read_only (from src/plan/restart_preflight.ts).
 quorate_end_if_read_only() {
 	[ -z "${quorate_read_only-}" ] || exit 0
 }
 
-# WHY NOW: refuses the stop. A read-only check reports only the cause.
+# PROBLEM FIX: refuses to stop the member. A read-only check reports only the cause.
 # Reads: node (from quorate_can_return); quorate_read_only (from src/plan/restart_preflight.ts).
 quorate_stays() {
 	[ -z "${quorate_read_only-}" ] || { quorate_refuse "$1" "$2"; return; }
 	quorate_refuse "the member on $node could not start again: $1" "$2; nothing was stopped"
 }
 
-# DIR SCRIPT [ARGUMENT…]: runs SCRIPT in DIR, with the user and the groups of the process. 0 if that is not possible here.
+# DIR SCRIPT [ARGUMENT…]: runs SCRIPT in DIR, with the user and groups of the member's process. Returns 0 without
+# running it if that is not possible.
 # Reads: node (from quorate_can_return or etcd_check_data); pid (from quorate_can_return or look).
 quorate_as_member() (
 	[ -n "$pid" ] && cd -- "$1" || exit 0
@@ -40,7 +42,8 @@ quorate_as_member() (
 	setpriv $rights sh -c "$script" - "$@"
 )
 
-# DIR PATTERN: the member may read these files, and create others beside them. A tool that was run as root often takes that away.
+# DIR PATTERN: tests that the member can read these files, and create others beside them. Running a tool as root often
+# breaks these permissions.
 quorate_may_use() {
 	# shellcheck disable=SC2016
 	quorate_denied=$(quorate_as_member "$1" 'for one in ./$1; do [ -r "$one" ] && [ -w "${one%/*}" ] || { echo "${one#./}"; exit 1; }; done' "$2") ||
@@ -48,8 +51,9 @@ quorate_may_use() {
 	[ -z "$quorate_denied" ] || printf '%s\n' "$quorate_denied"
 }
 
-# Prints the first directory of the data files in which the process `pid` cannot create files. The kernel is asked with that
-# process's mounts and user. If that user is the owner, only a mount or an attribute can forbid it, and these bind root too.
+# Prints the first data directory in which the process `pid` cannot create files. The test uses the mounts and the user
+# of that process. If that user owns the directory and has write permission, testing as root is enough: only a mount or
+# an attribute can still forbid the write, and both apply to root too.
 # Reads: dir (from etcd_check_data); pid (from look).
 # Reads: quorate_data_files, quorate_log_dir, quorate_log_files (from src/node/shell.ts).
 quorate_unwritable() {
@@ -65,7 +69,7 @@ quorate_unwritable() {
 	done
 }
 
-# DIR KIB WHAT: the disk of DIR has that much free space.
+# DIR KIB PURPOSE: tests that the disk of DIR has KIB of free space.
 # Reads: node, pid (from the caller).
 quorate_has_room() {
 	# shellcheck disable=SC2046
@@ -76,7 +80,8 @@ quorate_has_room() {
 		quorate_stays "the disk of $1 has $((quorate_free / 1024)) MiB free, and $3 needs $((($2 + 1023) / 1024)) MiB" "free some space on $node"
 }
 
-# CERT KEY CA: these files exist. If they are PEM files, the key belongs to the certificate, and that has not expired.
+# CERT KEY CA: tests that these files exist. For PEM files, also tests that the key matches the certificate, and that
+# the certificate has not expired.
 quorate_can_load() {
 	for quorate_one; do
 		[ -s "$quorate_one" ] || { quorate_stays "$quorate_one is missing or empty" "put that file back"; return; }

@@ -9,7 +9,8 @@ container_cli() {
 	timeout -k 1 "$container_seconds" "$container_runtime" $container_global "$@"
 }
 
-# The runtime has a daemon, and that is stopped. A question to Docker's socket would start it.
+# Succeeds if the runtime has a daemon that is stopped. Asks systemd, because a request to Docker's socket would start
+# the daemon.
 # Reads: container_runtime (from container_read or container_wanted_unit).
 container_daemon_stopped() {
 	case $container_runtime in *docker) set -- docker.service ;; *ctr) set -- containerd.service ;; *) return 1 ;; esac
@@ -27,7 +28,7 @@ container_pid() (
 	! grep -qs '^State:.[^ZX]' "/proc/${said:-0}/status" || echo "$said"
 )
 
-# SECONDS: removes the container, which its unit creates again at each start. One that runs has SECONDS to exit.
+# SECONDS: removes the container, which its unit recreates at each start. A running container gets SECONDS to exit.
 # Reads: container_name (from container_read or container_preflight); container_runtime (from container_read).
 container_remove() (
 	exec >/dev/null 2>&1
@@ -72,9 +73,10 @@ container_image_id() {
 	esac | grep .
 }
 
-# UNIT [SECONDS]: puts the service's tools on the PATH. They come from a copy of the unit's image, so they also run while the member
-# is down, and nothing that a running container has written is executed on the host. SECONDS is for a check: it waits no longer for the
-# copy, and does not ask the runtime whether the image's tag has moved.
+# UNIT [SECONDS]: puts the service's tools on the PATH. They come from a copy of the unit's image. So they also work
+# while the member is down, and the host executes nothing that a running container has written.
+#
+# A node check passes SECONDS. That limits the wait for the copy, and skips the test whether the image's tag has moved.
 # Reads: container_answers (from sv_check); container_image, container_runtime (from container_read).
 container_tools() {
 	container_cache=/var/cache/quorate/images/$1
@@ -196,7 +198,8 @@ container_preflight() (
 			"use an image whose binaries are static, or fit the C library of the host"
 )
 
-# UNIT DROP-IN WORD…: the next start of UNIT, and only that, gets these words. KEY=VALUE is a variable; all others are arguments.
+# UNIT DROP-IN WORD…: adds these words to the next start of UNIT only. KEY=VALUE sets a variable; other words are
+# arguments.
 # Reads: container_image, container_name, container_runtime (from container_read).
 container_amend() (
 	unit=$1 drop=$2

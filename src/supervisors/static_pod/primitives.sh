@@ -118,7 +118,7 @@ sv_logs() {
 	esac
 }
 
-# Without current copies, an older copy or a tool of the host serves.
+# If the copies cannot be updated, falls back to an older copy or to a tool of the host.
 # Reads: pod_why (from pod_check_tools).
 sv_exec() {
 	pod_check_tools || quorate_find_tool "$2" || { quorate_fail "$pod_why"; return; }

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** From signal 1 on. These numbers are the same on x86_64 and arm64. */
+/** The signal names in numerical order, starting at 1. The numbers are the same on x86_64 and arm64. */
 const SIGNALS =
   "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ"
     .split(" ");

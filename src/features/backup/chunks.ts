@@ -31,8 +31,8 @@ interface Block {
 }
 
 /**
- * Yields blocks of `size` bytes. The last one may be shorter, and is empty only if it is the first. A block is valid until `buffers`
- * more were requested.
+ * Yields blocks of `size` bytes. The last block may be shorter, and is empty only for empty input. The memory of a
+ * block is reused after `buffers` further blocks.
  */
 export async function* blocks(chunks: Chunks, size: number, buffers = 1): AsyncGenerator<Block> {
   const ring: Uint8Array<ArrayBuffer>[] = [];
@@ -40,16 +40,16 @@ export async function* blocks(chunks: Chunks, size: number, buffers = 1): AsyncG
   let filled = 0;
   const current = (): Uint8Array<ArrayBuffer> => ring[count % buffers] ??= new Uint8Array(size);
   for await (const chunk of chunks) {
-    for (let at = 0; at < chunk.length;) {
+    for (let offset = 0; offset < chunk.length;) {
       if (filled === size) {
         yield { bytes: current(), isLast: false };
         count++;
         filled = 0;
       }
-      const piece = chunk.subarray(at, at + size - filled);
+      const piece = chunk.subarray(offset, offset + size - filled);
       current().set(piece, filled);
       filled += piece.length;
-      at += piece.length;
+      offset += piece.length;
     }
   }
   yield { bytes: current().subarray(0, filled), isLast: true };

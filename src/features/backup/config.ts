@@ -13,7 +13,7 @@ import { AS_WRITTEN } from "../../config/pasted_characters.ts";
 import { isMap, keyProblems } from "../../config/unknown_keys.ts";
 import type { ConfigFinding, Place } from "../../config/source_positions.ts";
 
-const about = v.description;
+const description = v.description;
 const optional = v.exactOptional;
 
 const HOST = String.raw`(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|\[[0-9A-Fa-f:.]+\])(?::[0-9]{1,5})?`;
@@ -25,7 +25,7 @@ const S3 = `s3://[a-z0-9][a-z0-9._-]+${PATH}*/?`;
 const SSH = `ssh://(?:[A-Za-z0-9_][A-Za-z0-9_.-]*@)?${HOST}${PATH}+/?`;
 const TARGET = "an absolute path, ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, or a map with the key url";
 
-/** Says what is wrong with a destination that has the right beginning. */
+/** The schema of a destination. Its error is more specific if only the path is invalid. */
 const targetText = (expected: string, pattern: string) =>
   v.pipe(
     v.string(expected),
@@ -50,7 +50,7 @@ const count = (doc: string, min: number, fallback: number) => setting(integer(mi
 const BACKUP = "false, or a map with the keys dir, keep, every, verify, retain, copyTo and encryptTo";
 
 const backupSchema = v.union([
-  v.pipe(v.literal(false), about("false: no backups, and no snapshot before a change.")),
+  v.pipe(v.literal(false), description("false: no backups, and no snapshot before a change.")),
   v.pipe(
     v.strictObject({
       dir: setting(path, "A folder on the management node."),
@@ -92,10 +92,10 @@ const backupSchema = v.union([
           "a list of age public keys",
         ),
         v.minLength(1, "a list of at least one age public key"),
-        about("Encrypt the copies with age, for these recipients (age public keys)."),
+        description("Encrypt the copies with age, for these recipients (age public keys)."),
       )),
     }, BACKUP),
-    about("Settings for scheduled backups, and for the snapshot before each membership change."),
+    description("Settings for scheduled backups, and for the snapshot before each membership change."),
   ),
 ], BACKUP);
 
@@ -105,9 +105,9 @@ function backupOf(
   placed: (path: string) => string,
 ): BackupPolicy | false {
   if (written === false) return false;
-  const { every, copyTo, ...same } = written;
-  const targets = copyTo?.map((one) => {
-    const target: CopyTarget = typeof one === "string" ? { url: one } : one;
+  const { every, copyTo, ...unchanged } = written;
+  const targets = copyTo?.map((entry) => {
+    const target: CopyTarget = typeof entry === "string" ? { url: entry } : entry;
     const { url, ca, credentialsFile } = target;
     return {
       ...target,
@@ -116,38 +116,38 @@ function backupOf(
       ...credentialsFile && { credentialsFile: placed(credentialsFile) },
     };
   });
-  return { ...same, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
+  return { ...unchanged, ...every && { everyMs: every }, ...targets && { copyTo: targets } };
 }
 
 /** Unknown and missing keys of buckets; `unknown_keys.ts` does not check the items of lists. */
 function* bucketProblems(written: unknown, place: Place): Generator<ConfigFinding> {
   const targets = isMap(written) ? written["copyTo"] : undefined;
-  for (const [at, one] of Array.isArray(targets) ? targets.entries() : []) {
-    if (isMap(one)) yield* keyProblems(bucketSchema, one, [...place, "backup", "copyTo", at]);
+  for (const [index, entry] of Array.isArray(targets) ? targets.entries() : []) {
+    if (isMap(entry)) yield* keyProblems(bucketSchema, entry, [...place, "backup", "copyTo", index]);
   }
 }
 
 function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Generator<ConfigFinding> {
   const { everyMs, copyTo = [], encryptTo, retain } = policy.backup || {};
-  const warn = (keys: Place, message: string, hint: string): ConfigFinding => ({
-    ...at(keys, message, hint),
+  const warningAt = (keys: Place, message: string, hint: string): ConfigFinding => ({
+    ...errorAt(keys, message, hint),
     severity: "warning",
   });
-  const at = (keys: Place, message: string, hint: string): ConfigFinding => (
+  const errorAt = (keys: Place, message: string, hint: string): ConfigFinding => (
     { place: [...place, ...keys], on: "key", said: { message, hint } }
   );
   if (everyMs !== undefined && plugin.backup === undefined) {
-    yield at(["backup", "every"], `the plugin ${plugin.name} does not support backups`, "remove every");
+    yield errorAt(["backup", "every"], `the plugin ${plugin.name} does not support backups`, "remove every");
   }
   if (encryptTo !== undefined && copyTo.length === 0) {
-    yield at(
+    yield errorAt(
       ["backup", "encryptTo"],
       "only copies are encrypted, and no copies are configured",
       "add copyTo",
     );
   }
   if (new Set(copyTo.map(({ url }) => url)).size < copyTo.length) {
-    yield at(
+    yield errorAt(
       ["backup", "copyTo"],
       "copyTo has the same URL twice",
       "give each target its own path or prefix",
@@ -155,14 +155,14 @@ function* backupProblems({ plugin, policy }: ServiceConfig, place: Place): Gener
   }
   if (everyMs === undefined && (copyTo.length > 0 || retain !== undefined)) {
     const key = copyTo.length > 0 ? "copyTo" : "retain";
-    yield warn(
+    yield warningAt(
       ["backup", key],
       `no backups are scheduled, so ${key} applies only when you run \`quorate backup\``,
       "to schedule backups, add a key such as every: 6h",
     );
   }
   if (everyMs !== undefined && everyMs < 60_000) {
-    yield warn(
+    yield warningAt(
       ["backup", "every"],
       `a backup every ${durationText(everyMs)} copies the whole database in almost every run`,
       "check the unit: an interval such as 1h or 6h is usual",

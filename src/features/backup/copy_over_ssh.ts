@@ -1,5 +1,5 @@
 /**
- * Copies in a directory of another host, which is reached like a node, but without `sudo`.
+ * Stores copies in a directory on another host. Quorate connects to it as to a node, but without `sudo`.
  *
  * @module
  */
@@ -37,21 +37,22 @@ export function sshDirectory(
   };
   const path = (file: string): string => quote(`${dir}/${file}`);
 
-  /** Streams through the system's `ssh`. False if that is not possible; then no piece was requested. */
+  /** Streams through the system's `ssh`. Returns false, without consuming any piece, if that is not possible. */
   async function stream(file: string, pieces: Chunks): Promise<boolean> {
     const stalled = Promise.withResolvers<never>();
     let timer: ReturnType<typeof setTimeout> | undefined;
-    const watch = () => timer = setTimeout(() => stalled.reject(new Error(NO_ANSWER)), OPERATION_MS);
+    const startStallTimer = () =>
+      timer = setTimeout(() => stalled.reject(new Error(NO_ANSWER)), OPERATION_MS);
     async function* watched(): AsyncGenerator<Uint8Array> {
       for await (const piece of pieces) {
-        watch();
+        startStallTimer();
         try {
           yield piece;
         } finally {
           clearTimeout(timer);
         }
       }
-      watch();
+      startStallTimer();
     }
     try {
       const sending = fleet.upload?.(host, `${dir}/${file}`, watched(), { timeoutMs: TRANSFER_MS });
@@ -63,13 +64,13 @@ export function sshDirectory(
     }
   }
 
-  /** A file of one block is not worth a further login. */
+  /** Uploads a file. Streaming needs another SSH login, so it is only tried for files of more than one block. */
   async function send(file: string, chunks: Chunks): Promise<void> {
-    const all = blocks(chunks, BLOCK);
-    for await (const { bytes, isLast } of all) {
+    const fileBlocks = blocks(chunks, BLOCK);
+    for await (const { bytes, isLast } of fileBlocks) {
       const withRest = async function* (): AsyncGenerator<Uint8Array> {
         yield bytes;
-        for await (const block of all) yield block.bytes;
+        for await (const block of fileBlocks) yield block.bytes;
       };
       if (!isLast && await stream(file, withRest())) return;
       for await (const block of withRest()) {
@@ -84,12 +85,12 @@ export function sshDirectory(
       const part = path(`${file}.part`);
       try {
         await run(`umask 077 && mkdir -p -- ${quote(dir)} && rm -f -- ${part} && set -C && : >${part}`);
-        let sent = "";
-        await send(`${file}.part`, measured(chunks, ({ sha256 }) => sent = sha256));
+        let sentHash = "";
+        await send(`${file}.part`, measured(chunks, ({ sha256 }) => sentHash = sha256));
         const stored = await run(
           `${shellFor("quorate_sha256", "")}sync -- ${part} && quorate_sha256 ${part}`,
         );
-        if (stored.slice(0, 64) !== sent) throw new Error(`${file} arrived with another SHA-256`);
+        if (stored.slice(0, 64) !== sentHash) throw new Error(`${file} arrived with another SHA-256`);
         await run(`mv -f -- ${part} ${path(file)} && sync -- ${quote(dir)}`);
       } catch (error) {
         await limited(fleet.run(host, `rm -f -- ${part}`, { timeoutMs: CLEAN_UP_MS }), CLEAN_UP_MS)

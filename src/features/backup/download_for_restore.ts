@@ -27,7 +27,10 @@ type Retrieved = {
   readonly prefix: HashedPrefix | undefined;
 } | { readonly why: string };
 
-/** Undefined if no copy is wanted. If a copy is unusable, the same backup is tried at the other targets, but never an older one. */
+/**
+ * Downloads the selected copy; undefined if none is selected. If a copy is unusable, tries the same backup at the other
+ * targets, but never an older backup.
+ */
 export async function retrieve(
   backups: Backups,
   { copies, damaged }: CopyListing,
@@ -35,21 +38,21 @@ export async function retrieve(
   nowMs: number,
 ): Promise<Retrieved | undefined> {
   const { snapshot, localMs = -Infinity } = selection;
-  const timed = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
+  const newestFirst = copies.map((copy) => ({ ...copy, ms: takenMs(copy.manifest.name) })).toSorted((a, b) =>
     Number(isFuture(a.ms, nowMs)) - Number(isFuture(b.ms, nowMs)) || b.ms - a.ms
   );
-  const [newest] = timed;
+  const [newest] = newestFirst;
   const isNewer = newest !== undefined && newest.ms > localMs &&
     (localMs === -Infinity || !isFuture(newest.ms, nowMs));
   const usedMs = isNewer ? newest.ms : localMs;
-  const lost = damaged.find((file) => takenMs(file) > usedMs && !isFuture(takenMs(file), nowMs));
-  if (snapshot === undefined && lost !== undefined) {
+  const damagedManifest = damaged.find((file) => takenMs(file) > usedMs && !isFuture(takenMs(file), nowMs));
+  if (snapshot === undefined && damagedManifest !== undefined) {
     return {
       why:
-        `the manifest ${lost} of a newer backup is damaged. To use an older backup, select it with --snapshot; \`quorate snapshots\` lists them`,
+        `the manifest ${damagedManifest} of a newer backup is damaged. To use an older backup, select it with --snapshot; \`quorate snapshots\` lists them`,
     };
   }
-  const wanted = timed.filter(({ url, manifest: { name }, ms }) =>
+  const wanted = newestFirst.filter(({ url, manifest: { name }, ms }) =>
     snapshot === undefined
       ? isNewer && ms === newest.ms
       : [url, basename(url), name, `${name}.snapshot`].includes(snapshot)
@@ -60,11 +63,11 @@ export async function retrieve(
   for (const copy of wanted) {
     try {
       await Deno.mkdir(backups.folder, { recursive: true, mode: 0o700 });
-      const own = `${path}-${copy.manifest.name}`;
+      const downloadPath = `${path}-${copy.manifest.name}`;
       for await (const { name } of Deno.readDir(backups.folder)) {
         if (name.startsWith("downloaded-")) await Deno.remove(join(backups.folder, name));
       }
-      const prefix = await downloadCopy(backups, copy, selection.identities, own);
+      const prefix = await downloadCopy(backups, copy, selection.identities, downloadPath);
       [...failures, `using the copy ${copy.url}`].forEach(selection.warn);
       if (backups.policy.encryptTo !== undefined && !copy.url.endsWith(".age")) {
         selection.warn(
@@ -72,7 +75,7 @@ export async function retrieve(
             `Unless it is older than that setting, find out who wrote it to ${copy.target.url}`,
         );
       }
-      return { path: own, url: copy.url, takenMs: copy.ms, prefix };
+      return { path: downloadPath, url: copy.url, takenMs: copy.ms, prefix };
     } catch (error) {
       failures.push(`${copy.url} cannot be used: ${reasonOf(error)}`);
     }

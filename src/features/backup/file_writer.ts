@@ -7,7 +7,10 @@ import { writeAll } from "../../state/atomic_write.ts";
 
 /** Each write costs a switch to another thread, so small chunks are gathered. */
 const BLOCK = 1024 ** 2;
-/** The kernel would otherwise keep gigabytes in memory, and the last `fsync` would wait for all of them. */
+/**
+ * Sync after this many bytes. The kernel would otherwise buffer gigabytes, and the last `fsync` would wait for them
+ * all.
+ */
 const SYNC_BYTES = 32 * 1024 ** 2;
 
 /** A failed write makes a later call reject. */
@@ -30,10 +33,10 @@ export async function fileWriter(path: string, { isDurable, onWritten }: Options
   using files = new DisposableStack();
   const file = files.use(await Deno.open(path, { write: true, createNew: true, mode: 0o600 }));
   // The runtime runs the calls on one descriptor in turn, so a sync needs its own.
-  const toSync = isDurable ? files.use(await Deno.open(path)) : undefined;
+  const syncHandle = isDurable ? files.use(await Deno.open(path)) : undefined;
   const owned = files.move();
   let block = new Uint8Array(BLOCK);
-  let other = new Uint8Array(BLOCK);
+  let spareBlock = new Uint8Array(BLOCK);
   let filled = 0;
   let unsynced = 0;
   let writing = Promise.resolve();
@@ -43,20 +46,20 @@ export async function fileWriter(path: string, { isDurable, onWritten }: Options
     writing = writeAll(file, block.subarray(0, filled)).then(onWritten);
     writing.catch(() => {});
     unsynced += filled;
-    [block, other, filled] = [other, block, 0];
-    if (toSync === undefined || syncing !== undefined || unsynced < SYNC_BYTES) return;
+    [block, spareBlock, filled] = [spareBlock, block, 0];
+    if (syncHandle === undefined || syncing !== undefined || unsynced < SYNC_BYTES) return;
     unsynced = 0;
-    // After a failure `syncing` stays, and `end` throws it.
-    syncing = toSync.syncData().then(() => syncing = undefined);
+    // After a failure, `syncing` keeps the rejected promise, so `end` throws its error.
+    syncing = syncHandle.syncData().then(() => syncing = undefined);
     syncing.catch(() => {});
   };
   return {
     async write(chunk) {
-      for (let at = 0; at < chunk.length;) {
-        const piece = chunk.subarray(at, at + BLOCK - filled);
+      for (let offset = 0; offset < chunk.length;) {
+        const piece = chunk.subarray(offset, offset + BLOCK - filled);
         block.set(piece, filled);
         filled += piece.length;
-        at += piece.length;
+        offset += piece.length;
         if (filled === BLOCK) await flush();
       }
     },

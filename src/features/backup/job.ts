@@ -29,7 +29,8 @@ export const backupWork = (stop: AbortSignal): Work => async (run: BackupRun, em
     import("./run.ts"),
     import("./take.ts"),
   ]);
-  // A run that only copies checks no node, so the memory decides. An unreadable memory may hide a rollback.
+  // A run that only copies does not check the nodes, so start from the stored state. If that is unreadable, assume a
+  // rollback.
   let isRolledBack = await run.outside.store.readMemory()
     .then(({ committed }) => committed?.rollback !== undefined, () => true);
   return await runBackups({
@@ -58,12 +59,12 @@ async function dueBackups(pass: EndedPass): Promise<number> {
 
 async function writeBackupMetrics(pass: EndedPass): Promise<void> {
   const fileOf = new Map(pass.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
-  for (const [textfile, own] of Map.groupBy(pass.runs, ({ configPath }) => fileOf.get(configPath))) {
+  for (const [textfile, runs] of Map.groupBy(pass.runs, ({ configPath }) => fileOf.get(configPath))) {
     if (textfile === undefined) continue;
     const { updateMetrics } = await import("./metrics.ts");
     await updateMetrics(
       textfile,
-      new Map(own.map((run) => [run.service.name, run.backupStatus?.()])),
+      new Map(runs.map((run) => [run.service.name, run.backupStatus?.()])),
       pass,
     )
       .catch((error) => pass.warn(`the metrics ${textfile} could not be written: ${reasonOf(error)}`));

@@ -20,8 +20,9 @@ export interface Backups {
   readonly policy: BackupPolicy;
   /** The folder of the snapshots. */
   readonly folder: string;
-  /** The record, and the lock of one backup at a time. */
+  /** The file that records failures and copies. */
   readonly recordFile: string;
+  /** The lock that allows only one backup at a time. */
   readonly lockFile: string;
   /** For `ssh://` targets. */
   readonly ssh: SshSettings;
@@ -57,26 +58,25 @@ export const manifestPath = ({ folder }: Backups, name: string): string => join(
 
 /** The backups whose manifest can be read, and whose snapshot has its full size. */
 export function localBackups(backups: Backups): readonly Manifest[] {
-  const attempt = <T>(read: () => readonly T[]): readonly T[] => {
+  const emptyOnError = <T>(read: () => readonly T[]): readonly T[] => {
     try {
       return read();
     } catch {
       return [];
     }
   };
-  return attempt(() => [...Deno.readDirSync(backups.folder)]).filter(({ name }) => isManifest(name)).flatMap((
-    { name },
-  ) =>
-    attempt(() => {
-      const one = parseManifest(Deno.readTextFileSync(join(backups.folder, name)), name);
-      return one !== undefined && Deno.statSync(snapshotPath(backups, one.name)).size === one.bytes
-        ? [one]
-        : [];
-    })
-  );
+  const readIfComplete = (name: string): readonly Manifest[] => {
+    const manifest = parseManifest(Deno.readTextFileSync(join(backups.folder, name)), name);
+    if (manifest === undefined) return [];
+    const { size } = Deno.statSync(snapshotPath(backups, manifest.name));
+    return size === manifest.bytes ? [manifest] : [];
+  };
+  return emptyOnError(() => [...Deno.readDirSync(backups.folder)])
+    .filter(({ name }) => isManifest(name))
+    .flatMap(({ name }) => emptyOnError(() => readIfComplete(name)));
 }
 
-/** A service with its backups. Undefined if its plugin has none. */
+/** The run of a service with its backups. `backups` is undefined if the plugin does not support them. */
 export interface BackupRun extends ConfiguredRun {
   readonly backups?: Backups | undefined;
 }

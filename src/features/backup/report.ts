@@ -21,11 +21,11 @@ export interface ServiceSnapshots {
   readonly plugin: string;
   /** The newest first. */
   readonly snapshots: readonly ListedSnapshot[];
-  /** With `policy.backup.copyTo`. */
+  /** Only set if `policy.backup.copyTo` is configured. */
   readonly copies?: readonly ListedSnapshot[] | undefined;
 }
 
-/** `snapshots -o json`. A revision is text: it has 64 bits. */
+/** The document of `snapshots -o json`. Revisions are strings, because they have 64 bits. */
 export const snapshotsDocument = (services: readonly ServiceSnapshots[]) => ({
   schemaVersion: 1,
   services: services.map(({ name, plugin, snapshots, copies }) => ({

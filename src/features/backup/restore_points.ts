@@ -1,5 +1,5 @@
 /**
- * Lists what a service can be restored from, and chooses the snapshots of changes that are deleted.
+ * Lists what a service can be restored from, and chooses which pre-change snapshots to delete.
  *
  * @module
  */
@@ -33,7 +33,10 @@ async function contentsIn(path: string, read: SnapshotReader): Promise<Contents 
   }
 }
 
-/** The snapshots of changes beyond `keep`, except those of a cluster that was since rebuilt. `paths`: the newest first. */
+/**
+ * The pre-change snapshots beyond the newest `keep`, except those of a cluster that has since been rebuilt. `paths` is
+ * sorted newest first.
+ */
 export async function surplusSnapshots(
   paths: readonly string[],
   keep: number,
@@ -47,7 +50,7 @@ export async function surplusSnapshots(
   return continued.slice(keep - 1, isRebuilt ? -1 : undefined).map(({ path }) => path);
 }
 
-/** The newest first; those with a future date come last. `manifests`: those of the snapshots on this machine. */
+/** Lists the restore points, newest first, with future dates last. `manifests` describes the local snapshots. */
 export async function restorePoints(
   kept: readonly SnapshotKept[],
   manifests: readonly Manifest[],
@@ -55,15 +58,15 @@ export async function restorePoints(
   read: SnapshotReader,
   nowMs: number,
 ): Promise<readonly RestorePoint[]> {
-  const all = [...copies.map(({ manifest }) => manifest), ...manifests];
+  const allManifests = [...copies.map(({ manifest }) => manifest), ...manifests];
   const points = new Map<string, RestorePoint>(
-    all.map((one) => [one.name, { ...one, takenMs: takenMs(one.name) }]),
+    allManifests.map((point) => [point.name, { ...point, takenMs: takenMs(point.name) }]),
   );
   for (const { path, takenMs, unfinished } of kept) {
     const name = basename(path, ".snapshot");
     const contents = unfinished || points.has(name) ? undefined : await contentsIn(path, read);
     if (contents !== undefined) points.set(name, { ...contents, name, takenMs });
   }
-  const isMisdated = (one: RestorePoint): number => Number(isFuture(one.takenMs, nowMs));
+  const isMisdated = (point: RestorePoint): number => Number(isFuture(point.takenMs, nowMs));
   return [...points.values()].toSorted((a, b) => isMisdated(a) - isMisdated(b) || b.takenMs - a.takenMs);
 }

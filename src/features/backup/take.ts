@@ -39,8 +39,8 @@ const READ_CONTENTS: BackupStepId = "read-contents";
 const CLEAN_UP_MS = 60_000;
 
 /**
- * Throws the errors of the manager's file system, and if the snapshot is unusable. `onDownload` is called when the download starts,
- * and again if it is repeated.
+ * Takes a backup. Throws if the manager's file system fails, or if the snapshot is unusable. `onDownload` is called
+ * each time the download starts.
  */
 export async function takeBackup(
   base: ServiceRun,

@@ -1,6 +1,7 @@
 /**
- * Bounds the memory of a transfer. V8 collects buffers only after about 64 MiB of them are garbage, and the allocator keeps much
- * of that. So a transfer frees the buffers that it owns, and forces collections for those of a library. One takes about 30 ms.
+ * Limits the memory of a transfer. V8 collects buffers only after about 64 MiB of them are garbage, and the allocator
+ * keeps much of that. So a transfer frees its own buffers, and forces garbage collections for those of libraries. A
+ * collection takes about 30 ms.
  *
  * @module
  */
@@ -12,7 +13,7 @@ const COLLECT_BYTES = 12 * 1024 ** 2;
 let collect: (() => void) | undefined;
 let pending = 0;
 
-/** A smaller chunk may be a part of a pool. */
+/** Smaller chunks are never freed, because they may belong to a buffer pool. */
 const LARGE_CHUNK = 16 * 1024;
 
 /** Frees the buffer of a large chunk that fills it. The chunk is empty afterwards. */
@@ -23,8 +24,10 @@ export function release({ buffer, length }: Uint8Array): void {
 }
 
 /**
- * The same bytes as a body for `fetch`, which must not change until the request has ended. Deno 2.9 copies a body with `slice`, and
- * a stream has no Content-Length. The `slice` of this view returns the same memory, so that no part becomes garbage.
+ * Returns a view of the bytes that `fetch` sends without copying them. The bytes must not change during the request.
+ *
+ * Deno 2.9 copies a body with `slice`, so the `slice` of this view returns the same memory. A stream would also avoid
+ * the copy, but has no Content-Length.
  */
 export function uncopied({ buffer, byteOffset, length }: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
   function species(wanted: number): Uint8Array {

@@ -28,21 +28,24 @@ const deviceOf = async (path: string): Promise<number> =>
   (await stat(path))?.dev ?? await deviceOf(dirname(path));
 
 async function mountOf(path: string): Promise<string> {
-  const above = dirname(path);
-  return above === path || await deviceOf(above) !== await deviceOf(path) ? path : await mountOf(above);
+  const parent = dirname(path);
+  return parent === path || await deviceOf(parent) !== await deviceOf(path) ? path : await mountOf(parent);
 }
 
-/** Throws if `fstab` has a file system for this path that is not mounted. A bind mount may have the device of its parent. */
+/**
+ * Throws if `fstab` has a file system for this path that is not mounted. Skips bind mounts, because they may have the
+ * same device as their parent.
+ */
 export async function assertMounted(path: string, fstab = "/etc/fstab"): Promise<void> {
   const real = await Deno.realPath(path).catch(() => path);
   for (const line of (await Deno.readTextFile(fstab).catch(() => "")).split("\n")) {
     const [source = "", escaped = "", , options = ""] = line.trim().split(/\s+/);
-    const point = escaped.replaceAll("\\040", " ").replace(/\/+$/, "");
-    if (source.startsWith("#") || !point.startsWith("/") || /\br?bind\b/.test(options)) continue;
-    if (![path, real].some((one) => `${one}/`.startsWith(`${point}/`))) continue;
-    const found = await Deno.realPath(point).catch(() => undefined);
+    const mountPoint = escaped.replaceAll("\\040", " ").replace(/\/+$/, "");
+    if (source.startsWith("#") || !mountPoint.startsWith("/") || /\br?bind\b/.test(options)) continue;
+    if (![path, real].some((candidate) => `${candidate}/`.startsWith(`${mountPoint}/`))) continue;
+    const found = await Deno.realPath(mountPoint).catch(() => undefined);
     if (found === undefined || await mountOf(found) !== found) {
-      throw new Error(`${point} is in ${fstab}, but is not mounted: mount it`);
+      throw new Error(`${mountPoint} is in ${fstab}, but is not mounted: mount it`);
     }
   }
 }
@@ -61,13 +64,13 @@ export async function checkShare(
   const isLocal = [await deviceOf("/"), await deviceOf(stateDir)].includes(await deviceOf(root));
   const found = isLocal ? {} : { mount };
   if (isMarked) return found;
-  const otherwise = `If the copies belong on that disk, run \`touch ${join(root, MARKER)}\``;
+  const markerAdvice = `If the copies belong on that disk, run \`touch ${join(root, MARKER)}\``;
   if (formerMount !== undefined && formerMount.startsWith(mount) && formerMount !== mount) {
-    throw new Error(`${formerMount} was mounted at the last copy, and is not now: mount it. ${otherwise}`);
+    throw new Error(`${formerMount} was mounted at the last copy, and is not now: mount it. ${markerAdvice}`);
   }
   if (!isLocal) return found;
-  const text = `${root} is on this machine's own disk. If it is a share, mount it. ${otherwise}`;
-  // Earlier releases needed no marker.
+  const text = `${root} is on this machine's own disk. If it is a share, mount it. ${markerAdvice}`;
+  // Only warn if the folder already has copies, because earlier releases needed no marker.
   if (await holdsCopies(root)) return { warning: text };
   throw new Error(text);
 }

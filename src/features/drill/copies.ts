@@ -20,7 +20,7 @@ import { restoreInIsolation } from "./isolated_restore.ts";
 import { type DrillRun, failed, type TestResult, timed, unproven, whenFree } from "./test_run.ts";
 
 const MIB = 1024 ** 2;
-/** The journal and the next backup may be on the same disk. */
+/** The space to leave free, because the journal and the next backup may be on the same disk. */
 const RESERVE_BYTES = 256 * MIB;
 
 /** `identity` is the path of the file with the private keys. */
@@ -37,7 +37,8 @@ export async function testCopies(
   if (copyTo.length === 0) {
     return [{ ...about, result: "unused", evidence: "policy.backup.copyTo is not set" }];
   }
-  // A backup would expire the copy during its download, and need the same disk space and memory.
+  // Hold the backup lock. A concurrent backup could delete the copy during its download, and would compete for disk
+  // space and memory.
   const lock = lockFile(backups.lockFile);
   let held: AsyncDisposable | undefined;
   try {
@@ -76,25 +77,25 @@ async function testTarget(
   if ("result" in copy) return copy;
   const { manifest } = copy;
   const path = join(backups.folder, "drill");
-  const which = `${manifest.name}, taken ${new Date(takenMs(manifest.name)).toISOString()}`;
+  const copyLabel = `${manifest.name}, taken ${new Date(takenMs(manifest.name)).toISOString()}`;
   try {
     const obstacle = await download(drill, backups, copy, identity, path);
-    if (obstacle !== undefined) return { ...obstacle, evidence: `${which}: ${obstacle.evidence}` };
+    if (obstacle !== undefined) return { ...obstacle, evidence: `${copyLabel}: ${obstacle.evidence}` };
     const finding = restored.get(manifest.sha256) ?? await testSnapshot(drill, backups, copy, path);
     restored.set(manifest.sha256, finding);
-    const how = isEncrypted(copy) ? "was decrypted" : "is not encrypted";
+    const encryption = isEncrypted(copy) ? "was decrypted" : "is not encrypted";
     return {
       ...finding,
-      evidence: `${which}, ${how} and has the SHA-256 ${manifest.sha256}; ${finding.evidence}`,
+      evidence: `${copyLabel}, ${encryption} and has the SHA-256 ${manifest.sha256}; ${finding.evidence}`,
     };
   } finally {
     await Deno.remove(path).catch(() => {});
   }
 }
 
-const takeAnother = ({ service }: Backups): string => `\`quorate backup ${service}\` stores a new copy`;
+const newBackupAdvice = ({ service }: Backups): string => `\`quorate backup ${service}\` stores a new copy`;
 
-/** An older copy never stands in for a damaged newer one. */
+/** Finds the newest copy at a target. If that copy is damaged, the test fails rather than use an older one. */
 async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): Promise<Copy | TestResult> {
   const { copies, damaged, unlisted, errors } = await listCopies({
     ...backups,
@@ -103,16 +104,21 @@ async function newestCopy(backups: Backups, target: CopyTarget, nowMs: number): 
   if (unlisted.length > 0) return failed(errors.join("; "), "check the destination and its credentials");
   const [newest] = newestFirst(copies.map(({ manifest }) => manifest), nowMs);
   const newestMs = newest === undefined ? -Infinity : takenMs(newest.name);
-  const lost = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
-  if (lost !== undefined) return failed(`the manifest ${lost} is damaged`, takeAnother(backups));
+  const damagedManifest = damaged.find((file) => takenMs(file) > newestMs && !isFuture(takenMs(file), nowMs));
+  if (damagedManifest !== undefined) {
+    return failed(`the manifest ${damagedManifest} is damaged`, newBackupAdvice(backups));
+  }
   const copy = copies.find(({ manifest }) => manifest === newest);
-  if (copy === undefined) return failed("there is no copy", takeAnother(backups));
+  if (copy === undefined) return failed("there is no copy", newBackupAdvice(backups));
   return copy.damage === undefined
     ? copy
-    : failed(`${copy.manifest.name}: ${copy.damage}`, takeAnother(backups));
+    : failed(`${copy.manifest.name}: ${copy.damage}`, newBackupAdvice(backups));
 }
 
-/** Undefined if the snapshot is at `path`. No text names the identity file, because its "path" may be a pasted key. */
+/**
+ * Downloads the copy to `path`, and returns undefined on success. No message names the identity file, because the
+ * operator may have pasted a key in place of its path.
+ */
 async function download(
   { stop }: DrillRun,
   backups: Backups,
@@ -120,20 +126,20 @@ async function download(
   identity: string | undefined,
   path: string,
 ): Promise<TestResult | undefined> {
-  const giveKey =
+  const keyAdvice =
     "pass the private key of a recipient in encryptTo with --identity, or set policy.drill.identity";
   const identities = identity === undefined || !isEncrypted(copy)
     ? undefined
     : await Deno.readTextFile(identity).catch((error: Error) => error);
   if (identities instanceof Error) {
-    return failed(`the identity file cannot be read (${identities.name})`, giveKey);
+    return failed(`the identity file cannot be read (${identities.name})`, keyAdvice);
   }
   try {
     if (isEncrypted(copy) && identities === undefined) {
       await readCopy(backups, copy, () => Promise.resolve(), stop);
       return unproven(
         "the file matches its manifest, but without a private key it was neither decrypted nor restored",
-        giveKey,
+        keyAdvice,
       );
     }
     const { bavail, bsize } = statfsSync(backups.folder);
@@ -152,12 +158,12 @@ async function download(
   } catch (error) {
     return failed(
       reasonOf(error),
-      error instanceof WrongIdentity ? giveKey : `check the destination; ${takeAnother(backups)}`,
+      error instanceof WrongIdentity ? keyAdvice : `check the destination; ${newBackupAdvice(backups)}`,
     );
   }
 }
 
-/** First come the checks with which `restore` accepts a file. */
+/** Checks the snapshot as `restore` would, and then restores it in isolation. */
 async function testSnapshot(
   drill: DrillRun,
   backups: Backups,
@@ -175,5 +181,5 @@ async function testSnapshot(
       bytes: manifest.bytes,
       sha256: manifest.sha256,
     })
-    : failed(`\`quorate restore\` would refuse it: ${flaw}`, takeAnother(backups));
+    : failed(`\`quorate restore\` would refuse it: ${flaw}`, newBackupAdvice(backups));
 }

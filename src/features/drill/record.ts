@@ -50,7 +50,7 @@ export const writeDrillRecord = (dir: string, service: string, record: DrillReco
 
 /** A drill that has failed or was interrupted is repeated after this time, or after its interval if that is shorter. */
 const RETRY_MS = 6 * 3_600_000;
-/** A drill may be late by a quarter of its interval, and by this much in any case. */
+/** A drill is overdue when it is late by a quarter of its interval, or by this time if that is longer. */
 const GRACE_MS = 3_600_000;
 
 export function isDrillDue({ last, triedMs }: DrillRecord, everyMs: number, nowMs: number): boolean {
@@ -76,18 +76,15 @@ export function drillProblems(
   const { last, dueMs = nowMs } = readDrillRecord(dir, service);
   const command = `\`quorate drill ${service}\``;
   const lateMs = nowMs - (last === undefined ? dueMs : Date.parse(last.endedAt) + everyMs);
-  return [
-    ...(last?.checks ?? []).filter(({ result }) => result === "failed").map((check) => ({
-      evidence: `the drill of ${last?.endedAt} failed: ${
-        `${check.part} ${check.subject}`.trim()
-      }: ${check.evidence}`,
+  const graceMs = last === undefined ? GRACE_MS : Math.max(everyMs / 4, GRACE_MS);
+  const failures = (last?.checks ?? []).filter(({ result }) => result === "failed").map((check) => {
+    const name = `${check.part} ${check.subject}`.trim();
+    return {
+      evidence: `the drill of ${last?.endedAt} failed: ${name}: ${check.evidence}`,
       unblock: `${check.unblock ?? "correct that"}; then run ${command}`,
-    })),
-    ...lateMs <= Math.max(last === undefined ? 0 : everyMs / 4, GRACE_MS) ? [] : [{
-      evidence: `the drill is overdue; ${
-        last ? `the last one was at ${last.endedAt}` : "there was none yet"
-      }`,
-      unblock: `${command} runs it now`,
-    }],
-  ];
+    };
+  });
+  if (lateMs <= graceMs) return failures;
+  const history = last ? `the last one was at ${last.endedAt}` : "there was none yet";
+  return [...failures, { evidence: `the drill is overdue; ${history}`, unblock: `${command} runs it now` }];
 }

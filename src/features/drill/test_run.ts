@@ -46,7 +46,7 @@ export async function timed(
   return { part, subject, ...finding, ms: Math.round(clock.now() - began) };
 }
 
-/** What an operator's command prints may contain a token, and a report is passed on to others. */
+/** Removes a command's output from an error. The output may contain a token, and drill reports are shared. */
 export const withoutOutput = (error: string): string =>
   error.replace(/( exited with code \d+| did not end within \S+ s| could not be started): .*/s, "$1");
 
@@ -61,12 +61,12 @@ export async function whenFree<T>(
   }
 }
 
-/** `events`: those of the steps. */
+/** How the steps ended. On success, it includes their events. */
 type StepsEnd = Stopped | { readonly kind: "done"; readonly events: readonly Happening[] };
 
 /**
- * Runs steps under the lock of their node, and releases `locks`. `stillApplies` judges the facts from under the lock. Throws
- * TypeError for a step with an effect.
+ * Runs steps under the lock of their node, and releases `locks`. `stillApplies` gets an observation that was made while
+ * the lock was held. Throws TypeError for a step with an effect.
  */
 export async function runHarmless(
   drill: DrillRun,

@@ -18,7 +18,7 @@ interface RebootRequest {
   readonly hosts: readonly MaintainedHost[];
   /** The operator has named the hosts, so none of them may be skipped. */
   readonly areNamed: boolean;
-  /** Only the hosts on which an update asks for it. */
+  /** Reboot only the hosts on which an update requires it. */
   readonly ifNeeded: boolean;
   /** For a dry run: shows the plan for the first host, and returns the exit code. */
   readonly show?: ((host: MaintainedHost, request: Maintain) => Promise<number>) | undefined;
@@ -27,7 +27,7 @@ interface RebootRequest {
   readonly nowMs: number;
 }
 
-/** An older interrupted reboot is not continued: the same command then means a new one. */
+/** An interrupted reboot is continued for this long. After that, the same command starts a new one. */
 export const CONTINUE_MS = 86_400_000;
 const MARK_MARGIN_MS = 600_000;
 
@@ -38,14 +38,18 @@ export async function rebootHosts(
   request: RebootRequest,
 ): Promise<number> {
   const earlier = await file.read();
-  const begun = await continuation(requester, earlier, request) ??
+  const initial = await continuation(requester, earlier, request) ??
     await begin(requester, earlier?.token ?? request.token, request);
-  if (typeof begun === "number") return begun;
-  for (let progress: RebootProgress = begun;;) {
+  if (typeof initial === "number") return initial;
+  for (let progress: RebootProgress = initial;;) {
     const { pending, current, token } = progress;
-    const left = await inOrder(requester, request.hosts.filter(({ node }) => node.name in pending), current);
-    const [host] = left;
-    const names = left.map(({ node }) => node.name).join(", ");
+    const remaining = await inOrder(
+      requester,
+      request.hosts.filter(({ node }) => node.name in pending),
+      current,
+    );
+    const [host] = remaining;
+    const names = remaining.map(({ node }) => node.name).join(", ");
     if (host === undefined) break;
     const { name } = host.node;
     const { [name]: before = "", ...rest } = pending;
@@ -66,7 +70,8 @@ export async function rebootHosts(
       );
       return code;
     }
-    await file.write(progress = { ...progress, pending: rest, current: undefined });
+    progress = { ...progress, pending: rest, current: undefined };
+    await file.write(progress);
   }
   if (request.show === undefined) await file.write(undefined);
   return 0;
@@ -75,14 +80,17 @@ export async function rebootHosts(
 export const keyOf = ({ hosts, ifNeeded }: Pick<RebootRequest, "hosts" | "ifNeeded">): string =>
   JSON.stringify([hosts.map(({ node }) => `${node.name}=${node.host}`).sort(), ifNeeded]);
 
-/** A dead spare, or a dead host that a spare has replaced, does not keep the others from their updates. */
+/** Whether to skip an unreachable host. One without a member, such as a dead spare, must not block the others. */
 async function isSkipped(host: MaintainedHost, why: string, { areNamed }: RebootRequest): Promise<boolean> {
   if (areNamed || !await host.isUnused()) return false;
   host.requester.warn(`${host.node.name} is skipped, because it has no member and cannot be asked: ${why}`);
   return true;
 }
 
-/** The progress of the same request, or the exit code while another one keeps a host in maintenance. */
+/**
+ * Returns the earlier progress if it belongs to the same request, an exit code if another request still has a host in
+ * maintenance, and undefined if a new reboot can begin.
+ */
 async function continuation(
   requester: Requester,
   earlier: RebootProgress | undefined,
@@ -90,9 +98,9 @@ async function continuation(
 ): Promise<RebootProgress | number | undefined> {
   if (earlier === undefined || Math.abs(request.nowMs - earlier.startedMs) >= CONTINUE_MS) return undefined;
   const since = new Date(earlier.startedMs).toISOString();
-  const left = Object.keys(earlier.pending).join(", ");
+  const remaining = Object.keys(earlier.pending).join(", ");
   if (earlier.request === keyOf(request)) {
-    requester.note(`continuing the rolling reboot that began at ${since}; remaining: ${left || "none"}`);
+    requester.note(`continuing the rolling reboot that began at ${since}; remaining: ${remaining || "none"}`);
     return earlier;
   }
   if (earlier.current === undefined) return undefined;
@@ -100,13 +108,13 @@ async function continuation(
   const facts = checks.flatMap(({ seen }) => Object.values(seen.nodes));
   if (facts.every(({ hold }) => hold?.token !== earlier.token)) return undefined;
   requester.warn(
-    `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${left}. To finish that reboot, run its original command again. ` +
+    `the rolling reboot that began at ${since} stopped at ${earlier.current}; not finished: ${remaining}. To finish that reboot, run its original command again. ` +
       `To abandon it, run \`quorate maintain ${earlier.current} --done\``,
   );
   return exitCodeOf.refused;
 }
 
-/** What a host says about its reboot. */
+/** The boot id of a host, and whether it needs a reboot. */
 interface Answer {
   readonly boot: string;
   readonly needs: Tri;
@@ -136,7 +144,10 @@ export const unknownRebootText = (names: readonly string[]): string =>
   }: there is no kernel in /boot, and no needs-restarting. ` +
   "Let your update job create /run/reboot-required";
 
-/** `token` is that of earlier requests, so that a host which one of them has left in maintenance can be finished. */
+/**
+ * Queries the hosts, and returns the initial progress or an exit code. `token` is reused from earlier requests, so that
+ * this one can finish a host which they left in maintenance.
+ */
 async function begin(
   requester: Requester,
   token: string,
@@ -164,8 +175,8 @@ async function begin(
     const kind = answer.unprotected;
     if (kind !== undefined) unprotected.set(kind, [...unprotected.get(kind) ?? [], name]);
   }
-  const { length } = Object.keys(pending);
-  if (unprotected.size > 0 && length > 1) {
+  const { length: pendingCount } = Object.keys(pending);
+  if (unprotected.size > 0 && pendingCount > 1) {
     for (const [kind, names] of unprotected) {
       requester.warn(
         `nothing was rebooted: there are ${kind.name} on ${names.join(", ")}, ` +
@@ -175,11 +186,11 @@ async function begin(
     return exitCodeOf.refused;
   }
   if (unsure.length > 0) requester.warn(unknownRebootText(unsure));
-  else if (length === 0) requester.note("no host needs a reboot");
+  else if (pendingCount === 0) requester.note("no host needs a reboot");
   return { token, request: keyOf(request), startedMs: nowMs, pending };
 }
 
-/** The host that was begun comes first, and hosts that lead more services come later. */
+/** Sorts the hosts: `current` first, and the others by the number of services that they lead. */
 export async function inOrder(
   requester: Requester,
   hosts: readonly MaintainedHost[],
@@ -222,15 +233,15 @@ export async function rebootOne(
   },
 ): Promise<number> {
   const { requester, node: { name } } = host;
-  const notBack = (): number => {
+  const codeWhileDown = (): number => {
     if (requester.stop.aborted || !waits) return exitCodeOf.unfinished;
     requester.warn(`${name} has not come back within policy.joinTimeout; check its console`);
     return exitCodeOf.failed;
   };
   const waitMs = waits ? host.patienceMs : 0;
-  const now = await host.untilBack(undefined, waitMs);
-  if (now === undefined) return notBack();
-  if (now === before) {
+  const currentBoot = await host.untilBack(undefined, waitMs);
+  if (currentBoot === undefined) return codeWhileDown();
+  if (currentBoot === before) {
     const maintenance = maintenanceFor(host, before, { token, by });
     const code = await host.maintain({ ...maintenance, ...unattended && { unattended } });
     if (code !== 0) return code;
@@ -244,7 +255,7 @@ export async function rebootOne(
       await host.resume(token, 0);
       return exitCodeOf.failed;
     }
-    if (await host.untilBack(before, waitMs) === undefined) return notBack();
+    if (await host.untilBack(before, waitMs) === undefined) return codeWhileDown();
   }
   if (!waits) return await host.resume(token, 0) === 0 ? 0 : exitCodeOf.unfinished;
   const code = await host.resume(token);

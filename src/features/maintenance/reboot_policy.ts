@@ -17,8 +17,8 @@ import type { HostPass } from "../job.ts";
 /** Returns the exit code. */
 export async function rebootByPolicy(pass: HostPass): Promise<number> {
   const { dir, clock, stop } = pass;
-  await using local = await progressLock(dir);
-  if (local === undefined || stop.aborted) return 0;
+  await using lock = await progressLock(dir);
+  if (lock === undefined || stop.aborted) return 0;
   let failure: RebootFailure | undefined;
   const asOperator = pass.requester(
     (event) => failure ??= failureIn(event),
@@ -32,7 +32,7 @@ export async function rebootByPolicy(pass: HostPass): Promise<number> {
         request.do === "maintain" || request.do === "resume" ? { ...request, unattended: true } : request,
       ),
   };
-  const hosts = hostsOf(requester, requester.runs().flatMap(listed)).filter((host) =>
+  const hosts = hostsOf(requester, requester.runs().flatMap(membersAndSpares)).filter((host) =>
     policiesOn(host).every(({ reboot }) => reboot)
   );
   return await rebootUnattended(requester, progressFile(dir, BY_POLICY), {
@@ -41,7 +41,9 @@ export async function rebootByPolicy(pass: HostPass): Promise<number> {
     token: crypto.getRandomValues(new Uint8Array(8)).toHex(),
     nowMs: clock.wall(),
     isAllowed: (host) =>
-      policiesOn(host).every((p) => !p.paused && !p.readOnly && inTimeWindow(p.reboot?.window, clock.wall())),
+      policiesOn(host).every((policy) =>
+        !policy.paused && !policy.readOnly && inTimeWindow(policy.reboot?.window, clock.wall())
+      ),
     isCalm: async () => (await Promise.all(requester.runs().map(isSteady))).every(Boolean),
     takeFailure() {
       const taken = failure;
@@ -59,12 +61,14 @@ function failureIn(event: Event): RebootFailure | undefined {
   return { evidence: output?.split("\n").at(-1) ?? what, unblock: `fix that error on ${on}` };
 }
 
-const listed = ({ target }: ServiceRun): readonly HostNode[] => [...target.desired, ...target.spares ?? []];
+const membersAndSpares = (
+  { target }: ServiceRun,
+): readonly HostNode[] => [...target.desired, ...target.spares ?? []];
 
 const policiesOn = (host: MaintainedHost): readonly ServiceRun["target"]["policy"][] =>
-  host.services().filter(({ run, node }) => listed(run).some((n) => n.name === node)).map(({ run }) =>
-    run.target.policy
-  );
+  host.services().filter(({ run, node }) => membersAndSpares(run).some((n) => n.name === node)).map((
+    { run },
+  ) => run.target.policy);
 
 async function isSteady(run: ServiceRun): Promise<boolean> {
   const { verdict, seen } = await checkReadOnly({ ...run, service: { ...run.service, tasks: [] } });

@@ -10,9 +10,9 @@ import { statePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
 
 const schema = v.object({
-  /** Of the maintenance marks that this reboot sets. */
+  /** The token of the maintenance marks that this reboot sets. */
   token: v.pipe(v.string(), v.regex(/^[0-9a-f]+$/)),
-  /** What was asked for. Another request starts from the beginning. */
+  /** Identifies the request. A different request starts from the beginning. */
   request: v.string(),
   startedMs: v.number(),
   /** The hosts that are not finished, with their boot ids at the start. */
@@ -42,7 +42,7 @@ export type RebootProgress = v.InferOutput<typeof schema>;
 
 export interface ProgressFile {
   read(): Promise<RebootProgress | undefined>;
-  /** Undefined deletes it. */
+  /** Stores the progress, or deletes the file if `progress` is undefined. */
   write(progress: RebootProgress | undefined): Promise<void>;
 }
 
@@ -70,11 +70,11 @@ export function progressFile(dir: string, name: "reboot" | typeof BY_POLICY = "r
   };
 }
 
-/** One process at a time works on the lists; undefined while another does. */
+/** Locks the progress files. Undefined if another process holds the lock. */
 export const progressLock = (dir: string): Promise<AsyncDisposable | undefined> =>
   takeLock(statePaths(dir).rebootLock);
 
-/** The reboots that `policy.reboot` could not carry out, as far as they are this service's. `dir` is the state directory. */
+/** This service's reboots that `policy.reboot` could not carry out. `dir` is the state directory. */
 export const delayedReboots = (
   dir: string,
   service: string,
@@ -83,6 +83,6 @@ export const delayedReboots = (
     problem?.service === service ? [{ node, ...problem }] : []
   );
 
-/** The next call of the policy reports a file that cannot be read. */
+/** Ignores an unreadable file, because the next run of `policy.reboot` reports it. */
 const progressAt = (dir: string): RebootProgress | undefined =>
   storedRecord(statePaths(dir).rebootByPolicy, schema).read().value;

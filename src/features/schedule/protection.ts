@@ -16,7 +16,7 @@ import { servicePaths } from "../../state/paths.ts";
 
 const SH_MS = 10_000;
 
-/** The management node. It runs each line only once, so use it for one pass or one command. */
+/** Runs commands on the management node. Each result is cached, so create a new instance for each pass or command. */
 export function localMachine(here: Outside["here"]): ManagementNode {
   const answers = new Map<string, Promise<string>>();
   const run = async (line: string): Promise<string> => {
@@ -44,25 +44,25 @@ export interface Installed {
 }
 
 /** The scheduler that applies this config, or the folder that it is in. `config` is absolute. */
-export function installedFor(config: string, on: ManagementNode): Installed | undefined {
+export function installedFor(config: string, machine: ManagementNode): Installed | undefined {
   let found: ReturnType<typeof find>;
   try {
-    found = find(on, []);
+    found = find(machine, []);
   } catch (error) {
     if (error instanceof Deno.errors.PermissionDenied) return undefined;
     throw error;
   }
   const kind = kindOf(found);
   const [file] = found.flatMap(({ ours, text, path }) => {
-    const asked = ours && text !== undefined ? askedIn(text) : undefined;
-    return asked === undefined ? [] : [{ asked, path: `${on.root}${path}` }];
+    const settings = ours && text !== undefined ? askedIn(text) : undefined;
+    return settings === undefined ? [] : [{ asked: settings, path: `${machine.root}${path}` }];
   });
   const applies = file !== undefined &&
     [resolve(config), dirname(config)].includes(resolve(file.asked.config));
   return kind !== undefined && applies ? { kind, ...file } : undefined;
 }
 
-/** How each kind is started, and where its log is. */
+/** The display name, the unit and the `journalctl` arguments of each kind of scheduler. */
 const KINDS: Readonly<
   Record<SchedulerKind, { readonly name: string; readonly unit: string; readonly log: string }>
 > = {
@@ -80,7 +80,7 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   const installed = installedFor(resolve(run.configPath), machine);
   const dir = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
   const nowMs = run.outside.clock.wall();
-  // Each run writes to the lock of its service, so no run pays for a record of its own.
+  // Each run writes to its service's lock file, so that file's modification time is the time of the last check.
   const checkedMs = writtenMs(servicePaths(dir, service).lock);
   const age = checkedMs === undefined ? "no check yet" : `last check ${spanText(nowMs - checkedMs)} ago`;
   const deadlineMs = Math.max(
@@ -95,7 +95,7 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
       unblock,
       preconditions: [{ kind: "managerAccess", to: "timer" }],
     }]);
-  const unlessSilent = async (
+  const workingUnlessOverdue = async (
     text: string,
     everyMs: number,
     sinceMs: number,
@@ -109,12 +109,14 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
       : working(`${text}, ${age}`);
 
   const watch = runningWatch(dir, service);
-  if (watch !== undefined) return await unlessSilent("watch running", watch.intervalMs, watch.sinceMs);
+  if (watch !== undefined) {
+    return await workingUnlessOverdue("watch running", watch.intervalMs, watch.sinceMs);
+  }
   if (installed === undefined) return notConfigured("none for this config (`quorate schedule install`)");
-  const { kind, asked, path } = installed;
+  const { kind, asked: settings, path } = installed;
   const { name, unit, log } = KINDS[kind];
   if (kind === "systemd" && await isScheduledRun(machine)) return working(`${name} has started this run`);
-  if ((await runsOf(machine, kind, asked, new Date(nowMs))).stopped) {
+  if ((await runsOf(machine, kind, settings, new Date(nowMs))).stopped) {
     return stopped(
       `${name} is not running${await lastLogged(machine, log)}`,
       `run \`systemctl start ${unit}\``,
@@ -123,15 +125,15 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   // The executable's own permissions do not cover /proc.
   const uptimeMs = 1000 * (Number.parseFloat(await machine.sh("cat /proc/uptime")) || Infinity);
   const sinceMs = Math.max(writtenMs(path) ?? 0, nowMs - uptimeMs);
-  return await unlessSilent(
+  return await workingUnlessOverdue(
     `${kind === "systemd" ? "timer" : kind} running`,
-    asked.everyMs,
+    settings.everyMs,
     sinceMs,
     log,
   );
 }
 
-/** Spares each run of the timer the calls of `systemctl`. */
+/** Whether the timer has started this process. If so, no call of `systemctl` is needed to know that it works. */
 const isScheduledRun = async (machine: ManagementNode): Promise<boolean> =>
   /\/quorate\.service$/m.test(await machine.sh("cat /proc/self/cgroup"));
 

@@ -59,49 +59,50 @@ export interface ScheduleSettings {
   readonly config: string;
   readonly state: string;
   readonly everyMs: number;
-  /** As in `Schedule`: the value at the installation, not that of the current user. */
+  /** The value of `QUORATE_CACHE` at the time of the installation. */
   readonly cache?: string;
   readonly listen?: string;
 }
 
-const MADE = "Made by `quorate schedule install`, taken away by `quorate schedule remove`.";
+const GENERATED_MARKER = "Made by `quorate schedule install`, taken away by `quorate schedule remove`.";
 
 /** The first lines of every generated file. A file without them is not Quorate's. */
 export const heading = ({ config, state, everyMs, cache, listen }: ScheduleSettings, hint: string): string =>
-  `# ${MADE} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache, listen })}\n`;
+  `# ${GENERATED_MARKER} ${hint}\n# ${JSON.stringify({ config, state, everyMs, cache, listen })}\n`;
 
-export const isOurs = (text: string): boolean => text.startsWith(`# ${MADE}`);
+export const isOurs = (text: string): boolean => text.startsWith(`# ${GENERATED_MARKER}`);
 
 /** The settings that a generated file records; undefined if they cannot be parsed. */
 export function askedIn(text: string): ScheduleSettings | undefined {
   const line = text.split("\n", 2)[1] ?? "";
   try {
     const { config, state, everyMs, cache, listen } = JSON.parse(line.slice(2));
-    return typeof config === "string" && typeof state === "string" && typeof everyMs === "number"
-      ? {
-        config,
-        state,
-        everyMs,
-        ...(typeof cache === "string" ? { cache } : {}),
-        ...(typeof listen === "string" ? { listen } : {}),
-      }
-      : undefined;
+    if (typeof config !== "string" || typeof state !== "string" || typeof everyMs !== "number") {
+      return undefined;
+    }
+    return {
+      config,
+      state,
+      everyMs,
+      ...(typeof cache === "string" ? { cache } : {}),
+      ...(typeof listen === "string" ? { listen } : {}),
+    };
   } catch {
     return undefined;
   }
 }
 
-// deno-lint-ignore no-control-regex -- these are what must not get in
+// deno-lint-ignore no-control-regex -- the pattern has to match control characters
 const UNWRITABLE = /[\x00-\x1f\x7f\\"]/;
 
 /** Why no file can be written for this schedule; undefined if one can. */
 export function flawOf(schedule: Schedule, kind: SchedulerKind): string | undefined {
   const { program, config, state, writes, cache } = schedule;
-  const named = [...program, config, state, ...writes, ...cache === undefined ? [] : [cache]];
-  const odd = named.find((one) => UNWRITABLE.test(one));
-  if (odd !== undefined) {
+  const paths = [...program, config, state, ...writes, ...cache === undefined ? [] : [cache]];
+  const unwritablePath = paths.find((path) => UNWRITABLE.test(path));
+  if (unwritablePath !== undefined) {
     return `${
-      JSON.stringify(odd)
+      JSON.stringify(unwritablePath)
     } contains a quotation mark, a backslash or a control character. Such a path cannot be written into a unit or a ` +
       "crontab: give it another path";
   }
@@ -111,9 +112,9 @@ export function flawOf(schedule: Schedule, kind: SchedulerKind): string | undefi
     }, because the path contains an apostrophe: move the executable, for example to /usr/local/bin`;
   }
   // A unit with PrivateTmp= has its own /tmp, which other processes cannot see, and which is deleted after each run.
-  const hidden = named.find((one) => /^\/(?:var\/)?tmp(?:\/|$)/.test(one));
-  return kind !== "cron" && hidden !== undefined
-    ? `${hidden} is in a temporary folder. A timer must not depend on such a path: move it, for ` +
+  const temporaryPath = paths.find((path) => /^\/(?:var\/)?tmp(?:\/|$)/.test(path));
+  return kind !== "cron" && temporaryPath !== undefined
+    ? `${temporaryPath} is in a temporary folder. A timer must not depend on such a path: move it, for ` +
       "example to /etc/quorate or /usr/local/bin"
     : undefined;
 }

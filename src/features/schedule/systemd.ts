@@ -11,20 +11,20 @@ export const TIMER = "quorate.timer";
 export const WATCH = "quorate-watch.service";
 const FOLDER = "/etc/systemd/system";
 
-/** Both units. */
+/** The service that runs `quorate apply`, and its timer. */
 export const units = (schedule: Schedule): readonly DesiredFile[] => [
-  { path: `${FOLDER}/${SERVICE}`, text: service(schedule, SERVICE, oneRun(schedule)), mode: 0o644 },
+  { path: `${FOLDER}/${SERVICE}`, text: service(schedule, SERVICE, oneshotSettings(schedule)), mode: 0o644 },
   { path: `${FOLDER}/${TIMER}`, text: timer(schedule), mode: 0o644 },
 ];
 
-/** The service that runs `quorate watch`, in place of both. */
+/** The service that runs `quorate watch`. It replaces both of those units. */
 export const watchUnit = (schedule: Schedule): DesiredFile => ({
   path: `${FOLDER}/${WATCH}`,
-  text: `${service(schedule, WATCH, watching(schedule))}\n[Install]\nWantedBy=multi-user.target\n`,
+  text: `${service(schedule, WATCH, watchSettings(schedule))}\n[Install]\nWantedBy=multi-user.target\n`,
   mode: 0o644,
 });
 
-const oneRun = (schedule: Schedule): string =>
+const oneshotSettings = (schedule: Schedule): string =>
   `Type=oneshot
 User=root
 ExecStart=${unitCommand(words(schedule))}
@@ -42,7 +42,7 @@ const watchWords = (schedule: Schedule): readonly string[] => [
   ...schedule.listen === undefined ? [] : ["--listen", schedule.listen],
 ];
 
-const watching = (schedule: Schedule): string =>
+const watchSettings = (schedule: Schedule): string =>
   `Type=simple
 User=root
 ExecStart=${unitCommand(watchWords(schedule))}
@@ -60,15 +60,22 @@ NotifyAccess=all
  * and the executable's cache, and the scripts that a playbook runs on the management node. `MemoryDenyWriteExecute` would
  * break the runtime's JIT compiler.
  */
-function service(schedule: Schedule, name: string, kind: string): string {
+function service(schedule: Schedule, name: string, startSettings: string): string {
   const { cache, unpacks, state, writes } = schedule;
-  const [, under] = /^\/var\/lib\/([A-Za-z0-9_][A-Za-z0-9_.-]*)$/.exec(state) ?? [];
-  const written = [
-    ...(under === undefined ? [unitWord(state)] : []),
+  const [, nameInVarLib] = /^\/var\/lib\/([A-Za-z0-9_][A-Za-z0-9_.-]*)$/.exec(state) ?? [];
+  const writablePaths = [
+    ...(nameInVarLib === undefined ? [unitWord(state)] : []),
     // A folder that was deleted since must not keep the service from starting.
     ...writes.map((folder) => unitWord(`-${folder}`)),
     ...(cache === undefined ? [] : [unitWord(`-${cache}`)]),
   ];
+  const stateLines = nameInVarLib === undefined
+    ? ""
+    : `StateDirectory=${nameInVarLib}\nStateDirectoryMode=0700\n`;
+  const defaultCache = unpacks ? "CacheDirectory=quorate\n" : "";
+  const cacheLine = cache === undefined
+    ? defaultCache
+    : `Environment=${unitWord(`QUORATE_CACHE=${cache}`)}\n`;
   return `${heading(schedule, `Changes of your own: systemctl edit ${name}`)}
 [Unit]
 Description=Quorate: keep the members of quorum services
@@ -79,13 +86,11 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-${kind}TimeoutStopSec=${GRACE_S}
+${startSettings}TimeoutStopSec=${GRACE_S}
 KillMode=mixed
 UMask=0077
-${under === undefined ? "" : `StateDirectory=${under}\nStateDirectoryMode=0700\n`}${
-    unpacks && cache === undefined ? "CacheDirectory=quorate\n" : ""
-  }${cache === undefined ? "" : `Environment=${unitWord(`QUORATE_CACHE=${cache}`)}\n`}ProtectSystem=strict
-${written.map((one) => `ReadWritePaths=${one}\n`).join("")}ProtectHome=read-only
+${stateLines}${cacheLine}ProtectSystem=strict
+${writablePaths.map((path) => `ReadWritePaths=${path}\n`).join("")}ProtectHome=read-only
 PrivateTmp=yes
 PrivateDevices=yes
 ProtectHostname=yes

@@ -1,5 +1,5 @@
 /**
- * What the checks of `quorate check` are given, and what they return.
+ * The input and the results of the checks of `quorate check`.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export interface Variant extends Sample {
 }
 
 export interface ServiceUnderCheck {
-  /** Unguarded: its functions throw what the author's file throws. */
+  /** Exceptions from the author's file are not caught: the functions of this service pass them on. */
   readonly service: Service;
   readonly target: Target;
   readonly variants: readonly Variant[];
@@ -27,7 +27,10 @@ export interface ServiceUnderCheck {
 /** A problem whose position is not known yet. */
 export interface AuthoringFinding
   extends Pick<ConfigProblem, "severity" | "message" | "hint" | "didYouMean"> {
-  /** Texts to search for in the author's files, the most exact first. Of several lines, the last is marked. */
+  /**
+   * Texts to search for in the author's files, the most specific first. If a text has several lines, the last is
+   * marked.
+   */
   readonly near?: readonly string[];
   /** An exception, which has the position in its stack. Its text follows the message. */
   readonly thrown?: unknown;

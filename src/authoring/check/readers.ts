@@ -1,6 +1,6 @@
 /**
- * Gives failed answers to the readers of a plugin. A reader that throws blocks every change, just when a member needs a repair. One
- * that takes a failure for a fact can cost a member its data.
+ * Tests the readers of a plugin with failed answers. A reader that throws blocks every change, just when a member needs
+ * a repair. A reader that mistakes a failure for a fact can cost a member its data.
  *
  * @module
  */
@@ -82,7 +82,7 @@ function readersOf({ service, target, plugin }: ServiceUnderCheck, node: HostNod
   ];
 }
 
-/** A custom plugin may be loaded without a compiler. */
+/** Also checks for missing fields, because a custom plugin may never have been type-checked. */
 function flawOfReading(reading: Partial<NodeReading> | undefined, failure: Failure): string | undefined {
   if (reading?.disk === undefined) return "returns no `disk`";
   if (!Array.isArray(reading.notices)) return "returns no `notices`";
@@ -102,7 +102,8 @@ export function readerFindings(
     const script = scripts.find(({ name }) => name === one.script);
     return script === undefined ? [] : firstFinding(one, parse(script.text)) ?? [];
   });
-  // The default takes no arguments. A plugin's own function may ask nothing about the URLs of sample members.
+  // The default `askPeers` has no parameters. An empty script alone does not identify it, because a plugin's own
+  // function may ask nothing about the sample members.
   if (subject.service.askPeers.length > 0 || scripts.some(({ name }) => name === "askPeers")) return findings;
   return [...findings, {
     severity: "warning",

@@ -25,12 +25,12 @@ export interface Template {
 }
 
 let templates: Map<TemplateStringsArray, Template> | undefined;
-const madeAt = new WeakMap<object, Error>();
+const callSites = new WeakMap<object, Error>();
 const extensions: Extension[] = [];
 
 /** Where a step was created: an error with the stack of that call. */
 export const placeOfStep = (step: object): Error | undefined =>
-  madeAt.get(step) ?? madeAt.get(actionOf(step));
+  callSites.get(step) ?? callSites.get(actionOf(step));
 
 /** A copy of a step, such as one that a hook has renamed, still has its action. */
 const actionOf = (step: object): object =>
@@ -38,7 +38,7 @@ const actionOf = (step: object): object =>
 /** Every call of `extend` so far in an author's file. */
 export const extended = (): readonly Extension[] => extensions;
 
-/** The files are about to be loaded again. */
+/** Clears the recorded calls before the files are loaded again. */
 export function forgetCalls(): void {
   extensions.length = 0;
   templates?.clear();
@@ -51,7 +51,7 @@ export function recordTemplates(): void {
 
 export const recordedTemplates = (): readonly Template[] => [...templates?.values() ?? []];
 
-/** Numbers and inner commands are inserted as they are. */
+/** Whether `sh` quotes this value. Numbers and nested commands are inserted unquoted. */
 function getsQuotes(value: Arg | null): boolean {
   if (typeof value !== "object" || value === null) return typeof value === "string";
   if (Array.isArray(value)) return value.some(getsQuotes);
@@ -76,17 +76,17 @@ export function located(module: object): object {
       return sh(parts, ...values);
     },
     step: (...args: readonly unknown[]) => {
-      const made = step(...args);
-      if (typeof made !== "object" || made === null) return made;
-      const here = new Error("made here");
-      madeAt.set(made, here).set(actionOf(made), here);
-      return made;
+      const result = step(...args);
+      if (typeof result !== "object" || result === null) return result;
+      const callSite = new Error("made here");
+      callSites.set(result, callSite).set(actionOf(result), callSite);
+      return result;
     },
     extend: (...args: readonly unknown[]) => {
       const [base, amend] = args;
-      const made = extend(...args);
+      const result = extend(...args);
       extensions.push({ base, ids: idsOf(amend), places: placesOf(amend), at: new Error("extended here") });
-      return made;
+      return result;
     },
   };
 }

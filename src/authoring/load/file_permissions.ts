@@ -17,13 +17,13 @@ type Owned = Pick<Deno.FileInfo, "uid" | "mode">;
 
 const WRITABLE = 0o022;
 const STICKY = 0o1000;
-/** The limit of Linux. */
-const MOST_LINKS = 40;
+/** Linux follows at most this many symbolic links in one path. */
+const MAX_LINKS = 40;
 
 /** Why an open file is not trusted. `info` comes from its descriptor, so the file cannot be swapped after the check. */
 export function distrustOf(path: string, info: Owned, uid: number | null): Distrust | undefined {
-  const own = distrust(path, info, uid, false);
-  if (own !== undefined) return own;
+  const fileProblem = distrust(path, info, uid, false);
+  if (fileProblem !== undefined) return fileProblem;
   for (const folder of foldersTo(path)) {
     const found = distrust(folder, Deno.statSync(folder), uid, true);
     if (found !== undefined) return found;
@@ -48,26 +48,26 @@ export function distrust(
   }
   // In a sticky folder, such as /tmp, a user cannot rename or remove another user's files.
   if ((mode & WRITABLE) === 0 || (folder && (mode & STICKY) !== 0)) return undefined;
-  const who = (mode & 0o002) !== 0 ? "everybody" : "its group";
-  return { message: `${path} can be written by ${who}`, hint: `chmod go-w ${path}` };
+  const writers = (mode & 0o002) !== 0 ? "everybody" : "its group";
+  return { message: `${path} can be written by ${writers}`, hint: `chmod go-w ${path}` };
 }
 
 /** Every folder that resolving this path passes through. Links are followed, because each of them could be replaced. */
 function foldersTo(path: string): ReadonlySet<string> {
   const folders = new Set<string>();
   let names = resolve(path).split("/").filter((name) => name !== "");
-  let at = "/";
+  let current = "/";
   for (let links = 0; names.length > 0;) {
     const [name = "", ...rest] = names;
-    folders.add(at);
-    const next = join(at, name);
+    folders.add(current);
+    const next = join(current, name);
     if (!Deno.lstatSync(next).isSymlink) {
-      [at, names] = [next, rest];
+      [current, names] = [next, rest];
       continue;
     }
-    if (++links > MOST_LINKS) throw new Error(`Cannot read ${path}: too many links`);
+    if (++links > MAX_LINKS) throw new Error(`Cannot read ${path}: too many links`);
     const target = resolve(dirname(next), Deno.readLinkSync(next));
-    [at, names] = ["/", [...target.split("/").filter((one) => one !== ""), ...rest]];
+    [current, names] = ["/", [...target.split("/").filter((part) => part !== ""), ...rest]];
   }
   return folders;
 }

@@ -27,7 +27,7 @@ export function javaScriptOf(text: string, url: string): string {
     // The syntax cannot be erased, or is invalid. Only the other mode reports the position.
   }
   try {
-    return renamed(stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }), url);
+    return withSourceUrl(stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }), url);
   } catch (error) {
     throw notTypeScript(error instanceof Error ? error.message : String(error));
   }
@@ -35,18 +35,18 @@ export function javaScriptOf(text: string, url: string): string {
 
 const MAP = /^\/\/# sourceMappingURL=data:application\/json;base64,([A-Za-z0-9+/=]+)\s*$/m;
 
-/** The source map has a generated file name, which would appear in stack traces. */
-function renamed(js: string, url: string): string {
+/** Puts `url` into the source map. Its generated file name would otherwise appear in stack traces. */
+function withSourceUrl(js: string, url: string): string {
   const [line, packed] = MAP.exec(js) ?? [];
   if (line === undefined || packed === undefined) return js;
   const map: unknown = JSON.parse(new TextDecoder().decode(Uint8Array.fromBase64(packed)));
-  const own = new TextEncoder().encode(JSON.stringify({ ...Object(map), sources: [url] })).toBase64();
-  return js.replace(line, `//# sourceMappingURL=data:application/json;base64,${own}`);
+  const encodedMap = new TextEncoder().encode(JSON.stringify({ ...Object(map), sources: [url] })).toBase64();
+  return js.replace(line, `//# sourceMappingURL=data:application/json;base64,${encodedMap}`);
 }
 
-/** "SyntaxError: Expression expected\n  |\n2 | …\n    at file:///stripTypeScriptTypes.ts:2:5" */
-function notTypeScript(said: string): NotTypeScript {
-  const [, line = "0", column = "0"] = / at \S+?:(\d+):(\d+)\s*$/.exec(said) ?? [];
-  const [first = said] = said.replace(/^(?:SyntaxError: )+/, "").split(/\n| at file:/);
+/** Parses an error such as "SyntaxError: Expression expected … at file:///stripTypeScriptTypes.ts:2:5". */
+function notTypeScript(message: string): NotTypeScript {
+  const [, line = "0", column = "0"] = / at \S+?:(\d+):(\d+)\s*$/.exec(message) ?? [];
+  const [first = message] = message.replace(/^(?:SyntaxError: )+/, "").split(/\n| at file:/);
   return new NotTypeScript(first.replace(/^\[\w+\] /, ""), { line: Number(line), column: Number(column) });
 }

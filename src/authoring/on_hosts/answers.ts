@@ -12,7 +12,10 @@ import { hang, type Line } from "../../report/lines.ts";
 
 const ASK_MS = 60_000;
 
-/** The node check; then `askPeers` if the member lists its peers, or the survey if it has data and does not run. */
+/**
+ * Runs the node check, and formats its answers. Also runs `askPeers` if the member lists peers, and the survey if the
+ * member is stopped and has data.
+ */
 export async function answerLines(
   { service, outside: { fleet, clock } }: ServiceRun,
   node: HostNode,
@@ -36,34 +39,34 @@ export async function answerLines(
     ),
   );
   if (lastError !== undefined) lines.push(...hang("  last error: ", lastError, "red"));
-  const own = new Set(service.check(node).match(/(?<=\b(?:ask|tell) +['"]?)[\w.-]+/g));
-  const reading = service.read(notingUse(answers, own), node);
+  const pluginAskNames = new Set(service.check(node).match(/(?<=\b(?:ask|tell) +['"]?)[\w.-]+/g));
+  const reading = service.read(recordingReads(answers, pluginAskNames), node);
   lines.push(
     ...section(
-      Object.fromEntries(Object.entries(answers).filter(([name]) => own.has(name))),
+      Object.fromEntries(Object.entries(answers).filter(([name]) => pluginAskNames.has(name))),
       "read",
       reading,
     ),
   );
 
-  const add = async (text: string, reader: string, read: (asks: Asks) => unknown): Promise<void> => {
+  const askAndAppend = async (text: string, reader: string, read: (asks: Asks) => unknown): Promise<void> => {
     if (text === "") return;
     const asks = await askOn(fleet, service, node, text, ASK_MS);
     lines.push(...asks === undefined ? [[`  ${reader} got no answer`]] : section(asks, reader, read(asks)));
   };
   const peers = view?.members?.filter(({ id }) => id !== view.identity?.memberId) ?? [];
   if (peers.length > 0) {
-    await add(service.askPeers(peers, node), "readPeers", (asks) => service.readPeers(asks, peers));
+    await askAndAppend(service.askPeers(peers, node), "readPeers", (asks) => service.readPeers(asks, peers));
   }
   const { survey } = service;
   if (survey !== undefined && process === "no" && data.state === "present") {
-    await add(survey.ask(node, []), "survey.read", (asks) => survey.read(asks, []));
+    await askAndAppend(survey.ask(node, []), "survey.read", (asks) => survey.read(asks, []));
   }
   return { lines, reached };
 }
 
 /** Adds each answer that is read to `names`. A plugin may also ask within its shell functions, or read Quorate's own answers. */
-const notingUse = (asks: Asks, names: Set<string>): Asks =>
+const recordingReads = (asks: Asks, names: Set<string>): Asks =>
   new Proxy(asks, {
     get(target, name) {
       names.add(String(name));

@@ -29,7 +29,7 @@ export class HostFailure extends Error {
   }
 }
 
-/** Why a host cannot be used. `source` has found that. */
+/** Why a host cannot be used. `source` is the test that found the reasons. */
 export interface Unusable {
   readonly host: string;
   readonly source: "connection" | "reservation" | "search" | "plugin";
@@ -219,7 +219,10 @@ const withoutPluginCode = (
   cannotRestore: undefined,
 });
 
-/** Throws only when all have ended, so that no command is still running during the clean-up. */
+/**
+ * Runs `work` on all hosts in parallel. Throws only after all have finished, so that no command is still running during
+ * the clean-up.
+ */
 export async function onEach<T>(
   hosts: readonly TestHost[],
   work: (host: TestHost) => Promise<T>,

@@ -14,32 +14,35 @@ export async function typeProblems(path: string): Promise<readonly ConfigProblem
     env: { NO_COLOR: "1" },
   }).output();
   const decoder = new TextDecoder();
-  const said = `${decoder.decode(stdout)}${decoder.decode(stderr)}`;
-  const problems = await Promise.all([...said.matchAll(ERROR)].map(problemOf));
+  const output = `${decoder.decode(stdout)}${decoder.decode(stderr)}`;
+  const problems = await Promise.all([...output.matchAll(ERROR)].map(problemOf));
   if (success || problems.length > 0) return problems;
-  const message = `its types could not be checked: ${said.trim().replace(/^error: /, "")}`;
+  const message = `its types could not be checked: ${output.trim().replace(/^error: /, "")}`;
   return [{ severity: "error", path, line: 0, column: 0, message }];
 }
 
-/** "TS2345 [ERROR]: …", explanations, the line, its marks, "    at file:///…:LINE:COLUMN". */
+/**
+ * Matches one compiler error: "TS2345 [ERROR]: …", explanations, the source line, its underline, and "at
+ * file:///…:LINE:COLUMN".
+ */
 const ERROR = /^(TS\d+) \[ERROR\]: ([\s\S]*?)\n {4}at (file:\/\/\S+):(\d+):(\d+)$/gm;
 
 async function problemOf(
-  [, code, said = "", url = "", line, column]: RegExpExecArray,
+  [, code, output = "", url = "", line, column]: RegExpExecArray,
 ): Promise<ConfigProblem> {
   const path = fileURLToPath(url);
-  const lines = said.split("\n");
+  const lines = output.split("\n");
   // One character is marked by ^, more of them by ~.
-  const marks = /[~^]+/.exec(lines.at(-1) ?? "")?.[0].length ?? 0;
-  const [message = "", ...why] = marks === 0 ? lines : lines.slice(0, -2);
+  const underlineLength = /[~^]+/.exec(lines.at(-1) ?? "")?.[0].length ?? 0;
+  const [message = "", ...explanations] = underlineLength === 0 ? lines : lines.slice(0, -2);
   return {
     severity: "error",
     path,
     text: await Deno.readTextFile(path),
     line: Number(line),
     column: Number(column),
-    endColumn: Number(column) + marks,
+    endColumn: Number(column) + underlineLength,
     message: `${message} (${code})`,
-    hint: why.at(-1)?.trim(),
+    hint: explanations.at(-1)?.trim(),
   };
 }

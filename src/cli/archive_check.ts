@@ -10,7 +10,7 @@ import { checksumLine, type ProgramFile } from "../playbook/standard/install_sou
 import type { Line } from "../report/lines.ts";
 import type { Chosen } from "../config/config.ts";
 
-/** Of the plan of a service. */
+/** The part of a service's plan that this check needs. */
 interface Planned {
   readonly name: string;
   readonly changes: readonly Pick<PlannedChange, "steps">[];

@@ -13,17 +13,22 @@ import { type Cli, type GlobalFlags, say } from "./cli.ts";
 
 type Listener = NonNullable<Outside["onSlowHosts"]>;
 
-/** A member whose host has not answered is neither healthy nor dead. Without a quorum in sight, it may still hold one. */
+/**
+ * Summarizes the answers so far. The health of a member on a slow host is unknown, so a quorum that is not visible yet
+ * is not reported as lost.
+ */
 export function firstAnswer({ service, state, members }: Observation, slow: readonly string[]): Line {
   const answered = members.filter(({ node }) => node !== undefined && !slow.includes(node));
-  const having = (health: string): string =>
+  const nodesWith = (health: string): string =>
     answered.filter((m) => m.health === health).map((m) => `${m.node}${m.leader ? " (leader)" : ""}`).sort()
       .join(
         ", ",
       );
   const parts = [
     state === "held" ? stateText(state) : "no quorum seen so far",
-    ...["healthy", "unhealthy"].flatMap((health) => having(health) && `${health}: ${having(health)}` || []),
+    ...["healthy", "unhealthy"]
+      .filter((health) => nodesWith(health) !== "")
+      .map((health) => `${health}: ${nodesWith(health)}`),
     `still checking: ${slow.join(", ")}`,
   ];
   return [["bold", `${service}: `], parts.join("; ")];
@@ -39,7 +44,7 @@ export function firstAnswers(cli: Cli, flags: GlobalFlags & { readonly output?: 
   };
 }
 
-/** A search for members has no majority to compare a host with, so a fixed time makes it slow. */
+/** While searching for members, there is no majority to compare a host with. So a host is slow after this fixed time. */
 const SLOW_LOGIN_MS = 1_500;
 
 /** Reports each host whose first script is slow. */

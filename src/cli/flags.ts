@@ -8,8 +8,8 @@ import { A_DURATION, durationHint, LONGEST_MS, millis } from "../model/duration.
 import type { Cli, GlobalFlags } from "./cli.ts";
 
 /**
- * A path that is not empty. An empty one comes from a script with an unset variable. It would mean the current folder,
- * and so another config than the intended one.
+ * Rejects an empty path, which usually comes from an unset variable in a script. It would mean the current folder, and
+ * could select the wrong config.
  */
 function path(input: string): string {
   if (input === "") throw new RangeError("it must name a file or a folder");
@@ -83,7 +83,7 @@ export const oneService = {
   proposeCompletions: proposeServices,
 } as const;
 
-/** A flag is completed without reading the config. */
+/** Proposes service names for shell completion. Does not read the config if the word is a flag. */
 async function proposeServices(this: Cli, partial: string): Promise<readonly string[]> {
   return partial.startsWith("-") ? [] : (await this.names()).services;
 }
@@ -94,9 +94,11 @@ export const output = <const V extends string>(values: readonly V[]) =>
 export const withOutput = { ...globalAliases, o: "output" } as const;
 
 export function atLeastOne(input: string): number {
-  const n = Number(input);
-  if (!Number.isSafeInteger(n) || n < 1) throw new RangeError("it must be a whole number of at least 1");
-  return n;
+  const value = Number(input);
+  if (!Number.isSafeInteger(value) || value < 1) {
+    throw new RangeError("it must be a whole number of at least 1");
+  }
+  return value;
 }
 
 /** A flag or an argument that is any text. */
@@ -121,5 +123,5 @@ export const theService = {
 export type DocumentFlags = GlobalFlags & { readonly output: "text" | "json" | "yaml" };
 export const documentFlags = { output: output(["text", "json", "yaml"]) } as const;
 
-/** The arguments of a command that takes one. */
+/** The positional parameters of a command that takes a single argument. */
 export const oneArgument = <const P>(parameter: P) => ({ kind: "tuple", parameters: [parameter] }) as const;

@@ -16,20 +16,20 @@ import { metricsFolders, ownFolders } from "../features/schedule/writable_folder
 /** The timer that applies this config, or the folder that it is in. `path` is absolute. */
 export function timerOf(
   path: string,
-  on: ManagementNode = localMachine(here),
+  machine: ManagementNode = localMachine(here),
 ): Pick<Installed, "kind" | "asked"> | undefined {
-  const installed = installedFor(path, on);
+  const installed = installedFor(path, machine);
   return installed && { kind: installed.kind, asked: installed.asked };
 }
 
 /** Whether the timer's unit depends on something that differs between these configs: its writable folders, or its time limit. */
 export function changesTimer(before: Config | undefined, after: Config): boolean {
-  const needs = (config: Config): string =>
+  const timerInputs = (config: Config): string =>
     JSON.stringify([
       [...ownFolders([config]), ...metricsFolders([config])].sort(),
       Math.max(...config.services.map(({ policy }) => policy.deadlineMs)),
     ]);
-  return before === undefined || needs(before) !== needs(after);
+  return before === undefined || timerInputs(before) !== timerInputs(after);
 }
 
 /** Settings of the unit that say how its own command runs, and restrict nothing. */
@@ -42,13 +42,14 @@ const NO_LIMIT =
  */
 export async function underLimits(
   timeoutMs: number,
-  on: ManagementNode = localMachine(here),
+  machine: ManagementNode = localMachine(here),
 ): Promise<CommandWrapper | string> {
   try {
-    const unit = (await on.sh(`systemctl cat ${SERVICE} 2>/dev/null || systemctl cat ${WATCH}`)).replaceAll(
-      "\\\n",
-      " ",
-    );
+    const unit = (await machine.sh(`systemctl cat ${SERVICE} 2>/dev/null || systemctl cat ${WATCH}`))
+      .replaceAll(
+        "\\\n",
+        " ",
+      );
     const limits = unit.split(/^(?=\[)/m).filter((section) => section.startsWith("[Service]"))
       .flatMap((section) => section.split("\n").filter((line) => /^\w+=/.test(line) && !NO_LIMIT.test(line)));
     const launch: CommandWrapper = (words) => [
@@ -58,7 +59,7 @@ export async function underLimits(
       // systemd expands variables in arguments.
       ...words.map((word, i) => i === 0 ? word : word.split("$").join("$$")),
     ];
-    await on.sh(`${launch(["/bin/true"]).map(quote).join(" ")} </dev/null`);
+    await machine.sh(`${launch(["/bin/true"]).map(quote).join(" ")} </dev/null`);
     return launch;
   } catch (error) {
     return messageOf(error);

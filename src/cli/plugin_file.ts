@@ -11,18 +11,21 @@ import { type Cli, coloured, EXIT, Exit, type GlobalFlags } from "./cli.ts";
 
 /** A custom plugin, and how another file refers to it. */
 export interface PluginFile extends OwnPlugin {
-  /** Its path from the folder of that file. An absolute path stays as it is. */
+  /** The plugin's path relative to the referring file. An absolute path is unchanged. */
   readonly written: string;
   /** What `parseConfig` needs for a config with that path. */
   readonly named: LoadedFiles;
 }
 
-/** Undefined if `name` is no TypeScript file. `user` is the file that will name it. Throws an {@linkcode Exit} if it cannot be loaded. */
+/**
+ * Loads the plugin `name`, to which `referringFile` will refer. Undefined if `name` is not a TypeScript file. Throws an
+ * {@linkcode Exit} if it cannot be loaded.
+ */
 export async function loadPluginFile(
   cli: Cli,
   flags: GlobalFlags,
   name: string | undefined,
-  user: string,
+  referringFile: string,
 ): Promise<PluginFile | undefined> {
   if (!name?.endsWith(".ts")) return undefined;
   const { own } = await import("../authoring/extensions.ts");
@@ -31,7 +34,7 @@ export async function loadPluginFile(
     cli.err.write(`${renderProblem(loaded, "", { colour: coloured(cli, cli.err, flags) })}\n`);
     throw new Exit(EXIT.config, `cannot load the plugin ${name}`);
   }
-  const path = isAbsolute(name) ? name : relative(dirname(resolve(cli.cwd, user)), loaded.path);
+  const path = isAbsolute(name) ? name : relative(dirname(resolve(cli.cwd, referringFile)), loaded.path);
   const written = isAbsolute(path) || path.startsWith("../") ? path : `./${path}`;
   return { ...loaded, written, named: { plugins: new Map([[written, loaded]]), playbooks: new Map() } };
 }

@@ -30,7 +30,7 @@ export const refused = (why: string): Exit => new Exit(EXIT.refused, why);
 
 interface Candidate {
   readonly path: string;
-  /** Of a file that was downloaded to `path`. */
+  /** The origin of the file, if it was downloaded. */
   readonly url?: string;
   readonly takenMs?: number;
   /** The hash that its download has computed. */
@@ -56,10 +56,10 @@ export async function findSnapshots(
   const local = kept.filter(({ path, unfinished }) =>
     !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)))
   ).toSorted((a, b) => isMisdated(a) - isMisdated(b));
-  // A file on this machine must not wait for targets that may be unreachable.
-  const isHere = snapshot !== undefined && (local.length > 0 || !/\.zst(\.age)?$/.test(snapshot) &&
+  // A restore from a local file must not wait for copy targets, which may be unreachable.
+  const isLocalFile = snapshot !== undefined && (local.length > 0 || !/\.zst(\.age)?$/.test(snapshot) &&
       await Deno.stat(resolve(cli.cwd, snapshot)).then(() => true, () => false));
-  const listing = isHere || backups?.policy.copyTo === undefined
+  const listing = isLocalFile || backups?.policy.copyTo === undefined
     ? undefined
     : await (await import("../features/backup/copies.ts")).listCopies(backups);
   listing?.errors.forEach(warn);
@@ -69,9 +69,9 @@ export async function findSnapshots(
     ? doubtAboutNewest(points, listing?.unlisted ?? [], nowMs, rollback)
     : undefined;
   if (doubt !== undefined) throw refused(doubt);
-  const revisions = points.flatMap((one) => revisionOf(one) ?? []);
-  const own = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
-  if (backups === undefined || listing === undefined) return { candidates: own, revisions };
+  const revisions = points.flatMap((point) => revisionOf(point) ?? []);
+  const localCandidates = local.length === 0 && snapshot !== undefined ? [{ path: snapshot }] : local;
+  if (backups === undefined || listing === undefined) return { candidates: localCandidates, revisions };
   let identities: string | undefined;
   try {
     identities = identity === undefined ? undefined : await Deno.readTextFile(resolve(cli.cwd, identity));
@@ -88,7 +88,7 @@ export async function findSnapshots(
     nowMs,
   );
   if (copy !== undefined && "why" in copy) throw refused(copy.why);
-  return { candidates: copy === undefined ? own : [copy, ...local], revisions };
+  return { candidates: copy === undefined ? localCandidates : [copy, ...local], revisions };
 }
 
 /** Downloads the file if `--snapshot` names one on a node. */

@@ -30,7 +30,7 @@ export function printSampleSteps(
   const samples = caseNames.flatMap((kind) => {
     const { seen, change } = sampleCase(target, kind, kind === "add" ? spare : undefined);
     const changes = change.case === "replace" ? [change, { ...change, dead: true }] : [change];
-    return changes.map((one) => ({ kind, seen, change: one }));
+    return changes.map((variant) => ({ kind, seen, change: variant }));
   });
   const lines = samples.flatMap(({ kind, seen, change }): readonly Line[] => {
     const { desired, policy } = target;
@@ -54,14 +54,19 @@ export function printSampleSteps(
       }),
     ];
   });
-  const what = service.playbook === undefined ? `${file}: the plugin` : `${file}: a playbook for the plugin`;
-  print(cli, flags, [[`${what} ${service.plugin.name}, with sample data; no host was contacted`], ...lines]);
-  const has = JOINS.filter((kind) => extended.has(kind)).join(", ");
-  const lacks = JOINS.filter((kind) => !extended.has(kind)).join(", ");
-  if (has !== "" && lacks !== "") {
+  const heading = service.playbook === undefined
+    ? `${file}: the plugin`
+    : `${file}: a playbook for the plugin`;
+  print(cli, flags, [
+    [`${heading} ${service.plugin.name}, with sample data; no host was contacted`],
+    ...lines,
+  ]);
+  const extendedJoins = JOINS.filter((kind) => extended.has(kind)).join(", ");
+  const otherJoins = JOINS.filter((kind) => !extended.has(kind)).join(", ");
+  if (extendedJoins !== "" && otherJoins !== "") {
     say(cli, flags, [[
       ["yellow", `${file}: warning: `],
-      `your steps run in ${has}, but nodes also join during ${lacks}. To run a step at every join, use withHooks`,
+      `your steps run in ${extendedJoins}, but nodes also join during ${otherJoins}. To run a step at every join, use withHooks`,
     ]]);
   }
 }

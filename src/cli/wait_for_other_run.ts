@@ -8,11 +8,11 @@ import { CHECK_MS, type OtherRun, otherRunText } from "../engine/lock_wait.ts";
 import { duration } from "../model/duration.ts";
 
 export interface ApplyWait {
-  /** `--wait`. */
+  /** True with `--wait`: wait until the other run ends. */
   readonly toTheEnd: boolean;
   /**
-   * This machine's name, by which the runs of its other users are recognised. Undefined if this run was given a state
-   * directory: then it is a manager of its own.
+   * This machine's name, used to recognise the runs of its other users. Undefined if this run was given a state
+   * directory, which makes it a separate manager.
    */
   readonly host: string | undefined;
   readonly stop: AbortSignal;
@@ -20,17 +20,17 @@ export interface ApplyWait {
   readonly configChanged: () => boolean;
 }
 
-const isHere = ({ host }: ApplyWait, other: OtherRun): boolean =>
+const isOnThisMachine = ({ host }: ApplyWait, other: OtherRun): boolean =>
   other.local || (host !== undefined && other.holder.startsWith(`${host}:`));
 
 /** Whether `apply` waits longer. */
 export const applyWaits = (wait: ApplyWait, other: OtherRun, waitedMs: number): boolean =>
-  (wait.toTheEnd || (isHere(wait, other) && other.changing === undefined && waitedMs < CHECK_MS)) &&
+  (wait.toTheEnd || (isOnThisMachine(wait, other) && other.changing === undefined && waitedMs < CHECK_MS)) &&
   !wait.configChanged();
 
 /** Why `apply` exits with 5. Undefined if it leaves the service to a manager elsewhere, and exits with 0. */
 export function whyBusy(wait: ApplyWait, other: OtherRun, waitedMs: number): string | undefined {
-  if (!wait.toTheEnd && !isHere(wait, other)) return undefined;
+  if (!wait.toTheEnd && !isOnThisMachine(wait, other)) return undefined;
   const run = `another run (${otherRunText(other)})`;
   if (wait.stop.aborted) return `stopped waiting for ${run}: ${whyStopped(wait.stop)}`;
   if (wait.configChanged()) {

@@ -96,7 +96,7 @@ export async function checkOnHosts(
       }),
   };
   try {
-    return await (flags.cleanUp ? cleanUpRemains(check) : prove(check, subject, keys));
+    return await (flags.cleanUp ? cleanUpRemains(check) : runScenarios(check, subject, keys));
   } catch (error) {
     throw error instanceof HostFailure ? new Exit(EXIT.refused, error.message) : error;
   }
@@ -132,12 +132,12 @@ async function showAnswers(
   return answers.every(({ reached }) => reached) ? EXIT.ok : EXIT.failed;
 }
 
-async function prove(check: Check, { service }: Chosen, keys: readonly string[]): Promise<number> {
+async function runScenarios(check: Check, { service }: Chosen, keys: readonly string[]): Promise<number> {
   const { cli, flags, file, hosts } = check;
   await requireEmpty(check);
   if (!flags.quiet || !flags.yesDestroyData) say(cli, flags, proposalLines(file, hosts));
   requireConsent(check, "start", "destroy");
-  // The answer may have taken long.
+  // Check again, because the hosts may have changed while the operator was answering.
   if (!flags.yesDestroyData) await requireEmpty(check);
 
   const { write, read } = flags;
@@ -158,9 +158,9 @@ async function prove(check: Check, { service }: Chosen, keys: readonly string[])
     const site = { run: check.run, hosts, client, stop: stop.signal, invoke: check.invokeIn(folder.path) };
     for (const host of hosts) if (!stop.signal.aborted) await host.reserve();
     if (!flags.quiet) print(cli, flags, [[], TABLE_HEAD]);
-    for await (const one of play(site, service.plugin, selected(keys))) {
-      played.push(one);
-      if (!flags.quiet) print(cli, flags, [tableRow(one)]);
+    for await (const result of play(site, service.plugin, selected(keys))) {
+      played.push(result);
+      if (!flags.quiet) print(cli, flags, [tableRow(result)]);
     }
     print(cli, flags, failureLines(played));
   } finally {
@@ -175,8 +175,8 @@ async function prove(check: Check, { service }: Chosen, keys: readonly string[])
 }
 
 async function requireEmpty({ cli, flags, hosts, run }: Check): Promise<void> {
-  const unusable = (await Promise.all(hosts.map((host) => host.whyUnusable()))).filter((one) =>
-    one !== undefined
+  const unusable = (await Promise.all(hosts.map((host) => host.whyUnusable()))).filter((result) =>
+    result !== undefined
   );
   if (unusable.length === 0) return;
   const misread = hosts.find(({ name }) =>
@@ -197,19 +197,19 @@ function requireConsent({ cli, flags }: Check, what: string, word: string): void
 
 /** Cleans up each host, whatever happens on the others. Returns whether all are clean. */
 async function release({ cli, flags }: Check, hosts: readonly TestHost[], keepAs?: string): Promise<boolean> {
-  const ends = await Promise.allSettled(
+  const outcomes = await Promise.allSettled(
     hosts.map(async (host) => (await host.release(keepAs)).map((note) => `${host.name}: ${note}`)),
   );
   say(
     cli,
     flags,
-    ends.flatMap((end) =>
-      end.status === "fulfilled"
-        ? end.value.map(warningLine)
-        : [errorLine(`cannot clean up ${messageOf(end.reason)}`)]
+    outcomes.flatMap((outcome) =>
+      outcome.status === "fulfilled"
+        ? outcome.value.map(warningLine)
+        : [errorLine(`cannot clean up ${messageOf(outcome.reason)}`)]
     ),
   );
-  const isClean = ends.every(({ status }) => status === "fulfilled");
+  const isClean = outcomes.every(({ status }) => status === "fulfilled");
   if (!isClean) {
     say(cli, flags, [[
       "The test cluster may still run there. Fix that cause, and repeat this command with --clean-up.",

@@ -24,13 +24,13 @@ export default command<RequestFlags, [string]>("backup", backup, {
 });
 
 async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<number> {
-  const one = await selectService(cli, flags, name);
-  if (one.service.plugin.backup === undefined) return notOffered(cli, flags, one, "backups", "backup");
-  if (flags.dryRun) return await showSteps(cli, flags, one);
+  const chosen = await selectService(cli, flags, name);
+  if (chosen.service.plugin.backup === undefined) return notOffered(cli, flags, chosen, "backups", "backup");
+  if (flags.dryRun) return await showSteps(cli, flags, chosen);
   return await withManager(
     cli,
     flags,
-    [one],
+    [chosen],
     (manager, stop, { note }) =>
       manager.pass(async (run: Composition, emit) => {
         const code = await backupWork(stop)(run, emit);
@@ -48,12 +48,12 @@ async function backup(cli: Cli, flags: RequestFlags, name: string): Promise<numb
   );
 }
 
-async function showSteps(cli: Cli, flags: RequestFlags, one: Chosen): Promise<number> {
-  await using composed = compose([one], stateDir(cli, flags), cli, viaSsh(cli, flags));
+async function showSteps(cli: Cli, flags: RequestFlags, chosen: Chosen): Promise<number> {
+  await using composed = compose([chosen], stateDir(cli, flags), cli, viaSsh(cli, flags));
   const plans = await Promise.all(
     composed.runs(request).flatMap((run) => run.backups ? planBackup(run, run.backups) : []),
   );
   // A plan lists its steps only with -v.
-  await printPlans(cli, { ...flags, verbose: 1 }, plans, [one]);
+  await printPlans(cli, { ...flags, verbose: 1 }, plans, [chosen]);
   return exitCode(plans, false);
 }

@@ -35,10 +35,10 @@ async function bootstrap(cli: Cli, flags: BootstrapFlags, name: string): Promise
   return await applyTo(cli, { ...flags, wait: true }, [name], { do: "bootstrap", despite: word });
 }
 
-/** What the operator has confirmed. */
+/** Asks the operator to confirm an empty cluster, and returns the confirmation word. */
 async function confirmation(cli: Cli, flags: BootstrapFlags, name: string): Promise<string> {
-  const read = await selectServices(cli, flags, [name], false);
-  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const selection = await selectServices(cli, flags, [name], false);
+  await using composed = compose(selection.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run?.outside.existingBackups === undefined) throw new TypeError(`${name} was not bound`);
   const [{ seen, verdict }, existing] = await Promise.all([

@@ -56,20 +56,20 @@ async function drill(cli: Cli, flags: DrillFlags, ...names: string[]): Promise<n
   if (flags.live && names.length === 0) {
     throw new UsageError("--live rebuilds a member, so name the service: `quorate drill SERVICE --live`");
   }
-  const [identity, file] = [flags.identity, flags.report].map((one) =>
-    one === undefined ? one : resolve(cli.cwd, one)
+  const [identity, file] = [flags.identity, flags.report].map((path) =>
+    path === undefined ? path : resolve(cli.cwd, path)
   );
   const isFolder = (path: string) => Deno.stat(path).then(({ isDirectory }) => isDirectory, () => undefined);
-  // The value is not quoted, because it may be the key itself.
+  // The message does not repeat the value, because the operator may have pasted the key itself.
   if (identity !== undefined && await isFolder(identity) !== false) {
     throw new UsageError("--identity must name a file with a private age key, and there is no such file");
   }
   if (file !== undefined && (await isFolder(file) || !await isFolder(dirname(file)))) {
     throw new UsageError(`--report must name a file in an existing folder, and ${file} is none`);
   }
-  const read = await selectServices(cli, flags, names, false);
-  const { drills, code } = await runDrills(cli, flags, read, identity);
-  if (drills.length < read.services.length) {
+  const selection = await selectServices(cli, flags, names, false);
+  const { drills, code } = await runDrills(cli, flags, selection, identity);
+  if (drills.length < selection.services.length) {
     throw new Exit(code || exitCodeOf.unfinished, "the drill did not run to its end, so there is no report");
   }
   const report = drillReport(drills, VERSION, Deno.hostname());
@@ -82,24 +82,24 @@ async function drill(cli: Cli, flags: DrillFlags, ...names: string[]): Promise<n
         throw new Exit(EXIT.failed, `the report cannot be written to ${file}: ${reasonOf(error)}`);
       });
   }
-  return withBroken(read, code || CODES[report.result]);
+  return withBroken(selection, code || CODES[report.result]);
 }
 
-/** `code` is that of the runs. Their progress goes to stderr, also with `-o json`. */
+/** Runs the drills, and returns them with the exit code. Progress goes to stderr, even with `-o json`. */
 async function runDrills(
   cli: Cli,
   flags: DrillFlags,
-  read: Selection,
+  selection: Selection,
   identity: string | undefined,
 ): Promise<{ readonly drills: readonly Drill[]; readonly code: number }> {
   const dir = stateDir(cli, flags);
-  const { services } = read;
+  const { services } = selection;
   const timeouts = services.flatMap(({ config: { alerts } }) =>
     alerts?.command === undefined ? [] : alerts.timeoutMs
   );
   const launch = timeouts.length === 0
     ? undefined
-    : await launcher(cli, flags, read.path, Math.max(...timeouts));
+    : await launcher(cli, flags, selection.path, Math.max(...timeouts));
   await using composed = compose(services, dir, cli, viaSsh(cli, flags));
   using session = openSession(cli, { ...flags, output: "text" });
   const { warn, onEvent } = session.report;
@@ -118,14 +118,14 @@ async function runDrills(
   let code = 0;
   for (const { service: { name } } of services) {
     const pass = { stop, only: new Set([name]) };
-    const ended = await manager.pass(
-      drillWork(manager.settings, { ...job, onDrill: (one) => drills.push(one) }),
+    const passCode = await manager.pass(
+      drillWork(manager.settings, { ...job, onDrill: (result) => drills.push(result) }),
       pass,
     );
-    code ||= ended;
-    const harmless = drills.at(-1);
-    if (!flags.live || harmless?.service !== name) continue;
-    const live = await testLive({
+    code ||= passCode;
+    const basicDrill = drills.at(-1);
+    if (!flags.live || basicDrill?.service !== name) continue;
+    const liveChecks = await testLive({
       stop,
       fresh() {
         const run = composed.runs().find(({ service }) => service.name === name);
@@ -137,15 +137,19 @@ async function runDrills(
         await requester.perform(name, request);
         return events.slice(from);
       },
-    }, harmless.checks);
-    const whole = { ...harmless, endedAt: new Date().toISOString(), checks: [...harmless.checks, ...live] };
-    drills.splice(-1, 1, whole);
+    }, basicDrill.checks);
+    const fullDrill = {
+      ...basicDrill,
+      endedAt: new Date().toISOString(),
+      checks: [...basicDrill.checks, ...liveChecks],
+    };
+    drills.splice(-1, 1, fullDrill);
     // What was changed is recorded even after a signal.
-    const stored = await manager.pass(
-      (_, emit) => concludeDrill(manager.settings, whole, emit),
+    const storeCode = await manager.pass(
+      (_, emit) => concludeDrill(manager.settings, fullDrill, emit),
       { ...pass, stop: new AbortController().signal },
     );
-    code ||= stored;
+    code ||= storeCode;
   }
   return { drills, code };
 }

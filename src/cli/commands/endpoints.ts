@@ -20,8 +20,8 @@ export default command("endpoints", endpoints, {
 });
 
 async function endpoints(cli: Cli, flags: EndpointsFlags, name: string): Promise<number> {
-  const read = await selectServices(cli, flags, [name], false);
-  await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
+  const selection = await selectServices(cli, flags, [name], false);
+  await using composed = compose(selection.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
   const [run] = composed.runs();
   if (run === undefined) throw new TypeError(`${name} was not bound`);
   const seen = await viewOf(run).observe();

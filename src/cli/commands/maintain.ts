@@ -51,16 +51,16 @@ export default command<MaintainFlags, string[]>("maintain", maintain, {
 });
 
 async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: string[]): Promise<number> {
-  const wrong = mistakeIn(flags, words, cli.escaped ?? 0);
-  if (wrong !== undefined) throw new UsageError(wrong);
-  const read = await allServices(cli, flags);
-  const node = hostNamed(read, name);
-  return await withRequester(cli, flags, read.services, async (requester) => {
+  const mistake = mistakeIn(flags, words, cli.escaped ?? 0);
+  if (mistake !== undefined) throw new UsageError(mistake);
+  const selection = await allServices(cli, flags);
+  const node = hostNamed(selection, name);
+  return await withRequester(cli, flags, selection.services, async (requester) => {
     const host = new MaintainedHost(requester, node);
-    if (flags.done && !flags.dryRun) return await end(host);
+    if (flags.done && !flags.dryRun) return await endMaintenance(host);
     if (flags.done) {
       const runs = host.services().map(({ run, node }) => withRequest(run, { do: "resume", node }));
-      return await showRuns(cli, flags, read.services, runs);
+      return await showRuns(cli, flags, selection.services, runs);
     }
     const { for: forMs = DEFAULT_MS, reason: why = "", extend } = flags;
     const boot = words.length === 0 ? undefined : await host.boot();
@@ -68,15 +68,17 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
       requester.warn(`nothing was done, because ${name} cannot be reached: ${boot}`);
       return EXIT.refused;
     }
-    // One word is a line for the shell.
+    // A single argument is passed to the shell as it is. Several arguments are quoted.
     const command = words.length === 1 ? words.join("") : words.map(quote).join(" ");
     const work = { do: "runOnHost", command, timeoutMs: forMs } as const;
     const token = newToken();
     const request = { token, by: operatorOf(cli), why, forMs, extend, work: boot && work };
-    if (flags.dryRun) return await showRuns(cli, flags, read.services, host.maintenanceRuns(request));
+    if (flags.dryRun) return await showRuns(cli, flags, selection.services, host.maintenanceRuns(request));
     const code = await host.maintain(request);
     if (code !== 0) return code;
-    if (boot !== undefined) return await around(cli, flags, host, work, { boot: boot.id, token });
+    if (boot !== undefined) {
+      return await runDuringMaintenance(cli, flags, host, work, { boot: boot.id, token });
+    }
     requester.note(
       `${name} is in maintenance for ${duration(forMs)}. To end it: quorate maintain ${name} --done`,
     );
@@ -84,7 +86,7 @@ async function maintain(cli: Cli, flags: MaintainFlags, name = "", ...words: str
   });
 }
 
-/** `escaped`: the number of arguments after `--`. */
+/** The usage error in the arguments, if any. `escaped` is the number of arguments after `--`. */
 function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: number): string | undefined {
   if (words.length > escaped) {
     return "maintain takes one node; to run a command on that node, put -- before the command";
@@ -92,19 +94,21 @@ function mistakeIn(flags: MaintainFlags, words: readonly string[], escaped: numb
   if ((flags.reason?.length ?? 0) > LONGEST_REASON) {
     return `--reason takes at most ${LONGEST_REASON} characters`;
   }
-  const begins = words.length > 0 || flags.extend || (flags.for ?? flags.reason) !== undefined;
-  if (flags.done && begins) return "--done cannot be combined with --for, --reason, --extend or a command";
+  const startsMaintenance = words.length > 0 || flags.extend || (flags.for ?? flags.reason) !== undefined;
+  if (flags.done && startsMaintenance) {
+    return "--done cannot be combined with --for, --reason, --extend or a command";
+  }
   return flags.extend && words.length > 0 ? "--extend cannot be combined with a command" : undefined;
 }
 
-async function end(host: MaintainedHost, token?: string): Promise<number> {
+async function endMaintenance(host: MaintainedHost, token?: string): Promise<number> {
   const code = await host.resume(token);
   if (code === 0) host.requester.note(`${host.node.name} is in service, and its members are healthy`);
   return code;
 }
 
 /** Runs the command, and ends the maintenance once the host is up. */
-async function around(
+async function runDuringMaintenance(
   cli: Cli,
   flags: MaintainFlags,
   host: MaintainedHost,
@@ -112,16 +116,16 @@ async function around(
   { boot, token }: { readonly boot: string; readonly token: string },
 ): Promise<number> {
   const { requester, node: { name } } = host;
-  const leave = (why: string): number => {
+  const leaveInMaintenance = (why: string): number => {
     requester.warn(`${why}. ${name} stays in maintenance; to end it: quorate maintain ${name} --done`);
     return EXIT.failed;
   };
-  if (requester.stop.aborted) return leave("the command was not run");
+  if (requester.stop.aborted) return leaveInMaintenance("the command was not run");
   requester.note(`${name}: running ${work.command}`);
   const reply = await host.work(work);
-  if (reply === undefined) return leave("the command was not run");
+  if (reply === undefined) return leaveInMaintenance("the command was not run");
   if ("stdout" in reply) {
-    // Standard output has the events with `-o json`.
+    // With `-o json`, standard output is reserved for the events.
     (flags.output === "json" ? cli.err : cli.out).write(new TextDecoder().decode(reply.stdout));
     cli.err.write(new TextDecoder().decode(reply.stderr));
   }
@@ -133,17 +137,17 @@ async function around(
     );
     return EXIT.failed;
   }
-  const now = await host.untilBack();
-  if (now === undefined) return leave(`${name} has not come back`);
+  const currentBoot = await host.untilBack();
+  if (currentBoot === undefined) return leaveInMaintenance(`${name} has not come back`);
   const wasCutOff = reply.kind === "lost" || (reply.kind === "exited" && reply.code > 128);
-  if (reply.kind === "lost" && now === boot) {
-    return leave(`the connection was lost, and the command may still be running`);
+  if (reply.kind === "lost" && currentBoot === boot) {
+    return leaveInMaintenance(`the connection was lost, and the command may still be running`);
   }
-  const succeeded = (reply.kind === "exited" && reply.code === 0) || (wasCutOff && now !== boot);
+  const succeeded = (reply.kind === "exited" && reply.code === 0) || (wasCutOff && currentBoot !== boot);
   if (!succeeded) {
     requester.warn(
       `the command failed on ${name}: ${reply.kind === "exited" ? `exit code ${reply.code}` : whyNot(reply)}`,
     );
   }
-  return await end(host, token) || (succeeded ? EXIT.ok : EXIT.failed);
+  return await endMaintenance(host, token) || (succeeded ? EXIT.ok : EXIT.failed);
 }

@@ -24,13 +24,14 @@ export default command<RequestFlags, [string, string | undefined]>("move-leader"
 });
 
 async function moveLeader(cli: Cli, flags: RequestFlags, service: string, to?: string): Promise<number> {
-  const one = await selectService(cli, flags, service);
-  if (to !== undefined) requireNode(one, to);
+  const chosen = await selectService(cli, flags, service);
+  if (to !== undefined) requireNode(chosen, to);
   const request = { do: "moveLeader", sinceMs: Date.now(), to } as const;
-  if (flags.dryRun) return await showPlans(cli, flags, [one], request);
-  return await withRequester(cli, flags, [one], async (requester) => {
+  if (flags.dryRun) return await showPlans(cli, flags, [chosen], request);
+  return await withRequester(cli, flags, [chosen], async (requester) => {
     const code = await requester.perform(service, request);
-    for (const run of code === 0 ? requester.runs() : []) {
+    if (code !== 0) return code;
+    for (const run of requester.runs()) {
       const leader = (await checkReadOnly(run)).seen.members.find((m) => m.leader);
       if (leader !== undefined) requester.note(`${service}: ${leader.node ?? leader.id} is the leader`);
     }

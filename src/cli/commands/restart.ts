@@ -12,6 +12,6 @@ import { theService } from "../flags.ts";
 export default command("restart", restart, { flags: riskyFlags, positional: theService });
 
 async function restart(cli: Cli, flags: RiskyFlags, service: string): Promise<number> {
-  const one = await selectService(cli, flags, service);
-  return await performOrShow(cli, flags, one, { do: "restart", sinceMs: Date.now() });
+  const chosen = await selectService(cli, flags, service);
+  return await performOrShow(cli, flags, chosen, { do: "restart", sinceMs: Date.now() });
 }

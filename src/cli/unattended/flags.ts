@@ -8,35 +8,44 @@ import { anyText } from "../flags.ts";
 /** The answer that leaves a protection off. */
 export const NONE = "none";
 
-const one = (placeholder: string, brief: string) => ({ ...anyText, placeholder, brief }) as const;
-const many = (placeholder: string, brief: string) =>
-  ({ ...one(placeholder, brief), variadic: true }) as const;
+const textFlag = (placeholder: string, brief: string) => ({ ...anyText, placeholder, brief }) as const;
+const listFlag = (placeholder: string, brief: string) =>
+  ({ ...textFlag(placeholder, brief), variadic: true }) as const;
 
 export const unattendedFlags = {
-  spare: many(
+  spare: listFlag(
     "HOST",
     "A host that replaces a dead member, or none; HOST=ADDRESS also sets its address on the service's network",
   ),
-  copyTo: many(
+  copyTo: listFlag(
     "TARGET",
     "Where backups are copied to: ssh://USER@HOST/PATH, s3://BUCKET/PREFIX, the path of a mounted share, or none",
   ),
-  newKey: one("FILE", "Encrypt the copies with a new age key pair, and write the private key to FILE"),
-  encryptTo: many("KEY", "Encrypt the copies for this age public key, or none"),
-  alert: many("RECEIVER", "Where alerts go: the URL of a webhook, the absolute path of a program, or none"),
-  alertFormat: one("FORMAT", "The value of alerts.format [default: inferred from the URL, otherwise json]"),
-  routingKeyFile: one("FILE", "For PagerDuty: the file that contains the integration key"),
-  s3Credentials: one("FILE", "For S3: the file that contains AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"),
-  s3Endpoint: one("URL", "For S3: the server [default: AWS]"),
-  s3Region: one("REGION", "For S3: the region [default: us-east-1]"),
-  backupEvery: one("DURATION", "The interval of backups [default: 6h]"),
-  drillEvery: one("DURATION", "Run `quorate drill` this often [default: never]"),
-  rebootWindow: one(
+  newKey: textFlag("FILE", "Encrypt the copies with a new age key pair, and write the private key to FILE"),
+  encryptTo: listFlag("KEY", "Encrypt the copies for this age public key, or none"),
+  alert: listFlag(
+    "RECEIVER",
+    "Where alerts go: the URL of a webhook, the absolute path of a program, or none",
+  ),
+  alertFormat: textFlag(
+    "FORMAT",
+    "The value of alerts.format [default: inferred from the URL, otherwise json]",
+  ),
+  routingKeyFile: textFlag("FILE", "For PagerDuty: the file that contains the integration key"),
+  s3Credentials: textFlag(
+    "FILE",
+    "For S3: the file that contains AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY",
+  ),
+  s3Endpoint: textFlag("URL", "For S3: the server [default: AWS]"),
+  s3Region: textFlag("REGION", "For S3: the region [default: us-east-1]"),
+  backupEvery: textFlag("DURATION", "The interval of backups [default: 6h]"),
+  drillEvery: textFlag("DURATION", "Run `quorate drill` this often [default: never]"),
+  rebootWindow: textFlag(
     "WINDOW",
     "Reboot hosts after updates in a window such as 'Sun 02:00-05:00 Europe/Berlin' [default: never]",
   ),
-  zone: many("NODE=ZONE", "The zone of a node; give it for all nodes or for none"),
-  metrics: one(
+  zone: listFlag("NODE=ZONE", "The zone of a node; give it for all nodes or for none"),
+  metrics: textFlag(
     "FILE",
     "The file for node_exporter's textfile collector, or none [default: in its usual folder, if that exists]",
   ),
@@ -49,7 +58,7 @@ export type UnattendedFlags = {
     : string;
 };
 
-/** As it is typed. */
+/** The command-line spelling of a flag: `copyTo` becomes `--copy-to`. */
 export const flagText = (name: string): string =>
   `--${name.replaceAll(/[A-Z]/g, (capital) => `-${capital.toLowerCase()}`)}`;
 
@@ -59,13 +68,13 @@ export function valuesOf(flags: UnattendedFlags, name: FlagName): readonly strin
   return values.length === 0 ? undefined : [...new Set(values)];
 }
 
-/** The first flag of this kind that is given, as it is typed. */
+/** The command-line spelling of the first of `names` that is given. */
 export function firstGiven(
   flags: UnattendedFlags,
   names: readonly string[] = Object.keys(unattendedFlags),
 ): string | undefined {
   const given = new Map<string, string | readonly string[]>(Object.entries(flags));
-  const name = names.find((one) => [given.get(one) ?? []].flat().length > 0);
+  const name = names.find((flag) => [given.get(flag) ?? []].flat().length > 0);
   return name && flagText(name);
 }
 
@@ -79,7 +88,7 @@ export function formatOf(webhook: string): string | undefined {
   return pathname.endsWith("/api/v2/alerts") ? "alertmanager" : undefined;
 }
 
-/** The flags for what has no default and cannot be discovered, and that are not given. */
+/** The required flags that are not given. Their values have no default, and cannot be discovered. */
 export function missingFlags(flags: UnattendedFlags): readonly FlagName[] {
   const { copyTo = [], alert = [], alertFormat, newKey } = flags;
   const needed: readonly (FlagName | false)[] = [

@@ -32,9 +32,9 @@ export class BadAnswer extends Error {
 
 interface Question {
   readonly flag: FlagName;
-  /** Left out: it is never asked. */
+  /** The prompt. Without one, the question is never asked on the terminal. */
   readonly text?: string;
-  /** The answer to an empty line, and in a script without the flag. Left out: an answer is needed. */
+  /** The default, used for an empty line and in a script without the flag. Without one, an answer is required. */
   readonly fallback?: string;
   /** An answer from the terminal may have several values, separated by spaces or commas. */
   readonly isList?: true;
@@ -67,7 +67,7 @@ export function requireAnswers(cli: Cli, flags: Flags): void {
 
 export class Interview {
   choices: Choices = {};
-  /** A command line with all needed flags gets no question, also not on a terminal. */
+  /** False if the command line has all required flags. No question is asked then, even on a terminal. */
   readonly isInteractive: boolean;
 
   /** `adopted` is the text of the config so far, and `file` is where it will be stored. */
@@ -101,7 +101,7 @@ export class Interview {
     }
   }
 
-  /** A line that is not empty. Throws an {@linkcode Exit} at the end of the input. */
+  /** Asks until there is an answer. Throws an {@linkcode Exit} at the end of the input. */
   ask(question: string, fallback?: string): string {
     for (;;) {
       const line = this.cli.ask?.(`${question}${fallback === undefined ? "" : ` [${fallback}]`}:`)?.trim();
@@ -119,7 +119,9 @@ export class Interview {
     const { config, problems } = parseConfig(text, this.file, configFormat, this.named);
     const service = config?.services[0];
     if (config !== undefined && service !== undefined) return { config, service, text };
-    throw new BadAnswer(problems.filter((one) => one.severity === "error").map(problemText).join("; "));
+    throw new BadAnswer(
+      problems.filter((problem) => problem.severity === "error").map(problemText).join("; "),
+    );
   }
 
   async #accept({ read, test }: Question, [first, ...rest]: readonly string[]): Promise<void> {

@@ -13,11 +13,14 @@ import { configFlag, writeNew } from "../commands/init.ts";
 import type { Interview } from "./interview.ts";
 import type { NewKey } from "./questions.ts";
 
-/** Only the owner can read the key, and a config that has the URL of a webhook. Returns notes for the operator. */
+/**
+ * Writes the key and the config, and returns notes for the operator. Only the owner can read the key. The same applies
+ * to a config that contains the URL of a webhook.
+ */
 export async function writeFiles(interview: Interview, key: NewKey | undefined): Promise<readonly Line[]> {
   const { cli, flags, file } = interview;
   const { config, text } = interview.config();
-  // The key comes first, so that no config encrypts for a key that is lost.
+  // Write the key first, so that no config ever refers to a key that was not saved.
   if (key !== undefined) await writeNew(cli, key.path, key.text, 0o600);
   try {
     const notes = await createFolders([config], stateDir(cli, flags)).catch((error) => {

@@ -1,6 +1,6 @@
 /**
- * Lets metrics and alerts follow the newest check of a run that goes on. A run may wait for minutes, and a problem that it repairs
- * would otherwise open no incident, although writes have failed.
+ * Updates metrics and alerts while a run is still in progress. A run may wait for minutes. Without these updates, an
+ * outage that the run repairs would open no incident, although writes have failed.
  *
  * @module
  */
@@ -14,7 +14,7 @@ const ALERTS_DELAY_MS = 15_000;
 
 type OfRun = Pick<Signals, "onEvent" | "ended">;
 
-/** Precedes the notifier, for one run of one service. */
+/** Wraps the notifier for one run of one service. */
 export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
   const ended = new AbortController();
   const scheduled = new Set<string>();
@@ -22,10 +22,11 @@ export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
   let hasOutage = false;
   let hasAlarm = false;
   const enqueue = (work: () => Promise<void>): void => {
-    // `ended` throws the error.
-    (queue = queue.then(work)).catch(() => {});
+    // A failure stays in the queue, and `ended` throws it.
+    queue = queue.then(work);
+    queue.catch(() => {});
   };
-  const later = (name: string, ms: number, work: () => Promise<void>): void => {
+  const scheduleOnce = (name: string, ms: number, work: () => Promise<void>): void => {
     if (scheduled.has(name)) return;
     scheduled.add(name);
     void clock.sleep(ms, ended.signal).then(() => {
@@ -43,15 +44,15 @@ export function withInterimSignals(notifier: Signals, clock: Clock): OfRun {
       }
       if (event.event !== "observed") return;
       // With any other verdict the run ends now, and its own alert has the cause.
-      const goesOn = event.case === "change" || event.case === "wait";
-      if (event.outage !== undefined && goesOn && !hasOutage) {
+      const runContinues = event.case === "change" || event.case === "wait";
+      if (event.outage !== undefined && runContinues && !hasOutage) {
         hasOutage = true;
         enqueue(() => notifier.interimMetrics(service));
         enqueue(notifier.interimAlerts(service));
       }
       if (event.state === "held") hasOutage = false;
-      later("metrics", METRICS_DELAY_MS, () => notifier.interimMetrics(service));
-      later("alerts", ALERTS_DELAY_MS, () => notifier.interimAlerts(service)());
+      scheduleOnce("metrics", METRICS_DELAY_MS, () => notifier.interimMetrics(service));
+      scheduleOnce("alerts", ALERTS_DELAY_MS, () => notifier.interimAlerts(service)());
     },
     async ended(service) {
       ended.abort();

@@ -1,13 +1,13 @@
 /**
- * Runs many services at once, a few at a time, so that none delays another.
+ * Runs services in parallel with a concurrency limit, so that a slow service does not delay the others.
  *
  * @module
  */
 import type { Clock } from "../engine/outside.ts";
 
 /**
- * Work that takes longer no longer counts towards the limit. It is waiting for a node or a member, costs this host almost
- * nothing, and must not delay the other services.
+ * After this time, work stops counting towards the limit. It is then waiting for a node or a member, which costs this
+ * host almost nothing.
  */
 const SLOW_MS = 60_000;
 
@@ -20,16 +20,16 @@ export async function sideBySide<T, R>(
 ): Promise<readonly PromiseSettledResult<R>[]> {
   const results: Promise<R>[] = [];
   let next = 0;
-  const slot = async (): Promise<void> => {
-    for (let at = next++; at < items.length; at = next++) {
-      const one = work(items[at] as T);
-      results[at] = one;
-      const enough = new AbortController();
-      await Promise.race([one.catch(() => {}), clock.sleep(SLOW_MS, enough.signal)]);
-      enough.abort(null);
+  const worker = async (): Promise<void> => {
+    for (let index = next++; index < items.length; index = next++) {
+      const result = work(items[index] as T);
+      results[index] = result;
+      const timer = new AbortController();
+      await Promise.race([result.catch(() => {}), clock.sleep(SLOW_MS, timer.signal)]);
+      timer.abort(null);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(atATime, items.length) }, slot));
+  await Promise.all(Array.from({ length: Math.min(atATime, items.length) }, worker));
   return await Promise.allSettled(results);
 }
 
@@ -38,6 +38,6 @@ export async function sideBySide<T, R>(
  * the same ones for last.
  */
 export function shuffled<T>(items: readonly T[], random: () => number = Math.random): readonly T[] {
-  const left = [...items];
-  return Array.from(items, () => left.splice(Math.floor(random() * left.length), 1)).flat();
+  const remaining = [...items];
+  return Array.from(items, () => remaining.splice(Math.floor(random() * remaining.length), 1)).flat();
 }

@@ -17,7 +17,10 @@ import { here } from "./local_exec.ts";
 
 const TIMEOUT_MS = 30_000;
 
-/** What each command was last given is in `stateDir`. A manager that has lost it runs the command once more. */
+/**
+ * Returns the function that publishes a member list. The last input of each command is recorded in `stateDir`; if that
+ * record is lost, the command runs again.
+ */
 export function publisher(
   publications: readonly Publication[],
   subject: Parameters<typeof inventoryOf>[0],
@@ -27,41 +30,46 @@ export function publisher(
   const addressOf = (node: string) => nodes.find((n) => n.name === node)?.address;
   return async (members) => {
     const errors: string[] = [];
-    for (const one of publications) {
-      const text = one.format === "ansible"
+    for (const publication of publications) {
+      const text = publication.format === "ansible"
         ? inventoryOf(subject, members)
-        : endpointsText(service, members, one.format, addressOf) ?? { flaw: noEndpoints(one.format) };
-      const id = createHash("sha256").update(JSON.stringify(one)).digest("hex").slice(0, 16);
+        : endpointsText(service, members, publication.format, addressOf) ??
+          { flaw: noEndpoints(publication.format) };
+      const id = createHash("sha256").update(JSON.stringify(publication)).digest("hex").slice(0, 16);
       try {
         if (typeof text !== "string") throw new Error(text.flaw);
-        await publish(one, text, join(statePaths(stateDir).published, `${service}-${id}`));
+        await publish(publication, text, join(statePaths(stateDir).published, `${service}-${id}`));
       } catch (error) {
-        errors.push(`${one.file ?? one.command?.[0]}: ${error instanceof Error ? error.message : error}`);
+        errors.push(
+          `${publication.file ?? publication.command?.[0]}: ${
+            error instanceof Error ? error.message : error
+          }`,
+        );
       }
     }
     return errors.length === 0 ? undefined : errors.join("; ");
   };
 }
 
-async function publish({ file, command }: Publication, text: string, record: string): Promise<void> {
+async function publish({ file, command }: Publication, text: string, recordPath: string): Promise<void> {
   const isStale = file !== undefined && await contentOf(file) !== text;
-  if (!isStale && (command === undefined || await contentOf(record) === text)) return;
-  // From here on the command is due, also if this run is killed.
-  if (command !== undefined) await replace(record, "", 0o600);
-  if (isStale) await replace(file, text, 0o644);
+  if (!isStale && (command === undefined || await contentOf(recordPath) === text)) return;
+  // Clear the record first, so that the next run repeats the command if this run is killed.
+  if (command !== undefined) await replaceFile(recordPath, "", 0o600);
+  if (isStale) await replaceFile(file, text, 0o644);
   if (command === undefined) return;
   const reply = await here(`printf %s ${quote(text)} | ${command.map(quote).join(" ")}`, {
     timeoutMs: TIMEOUT_MS,
   });
   if (reply.kind !== "exited" || reply.code !== 0) throw new Error(`${command[0]} failed: ${whyNot(reply)}`);
-  await replace(record, text, 0o600);
+  await replaceFile(recordPath, text, 0o600);
 }
 
 const contentOf = (path: string): Promise<string | undefined> =>
   Deno.readTextFile(path).catch(() => undefined);
 
-/** An existing file keeps its mode and owner, and a symbolic link stays one. */
-async function replace(link: string, text: string, mode: number): Promise<void> {
+/** Writes a file atomically. An existing file keeps its mode and owner, and a symbolic link is followed. */
+async function replaceFile(link: string, text: string, mode: number): Promise<void> {
   const path = await resolveForWrite(link);
   const before = await Deno.lstat(path).catch(() => undefined);
   if (before !== undefined && !before.isFile) throw new Error("it is not a regular file");

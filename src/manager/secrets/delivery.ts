@@ -22,14 +22,14 @@ type Send = (script: string) => Promise<Reply>;
 
 /** Runs scripts on the management node. `folder` is that of the config. */
 export const hereWithSecrets = (folder: string): Outside["here"] => (script, options) =>
-  deliver(script, folder, "shown", (whole) => here(whole, options));
+  deliver(script, folder, "shown", (fullScript) => here(fullScript, options));
 
-/** The same for the nodes. */
+/** Wraps a fleet, so that scripts on the nodes get their secrets. */
 export function fleetWithSecrets(fleet: Fleet, folder: string): Fleet {
   return {
     run(node, script, options) {
       const output = options.about === undefined ? outputOfQuestion(script) : "shown";
-      return deliver(script, folder, output, (whole) => fleet.run(node, whole, options));
+      return deliver(script, folder, output, (fullScript) => fleet.run(node, fullScript, options));
     },
     async lock(node, path) {
       const reply = await fleet.lock(node, path);
@@ -55,11 +55,11 @@ const sessionWithSecrets = (session: Session, folder: string): Session => ({
   run(script, options) {
     const { notAfterMs } = options;
     const calledAt = performance.now();
-    return deliver(script, folder, "shown", (whole) => {
-      if (notAfterMs === undefined || whole === script) return session.run(whole, options);
+    return deliver(script, folder, "shown", (fullScript) => {
+      if (notAfterMs === undefined || fullScript === script) return session.run(fullScript, options);
       // S16: the facts that permitted the command have aged while the secrets were read.
       const leftMs = Math.floor(notAfterMs - (performance.now() - calledAt));
-      return session.run(whole, { ...options, notAfterMs: Math.max(0, leftMs) });
+      return session.run(fullScript, { ...options, notAfterMs: Math.max(0, leftMs) });
     });
   },
   alive: (withinMs) => session.alive(withinMs),
@@ -94,7 +94,10 @@ const notSent = (reason: string): Reply => ({
   here: "provide that secret; the next run continues from the current state",
 });
 
-/** Data stays as it is: a weak password may also be a part of a member's name. */
+/**
+ * Masks the secrets in a reply. Data that Quorate parses is not masked, because a weak password may also be part of a
+ * member's name.
+ */
 function masked(reply: Reply, output: Output, mask: (text: string) => string): Reply {
   if (reply.kind === "unreachable") return reply;
   if (reply.kind === "lost") return { ...reply, detail: mask(reply.detail) };

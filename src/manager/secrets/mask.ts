@@ -5,7 +5,7 @@
  */
 import { HIDDEN_VALUE } from "../../model/secret.ts";
 
-/** A shorter line of a secret, such as a brace of JSON, reveals nothing. */
+/** Shorter lines of a multi-line secret, such as a brace in JSON, reveal nothing and are not masked. */
 const SHORTEST_LINE = 4;
 
 /** Returns a function that replaces these values in a text. */
@@ -24,7 +24,7 @@ function masked(text: string, forms: readonly string[]): string {
     : text.split(longest).map((part) => masked(part, others)).join(HIDDEN_VALUE);
 }
 
-/** Tools repeat a value line by line, in JSON, in a URL, or in the trace of a shell. */
+/** The forms in which a tool may print a value: whole, line by line, in JSON, in a URL, or in a shell trace. */
 const formsOf = (value: string): readonly string[] => [
   value.trim(),
   ...value.split("\n").map((line) => line.trim()).filter((line) => line.length >= SHORTEST_LINE),

@@ -15,7 +15,7 @@ import { PulseTrigger } from "./pulse_trigger.ts";
 /** The command ends after this time, so that none is left behind for long if the manager dies. */
 const WAIT_S = 300;
 
-/** Prints `exited`, `none` if no process runs, or nothing after its time. */
+/** The script prints `exited` when the process exits, `none` if no process is running, and nothing after a timeout. */
 function scriptFor({ service }: ServiceRun, node: HostNode): string {
   const placed = placedOn(service, node);
   const words = [placed.unit, placed.process, placed.dataDir].map(quote).join(" ");
@@ -28,32 +28,32 @@ type Run = ServiceRun & { readonly configPath: string };
 export class ExitTrigger {
   /** By service: its run, and each of its nodes. All services of a config share the pulse of a node. */
   readonly #places: ReadonlyMap<string, readonly { run: Run; node: HostNode; pulse: PulseTrigger }[]>;
-  /** The service and the node of each command that waits. */
+  /** The keys (`SERVICE NODE`) of the commands that are waiting. */
   readonly #waiting = new Set<string>();
-  /** The same keys, where the last command ended because the member had exited. */
+  /** The keys whose last command reported that the member had exited. */
   readonly #exited = new Set<string>();
 
-  /** `source` is the node, followed by the sign if that is not an exit. Each source is judged separately for flapping. */
+  /** `source` is the node's name, followed by the symptom unless that is an exit. Flapping is counted per source. */
   constructor(
     runs: readonly Run[],
     readonly wake: (service: string, source: string) => void,
     readonly stop: AbortSignal,
   ) {
-    const all = runs.flatMap((run) =>
+    const placements = runs.flatMap((run) =>
       [...run.target.desired, ...run.target.spares ?? []].map((node) => ({ run, node }))
     );
-    const byNode = Map.groupBy(all, ({ run, node }) => `${run.configPath} ${node.name}`);
-    const places = [...byNode.values()].flatMap((here) => {
-      const node = here[0]?.node;
+    const byNode = Map.groupBy(placements, ({ run, node }) => `${run.configPath} ${node.name}`);
+    const places = [...byNode.values()].flatMap((onNode) => {
+      const node = onNode[0]?.node;
       if (node === undefined) return [];
-      const onSign = (service: string, sign: string): void => wake(service, `${node.name} ${sign}`);
-      const pulse = new PulseTrigger(here.map(({ run }) => run), node, onSign, stop);
-      return here.map((place) => ({ ...place, pulse }));
+      const onSymptom = (service: string, symptom: string): void => wake(service, `${node.name} ${symptom}`);
+      const pulse = new PulseTrigger(onNode.map(({ run }) => run), node, onSymptom, stop);
+      return onNode.map((place) => ({ ...place, pulse }));
     });
     this.#places = Map.groupBy(places, ({ run }) => run.service.name);
   }
 
-  /** Waits on each node of this service that has no waiting command. An exit wakes no other service, and counts for no other. */
+  /** Starts a waiting command on each node of this service that has none. An exit wakes only this service. */
   arm(service: string): void {
     for (const { run, node, pulse } of this.#places.get(service) ?? []) {
       pulse.arm();
@@ -72,17 +72,18 @@ export class ExitTrigger {
         timeoutMs: (WAIT_S + 30) * 1000,
         isIdle: true,
       });
-      const said = reply.kind === "exited" && reply.code === 0
+      const answer = reply.kind === "exited" && reply.code === 0
         ? new TextDecoder().decode(reply.stdout).trim()
         : undefined;
-      // An empty answer at once would mean that the node cannot wait, for example because its tail has no --pid.
-      if (said === "" && clock.now() - began > 1_000 * WAIT_S / 2) continue;
-      // A connection that is lost may be a host that has died. Where nothing runs, the next pass arms this again.
-      const happened = reply.kind === "lost" || said === "exited";
+      // Wait again after a timeout. An early empty answer means that the node cannot wait, for example because its
+      // `tail` has no --pid.
+      if (answer === "" && clock.now() - began > 1_000 * WAIT_S / 2) continue;
+      // A lost connection may mean that the host has died. If no process was running, the next pass calls `arm` again.
+      const mayHaveExited = reply.kind === "lost" || answer === "exited";
       // A member that was repaired may have exited again before this command began.
-      const isStillDown = this.#exited.delete(key) && said === "none";
-      if (said === "exited") this.#exited.add(key);
-      if ((happened || isStillDown) && !this.stop.aborted) this.wake(run.service.name, node.name);
+      const isStillDown = this.#exited.delete(key) && answer === "none";
+      if (answer === "exited") this.#exited.add(key);
+      if ((mayHaveExited || isStillDown) && !this.stop.aborted) this.wake(run.service.name, node.name);
       return;
     }
   }

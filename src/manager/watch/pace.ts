@@ -8,7 +8,7 @@
 const RETRY_MS = 2_000;
 /** Exits of one member within this time count as flapping. */
 const FLAP_MS = 600_000;
-/** So many of them are answered at once. */
+/** This many exits within `FLAP_MS` start a pass immediately. Further exits are delayed. */
 const FREE_TRIGGERS = 3;
 
 export class Pace {
@@ -16,7 +16,7 @@ export class Pace {
   #isRunning = false;
   #failures = 0;
   #isTriggered = false;
-  /** By node: when its member has exited. */
+  /** The times of the recent exits, by node. */
   readonly #exits = new Map<string, readonly number[]>();
 
   constructor(readonly intervalMs: number) {}
@@ -41,19 +41,19 @@ export class Pace {
     const pause = isHealthy ? this.intervalMs : RETRY_MS * 2 ** (this.#failures - 1);
     this.#dueAt = Math.min(this.#dueAt, now + Math.min(pause, this.intervalMs, latestMs));
   }
-  /** The member on this node has exited. One that flaps is answered later each time, at the latest after the interval. */
+  /**
+   * Records that the member on this node has exited. If it flaps, the delay doubles with each exit, up to the interval.
+   */
   triggered(now: number, node: string): void {
     this.#isTriggered = true;
     const recent = (this.#exits.get(node) ?? []).filter((at) => now - at < FLAP_MS);
-    // A pass stops members itself. The check after it is cheap, and is no sign of flapping.
+    // A pass may stop members itself, so an exit during a pass does not count as flapping.
     const exits = this.#isRunning ? recent : [...recent, now];
     this.#exits.set(node, exits);
     const excess = exits.length - FREE_TRIGGERS;
-    // A refusal that has stood for long must not slow down the retries for a new fault.
+    // Reset the backoff, so that a long-standing refusal does not slow down the retries for a new fault.
     if (excess <= 0 && !this.#isRunning) this.#failures = 0;
-    this.#dueAt = Math.min(
-      this.#dueAt,
-      now + (excess <= 0 ? 0 : Math.min(1_000 * 2 ** excess, this.intervalMs)),
-    );
+    const delayMs = excess <= 0 ? 0 : Math.min(1_000 * 2 ** excess, this.intervalMs);
+    this.#dueAt = Math.min(this.#dueAt, now + delayMs);
   }
 }

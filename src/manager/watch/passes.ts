@@ -29,10 +29,10 @@ interface Watched {
 export async function runPasses(
   manager: Manager,
   work: (stop: AbortSignal) => Work,
-  { intervalMs, stop: asked, goesOn, regularly }: Watched,
+  { intervalMs, stop: stopRequested, goesOn, regularly }: Watched,
 ): Promise<void> {
   const end = new AbortController();
-  const stop = AbortSignal.any([asked, end.signal]);
+  const stop = AbortSignal.any([stopRequested, end.signal]);
   const runs = manager.composed.runs();
   const paces = new Map(runs.map(({ service }) => [service.name, new Pace(intervalMs)]));
   const busy = new Set<string>();
@@ -40,12 +40,12 @@ export async function runPasses(
   const defects: unknown[] = [];
   using presence = new DisposableStack();
   const announced = new Set<string>();
-  let nap = new AbortController();
+  let wakeUp = new AbortController();
   const trigger = new ExitTrigger(runs, (name, node) => {
     paces.get(name)?.triggered(clock.now(), node);
-    nap.abort();
+    wakeUp.abort();
   }, stop);
-  const timed: Work = async (run, emit) => {
+  const pacedWork: Work = async (run, emit) => {
     const { name } = run.service;
     const beganMs = clock.wall();
     let code = 1;
@@ -57,11 +57,11 @@ export async function runPasses(
       if (!stop.aborted) trigger.arm(name);
     }
   };
-  const failed = (error: unknown): void => {
+  const onDefect = (error: unknown): void => {
     defects.push(error);
     end.abort("another service had an internal error");
   };
-  const regular = (async () => {
+  const periodicWork = (async () => {
     while (regularly !== undefined && !stop.aborted) {
       await clock.sleep(intervalMs, stop);
       if (stop.aborted) return;
@@ -70,7 +70,7 @@ export async function runPasses(
         manager.settings.warn(error.message);
       });
     }
-  })().catch(failed);
+  })().catch(onDefect);
   while (!stop.aborted) {
     if (!goesOn()) end.abort("the config has changed");
     const due = new Set(
@@ -79,30 +79,38 @@ export async function runPasses(
       ),
     );
     if (due.size > 0 && !stop.aborted) {
-      const apart = new Set([...due].filter((name) => paces.get(name)?.isUrgent));
+      const urgent = new Set([...due].filter((name) => paces.get(name)?.isUrgent));
       for (const name of due) {
-        const held = announced.has(name) ? undefined : announceWatch(manager.settings.dir, name, intervalMs);
-        if (presence.use(held) !== undefined) announced.add(name);
+        const announcement = announced.has(name)
+          ? undefined
+          : announceWatch(manager.settings.dir, name, intervalMs);
+        if (presence.use(announcement) !== undefined) announced.add(name);
         busy.add(name);
         paces.get(name)?.began();
       }
       const onEnded = (name: string): void => {
         busy.delete(name);
-        nap.abort();
+        wakeUp.abort();
       };
-      const pass = manager.pass(timed, { stop, only: due, apart, onEnded }).then(() => {}, failed).finally(
+      const pass = manager.pass(pacedWork, { stop, only: due, apart: urgent, onEnded }).then(
+        () => {},
+        onDefect,
+      ).finally(
         () => passes.delete(pass),
       );
       passes.add(pass);
     }
     const pauses = [...paces].flatMap(([name, pace]) => busy.has(name) ? [] : pace.dueIn(clock.now()));
-    await clock.sleep(Math.min(TICK_MS, ...pauses), (nap = new AbortController()).signal);
+    await clock.sleep(Math.min(TICK_MS, ...pauses), (wakeUp = new AbortController()).signal);
   }
-  await Promise.all([...passes, regular]);
+  await Promise.all([...passes, periodicWork]);
   if (defects.length > 0) throw defects[0];
 }
 
-/** The time until a spare is due. What was due before the pass began is left to the ordinary retries. */
+/**
+ * The time until a spare is due to replace a member. Infinity if it was due before the pass began: the ordinary retries
+ * handle that case.
+ */
 async function untilReplacement({ target, outside }: ServiceRun, beganMs: number): Promise<number> {
   if (target.spares === undefined) return Infinity;
   // The pass itself reports a memory that cannot be read.

@@ -1,6 +1,7 @@
 /**
- * Wakes a pass when a member is frozen or falls quiet, or its host does not answer. One shell per node reads a few counters when it
- * is asked. A late answer closes nothing, because a repair may be using the same connection to a host that is only slow.
+ * Starts a pass when a member is frozen or inactive, or its host does not answer. One shell on each node reads a few
+ * counters on request. A late answer does not close the connection: the host may only be slow, and a repair may be
+ * using the same connection.
  *
  * @module
  */
@@ -12,12 +13,15 @@ import { quote } from "../../playbook/dsl/render.ts";
 import pulseShell from "./pulse.sh" with { type: "text" };
 import { Pulse, type Sign } from "./pulse.ts";
 
-/** A sign takes at most three of these intervals to show. Shorter ones would cost an idle host more than the passes do. */
+/**
+ * The sampling interval. A symptom shows within three samples. Sampling faster would cost an idle host more than the
+ * passes do.
+ */
 const SAMPLE_MS = 1_500;
-/** A sample starts no process, so it is overdue soon. A search for the members' processes asks the supervisor. */
+/** When an answer is overdue. A sample starts no process; a search takes longer, because it queries the supervisor. */
 const SILENT_MS = { sample: SAMPLE_MS, search: 2 * SAMPLE_MS } as const;
 
-/** Defines `answer`. A line that is not empty makes it search for the processes that it lacks. */
+/** Defines the shell function `answer`. Given a non-empty request, it first searches for any missing member process. */
 function pulseScript(services: readonly ServiceRun["service"][], node: HostNode): string {
   const searches = services.map((service, index) => {
     const placed = placedOn(service, node);
@@ -70,11 +74,11 @@ export class PulseTrigger {
         if (sign !== undefined && run !== undefined && !stop.aborted) this.wake(run.service.name, sign);
       });
     while (!stop.aborted) {
-      const asked = dialog.ask(this.#shouldSearch ? "search" : "");
+      const answer = dialog.ask(this.#shouldSearch ? "search" : "");
       const silentMs = this.#shouldSearch ? SILENT_MS.search : SILENT_MS.sample;
       this.#shouldSearch = false;
       const overdue = setTimeout(() => report((pulse) => pulse.missed(clock.now())), silentMs);
-      const samples = (await asked)?.split(";");
+      const samples = (await answer)?.split(";");
       clearTimeout(overdue);
       // The exit trigger reports a lost connection.
       if (samples === undefined) break;

@@ -42,7 +42,7 @@ export interface FoundServer {
   readonly configuredLogDir: string | undefined;
   /** The server ids in its current and former files. */
   readonly ids: readonly number[];
-  /** Who has all permissions: the user of `superDigest`, every client (`skipACL`), or no client. */
+  /** The client with all permissions: the user of `superDigest`, every client (`skipACL`), or no client. */
   readonly superUser: "digest" | "anybody" | "none";
   /** A setting that ZooKeeper reads as a system property, from zoo.cfg or from a flag of Java. */
   readonly property: (key: string) => string | undefined;

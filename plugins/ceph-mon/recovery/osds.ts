@@ -20,7 +20,7 @@ const UNBLOCK =
   `if a monitor still has its store, \`quorate audit\` compares it with the OSDs. If all stores are lost, ${PROCEDURE}. ` +
   "Only if no OSD has a newer map than your snapshot, set `restoreBesideOsds: true` under `options:` for that one restore";
 
-/** An OSD that cannot be read is probably ahead of a snapshot. So every OSD counts. */
+/** Any OSD is a reason to refuse, because even an unreadable one is probably ahead of the snapshot. */
 const objection = (found: string): Objection => ({
   rule: "S22",
   evidence: `${found}, ${NEWER_MAPS}`,
@@ -30,14 +30,17 @@ const objection = (found: string): Objection => ({
   preconditions: [{ kind: "changedByHand", what: "besideOsds" }],
 });
 
-/** The hosts also show OSDs that were created after the snapshot. */
+/** Refuses a restore if a host has OSDs. This also finds OSDs that were created after the snapshot. */
 export function besideOsds({ nodes }: Observation, options: CephMonOptions): Objection | undefined {
   const hosts = Object.values(nodes).filter((f) => detailsOf(f).hasOsds).map((f) => f.node).sort();
   if (options.restoreBesideOsds || hosts.length === 0) return undefined;
   return objection(`${hosts.join(", ")} ${hosts.length === 1 ? "has" : "have"} OSDs in /var/lib/ceph`);
 }
 
-/** The snapshot also shows OSDs on hosts outside the config. Without a count, `ceph_without_osds` decides on the node. */
+/**
+ * Refuses a restore if the snapshot lists OSDs. This also finds OSDs on hosts outside the config. If the count is
+ * unknown, `ceph_without_osds` decides on the node.
+ */
 export function osdsInSnapshot(
   { details = {} }: SnapshotSight,
   options: CephMonOptions,

@@ -1,8 +1,9 @@
 /**
  * Steps that start a new cluster of one monitor, from its disk or from a snapshot (S19).
  *
- * That monitor keeps the fsid, the keys and the maps of the storage cluster. The creation time of its monmap tells it from the
- * monitors that are given up. If they come back, they are another cluster to Quorate, but not to Ceph.
+ * That monitor keeps the fsid, the keys and the maps of the storage cluster. The creation time of its monmap
+ * distinguishes it from the abandoned monitors. If those return, Quorate treats them as another cluster, but Ceph does
+ * not.
  *
  * @module
  */

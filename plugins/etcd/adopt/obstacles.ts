@@ -9,39 +9,39 @@ import { type MemberHost, unsupportedLog } from "./host_options.ts";
 import type { Scheme } from "./tls.ts";
 
 /** The paths and URLs of one member that no config can describe. */
-function obstaclesOf(host: MemberHost, isOnlyMember: boolean, wishes: Wishes): readonly SetupProblem[] {
+function obstaclesOf(host: MemberHost, isOnlyMember: boolean, givenOptions: Wishes): readonly SetupProblem[] {
   const { etcd, member, peer, client } = host;
   if (etcd === undefined && member === undefined) return [];
-  const stop = obstacleOn(host.name);
+  const obstacle = obstacleOn(host.name);
   const problems: SetupProblem[] = [];
-  if (etcd !== undefined && (etcd.dataDir ?? wishes.dataDir) === undefined) {
-    problems.push(stop("its data directory is unknown", "name it: --option dataDir=/PATH"));
+  if (etcd !== undefined && (etcd.dataDir ?? givenOptions.dataDir) === undefined) {
+    problems.push(obstacle("its data directory is unknown", "name it: --option dataDir=/PATH"));
   }
   if (etcd !== undefined && client === undefined) {
     const fix = "add one to ETCD_LISTEN_CLIENT_URLS (or --listen-client-urls), which needs a restart";
     problems.push({
-      ...stop("etcd has no http or https client URL with a host and a port", fix),
+      ...obstacle("etcd has no http or https client URL with a host and a port", fix),
       effect: { does: "restarts" },
     });
   }
   if (peer === undefined) {
     const where = member === undefined
       ? "ETCD_INITIAL_ADVERTISE_PEER_URLS"
-      : `\`${etcdctlIn(wishes)} member list\``;
+      : `\`${etcdctlIn(givenOptions)} member list\``;
     problems.push(
-      stop("its peer URL could not be read", `see ${where}; an http or https URL with a port is needed`),
+      obstacle("its peer URL could not be read", `see ${where}; an http or https URL with a port is needed`),
     );
   } else if (isNowhere(peer.host) && member !== undefined) {
     const url = `${peer.scheme}://ADDRESS:${peer.port}`;
     problems.push({
-      // The fix needs a member that serves, and the repair of one that is down needs a config.
+      // Only a note if the only member is down: the fix needs a serving member, and its repair needs this config.
       kind: isOnlyMember && etcd?.isSilent ? "note" : "stop",
       host: host.name,
       evidence: `its peer URL names ${peer.host}, so no other host could ever join`,
       unblock:
         `keep the data. Set ETCD_LISTEN_PEER_URLS (or --listen-peer-urls) to ${url}, where ADDRESS is the host's own IP address, and restart etcd. ` +
         `Once it serves, run \`${
-          etcdctlIn(wishes)
+          etcdctlIn(givenOptions)
         } member update ${member.id} --peer-urls=${url}\`, and run init again`,
       effect: { does: "restarts" },
     });
@@ -50,13 +50,13 @@ function obstaclesOf(host: MemberHost, isOnlyMember: boolean, wishes: Wishes): r
 }
 
 /** The schemes of the members, and what keeps one config from describing them. */
-export function commonSchemes(hosts: readonly MemberHost[], wishes: Wishes) {
-  const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, wishes));
+export function commonSchemes(hosts: readonly MemberHost[], givenOptions: Wishes) {
+  const problems = hosts.flatMap((host) => obstaclesOf(host, hosts.length === 1, givenOptions));
   const unblock = "finish the change to TLS first, which needs restarts";
-  const scheme = (of: (host: MemberHost) => Scheme | undefined, evidence: string): Scheme =>
+  const scheme = (schemeOf: (host: MemberHost) => Scheme | undefined, evidence: string): Scheme =>
     sameOn(
       hosts,
-      of,
+      schemeOf,
       (found) =>
         problems.push({
           kind: "stop",

@@ -53,7 +53,7 @@ function crlProblem(
 export function unreadableCrl(change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
   const version = seen.nodes[start?.node.name ?? ""]?.installed;
-  // A stopped member is no worse off when it runs.
+  // A plain start is allowed, because it cannot make a stopped member any worse.
   if (start === undefined || start.how === "start" || !isStrict(version)) return undefined;
   const isConcerned = ({ node }: NodeFacts): boolean =>
     node === start.node.name || (change.case === "upgrade" && seen.members.some((m) => m.node === node));

@@ -19,10 +19,10 @@ interface SharedValue extends SetupProblem {
 export function differencesOf(
   hosts: readonly ServerHost[],
   first: FoundServer,
-  wishes: Wishes,
+  givenOptions: Wishes,
 ): readonly SetupProblem[] {
-  const problems = hosts.flatMap((host) => unusableValues(host, wishes));
-  for (const { valueOn, ...problem } of sharedValues(first, wishes)) {
+  const problems = hosts.flatMap((host) => unusableValues(host, givenOptions));
+  for (const { valueOn, ...problem } of sharedValues(first, givenOptions)) {
     sameOn(
       hosts,
       valueOn,
@@ -40,14 +40,14 @@ export function jaasFileOf({ zk }: ServerHost, { clientSasl }: Wishes): string |
 
 function unusableValues(
   { name, member, zk, peer, clientPort }: ServerHost,
-  wishes: Wishes,
+  givenOptions: Wishes,
 ): readonly SetupProblem[] {
   if (zk === undefined && member === undefined) return [];
-  const stop = obstacleOn(name);
+  const obstacle = obstacleOn(name);
   const problems: SetupProblem[] = [];
   if (peer === undefined) {
     problems.push(
-      stop(
+      obstacle(
         "this server's peer address cannot be read",
         "in zoo.cfg, check the server.N line for this server's id. The format is HOST:QUORUMPORT:ELECTIONPORT",
       ),
@@ -62,18 +62,18 @@ function unusableValues(
     });
   }
   if (zk === undefined) return problems;
-  if (peer !== undefined && (clientPort ?? wishes.clientPort) === undefined) {
-    problems.push(stop("its client port is unknown", "name it: --option clientPort=PORT"));
+  if (peer !== undefined && (clientPort ?? givenOptions.clientPort) === undefined) {
+    problems.push(obstacle("its client port is unknown", "name it: --option clientPort=PORT"));
   }
-  if ((zk.classPath ?? wishes.classPath) === undefined) {
-    problems.push(stop("its Java class path is unknown", "name it: --option classPath=/PATH/lib/*"));
+  if ((zk.classPath ?? givenOptions.classPath) === undefined) {
+    problems.push(obstacle("its Java class path is unknown", "name it: --option classPath=/PATH/lib/*"));
   }
   return problems;
 }
 
 const PORTS_DIFFER = { kind: "readOnly", reason: { kind: "unsupported", what: "portsDiffer" } } as const;
 
-const sharedValues = (first: FoundServer, wishes: Wishes): readonly SharedValue[] => [
+const sharedValues = (first: FoundServer, givenOptions: Wishes): readonly SharedValue[] => [
   {
     ...PORTS_DIFFER,
     valueOn: ({ clientPort, peer }) =>
@@ -90,7 +90,7 @@ const sharedValues = (first: FoundServer, wishes: Wishes): readonly SharedValue[
   {
     kind: "stop",
     // Checks read the keys of a TLS client from one path of zoo.cfg.
-    valueOn: ({ zk }) => onlyByTls(first) ? wishes.config ?? zk?.config : undefined,
+    valueOn: ({ zk }) => onlyByTls(first) ? givenOptions.config ?? zk?.config : undefined,
     evidence: "the paths of zoo.cfg differ",
     unblock: linkAdvice("config", first.config),
   },
@@ -109,7 +109,7 @@ const sharedValues = (first: FoundServer, wishes: Wishes): readonly SharedValue[
   onAllOrNone(hasDynamicList, "reconfigEnabled differs"),
   {
     kind: "stop",
-    valueOn: (host) => jaasFileOf(host, wishes),
+    valueOn: (host) => jaasFileOf(host, givenOptions),
     evidence: "the paths of the JAAS file for client logins differ",
     unblock: linkAdvice("clientSasl", first.jaas?.path),
   },

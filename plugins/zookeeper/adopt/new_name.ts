@@ -6,7 +6,10 @@
 import type { FoundHost, WrittenOptions } from "quorate";
 import type { ServerHost } from "./server_hosts.ts";
 
-/** `options.ensemble`: a random name that a host has drawn, and the highest known server id. Undefined if `/quorate` exists. */
+/**
+ * The value of `options.ensemble`: a random name that a host has generated, and the highest known server id. Undefined
+ * if `/quorate` exists.
+ */
 export function nameFor(hosts: readonly ServerHost[], found: readonly FoundHost[]): string | undefined {
   const hasZnode = hosts.some(({ zk }) => zk?.session !== undefined && zk.session.own !== "none");
   if (hasZnode) return undefined;
@@ -20,9 +23,10 @@ export function nameFor(hosts: readonly ServerHost[], found: readonly FoundHost[
 }
 
 /**
- * `options.unnamedData`: the ids of the servers that do not serve, and so cannot say whose data they have. A host that was not
- * checked gets its id from the member list, and each node check compares that with its `myid`. Without that entry, its data could
- * neither restore the quorum when the host returns, nor be fenced after a recovery.
+ * The value of `options.unnamedData`: the ids of the servers that are not serving, and so cannot report their ensemble.
+ *
+ * For a host that was not checked, the id comes from the member list, and each node check compares it with `myid`.
+ * Without that entry, the host's data could neither restore the quorum when it returns, nor be fenced after a recovery.
  */
 export function unnamedData(hosts: readonly ServerHost[]): WrittenOptions {
   const ids = hosts.flatMap(({ name, zk, member }) => {

@@ -6,7 +6,7 @@
 import { type Asks, type NodeReading, outputOf } from "quorate";
 import { isStandalone } from "./standalone.ts";
 
-/** As `zk_disk_id` prints them for such data. */
+/** The ids that `zk_disk_id` prints for the unused data of a standalone server. */
 const IDENTITY = { clusterId: "standalone", memberId: "0" } as const;
 
 /** The dataDir in Apache's sample zoo.cfg, which Debian 12 installs. */

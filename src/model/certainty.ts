@@ -6,7 +6,7 @@
 import type { Certainty, Problem } from "./problem.ts";
 import type { ReasonKind } from "./reason.ts";
 
-/** A problem that has neither a certainty nor a reason claims nothing. */
+/** The problem's own certainty, or else that of its reason. `unknown` if it has neither. */
 export function certaintyOf(problem: Problem): Certainty {
   const { certainty, reason } = problem;
   if (certainty !== undefined) return certainty;

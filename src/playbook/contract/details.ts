@@ -11,9 +11,9 @@ import type { Asks } from "./plugin.ts";
 export interface UpgradeMarks {
   /** The version before the upgrade, which can still be put back. */
   readonly former: string;
-  /** The member was not healthy yet with its new version: for how many seconds its process has run, 0 if none runs. */
+  /** Set until the member has been healthy with its new version: the seconds for which its process has run, or 0. */
   readonly age: string;
-  /** The former version is being put back in place of this binary, with which the member did not become healthy. */
+  /** Set during a rollback: the binary with which the member did not become healthy. */
   readonly back: string;
   /** A binary that did not work on this node, although the former one did, as `programId` writes it. */
   readonly failed: string;

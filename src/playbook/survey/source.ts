@@ -24,7 +24,7 @@ export interface FromDisk extends NewClusterSource {
   readonly voters: readonly string[];
   /** Nodes whose data is damaged. It may have writes that no usable disk has. */
   readonly damaged?: readonly string[];
-  /** Those of them whose log is known to go further than that of `node`. */
+  /** The damaged nodes whose log is known to be ahead of the log on `node`. */
   readonly damagedAhead?: readonly string[];
   /** The disks hold different histories, so the ends of their logs do not show what is lost (S27). */
   readonly diverged?: true;

@@ -21,7 +21,7 @@ export function askConnections(
   return `look_connections '${ports.join(" ").toUpperCase()}'${file === undefined ? "" : ` ${quote(file)}`}`;
 }
 
-/** These units start other people's programs, so their names say nothing about a client. */
+/** Units that launch other programs, so their names do not identify a client. */
 const LAUNCHER = /^(?:sshd?|crond?|atd|rc-local|supervisord?|docker|containerd)[.@]/;
 
 function unitOf(cgroup: string): string | undefined {
@@ -29,7 +29,7 @@ function unitOf(cgroup: string): string | undefined {
   return unit === undefined || LAUNCHER.test(unit) || cgroup.includes("/user@") ? undefined : unit;
 }
 
-/** Undefined if the host could not tell. `memberUnit` is the service's unit as systemd calls it. */
+/** Undefined if the host could not list its connections. `memberUnit` is systemd's name for the service's unit. */
 export function readConnections(asks: Asks, memberUnit: string | undefined): Connections | undefined {
   const isConfigHung = asks.connections?.out.endsWith("\nlisted\n") === true;
   const output = isConfigHung ? asks.connections?.out : outputOf(asks.connections);

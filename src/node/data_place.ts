@@ -44,7 +44,7 @@ export function foundPlace(
   };
 }
 
-/** A regular expression would take quadratic time, and the path comes from a node. */
+/** Uses a loop, because a regular expression could take quadratic time on a path that a node supplies. */
 export function withoutFinalSlashes(path: string): string {
   let end = path.length;
   while (end > 1 && path[end - 1] === "/") end--;

@@ -9,7 +9,7 @@ import { quote } from "../playbook/dsl/render.ts";
 import { exitText } from "../supervisors/systemd/exit.ts";
 import shell from "./disturbance_log.sh" with { type: "text" };
 
-/** As the Raft libraries of etcd, HashiCorp and Open vSwitch write it. */
+/** The line that a new leader logs in the Raft libraries of etcd, HashiCorp and Open vSwitch. */
 const WON_LINE = "became leader|entering leader state|elected leader by";
 
 /** The lines for `askScript`. Their answer is `disturbances`. */

@@ -44,13 +44,13 @@ export async function storeCopy(
   await using destination = await openDestination(backups, target, stop);
   const { mount, warning } = await destination.check?.() ?? {};
   if (warning !== undefined) warn(warning);
-  // If the disk has room for only one of them, that must be the snapshot.
+  // On a shared disk, wait for the snapshot first: there may not be room for both the snapshot and the copy.
   if (await destination.sharesDiskWith?.(backups.folder)) await source.accepted(stop);
   const files = await destination.list();
   const isStored = [".json", suffixOf(backups)].every((end) => files.includes(source.name + end));
   if (!isStored) await upload(backups, destination, source, stop);
   const backup = await source.accepted(stop);
-  // Another manager may still be uploading a recent one.
+  // Recent files are kept, because another manager may still be uploading them.
   const isStale = (file: string): boolean => nowMs - takenMs(file) > DAY_MS && nameIn(file) !== backup.name;
   try {
     const present = (await manifestsIn(destination, files))
@@ -130,11 +130,11 @@ export async function listCopies(backups: Backups): Promise<CopyListing> {
         await using destination = await openDestination(backups, target);
         const files = await destination.list();
         const manifests = await manifestsIn(destination, files);
-        const unread = files.filter((file) =>
+        const damagedManifests = files.filter((file) =>
           isManifest(file) && manifests.every(({ name }) => name !== nameIn(file))
         );
-        damaged.push(...unread);
-        errors.push(...unread.map((file) => `the manifest ${folder}/${file} is damaged`));
+        damaged.push(...damagedManifests);
+        errors.push(...damagedManifests.map((file) => `the manifest ${folder}/${file} is damaged`));
         return manifests.map((manifest) => {
           const file = `${manifest.name}${manifest.copy?.suffix}`;
           return {
@@ -183,7 +183,7 @@ export async function readCopy(
     }
   });
   try {
-    // Without `return`, the download stays open if `use` ends early.
+    // This iterator has no `return` method, so the download stays open if `use` stops early.
     await use({ [Symbol.asyncIterator]: () => ({ next: () => stored.next() }) });
   } finally {
     for await (const _ of stored);
@@ -206,7 +206,7 @@ export async function downloadCopy(
   }
   const part = `${path}.part`;
   const hash = runningHash();
-  const differs = new Error("the SHA-256 of its content differs from the one in the manifest");
+  const hashMismatch = new Error("the SHA-256 of its content differs from the one in the manifest");
   try {
     using file = await fileWriter(part, { isDurable: false });
     await readCopy(backups, copy, async (stored) => {
@@ -216,14 +216,15 @@ export async function downloadCopy(
       ) {
         stop?.throwIfAborted();
         // The copy is not verified yet, and must not fill the disk.
-        if ((bytes += chunk.length) > copy.manifest.bytes) throw differs;
+        bytes += chunk.length;
+        if (bytes > copy.manifest.bytes) throw hashMismatch;
         hash.update(chunk);
         await file.write(chunk);
       }
     }, stop);
     await file.end();
     const { sha256, prefix } = hash.soFar();
-    if (sha256 !== copy.manifest.sha256) throw differs;
+    if (sha256 !== copy.manifest.sha256) throw hashMismatch;
     await Deno.rename(part, path);
     return prefix;
   } catch (error) {

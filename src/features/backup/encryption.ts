@@ -11,9 +11,9 @@ import { release } from "./transfer_memory.ts";
 
 const CIPHER = "chacha20-poly1305";
 /** The payload is a nonce, followed by chunks that each have a tag. */
-const NONCE = 16;
-const CHUNK = 64 * 1024;
-const TAG = 16;
+const NONCE_BYTES = 16;
+const CHUNK_BYTES = 64 * 1024;
+const TAG_BYTES = 16;
 /** The last line of the header has its MAC. */
 const HEADER_END = /\n--- [A-Za-z0-9+/]{43}\n/;
 const LONGEST_HEADER = 1024 ** 2;
@@ -47,12 +47,12 @@ export async function* encrypted(chunks: Chunks, recipients: readonly string[]):
     },
   });
   // An empty file is the header, the nonce, and the tag of its only chunk. That tag is never stored.
-  const start = (await encrypter.encrypt(new Uint8Array())).subarray(0, -TAG);
-  const key = payloadKey(await fileKey.promise, start.subarray(-NONCE));
+  const start = (await encrypter.encrypt(new Uint8Array())).subarray(0, -TAG_BYTES);
+  const key = payloadKey(await fileKey.promise, start.subarray(-NONCE_BYTES));
   yield start;
   let index = 0;
-  for await (const { bytes, isLast } of blocks(chunks, CHUNK)) {
-    const cipher = createCipheriv(CIPHER, key, chunkNonce(index++, isLast), { authTagLength: TAG });
+  for await (const { bytes, isLast } of blocks(chunks, CHUNK_BYTES)) {
+    const cipher = createCipheriv(CIPHER, key, chunkNonce(index++, isLast), { authTagLength: TAG_BYTES });
     const sealed = cipher.update(bytes);
     yield sealed;
     release(sealed);
@@ -72,10 +72,10 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
     throw new WrongIdentity("the identity file has no valid line that starts with AGE-SECRET-KEY-");
   }
   // The library tries the identities in order, so it reaches this one only if the header is readable and no key fits.
-  let isForOthers = false;
+  let noKeyFits = false;
   decrypter.addIdentity({
     unwrapFileKey() {
-      isForOthers = true;
+      noKeyFits = true;
       return null;
     },
   });
@@ -91,21 +91,21 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
       start = Buffer.concat([start, chunk]);
       const found = HEADER_END.exec(start.toString("latin1"));
       const end = found === null ? Infinity : found.index + found[0].length;
-      if (start.length >= end + NONCE) {
+      if (start.length >= end + NONCE_BYTES) {
         const fileKey = await decrypter.decryptHeader(new Uint8Array(start.subarray(0, end))).catch(() => {
-          if (!isForOthers) throw new Error("its encryption header is damaged");
+          if (!noKeyFits) throw new Error("its encryption header is damaged");
           throw new WrongIdentity(
             "no key in the identity file decrypts the copy: use the key of a recipient in encryptTo",
           );
         });
-        key = payloadKey(fileKey, start.subarray(end, end + NONCE));
-        yield start.subarray(end + NONCE);
+        key = payloadKey(fileKey, start.subarray(end, end + NONCE_BYTES));
+        yield start.subarray(end + NONCE_BYTES);
       } else if (start.length > LONGEST_HEADER) return;
     }
   }
-  for await (const { bytes, isLast } of blocks(payload(), CHUNK + TAG)) {
+  for await (const { bytes, isLast } of blocks(payload(), CHUNK_BYTES + TAG_BYTES)) {
     if (key === undefined) throw new Error("it does not start with the header of an age file");
-    const plain = opened(key, chunkNonce(index, isLast), bytes);
+    const plain = decryptChunk(key, chunkNonce(index, isLast), bytes);
     // Only an empty file may end with an empty chunk.
     if (plain === undefined || (plain.length === 0 && index > 0)) {
       throw new Error("its encrypted data is truncated or altered");
@@ -116,12 +116,12 @@ export async function* decrypted(chunks: Chunks, identities: string): AsyncGener
   }
 }
 
-/** Undefined unless the tag is valid. */
-function opened(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
-  if (sealed.length < TAG) return undefined;
-  const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG });
-  decipher.setAuthTag(sealed.subarray(-TAG));
-  const plain = decipher.update(sealed.subarray(0, -TAG));
+/** Decrypts one chunk. Undefined if its authentication tag is invalid. */
+function decryptChunk(key: Uint8Array, nonce: Uint8Array, sealed: Uint8Array): Uint8Array | undefined {
+  if (sealed.length < TAG_BYTES) return undefined;
+  const decipher = createDecipheriv(CIPHER, key, nonce, { authTagLength: TAG_BYTES });
+  decipher.setAuthTag(sealed.subarray(-TAG_BYTES));
+  const plain = decipher.update(sealed.subarray(0, -TAG_BYTES));
   try {
     decipher.final();
     return plain;

@@ -12,7 +12,10 @@ import { nameIn, takenMs } from "./manifest.ts";
 import type { Backups } from "./records.ts";
 import { assertMounted } from "./unmounted_share.ts";
 
-/** Only names are read: a copy with a damaged manifest still has the data. `backups` is undefined if the plugin takes none. */
+/**
+ * Lists snapshots by file name only, because a copy with a damaged manifest still has the data. `backups` is undefined
+ * if the plugin does not support backups.
+ */
 export async function existingBackups(
   folder: string,
   backups: Backups | undefined,
@@ -20,7 +23,7 @@ export async function existingBackups(
   const unlisted: ExistingBackups["unlisted"][number][] = [];
   const search = async (place: string, list: () => Promise<readonly { name: string; takenMs: number }[]>) => {
     try {
-      return (await list()).map((one) => ({ ...one, place }));
+      return (await list()).map((snapshot) => ({ ...snapshot, place }));
     } catch (error) {
       unlisted.push({ place, why: reasonOf(error, "read") });
       return [];
@@ -29,7 +32,7 @@ export async function existingBackups(
   const found = await Promise.all([
     search(folder, async () => {
       await assertMounted(folder);
-      return (await snapshotsIn(folder)).filter((one) => !one.unfinished)
+      return (await snapshotsIn(folder)).filter((snapshot) => !snapshot.unfinished)
         .map(({ path, takenMs }) => ({ name: basename(path, ".snapshot"), takenMs }));
     }),
     ...backups?.policy.copyTo?.map((target) =>

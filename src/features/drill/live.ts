@@ -24,16 +24,16 @@ interface LiveRun {
   perform(request: Request): Promise<readonly Happening[]>;
 }
 
-/** `harmless`: the results of the first part of the drill. */
+/** Runs the live tests. `earlierChecks` has the results of the first part of the drill. */
 export async function testLive(
   live: LiveRun,
-  harmless: readonly DrillCheck[],
+  earlierChecks: readonly DrillCheck[],
 ): Promise<readonly DrillCheck[]> {
   const checks: DrillCheck[] = [];
   for (const [part, test] of [["leadership", transfer], ["rebuild", rebuild]] as const) {
     const run = live.fresh();
     const checked = await check(run);
-    const obstacle = obstacleOf(live, checked, [...harmless, ...checks]);
+    const obstacle = obstacleOf(live, checked, [...earlierChecks, ...checks]);
     checks.push(
       obstacle === undefined
         ? await timed({ run }, part, "", () => test(live, run, checked))
@@ -85,7 +85,7 @@ async function transfer(
   if (member === undefined || node === undefined) {
     return unproven("no leader was seen", "run the drill again");
   }
-  // No task has this name, so these are the steps that precede any interruption of the member.
+  // Plan a task without a name, to get only the steps that precede any interruption of the member.
   const steps = service.steps(
     { case: "task", task: "", member, node, why: "", disturbs: true },
     stepContext(target, seen),
@@ -114,7 +114,9 @@ async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckRes
   const trouble = troubleIn(events);
   if (trouble !== undefined) return trouble;
   const after = (await check(live.fresh())).seen;
-  const isRebuilt = events.some((h) => h.event === "changeDone" && h.case === "rebuild");
+  const isRebuilt = events.some((happening) =>
+    happening.event === "changeDone" && happening.case === "rebuild"
+  );
   return isRebuilt && hasFullMargin(after) && memberOn(after, node)?.role === "voter"
     ? passed(`${node} gave up its data, and is a healthy voter again (${timesIn(events)})`)
     : failed(
@@ -124,15 +126,17 @@ async function rebuild(live: LiveRun, { service }: BackupRun, { seen }: CheckRes
 }
 
 const timesIn = (events: readonly Happening[]): string =>
-  events.flatMap((h) => h.event === "changeDone" ? `${changeTitle(h)}: ${(h.ms / 1000).toFixed(1)} s` : [])
+  events.flatMap((happening) =>
+    happening.event === "changeDone" ? `${changeTitle(happening)}: ${(happening.ms / 1000).toFixed(1)} s` : []
+  )
     .join("; ");
 
 /** Undefined if the request was completed. It counts as refused only if it has changed nothing. */
 function troubleIn(events: readonly Happening[]): TestResult | undefined {
-  const end = events.findLast((h) => h.event === "runEnded");
+  const end = events.findLast((happening) => happening.event === "runEnded");
   if (end?.outcome === "converged") return undefined;
-  const refusal = events.findLast((h) => h.event === "refused")?.refusals[0];
-  const failure = events.findLast((h) => h.event === "stepFailed")?.failure;
+  const refusal = events.findLast((happening) => happening.event === "refused")?.refusals[0];
+  const failure = events.findLast((happening) => happening.event === "stepFailed")?.failure;
   const why = refusal?.evidence ?? failure?.output?.split("\n").at(-1) ?? end?.why ??
     "another run is working on the service";
   if (end?.outcome === "refused" || end?.outcome === "yielded") {

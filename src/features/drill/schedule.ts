@@ -22,7 +22,7 @@ export async function dueDrills(pass: EndedPass): Promise<number> {
     if (everyMs === undefined || pass.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
     try {
       if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });
-      // The passes of `watch` overlap.
+      // The lock prevents a second drill, because the passes of `watch` may overlap.
       const lock = healthy.has(name) ? lockFile(servicePaths(dir, name).drillLock).take() : undefined;
       if (locks.use(lock) !== undefined) due.push(run);
     } catch (error) {
@@ -46,7 +46,7 @@ export async function dueDrills(pass: EndedPass): Promise<number> {
   return await pass.besideRepairs(
     due,
     (stop) => async (run, emit) => {
-      // A drill that is interrupted must not start again in every run.
+      // Record the attempt first, so that an interrupted drill does not start again in every run.
       const { name } = run.service;
       await writeDrillRecord(dir, name, { ...readDrillRecord(dir, name), triedMs: clock.wall() }).catch((
         error,

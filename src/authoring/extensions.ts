@@ -14,7 +14,10 @@ import * as quorate from "../../mod.ts";
 import * as kafkaKraft from "../../plugins/kafka-kraft/mod.ts";
 import { builtIn, plugins, serviceOf } from "../manager/registry.ts";
 
-/** The modules that the registry only names. A top-level await of them would break the parallel import of the commands. */
+/**
+ * The modules that the registry refers to by name. Awaiting them at the top level would break the parallel import of
+ * the commands.
+ */
 const lazyModules = { kafkaKraft };
 
 /** The loader of this process. */

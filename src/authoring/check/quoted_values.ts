@@ -1,6 +1,6 @@
 /**
- * Finds values that an author has put inside shell quotes. `sh` quotes each value itself. Inside other quotes, its own become a part
- * of the value, or leave the value unquoted.
+ * Finds values that an author has put inside shell quotes. `sh` already quotes each value. Inside the author's quotes,
+ * the added quotes either become part of the value, or cancel out and leave it unquoted.
  *
  * @module
  */
@@ -19,7 +19,7 @@ const CONTEXTS: readonly string[] = [
   "CommandExpansion",
 ];
 
-/** No finding has a value, because it may be a secret. */
+/** The findings never include the value, because it may be a secret. */
 export function quotingFindings({ parts, quoted, at }: Template): readonly AuthoringFinding[] {
   const contexts = nodesIn(parse(parts.join(VALUE))).filter(({ type }) => CONTEXTS.includes(type));
   return [...quoted].flatMap((index): readonly AuthoringFinding[] => {

@@ -64,7 +64,8 @@ function findingOf({ name, text, kind }: Script, { line, message }: Fault): Auth
   const lines = text.trimEnd().split("\n").slice(0, line).map((one) => one.trim());
   const last = lines.at(-1) ?? "";
   const key = `${name.split(/[. ]/).at(-1)}:`;
-  // The file has placeholders where the text has values, and a short line such as `done` may be anywhere.
+  // Search for prefixes, because the author's file has placeholders where the script has values. Skip short fragments
+  // such as `done`, which could match anywhere.
   const fragments = [lines.slice(-2).join("\n"), ...lines.slice(-4).toReversed().flatMap(beginningsOf)]
     .filter((one) => one.length >= 8);
   return {
@@ -75,7 +76,7 @@ function findingOf({ name, text, kind }: Script, { line, message }: Fault): Auth
   };
 }
 
-/** The longest first. */
+/** The prefixes of a line that end at a word, the longest first. */
 function beginningsOf(line: string): readonly string[] {
   const words = line.split(" ", 20);
   return words.map((_, dropped) => words.slice(0, words.length - dropped).join(" "));

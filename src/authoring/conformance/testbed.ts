@@ -26,9 +26,9 @@ export type InjectedFault =
   | "disabled"
   | "masked"
   | "startedByHand"
-  /** The process is killed, and the data directory is emptied. Its end returns the data. */
+  /** The process is killed, and the data directory is emptied. Ending the fault restores the data. */
   | "wiped"
-  /** The same, and the unit is started on the empty disk before Quorate sees it. */
+  /** Like `wiped`, and the unit is then started on the empty disk before Quorate notices. */
   | "startedEmpty"
   | "diskFull"
   | "diskReadOnly"

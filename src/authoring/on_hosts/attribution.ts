@@ -12,9 +12,8 @@ export function isDueToCommand(difference: Difference, comparison: ObservedComma
   const { effect, before, now } = comparison;
   const { about, name, fact } = difference;
   // `pauses` is also the stop for a maintenance, after which the member stays down.
-  if (
-    effect.does === "pauses" && name === effect.node && ["process", "unit.active", "health"].includes(fact)
-  ) return false;
+  const isPausedNode = effect.does === "pauses" && name === effect.node;
+  if (isPausedNode && ["process", "unit.active", "health"].includes(fact)) return false;
   // The starts of a bootstrap are compared one by one, but the data and the member list may need all of them.
   if (effect.does === "starts" && effect.as === "new" && (about !== "node" || fact.startsWith("data."))) {
     return false;
@@ -32,7 +31,8 @@ export function isDueToCommand(difference: Difference, comparison: ObservedComma
   const mayEnable = effect.does === "unfences" || (effect.does === "starts" && effect.as === "itself") ||
     now.nodes[name]?.joining === true;
   if (fact === "unit.enabled") return !mayEnable;
-  // Only these effects decide whether a process runs. One that does not serve may exit, or be restarted by systemd, during any other.
+  // Only the effects below determine whether a process runs. During any other effect, a process that is not serving may
+  // exit, or systemd may restart it.
   if (fact !== "process" && fact !== "unit.active") return true;
   return ["starts", "restarts", "fences", "setsAside"].includes(effect.does) ||
     memberOn(before, name)?.health === "healthy" || before.nodes[name]?.unit.active === "inactive";

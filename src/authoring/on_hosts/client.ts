@@ -66,7 +66,7 @@ export class WritingClient {
     return keys.flat();
   }
 
-  /** The hosts have been restored, which also stops their writers. */
+  /** Forgets the keys and the writers. Restoring the hosts stops the writers themselves. */
   reset(): void {
     this.keys = [];
     this.#writers = [];

@@ -64,7 +64,7 @@ export function operatorFor(
       ]);
       report.hide();
       const isConfirmed = confirmed(cli, `pass ${rule} once`, risk.of);
-      // Another run may have applied the new config during the question, and the old one would take that back.
+      // Another run may have applied a newer config while the operator was answering. This run would revert that.
       const isStale = isConfirmed && isOutdated();
       if (isStale) report.warn("nothing was accepted, because the config has changed; run the command again");
       if (isConfirmed && !isStale) return true;

@@ -62,7 +62,7 @@ export async function withManager(
   }, operatorFor(cli, flags, report, services));
 }
 
-/** The same for any number of requests. */
+/** Like `withManager`, but gives `work` a requester that can perform any number of requests. */
 export function withRequester(
   cli: Cli,
   flags: RequestFlags,
@@ -82,25 +82,32 @@ export function withRequester(
 export async function performOrShow(
   cli: Cli,
   flags: RequestFlags,
-  one: Chosen,
+  chosen: Chosen,
   request: Request,
 ): Promise<number> {
-  if (flags.dryRun) return await (await import("./commands/plan.ts")).showPlans(cli, flags, [one], request);
-  return await withRequester(cli, flags, [one], (requester) => requester.perform(one.service.name, request));
+  if (flags.dryRun) {
+    return await (await import("./commands/plan.ts")).showPlans(cli, flags, [chosen], request);
+  }
+  return await withRequester(
+    cli,
+    flags,
+    [chosen],
+    (requester) => requester.perform(chosen.service.name, request),
+  );
 }
 
-/** A config file with errors may have a service on the same host, so it stops the command. */
+/** Selects all services. Exits if a config file has errors, because that file may have a service on the same host. */
 export async function allServices(cli: Cli, flags: GlobalFlags): Promise<Selection> {
-  const read = await selectServices(cli, flags, [], false);
-  if (read.broken > 0) throw new Exit(EXIT.config);
-  return read;
+  const selection = await selectServices(cli, flags, [], false);
+  if (selection.broken > 0) throw new Exit(EXIT.config);
+  return selection;
 }
 
 /** The host of this name. Throws a usage error unless there is exactly one. */
-export function hostNamed(read: Configs, name: string): HostNode {
-  const nodes = read.configs.flatMap((config) => config.nodes);
+export function hostNamed(selection: Configs, name: string): HostNode {
+  const nodes = selection.configs.flatMap((config) => config.nodes);
   const [first, ...others] = nodes.filter((n) => n.name === name);
-  if (first === undefined) throw new UsageError(noSuch("node", name, nodes.map((n) => n.name), read));
+  if (first === undefined) throw new UsageError(noSuch("node", name, nodes.map((n) => n.name), selection));
   const other = others.find(({ host }) => host !== first.host);
   if (other === undefined) return first;
   throw new UsageError(
@@ -120,7 +127,7 @@ export function notOffered(
   return misused(cli, flags, `${service.name}: the plugin ${service.plugin.name} has no ${what}${help}`);
 }
 
-/** "ops@mgmt" */
+/** The operator's name, such as "ops@mgmt". */
 export const operatorOf = ({ env }: Cli): string => operator((name) => env[name]);
 
 export const newToken = (): string => crypto.getRandomValues(new Uint8Array(8)).toHex();

@@ -33,9 +33,9 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   try {
     const checked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, paths, found, rates, { record: { unsent } }] = await Promise.all([
-      withDiagnostics(run, checked.seen).then((one) =>
-        results === "stored" ? one : withKeyStoreExpiry(run, one)
+    const [seen, uptimes, readiness, paths, findings, rates, { record: { unsent } }] = await Promise.all([
+      withDiagnostics(run, checked.seen).then((observation) =>
+        results === "stored" ? observation : withKeyStoreExpiry(run, observation)
       ),
       uptimesOf(run, checked.seen),
       results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
@@ -46,7 +46,7 @@ export async function checkStatus(
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    const diagnoses = withRates(withPaths(found, paths, seen), rates, seen);
+    const diagnoses = withRates(withPaths(findings, paths, seen), rates, seen);
     const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) });
     return {
       plugin,
@@ -76,7 +76,7 @@ async function uptimesOf(
   { outside }: ServiceRun,
   seen: Observation,
 ): Promise<Readonly<Record<string, number>>> {
-  const found = await Promise.all(
+  const findings = await Promise.all(
     Object.values(seen.nodes).map(async ({ node, reached, unit: { mainPid } }) => {
       if (!reached || mainPid === undefined) return [];
       const reply = await outside.fleet.run(node, `cat /proc/uptime /proc/${mainPid}/stat`, {
@@ -90,5 +90,5 @@ async function uptimesOf(
       return seconds >= 0 ? [[node, seconds] as const] : [];
     }),
   );
-  return Object.fromEntries(found.flat());
+  return Object.fromEntries(findings.flat());
 }

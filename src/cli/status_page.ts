@@ -1,5 +1,5 @@
 /**
- * Reads what the status page shows of the past. Commands import it only to render a page.
+ * Reads the journal and the history for the status page. Commands import this file only to render a page.
  *
  * @module
  */
@@ -21,23 +21,27 @@ export async function renderStatusPage(
   dir: string,
   more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
 ): Promise<string> {
-  const facts = [...schedulerFacts(services.flatMap((one) => "failed" in one ? [] : [one]))];
+  const facts = [...schedulerFacts(services.flatMap((result) => "failed" in result ? [] : [result]))];
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
   const names = services.map(nameOf);
   const nowMs = Date.parse(page.time);
-  const [only] = names.length === 1 ? names : [];
+  const [onlyService] = names.length === 1 ? names : [];
   /** A file that cannot be read must not hide the present state. */
-  const reported = (label: string) => (error: unknown): readonly never[] => {
+  const showError = (label: string) => (error: unknown): readonly never[] => {
     if (!(error instanceof StateError)) throw error;
     facts.push([label, ["red", error.message]]);
     return [];
   };
-  const filter = { runs: TIMELINE_RUNS, gist: gistOfRun, ...(only === undefined ? {} : { service: only }) };
+  const filter = {
+    runs: TIMELINE_RUNS,
+    gist: gistOfRun,
+    ...(onlyService === undefined ? {} : { service: onlyService }),
+  };
   const runs = await readJournal(dir, filter)
-    .then((journal) => journal.runs.filter((run) => names.includes(run.service)), reported("journal"));
+    .then((journal) => journal.runs.filter((run) => names.includes(run.service)), showError("journal"));
   const histories = await Promise.all(
     names.map((name) =>
-      readHistory(dir, name, { sinceMs: nowMs - HISTORY_MS, nowMs }).catch(reported("history"))
+      readHistory(dir, name, { sinceMs: nowMs - HISTORY_MS, nowMs }).catch(showError("history"))
     ),
   );
   return statusPage({ ...page, facts, runs, histories: histories.flat() });

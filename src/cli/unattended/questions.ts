@@ -70,13 +70,13 @@ export async function askAll(
   return { key, notes: [...notesOn(interview)] };
 }
 
-/** An answer from the terminal has not been through a shell. */
+/** Resolves a path. Expands `~`, because no shell has processed an answer from the terminal. */
 const pathOf = ({ cwd, env }: Cli, written: string): string =>
   resolve(cwd, written.replace(/^~(?=\/)/, env["HOME"] ?? "~"));
 
 function askSpares(interview: Interview, hosts: Hosts): Promise<void> {
   const { config } = interview.config();
-  const named = (value: string) => {
+  const parseSpare = (value: string) => {
     const [, host = "", address] = /^([^=]*)(?:=(.*))?$/s.exec(value) ?? [];
     try {
       return { ...hosts.read(host), address };
@@ -90,7 +90,7 @@ function askSpares(interview: Interview, hosts: Hosts): Promise<void> {
     text: "Spare hosts that replace a dead member, or none",
     isList: true,
     async read(values) {
-      const spares = await checkSpares(hosts.fleet, config, values.map(named));
+      const spares = await checkSpares(hosts.fleet, config, values.map(parseSpare));
       if (typeof spares === "string") throw new BadAnswer(spares, EXIT.failed);
       return { spares };
     },
@@ -101,16 +101,16 @@ async function askBackups(interview: Interview): Promise<void> {
   const { cli, flags } = interview;
   await interview.settle({ flag: "backupEvery", fallback: "6h", read: ([backupEvery]) => ({ backupEvery }) });
   if (interview.choices.backupEvery === undefined) return;
-  const optional = (question: string, fallback: string): string | undefined => {
+  const askOptional = (question: string, fallback: string): string | undefined => {
     const answer = interview.isInteractive ? interview.ask(question, fallback) : fallback;
     return answer === fallback ? undefined : answer;
   };
   const bucket = (url: string) => {
     const file = flags.s3Credentials ??
       interview.ask("File that contains AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY");
-    const endpoint = flags.s3Endpoint ?? optional("URL of the S3 server", "AWS");
-    // The timer does not have this shell's variables.
-    const region = flags.s3Region ?? Deno.env.get("AWS_REGION") ?? optional("Region", "us-east-1");
+    const endpoint = flags.s3Endpoint ?? askOptional("URL of the S3 server", "AWS");
+    // Copy AWS_REGION into the config, because scheduled runs do not have this shell's variables.
+    const region = flags.s3Region ?? Deno.env.get("AWS_REGION") ?? askOptional("Region", "us-east-1");
     return { url, credentialsFile: pathOf(cli, file), ...endpoint && { endpoint }, ...region && { region } };
   };
   await interview.settle({
@@ -153,7 +153,7 @@ async function askEncryption(interview: Interview): Promise<NewKey | undefined> 
     key = { path, text: `# public key: ${recipient}\n${identity}\n` };
     return { encryptTo: [...interview.choices.encryptTo ?? [], recipient] };
   };
-  const usual = `~/quorate-${interview.config().service.name}.key`;
+  const defaultKeyPath = `~/quorate-${interview.config().service.name}.key`;
   await interview.settle({
     flag: "encryptTo",
     ...flags.newKey === undefined &&
@@ -164,9 +164,9 @@ async function askEncryption(interview: Interview): Promise<NewKey | undefined> 
     isList: true,
     read(values) {
       if (values.join() === "new" && interview.isInteractive) {
-        return withNewKey(interview.ask("File for the private key", usual));
+        return withNewKey(interview.ask("File for the private key", defaultKeyPath));
       }
-      if (values.some((one) => /^AGE-SECRET-KEY-/i.test(one))) {
+      if (values.some((value) => /^AGE-SECRET-KEY-/i.test(value))) {
         throw new BadAnswer("that is a private key; give its public key, which starts with age1");
       }
       return { encryptTo: values };
@@ -182,8 +182,8 @@ function askAlerts(interview: Interview): Promise<void> {
     flag: "alert",
     text: "Receiver of alerts: the URL of a webhook, the absolute path of a program, or none",
     read(values) {
-      const programs = values.filter((one) => one.startsWith("/"));
-      const webhooks = values.filter((one) => /^https?:\/\//.test(one) && URL.canParse(one));
+      const programs = values.filter((value) => value.startsWith("/"));
+      const webhooks = values.filter((value) => /^https?:\/\//.test(value) && URL.canParse(value));
       const [webhook] = webhooks;
       if (programs.length + webhooks.length < values.length) {
         throw new BadAnswer("a receiver is an http or https URL, or the absolute path of a program");
@@ -224,8 +224,10 @@ function askZones(interview: Interview): Promise<void> {
         if (zones.has(node)) throw new BadAnswer(`${node} has two zones`);
         zones.set(node, zone);
       }
-      const without = names.filter((name) => !zones.has(name));
-      if (without.length > 0) throw new BadAnswer(`give the zone of ${without.join(", ")} as well`);
+      const nodesWithoutZone = names.filter((name) => !zones.has(name));
+      if (nodesWithoutZone.length > 0) {
+        throw new BadAnswer(`give the zone of ${nodesWithoutZone.join(", ")} as well`);
+      }
       return { zones: Object.fromEntries(zones) };
     },
   });
@@ -245,7 +247,7 @@ function* notesOn(interview: Interview): Generator<SetupProblem> {
     [copyTo.length === 0 && !flags.copyTo?.includes(NONE), ["copyTo"], "no backups are taken"],
     [copyTo.length === 0, ["newKey", "encryptTo"], "only copies are encrypted, and there are none"],
     [
-      copyTo.every((one) => typeof one === "string"),
+      copyTo.every((value) => typeof value === "string"),
       ["s3Credentials", "s3Endpoint", "s3Region"],
       "no copy goes to S3",
     ],

@@ -62,33 +62,36 @@ interface Bound {
   readonly target: Target;
 }
 
-/** Binds a service of a config. `targetOf` is worth passing for many services of one config. */
+/** Binds a service of a config. Pass `targetOf` to share its work between several services of one config. */
 export function bind(
   config: Config,
   configured: ServiceConfig,
   targetOf = targetIn(config),
   request?: Request,
 ): Bound {
-  const one = request?.do === "defrag" ? withDefragRequest(configured, request) : configured;
-  const { own, playbook } = one;
-  const described = serviceOf(config, one, playbook?.cases);
+  const serviceConfig = request?.do === "defrag" ? withDefragRequest(configured, request) : configured;
+  const { own, playbook } = serviceConfig;
+  const described = serviceOf(config, serviceConfig, playbook?.cases);
   const guarded = own?.guard(described) ?? described;
   const service = {
     ...playbook?.guard(guarded) ?? guarded,
-    ...one.provision && { provision: one.provision },
+    ...serviceConfig.provision && { provision: serviceConfig.provision },
   };
-  const to = request?.do === "moveLeader" ? request.to : undefined;
-  const target = targetOf({ ...one, policy: approving(one.policy, approvedBy(request)) });
-  return { service: to === undefined ? service : withNextLeader(service, to), target };
+  const nextLeader = request?.do === "moveLeader" ? request.to : undefined;
+  const target = targetOf({ ...serviceConfig, policy: approving(serviceConfig.policy, approvedBy(request)) });
+  return { service: nextLeader === undefined ? service : withNextLeader(service, nextLeader), target };
 }
 
-/** The plugin gives its tasks for the request, also if the config has no `policy.defrag`. */
-const withDefragRequest = (one: ServiceConfig, { sinceMs }: Request<"defrag">): ServiceConfig => ({
-  ...one,
-  policy: { ...one.policy, defrag: { ...one.policy.defrag ?? DEFRAG_DEFAULTS, requestedMs: sinceMs } },
+/** Adds the request to `policy.defrag`, so that the plugin creates its tasks even if the config has no such policy. */
+const withDefragRequest = (serviceConfig: ServiceConfig, { sinceMs }: Request<"defrag">): ServiceConfig => ({
+  ...serviceConfig,
+  policy: {
+    ...serviceConfig.policy,
+    defrag: { ...serviceConfig.policy.defrag ?? DEFRAG_DEFAULTS, requestedMs: sinceMs },
+  },
 });
 
-/** A playbook transfers leadership to the derived value `heir`, which is the operator's choice here. */
+/** Makes `node` the next leader, by overriding the derived value `heir` to which playbooks transfer leadership. */
 export const withNextLeader = (service: Service, node: string): Service => ({
   ...service,
   derived: (key, seen, desired) => {

@@ -14,12 +14,17 @@ export type Sign = "stopped" | "quiet" | "silent";
 /** The activity of a member is measured over this many intervals between samples. */
 const WINDOW = 2;
 /**
- * The usual activity is the lowest eighth of at most `most` windows. Before there are `enough` of them, they may all be from a start
- * or a pass, or have caught a periodic write: a Ceph monitor logs 290 bytes every 5 s, and writes almost nothing else. Then only a
- * counter that stands still for the first time is a sign.
+ * A member's baseline activity is the 12.5th percentile of its last `most` windows.
+ *
+ * With fewer than `enough` windows the baseline is unreliable. They may all come from a start or a pass, or include a
+ * periodic write: a Ceph monitor logs 290 bytes every 5 s, and writes almost nothing else. Until then, a member is only
+ * quiet if a counter stops for the first time. With fewer than `least` windows it is never quiet.
  */
 const HISTORY = { least: 3, enough: 40, most: 200 } as const;
-/** A leader that becomes a follower of a cluster of three keeps half of its traffic. */
+/**
+ * A member is quiet below this share of its baseline. Half would be too high: in a cluster of three, a leader that
+ * becomes a follower keeps half of its traffic.
+ */
 const QUIET_SHARE = 1 / 3;
 /** Each sign of a member wakes at most `times` passes in `ms`. After that, only the periodic passes check it. */
 const ALLOWANCE = { times: 3, ms: 600_000 } as const;
@@ -34,7 +39,11 @@ export class Pulse {
   /** Takes a sample of `pulse_read`, and returns the sign that should wake a pass now. `now`: monotonic milliseconds. */
   sampled(now: number, sample: string): Sign | undefined {
     const [pid = "", state = "", ...counters] = sample.split(",");
-    if (pid !== this.#pid) [this.#pid, this.#samples, this.#windows] = [pid, [], []];
+    if (pid !== this.#pid) {
+      this.#pid = pid;
+      this.#samples = [];
+      this.#windows = [];
+    }
     // The exit trigger reports a process that has exited.
     if (state === "" || state === "Z") return this.#note(now, undefined);
     if (state === "T") {
@@ -44,7 +53,7 @@ export class Pulse {
     return this.#note(now, this.#isQuiet(counters.map((text) => parseInt(text))) ? "quiet" : undefined);
   }
 
-  /** The same if a sample is overdue. */
+  /** Records that a sample is overdue, and returns the sign that should start a pass now. */
   missed(now: number): Sign | undefined {
     return this.#note(now, "silent");
   }
@@ -54,11 +63,11 @@ export class Pulse {
     const first = this.#samples.length > WINDOW ? this.#samples.shift() : undefined;
     if (first === undefined) return false;
     const window = counters.map((value, i) => value - (first[i] ?? NaN));
-    const before = this.#windows;
-    this.#windows = [...before, window].slice(-HISTORY.most);
-    return before.length >= HISTORY.least && window.some((value, index) => {
-      const sorted = Float64Array.from(before, (one) => one[index] ?? NaN).sort();
-      return before.length < HISTORY.enough
+    const earlierWindows = this.#windows;
+    this.#windows = [...earlierWindows, window].slice(-HISTORY.most);
+    return earlierWindows.length >= HISTORY.least && window.some((value, index) => {
+      const sorted = Float64Array.from(earlierWindows, (earlier) => earlier[index] ?? NaN).sort();
+      return earlierWindows.length < HISTORY.enough
         ? value === 0 && (sorted[0] ?? NaN) > 0
         : value < QUIET_SHARE * (sorted[Math.floor(sorted.length / 8)] ?? NaN);
     });

@@ -26,22 +26,24 @@ async function configured(path: string, plugin: string): Promise<readonly [Servi
 const short = (services: readonly Service[], node = n1): string =>
   shortCheckScript(services, node) ?? assert.fail("there is no short check");
 
-/** The most bytes of the first check of a node, and of each later one. */
+/** The most bytes of the first check of a node, of each later one, and of one with all functions. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_000, later: 93_000 },
-  { plugin: "zookeeper", example: "both", first: 41_500, later: 81_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_000 },
-  { plugin: "kafka-kraft", example: "kafka", first: 88_000, later: 88_000 },
+  { plugin: "etcd", example: "both", first: 45_000, later: 93_000, full: 98_500 },
+  { plugin: "zookeeper", example: "both", first: 41_500, later: 81_500, full: 90_000 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_000, full: 72_000 },
+  { plugin: "kafka-kraft", example: "kafka", first: 88_000, later: 88_000, full: 96_000 },
 ] as const;
 
-for (const { plugin, example, first, later } of BUDGETS) {
+for (const { plugin, example, first, later, full } of BUDGETS) {
   Deno.test(`the checks of ${plugin} stay within their size`, async () => {
     const path = fileURLToPath(new URL(`../../../examples/${example}.yaml`, import.meta.url));
     const [one, node] = await configured(path, plugin);
-    const full = laterCheckScript([one], node);
-    const sent = shortCheckScript([one], node) ?? full;
+    const laterScript = laterCheckScript([one], node);
+    const sent = shortCheckScript([one], node) ?? laterScript;
+const fullScript = checkScript([one], node);
     assert.ok(sent.length <= first, `the first check has ${sent.length} bytes`);
-    assert.ok(full.length <= later, `a later check has ${full.length} bytes`);
+    assert.ok(laterScript.length <= later, `a later check has ${laterScript.length} bytes`);
+assert.ok(fullScript.length <= full, `the full check has ${fullScript.length} bytes`);
     const defined = functionNames(one.shell);
     assert.deepEqual(one.rareFunctions?.filter((name) => !defined.includes(name)) ?? [], []);
   });

@@ -16,9 +16,10 @@ kafka_alone() (
 )
 
 # UNIT HOME FILE VERSION HOW: installs VERSION unless it is there, without a restart.
-kafka_install() {
-	quorate_ensure_version Kafka "$1" "$3" kafka_installed "$2" "$4" "$5"
-}
+kafka_install() (
+	pid=$(sv_value "$1" MainPID) && quorate_ensure_version Kafka "$1" "$3" kafka_installed "$2" "$4" "$5" || exit
+	quorate_has_same_process Kafka "$1" "$pid" "$4"
+)
 
 # SERVICE UNIT HOME FILE VERSION HOW FROM HOWFROM: begins an upgrade. If the installation fails, FROM is installed again.
 kafka_upgrade() {
@@ -27,14 +28,14 @@ kafka_upgrade() {
 }
 
 # SERVICE UNIT HOME FILE VERSION HOW: ends an upgrade with VERSION installed, and deletes the packages.
-kafka_end_upgrade() (
-	pid=$(sv_value "$2" MainPID) && kafka_install "$2" "$3" "$4" "$5" "$6" || exit
-	quorate_has_same_process Kafka "$2" "$pid" "$5" && quorate_clear_upgrade "$1" Kafka
-)
+kafka_end_upgrade() {
+	kafka_install "$2" "$3" "$4" "$5" "$6" && quorate_clear_upgrade "$1" Kafka
+}
 
 # SERVICE UNIT HOME FILE VERSION HOW PROGRAM: restarts the controller with the former VERSION, and records that PROGRAM did not work.
 kafka_roll_back() (
-	kafka_install "$2" "$3" "$4" "$5" "$6" && quorate_mark "$1" failed "program=$7" || exit
+	# The failed release may keep restarting meanwhile, so its process is not compared.
+	quorate_ensure_version Kafka "$2" "$4" kafka_installed "$3" "$5" "$6" && quorate_mark "$1" failed "program=$7" || exit
 	unset quorate_waited
 	quorate_restart "$2"
 )

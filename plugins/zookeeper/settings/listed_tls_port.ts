@@ -22,6 +22,8 @@ export function listedTlsPortForbids(
   change: Change,
   seen: Observation,
 ): Refusal | undefined {
+  const startsNewEnsemble = change.case === "restore" || (change.case === "recover" && !change.decided);
+  if (startsNewEnsemble) return recoveryForbids(options, seen);
   const joins = change.case === "add" || change.case === "replace";
   const changesFiles = change.case === "remove" || (change.case === "repairConfig" && !change.latchOnly);
   const writesList = joins || (isStatic(options) && changesFiles);
@@ -37,5 +39,19 @@ export function listedTlsPortForbids(
     effect: { does: "restarts" },
     reason: { kind: "unsupported", what: "tlsPortInList", node },
     preconditions: [{ kind: "changedByHand", what: "tlsPortInList", node }],
+  };
+}
+
+/** A recovery writes a new list, and the settings of the config. So the TLS port only has to be among those. */
+function recoveryForbids(options: ZooKeeperOptions, seen: Observation): Refusal | undefined {
+  if (options.clientTls || options.settings.secureClientPort !== undefined) return undefined;
+  const node = Object.values(seen.nodes).find((facts) => detailsOf(facts).tlsPortInList)?.node;
+  if (node === undefined) return undefined;
+  return {
+    rule: "S22",
+    evidence: `${node}: ${LISTED_TLS_PORT.evidence}`,
+    unblock: "set secureClientPort to that port under options.settings, and run the command again",
+    reason: { kind: "unsupported", what: "tlsPortInList", node },
+    preconditions: [{ kind: "configured", key: "options.settings.secureClientPort" }],
   };
 }

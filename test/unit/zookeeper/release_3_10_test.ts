@@ -4,7 +4,8 @@ import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { purgesLogs } from "../../../plugins/zookeeper/settings/numbers.ts";
 import { ownLineDetails } from "../../../plugins/zookeeper/settings/wildcard_address.ts";
-import { add, options, seenOf, withNode } from "./lists.ts";
+import { samplesOf } from "../../../src/plan/sample.ts";
+import { add, options, seenOf, target, withNode } from "./lists.ts";
 import { nodes } from "./options.ts";
 
 const SERVER = "server.1=10.0.0.1:2888:3888:participant";
@@ -40,5 +41,16 @@ for (
       /TLS port/.test(zookeeperForbids(options, nodes, add("n4"), seen)?.evidence ?? ""),
       isRefused,
     );
+  });
+}
+
+for (const command of ["recover", "restore"] as const) {
+  Deno.test(`${command} is refused until the config has the TLS port of a server line`, () => {
+    const { change, seen } = samplesOf(target, command)[0] ?? assert.fail();
+    const listed = withNode(seen, "n1", { details: { tlsPortInList: true } });
+    const refusal = (settings: Record<string, string>) =>
+      zookeeperForbids({ ...options, settings }, nodes, change, listed);
+    assert.match(refusal({})?.evidence ?? "", /TLS port/);
+    assert.equal(refusal({ secureClientPort: "2281" }), undefined);
   });
 }

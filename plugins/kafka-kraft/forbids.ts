@@ -16,6 +16,7 @@ import {
 import { forbidsRemoval } from "./adopt/auto_join.ts";
 import { combinedOn, isBroker } from "./broker/broker.ts";
 import { forbidsJoin, forbidsWithBrokers } from "./broker/forbids.ts";
+import { copiedListener } from "./copied_listener.ts";
 import { detailsOf } from "./details.ts";
 import { type KafkaKraftOptions, nodeIdFor, nodeIdIn } from "./options.ts";
 import { forbidsBrokerAfterRecovery, forbidsRecovery } from "./recovery/recovery.ts";
@@ -63,7 +64,10 @@ function joinObjections(
     const nodeId = inheritedId ?? nodeIdFor(node.name, options, seen);
     const toBroker = forbidsBrokerAfterRecovery(node.name, seen) ?? forbidsJoin(node, nodeId, seen, options);
     if (inheritedId !== undefined) return toBroker;
-    return toBroker ?? badNodeId(node, joining, leaving, seen, options);
+    return toBroker ?? allObjections([
+      badNodeId(node, joining, leaving, seen, options),
+      copiedListener(node, leaving, seen, options),
+    ]);
   });
   return [cannotJoin(joining, seen, options), ...toNodes];
 }

@@ -13,6 +13,7 @@ import {
   oneAtATime,
 } from "quorate";
 import { anyVoter, given, node, nothing, preflightOn, run, sh, step } from "quorate";
+import { isBroker } from "../broker/broker.ts";
 import { nodeIdIn } from "../options.ts";
 
 const KEY = "controller.quorum.auto.join.enable";
@@ -26,8 +27,17 @@ export const hasAutoJoin = (settings: Readonly<Record<string, string>> | undefin
 export const withoutAutoJoin = ({ name }: HostNode, seen: Observation): readonly string[] =>
   hasAutoJoin(seen.nodes[name]?.settings) ? [`${KEY}=false`] : [];
 
+/** systemd does not restart this controller, and the removal fences it. A broker is never fenced. */
+function staysStopped({ node = "", health }: Member, seen: Observation): boolean {
+  const facts = seen.nodes[node];
+  if (health !== "unhealthy" || facts?.process !== "no" || isBroker(facts.settings)) return false;
+  return facts.unit.active === "inactive" || facts.unit.active === "failed";
+}
+
 export function forbidsRemoval(change: Change, seen: Observation, config: string): Objection | undefined {
-  const node = change.case === "remove" || change.case === "replace" ? change.member.node : undefined;
+  if (change.case !== "remove" && change.case !== "replace") return undefined;
+  if (staysStopped(change.member, seen)) return undefined;
+  const { node } = change.member;
   return node === undefined || !hasAutoJoin(seen.nodes[node]?.settings) ? undefined : {
     rule: "S22",
     evidence: `${config} on ${node} enables auto-join, so that controller would undo its removal`,

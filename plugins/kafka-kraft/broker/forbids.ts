@@ -20,7 +20,11 @@ export function forbidsWithBrokers(
   seen: Observation,
   options: KafkaKraftOptions,
 ): Objection | undefined {
-  const voterWithoutRole = Object.values(seen.nodes).find(({ node, settings }) =>
+  // The start of a crashed member does not depend on the roles of the others.
+  const concerned = Object.values(seen.nodes).filter(({ node }) =>
+    change.case !== "repairCrashed" || node === change.node.name
+  );
+  const voterWithoutRole = concerned.find(({ node, settings }) =>
     isBroker(settings) && !isCombined(settings) && memberOn(seen, node)?.role === "voter"
   )?.node;
   if (voterWithoutRole !== undefined) {

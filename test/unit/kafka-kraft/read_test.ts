@@ -186,6 +186,44 @@ Deno.test("a node joins only with a node id that nobody else has", () => {
   );
 });
 
+Deno.test("a node does not join with the endpoint of a member that stays", () => {
+  const seen = observed();
+  const refusalOf = (change: Change, { address }: HostNode): string | undefined => {
+    const settings = { "advertised.listeners": `CONTROLLER://${address}:9093` };
+    const nodes = { ...seen.nodes, n4: { ...sampleNode("n4"), settings } };
+    return service.forbids(change, { ...seen, nodes })?.evidence;
+  };
+  const member = seen.members[2] ?? assert.fail();
+  assert.match(refusalOf({ case: "add", node: n4 }, n1) ?? "", /has the endpoint of n1/);
+  assert.equal(refusalOf({ case: "add", node: n4 }, n4), undefined);
+  assert.equal(refusalOf({ case: "replace", member, node: n4, dead: true }, n3), undefined);
+});
+
+Deno.test("a controller with auto-join is removed only if it stays stopped", () => {
+  const seen = observed();
+  const member = seen.members[2] ?? assert.fail();
+  const stopped = seen.nodes.n3 ?? assert.fail();
+  const settings = { ...stopped.settings, "controller.quorum.auto.join.enable": "true" };
+  const refusalOf = (facts: Partial<NodeFacts>): string => {
+    const nodes = { ...seen.nodes, n3: { ...stopped, settings, ...facts } };
+    return service.forbids({ case: "remove", member, node: n3 }, { ...seen, nodes })?.evidence ?? "";
+  };
+  assert.equal(refusalOf({}), "");
+  assert.match(refusalOf({ process: "yes" }), /auto-join/);
+  assert.match(refusalOf({ unit: { ...stopped.unit, active: "activating" } }), /auto-join/);
+  assert.match(refusalOf({ settings: { ...settings, "process.roles": "broker,controller" } }), /auto-join/);
+});
+
+Deno.test("a voter without the controller role does not block the start of another member", () => {
+  const seen = observed({ n1: withLine(captured.follower, "process.roles=broker") });
+  const refusalOf = (node: HostNode): string => {
+    const member = seen.members.find((one) => one.node === node.name) ?? assert.fail();
+    return service.forbids({ case: "repairCrashed", member, node }, seen)?.evidence ?? "";
+  };
+  assert.equal(refusalOf(n3), "");
+  assert.match(refusalOf(n1), /n1 is a voter, but/);
+});
+
 Deno.test("a node without settings does not join beside combined nodes", () => {
   const n1 = withLine(captured.follower, "process.roles=broker,controller");
   const seen = observed({ n1 });

@@ -6,7 +6,7 @@
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
-import { allObjections, type Objection } from "../model/refusal.ts";
+import { allObjections, eachOf, type Objection } from "../model/refusal.ts";
 import { toRebuild } from "../model/request.ts";
 import { project } from "../playbook/projection.ts";
 import { heldByPerson } from "../rules/node_fit.ts";
@@ -60,7 +60,7 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   if (!isChangeOf(found, "remove")) return found;
 
   const change = { ...found.change, diskMayReturn: true } as const;
-  const objection = input.judge.forbids(change, input.seen) ?? objectionToNewName(input, member, node);
+  const objection = input.judge.forbids(change, input.seen) ?? objectionToJoin(input, member, node);
   // The operator may also confirm that the disk is gone. The member then keeps its id.
   if (objection !== undefined && !objection.passes) {
     return refused(allObjections([dataFault(input, member, facts), objection]) ?? objection);
@@ -71,6 +71,10 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
 }
 
 /** A new member may need more than a repaired one does, such as a location in Ceph's stretch mode. */
-const objectionToNewName = ({ judge, seen }: Input, member: Member, node: HostNode): Objection | undefined =>
-  judge.renaming &&
-  judge.forbids({ case: "add", node }, project(seen, { does: "removes", member: member.id }));
+function objectionToJoin({ judge, seen }: Input, member: Member, node: HostNode): Objection | undefined {
+  const afterRemoval = project(seen, { does: "removes", member: member.id });
+  const objection = judge.forbids({ case: "add", node }, afterRemoval);
+  if (judge.renaming !== undefined) return objection;
+  // Other objections may end with the removal, which also rewrites static lists.
+  return allObjections(eachOf(objection).filter(({ reason }) => reason?.kind === "unsupported"));
+}

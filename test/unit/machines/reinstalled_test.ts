@@ -169,9 +169,10 @@ const objection = {
   reason: { kind: "unsupported", what: "join" },
 } as const;
 
-Deno.test("classify() keeps a named member if the plugin would refuse a new one", () => {
+Deno.test("classify() keeps a reinstalled member if the plugin would refuse a new one", () => {
   const forbids: Judge["forbids"] = (change) => change.case === "add" ? objection : undefined;
   assert.equal(verdictOf(reinstalled(formed), "byName", { forbids }), "refused S3 S22");
+  assert.equal(verdictOf(reinstalled(formed), "onJoin", { forbids }), "refused S3 S22");
 });
 
 Deno.test("classify() removes a reinstalled member that blocks the preparation of its host", () => {

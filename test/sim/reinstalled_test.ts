@@ -9,10 +9,15 @@ import { Random } from "../../src/sim/random.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
 import { World } from "../../src/sim/world.ts";
 import { applyIn, finished, newRun } from "./runs.ts";
-import { etcdOnFive, monitorsOnFive, zookeeperOnFive } from "./subject.ts";
+import { etcdOnFive, monitorsOnFive, pausingOnFive, zookeeperOnFive } from "./subject.ts";
 
 const SEEDS = Number(Deno.args.find((arg) => /^\d+$/.test(arg)) ?? 5);
-const subjects = { etcd: etcdOnFive, ZooKeeper: zookeeperOnFive, Ceph: monitorsOnFive };
+const subjects = {
+  etcd: etcdOnFive,
+  ZooKeeper: zookeeperOnFive,
+  "static ZooKeeper": pausingOnFive,
+  Ceph: monitorsOnFive,
+};
 
 const events = [
   { event: "reinstalled", mount: "/ /", isNewMachine: false, needsOperator: [] },

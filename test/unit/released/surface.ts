@@ -33,7 +33,7 @@ const printed: Readonly<Record<string, readonly string[]>> = {
   "src/model/event.ts": ["Event", "Happening", "StepName", "Failure", "Outcome"],
   "src/model/refusal.ts": ["Refusal"],
   "src/model/quorum.ts": ["Quorum"],
-  "src/alerts/message.ts": ["Message", "Kind"],
+  "src/alerts/message.ts": ["Message", "MessageKind"],
 };
 
 /** The modules from which the types of a printed module inherit fields. */
@@ -46,6 +46,12 @@ const RECORDED_AS: Readonly<Record<string, string>> = {
   "src/authoring/testing/mod.ts": "src/testing/mod.ts",
   "src/features/status/json_and_exit_code.ts": "src/report/status_json.ts",
 };
+
+/** The recorded names of printed types that were renamed since. Users see only their values. */
+const RECORDED_TYPES: Readonly<Record<string, string>> = { "src/alerts/message.ts MessageKind": "Kind" };
+
+const recordedName = (module: string, name: string): string =>
+  `${RECORDED_AS[module] ?? module} ${RECORDED_TYPES[`${module} ${name}`] ?? name}`;
 
 /** One name a line, and behind it what it has: `plan: --output=json`. */
 export async function surface(): Promise<ReadonlyMap<string, readonly string[]>> {
@@ -117,7 +123,7 @@ async function typesOf(
     return wordsOf(base?.repr).filter((word) => !omitted.includes(word.replace(/[.=].*/, "")));
   };
   return symbols.filter(({ name }) => names?.includes(name) ?? true)
-    .map(({ name }) => [`${RECORDED_AS[module] ?? module} ${name}`, [...new Set(wordsOf(name))]]);
+    .map(({ name }) => [recordedName(module, name), [...new Set(wordsOf(name))]]);
 }
 
 /** Parts of a description in which names are no contract. */

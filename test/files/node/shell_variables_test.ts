@@ -29,7 +29,11 @@ Deno.test("the Reads: lines of each shell function list exactly its inputs", () 
   const wrong = checked.filter(({ inputs, declared }) =>
     inputs.join() !== declared.map(({ variable }) => variable).toSorted().join()
   );
-  assert.deepEqual(wrong.map(({ file, name, inputs }) => `${file}: ${name} reads [${inputs}]`), []);
+  const advice = wrong.map(({ file, name, inputs }) => {
+    const needed = inputs.length === 0 ? "no Reads: line" : `"# Reads: ${inputs.join(", ")} (from SOURCE)."`;
+    return `${file}: the comment of ${name} must have ${needed}`;
+  });
+  assert.deepEqual(advice, []);
 });
 
 Deno.test("a Reads: line names only files that exist, and functions that set the variable", () => {
@@ -38,7 +42,9 @@ Deno.test("a Reads: line names only files that exist, and functions that set the
     if (source.includes("/")) return existsSync(`${root}${source}`);
     return functions.some(({ name, assigned }) => name === source && assigned.includes(variable));
   };
-  const wrong = checked.flatMap(({ declared }) => declared)
+  const wrong = checked.flatMap(({ file, name, declared }) =>
+    declared.map((each) => ({ file, name, ...each }))
+  )
     .filter(({ variable, source }) => !source.split(" or ").every((each) => isValid(variable, each)));
   assert.deepEqual(wrong, []);
 });

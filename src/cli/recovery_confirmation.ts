@@ -22,7 +22,8 @@ import { compose, type Composed, type Composition } from "../manager/compose.ts"
 import { duration } from "../model/duration.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import { distinct } from "../model/refusal.ts";
+import type { Observation } from "../model/observation.ts";
+import { distinct, type Refusal } from "../model/refusal.ts";
 import { isRecovery } from "../report/headline.ts";
 import type { ShownPlan } from "../report/impact.ts";
 import { blank } from "../report/lines.ts";
@@ -109,7 +110,13 @@ async function show(
   { how, snapshot }: Prepared,
 ): Promise<number> {
   let judged: ReturnType<RecoveryMethod["judge"]> | undefined;
-  const judge: RecoveryMethod["judge"] = (seen, surveyed) => judged = how.judge(seen, surveyed);
+  let observed: Observation | undefined;
+  const judge: RecoveryMethod["judge"] = (seen, surveyed) => {
+    // Only the first observation is real. That of a rollback assumes that the cluster was stopped.
+    observed ??= seen;
+    judged = how.judge(seen, surveyed);
+    return judged;
+  };
   const withoutPrompts: RecoveryMethod = {
     ...how,
     judge,
@@ -120,6 +127,10 @@ async function show(
   if (isRefused(found)) {
     const isRollback = snapshot !== undefined && found.some(({ reason }) => reason?.kind === "quorumHeld");
     const afterStop = isRollback ? await proposeRollback(run, withoutPrompts) : [];
+    const refusals = isRefused(afterStop) ? distinct([...afterStop, ...found]) : found;
+    if (flags.output === "json" && observed !== undefined) {
+      await printPlans(cli, flags, [refusedPlan(run, observed, refusals)], services);
+    }
     if (!isRefused(afterStop)) {
       say(cli, flags, [
         [[
@@ -137,13 +148,17 @@ async function show(
       ...onlyRanks && judged !== undefined && "kind" in judged ? dataAndLoss(judged) : [],
       ...sourceLines(snapshot),
       [["yellow", `${run.service.name}: refused by a safety rule`]],
-      ...refusalBlock(distinct([...afterStop, ...found])),
+      ...refusalBlock(refusals),
     ]);
     return EXIT.refused;
   }
   say(cli, flags, statement(found.begins, snapshot, found.seen, found.consequences));
   await printPlans(cli, flags, [planOf(run, found)], services);
   return EXIT.ok;
+}
+
+function refusedPlan({ service }: ServiceRun, seen: Observation, refusals: readonly Refusal[]): ShownPlan {
+  return { name: service.name, plugin: service.plugin, case: "refused", seen, changes: [], refusals };
 }
 
 const planOf = (

@@ -184,3 +184,14 @@ withConfig.test("restore refuses an invalid snapshot, and fails without a refusa
   assert.equal(code, 3);
   assert.match(`${err}`, /^quorate: text\.db is refused: it was cut off, or is not a snapshot/);
 });
+
+withConfig.test("a refused dry run of recover prints its refusals as a JSON plan", async ({ run }) => {
+  const text = await run("recover", "metadata", "--dry-run");
+  assert.deepEqual([text.code, text.out], [3, ""]);
+  const { code, out, err } = await run("recover", "metadata", "--dry-run", "-o", "json");
+  assert.equal(code, 3);
+  assert.match(err, /refused by a safety rule/);
+  const { services: [plan] } = JSON.parse(out);
+  assert.deepEqual([plan.name, plan.case, plan.changes], ["metadata", "refused", []]);
+  assert.match(plan.refusals[0].evidence, /n1/);
+});

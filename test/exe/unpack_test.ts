@@ -75,7 +75,7 @@ rootTest(
       Deno.chmodSync(cache, 0o777);
       mustRefuse(await start(cache), /others may write there: chmod go-w '.*'\n/);
     });
-    await test.step("a build that another user has planted is refused", async () => {
+    await test.step("a build that belongs to another user is unpacked again", async () => {
       const cache = fresh();
       mustWork(await start(cache));
       const [name = ""] = builds(cache) ?? [];

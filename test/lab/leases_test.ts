@@ -88,7 +88,7 @@ Deno.test("leases work over TLS by address and by name, and faults of their etcd
         "the next endpoint is asked",
       );
     });
-    await test.step("a rejected client gets an error", async () => {
+    await test.step("an untrusted CA, a missing client certificate and a wrong server address each cause an error", async () => {
       const strange = { ...ours, ca: await pem("other/ca.pem") };
       assert.match(
         await said({ endpoints: [etcd.url], ...strange }),

@@ -8,7 +8,7 @@ import { Ensemble } from "./zookeeper_kit.ts";
 const CONFIG = "/etc/zookeeper/quorate/zoo.cfg";
 
 furtherTest(
-  "Quorate knows which settings ZooKeeper reads, and where a new server must listen",
+  "Quorate knows ZooKeeper's settings, and gives a new server its own admin address",
   async (test) => {
     await using site = await Ensemble.up("zk-settings", 4, "dynamic", "3.9");
     const { lab } = site;

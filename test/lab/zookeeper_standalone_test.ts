@@ -24,7 +24,7 @@ async function writeAlone(site: Ensemble, writers: readonly string[], key: strin
 }
 
 furtherTest(
-  "stopped servers that have run standalone are started without losing their writes",
+  "servers that have run standalone keep their writes, and stay stopped if they have diverged",
   async (test) => {
     await using site = await Ensemble.up("zkalone", 3, "static");
     const config = await site.formed(THREE);

@@ -334,7 +334,7 @@ holds("S3: a member is repaired as wiped only where its data is proven to be gon
   assert.ok(typeof f?.latch !== "string" || typeof f?.started !== "string");
 });
 
-holds("only members that the config no longer lists are removed", (situation) => {
+holds("a started voter is removed or replaced only if the config no longer lists it", (situation) => {
   const change = changeOf(situation);
   const desired = (name: string | undefined) => situation.target.desired.some((n) => n.name === name);
   if (change?.case === "remove") {

@@ -43,7 +43,7 @@ async function addByHand(): Promise<Scene> {
   return scene;
 }
 
-Deno.test("the monitors keep serving if a run stops one that an operator is just adding", async () => {
+Deno.test("the monitors become steady again if a run stops one that an operator is just adding", async () => {
   const untouched = await addByHand();
   const since = untouched.world.time.now;
   let joinsAfterMs = Infinity;

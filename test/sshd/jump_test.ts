@@ -87,7 +87,7 @@ bothClients.test("what a jump host cannot reach is reported with its name", asyn
   assert.match(reply.trouble.detail, /^127\.0\.0\.1:1 through 127\.0\.0\.1: .*refused/i);
 });
 
-bothClients.test("the loss of a jump host fails the scripts behind it, and the next use reconnects", async ({ client, sshd: hop }) => {
+bothClients.test("a script is lost with its jump host, and the next script reconnects", async ({ client, sshd: hop }) => {
   await using node = await startSshd({ client });
   await using fleet = behind(hop, { ...await sharedLogin(hop, node), port: node.port });
   const running = fleet.run("n", "sleep 60", { timeoutMs: 60_000 });

@@ -119,7 +119,7 @@ const given = (
   latchOnly: false,
 });
 
-Deno.test("a removed leader is stopped only if the other servers have a majority without it", () => {
+Deno.test("a restart while a removed server leads needs a majority without that leader", () => {
   const leads = leftBy(2, 3);
   const relisted = (seen: Observation) => why(given(seen, 2, { [SERVERS]: without4 }), seen);
   assert.equal(relisted(leftBy(3)), undefined);
@@ -507,7 +507,7 @@ Deno.test("groups in zoo.cfg must be removed before a recovery or a join", () =>
   );
 });
 
-Deno.test("a join yields to the repair of a wiped member, so that neither waits for the other", () => {
+Deno.test("if a join and a wiped member's repair block each other, the advice is to withdraw the join", () => {
   const three = unwell(seenOf([1, 2, 3]), "1");
   const joins: Member = { ...memberOf(three, 3), id: "4", node: "n4", role: "learner", leader: false };
   const down = (state: "empty" | "present") => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Host } from "../../unit/node/host.ts";
 import { list, run, store } from "./host.ts";
 
-Deno.test("a wiped monitor with a location is recreated at its rank in the map", async () => {
+Deno.test("a wiped monitor that has a CRUSH location in the map is recreated", async () => {
   await using host = new Host();
   host.write("run/none", "");
   host.write("ceph/mon/ceph-n1/lost+found/x", "");
@@ -233,7 +233,7 @@ ceph_is_spare n1 '[v2:10.0.0.11:3300]' 8`,
   assert.deepEqual(await spare("peon", 10, false, 5), [0, ""], "it has restarted, and is asked after");
 });
 
-Deno.test("a second monitor that exited during its join restarts with a map of both, at its own address", async () => {
+Deno.test("ceph_rejoin requires a store that knows only the two monitors, and adds the joining one to its map", async () => {
   await using host = new Host();
   const rejoin = async (numbers: Readonly<Record<string, bigint>>, ...monitors: readonly string[]) => {
     store(host, "ceph/mon/ceph-n2", { "mkfs-monmap": 0n, ...numbers });

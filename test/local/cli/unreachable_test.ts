@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Event } from "../../../src/model/event.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
-withConfig.test("status exits with 0 after any completed check, and its JSON has the documented shape", async ({ run, dir }) => {
+withConfig.test("status exits with 0 even if hosts are unreachable, and its JSON has the documented shape", async ({ run, dir }) => {
   const { code, out } = await run("status", "-o", "json");
   assert.equal(code, 0);
   const { schemaVersion, services: [service] } = JSON.parse(out);

@@ -63,7 +63,7 @@ onHost.test("activating recovered data on an empty host sets nothing aside, and 
   assert.equal(asideOf(host), undefined);
 });
 
-onHost.test("activation changes nothing beside foreign data or a running member, or without prepared data", async (host) => {
+onHost.test("activation fails beside another member's data or a running member, or without prepared data", async (host) => {
   host.write("data/member/ids", "c1 a1\n");
   assert.match((await succeed(host)).err, /no data is ready/);
   ready(host);

@@ -270,7 +270,7 @@ Deno.test("the remains of an interrupted leader stop are removed before the next
   }
 });
 
-Deno.test("a server counts as dispensable only if it reports that it does not serve", async () => {
+Deno.test("a server counts as not serving only if it says so or does not listen", async () => {
   const says = (srvr: string) => spared({ serve: [1, 2, 3], leads: 2, srvr }, 1, list(1, 2, 3));
   for (
     const idle of [

@@ -37,7 +37,7 @@ const asides = (host: Host, of: "data" | "log") =>
     new RegExp(`^${of}\\.(quorate-\\d{8}T\\d{6}Z-abc-3)$`).exec(name)?.[1] ?? []
   );
 
-Deno.test("ZooKeeper's data is present only with both snapshots and a log, and blank otherwise", async () => {
+Deno.test("ZooKeeper's data needs both snapshots and a log, and is blank if one of them is lost", async () => {
   for (
     const [files, says] of [
       [whole, "0 abc 3"],
@@ -182,7 +182,7 @@ Deno.test("a latch records both directories, so a lost log is distinguished from
   assert.equal((await state()).state, "blank");
 });
 
-Deno.test("a latch is rewritten after the log has moved to its own directory", async () => {
+Deno.test("a latch that does not record the log directory is outdated", async () => {
   await using host = hostWith(whole);
   await latch(host);
   host.write("state/metadata/latch", host.read("state/metadata/latch").replace(/^log\..*\n/gm, ""));

@@ -62,7 +62,7 @@ Deno.test("a ZooKeeper log ends at its last complete transaction, before zeros o
   }
 });
 
-Deno.test("a new empty log and an incomplete snapshot count as no data", async () => {
+Deno.test("a new empty log and an incomplete snapshot do not move the end of ZooKeeper's log", async () => {
   await using host = new Host();
   const ends = async (files: Readonly<Record<string, Uint8Array | string>>) => {
     await run(host, `rm -rf ${host.path("data")}`);

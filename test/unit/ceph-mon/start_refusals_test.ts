@@ -128,7 +128,7 @@ Deno.test("a monitor name for an unknown node is refused before any monitor is c
   assert.deepEqual(found?.reason, { kind: "unsupported", what: "noSuchNode", node: "n9" });
 });
 
-Deno.test("no repair is attempted for a monitor whose host has another address", () => {
+Deno.test("a wiped or failed monitor is not repaired if its host has another address", () => {
   const repair = (
     kind: "repairCrashed" | "repairWiped",
     address: string,

@@ -104,7 +104,7 @@ Deno.test("a fence and a set-aside update only the facts that they prove", () =>
   assert.deepEqual(facts?.disk, sampleNode("n4").disk);
 });
 
-Deno.test("a fenced and emptied host keeps its cached facts after a removal, until a step runs there", () => {
+Deno.test("a fenced and emptied host stays cached as empty after a removal, until a step runs there", () => {
   const emptied = (...more: readonly Effect[]) => {
     const cache = looked();
     for (const e of [effect("fences", n4), setsAside(n4, "a9")]) {

@@ -19,7 +19,7 @@ function slow(): { readonly fleet: Fleet; readonly replies: PromiseWithResolvers
   return { fleet: { run } as Partial<Fleet> as Fleet, replies };
 }
 
-Deno.test("each check of a silent node waits for it only once", async () => {
+Deno.test("checks of a silent node wait only once for each connection attempt", async () => {
   const { fleet, replies } = slow();
   const pauses: number[] = [];
   const clock = {

@@ -145,7 +145,7 @@ Deno.test("with authentication on no 3.5 starts beside 3.4", () => {
   assert.deepEqual(etcdForbids(add, saying(cluster, { passwords: true }))?.reason, reason);
 });
 
-Deno.test("a member's URL is not updated while a learner exists", () => {
+Deno.test("etcd 3.5.30 gets no member URL update while a learner exists, but 3.6.12 does", () => {
   const update = {
     case: "repairConfig",
     node: n1,

@@ -91,7 +91,7 @@ Deno.test("an adopted ETCD_TRUSTED_CA_FILE that overrides options.tls is reporte
   assert.deepEqual([said("none", false), said(tls.ca, true)], ["", ""]);
 });
 
-Deno.test("no member is changed if its settings would make etcd exit", () => {
+Deno.test("a node is not added if its settings would make etcd exit", () => {
   const add: Change = { case: "add", node: n1 };
   const forbidden = (installed: string, settings: Readonly<Record<string, string>>, env = {}) => {
     return forbidsOf({ etcd: { ...options, env }, nodes: [] })(add, seeing({ installed, settings }))

@@ -144,7 +144,7 @@ Deno.test("a full lease store is repaired under node locks alone, and no other s
   assert.ok(other.kind === "refused" && other.refusal.evidence.includes("space exceeded"));
 });
 
-Deno.test("if the lease store falls silent during a change, only its own service continues after a short wait", async () => {
+Deno.test("a silent lease store stops a change after a short wait, except for the store's own service", async () => {
   const shared = new Shared();
   const a = shared.manager("a:1");
   const lease = held(await a.of("m", false).take());

@@ -116,7 +116,7 @@ for (
     ["datadir.autocreate", "true", "false"],
   ] as const
 ) {
-  Deno.test(`an adopted ${key} is overridden by the value that Quorate needs, without a restart`, () => {
+  Deno.test(`an adopted ${key} restarts no server, and a first start gets the value that Quorate needs`, () => {
     const o = { ...options, dataLogDir: "/srv/txnlog", settings: { [key]: adopted } };
     assert.equal(firstSettings(o)[key], needed);
     const drift = (value: string) =>

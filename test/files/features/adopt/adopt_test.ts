@@ -153,7 +153,7 @@ Deno.test("adoption finds the other hosts in the member list of the named host",
   assert.match(texts.at(-1) ?? "", /n2: \{ host: 10\.0\.0\.12 \} # member n2, a2\n/);
 });
 
-Deno.test("adoption stops at once if a named host is unreachable", async () => {
+Deno.test("adoption stops at once if it cannot query a named host", async () => {
   const { end, texts } = await adopting({ hosts: { n1: troubled("hostKeyUnknown") } }, "n1");
   assert.equal(end.kind, "unreached");
   assert.deepEqual(end.remarks.map((r) => r.unblock), ["put it right"]);
@@ -277,7 +277,7 @@ const nodeSays = (more: Partial<ServiceView>): Partial<Observation> => ({
   nodes: { n1: { ...absent, reached: true, view: view(more) } },
 });
 
-Deno.test("adoption stops with an explanation if it cannot log in, or if nothing was ever written", async () => {
+Deno.test("adoption stops with an explanation if etcd needs credentials, or was never written to", async () => {
   const end = async (seen: Partial<Observation>) =>
     (await adopting({ hosts: three, plan: () => planned(seen) }, "n1")).end;
   const auth = await end({ ...nodeSays({ local: "yes", trouble: "user name is empty" }), state: "lost" });

@@ -56,7 +56,7 @@ Deno.test("a variable that was renamed for the next version is reported under th
   assert.equal(read("ETCD_COMPACTION_BATCH_LIMIT=777\n", told)?.ETCD_COMPACTION_BATCH_LIMIT, "777");
 });
 
-Deno.test("an etcd without a listen address from any source is detected", async () => {
+Deno.test("a running etcd that was started without a listen address is detected", async () => {
   const unheard = async (environ: readonly string[], ...words: readonly string[]) =>
     read("ETCD_LISTEN_PEER_URLS=http://a:1\n", await process(environ, ["/usr/bin/etcd", ...words]))?.unheard;
   assert.equal(await unheard(["ETCD_NAME=n1"], "--data-dir=/x"), "yes");

@@ -169,7 +169,7 @@ Deno.test("cron's runs begin up to a tenth of the interval later", () => {
   assert.doesNotMatch(command({ ...usual, everyMs: 1000 }), /sleep/);
 });
 
-Deno.test("values that neither systemd nor cron can hold are refused, and so are temporary paths", () => {
+Deno.test("a schedule refuses paths that it cannot quote, and a systemd timer also refuses temporary paths", () => {
   assert.equal(flawOf(usual, "systemd"), undefined);
   assert.equal(flawOf(odd, "cron"), undefined);
   for (const bad of ['/etc/"q".yaml', "/etc/a\\b.yaml", "/etc/a\nb.yaml"]) {

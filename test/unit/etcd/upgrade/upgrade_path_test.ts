@@ -104,7 +104,7 @@ Deno.test("a downgrade without permission is refused, even for one member or a p
   assert.equal(way("3.6.17 3.6.17 3.6.17", "3.6.11"), "downgrade 3.6.11");
 });
 
-Deno.test("the last member of a minor upgrade cannot be reverted, but that of a patch can", () => {
+Deno.test("the last member is the point of no return in a minor upgrade, but not in a patch upgrade", () => {
   assert.equal(way("3.6.17 3.6.17 3.5.33", "3.6"), "n3 3.6.17 last");
   assert.equal(way("3.6.17 3.5.33 3.5.33", "3.6"), "n2 3.6.17, n3 3.6.17");
   assert.equal(way("3.6.17 3.6.11 3.6.17", "3.6.17"), "n2 3.6.17");

@@ -45,7 +45,7 @@ export function followCatchUp(execution: Execution, step: StepName, node: string
   const report = progressOf(execution, step);
   const { members, nodes } = execution.view.newest;
   const total = nodes[members.find((member) => member.leader)?.node ?? ""]?.view?.database?.bytes;
-  return dataBytes && poll(clock, () => dataBytes(node), (bytes) => report(bytes, total));
+  return dataBytes && poll(clock, MEASURE_MS, () => dataBytes(node), (bytes) => report(bytes, total));
 }
 
 /**
@@ -63,7 +63,8 @@ export function followCopies(
   const report = progressOf(execution, name);
   let previous = Infinity;
   let written = 0;
-  return poll(clock, () => copiedBytes(on.node), (bytes) => {
+  // The first measurement is the baseline, so it must precede most of the first copy.
+  return poll(clock, 0, () => copiedBytes(on.node), (bytes) => {
     written += Math.max(0, bytes - previous);
     previous = bytes;
     if (written >= LEAST_COPY_BYTES) report(written, undefined);
@@ -72,13 +73,14 @@ export function followCopies(
 
 function poll(
   clock: Execution["run"]["outside"]["clock"],
+  firstPauseMs: number,
   measure: () => Promise<number | undefined>,
   report: (bytes: number) => void,
 ): Disposable {
   const end = new AbortController();
   void (async () => {
-    while (!end.signal.aborted) {
-      await clock.sleep(MEASURE_MS, end.signal);
+    for (let pauseMs = firstPauseMs; !end.signal.aborted; pauseMs = MEASURE_MS) {
+      await clock.sleep(pauseMs, end.signal);
       const bytes = end.signal.aborted ? undefined : await measure();
       if (bytes !== undefined && !end.signal.aborted) report(bytes);
     }

@@ -7,6 +7,7 @@ import { assessUnmanaged } from "../classify/before_adoption.ts";
 import type { Refused } from "../features/adopt/adopt.ts";
 import { type UnmanagedCluster, unmanagedScreen } from "../features/adopt/report.ts";
 import { diagnoseUnhealthy } from "../features/audit/examine.ts";
+import { nodesOf } from "../model/problem.ts";
 import type { Line } from "../report/lines.ts";
 import type { Cli } from "./cli.ts";
 import { type AdoptionSearch, type FromFlags, searchFlags } from "./from_hosts.ts";
@@ -47,6 +48,6 @@ export async function examineRefused(
     nodes: remark.nodes?.map((host) => nodeOf.get(host) ?? host) ?? [],
   }));
   const assessed = assessUnmanaged(obstacles, input, missed);
-  const diagnoses = await diagnoseUnhealthy(run, plan.seen);
+  const diagnoses = await diagnoseUnhealthy(run, plan.seen, undefined, assessed.problems.flatMap(nodesOf));
   return { service, ...assessed, quorum: plan.seen.quorum, diagnoses };
 }

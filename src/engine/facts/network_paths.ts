@@ -75,7 +75,7 @@ export function atListedAddresses(
 function listedPaths(
   service: Pick<Service, "listedAt">,
   seen: Observation,
-  { from, to }: Path,
+  { from, to, address, configured = address }: Path,
 ): readonly Path[] {
   const source = seen.nodes[from];
   const target = seen.nodes[to];
@@ -87,7 +87,7 @@ function listedPaths(
   const list = source.view?.members ?? source.storedMembers;
   const urls = list?.find(({ id }) => id === memberId)?.peerUrls ?? service.listedAt?.(source, target) ?? [];
   return urls.flatMap((url) => endpointIn(url) ?? []).flatMap(({ host, ports }) =>
-    ports.map((port): Path => ({ from, to, address: host, port, use: "peer" }))
+    ports.map((port): Path => ({ from, to, address: host, port, use: "peer", configured }))
   );
 }
 

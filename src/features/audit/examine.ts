@@ -61,16 +61,19 @@ export async function examine(
   };
 }
 
+/** While a quorum holds, `names` replaces the unhealthy members: a node with a broken set-up may match no member. */
 export async function diagnoseUnhealthy(
   run: ServiceRun,
   seen: Observation,
   dir?: string,
+  names?: readonly string[],
 ): Promise<readonly Diagnosis[]> {
   if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) return [];
   const reached = run.target.desired.filter(({ name }) => seen.nodes[name]?.reached);
+  const named = names && reached.filter(({ name }) => names.includes(name));
   const running = reached.filter(({ name }) => seen.nodes[name]?.process === "yes");
   const [diagnoses, paths] = await Promise.all([
-    diagnosesOf(run, seen, dir, seen.state === "held" ? undefined : reached),
+    diagnosesOf(run, seen, dir, seen.state === "held" ? named : reached),
     running.length > 1 ? measurePaths(run, seen) : undefined,
   ]);
   return withPaths(diagnoses, paths, seen);

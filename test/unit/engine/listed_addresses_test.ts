@@ -42,6 +42,8 @@ for (const { name, service, own } of sources) {
     assert.deepEqual(atListedAddresses(service, { ...held, nodes, members: [] }, configured), [{
       ...configured[0],
       address: "127.0.0.1",
+      // Without this, the source's own member would answer the test.
+      configured: "10.0.0.12",
     }]);
     assert.deepEqual(atListedAddresses(service, { ...held, nodes }, configured), configured);
   });

@@ -145,11 +145,20 @@ systemd_changed_since_exit() (
 	state=$(TZ=UTC timeout 2 systemctl show -p SubState -p StateChangeTimestamp -- "$1")
 	case $state in *SubState=failed* | *SubState=auto-restart*) ;; *) exit 1 ;; esac
 	exited=$(printf '%s\n' "$state" | sed -n 's/^StateChangeTimestamp=//p' | grep .) && exited=$(date -d "$exited" +%s) || exit
+	# shellcheck disable=SC2013 # The paths have no blanks.
+	for file in $(sed -n 's/^DropInPaths=//p' unit.out); do
+		case ${file##*/} in *quorate*) ;; *.conf) [ -e "$file" ] || exec echo "$file" ;; esac
+	done
 	etc=/etc/${1%%[-@.]*}
 	files=$({ timeout 2 systemctl cat -- "$1"; cat unit.out; echo "$etc"/*.conf "$etc"/conf/*.cfg; } | systemd_start_files "$2")
 	# A wrapper or an environment file may name the binary and the settings.
 	# shellcheck disable=SC2086 # The paths have no blanks.
 	files="$files $(timeout 1 grep -hI '^[^#]*/' $files </dev/null | systemd_start_files "$2")"
+	# After a reload, a deleted drop-in shows only in a folder that is newer than its files. In /run, each start of Quorate deletes one.
+	for name in "${1%.service}" "${1%@*}@"; do
+		folder=/etc/systemd/system/$name.service.d
+		stat -c %Z "$folder" "$folder"/* | awk 'NR == 1 { time = $1; next } $1 + 1 >= time { exit 1 }' && files="$files $folder"
+	done
 	# shellcheck disable=SC2086
 	timeout 1 stat -L -c '%Z %n' -- $files | awk -v exited="$exited" -v now="$(date +%s)" '$1 > exited && $1 <= now { print $2; exit }'
 )

@@ -5,6 +5,7 @@
  */
 import type { DiagnosisFinding, Lead } from "../../model/diagnosis.ts";
 import type { Fact } from "./fact.ts";
+import { mayExplain } from "./relevance.ts";
 
 export interface Ranked extends DiagnosisFinding {
   /** Higher is more likely the cause. */
@@ -70,9 +71,10 @@ export function leadOf(
   const fatal = process === "failed" && error ? statementOf(error, process) : undefined;
   const strongest = statement && statementOf(statement, process);
   const ownReport = strongest && { ...fatal, ...strongest };
+  const fatalErrors = fatal && errorsIn(says).join("\n");
   // Only its unit can explain why a process was stopped, or was never started.
-  const difference = byScore(differs).find(({ score, topic, isInconclusive }) =>
-    score >= SUSPECT && !isInconclusive &&
+  const difference = byScore(differs).find(({ score, topic, about, isInconclusive }) =>
+    score >= SUSPECT && !isInconclusive && mayExplain(topic, about, fatalErrors) &&
     (process !== "stopped" || topic === "unit" || topic === "dependency")
   );
   if (difference === undefined) return ownReport;

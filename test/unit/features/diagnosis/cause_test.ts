@@ -94,6 +94,18 @@ Deno.test("the owner and mode of a file in an error are the suspect only if they
   assert.equal(await suspect(denied, "kv:kv|600"), undefined);
 });
 
+Deno.test("a difference is the cause only if the member's fatal error points to it", async () => {
+  const peer: Host = { state: "healthy", answers: settings("KV_CACHE_SIZE=1000") };
+  const cause = async (error: string): Promise<string> => {
+    const answers = { ...settings("KV_CACHE_SIZE=2000"), ...logging(error) };
+    return causeOf(await diagnosed(peer, peer, { answers }))?.evidence ?? "";
+  };
+  const diskFull = "7fdb88244640 -1 error: monitor data filesystem reached concerning levels";
+  assert.match(await cause(diskFull), /^Error on n3: .*concerning levels/);
+  assert.match(await cause("FATAL --cache-size is too large"), /^Probably on n3: .*KV_CACHE_SIZE/);
+  assert.match(await cause("FATAL cannot allocate 2000 pages"), /^Probably on n3: .*KV_CACHE_SIZE/);
+});
+
 Deno.test("a setting does not explain why a member was stopped", async () => {
   const peer: Host = { state: "healthy", answers: settings("size=1") };
   const answers = { ...settings("size=2"), state: "ActiveState=inactive\nResult=success" };

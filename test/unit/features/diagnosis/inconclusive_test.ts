@@ -43,6 +43,13 @@ Deno.test("the content of a data file is a suspect only if an error names the fi
   assert.equal(isSuspect(file("b"), { peers, errors: "cannot parse /srv/kv/CURRENT" }), true);
 });
 
+Deno.test("a unit setting that acts after the exit is no suspect, even if no error was read", () => {
+  const suspects = ["Restart", "PrivateTmp"].filter((name) =>
+    isSuspect({ topic: "unit", name, value: "no" }, { peers: two({ topic: "unit", name, value: "yes" }) })
+  );
+  assert.deepEqual(suspects, ["PrivateTmp"]);
+});
+
 Deno.test("a changed setting is no suspect once a healthy peer has started with it", () => {
   const healthy = state(setting("1"));
   assert.equal(isSuspect(setting("2"), { healthy, peers: two(setting("2"), 300) }), false);

@@ -9,6 +9,7 @@ import { type UnmanagedCluster, unmanagedScreen } from "../features/adopt/report
 import { diagnoseUnhealthy } from "../features/audit/examine.ts";
 import { nodesOf } from "../model/problem.ts";
 import type { Line } from "../report/lines.ts";
+import { type Invocation, withSearch } from "../report/next_action.ts";
 import type { Cli } from "./cli.ts";
 import { type AdoptionSearch, type FromFlags, searchFlags } from "./from_hosts.ts";
 import { screenOptions } from "./screen_options.ts";
@@ -25,13 +26,14 @@ export const refusedScreen = (
 /** The same content for `audit -o json`. */
 export const refusedJson = (
   { service, availability, problems, later, diagnoses = [] }: UnmanagedCluster,
+  invocation: Invocation,
 ): object => ({
   name: service ?? null,
   availability,
   problems: [...problems, ...later].map(({ nodes = [], evidence, unblock }) => ({
     nodes,
     evidence,
-    unblock,
+    unblock: unblock && withSearch(unblock, invocation),
   })),
   diagnoses,
 });

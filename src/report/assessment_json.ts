@@ -8,6 +8,7 @@ import { certaintyOf } from "../model/certainty.ts";
 import { type Certainty, nodesOf, type Problem } from "../model/problem.ts";
 import { isRefusal } from "../model/refusal.ts";
 import type { Way } from "../model/way.ts";
+import { type Invocation, withSearch } from "./next_action.ts";
 
 interface ProblemJson extends Pick<Problem, "evidence" | "reason" | "unblock"> {
   readonly nodes: readonly string[];
@@ -22,22 +23,27 @@ export interface AssessmentJson {
   readonly ways: readonly Pick<Way, "rung" | "text" | "preconditions" | "remedies" | "command" | "loses">[];
 }
 
-const problemJson = (problem: Problem): ProblemJson => ({
+const problemJson = (problem: Problem, invocation: Invocation): ProblemJson => ({
   nodes: nodesOf(problem),
   evidence: problem.evidence,
   certainty: certaintyOf(problem),
   ...isRefusal(problem) && { rule: problem.rule },
   ...problem.reason && { reason: problem.reason },
-  ...problem.unblock !== undefined && { unblock: problem.unblock },
+  ...problem.unblock !== undefined && { unblock: withSearch(problem.unblock, invocation) },
 });
 
-export const assessmentJson = ({ availability, problems, warnings, ways }: Assessment): AssessmentJson => ({
+export const assessmentJson = (
+  { availability, problems, warnings, ways }: Assessment,
+  invocation: Invocation = {},
+): AssessmentJson => ({
   availability,
-  problems: problems.map(problemJson),
-  warnings: warnings.filter(({ actionable }) => actionable !== false).map(problemJson),
+  problems: problems.map((problem) => problemJson(problem, invocation)),
+  warnings: warnings.filter(({ actionable }) => actionable !== false).map((warning) =>
+    problemJson(warning, invocation)
+  ),
   ways: ways.map(({ rung, text, preconditions, remedies, command, loses }) => ({
     rung,
-    text,
+    text: withSearch(text, invocation),
     preconditions,
     remedies,
     ...command && { command },

@@ -99,7 +99,7 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
         schemaVersion: 1,
         checked: new Date().toISOString(),
         services: [],
-        unmanaged: refusedJson(examined),
+        unmanaged: refusedJson(examined, { search: searchFlags(flags) }),
       };
       await printDocument(cli, flags, document, () => []);
     }
@@ -163,7 +163,10 @@ async function report(
     {
       schemaVersion: 1,
       checked: time,
-      services: audits.map((one) => ({ ...auditJson(one), assessment: assessmentJson(one.assessment) })),
+      services: audits.map((one) => ({
+        ...auditJson(one),
+        assessment: assessmentJson(one.assessment, invocation),
+      })),
     },
     () => auditText(audits, isVerbose(flags), invocation),
   );

@@ -261,7 +261,7 @@ zk_reads() (
 # CLASSPATH WHERE: Netty is there.
 zk_has_netty() {
 	zk_find_jar "$1" 'netty-handler*.jar' >/dev/null ||
-		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it while all other servers serve), and apply again"
+		quorate_fail "the class path in $2 has no netty-handler*.jar, which ZooKeeper needs for TLS: add Netty there (if ZooKeeper runs, restart it with \`quorate restart\`), and apply again"
 }
 
 # SERVICE CONFIG KEY=VALUE…: sets keys. The mark comes first, so that the restart stays due after a crash.
@@ -407,7 +407,7 @@ zk_complain() {
 	case $zk_said in
 	*'Insufficient permission'* | *NoAuth*)
 		if [ ! -r "$zk_auth" ] && zk_by_login; then
-			quorate_fail "the user that $zk_jaas names may not do that: set superUser to that name in zoo.cfg of every server, and restart one at a time, only while all others serve; or name a file with a super user: options.auth"
+			quorate_fail "the user that $zk_jaas names may not do that: set superUser to that name in zoo.cfg of every server, and run \`quorate restart\`; or name a file with a super user: options.auth"
 			return
 		fi
 		quorate_fail "the server here refuses the credentials in $zk_auth: they have to be those of its super user (superDigest, which it reads when it starts), or of the user who created /quorate"

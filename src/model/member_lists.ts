@@ -75,5 +75,6 @@ export function listsDiffer(views: TrustedViews): readonly Refusal[] {
       toEqualLists(views).advice
     }`,
     reason: { kind: "listsDiffer", nodes: [first[0], other[0]] },
+    effect: { does: "restarts", byHand: true },
   }];
 }

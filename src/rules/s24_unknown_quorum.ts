@@ -136,7 +136,8 @@ export function toQueryText(seen: Observation, running: readonly NodeFacts[]): s
   const steps = known.length > 0 ? known.join("; ") : findCause(running[0]?.node ?? "NODE") +
     ", and check the address and the credentials that Quorate uses";
   if (running.some(({ view }) => view?.local === "yes" || view?.leaderless === "no")) return steps;
-  return `${steps}. If a member does not answer its own clients either, it may hang: restart it with ${restart}`;
+  return `${steps}. If a member does not answer its own clients either, it may hang: restart it with ${restart}. ` +
+    "It may still vote, so do that only if all other members serve clients, or none does";
 }
 
 /** Says which of `names` Quorate cannot see, and how to change that. */

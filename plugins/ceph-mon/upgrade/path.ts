@@ -33,8 +33,7 @@ export const upgradesOf = (
     ifSilent: ({ name, node }) =>
       `run \`ceph daemon mon.${name} version\` on ${
         node ?? "the monitor's host"
-      }. If the monitor needs a restart, first check that ` +
-      `\`ceph mon ok-to-stop ${name}\` succeeds. Restart only one monitor at a time`,
+      }. If the monitor needs a restart, use \`quorate maintain ${node ?? "NODE"} -- true\``,
     ifFailed: (node) =>
       "see `quorate journal`, then choose another version or package. To retry the same version, " +
       `run \`rm /var/lib/quorate/${service}/failed\` on ${node}`,

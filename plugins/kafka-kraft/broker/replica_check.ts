@@ -165,7 +165,7 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
         `stopping ${node} would take ${names} offline: there is no other replica`,
         `add replicas with ${
           tool("reassign-partitions")
-        }, or accept the outage and stop Kafka on ${node} yourself, but only while all other controllers are healthy`,
+        }, or accept the outage and stop Kafka on ${node} yourself, but only while \`quorate status\` says that the cluster tolerates a failure`,
       );
     case "everyReplicaRequired":
       return refused(

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, outputOf, type ServiceView, type Tri } from "quorate";
+import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
 import type { Unsupported } from "../details.ts";
 import { ERRORS } from "../wire/errors.ts";
 import type { Answers } from "./answers.ts";
@@ -43,5 +43,7 @@ function toQueryOf(
     return unsupported.unblock;
   }
   const hidesListener = unsupported?.what === "listener" || unsupported?.what === "unreadable";
-  return own === undefined && hidesListener ? unsupported.unblock : undefined;
+  if (own !== undefined || !hidesListener) return undefined;
+  // The rules cannot count the votes of controllers that Quorate cannot query.
+  return unsupported.effect ? `${unsupported.unblock}: ${oneAtATime()}` : unsupported.unblock;
 }

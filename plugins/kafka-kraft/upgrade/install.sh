@@ -10,7 +10,7 @@ kafka_alone() (
 	own=$(sv_value "$1" ControlGroup) real=$(readlink -m -- "$2")
 	for pid in $(quorate_pids_with_word kafka.Kafka); do
 		quorate_process_words "$pid" | grep -qF -e "$2/" -e "$real/" && ! grep -qsF ":${own:-none}" "/proc/$pid/cgroup" || continue
-		quorate_refuse "another Kafka server (/proc/$pid) uses $2 too" "give the controller its own \`home\`, or upgrade Kafka by hand"
+		quorate_refuse "another Kafka server (/proc/$pid) uses $2 too" "give the controller its own \`home\`, or remove \`version:\` and upgrade Kafka with \`quorate maintain NODE -- COMMAND\`"
 		exit
 	done
 )
@@ -23,7 +23,7 @@ kafka_install() (
 
 # SERVICE UNIT HOME FILE VERSION HOW FROM HOWFROM: begins an upgrade. If the installation fails, FROM is installed again.
 kafka_upgrade() {
-	[ -n "$(kafka_installed "$3")" ] || { quorate_refuse "$3/libs has no release of Apache Kafka" "upgrade this installation by hand"; return; }
+	[ -n "$(kafka_installed "$3")" ] || { quorate_refuse "$3/libs has no release of Apache Kafka" "remove \`version:\`, and upgrade this installation with \`quorate maintain NODE -- COMMAND\`"; return; }
 	kafka_alone "$2" "$3" && quorate_begin_upgrade "$1" Kafka "$2" "$4" kafka_installed "$3" "$5" "$6" "$7" "$8"
 }
 

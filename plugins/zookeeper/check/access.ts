@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Asks, outputOf, type ServiceView, type Tri } from "quorate";
+import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quorate";
 import type { ZooKeeperOptions } from "../options.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 
@@ -33,7 +33,9 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
   if (port !== undefined) return setAdvice("clientPort", port);
   if (srvr === undefined || srvr.code === "timedOut") return undefined;
   if (srvr.code === 126 || srvr.code === 127) return `install ${clientTls ? "openssl" : "bash"}`;
-  if (srvr.out.includes("not in the whitelist")) return `add srvr to 4lw.commands.whitelist in ${config}`;
+  if (srvr.out.includes("not in the whitelist")) {
+    return `add srvr to 4lw.commands.whitelist in ${config}, and restart ${oneAtATime()}`;
+  }
   if (read?.code === NO_LOGIN) {
     return `put a login that the servers accept into the Client section of ${clientSasl}`;
   }

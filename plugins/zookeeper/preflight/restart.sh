@@ -112,6 +112,6 @@ zk_peers_valid() {
 	for zk_peer in $zk_peers; do
 		zk_shown=$(SSL_CERT_FILE=/dev/null timeout 5 openssl s_client -connect "$zk_peer" </dev/null 2>/dev/null | quorate_x509 2>/dev/null) || continue
 		printf '%s\n' "$zk_shown" | quorate_x509 -noout -checkend 0 >/dev/null ||
-			{ quorate_stays "the server at $zk_peer runs with an expired certificate" "renew the certificates, and restart the servers that have expired ones together, by hand"; return; }
+			{ quorate_stays "the server at $zk_peer runs with an expired certificate" "renew the certificates, and restart the servers that have expired ones together, by hand, when clients can wait: that can interrupt the quorum"; return; }
 	done
 }

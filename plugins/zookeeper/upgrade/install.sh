@@ -41,7 +41,7 @@ zk_alone() {
 	zk_shared=$(zk_jar "$2") || return 0
 	zk_other=$(zk_others "$zk_shared" "$(sv_value "$1" ControlGroup)" 2>/dev/null)
 	[ -z "$zk_other" ] ||
-		quorate_fail "another server uses $zk_shared as well (pid $zk_other): give each its own jars and options.classPath, or upgrade ZooKeeper by hand"
+		quorate_fail "another server uses $zk_shared as well (pid $zk_other): give each its own jars and options.classPath, or remove \`version:\` and upgrade ZooKeeper with \`quorate maintain NODE -- COMMAND\`"
 }
 
 # UNIT PID CLASSPATH: fails if the server takes its jars from another folder. It would be restarted, and run what it ran before.

@@ -24,7 +24,10 @@ export function judgeAdvice<Advised extends Problem>(input: Input, problem: Advi
   if (state === "unknown" || conflicts.length > 0) {
     // Such a doubt may end only with the stop of a foreign process, whose advice has its own conditions.
     if (problem.effect === undefined && declared.does === "stops") return problem;
-    const caution = `Quorate cannot count the quorum, so work on ${oneAtATime()}`;
+    const hasCondition = problem.unblock?.includes(oneAtATime());
+    const caution = `Quorate cannot count the quorum, so ${
+      hasCondition ? "check the others yourself" : `work on ${oneAtATime()}`
+    }`;
     return withSentence({ ...problem, effect: { ...declared, isPermitted: false } }, caution);
   }
   const nodes = votersAtStake(input, declared);

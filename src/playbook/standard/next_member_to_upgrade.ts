@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { oneAtATime } from "../../model/manual_work.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Member, memberText, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -73,7 +72,7 @@ function wantedOf(text: string, sources: ProgramSources): Wanted | undefined {
  *   called: "kv",
  *   paths: [["1.0", "1.1"]],
  *   sources: { installCommands: { "1.1.0": "apt-get install -y kv=1.1.0" } },
- *   ifSilent: "restart it",
+ *   ifSilent: "run `quorate restart`",
  *   ifFailed: (node) => `see the log on ${node}`,
  * }, []);
  * console.log(typeof next); // function
@@ -195,7 +194,7 @@ function noPath(member: Member, from: string, { upgrades, wanted }: UpgradeConte
   const evidence = `Quorate cannot upgrade ${called} from ${from} to ${wanted.text}. ` +
     `Quorate can upgrade only ${known}, or to a later patch release`;
   const unblock = intermediate === undefined
-    ? `set \`version:\` to another version, or upgrade the service by hand, ${oneAtATime()}`
+    ? "set `version:` to another version, or remove it and upgrade each member with `quorate maintain NODE -- COMMAND`"
     : `set \`version:\` to "${intermediate}" first`;
   return unsupported("path", evidence, unblock, wanted.text, member.node);
 }

@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { assess, assessVerdict } from "../../../src/classify/assess.ts";
 import { judgeAdvice } from "../../../src/classify/way_out/manual_advice.ts";
+import { listsDiffer } from "../../../src/model/member_lists.ts";
 import type { BlockedPath } from "../../../src/model/network.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
 import type { Remedy } from "../../../src/model/remedy.ts";
 import { recount } from "../../../src/playbook/projection.ts";
-import { cluster, down, input, target } from "../core_samples.ts";
+import { cluster, down, input, target, view } from "../core_samples.ts";
 
 const THREE = "n1 n2 n3";
 const three = target(THREE);
@@ -55,6 +56,22 @@ Deno.test("judgeAdvice() does not permit a restart while the quorum is unknown",
   );
   assert.equal(effect?.isPermitted, false);
   assert.match(unblock, /cannot count the quorum/);
+});
+
+Deno.test("judgeAdvice() does not permit the restarts that S2 advises", () => {
+  const { members } = healthy.seen;
+  const conflicts = listsDiffer([
+    ["n1", view("a1", { members })],
+    ["n2", view("a2", { members: members.slice(1) })],
+  ]);
+  const [judged] = conflicts.map((conflict) =>
+    judgeAdvice(input(three, { ...healthy.seen, conflicts }), conflict)
+  );
+  assert.equal(judged?.effect?.isPermitted, false);
+  assert.match(
+    judged.unblock,
+    /one member at a time.*cannot count the quorum, so check the others yourself$/,
+  );
 });
 
 Deno.test("judgeAdvice() adds up the stops of several members", () => {

@@ -1,0 +1,18 @@
+/** A shell error cannot declare an effect, so its advice to interrupt a member leads through Quorate, or names the outage. */
+import assert from "node:assert/strict";
+import { globSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+
+const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const INTERRUPTS =
+  /quorate_(fail|refuse|stays) .*\b(restart (it|one|each|all|the (server|member|monitor|controller)s?)|upgrade [\w ]+ (by hand|with))\b/;
+const IS_GUARDED = /quorate (restart|maintain)|when clients can wait/;
+
+Deno.test("no shell error advises an unguarded restart or upgrade", () => {
+  const advice = globSync("{src,plugins}/**/*.sh", { cwd: ROOT })
+    .flatMap((file) => Deno.readTextFileSync(ROOT + file).split("\n")).filter((line) =>
+      INTERRUPTS.test(line)
+    );
+  assert.notEqual(advice.length, 0);
+  assert.deepEqual(advice.filter((line) => !IS_GUARDED.test(line)), []);
+});

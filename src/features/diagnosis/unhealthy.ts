@@ -8,17 +8,24 @@ import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { PathCell, PathMatrix } from "../../model/path_matrix.ts";
+import { recordedEntries } from "../../model/roster.ts";
 import { pathFindings } from "../../report/path_matrix.ts";
 import { hasMoved, movedText } from "../../model/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 
 /** Without a quorum there may be no member list, so a node with a latch counts too. A member in maintenance is down on purpose. */
-export const unhealthyNodes = ({ target }: ServiceRun, seen: Observation): readonly HostNode[] =>
+export const unhealthyNodes = (
+  { target }: Pick<ServiceRun, "target">,
+  seen: Observation,
+): readonly HostNode[] =>
   target.nodes.filter(({ name }) => {
     const facts = seen.nodes[name];
     const member = memberOn(seen, name);
     if (!facts?.reached || facts.hold !== undefined || facts.fenced === "yes") return false;
+    // The package's default on a reinstalled host is not the member, so its differences are no cause.
+    const wasLatched = recordedEntries(seen).some((entry) => entry.member === member?.id);
+    if (wasLatched && facts.latch === "none" && facts.data.state === "pristine") return false;
     if (member !== undefined) return member.health !== "healthy" && !member.maintenance;
     return triesToJoin(target, facts) ||
       (seen.state !== "held" && (typeof facts.latch !== "string" || isAdopted(target, name)));

@@ -19,9 +19,11 @@ etcd_start_learner() {
 # etcd 3.4 lists its members from local state, so a linearizable read comes first (S2).
 etcd_is_learner() (
 	exec 2>/dev/null
+	# The disk has the member id in hexadecimal, and the JSON list in decimal.
 	ids=$(etcd_disk_id "$1") && member=${ids#* } && id=$(printf %u "0x${member%% *}") || exit
 	etcd_client "$2" get quorate --keys-only --command-timeout=1s >/dev/null &&
 		list=$(etcd_client "$2" member list -w json --command-timeout=1s) || exit
+	# Cut this member's entry out of the list: the text from its id up to the next id.
 	entry=${list#*\{\"ID\":"$id",}
 	[ "$entry" != "$list" ] && case ${entry%%\{\"ID\":*} in *'"isLearner":true'*) ;; *) false ;; esac
 )
@@ -29,8 +31,10 @@ etcd_is_learner() (
 # UNIT DIR PID: succeeds if a restart is faster than the wait. Fails as soon as PID, which waits for the start, has exited.
 # Times are hundredths of a second.
 etcd_awaits_timeout() (
+	# The uptime without its decimal point, and without leading zeros, which would make it octal.
 	etcd_now() { read -r now _ </proc/uptime && now=${now%.*}${now#*.} && now=${now#"${now%%[1-9]*}"}; }
 	etcd_now || exit
+	# With default settings, etcd repeats its request after 7 s.
 	timeout=$((now + 700)) received='' loaded='' pid=''
 	while sleep 0.05 && kill -0 "$3" 2>/dev/null && etcd_now && [ "$now" -lt "$timeout" ]; do
 		if [ -z "$received" ]; then
@@ -41,7 +45,7 @@ etcd_awaits_timeout() (
 		[ -n "$loaded" ] || { grep -qs '/snap/db (deleted)$' "/proc/${pid:-none}/maps"; [ $? = 1 ] && loaded=$now; } || continue
 		# A learner whose request comes after the snapshot is ready within about 0.1 s.
 		[ $((now - loaded)) -ge 30 ] || continue
-		# A restart loads the database again.
+		# A restart takes as long as loading the database did, and is allowed 1.5 s more. It must end before the timeout.
 		[ $((now + loaded - received + 150)) -lt "$timeout" ] && [ "$(sv_state "$1")" = activating ]
 		exit
 	done

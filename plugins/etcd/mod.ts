@@ -60,6 +60,8 @@ export const etcdPlaybook = bySetUp(underSystemd, inStaticPods);
 
 const shell = [etcdShell, defragShell, backupShell, readinessShell].join("\n");
 
+const DEFAULT_ELECTION_TIMEOUT_MS = 1000;
+
 /** A learner this many entries behind catches up within the round trip that promotes it. */
 const IN_SYNC_ENTRIES = 1000n;
 
@@ -71,13 +73,18 @@ function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined || learner.local === "unknown") {
     return "unknown";
   }
-  const near = leader.index - learner.index <= IN_SYNC_ENTRIES && learner.index * 10n >= leader.index * 9n;
-  return learner.local === "yes" && learner.term === leader.term && near ? "yes" : "no";
+  const isNear = leader.index - learner.index <= IN_SYNC_ENTRIES;
+  const hasNinetyPercent = learner.index * 10n >= leader.index * 9n;
+  const followsLeader = learner.local === "yes" && learner.term === leader.term;
+  return followsLeader && isNear && hasNinetyPercent ? "yes" : "no";
 }
 
 /** Makes the options of the other nodes part of a node's own, because URLs and names of members depend on them. */
-const knowingOthers = <T>(describe: (to: Binding<EtcdOptions>) => T) => (to: Binding<EtcdOptions>): T =>
-  describe(to.optionsOn === undefined ? to : { ...to, options: { ...to.options, [ON_NODE]: to.optionsOn } });
+const withOptionsOfOtherNodes =
+  <T>(describe: (to: Binding<EtcdOptions>) => T) => (to: Binding<EtcdOptions>): T =>
+    describe(
+      to.optionsOn === undefined ? to : { ...to, options: { ...to.options, [ON_NODE]: to.optionsOn } },
+    );
 
 /** Keeps etcd clusters, 3.4 and later. */
 export const etcd = definePlugin({
@@ -89,87 +96,95 @@ export const etcd = definePlugin({
   unsupportedOptions: unsupportedForPods,
   backup: etcdBackup,
   defrag: defragTasks,
-  describe: knowingOthers(orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({
-    facts: { etcd: options, nodes, version },
-    unit: options.unit,
-    dataDir: options.dataDir,
-    logDir: options.walDir,
-    // etcd starts as a new member if it finds no log (`wal.Exist`).
-    dataPattern: /^member\/wal\/.*\.wal$/,
-    dataFiles: options.walDir === undefined
-      ? { data: "member/wal/*.wal" }
-      : { data: "member/snap/db", log: "*.wal" },
-    process: "etcd",
-    testsWrites: true,
-    // A round begins after up to two timeouts, and a split vote needs a second round.
-    electionMs: (settings) => 4 * Number(inEffect(settings, "ETCD_ELECTION_TIMEOUT")?.value ?? 1000),
-    launch,
-    programs: ["etcdctl", options.binary],
-    ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
-    shell,
-    rareFunctions: rareFunctions(options, version),
-    check: (node) => etcdCheck(options, node, version),
-    read: (asks, node) => readEtcd(asks, node, options, name),
-    claims: (member, node) =>
-      member.peerUrls.some((url) => withScheme(url, "http") === withScheme(peerUrl(node, options), "http")),
-    forbids: forbidsOf({ etcd: options, nodes, version }),
-    derived: (key, seen, desired) =>
-      key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired, options),
-    certificates: etcdCertificates(options),
-    membership: {
-      askPeers: (members, from) => etcdAskPeers(options, members, from),
-      readPeers,
-      caughtUp,
-      diskId: "etcd_disk_id",
-      newIds: () => "always",
-      // etcd chooses the ids itself. An installer configures the names.
-      installerIds: { of: (member) => member.name, toJoin: (node) => memberName(node.name, options) },
-      recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
-    },
-    configuration: {
-      forecast: (start) => etcdForecast(options, start),
-      writes: (change, node, seen) =>
-        etcdWrites(change, node, { seen, nodes, options: inTransition(options, seen) }),
-      effective: etcdEffective,
-      ...options.manifest === undefined &&
-        { settingsFile: { path: options.envFile, variable: "etcd_config" } },
-      drift: (facts, node, member, seen) => {
-        const now = inTransition(options, seen);
-        const lost = lostSettings(node, { seen, nodes, options: now });
-        const drift = Object.keys(lost).length > 0 ? { settings: lost } : etcdDrift(now, facts, node, member);
-        const left = leftover(facts, member, seen);
-        return Object.keys(left).length === 0
-          ? drift
-          : { ...drift, firstStart: { ...drift.firstStart, ...left } };
+  // This describes etcd under systemd. Each wrapper adapts the description if its option is set.
+  describe: withOptionsOfOtherNodes(
+    orStaticPod(orInContainer(withToolsDir(({ name, options, nodes, version }) => ({
+      facts: { etcd: options, nodes, version },
+      unit: options.unit,
+      dataDir: options.dataDir,
+      logDir: options.walDir,
+      // etcd starts as a new member if it finds no log (`wal.Exist`).
+      dataPattern: /^member\/wal\/.*\.wal$/,
+      dataFiles: options.walDir === undefined
+        ? { data: "member/wal/*.wal" }
+        : { data: "member/snap/db", log: "*.wal" },
+      process: "etcd",
+      testsWrites: true,
+      // A round begins after up to two timeouts, and a split vote needs a second round.
+      electionMs: (settings) =>
+        4 * Number(inEffect(settings, "ETCD_ELECTION_TIMEOUT")?.value ?? DEFAULT_ELECTION_TIMEOUT_MS),
+      launch,
+      programs: ["etcdctl", options.binary],
+      // The binaries that Quorate can install itself, if the config has a source for them.
+      ...(broughtVersions(options).length === 0 ? {} : { brings: ["etcdctl", options.binary] }),
+      shell,
+      rareFunctions: rareFunctions(options, version),
+      check: (node) => etcdCheck(options, node, version),
+      read: (asks, node) => readEtcd(asks, node, options, name),
+      claims: (member, node) =>
+        member.peerUrls.some((url) => withScheme(url, "http") === withScheme(peerUrl(node, options), "http")),
+      forbids: forbidsOf({ etcd: options, nodes, version }),
+      derived: (key, seen, desired) =>
+        key === "leaderUrl" ? leaderUrl(seen, nodes, options) : derive(key, seen, desired, options),
+      certificates: etcdCertificates(options),
+      membership: {
+        askPeers: (members, from) => etcdAskPeers(options, members, from),
+        readPeers,
+        caughtUp,
+        diskId: "etcd_disk_id",
+        newIds: () => "always",
+        // etcd chooses the ids itself. An installer configures the names.
+        installerIds: { of: (member) => member.name, toJoin: (node) => memberName(node.name, options) },
+        recordIn: (output, before) => membersIn(output) ?? promotedIn(output, before),
       },
-    },
-    inspection: {
-      ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
-      newClient: () => etcdNewClient(options),
-      comparison: etcdComparison(options),
-      fatalLine: etcdFatalLine,
-      elections: { lacksPreVote },
-    },
-    upgrade: {
-      exchanged: (facts) => detailsOf(facts).age !== undefined,
-      upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
-    },
-    nodeTests: [
-      { when: "member", on: (node, seen) => memberNeeds(inTransition(options, seen), node, seen) },
-      { when: "join", on: (node, seen) => joinNeeds(inTransition(options, seen), nodes, node, seen) },
-      { when: "settings", ...etcdSettingsTest(options, version) },
-      { when: "restart", on: restartPreflightOf(options) },
-      { when: "rebuild", on: damageTestsOf(options) },
-      { when: "audit", on: (_node, seen, facts) => etcdOutlook(options, facts, seen) },
-    ],
-    recovery: {
-      survey: { ...etcdSurvey(options), load: etcdLoad(name, options) },
-      cannotRestore,
-      consequences: etcdConsequences,
-    },
-    runbook: {
-      lateShell: (late, seen, desired) => lateShell(late, seen, desired, nodes, inTransition(options, seen)),
-      probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
-    },
-  }))))),
+      configuration: {
+        forecast: (start) => etcdForecast(options, start),
+        writes: (change, node, seen) =>
+          etcdWrites(change, node, { seen, nodes, options: inTransition(options, seen) }),
+        effective: etcdEffective,
+        ...options.manifest === undefined &&
+          { settingsFile: { path: options.envFile, variable: "etcd_config" } },
+        drift: (facts, node, member, seen) => {
+          const now = inTransition(options, seen);
+          const lost = lostSettings(node, { seen, nodes, options: now });
+          const drift = Object.keys(lost).length > 0
+            ? { settings: lost }
+            : etcdDrift(now, facts, node, member);
+          const left = leftover(facts, member, seen);
+          return Object.keys(left).length === 0
+            ? drift
+            : { ...drift, firstStart: { ...drift.firstStart, ...left } };
+        },
+      },
+      inspection: {
+        ports: () => [{ port: options.peerPort, use: "peer" }, { port: options.clientPort, use: "client" }],
+        newClient: () => etcdNewClient(options),
+        comparison: etcdComparison(options),
+        fatalLine: etcdFatalLine,
+        elections: { lacksPreVote },
+      },
+      upgrade: {
+        exchanged: (facts) => detailsOf(facts).age !== undefined,
+        upgrades: (wanted, seen, back) => upgradesOf(options, nodes, wanted, seen, back),
+      },
+      nodeTests: [
+        { when: "member", on: (node, seen) => memberNeeds(inTransition(options, seen), node, seen) },
+        { when: "join", on: (node, seen) => joinNeeds(inTransition(options, seen), nodes, node, seen) },
+        { when: "settings", ...etcdSettingsTest(options, version) },
+        { when: "restart", on: restartPreflightOf(options) },
+        { when: "rebuild", on: damageTestsOf(options) },
+        { when: "audit", on: (_node, seen, facts) => etcdOutlook(options, facts, seen) },
+      ],
+      recovery: {
+        survey: { ...etcdSurvey(options), load: etcdLoad(name, options) },
+        cannotRestore,
+        consequences: etcdConsequences,
+      },
+      runbook: {
+        lateShell: (late, seen, desired) =>
+          lateShell(late, seen, desired, nodes, inTransition(options, seen)),
+        probeShell: (probe, seen) => probeShell(probe, seen, nodes, options),
+      },
+    })))),
+  ),
 });

@@ -1,6 +1,8 @@
 /**
  * Late values and probes as etcdctl commands, for a runbook that an operator follows by hand.
  *
+ * A late value is one that is known only when its step runs, such as the id of a new member.
+ *
  * @module
  */
 import {
@@ -26,7 +28,7 @@ export function lateShell(
   options: EtcdOptions,
 ): string | undefined {
   const ctl = renderCommand(etcdctl(options, endpoints({ seen, nodes, options })), () => "");
-  // ID, STATUS, NAME, PEER ADDRS, CLIENT ADDRS, IS LEARNER
+  // An awk program follows. In it, $1 is a member's id, $3 its name, and $4 its peer URLs.
   const list = `${ctl} member list | awk -F', '`;
   const idOf = (name: string | undefined): string => {
     const host = nodes.find((n) => n.name === name);
@@ -41,6 +43,8 @@ export function lateShell(
         const url = peerUrl(node, options);
         return `n["${url}"]="${name}"; u["${name}"]="${url}";`;
       });
+      // In awk, `n` maps a peer URL to its configured name, and `u` maps back. As in late_values.ts, a member without a name
+      // gets the configured one, and a member with another node's name is listed by its id. `s` is the separator.
       const name = '($3 == "" ? n[$4] : $3 in u && u[$3] != $4 ? $1 : $3)';
       return `${list} 'BEGIN { ${names.join(" ")} } { printf "%s%s=%s", s, ${name}, $4; s = "," }'`;
     }

@@ -10,7 +10,10 @@ import type { EtcdOptions } from "./options.ts";
 export const toolsPath = ({ toolsDir }: EtcdOptions): string =>
   toolsDir === undefined ? "" : `quorate_tools=${quote(toolsDir)}\n`;
 
-/** Custom commands call other tools of the folder by name. The check of the certificates calls none, and is a part of every run. */
+/**
+ * Shell text that adds the folder to the PATH, because custom commands call its tools by name. The certificate check
+ * (`certs_restarted`) is spared that cost: it calls no such tool, and is a part of every run.
+ */
 const pathFor = (command: string): string =>
   command.includes("certs_restarted") ? "" : 'PATH="$PATH$(etcd_trusted_tools)"\n';
 
@@ -20,17 +23,20 @@ export const withToolsDir =
     const usual = describe(to);
     const { toolsDir } = to.options;
     if (toolsDir === undefined) return usual;
-    const placed = (names: readonly string[]) =>
+    const withToolPath = (names: readonly string[]) =>
       names.map((name) => name === "etcdctl" ? `${toolsDir}/${name}` : name);
     return {
       ...usual,
-      programs: placed(usual.programs ?? []),
-      ...usual.brings && { brings: placed(usual.brings) },
+      programs: withToolPath(usual.programs ?? []),
+      ...usual.brings && { brings: withToolPath(usual.brings) },
       prelude: (command) => toolsPath(to.options) + pathFor(command) + (usual.prelude?.(command) ?? ""),
     };
   };
 
 /**
+ * If etcdctl is not on the PATH, looks for it beside the binary of each etcd process, and reports that folder as `tools`.
+ * `quorate_processes` prints `PID host UNIT` for a process outside a container, so `owner` is the unit.
+ *
  * Any user can call a process `etcd`, so the tool counts only if it is root's, or if that process is the main one of a system unit.
  */
 const PROBE = `command -v etcdctl || for id in $(quorate_processes etcd | sed -n 's| host .*||p'); do

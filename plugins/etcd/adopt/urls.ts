@@ -8,11 +8,13 @@ import { etcdOptions } from "../options_spec.ts";
 import type { FoundEtcd } from "./discovery.ts";
 import type { MemberHost, Url } from "./host_options.ts";
 
+const LOOPBACK_HOST = /^(localhost$|127\.|::1$)/;
+
 /** The member runs, and both advertises and accepts peer connections only on a loopback address. */
 export function isStandalone({ etcd, peer }: MemberHost): boolean {
   if (etcd === undefined || etcd.isSilent || peer === undefined || !isNowhere(peer.host)) return false;
   const listening = etcd.settings.ETCD_LISTEN_PEER_URLS?.split(",") ?? [];
-  return listening.every((url) => /^(localhost$|127\.|::1$)/.test(preferredUrl([url])?.host ?? ""));
+  return listening.every((url) => LOOPBACK_HOST.test(preferredUrl([url])?.host ?? ""));
 }
 
 /** The URLs in the member list, or else those in the settings. */
@@ -77,6 +79,8 @@ function preferredUrl(texts: readonly string[]): Url | undefined {
   return urls.find(({ host }) => !isNowhere(host)) ?? urls[0];
 }
 
+const MAX_PORT = 65535;
+/** Captures the scheme, an IPv6 address or another host, and the port: `https://[fd00::1]:2380`, `http://n1:2380/`. */
 const URL_PARTS = /^(https?):\/\/(?:\[([0-9A-Fa-f:.]{2,45})\]|([A-Za-z0-9_.-]{1,253})):(\d{1,5})\/?$/;
 
 /** Undefined unless a config accepts both the host and the port. */
@@ -84,6 +88,6 @@ function parseUrl(text: string): Url | undefined {
   const [, scheme, ipv6, name, digits] = URL_PARTS.exec(text.trim()) ?? [];
   const host = ipv6 ?? name ?? "";
   const port = Number(digits);
-  if (!/^[A-Za-z0-9_:]/.test(host) || port < 1 || port > 65535) return undefined;
+  if (!/^[A-Za-z0-9_:]/.test(host) || port < 1 || port > MAX_PORT) return undefined;
   return { scheme: scheme === "https" ? "https" : "http", host, port };
 }

@@ -16,18 +16,19 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   const client: Leaf = { use: "client", cert: clientCert, key: clientKey, ca };
   const forClients = options.tls.only !== "peers";
   const forPeers = options.tls.only !== "clients";
+  const isInUse = ({ use }: Leaf): boolean => use === "peer" ? forPeers : forClients;
+  const ports = [
+    { port: options.clientPort, presents: server, accepts: client, http: true },
+    { port: options.peerPort, presents: peer, accepts: peer, http: true },
+  ] as const;
   return {
     issue,
-    leaves: [server, peer, client].filter(({ use }) => use === "peer" ? forPeers : forClients),
+    leaves: [server, peer, client].filter(isInUse),
+    // Prints the path of the client certificate that the node's own credentials file may name.
     otherClient: options.ctlEnv === undefined || !forClients
       ? undefined
       : sh`quorate_load_variables ${options.ctlEnv} ETCDCTL_ >/dev/null && printf %s "$ETCDCTL_CERT"`,
-    ports: [
-      ...forClients
-        ? [{ port: options.clientPort, presents: server, accepts: client, http: true } as const]
-        : [],
-      ...forPeers ? [{ port: options.peerPort, presents: peer, accepts: peer, http: true } as const] : [],
-    ],
+    ports: ports.filter(({ presents }) => isInUse(presents)),
     reloads: true,
     user: options.user,
     restart: () => sh`quorate_restart ${options.unit}`,

@@ -5,12 +5,19 @@
  */
 import type { Asks, Tri } from "quorate";
 import type { EtcdOptions } from "../options.ts";
+import { COMMAND_NOT_EXECUTABLE, COMMAND_NOT_FOUND } from "./exit_codes.ts";
 
 const setAdvice = (option: string): string => `set options.${option} (with --from: --option ${option}=/PATH)`;
 
 export const LOGIN_ERROR = /user name is empty|authentication failed|invalid auth token|permission denied/;
 
-/** Undefined if the member answers, or may hang. `hasOtherScheme`: the member and the config disagree about TLS. */
+/** Such as `x509: certificate signed by unknown authority`, or `open /etc/etcd/ca.pem: no such file`. */
+const CERTIFICATE_ERROR = /x509: |tls: |open \S+: (no such file|permission denied)/;
+
+/**
+ * What an operator has to do so that Quorate can query the member. Undefined if the member answers, or may hang.
+ * `hasOtherScheme`: the member and the config disagree about TLS.
+ */
 export function toQueryOf(
   { status, get, members }: Asks,
   { ctlEnv }: EtcdOptions,
@@ -21,7 +28,7 @@ export function toQueryOf(
   if (failed === undefined) return undefined;
   // A user may lack the right to read the key, and the read still counts.
   if (failed === get && failed.err.includes("permission denied")) return undefined;
-  if (failed.code === 126 || failed.code === 127) {
+  if (failed.code === COMMAND_NOT_EXECUTABLE || failed.code === COMMAND_NOT_FOUND) {
     return `install etcdctl, or ${setAdvice("toolsDir")} to its folder`;
   }
   if (LOGIN_ERROR.test(failed.err) || (ctlEnv !== undefined && failed.err.includes(ctlEnv))) {
@@ -34,7 +41,7 @@ export function toQueryOf(
   if (hasOtherScheme) {
     return "make options.tls match the member's client URLs, as `quorate init --from HOST` does";
   }
-  if (/x509: |tls: |open \S+: (no such file|permission denied)/.test(failed.err)) {
+  if (CERTIFICATE_ERROR.test(failed.err)) {
     return `${setAdvice("tls.ca")} to the CA of etcd's certificate, which must name the member's address. ` +
       "Set tls.clientCert and tls.clientKey to a certificate that etcd accepts";
   }

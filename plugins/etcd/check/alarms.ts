@@ -11,14 +11,14 @@ import { etcdctl } from "../etcdctl.ts";
 import { type JsonObject, textsOf } from "./json.ts";
 import { clientUrl, type EtcdOptions } from "../options.ts";
 
-interface Raised {
+interface RaisedAlarm {
   readonly name: string;
   /** Lower-case hex; undefined where etcd does not know which member it is. */
   readonly member: string | undefined;
 }
 
 /** `memberID:14139728114674954106 alarm:NOSPACE ` among the errors of a status. */
-const raisedIn = (status: JsonObject | undefined): readonly Raised[] =>
+const raisedIn = (status: JsonObject | undefined): readonly RaisedAlarm[] =>
   textsOf(status?.errors).flatMap((error) => {
     const [, member, name] = /(?:memberID:(\d+)\s+)?alarm:([A-Z]+)/.exec(error) ?? [];
     return name === undefined ? [] : [{ name, member: member && BigInt(member).toString(16) }];
@@ -51,11 +51,29 @@ export function alarmNotices(
 }
 
 /**
- * With passwords `--cluster` fails for some members ("invalid auth token"): etcdctl logs in at one of them, and the others may not
- * know of it yet (seen on 3.5.30).
+ * Shell text that runs `command` once for each member. The loop sets `$at` to the member's first client URL (column 5 of
+ * `member list`), which directs the function of `defineCtl` to that member. `$at` is cleared afterwards.
+ *
+ * etcdctl's own `--cluster` fails with passwords ("invalid auth token"): it logs in at one member, and the others may not
+ * know its token yet (seen on 3.5.30).
  */
-const onEachMember = (command: string): string =>
-  `for at in $(ctl member list | awk -F ', ' '{ sub(/,.*/, "", $5); print $5 }'); do ${command}; done; at=`;
+function onEachMember(command: string): string {
+  const listClientUrls = `ctl member list | awk -F ', ' '{ sub(/,.*/, "", $5); print $5 }'`;
+  return `for at in $(${listClientUrls}); do ${command}; done; at=`;
+}
+
+/** Shell text that defines `ctl` for an operator: etcdctl with its credentials, for the URL in `$at`, or else for this node. */
+function defineCtl(node: HostNode, options: EtcdOptions): string {
+  const forNode = renderCommand(etcdctl(options, [clientUrl(node, options)]), () => "");
+  // `--endpoints=URL` becomes `--endpoints=${at:-URL}`.
+  const forAnyMember = forNode.replace(/(ETCDCTL_ENDPOINTS|--endpoints)=(\S+)/, "$1=${at:-$2}");
+  // An operator's shell lacks Quorate's functions, so it sources the file of credentials itself.
+  const standalone = forAnyMember.replace(
+    /quorate_load_variables (.*?) ETCDCTL_ /,
+    "set -a && . $1 && set +a ",
+  );
+  return `ctl() { ${standalone} "$@"; }`;
+}
 
 function adviceFor(
   name: string,
@@ -63,11 +81,7 @@ function adviceFor(
   options: EtcdOptions,
   service: string,
 ): Pick<NonNullable<Notice["alarm"]>, "unblock" | "script"> {
-  const command = renderCommand(etcdctl(options, [clientUrl(node, options)]), () => "")
-    .replace(/(ETCDCTL_ENDPOINTS|--endpoints)=(\S+)/, "$1=${at:-$2}")
-    // An operator's shell lacks Quorate's functions.
-    .replace(/quorate_load_variables (.*?) ETCDCTL_ /, "set -a && . $1 && set +a ");
-  const ctl = `ctl() { ${command} "$@"; }`;
+  const ctl = defineCtl(node, options);
   switch (name) {
     case "NOSPACE": {
       const script = [

@@ -1,8 +1,8 @@
 # etcd's part of the node check: reads its settings and its disk, and queries the member; see check.ts.
 
-# ENDPOINTS SECONDS ARGUMENT…: etcdctl refuses a flag for what a variable says, and the node's own variables hold its
-# credentials; so variables say all but the timeouts, which it takes from flags only. ETCDCTL_API is for 3.3, so that it is
-# known for what it is.
+# ENDPOINTS SECONDS ARGUMENT…: runs etcdctl. It rejects a setting that is both a flag and a variable, and the node's credentials
+# are variables. So everything is passed in variables, except the timeouts, which it reads only from flags. ETCDCTL_API lets
+# etcdctl 3.3 answer too, so that Quorate can report that version.
 # Reads: etcd_is_plain (from etcd_listens); etcd_nobody (from etcd_learner).
 etcd_ctl() (
 	set -a
@@ -20,8 +20,8 @@ etcd_ctl() (
 	sv_exec $((seconds + 1)) etcdctl --dial-timeout="${seconds}s" --command-timeout="${seconds}s" "$@"
 )
 
-# ENDPOINT OTHERS SECONDS: the status of a learner, which checks no password: 3.4 tells it to who shows none, 3.5 to who
-# got a token from a voter, so one has to be among the endpoints.
+# ENDPOINT OTHERS SECONDS: prints the status of a learner, which accepts no login. 3.4 answers a client without a user. 3.5 needs
+# a token from a voter, so each voter in OTHERS is then tried as a second endpoint.
 etcd_learner() {
 	said=$(etcd_nobody=yes && etcd_ctl "$1" "$3" endpoint status -w json) && printf '%s\n' "$said" && return
 	for other in $2; do
@@ -31,7 +31,7 @@ etcd_learner() {
 }
 
 # ENDPOINT OWN SECONDS: the same from another node, whose own member is a voter. With a password etcdctl 3.6 and later logs in
-# at the learner itself, which refuses; over HTTP the voter's token does.
+# at the learner itself, which refuses; so the status is then read over HTTP, with a token from the voter.
 # Reads: asking (from ask).
 etcd_far_learner() {
 	etcd_learner "$@" && return
@@ -82,8 +82,9 @@ etcd_listens_as_advertised() {
 	return 1
 }
 
-# ENVFILE PID: as etcd_told_process; the same program writes the settings of the environment file to env.out. In that file no
-# line holds NUL, and the first that does is the process's. A setting that would go on in there ends the program.
+# ENVFILE PID: as etcd_told_process, but the same run of sed also copies etcd's lines of ENVFILE to env.out, which saves a process.
+# sed reads ENVFILE first. The first line with a NUL byte belongs to the process, and the hold space remembers that from then on.
+# Lines that end with a backslash are joined. If the file's last line does, sed exits with 3, and the caller reads both separately.
 etcd_told_both() {
 	echo process
 	etcd_first='x;/./{x;b process
@@ -105,6 +106,7 @@ etcd_look() {
 		: >env.err
 		echo 0 >env.code
 	else
+		# Print etcd's variables and DAEMON_ARGS, with the lines that a final backslash continues.
 		ask env 0 sed -n -e '/^[[:space:]]*\(ETCD_\|DAEMON_ARGS=\)/{:a' -e '/\\$/{$!{N;ba' -e '}}' -e 'p}' -- "$4"
 		if [ -n "$pid" ]; then ask told 0 etcd_told_process "$pid"; else ask told 0 etcd_told_unit "$unit"; fi
 	fi
@@ -124,7 +126,7 @@ etcd_look() {
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
 	answered='' etcd_led='' etcd_serves=yes
-	# Who listens there while nothing of this service runs would be in its way, and may be what it once was (S1).
+	# If etcd is stopped, check its ports. Another listener would block its start, and may be an earlier instance of it (S1).
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
 	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || look_errors
@@ -135,8 +137,9 @@ etcd_look() {
 	if [ -n "$pid" ] && { [ -z "$etcd_led" ] || [ -n "${8-}" ] || [ ! "/proc/$pid/exe" -ef "$5" ]; } && etcd_beyond_file; then
 		ask next 0 etcd_told_unit "$unit"
 	fi
-	# The program of the running process says its version itself.
+	# Ask the binary for its version, unless the member runs that same file and has reported it.
 	[ -n "$answered" ] && [ "/proc/$pid/exe" -ef "$5" ] || ask version 0 etcd_version 3 "$5"
+	# An upgrade leaves these files beside the binary: the former binary, and a mark that the new one works, or has failed.
 	if [ -e "$5.quorate-former" ]; then
 		ask former 0 etcd_version 3 "$5.quorate-former"
 		[ -e "$5.quorate-works" ] || etcd_unproven "$pid" "$5.quorate-former"
@@ -261,6 +264,7 @@ etcd_last_line() (
 
 # Prints the addresses of this host: IPv4 with dots, IPv6 as 32 hexadecimal digits. `nonlocal`: a process may bind to any address.
 etcd_addresses() {
+	# In this table, a line "/32 host LOCAL" follows the line with each of the host's own addresses.
 	sed -n '/\/32 host LOCAL/{g;s/^.* //p;};/--/h' /proc/net/fib_trie || return
 	[ ! -e /proc/net/if_inet6 ] || while read -r value _; do echo "$value"; done </proc/net/if_inet6
 	for key in ipv4 ipv6; do
@@ -275,7 +279,7 @@ etcd_nested() {
 		[ -d "$inner" ] || continue
 		inner=${inner%/member/snap}
 		for other in $(quorate_pids "$process" '' "$inner" none); do
-			# The unit's own may work there: then the config names another directory. One in a container uses all below it.
+			# Skip a process in a container, and the unit's own: if that uses this directory, the config names the wrong one.
 			[ "/proc/$other/root" -ef / ] && ! grep -qsF -- ":${cgroup:-none}" "/proc/$other/cgroup" || continue
 			tell nested "$inner"
 			[ "$other" != "$pid" ] || pid=''
@@ -289,7 +293,8 @@ etcd_unproven() {
 	[ "/proc/$1/exe" -ef "$2" ] || cmp -s -- "/proc/$1/exe" "$2" || ask age 0 quorate_age "$1"
 }
 
-# One process asks a healthy member all. Where it is not content, for whatever reason, etcdctl has the say.
+# With the arguments of etcd_look: queries the running member. A healthy one answers everything over HTTP, which needs only one
+# process. If that fails for any reason, the answers of etcdctl count instead.
 # Reads: asked (from ask); etcd_cluster (from etcd_find_voters); etcd_endpoint (from etcd_listens or etcd_listens_elsewhere).
 etcd_answers() {
 	etcd_listens "$@"
@@ -398,6 +403,7 @@ etcd_asked() {
 	etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json
 	if [ -z "$answered" ] && grep -q 'not supported for learner' status.err; then
 		etcd_find_voters "$7"
+		# Turn the list into the other members' client URLs. "=URL" is one already; in "NAME=PEERURL" the port is replaced.
 		others=$(printf '%s\n' "$etcd_cluster" | tr , '\n' | sed "s/^=//;t;s/^[^=]*=//;s/:[0-9]*\$/:$2/" | grep -vxF -- "$3")
 		etcd_status etcd_learner "$etcd_endpoint" "$others" 2
 	fi
@@ -422,7 +428,7 @@ etcd_asked() {
 	case $code/$status in 0/*'"leader":'*) ;; 0/*) etcd_status etcd_ctl "$etcd_endpoint" 2 endpoint status -w json ;; esac
 }
 
-# COMMAND…
+# COMMAND…: asks for the member's status with this command. On success, sets status to its output, and answered to yes.
 # Reads: asked (from ask).
 etcd_status() {
 	ask status 0 "$@"

@@ -28,18 +28,18 @@ export function etcdCheck(options: EtcdOptions, node: HostNode, version = "", ca
   // A node that joins gets these files from the config.
   const crls = [options.env.ETCD_PEER_CRL_FILE ?? [], options.env.ETCD_CLIENT_CRL_FILE ?? []].flat();
   // The token of the cluster and the kind of authentication token have to be the same on all members.
-  const compared = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(options.env)].flatMap((
-    key,
-  ) => [key, flagOf(key)]).join("|");
+  const comparedKeys = ["ETCD_INITIAL_CLUSTER_TOKEN", "ETCD_AUTH_TOKEN", ...Object.keys(options.env)];
+  const comparedPattern = comparedKeys.flatMap((key) => [key, flagOf(key)]).join("|");
   const enablesTls = options.configureMembers && tlsFor(options, "clients") !== undefined;
+  const tlsVariable = enablesTls ? "etcd_turns_on=yes " : "";
+  const quotedArguments = checkArguments.map((word) => quote(String(word))).join(" ");
+  const checkRevocationLists = crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`;
   return `${askingShell(options)}
-${enablesTls ? "etcd_turns_on=yes " : ""}${call} ${
-    checkArguments.map((word) => quote(String(word))).join(" ")
-  }
+${tlsVariable}${call} ${quotedArguments}
 [ -n "$etcd_urls" ] || look_unconfigured=yes
 etcd_check_later ${quote(options.envFile)}
-quorate_mask_answers ${quote(compared)} env.out told.out next.out later-files.out
-${crls.length === 0 ? "" : `etcd_check_crl ${crls.map(quote).join(" ")}\n`}${askCertificates(options)}`;
+quorate_mask_answers ${quote(comparedPattern)} env.out told.out next.out later-files.out
+${checkRevocationLists}${askCertificates(options)}`;
 }
 
 /** The functions that the check of a healthy voter does not call. `version` is that of the config. */
@@ -66,7 +66,7 @@ export const rareFunctions = ({ ctlEnv }: EtcdOptions, version: string | undefin
   ...version === undefined ? ["etcd_told_unit"] : [],
 ];
 
-/** Prints only the certificates, because the same file may contain a key. */
+/** Prints the name of each file (sed's `1F`), and then only its certificates, because the same file may contain a key. */
 function askCertificates(options: EtcdOptions): string {
   const files = certificates(options).map(quote).join(" ");
   const pem = "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
@@ -123,19 +123,24 @@ function peerCredentials(options: EtcdOptions): string {
 function credentials(options: EtcdOptions): string {
   const { ctlEnv } = options;
   const tls = tlsFor(options, "clients");
-  const lines = [
-    ...(isSelfSigned(options, "clients")
-      ? ["ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false"]
-      : []),
-    ...(tls === undefined ? [] : [
+  const lines: string[] = [];
+  if (isSelfSigned(options, "clients")) {
+    lines.push("ETCDCTL_INSECURE_SKIP_TLS_VERIFY=true ETCDCTL_INSECURE_TRANSPORT=false");
+  }
+  if (tls !== undefined) {
+    lines.push(
       `ETCDCTL_CACERT=${quote(tls.ca)}`,
       `ETCDCTL_CERT=${quote(tls.clientCert ?? tls.cert)} ETCDCTL_KEY=${quote(tls.clientKey ?? tls.key)}`,
-    ]),
-    ...(ctlEnv === undefined ? [] : [
-      `[ -r ${quote(ctlEnv)} ] || { echo ${quote(`cannot read ${ctlEnv}`)} >&2; return 1; }`,
+    );
+  }
+  if (ctlEnv !== undefined) {
+    const error = quote(`cannot read ${ctlEnv}`);
+    lines.push(
+      `[ -r ${quote(ctlEnv)} ] || { echo ${error} >&2; return 1; }`,
       `quorate_load_variables ${quote(ctlEnv)} ETCDCTL_ || return`,
-    ]),
-    ":",
-  ];
+    );
+  }
+  // A shell function must not be empty.
+  lines.push(":");
   return `etcd_credentials() {\n${lines.join("\n")}\n}`;
 }

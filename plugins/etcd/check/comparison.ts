@@ -24,7 +24,7 @@ import { clientUrl, type EtcdOptions } from "../options.ts";
 import { identityOf } from "./member_list.ts";
 import { detailsOf } from "../details.ts";
 
-const MOST_INDEXES = 16;
+const MAX_LATER_INDEXES = 16;
 const ONLY_REVISIONS = "a member gave its revision, but no hash of its keys";
 
 const answerOf = (asked: Asked | undefined) => parseJson(outputOf(asked) ?? "");
@@ -51,15 +51,17 @@ export function revisionAtIndex(
   later = 0n,
 ): readonly Fingerprint[] {
   const own = identityOf(status?.header)?.memberId;
-  const [before, after] = [revisionIn(status ?? {}, own), revisionIn(objectOf(answerOf(read)), own)];
+  const before = revisionIn(status ?? {}, own);
+  const after = revisionIn(objectOf(answerOf(read)), own);
   const index = wholeOf(status?.raftAppliedIndex);
-  return index === undefined || index !== wholeOf(status?.raftIndex) || before === undefined ||
-      before !== after
-    ? []
-    : Array.from(
-      { length: 1 + Math.min(Math.max(0, Number(later - index)), MOST_INDEXES) },
-      (_, i) => ({ at: `index ${index + BigInt(i)}`, is: `revision ${before}` }),
-    );
+  const hasAppliedAll = index !== undefined && index === wholeOf(status?.raftIndex);
+  const isRevisionUnchanged = before !== undefined && before === after;
+  if (!hasAppliedAll || !isRevisionUnchanged) return [];
+  const laterIndexes = Math.min(Math.max(0, Number(later - index)), MAX_LATER_INDEXES);
+  return Array.from(
+    { length: 1 + laterIndexes },
+    (_, offset) => ({ at: `index ${index + BigInt(offset)}`, is: `revision ${before}` }),
+  );
 }
 
 /**
@@ -69,10 +71,11 @@ export function revisionAtIndex(
 function commonRevision(seen: Observation): bigint | undefined {
   const revisions = voters(seen).flatMap((voter) => {
     const facts = seen.nodes[voter.node ?? ""];
-    const isIt = facts?.view?.identity?.memberId === voter.id && facts.view.linearizable === "yes";
-    return isIt ? detailsOf(facts).revision ?? [] : [];
+    const hasConfirmedRead = facts?.view?.identity?.memberId === voter.id &&
+      facts.view.linearizable === "yes";
+    return hasConfirmedRead ? detailsOf(facts).revision ?? [] : [];
   });
-  return revisions.toSorted((a, b) => Number(a - b))[revisions.length >> 1];
+  return revisions.toSorted((a, b) => Number(a - b))[Math.floor(revisions.length / 2)];
 }
 
 /** From this size on, a hash that has to wait for the disk would pause the member for seconds. */
@@ -101,10 +104,10 @@ function readComparison(given: Asks): readonly Fingerprint[] {
   const [memberId, wanted] = asks.wanted?.out.split(" ") ?? [];
   const status = objectOf(objectOf(listOf(answerOf(asks.status))[0]).Status);
   const later = wholeOf(objectOf(answerOf(asks.later)).raftAppliedIndex);
-  const pair = (revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get, later))
-    .map((print) => ({ ...print, partial: ONLY_REVISIONS }));
+  const byIndex = (revisionIn(status, memberId) === undefined ? [] : revisionAtIndex(status, asks.get, later))
+    .map((fingerprint) => ({ ...fingerprint, partial: ONLY_REVISIONS }));
   const revision = wholeOf(wanted);
-  if (!revision) return pair;
+  if (!revision) return byIndex;
   // Under load no two members report the same index, and a member that is behind has no hash of this revision.
   const read = revisionIn(objectOf(answerOf(asks.get)), memberId);
   const reached = read === undefined ? [] : [{
@@ -119,5 +122,6 @@ function readComparison(given: Asks): readonly Fingerprint[] {
     is: `hash ${wholeOf(answer.hash) ?? 0}`,
   }];
   // Without a hash a member must not count as compared, unless it is behind.
-  return hash.length > 0 || (read ?? revision) < revision ? [...pair, ...reached, ...hash] : [];
+  const isBehind = read !== undefined && read < revision;
+  return hash.length > 0 || isBehind ? [...byIndex, ...reached, ...hash] : [];
 }

@@ -49,9 +49,11 @@ export const acknowledgedIn = (error: string): string => /tocommit\((\d{1,18})\)
 /** Reading a mapped page beyond the end of a file raises this signal, and the database is the only file that etcd maps. */
 const TRUNCATED = /^\[signal SIGBUS: bus error code=0x2\b/;
 
+const MAX_LINE_LENGTH = 4096;
+
 /** The last fatal line of etcd; undefined if there is none. */
 export function etcdFatalLine(log: string): FatalLine | undefined {
-  const lines = log.split("\n").map((line) => line.slice(0, 4096).trimEnd());
+  const lines = log.split("\n").map((line) => line.slice(0, MAX_LINE_LENGTH).trimEnd());
   const fatalLines = lines.flatMap((line, index) => {
     if (TRUNCATED.test(line)) {
       return { line: "bus error (SIGBUS): the database file is truncated", damaged: true };
@@ -91,24 +93,28 @@ const isDamage = (line: string): boolean =>
 export const failsTest = (errors: string): boolean => new RegExp(FAILED_TEST.join("|")).test(errors);
 
 /** Lines of systemd about the unit. */
-const OF_SYSTEMD = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/;
+const SYSTEMD_LINE = /^(\S+\.service: |Failed to start |Job for |See "systemctl )/;
 
 /** etcd 3.4 writes to the journal without a level, so only its last line can be known to be the fatal one. */
 function damageWithoutLevel(lines: readonly string[]): FatalLine | undefined {
-  const line = lines.findLast((text) => text !== "" && !OF_SYSTEMD.test(text)) ?? "";
+  const line = lines.findLast((text) => text !== "" && !SYSTEMD_LINE.test(text)) ?? "";
   return entryOf(line).level === "" && isDamage(line) ? asFatalLine(line) : undefined;
 }
 
 /** Lines below the level "fatal" after which etcd exits. */
-const EXITS = /permanently removed from the cluster|^(failed to verify|error verifying) flags/;
+const EXIT_MESSAGE = /permanently removed from the cluster|^(failed to verify|error verifying) flags/;
+
+/** Captures the message of a line that bypasses etcd's logger, such as `panic: invalid page type [recovered]`. */
+const GO_RUNTIME_ERROR =
+  /^(?:panic: |fatal error: |(?=flag provided but not defined))(.*?)(?: \[recovered.*\])?$/;
 
 /** The text of a line with which etcd exits, in any of its log formats. */
 function messageOf(line: string): string | undefined {
-  const plain = /^(?:panic: |fatal error: |(?=flag provided but not defined))(.*?)(?: \[recovered.*\])?$/
+  const plain = GO_RUNTIME_ERROR
     .exec(line)?.[1];
   if (plain !== undefined) return plain;
   const { level, message } = entryOf(line);
-  return /^(fatal|panic|C)$/.test(level) || EXITS.test(message) ? message : undefined;
+  return /^(fatal|panic|C)$/.test(level) || EXIT_MESSAGE.test(message) ? message : undefined;
 }
 
 function entryOf(line: string): { readonly level: string; readonly message: string } {

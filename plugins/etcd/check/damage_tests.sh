@@ -2,6 +2,7 @@
 
 # BINARY FATAL DAMAGE ACKNOWLEDGED: returns 3 if the data is too damaged to identify, if its log ends before the entry
 # ACKNOWLEDGED, or if etcd finds damage in a copy of it.
+# Returns 2 if the result is unknown. FATAL matches the lines with which etcd exits, and DAMAGE the errors that prove damage.
 # Reads: dir (from the caller); etcd_end_index (from etcd_read_end); quorate_test_dir (from quorate_test_folder).
 etcd_test_data() {
 	etcd_disk_id "$dir" >/dev/null || { [ $? = 3 ] && return 3; return 2; }
@@ -10,6 +11,7 @@ etcd_test_data() {
 		return 3
 	fi
 	# A unit that keeps restarting etcd cannot open the database while this lock is held.
+	# The database is opened as descriptor 8, and moved to 4, which holds the lock until the copy is made.
 	if [ -f "$dir/member/snap/db" ] && quorate_open "$dir/member/snap/db"; then exec 4<&8 8<&- && flock -s -w 5 4; fi
 	# Reserve 128 MiB more, because etcd preallocates the next segment of its log.
 	quorate_test_copy etcd_data_files 131072 || return

@@ -7,6 +7,9 @@ import type { NodeReading, Notice, ServiceView } from "quorate";
 import { inEffect } from "../settings/effective.ts";
 import { type JsonObject, wholeOf } from "./json.ts";
 
+const DEFAULT_QUOTA_BYTES = 2n * 1024n ** 3n;
+const WARN_FROM_PERCENT = 80;
+
 /**
  * 3.6 reports its quota. Before, it comes from the setting, where 0 means the default of 2 GiB. A negative quota
  * is unlimited.
@@ -17,18 +20,23 @@ export function databaseOf(
 ): Pick<ServiceView, "database"> {
   const size = wholeOf(status?.dbSize);
   if (size === undefined) return {};
-  const configured = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
-  const quota = status?.dbSizeQuota !== undefined
-    ? wholeOf(status.dbSizeQuota) ?? 0n
-    : BigInt(/^-?\d+$/.exec(configured ?? "")?.[0] ?? 0) || 2n * 1024n ** 3n;
-  return { database: { bytes: Number(size), ...(quota > 0n ? { quotaBytes: Number(quota) } : {}) } };
+  const quota = status?.dbSizeQuota === undefined ? configuredQuota(settings) : wholeOf(status.dbSizeQuota);
+  const bytes = Number(size);
+  const isLimited = quota !== undefined && quota > 0n;
+  return { database: isLimited ? { bytes, quotaBytes: Number(quota) } : { bytes } };
 }
 
-/** Warns from 80 % of the quota on. */
+function configuredQuota(settings: NodeReading["settings"]): bigint {
+  const value = inEffect(settings ?? {}, "ETCD_QUOTA_BACKEND_BYTES")?.value;
+  const isInteger = value !== undefined && /^-?\d+$/.test(value);
+  return isInteger && BigInt(value) !== 0n ? BigInt(value) : DEFAULT_QUOTA_BYTES;
+}
+
+/** Warns if the database is close to its quota. */
 export function quotaNotices({ database }: Pick<ServiceView, "database">): readonly Notice[] {
   if (database?.quotaBytes === undefined) return [];
   const percent = Math.floor(database.bytes * 100 / database.quotaBytes);
-  return percent < 80 ? [] : [{
+  return percent < WARN_FROM_PERCENT ? [] : [{
     code: "disk",
     certainty: "proven",
     text: `the database of etcd has reached ${percent} % of its quota`,

@@ -22,13 +22,15 @@ export const gatewayShell: string = text;
 export function withGateway(asks: Asks): Asks {
   if (asks.gateway?.code !== 0) return asks;
   const [status = "", get, members, later] = asks.gateway.out.split("\n").filter((line) => line !== "");
-  return {
-    ...asks,
-    port: answer(""),
-    status: answer(`[{"Status":${status}}]`),
-    ...(get === undefined || members === undefined ? {} : { get: answer(get), members: answer(members) }),
-    ...(later === undefined ? {} : { later: answer(later) }),
-  };
+  const answers: Record<string, Asked> = { port: answer(""), status: answer(`[{"Status":${status}}]`) };
+  // A learner gives only its status.
+  if (get !== undefined && members !== undefined) {
+    answers.get = answer(get);
+    answers.members = answer(members);
+  }
+  // The member's second status, from after the write.
+  if (later !== undefined) answers.later = answer(later);
+  return { ...asks, ...answers };
 }
 const answer = (out: string): Asked => ({ code: 0, out, err: "" });
 

@@ -19,7 +19,8 @@ export function identityOf(header: Json | undefined): Identity | undefined {
 export function membersIn(json: string, clusterId?: string): readonly RecordedMember[] | undefined {
   const list = objectOf(parseJson(json));
   const cluster = identityOf(list.header)?.clusterId;
-  if (cluster === undefined || cluster !== (clusterId ?? cluster)) return undefined;
+  const isOtherCluster = clusterId !== undefined && cluster !== clusterId;
+  if (cluster === undefined || isOtherCluster) return undefined;
   return allOrNone(listOf(list.members));
 }
 
@@ -27,6 +28,9 @@ function allOrNone(listed: readonly Json[]): readonly RecordedMember[] | undefin
   const members = listed.map(readMember);
   return members.length > 0 && members.every((m) => m !== undefined) ? members : undefined;
 }
+
+/** `Member 8e9e05c52164694d promoted in cluster cdf818194e3a8c32` */
+const PROMOTED = /^Member +([0-9a-f]+) promoted in cluster /m;
 
 /**
  * The members after a promotion. For that, etcdctl prints only the id of the new voter, once the promotion is
@@ -36,7 +40,7 @@ export function promotedIn(
   text: string,
   before: readonly RecordedMember[] = [],
 ): readonly RecordedMember[] | undefined {
-  const id = /^Member +([0-9a-f]+) promoted in cluster /m.exec(text)?.[1];
+  const id = PROMOTED.exec(text)?.[1];
   return before.some((m) => m.id === id)
     ? before.map((m) => (m.id === id ? { ...m, role: "voter" } : m))
     : undefined;
@@ -59,5 +63,7 @@ function readMember(json: Json | undefined): RecordedMember | undefined {
 /** The answer of `etcd_disk_members`, a line for each entry of the database's bucket `members`: all members, or undefined. */
 export function storedMembers(asked: Asked | undefined): readonly RecordedMember[] | undefined {
   const lines = (outputOf(asked) ?? "").split("\n").filter((line) => line !== "");
-  return allOrNone(lines.map((line) => objectOf(parseJson(line))).map((m) => ({ ...m, ID: m.id })));
+  const entries = lines.map((line) => objectOf(parseJson(line)));
+  // The database calls the field `id`, and etcdctl calls it `ID`.
+  return allOrNone(entries.map((entry) => ({ ...entry, ID: entry.id })));
 }

@@ -7,10 +7,12 @@ etcd_client_endpoints() (
 	printf '%s\n' "${ETCDCTL_ENDPOINTS-}" | grep .
 )
 
-# FILE CLUSTER: connects. A spare may get its certificates only when it joins, so a missing file proves nothing.
+# FILE CLUSTER: connects to the file's endpoints. Exits with 0 if the cluster with the hexadecimal id CLUSTER answers, with 1 if
+# etcdctl fails, and with 2 if the result proves nothing: a spare node, for example, may get its certificates only when it joins.
 etcd_client_connect() (
 	endpoints=$(etcd_client_endpoints "$1") || exit 2
 	if errors=$(etcd_ctl "$endpoints" 8 member list -w json 2>&1); then
+		# After a success, $errors holds the JSON answer, which has the cluster id in decimal.
 		answering=$(printf '%s\n' "$errors" | sed -nE 's/.*"cluster_id":([0-9]+).*/\1/p')
 		[ "$(printf %x "$answering")" != "$2" ] || exit 0
 		# Two clusters on the same hosts may share one file of credentials.

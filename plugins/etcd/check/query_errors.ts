@@ -7,6 +7,9 @@ import type { Asks, NodeReading } from "quorate";
 import { type EtcdOptions, scheme } from "../options.ts";
 import { inEffect } from "../settings/effective.ts";
 import { LOGIN_ERROR } from "./access.ts";
+import { COMMAND_NOT_FOUND, NOT_LISTENING } from "./exit_codes.ts";
+
+const MAX_ERROR_LENGTH = 300;
 
 /** Reports that the config and the member disagree about TLS. etcdctl would only report a timeout. */
 export function otherScheme(settings: NodeReading["settings"], options: EtcdOptions): string | undefined {
@@ -26,17 +29,17 @@ export function troubleOf(
   if (asks.port === undefined) {
     return `a process outside this service listens on port ${clientPort} or ${peerPort}`;
   }
-  if (asks.port.code === 1) return "etcd does not listen yet";
+  if (asks.port.code === NOT_LISTENING) return "etcd does not listen yet";
   const failed = [asks.status, asks.get, asks.members].find((a) => a !== undefined && a.code !== 0);
   if (failed === undefined) return undefined;
   if (failed.code === "timedOut") return "etcdctl did not answer in time";
-  if (failed.code === 127) return "etcdctl was not found";
+  if (failed.code === COMMAND_NOT_FOUND) return "etcdctl was not found";
   const tlsError = tls && tlsTrouble(failed.err, tls.clientCert ?? tls.cert);
   if (tlsError !== undefined) return tlsError;
   const lines = failed.err.split("\n").filter((line) => line.trim() !== "");
   // etcdctl logs each attempt as a line of JSON, and its final error as plain text.
   const last = lines.findLast((line) => !line.startsWith("{")) ?? lines.at(-1) ?? "etcdctl failed";
-  const error = last.replace(/^Error: /, "").slice(0, 300);
+  const error = last.replace(/^Error: /, "").slice(0, MAX_ERROR_LENGTH);
   if (failed === asks.status && failed.err.includes("etcdserver: permission denied")) {
     return `${error}: before versions 3.5.32 and 3.6.12, etcd reports its status only to a user with the role root`;
   }
@@ -57,11 +60,17 @@ export function troubleOf(
   return `authentication is on ("${rejection}"), and ${lack}`;
 }
 
+/** Such as `remote error: tls: bad certificate`. A "preface" is the first message of an HTTP/2 connection. */
+const CLOSED_BY_SERVER = /remote error: tls|client preface|server preface/;
+
+/** Captures the cause in a JSON log line: `authentication handshake failed: x509: certificate has expired\""`. */
+const HANDSHAKE_ERROR = /authentication handshake failed: ([^\n]*?)\\*"/;
+
 /** Why the TLS connection failed. etcdctl has that only in its log, and exits with a timeout. */
 function tlsTrouble(err: string, clientCert: string): string | undefined {
-  if (/remote error: tls|client preface|server preface/.test(err)) {
+  if (CLOSED_BY_SERVER.test(err)) {
     return `etcd closes the TLS connection: it may not trust ${clientCert}. etcd reads a new CA only at startup`;
   }
-  const error = /authentication handshake failed: ([^\n]*?)\\*"/.exec(err)?.[1];
-  return error === undefined ? undefined : `no TLS connection to etcd: ${error.slice(0, 300)}`;
+  const error = HANDSHAKE_ERROR.exec(err)?.[1];
+  return error === undefined ? undefined : `no TLS connection to etcd: ${error.slice(0, MAX_ERROR_LENGTH)}`;
 }

@@ -47,6 +47,7 @@ import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
 import { committedPosition } from "./position.ts";
 import { otherScheme, troubleOf } from "./query_errors.ts";
+import { DATA_DAMAGED, NO_DATA, NOT_ALWAYS_ALONE, NOT_LISTENING } from "./exit_codes.ts";
 
 /** Reads a check's answers. */
 export function readEtcd(
@@ -75,7 +76,7 @@ export function readEtcd(
     common: / pristine( unwritten)?\n$/.test(outputOf(asks.disk) ?? ""),
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
     // A later release may write its log in another format.
-    damage: asks.disk?.code === 3 && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
+    damage: asks.disk?.code === DATA_DAMAGED && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
     lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     ...stored && { storedMembers: stored },
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
@@ -135,6 +136,9 @@ function viewOf(
   const revision = wholeOf(objectOf(status?.header).revision);
   const leaderless = leaderlessOf(asks, status);
   const toQuery = toQueryOf(asks, options, leaderless, otherScheme(settings, options) !== undefined);
+  const noLeader = leaderless === "yes" && toQuery === undefined
+    ? "it reports that it has no leader"
+    : undefined;
   const role = status?.isLearner === true ? "learner" : "voter";
   return {
     identity,
@@ -156,14 +160,28 @@ function viewOf(
     ...databaseOf(status, settings),
     alarms: alarmsOf(status),
     pristine: pristineOf(members, revision, linearizable, peerUrl(node, options)),
-    ...members?.length === 1 && asks.alone !== undefined && asks.alone.code !== 1 &&
-      { alwaysAlone: asks.alone.code === 0 || "unknown" },
-    trouble: textsOf(status?.errors).find((e) => !e.includes("alarm:")) ??
-      (asks.port?.code === 0 && status === undefined ? otherScheme(settings, options) : undefined) ??
-      (status === undefined ? invalidCertificates(asks, options) : undefined) ??
-      (leaderless === "yes" && toQuery === undefined ? "it reports that it has no leader" : undefined) ??
-      troubleOf(asks, options),
+    ...members?.length === 1 && alwaysAloneOf(asks.alone),
+    trouble: memberError(asks, status, options, settings) ?? noLeader ?? troubleOf(asks, options),
   };
+}
+
+/** Whether the database of a sole member shows that its cluster never had another member. Left out if it had one. */
+function alwaysAloneOf(alone: Asked | undefined): Pick<ServiceView, "alwaysAlone"> {
+  if (alone === undefined || alone.code === NOT_ALWAYS_ALONE) return {};
+  return { alwaysAlone: alone.code === 0 ? true : "unknown" };
+}
+
+/** The error that the member reports, apart from alarms. Without a status: the TLS problem that explains why there is none. */
+function memberError(
+  asks: Asks,
+  status: JsonObject | undefined,
+  options: EtcdOptions,
+  settings: NodeReading["settings"],
+): string | undefined {
+  if (status !== undefined) return textsOf(status.errors).find((error) => !error.includes("alarm:"));
+  const isListening = asks.port?.code === 0;
+  const schemeMismatch = isListening ? otherScheme(settings, options) : undefined;
+  return schemeMismatch ?? invalidCertificates(asks, options);
 }
 
 /** An index that the member had applied after the write of the check. */
@@ -172,8 +190,12 @@ function indexAfterWrite({ later, written }: Asks, status: JsonObject | undefine
   return written?.code === 0 ? (wholeOf(status?.raftAppliedIndex) ?? 0n) + 1n : undefined;
 }
 
+/** The errors with which etcd itself says that it cannot serve a read. */
+const CANNOT_SERVE = /etcdserver: (no leader|request timed out|leader changed|not capable|server stopped)/;
+
 /**
- * The first signal of S5. A read also counts if the user may not read the key, because etcd checks that only after
+ * Whether the member has served a linearizable read: the first signal of health (S5).
+ * A read also counts if the user may not read the key, because etcd checks that only after
  * a majority has confirmed the read. A timeout of the client proves nothing (S24).
  */
 function linearizableOf(asked: Asked | undefined, own: Identity, status: JsonObject | undefined): Tri {
@@ -184,12 +206,10 @@ function linearizableOf(asked: Asked | undefined, own: Identity, status: JsonObj
     return answering?.memberId === own.memberId && answering.clusterId === own.clusterId ? "yes" : "unknown";
   }
   if (asked.err.includes("etcdserver: permission denied")) return "yes";
-  return /etcdserver: (no leader|request timed out|leader changed|not capable|server stopped)/.test(asked.err)
-    ? "no"
-    : "unknown";
+  return CANNOT_SERVE.test(asked.err) ? "no" : "unknown";
 }
 
-/** S5, second signal. */
+/** Whether the member itself reports that it has a leader: the second signal of health (S5). */
 function localOf(asks: Asks, status: JsonObject | undefined): Tri {
   if (status !== undefined) {
     return idOf(status.leader) !== undefined && !textsOf(status.errors).includes("etcdserver: no leader")
@@ -197,7 +217,7 @@ function localOf(asks: Asks, status: JsonObject | undefined): Tri {
       : "no";
   }
   // Nothing listens on the configured port.
-  return asks.port?.code === 1 ? "no" : "unknown";
+  return asks.port?.code === NOT_LISTENING ? "no" : "unknown";
 }
 
 /**
@@ -220,12 +240,15 @@ function pristineOf(
 
 // ---- the disk and the files of the node --------------------------------------------------------------------------
 
+/** The cluster id, the member id, and the remarks that disk_identity.sh explains: `cdf818194e3a8c32 8e9e05c52164694d pristine`. */
+const DISK_IDS =
+  /^([1-9a-f][0-9a-f]{0,15}) ([1-9a-f][0-9a-f]{0,15})( pristine| pristine unwritten| blank)?\n$/;
+
 function readDisk(asked: Asked | undefined): Identity | "none" | "unknown" {
-  if (asked?.code === 1) return "none";
-  const [, clusterId, memberId] =
-    /^([1-9a-f][0-9a-f]{0,15}) ([1-9a-f][0-9a-f]{0,15})( pristine| pristine unwritten| blank)?\n$/.exec(
-      outputOf(asked) ?? "",
-    ) ?? [];
+  if (asked?.code === NO_DATA) return "none";
+  const [, clusterId, memberId] = DISK_IDS.exec(
+    outputOf(asked) ?? "",
+  ) ?? [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 

@@ -28,6 +28,7 @@ import {
   UNREAD,
 } from "../settings/sources.ts";
 import type { EtcdDetails } from "../details.ts";
+import { COMMAND_NOT_FOUND } from "./exit_codes.ts";
 
 type Pair = readonly [key: string, value: string];
 type Variables = ReadonlyMap<string, string>;
@@ -40,46 +41,71 @@ type Variables = ReadonlyMap<string, string>;
  * start, so there the file is right.
  */
 export function readTold(asks: Asks, options: EtcdOptions): NodeReading["settings"] {
-  const { env, told, unit, forced, nested } = asks;
+  const { env, told, unit } = asks;
   const { envFile } = options;
   const isMissing = /: No such file or directory\s*$/.test(env?.err ?? "");
   if (env?.code !== 0 && !isMissing) return undefined;
   const file = readEnvFile(outputOf(env) ?? "");
   const isRunning = outputOf(told)?.split("\n")[0] === "process";
-  const said = new Map(assignmentsIn(told));
-  const now = ([key, value]: Pair): readonly Pair[] => {
+  // The flags and variables that the process got, or that the unit would pass to it.
+  const passed = new Map(assignmentsIn(told));
+  const withRunningValue = ([key, value]: Pair): readonly Pair[] => {
     if (!isRunning || !key.startsWith("ETCD_") || isOfFirstStart(key) || key === FORCE) return [[key, value]];
     // The next version may call it by another name, and is not running yet.
-    const running = said.get(key) ?? said.get(otherName(key) ?? "");
+    const running = passed.get(key) ?? passed.get(otherName(key) ?? "");
     return running === undefined ? [] : [[key, running]];
   };
-  const next = atNextStart(said, asks.next);
+  const next = atNextStart(passed, asks.next);
   const isUnused = unit?.code === 0 && isUnread(unit.out, envFile);
-  const elsewhere = ([key, value]: Pair): boolean =>
-    isJudged(key) && !next.has(flagOf(key)) &&
-    (isUnused || (file[key] ?? file[otherName(key) ?? ""]) === undefined ||
-      (!isRunning && file[key] !== value));
+  const isSetByUnit = ([key, value]: Pair): boolean => {
+    if (!isJudged(key) || next.has(flagOf(key))) return false;
+    const isInFile = (file[key] ?? file[otherName(key) ?? ""]) !== undefined;
+    const overridesFile = !isRunning && file[key] !== value;
+    return isUnused || !isInFile || overridesFile;
+  };
+  const laterFiles = readEnvFile(outputOf(asks["later-files"]) ?? "");
   return Object.fromEntries([
-    ...Object.entries(file).flatMap(now),
+    ...Object.entries(file).flatMap(withRunningValue),
     ...[...next].filter(([key]) => key.startsWith("--") || key === "ETCD_CONFIG_FILE"),
-    ...[...next].filter(elsewhere).map(([key, value]) => [IN_UNIT + key, value] as const),
-    ...Object.entries(readEnvFile(outputOf(asks["later-files"]) ?? "")).map(([key, value]) =>
-      [IN_LATER_FILE + key, value] as const
-    ),
-    ...assignmentsIn(asks.config).filter(([key]) => isJudged(key)).map(([key, value]) =>
-      [IN_CONFIG + key, value] as const
-    ),
-    ...(asks.moves?.code === 0 ? [[MOVES, asks.moves.out] as const] : []),
-    ...(asks.crl?.code === 0 ? [[OLD_CRL, asks.crl.out] as const] : []),
-    ...(told?.code === 0 && isUnheard(said) ? [[UNHEARD, "yes"] as const] : []),
-    ...(isRunning && unit?.code === 0 && filesOf(unit.out).at(-1) === envFile ? moved(file, said) : []),
-    ...(forced?.code === 0 && forced.out !== "" ? [[FORCED, forced.out.trim()] as const] : []),
-    ...(nested?.code === 0 ? [[NESTED, nested.out.trim()] as const] : []),
-    // The latch installs a guard that is only missing.
-    ...(["missing", "outdated"].includes(asks.guard?.out ?? "missing") ? [] : [[UNGUARDED, "yes"] as const]),
-    ...(isUnused ? [[UNREAD, envFile] as const] : []),
-    ...(unit?.code === 0 && isOverruled(unit.out, envFile) ? [[OVERRULED, envFile] as const] : []),
+    ...withPrefix(IN_UNIT, [...next].filter(isSetByUnit)),
+    ...withPrefix(IN_LATER_FILE, Object.entries(laterFiles)),
+    ...withPrefix(IN_CONFIG, assignmentsIn(asks.config).filter(([key]) => isJudged(key))),
+    ...findingsOf(asks, envFile, passed, isRunning ? movedDirectory(file, passed) : []),
   ]);
+}
+
+const withPrefix = (prefix: string, pairs: readonly Pair[]): readonly Pair[] =>
+  pairs.map(([key, value]) => [prefix + key, value]);
+
+/** What the check found out about the settings. It is stored among them, under the keys that sources.ts explains. */
+function findingsOf(
+  asks: Asks,
+  envFile: string,
+  passed: Variables,
+  movedByFile: readonly Pair[],
+): readonly Pair[] {
+  const { moves, crl, told, unit, forced, nested, guard } = asks;
+  const findings: Pair[] = [];
+  if (moves?.code === 0) findings.push([MOVES, moves.out]);
+  if (crl?.code === 0) findings.push([OLD_CRL, crl.out]);
+  if (told?.code === 0 && hasNoListenSetting(passed)) findings.push([UNHEARD, "yes"]);
+  const isFileReadLast = unit?.code === 0 && filesOf(unit.out).at(-1) === envFile;
+  if (isFileReadLast) findings.push(...movedByFile);
+  if (forced?.code === 0 && forced.out !== "") findings.push([FORCED, forced.out.trim()]);
+  if (nested?.code === 0) findings.push([NESTED, nested.out.trim()]);
+  // A start guard that is only missing or outdated is installed with the next latch.
+  const isGuardIneffective = guard !== undefined && !["missing", "outdated"].includes(guard.out);
+  if (isGuardIneffective) findings.push([UNGUARDED, "yes"]);
+  if (unit?.code === 0 && isUnread(unit.out, envFile)) findings.push([UNREAD, envFile]);
+  if (unit?.code === 0 && isOverruled(unit.out, envFile)) findings.push([OVERRULED, envFile]);
+  return findings;
+}
+
+/** The answer names each file that could be read, and its errors say why another could not. */
+function isMissingFile(file: string, answer: Asked | undefined): boolean {
+  if (answer === undefined || answer.out.split("\n").includes(file)) return false;
+  const errors = answer.err.split("\n").filter((line) => line.includes(`${file}:`));
+  return errors.every((line) => line.includes("No such file"));
 }
 
 /** All details but the revision. */
@@ -88,15 +114,8 @@ export const readDetails = (asks: Asks, options: EtcdOptions): EtcdDetails => ({
   former: versionInOutput(asks.former?.out),
   age: outputOf(asks.age)?.trim(),
   failed: outputOf(asks.failed)?.trimEnd(),
-  // A shell exits with 127 if it finds no such binary.
-  noProgram: asks.version?.code === 127 || undefined,
-  // The answer names each file that could be read, and its errors say why another could not.
-  noCertificate: certificates(options).find((file) =>
-    asks.certificates?.out.split("\n").includes(file) === false &&
-    !asks.certificates.err.split("\n").some((line) =>
-      line.includes(`${file}:`) && !line.includes("No such file")
-    )
-  ),
+  noProgram: asks.version?.code === COMMAND_NOT_FOUND || undefined,
+  noCertificate: certificates(options).find((file) => isMissingFile(file, asks.certificates)),
   noGateway: /\b404\b/.test(asks.gateway?.err ?? "") || undefined,
   passwords: hasPasswords(asks) || undefined,
 });
@@ -107,10 +126,13 @@ const isJudged = (key: string): boolean =>
   /^ETCD_(\w+_URLS|WAL_DIR|PRE_VOTE|PEER_(?:AUTO_TLS|CERT_FILE|TRUSTED_CA_FILE)|QUOTA_BACKEND_BYTES|ENABLE_GRPC_GATEWAY)$/
     .test(key);
 
+/** `--data-dir=/var/lib/etcd` or `ETCD_DATA_DIR=/var/lib/etcd` */
+const ASSIGNMENT = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/;
+
 /** The flags and variables in an answer of `etcd_told`. */
 export const assignmentsIn = (asked: Asked | undefined): readonly Pair[] =>
   (outputOf(asked) ?? "").split("\n").flatMap((line) => {
-    const [, key, value] = /^(--[a-z][a-z0-9-]*|ETCD_[A-Z0-9_]+)=(.*)$/.exec(line) ?? [];
+    const [, key, value] = ASSIGNMENT.exec(line) ?? [];
     return key === undefined || value === undefined ? [] : [[key, value]];
   });
 
@@ -118,17 +140,17 @@ export const assignmentsIn = (asked: Asked | undefined): readonly Pair[] =>
  * The settings of the process, with those that can forbid its next start as the unit has them now. Otherwise a refusal would
  * outlast the correction that it asks for.
  */
-function atNextStart(said: Variables, next: Asked | undefined): Variables {
-  if (next?.code !== 0) return said;
+function atNextStart(passed: Variables, next: Asked | undefined): Variables {
+  if (next?.code !== 0) return passed;
   const forbids = ([name]: Pair): boolean => {
     const key = name.startsWith("--") ? keyOf(name) : name;
     return isVersioned(key) || key.endsWith("_URLS");
   };
   // A flag that a shell fills from a variable is only known from the process.
   const now = assignmentsIn(next).filter(forbids).map(([name, value]) =>
-    [name, value.includes("$") ? said.get(name) ?? value : value] as const
+    [name, value.includes("$") ? passed.get(name) ?? value : value] as const
   );
-  return new Map([...[...said].filter((one) => !forbids(one)), ...now]);
+  return new Map([...[...passed].filter((pair) => !forbids(pair)), ...now]);
 }
 
 /** Without the gateway, etcdctl shows it: it logs a warning for a user that it did not need. */
@@ -136,30 +158,32 @@ const hasPasswords = ({ gateway, user, status }: Asks): boolean =>
   gateway?.err.includes("authentication is on") === true ||
   (user?.code === 0 && status?.code === 0 && !status.err.includes("authentication is not enabled"));
 
-/** Flags stand among these as variables, too. */
-const isUnheard = (said: Variables): boolean =>
-  !["ETCD_LISTEN_PEER_URLS", "ETCD_LISTEN_CLIENT_URLS", "ETCD_CONFIG_FILE"].some((key) => said.has(key));
+/** The check also reports each flag under the name of its variable, so this covers flags. */
+const hasNoListenSetting = (passed: Variables): boolean =>
+  !["ETCD_LISTEN_PEER_URLS", "ETCD_LISTEN_CLIENT_URLS", "ETCD_CONFIG_FILE"].some((key) => passed.has(key));
 
-function moved(file: Readonly<Record<string, string>>, said: Variables): readonly Pair[] {
+/** The line of the file that names another data or log directory than the running process uses, if any. */
+function movedDirectory(file: Readonly<Record<string, string>>, passed: Variables): readonly Pair[] {
   // A process that systemd has just made is not etcd yet, and knows none of its settings.
-  if (said.size === 0 || said.has("ETCD_CONFIG_FILE")) return [];
-  const plain = (path: string | undefined): string => (path ?? "").replace(/\/+$/, "");
+  if (passed.size === 0 || passed.has("ETCD_CONFIG_FILE")) return [];
+  const withoutFinalSlash = (path: string | undefined): string => (path ?? "").replace(/\/+$/, "");
   const key = ["ETCD_DATA_DIR", "ETCD_WAL_DIR"].find((key) =>
-    file[key] !== undefined && !said.has(flagOf(key)) && plain(file[key]) !== plain(said.get(key))
+    file[key] !== undefined && !passed.has(flagOf(key)) &&
+    withoutFinalSlash(file[key]) !== withoutFinalSlash(passed.get(key))
   );
   return key === undefined ? [] : [[MOVES, `${key}=${file[key]}`]];
 }
 
 /** Settings in a file that the unit does not read would never take effect. */
-export const isUnread = (shown: string, envFile: string): boolean =>
-  /^LoadState=loaded$/m.test(shown) && !filesOf(shown).includes(envFile);
+export const isUnread = (unitProperties: string, envFile: string): boolean =>
+  /^LoadState=loaded$/m.test(unitProperties) && !filesOf(unitProperties).includes(envFile);
 
-const isOverruled = (shown: string, envFile: string): boolean =>
-  filesOf(shown).includes(envFile) && filesOf(shown).at(-1) !== envFile;
+const isOverruled = (unitProperties: string, envFile: string): boolean =>
+  filesOf(unitProperties).includes(envFile) && filesOf(unitProperties).at(-1) !== envFile;
 
 /** Without Quorate's file for a join, which ends with that join. */
-const filesOf = (shown: string): readonly string[] =>
-  environmentFilesOf(shown).filter((file) => !file.endsWith("/zz-quorate-first.env"));
+const filesOf = (unitProperties: string): readonly string[] =>
+  environmentFilesOf(unitProperties).filter((file) => !file.endsWith("/zz-quorate-first.env"));
 
 /** 3.6 and later tell it in their status: `"storageVersion":"3.6.0","downgradeInfo":{"enabled":true,"targetVersion":"3.5.0"}`. */
 function downgradeIn(status: Asked | undefined): EtcdDetails {

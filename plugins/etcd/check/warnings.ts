@@ -154,12 +154,12 @@ function overriddenCa(options: EtcdOptions): readonly string[] {
 /** A flag overrides the variable, so Quorate cannot turn TLS on for this member's peers. */
 function plainPeersByFlag(settings: EtcdSettings, options: EtcdOptions): readonly string[] {
   const urls = flagged(settings, "ETCD_LISTEN_PEER_URLS");
-  return !options.configureMembers || tlsFor(options, "peers") === undefined || !urls?.startsWith("http:")
-    ? []
-    : [
-      `peers connect without TLS, because ${options.unit} passes --listen-peer-urls=${urls}: move that flag into ${options.envFile} ` +
-      `as ETCD_LISTEN_PEER_URLS, and restart etcd (${ONE_AT_A_TIME}). The next run then turns TLS on`,
-    ];
+  const enablesTls = options.configureMembers && tlsFor(options, "peers") !== undefined;
+  if (!enablesTls || !urls?.startsWith("http:")) return [];
+  return [
+    `peers connect without TLS, because ${options.unit} passes --listen-peer-urls=${urls}: move that flag into ${options.envFile} ` +
+    `as ETCD_LISTEN_PEER_URLS, and restart etcd (${ONE_AT_A_TIME}). The next run then turns TLS on`,
+  ];
 }
 
 /** The settings of the config that have no effect. Of a list of URLs only the scheme counts, because hosts may name other addresses. */
@@ -168,11 +168,10 @@ function overriddenByLaterFile(settings: EtcdSettings, options: EtcdOptions): re
   const later = (key: string): string | undefined => settings[IN_LATER_FILE + key];
   const isPlain = (key: string, side: "peers" | "clients"): boolean =>
     tlsFor(options, side) !== undefined && later(key)?.includes("https:") === false;
-  const keys = [
-    ...Object.entries(options.env).flatMap(([key, wanted]) => (later(key) ?? wanted) === wanted ? [] : key),
-    ...isPlain(LISTEN_PEER, "peers") ? [LISTEN_PEER] : [],
-    ...isPlain(LISTEN_CLIENT, "clients") ? [LISTEN_CLIENT] : [],
-  ];
+  const isOverridden = (key: string): boolean => later(key) !== undefined && later(key) !== options.env[key];
+  const keys = Object.keys(options.env).filter(isOverridden);
+  if (isPlain(LISTEN_PEER, "peers")) keys.push(LISTEN_PEER);
+  if (isPlain(LISTEN_CLIENT, "clients")) keys.push(LISTEN_CLIENT);
   return [...new Set(keys)].map((key) =>
     `the config's ${key} has no effect, because ${options.unit} reads another file after ${options.envFile} that sets it. ` +
     `Move that line into ${options.envFile}; \`systemctl cat ${options.unit}\` lists the files`

@@ -1,4 +1,5 @@
-# What differs for an etcd in a container. All other functions see its settings with the paths of the host.
+# Replaces some shell functions for an etcd in a container. Each original stays available with the prefix `plain_`.
+# The readers of settings translate the container's paths, so all other functions see the paths of the host.
 
 # Reads: container_unit (from src/supervisors/container/mod.ts); etcd_inside (from etcd_told_unit); unit (from the caller).
 etcd_told() (
@@ -10,7 +11,7 @@ etcd_told() (
 	fi
 )
 
-# Its parts are translated together, so that none is translated twice.
+# UNIT: prints the unit's settings. etcd_inside turns the translation off in nested calls, so that no path is translated twice.
 etcd_told_unit() (
 	container_read "$1" || { plain_etcd_told_unit "$1"; exit; }
 	etcd_inside=yes
@@ -33,7 +34,7 @@ etcd_preflight_skipped() {
 	container_preflight "$(container_tool_paths | sed 's|/[^/]* .*|/etcd|')" --version
 }
 
-# The command of an earlier try would hide what the unit itself says.
+# First removes the drop-in of an earlier attempt to join, whose command would hide that of the unit itself.
 etcd_join() {
 	etcd_once_over "$1" && container_of='' && plain_etcd_join "$@"
 }
@@ -43,6 +44,7 @@ etcd_join() {
 etcd_once() {
 	etcd_unit=$1
 	shift
+	# Rebuild the arguments: ETCD_DATA_DIR=x becomes --data-dir=x if the unit passes that flag.
 	for etcd_pair; do
 		shift
 		etcd_key=${etcd_pair%%=*}

@@ -26,9 +26,11 @@ etcd_pod_check_impostor() {
 		[ "$asked" = 0 ] && [ "$etcd_db" -ef "$used/member/snap/db" ] || return
 	fi
 	ids=$(etcd_disk_id "$used" 2>/dev/null) || return
+	# The member id is the second word.
 	member=${ids#* } member=${member%% *}
 	if [ -n "$pid" ]; then etcd_pod_is_member "$(cat alone.out)" "$member"; else etcd_pod_was_always_alone "$used" "$member" 2>/dev/null; fi || return
 	# Restored data has a snapshot from its beginning, and other data after 10,000 writes.
+	# From here on, $1 is the first snapshot file, if there is one.
 	set -- "$used"/member/snap/*.snap
 	if latched=$(etcd_pod_replaced "$dir" "$used"); then
 		# shellcheck disable=SC3013
@@ -77,6 +79,8 @@ etcd_pod_replaced() (
 	pod_settings
 	latch=$pod_marks/latch
 	grep -qsxF -- "dataPath=$(readlink -m -- "$1")" "$latch" || exit 1
+	# A comma means several voters. Otherwise the data must not be restored (no snapshot of term 1), and its first log segment
+	# must have been created (%W) after the latch was last written (%Y).
 	grep -q '^voters=.*,' "$latch" || {
 		first=${2:-$1}/member/wal/0000000000000000-0000000000000000.wal
 		set -- "${2:-$1}"/member/snap/0000000000000001-*.snap

@@ -1,8 +1,9 @@
 # Writes into the manifest which cluster etcd joins on an empty disk, and checks a node before it joins.
 # shellcheck shell=sh disable=SC2034 # The functions of preflight/known_obstacles.sh read these variables.
 
-# [MEMBERS]: a filter for the manifest. With MEMBERS (NAME=URL,…) etcd joins these; without them it is sealed. A learner is never
-# ready, so it gets a day before its startup probe kills it. The seal restores that threshold.
+# [MEMBERS]: copies the manifest from stdin to stdout, with a new initial cluster. With MEMBERS (NAME=URL,…) etcd joins these.
+# Without them the manifest is "sealed": it requires an existing cluster but lists no other member, so etcd exits on an empty disk.
+# A learner is never ready, so for a join the startup probe gets a day (8640 failures). Sealing restores the usual threshold.
 etcd_pod_manifest() (
 	text=$(cat) members='' probe=''
 	name=$(etcd_pod_flag name) url=$(etcd_pod_flag initial-advertise-peer-urls)
@@ -14,6 +15,7 @@ etcd_pod_manifest() (
 		[ "${entry#*=}" != "$url" ] || entry=$name=$url
 		members=${members:+$members,}$entry
 	done
+	# Drop both old flags, and write the new ones after the peer URL, with its indentation. $probe is set inside the startup probe.
 	printf '%s\n' "$text" | while IFS= read -r line; do
 		case $probe$line in
 		*'#'*--initial-*) ;;
@@ -24,6 +26,7 @@ etcd_pod_manifest() (
 			;;
 		*startupProbe:) probe=startup ;;
 		startup*failureThreshold:*)
+			# The usual threshold is always the last word of the line: during a join it is kept in a YAML comment.
 			usual=${line##* } line="${line%%:*}: ${1:+8640 # Quorate restores }$usual" probe=''
 			;;
 		esac

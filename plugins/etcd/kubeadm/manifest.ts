@@ -19,19 +19,27 @@ export interface PodManifest {
   readonly livenessSeconds?: number;
 }
 
+/** `- --data-dir=/var/lib/etcd`, or a flag without a value. */
+const FLAG_LINE = /^- +(--[a-z][a-z0-9-]*)(?:=(.*))?$/;
+
+/** Captures `3.5.21` in `etcd:3.5.21-0`. */
+const IMAGE_VERSION = /:v?(3\.\d+\.\d+)[^/]*$/;
+
 /** Parses a manifest. Never throws: lines that it does not recognize are ignored. */
 export function readManifest(text: string): PodManifest {
-  const lines = text.split("\n").map((line) => line.replace(/\s#.*/, "").replace(/["']/g, "").trim());
+  const withoutCommentAndQuotes = (line: string): string =>
+    line.replace(/\s#.*/, "").replace(/["']/g, "").trim();
+  const lines = text.split("\n").map(withoutCommentAndQuotes);
   const valuesOf = (key: string): readonly string[] =>
     lines.map((line) => line.replace(/^- +/, "")).filter((line) => line.startsWith(`${key}: `))
       .map((line) => line.slice(key.length + 2).trim());
   const flags = lines.flatMap((line) => {
-    const [, flag, value = "true"] = /^- +(--[a-z][a-z0-9-]*)(?:=(.*))?$/.exec(line) ?? [];
+    const [, flag, value = "true"] = FLAG_LINE.exec(line) ?? [];
     return flag === undefined ? [] : [[flag, value] as const];
   });
   return {
     flags: Object.fromEntries(flags),
-    version: /:v?(3\.\d+\.\d+)[^/]*$/.exec(valuesOf("image")[0] ?? "")?.[1],
+    version: IMAGE_VERSION.exec(valuesOf("image")[0] ?? "")?.[1],
     mounts: valuesOf("mountPath").filter((path) => valuesOf("path").includes(path)),
     targets: valuesOf("mountPath"),
     hostNetwork: valuesOf("hostNetwork").includes("true"),
@@ -39,8 +47,11 @@ export function readManifest(text: string): PodManifest {
   };
 }
 
+/** The line `livenessProbe:`, and the lines after it that are indented further. */
+const LIVENESS_BLOCK = /^( +)livenessProbe:.*(?:\n\1 .*)*/m;
+
 function livenessOf(text: string): Pick<PodManifest, "livenessSeconds"> {
-  const probe = /^( +)livenessProbe:.*(?:\n\1 .*)*/m.exec(text)?.[0];
+  const probe = LIVENESS_BLOCK.exec(text)?.[0];
   if (probe === undefined) return {};
   // The defaults are those of Kubernetes.
   const value = (key: string, defaultValue: number): number =>

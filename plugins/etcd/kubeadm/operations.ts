@@ -2,6 +2,8 @@
  * The operations that differ if etcd runs in kubeadm's static pods. The kubelet restarts a pod whose manifest changes, so no
  * step edits the manifest of a running member unless it declares a restart.
  *
+ * To "seal" a manifest is to set its flags so that etcd exits on an empty disk, instead of starting without its data.
+ *
  * @module
  */
 import * as q from "quorate";
@@ -119,8 +121,8 @@ function resume(
   }
   // A member that is down anyway is sealed without a further restart.
   const manifest = podOf(context.seen.nodes[node.name])?.manifest;
-  const seals = context.options.configureMembers && manifest !== undefined && !isSealed(manifest);
-  const command = seals
+  const needsSeal = context.options.configureMembers && manifest !== undefined && !isSealed(manifest);
+  const command = needsSeal
     ? sh`quorate_enable ${context.options.unit} && etcd_pod_seal ${context.options.unit}`
     : undefined;
   return [{ ...startOwn(node, context.seen, layout(context), command), timeoutMs: RESTART_MS }];
@@ -138,7 +140,7 @@ const seal = (id: string, host: HostNode, { options }: Context) =>
     timeoutMs: RESTART_MS,
   });
 
-const canBump = (host: HostNode) =>
+const checkRevisionBump = (host: HostNode) =>
   step(`tools:${host.name}`, run(sh`etcd_pod_can_bump`), {
     title:
       `copy etcd's binaries out of its image on ${host.name}, and check that they can raise the revision of restored data`,
@@ -160,7 +162,10 @@ const operations = {
 
 type Recovery = ChangeOf<"recover" | "restore">;
 
-/** The data of an impostor is set aside after the latch names the new cluster, and then has its own id again. */
+/**
+ * An impostor is an empty cluster that etcd has started on a wiped disk (reading.ts). The check reports it under the
+ * latch's member id, but only until the latch names the new cluster. Its data is set aside later, so that needs its own id.
+ */
 const { fenceAll, activate } = q.recoveryPhases(layout, (recovery: Recovery, context: Context) => {
   const whose = recovery.case === "restore"
     ? podOf(context.seen.nodes[recovery.node.name])?.impostorId
@@ -174,7 +179,7 @@ export const kubeadmPhases = {
   ...recoveryPhases,
   fenceAll,
   activate,
-  checkTools: (recovery: Recovery) => [canBump(recovery.node)],
+  checkTools: (recovery: Recovery) => [checkRevisionBump(recovery.node)],
   referToKubeadm: (change: ChangeOf<"bootstrap" | "upgrade" | "downgrade">) => [
     step("refuse", refuse(change.case === "bootstrap" ? NO_BOOTSTRAP : NO_UPGRADE)),
   ],

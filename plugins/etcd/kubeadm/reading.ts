@@ -29,6 +29,7 @@ export function readPodMember(
   const manifest = facts.manifest === undefined ? undefined : readManifest(facts.manifest);
   const [impostorId, origin] = given.impostor?.out.split(" ") ?? [];
   const pod: PodDetails = { ...facts, manifest, impostorId };
+  // A pod has no unit, environment file or installed binary. Adapt the answers, so that the reader for systemd can be used.
   const { unit: _, ...asks } = given;
   const answer = (out: string) => ({ code: 0, out, err: "" });
   const version = manifest?.version && { version: answer(`etcd Version: ${manifest.version}\n`) };
@@ -47,13 +48,13 @@ export function readPodMember(
   return impostorId === undefined ? reading : asImpostor(reading, origin === "new", service);
 }
 
-const EMPTY = "etcd has started a cluster of its own, without this member's data";
+const IMPOSTOR_TEXT = "etcd has started a cluster of its own, without this member's data";
 
 /** Nothing that an impostor reports may count: neither its health nor its member list. */
 function asImpostor(reading: NodeReading, isNew: boolean, service: string): NodeReading {
   const text = isNew
-    ? `${EMPTY}; \`quorate apply\` stops that cluster. If you created the cluster on purpose, delete /var/lib/quorate/${service} on this node`
-    : `${EMPTY}. If you restored the data on purpose, delete /var/lib/quorate/${service}/latch on this node`;
+    ? `${IMPOSTOR_TEXT}; \`quorate apply\` stops that cluster. If you created the cluster on purpose, delete /var/lib/quorate/${service} on this node`
+    : `${IMPOSTOR_TEXT}. If you restored the data on purpose, delete /var/lib/quorate/${service}/latch on this node`;
   return {
     ...reading,
     impostor: isNew ? "empty" : "unproven",
@@ -70,25 +71,34 @@ function asImpostor(reading: NodeReading, isNew: boolean, service: string): Node
       version: undefined,
       alarms: [],
       pristine: "no",
-      trouble: EMPTY,
+      trouble: IMPOSTOR_TEXT,
     },
   };
 }
 
 function noticesOf({ manifest, strays, hasKubelet }: PodDetails, options: EtcdOptions): readonly Notice[] {
   const flaw = manifest && flawOf(manifest, options.dataDir);
-  return [
-    ...strays.map((path) =>
-      `the kubelet also starts etcd from ${path}: move that file out of the kubelet's manifest folder`
-    ),
-    manifest && !hasKubelet &&
-    "the kubelet or its container runtime does not run, so nothing would restart etcd",
-    flaw && `Quorate cannot stop or start this member, because of ${options.manifest}: ${flaw}`,
-    manifest && forcesNewCluster(manifest) &&
-    `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
-    manifest && !isSealed(manifest) &&
-    `${options.manifest} is not sealed: on an empty disk, etcd would start without its data instead of exiting (see docs/kubeadm.md)`,
-    Object.keys(options.env).length > 0 &&
-    "options.env has no effect on a static pod: use etcd.local.extraArgs in kubeadm's ClusterConfiguration",
-  ].flatMap((text) => text ? [{ code: "unit", certainty: "proven", text } as const] : []);
+  const texts = strays.map((path) =>
+    `the kubelet also starts etcd from ${path}: move that file out of the kubelet's manifest folder`
+  );
+  if (manifest && !hasKubelet) {
+    texts.push("the kubelet or its container runtime does not run, so nothing would restart etcd");
+  }
+  if (flaw) texts.push(`Quorate cannot stop or start this member, because of ${options.manifest}: ${flaw}`);
+  if (manifest && forcesNewCluster(manifest)) {
+    texts.push(
+      `at its next start etcd would remove all other members: remove --force-new-cluster from ${options.manifest}`,
+    );
+  }
+  if (manifest && !isSealed(manifest)) {
+    texts.push(
+      `${options.manifest} is not sealed: on an empty disk, etcd would start without its data instead of exiting (see docs/kubeadm.md)`,
+    );
+  }
+  if (Object.keys(options.env).length > 0) {
+    texts.push(
+      "options.env has no effect on a static pod: use etcd.local.extraArgs in kubeadm's ClusterConfiguration",
+    );
+  }
+  return texts.map((text) => ({ code: "unit", certainty: "proven", text }));
 }

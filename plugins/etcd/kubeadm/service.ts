@@ -25,6 +25,13 @@ import { podOf, readPodMember } from "./reading.ts";
 
 type Describe = (binding: Binding<EtcdOptions>) => Described<Bound>;
 
+/** Only kubeadm chooses the version of a static pod. */
+const NO_CONFIGURED_VERSION = "";
+/** A smaller cluster loses its quorum while one member restarts. */
+const MIN_VOTERS_FOR_RESTART = 3;
+/** Like `provideTools`, for a readiness check, which must not write into Quorate's folder on the node. */
+const PROVIDE_TOOLS_READ_ONLY = 'pod_check_tools || { quorate_fail "$pod_why"; exit; }\n';
+
 /** Uses `describe` as it is, unless the options name a manifest. */
 export const orStaticPod = (describe: Describe): Describe => (binding) => {
   const { name, options: { manifest, dataDir } } = binding;
@@ -36,6 +43,7 @@ export const orStaticPod = (describe: Describe): Describe => (binding) => {
     user: "root",
     binary,
   };
+  // `brings` lists the binaries that Quorate can install. It is dropped, because a pod gets them from its image.
   const { brings: _, ...underSystemd } = describe({ ...binding, options });
   const survey = etcdSurvey(options);
   const binaries = ["etcd", "etcdctl", "etcdutl"];
@@ -51,16 +59,8 @@ export const orStaticPod = (describe: Describe): Describe => (binding) => {
     }),
     programs: [],
     shell: [underSystemd.shell, checkShell, manifestShell].join("\n"),
-    prelude: (command, isReadOnly) => {
-      // A readiness check must not write among the marks.
-      if (isReadOnly) return 'pod_check_tools || { quorate_fail "$pod_why"; exit; }\n';
-      // A temporary instance, and a restore, need the binaries of the current image.
-      const needsCurrentImage = command.includes(binary) ||
-        /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command);
-      if (needsCurrentImage) return "pod_copy_tools || exit\n";
-      return /\betcdctl\b/.test(command) ? "pod_tools || exit\n" : "";
-    },
-    check: (node) => etcdCheck(options, node, "", "etcd_pod_look"),
+    prelude: (command, isReadOnly) => isReadOnly ? PROVIDE_TOOLS_READ_ONLY : provideTools(command, binary),
+    check: (node) => etcdCheck(options, node, NO_CONFIGURED_VERSION, "etcd_pod_look"),
     read: (asks, node) => readPodMember(asks, node, options, name),
     forbids: (change, seen) => podForbids(options, change, seen),
     configuration: {
@@ -75,16 +75,32 @@ export const orStaticPod = (describe: Describe): Describe => (binding) => {
       survey: {
         ...survey,
         load: etcdLoad(name, options),
-        ask: (node, silent) => `${silent.length > 0 ? "pod_tools\n" : ""}${survey.ask(node, silent)}`,
+        ask: (node, silent) => {
+          const provideEtcdctl = silent.length > 0 ? "pod_tools\n" : "";
+          return provideEtcdctl + survey.ask(node, silent);
+        },
       },
     },
   };
 };
 
-/** The seal needs a restart, which a cluster of one or two voters cannot afford; a notice reports it there. */
+/** Shell text to run before `command`. The host has no etcd binaries, so those that it calls are copied out of the image. */
+function provideTools(command: string, binary: string): string {
+  // A temporary instance, and a restore, need the binaries of the current image.
+  const isRestore = /\b(etcdutl|etcd_ready_snapshot|etcd_pod_can_bump)\b/.test(command);
+  if (command.includes(binary) || isRestore) return "pod_copy_tools || exit\n";
+  const callsEtcdctl = /\betcdctl\b/.test(command);
+  return callsEtcdctl ? "pod_tools || exit\n" : "";
+}
+
+/**
+ * Quorate changes a manifest only to "seal" it: two flags make etcd exit on an empty disk, instead of starting without its
+ * data. The edit restarts the member, so a cluster that cannot afford a restart only gets a notice.
+ */
 function driftOf({ configureMembers }: EtcdOptions, facts: NodeFacts, seen: Observation): Drift {
   const manifest = podOf(facts)?.manifest;
-  const isDue = configureMembers && manifest !== undefined && !isSealed(manifest) && seen.quorum.voters >= 3;
+  const isDue = configureMembers && manifest !== undefined && !isSealed(manifest) &&
+    seen.quorum.voters >= MIN_VOTERS_FOR_RESTART;
   return {
     settings: isDue ? { "--initial-cluster": "the member alone", "--initial-cluster-state": "existing" } : {},
   };

@@ -46,13 +46,16 @@ import { versionToStart } from "../upgrade/version_to_install.ts";
 const clusterOfOne = (node: HostNode, cluster: SettingsContext): string =>
   peerUrlsToJoin(node, cluster).map((url) => `${nameToJoin(node, cluster)}=${url}`).join(",");
 
+/** The server's `ETCD_CERT_FILE`, and all files for peers, such as `ETCD_PEER_KEY_FILE`. */
+const TESTED_FILE_SETTING = /^ETCD_(PEER_\w+|CERT)_FILE$/;
+
 /** The certificates that a join does not write into the settings. A member that keeps its own has them tested all the same. */
 function keptFiles(node: HostNode, cluster: SettingsContext): Settings {
   const written = settingsToJoin(node, cluster, undefined);
   const present = cluster.seen.nodes[node.name]?.settings ?? {};
   return Object.fromEntries(
     Object.entries(ownSettings({ ...cluster.options, env: {} }, node))
-      .filter(([key]) => /^ETCD_(PEER_\w+|CERT)_FILE$/.test(key) && !(key in written))
+      .filter(([key]) => TESTED_FILE_SETTING.test(key) && !(key in written))
       .map(([key, path]) => [key, inEffect(present, key)?.value ?? path]),
   );
 }
@@ -69,14 +72,11 @@ export function preflight(node: HostNode, context: Context, change: Change) {
   const peers = seen.members.flatMap((member) =>
     member.role === "voter" && member.health === "healthy" && member.node !== node.name ? member.peerUrls : []
   );
-  const settings = initialSettings(
-    node,
-    context,
-    "new",
-    clusterOfOne(node, context),
-    versionToStart(node, context),
-  )
-    .concat(settingWords(keptFiles(node, context)));
+  const version = versionToStart(node, context);
+  const settings = [
+    ...initialSettings(node, context, "new", clusterOfOne(node, context), version),
+    ...settingWords(keptFiles(node, context)),
+  ];
   const command = sh`etcd_try ${options.unit} ${options.envFile} ${peers.join(",")} ${settings}`;
   const test = given(peers.length > 0, () => [
     step(`try:${node.name}`, run(command), {
@@ -98,6 +98,7 @@ export function preflight(node: HostNode, context: Context, change: Change) {
 export const restartPreflightOf = (options: EtcdOptions): TestOn<"restart"> => (node, seen, settings) => {
   const isContained = options.manifest !== undefined || options.container;
   const hasTestStart = !isContained && detailsOf(seen.nodes[node.name]).former === undefined;
+  // Without a test start, `etcd_can_return` gets "container" in place of the binary, or an empty word during an upgrade.
   const insteadOfBinary = isContained ? "container" : "";
   const binary = hasTestStart ? options.binary : insteadOfBinary;
   const current = inTransition(options, seen);

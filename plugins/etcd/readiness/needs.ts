@@ -14,14 +14,14 @@ import tests from "./tests.sh" with { type: "text" };
 
 export const readinessShell: string = `${foreign}\n${tests}`;
 
-const hasRoot = (options: EtcdOptions, url: string, neededFor: Need["neededFor"]): Need => ({
+const rootRoleNeed = (options: EtcdOptions, url: string, neededFor: Need["neededFor"]): Need => ({
   id: "root-role",
   neededFor,
   test: sh`etcd_needs_root ${clientText(options, url)}`,
 });
 
-/** The kubelet runs a static pod, and the runtime amends the command of a container. */
-const unitFits = (options: EtcdOptions, neededFor: Need["neededFor"]): readonly Need[] =>
+/** A join must be able to pass its settings through the unit. A static pod has none, and a container gets them in its command. */
+const unitNeeds = (options: EtcdOptions, neededFor: Need["neededFor"]): readonly Need[] =>
   options.manifest !== undefined ? [] : [{
     id: "unit",
     neededFor,
@@ -45,30 +45,35 @@ export function memberNeeds(options: EtcdOptions, node: HostNode, seen: Observat
   const inImage = options.manifest !== undefined || options.container === true;
   const url = (member && ownEndpoint(member, node, options)) ?? clientUrl(node, options);
   const data = [`${options.dataDir}/member`, ...options.walDir === undefined ? [] : [options.walDir]];
-  return [
-    hasRoot(options, url, ["backup", "repair", "replace"]),
+  const needs: Need[] = [
+    rootRoleNeed(options, url, ["backup", "repair", "replace"]),
     {
       id: "restore-tool",
       neededFor: ["verify", "recover", "restore"],
       test: sh`etcd_needs_restorer ${howToGetEtcdutl(options)}`,
     },
-    ...inImage || installed === member?.version ? [] : [
-      {
-        id: "binary",
-        neededFor: ["verify", "recover", "restore"],
-        ofRunningMember: true,
-        test: sh`etcd_needs_own_binary ${options.binary}`,
-      } as const,
-    ],
+  ];
+  const runsOtherBinary = !inImage && installed !== member?.version;
+  if (runsOtherBinary) {
+    needs.push({
+      id: "binary",
+      neededFor: ["verify", "recover", "restore"],
+      ofRunningMember: true,
+      test: sh`etcd_needs_own_binary ${options.binary}`,
+    });
+  }
+  needs.push(
     { id: "awk", neededFor: ["recover"], test: sh`quorate_needs_programs '' awk` },
+    // Room for 2 copies of the data, and 0 KiB more.
     {
       id: "recovery-room",
       neededFor: ["recover"],
       test: sh`quorate_needs_room ${options.dataDir} 2 0 ${data}`,
     },
     { id: "own-files", neededFor: ["repair"], test: sh`etcd_needs_own_files` },
-    ...unitFits(options, ["repair"]),
-  ];
+    ...unitNeeds(options, ["repair"]),
+  );
+  return needs;
 }
 
 /** The needs of a node that joins. The rules report missing binaries, and a release that does not fit. */
@@ -97,7 +102,7 @@ export function joinNeeds(
   );
   const hasClient = installed !== undefined && missing.length === 0 && options.manifest === undefined;
 
-  const needs = [...unitFits(options, JOINS)];
+  const needs = [...unitNeeds(options, JOINS)];
   const addForEveryStart = (id: string, test: Command) =>
     needs.push({ id, neededFor: JOINS, atBootstrap: true, test });
   const addForJoin = (id: string, test: Command) => needs.push({ id, neededFor: JOINS, test });
@@ -106,13 +111,13 @@ export function joinNeeds(
     addForEveryStart("ctl-env", sh`quorate_needs_files ${advice} ${options.ctlEnv}`);
   }
   if (paths.length > 0) {
-    addForEveryStart("certificates", sh`quorate_needs_files ${noCertificates(seen)} ${paths}`);
+    addForEveryStart("certificates", sh`quorate_needs_files ${howToGetCertificates(seen)} ${paths}`);
     addForEveryStart(
       "certificate-names",
       sh`etcd_needs_names ${client} ${peer} ${file("CERT")} ${file("PEER_CERT")}`,
     );
   }
-  // etcd allocates the first segment of its log at once.
+  // etcd allocates the first segment of its log at once: 62,500 KiB. No data is copied, hence 0 copies of /dev/null.
   addForEveryStart("log-room", sh`quorate_needs_room ${options.walDir ?? options.dataDir} 0 62500 /dev/null`);
   const runsOnHost = !options.container && options.manifest === undefined;
   if (runsOnHost) addForEveryStart("data-dir", sh`quorate_needs_data_dir ${options.user}`);
@@ -132,9 +137,10 @@ export function joinNeeds(
 }
 
 const JOINS: Need["neededFor"] = ["replace", "repair"];
-function noCertificates(seen: Observation): string {
+function howToGetCertificates(seen: Observation): string {
   const shared = sharedAdvice(seen);
-  return `install these certificates and keys${
-    shared === undefined ? ", or let Quorate issue them with options.tls.issue" : `. ${shared}`
-  }`;
+  const install = "install these certificates and keys";
+  return shared === undefined
+    ? `${install}, or let Quorate issue them with options.tls.issue`
+    : `${install}. ${shared}`;
 }

@@ -29,6 +29,7 @@ export function etcdOutlook(options: EtcdOptions, facts: NodeFacts, seen: Observ
     emptyStart: emptyStart(settings, seen.members.length),
     startFaults: faultsAtNextStart(options, facts, settings),
     unflushed: isOn(noFsync?.value ?? options.env[NO_FSYNC]) ? noFsync?.name ?? "unsafe-no-fsync" : undefined,
+    // What the check would report if the database had reached its quota.
     whenFull: space && {
       details: { ...facts.details, space: { ...space, size: space.quota } },
       notices: [{ code: "alarm", certainty: "proven", text: "the alarm NOSPACE is raised", alarm }],
@@ -59,9 +60,8 @@ function emptyStart(settings: EtcdSettings, members: number): NonNullable<Outloo
     [];
   const listed = new Set(list.map((entry) => entry.split("=")[0]?.trim())).size;
   const state = inEffect(settings, INITIAL_STATE)?.value ?? "new";
-  const evidence = `initial-cluster-state is ${state}, and initial-cluster lists ${
-    listed > 1 ? listed : "no other"
-  } members`;
+  const count = listed > 1 ? listed : "no other";
+  const evidence = `initial-cluster-state is ${state}, and initial-cluster lists ${count} members`;
   if (state === "existing") {
     // A list that differs from the cluster's ends the start with "member count is unequal".
     return listed > 1 && listed === members

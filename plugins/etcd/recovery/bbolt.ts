@@ -9,8 +9,19 @@ import type { SnapshotBytes } from "quorate";
 export const SECTOR = 512;
 
 const MAGIC = 0xed0cdaed;
-const HEADER = 16;
-const ELEMENT = 16;
+const PAGE_HEADER_BYTES = 16;
+const ELEMENT_BYTES = 16;
+const BUCKET_HEADER_BYTES = 16;
+const META_PAGE_BYTES = 80;
+const USUAL_PAGE_BYTES = 4096;
+
+// The byte offsets of the fields in bbolt's structures. Numbers are little-endian.
+const PAGE = { flags: 8, count: 10, overflowPages: 12 };
+const META = { magic: 0, version: 4, pageSize: 8, root: 16, pages: 40, txid: 48 };
+const LEAF_ELEMENT = { keyOffset: 4, keySize: 8, valueSize: 12 };
+const BRANCH_ELEMENT = { keyOffset: 0, keySize: 4, child: 8 };
+
+// The values of a page's flags.
 const LEAF = 2;
 const BRANCH = 1;
 /** A deeper tree must contain a cycle. */
@@ -38,48 +49,56 @@ export interface BoltTree {
 
 export async function treeOf(file: SnapshotBytes, end: number): Promise<BoltTree | undefined> {
   // The second meta page begins at the page size, which is stored in the first one.
-  const first = metaOf(await file.read(0, 80), end);
-  const size = first?.pageSize ?? 4096;
-  const second = metaOf(await file.read(size, 80), end);
+  const first = metaOf(await file.read(0, META_PAGE_BYTES), end);
+  const size = first?.pageSize ?? USUAL_PAGE_BYTES;
+  const second = metaOf(await file.read(size, META_PAGE_BYTES), end);
   const newest = first && second && second.txid > first.txid ? second : first ?? second;
   return newest && { file, end, ...newest };
 }
 function metaOf(bytes: Uint8Array, end: number) {
-  if (bytes.length < 80) return undefined;
+  if (bytes.length < META_PAGE_BYTES) return undefined;
   const view = viewOf(bytes);
-  const at = (offset: number) => view.getUint32(HEADER + offset, true);
-  const pageSize = at(8);
-  const isVersion2 = at(0) === MAGIC && at(4) === 2;
+  const uint32 = (offset: number) => view.getUint32(PAGE_HEADER_BYTES + offset, true);
+  const pageSize = uint32(META.pageSize);
+  const isVersion2 = uint32(META.magic) === MAGIC && uint32(META.version) === 2;
   const isPageSizeValid = pageSize >= SECTOR && pageSize <= LARGEST_PAGE && pageSize <= end;
   if (!isVersion2 || !isPageSizeValid) return undefined;
-  const word = (offset: number): bigint => view.getBigUint64(HEADER + offset, true);
-  return { pageSize, root: word(16), pages: word(40), txid: word(48) };
+  const uint64 = (offset: number): bigint => view.getBigUint64(PAGE_HEADER_BYTES + offset, true);
+  return { pageSize, root: uint64(META.root), pages: uint64(META.pages), txid: uint64(META.txid) };
 }
 
 /** The first page of a bucket of the root. A small bucket is stored in its value. */
 export async function bucketIn(tree: BoltTree, name: string): Promise<BoltPage | undefined> {
   let page = await pageAt(tree, tree.root);
   for (let level = 0; page !== undefined && level < MOST_LEVELS; level++) {
-    if (page.leaf) {
-      for (let index = 0; index < page.count; index++) {
-        const { key, value } = leafAt(page, index) ?? {};
-        if (key === undefined || value === undefined || value.length < 16 || asciiText(key) !== name) {
-          continue;
-        }
-        const root = viewOf(value).getBigUint64(0, true);
-        return root === 0n ? pageOf(value.subarray(16)) : await pageAt(tree, root);
-      }
-      return undefined;
-    }
-    // The last child whose first key does not sort after the name.
-    let child: bigint | undefined;
-    for (let index = 0; index < page.count; index++) {
-      const branch = branchAt(page, index);
-      if (branch !== undefined && (index === 0 || asciiText(branch.key) <= name)) child = branch.child;
-    }
+    if (page.leaf) return await bucketInLeaf(tree, page, name);
+    const child = childWith(page, name);
     page = child === undefined ? undefined : await pageAt(tree, child);
   }
   return undefined;
+}
+
+async function bucketInLeaf(tree: BoltTree, page: BoltPage, name: string): Promise<BoltPage | undefined> {
+  for (let index = 0; index < page.count; index++) {
+    const entry = leafAt(page, index);
+    if (entry === undefined || entry.value.length < BUCKET_HEADER_BYTES || asciiText(entry.key) !== name) {
+      continue;
+    }
+    const root = viewOf(entry.value).getBigUint64(0, true);
+    const isInline = root === 0n;
+    return isInline ? pageOf(entry.value.subarray(BUCKET_HEADER_BYTES)) : await pageAt(tree, root);
+  }
+  return undefined;
+}
+
+/** The last child of a branch page whose first key does not sort after the name. */
+function childWith(page: BoltPage, name: string): bigint | undefined {
+  let child: bigint | undefined;
+  for (let index = 0; index < page.count; index++) {
+    const branch = branchAt(page, index);
+    if (branch !== undefined && (index === 0 || asciiText(branch.key) <= name)) child = branch.child;
+  }
+  return child;
 }
 
 /** All entries of a small bucket; none if it is missing or unreadable. */
@@ -117,38 +136,38 @@ export async function pageAt({ file, pageSize, end }: BoltTree, id: bigint): Pro
   const at = id * BigInt(pageSize);
   if (at < 0n || at + BigInt(pageSize) > BigInt(end)) return undefined;
   const start = Number(at);
-  const head = await file.read(start, HEADER);
-  if (head.length < HEADER) return undefined;
-  const size = (viewOf(head).getUint32(12, true) + 1) * pageSize;
+  const head = await file.read(start, PAGE_HEADER_BYTES);
+  if (head.length < PAGE_HEADER_BYTES) return undefined;
+  const size = (viewOf(head).getUint32(PAGE.overflowPages, true) + 1) * pageSize;
   if (size > LARGEST_READ || start + size > end) return undefined;
   return pageOf(await file.read(start, size));
 }
 function pageOf(bytes: Uint8Array): BoltPage | undefined {
-  if (bytes.length < HEADER) return undefined;
+  if (bytes.length < PAGE_HEADER_BYTES) return undefined;
   const view = viewOf(bytes);
-  const flags = view.getUint16(8, true);
-  const count = view.getUint16(10, true);
-  return (flags !== LEAF && flags !== BRANCH) || HEADER + count * ELEMENT > bytes.length
+  const flags = view.getUint16(PAGE.flags, true);
+  const count = view.getUint16(PAGE.count, true);
+  return (flags !== LEAF && flags !== BRANCH) || PAGE_HEADER_BYTES + count * ELEMENT_BYTES > bytes.length
     ? undefined
     : { leaf: flags === LEAF, count, bytes, view };
 }
 export function leafAt({ bytes, view }: BoltPage, index: number) {
-  const at = HEADER + index * ELEMENT;
-  const from = at + view.getUint32(at + 4, true);
-  const middle = from + view.getUint32(at + 8, true);
-  const end = middle + view.getUint32(at + 12, true);
+  const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
+  const from = at + view.getUint32(at + LEAF_ELEMENT.keyOffset, true);
+  const keyEnd = from + view.getUint32(at + LEAF_ELEMENT.keySize, true);
+  const end = keyEnd + view.getUint32(at + LEAF_ELEMENT.valueSize, true);
   return end > bytes.length
     ? undefined
-    : { key: bytes.subarray(from, middle), value: bytes.subarray(middle, end) };
+    : { key: bytes.subarray(from, keyEnd), value: bytes.subarray(keyEnd, end) };
 }
 export function branchAt({ bytes, view, count }: BoltPage, index: number) {
   if (index < 0 || index >= count) return undefined;
-  const at = HEADER + index * ELEMENT;
-  const from = at + view.getUint32(at, true);
-  const end = from + view.getUint32(at + 4, true);
+  const at = PAGE_HEADER_BYTES + index * ELEMENT_BYTES;
+  const from = at + view.getUint32(at + BRANCH_ELEMENT.keyOffset, true);
+  const end = from + view.getUint32(at + BRANCH_ELEMENT.keySize, true);
   return end > bytes.length
     ? undefined
-    : { key: bytes.subarray(from, end), child: view.getBigUint64(at + 8, true) };
+    : { key: bytes.subarray(from, end), child: view.getBigUint64(at + BRANCH_ELEMENT.child, true) };
 }
 export const viewOf = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

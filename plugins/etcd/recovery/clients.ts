@@ -19,11 +19,15 @@ import { tlsFor, TRANSITION } from "../options.ts";
 import { clientText } from "../tasks/client.ts";
 import { v2KeysIn } from "./survey.ts";
 
+/** The loopback address of the temporary etcd that prepares the data (clients.sh). */
+const TEMPORARY_ADDRESS = "127.83.79.83:2379";
+
 /** A lease was partly used up when the data was current, and the recovery itself takes time. */
 const MARGIN_SECONDS = 60;
 /** Data of unknown age loses at least the leases of leader locks, which last seconds or a few minutes. Longer ones often hold data. */
 const LOCK_SECONDS = 300;
 
+/** Leases of up to this many seconds count as expired in data of this age. */
 const expiredSeconds = ({ ageMs, isExact }: NonNullable<RecoverySource["behind"]>): number =>
   Math.max(Math.ceil(ageMs / 1000) + MARGIN_SECONDS, isExact ? 0 : LOCK_SECONDS);
 
@@ -34,7 +38,7 @@ export function withTemporaryClient(
   command: Command,
 ): Command {
   const tls = options[TRANSITION]?.hasPlainClients(node.name) ? undefined : tlsFor(options, "clients");
-  const url = `${tls === undefined ? "http" : "https"}://127.83.79.83:2379`;
+  const url = `${tls === undefined ? "http" : "https"}://${TEMPORARY_ADDRESS}`;
   const files = tls === undefined ? sh`` : sh` etcd_temporary_cert=${tls.cert} etcd_temporary_key=${tls.key}`;
   const ca = tls?.clientCertAuth ? sh` etcd_temporary_ca=${tls.ca}` : sh``;
   const leases = behind === undefined ? sh`` : sh` etcd_expired_seconds=${expiredSeconds(behind)}`;

@@ -35,6 +35,8 @@ etcd_database_revision() {
 # FILE BUCKET [last|place|consistent_index]: prints the values in this bucket, one a line. `last`: the revision that its last key begins with.
 # `place`: the offset of the bucket's header. `consistent_index`: the number under that key, the last entry that was applied.
 etcd_database_bucket() (
+	# Both meta pages are read as 32-bit words: $1 is bbolt's magic number, $3 the page size, $5 the root page, and $13 and $14
+	# are the transaction id. The page with the later transaction counts.
 	db=$1 bucket=$2 wanted=${3-values}
 	# shellcheck disable=SC2046
 	set -- $(od -An -v -tu4 -j 16 -N 56 -- "$db")
@@ -53,9 +55,12 @@ etcd_database_page() (
 	# shellcheck disable=SC2046
 	set -- $(quorate_od "$db" "$at" -v -tu4 -N 1040)
 	[ $# -ge 4 ] && [ "$depth" -le 4 ] || exit 2
+	# The third word of the header has the kind of the page (1: branch, 2: leaf), and the number of its elements.
 	kind=$(($3 & 65535)) count=$(($3 >> 16))
 	shift 4
 	[ $# -ge $((count * 4)) ] && { [ "$kind" = 1 ] || [ "$kind" = 2 ]; } || exit 2
+	# Each element has four words. In a branch, $3 is the child page. In a leaf, $2 is the offset of the key, $3 the size of the
+	# key, and $4 the size of the value, which follows the key.
 	while [ "$count" -gt 0 ]; do
 		at=$((at + 16)) count=$((count - 1))
 		if [ "$kind" = 1 ]; then
@@ -94,6 +99,7 @@ etcd_database_last() (
 		1/4) at=$(($3 * size)) ;;
 		2/4)
 			key=$(quorate_od "$db" $((at + $2)) -v -tx1 -N 9 | tr -d ' ')
+			# A key begins with eight bytes of revision, and an underscore (5f).
 			case $key in [0-7]???????????????5f) echo $((0x${key%5f})) && exit ;; *) exit 2 ;; esac
 			;;
 		*) exit 2 ;;
@@ -102,7 +108,7 @@ etcd_database_last() (
 	exit 2
 )
 
-# OFFSET LENGTH
+# OFFSET LENGTH: prints these bytes of the database.
 # Reads: db (from etcd_database_bucket).
 etcd_database_bytes() {
 	dd if="$db" bs=1 skip="$1" count="$2" 2>/dev/null

@@ -36,6 +36,7 @@ etcd_stored_leases() (
 
 # SIZE COUNT: reads COUNT pages of SIZE bytes, as decimal 32-bit words. Prints the leases of each leaf, and `page
 # OFFSET` for each child of a branch. A lease has the fields ID, TTL and, after a checkpoint, RemainingTTL.
+# Their protobuf tags are 8, 16 and 24. A page of kind 1 is a branch, and one of kind 2 a leaf; bbolt.ts names the offsets.
 etcd_parse_lease_pages() {
 	awk -v size="$1" -v expected="$2" '
 	function word(at) {

@@ -22,6 +22,8 @@ etcd_append_entries() (
 
 # TERM INDEX CHECKSUM: prints those records for a log with this end, as escapes for printf. The checksum is CRC-32C. awk has no bit
 # operations, so its four bytes are combined through a table.
+# Each input line becomes an entry (record type 2), and a final state (type 3) commits them. The numbers 8, 16, 24, 26 and 34 are
+# protobuf tags. A record follows its 8-byte length, and is padded to a multiple of 8 bytes. Each escaped byte has 5 characters.
 etcd_escaped_records() {
 	awk -v term="$1" -v last="$2" -v sum="$3" '
 	function varint(value,  text) {

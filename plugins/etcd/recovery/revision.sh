@@ -24,6 +24,7 @@ etcd_mark_compacted() (
 	size=$(od -An -tu4 -j 24 -N 4 -- "$db") || exit
 	# shellcheck disable=SC2046
 	set -- $(etcd_database_commits "$db")
+	# $1 and $2 are the transaction ids of the two meta pages. The later one counts, and has the number of pages at offset 40.
 	meta=$(($2 > $1 ? size + 16 : 16))
 	page=$(od -An -tu8 -j $((meta + 40)) -N 8 -- "$db") && truncate -s $((page * size)) -- "$db" || exit
 	# The page's id, flags (leaf) and count; its element's flags, position and sizes; the key; the value, in big-endian order.

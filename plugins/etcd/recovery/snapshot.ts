@@ -25,6 +25,12 @@ import {
   viewOf,
 } from "./bbolt.ts";
 
+const REVISION_BYTES = 8;
+const SUB_REVISION_OFFSET = REVISION_BYTES + "_".length;
+const KEY_BYTES = SUB_REVISION_OFFSET + REVISION_BYTES;
+const SUB_REVISION_LIMIT = 2 ** 20;
+const FNV_PRIME = 0x01000193;
+const FNV_OFFSET_BASIS = 0x811c9dc5;
 const CHECKSUM_BYTES = 32;
 
 /** A young cluster reaches this revision only through `recover` or `restore`. */
@@ -57,16 +63,18 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   }
   const version = await versionOf(tree);
   const members = await membersOf(tree);
+  const history = revision >= RECOVERED_REVISION
+    ? { recovered: true } as const
+    : { landmarks: await landmarksOf(tree, revision) };
+  const isDatabaseCopy = !hasSum;
   return {
     revision,
     hash,
     damage: undefined,
-    ...(version === undefined ? {} : { version }),
-    ...(members === undefined ? {} : { members }),
-    ...(revision >= RECOVERED_REVISION
-      ? { recovered: true }
-      : { landmarks: await landmarksOf(tree, revision) }),
-    ...(hasSum ? {} : { caveat: DATABASE_CAVEAT }),
+    ...version !== undefined && { version },
+    ...members !== undefined && { members },
+    ...history,
+    ...isDatabaseCopy && { caveat: DATABASE_CAVEAT },
   };
 }
 
@@ -96,7 +104,9 @@ async function membersOf(tree: BoltTree): Promise<readonly RecordedMember[] | un
 async function revisionOf(tree: BoltTree): Promise<bigint | undefined> {
   const last = await lastKey(tree, await bucketIn(tree, "key"));
   if (last === "none") return await compactedIn(tree);
-  if (last === undefined || last.length < 17 || last[8] !== "_".charCodeAt(0)) return undefined;
+  if (last === undefined || last.length < KEY_BYTES || last[REVISION_BYTES] !== "_".charCodeAt(0)) {
+    return undefined;
+  }
   const written = viewOf(last).getBigUint64(0);
   const compacted = await compactedIn(tree);
   return written > compacted ? written : compacted;
@@ -106,7 +116,7 @@ async function compactedIn(tree: BoltTree): Promise<bigint> {
   const { value } =
     (await entriesIn(tree, "meta")).find(({ key }) => asciiText(key) === "finishedCompactRev") ??
       {};
-  return value === undefined || value.length < 8 ? 0n : viewOf(value).getBigUint64(0);
+  return value === undefined || value.length < REVISION_BYTES ? 0n : viewOf(value).getBigUint64(0);
 }
 
 /** The first change at or after each power of two. A change is never rewritten, and only a compaction removes it. */
@@ -125,8 +135,8 @@ async function landmarksOf(tree: BoltTree, revision: bigint): Promise<SnapshotSi
 /** The changes of one transaction share a revision, and a compaction may remove only some. So the sub revision is the fraction. */
 function positionOf(key: Uint8Array): number {
   const view = viewOf(key);
-  const sub = key.length < 17 ? 0 : Number(view.getBigUint64(9));
-  return Number(view.getBigUint64(0)) + Math.min(sub, 2 ** 20 - 1) / 2 ** 20;
+  const sub = key.length < KEY_BYTES ? 0 : Number(view.getBigUint64(SUB_REVISION_OFFSET));
+  return Number(view.getBigUint64(0)) + Math.min(sub, SUB_REVISION_LIMIT - 1) / SUB_REVISION_LIMIT;
 }
 
 async function firstChange(
@@ -136,7 +146,7 @@ async function firstChange(
   pages: { left: number },
 ): Promise<ReturnType<typeof leafAt>> {
   const revisionIn = (key: Uint8Array | undefined): bigint =>
-    key === undefined || key.length < 8 ? -1n : viewOf(key).getBigUint64(0);
+    key === undefined || key.length < REVISION_BYTES ? -1n : viewOf(key).getBigUint64(0);
   for (let index = 0; page !== undefined && index < page.count && pages.left > 0; index++) {
     if (page.leaf) {
       if (revisionIn(leafAt(page, index)?.key) >= from) return leafAt(page, index);
@@ -159,7 +169,12 @@ async function firstChange(
  * secret, and is left out.
  */
 function digestOf(change: Uint8Array): string {
-  const name = change.subarray(0, 2 + Math.min(change[1] ?? 0, 127));
-  return (name.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5 ^ change.length) >>> 0)
-    .toString(16);
+  // In protobuf, the field is a tag byte, its length, and the name. One byte holds a length of up to 127.
+  const nameLength = Math.min(change[1] ?? 0, 127);
+  const field = change.subarray(0, 2 + nameLength);
+  const hash = field.reduce(
+    (sum, byte) => Math.imul(sum ^ byte, FNV_PRIME),
+    FNV_OFFSET_BASIS ^ change.length,
+  );
+  return (hash >>> 0).toString(16);
 }

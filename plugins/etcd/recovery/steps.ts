@@ -33,6 +33,9 @@ import { withTemporaryClient } from "./clients.ts";
 /** A copy of all data, and the replay of its log. */
 const REPLAY_MS = 3_600_000;
 
+const WEEK_MS = 7 * 86_400_000;
+const REVISIONS_PER_WEEK = 1_000_000_000;
+
 type Recovery = ChangeOf<"recover" | "restore">;
 
 /** Calls a shell function that prepares a new cluster from the node's disk. */
@@ -42,7 +45,7 @@ function fromDisk(prepare: q.Command, recovery: Recovery, context: Context): q.C
   const end = recovery.case === "recover" ? recovery.loadedEnd : undefined;
   const loaded = end === undefined
     ? sh``
-    : sh`etcd_loaded_term=${`${end.term}`} etcd_loaded_index=${`${end.index}`} && `;
+    : sh`etcd_loaded_term=${String(end.term)} etcd_loaded_index=${String(end.index)} && `;
   const words = [options.unit, options.dataDir, options.binary, node.name, peerUrl(node, options), token];
   return withTemporaryClient(recovery, context, sh`${loaded}${prepare} ${words}`);
 }
@@ -105,9 +108,9 @@ function atNewAddress(node: HostNode, { seen, options }: Context) {
 }
 
 /** What `etcd_next_revision` adds if it cannot use the clock: 10^9 for each week. */
-function bump({ ageMs = 0 }: KeptSnapshot) {
-  const weeks = Math.ceil(ageMs / (7 * 86_400_000));
-  return weeks > 1 ? sh` ${weeks * 1_000_000_000}` : sh``;
+function revisionBumpArgument({ ageMs = 0 }: KeptSnapshot) {
+  const weeks = Math.ceil(ageMs / WEEK_MS);
+  return weeks > 1 ? sh` ${weeks * REVISIONS_PER_WEEK}` : sh``;
 }
 
 /** A host that never was a member has no settings yet. Those of a former member stay as they are. */
@@ -136,7 +139,9 @@ function unpackSnapshot(change: ChangeOf<"restore">, context: Context) {
   const { service, options } = context;
   const file = `/var/lib/quorate/${service}/restore.db`;
   const url = peerUrl(node, options);
-  const words = sh`${options.unit} ${options.dataDir} ${file} ${node.name} ${url} ${token}${bump(snapshot)}`;
+  const words = sh`${options.unit} ${options.dataDir} ${file} ${node.name} ${url} ${token}${
+    revisionBumpArgument(snapshot)
+  }`;
   return [
     putSnapshot(node, snapshot, file),
     prepareNewCluster(

@@ -6,6 +6,7 @@
  */
 import { type Change, minorOf, type Observation, parseVersion, type Refusal } from "quorate";
 
+// etcd 3.4 and 3.7, as `minorOf` encodes them.
 const FIRST_MINOR = 304;
 const LAST_MINOR = 307;
 

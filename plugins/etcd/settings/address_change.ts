@@ -42,6 +42,9 @@ interface Stale {
   readonly recorded: string | undefined;
 }
 
+/** Addresses that every host can bind to: `127.0.0.1`, `::1`, `0.0.0.0` and `::`. */
+const LOOPBACK_OR_WILDCARD = /^(127\.|0\.0\.0\.0$|::1?$)/;
+
 /** Reads the answer `addresses` of a check. `own`: the member as its own database lists it. */
 export function readStale(
   { addresses }: Asks,
@@ -53,13 +56,14 @@ export function readStale(
   const lines = addresses.out.split("\n");
   const local = new Set(lines.flatMap((line) => canonicalIp(line) ?? []));
   const isGone = (host: string): boolean =>
-    local.size > 0 && isIp(host) && !local.has(host) && !/^(127\.|0\.0\.0\.0$|::1?$)/.test(host);
+    local.size > 0 && isIp(host) && !local.has(host) && !LOOPBACK_OR_WILDCARD.test(host);
   const hostsOf = (keys: readonly string[]) =>
     keys.flatMap((key) => urlsOf(inEffect(settings, key))).flatMap((url) => hostIn(url) ?? []);
   // Behind NAT a host does not have the address by which others reach it, so the address of the config always counts.
   const address = canonicalIp(node.address) ?? node.address;
   const peers = own?.peerUrls.flatMap((url) => hostIn(url) ?? []) ?? [];
   const recorded = peers.every((host) => host !== address && isGone(host)) ? peers[0] : undefined;
+  // `nonlocal`: the kernel lets a process bind to an address that the host does not have.
   const listens = lines.includes("nonlocal") ? [] : hostsOf(LISTEN).filter(isGone);
   const found = recorded === undefined ? listens : [recorded, ...listens];
   return { all: [...new Set(found.length > 0 && isGone(address) ? [...found, address] : found)], recorded };
@@ -87,6 +91,9 @@ function addressToBind(settings: EtcdSettings, node: HostNode, options: EtcdOpti
   return settings[STALE]?.split(",").includes(address) ? undefined : address;
 }
 
+/** The host of a URL with the slashes before it: `//10.0.0.1` or `//[fd00::1]`. */
+const URL_HOST = /\/\/(\[.*\]|[^:/]*)/;
+
 /** The settings that name an address that the host no longer has. */
 function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOptions): readonly Correction[] {
   const stale = settings[STALE]?.split(",") ?? [];
@@ -97,9 +104,8 @@ function correctionsOf(settings: EtcdSettings, node: HostNode, options: EtcdOpti
     const to = LISTEN.includes(key) ? bind : address ?? node.address;
     const isStale = (url: string): boolean => stale.includes(hostIn(url) ?? "") && hostIn(url) !== to;
     if (setting === undefined || !urlsOf(setting).some(isStale)) return [];
-    const moved = urlsOf(setting).map((url) =>
-      isStale(url) ? url.replace(/\/\/(\[.*\]|[^:/]*)/, `//${to?.includes(":") ? `[${to}]` : to}`) : url
-    );
+    const newHost = to?.includes(":") ? `[${to}]` : to;
+    const moved = urlsOf(setting).map((url) => isStale(url) ? url.replace(URL_HOST, `//${newHost}`) : url);
     // Nothing can listen on a port beside a listener on all addresses.
     const wildcard = moved.find((url) => hostIn(url) === "0.0.0.0");
     const port = (url: string): string => url.slice(url.lastIndexOf(":"));

@@ -14,17 +14,17 @@ const SECTIONS: Readonly<Record<string, string>> = {
 
 /** The settings of a parsed file, by the names of their variables. Undefined if it is not a config file. */
 export function settingsIn(file: unknown): Readonly<Record<string, string>> | undefined {
+  // An empty YAML file is parsed as null.
   if (file === null) return {};
   if (!isMap(file)) return undefined;
-  return Object.fromEntries(
-    Object.entries(file).flatMap(([key, value]) =>
-      key in SECTIONS && isMap(value)
-        ? Object.entries(value).flatMap(([innerKey, innerValue]) =>
-          setting(`${SECTIONS[key]}${innerKey}`, innerValue)
-        )
-        : setting(key, value)
-    ),
-  );
+  const settings = Object.entries(file).flatMap(([key, value]) => {
+    const isSection = key in SECTIONS && isMap(value);
+    if (!isSection) return setting(key, value);
+    return Object.entries(value).flatMap(([innerKey, innerValue]) =>
+      setting(`${SECTIONS[key]}${innerKey}`, innerValue)
+    );
+  });
+  return Object.fromEntries(settings);
 }
 
 type Mapping = Readonly<Record<string, unknown>>;
@@ -34,10 +34,13 @@ const isMap = (value: unknown): value is Mapping =>
 const scalarText = (value: unknown): string | undefined =>
   ["string", "bigint", "number", "boolean"].includes(typeof value) ? String(value) : undefined;
 
+/** Such as `data-dir`. */
+const FLAG_NAME = /^[a-z][a-z0-9-]*$/;
+
 function setting(key: string, value: unknown): readonly (readonly [string, string])[] {
   const text = Array.isArray(value)
     ? value.flatMap((item) => scalarText(item) ?? []).join(",")
     : scalarText(value);
-  if (!text || !printable(text) || !/^[a-z][a-z0-9-]*$/.test(key)) return [];
+  if (!text || !printable(text) || !FLAG_NAME.test(key)) return [];
   return [[keyOf(key), text]];
 }

@@ -19,7 +19,8 @@ export function movedDataEvidence(settings: EtcdSettings, { envFile }: EtcdOptio
 /** Refuses to restart a member that would not find its data. One that is stopped is judged by its disk (S3). */
 export function wouldMove(options: EtcdOptions, change: Change, seen: Observation): Refusal | undefined {
   const start = startOf(change);
-  const name = start?.how === "restart" ? start.node.name : "";
+  if (start?.how !== "restart") return undefined;
+  const { name } = start.node;
   const evidence = movedDataEvidence(seen.nodes[name]?.settings ?? {}, options);
   return evidence === undefined ? undefined : {
     rule: "node",

@@ -28,38 +28,49 @@ export const ADVERTISE_CLIENT = "ETCD_ADVERTISE_CLIENT_URLS";
 export function ownSettings(options: EtcdOptions, node: HostNode): Readonly<Record<string, string>> {
   const listener = { ...node, address: isIp(node.address) ? node.address : "0.0.0.0" };
   const clients = tlsFor(options, "clients");
-  const peers = tlsFor(options, "peers");
-  const local = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
-  const listen = clientUrl(listener, options);
-  const listens = isAnyHost(listen) || listen === local ? [listen] : [listen, local];
+  const loopbackUrl = `${scheme(options)}://127.0.0.1:${options.clientPort}`;
+  const ownUrl = clientUrl(listener, options);
+  const clientListeners = isAnyHost(ownUrl) || ownUrl === loopbackUrl ? [ownUrl] : [ownUrl, loopbackUrl];
   // etcd serves both schemes on one port. Clients that read the member list keep http until it ends.
   const isPlainToo = clients !== undefined &&
     (clients.plainClients === true || options[TRANSITION]?.hasPlainClients(node.name) === true);
   return {
     [LISTEN_PEER]: peerUrl(listener, options),
-    [LISTEN_CLIENT]: listens.flatMap((url) => isPlainToo ? [url, withScheme(url, "http")] : url).join(","),
+    [LISTEN_CLIENT]: clientListeners.flatMap((url) => isPlainToo ? [url, withScheme(url, "http")] : url).join(
+      ",",
+    ),
     [ADVERTISE_CLIENT]: withScheme(clientUrl(node, options), isPlainToo ? "http" : scheme(options)),
-    ...(clients === undefined ? {} : {
-      ETCD_CERT_FILE: clients.cert,
-      ETCD_KEY_FILE: clients.key,
-      // With a trusted CA, etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (3.7.4,
-      // client/pkg/transport/listener.go). The peers' CA is always set, because they verify each other with it.
-      ...(clients.clientCertAuth ? { [TRUSTED_CA]: clients.ca } : {}),
-      ETCD_CLIENT_CERT_AUTH: String(clients.clientCertAuth),
-    }),
-    ...(peers === undefined ? {} : {
-      ETCD_PEER_CERT_FILE: peers.peerCert ?? peers.cert,
-      ETCD_PEER_KEY_FILE: peers.peerKey ?? peers.key,
-      ETCD_PEER_TRUSTED_CA_FILE: peers.peerCa ?? peers.ca,
-      ETCD_PEER_CLIENT_CERT_AUTH: String(peers.peerClientCertAuth ?? peers.clientCertAuth),
-    }),
-    ...(clients === undefined && isSelfSigned(options, "clients") ? { ETCD_AUTO_TLS: "true" } : {}),
-    ...(peers === undefined && isSelfSigned(options, "peers") ? { ETCD_PEER_AUTO_TLS: "true" } : {}),
+    ...tlsSettings(options),
     ...options.env,
     // The config accepts no empty text, so "none" stands for an empty variable, which etcd ignores.
     ...(options.env[TRUSTED_CA] === "none" ? { [TRUSTED_CA]: "" } : {}),
   };
 }
+
+function tlsSettings(options: EtcdOptions): Readonly<Record<string, string>> {
+  const clients = tlsFor(options, "clients");
+  const peers = tlsFor(options, "peers");
+  const settings: Record<string, string> = {};
+  if (clients !== undefined) {
+    settings.ETCD_CERT_FILE = clients.cert;
+    settings.ETCD_KEY_FILE = clients.key;
+    // With a trusted CA, etcd asks each client for a certificate, whatever ETCD_CLIENT_CERT_AUTH says (3.7.4,
+    // client/pkg/transport/listener.go). The peers' CA is always set, because they verify each other with it.
+    if (clients.clientCertAuth) settings[TRUSTED_CA] = clients.ca;
+    settings.ETCD_CLIENT_CERT_AUTH = String(clients.clientCertAuth);
+  }
+  if (peers !== undefined) {
+    settings.ETCD_PEER_CERT_FILE = peers.peerCert ?? peers.cert;
+    settings.ETCD_PEER_KEY_FILE = peers.peerKey ?? peers.key;
+    settings.ETCD_PEER_TRUSTED_CA_FILE = peers.peerCa ?? peers.ca;
+    settings.ETCD_PEER_CLIENT_CERT_AUTH = String(peers.peerClientCertAuth ?? peers.clientCertAuth);
+  }
+  if (clients === undefined && isSelfSigned(options, "clients")) settings.ETCD_AUTO_TLS = "true";
+  if (peers === undefined && isSelfSigned(options, "peers")) settings.ETCD_PEER_AUTO_TLS = "true";
+  return settings;
+}
+
+/** Whether the URL listens on all addresses, as `http://0.0.0.0:2379` and `http://[::]:2379` do. */
 const isAnyHost = (url: string): boolean => /\/\/(0\.0\.0\.0|\[::\]):/.test(url);
 
 /**

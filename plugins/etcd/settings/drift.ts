@@ -46,7 +46,7 @@ export function etcdDrift(
     return { settings: {} };
   }
   const wantedPeer = peerUrl(node, options);
-  const lost = isLost(present, member, wantedPeer);
+  const lost = hasLostSettings(present, member, wantedPeer);
   const firstStart = {
     ...protectionFromEmptyStart(present, options, node, lost),
     // `etcd_set_keys` disables a variable when it is given the value of its flag.
@@ -81,7 +81,7 @@ function differs(present: EtcdSettings, key: string, wanted: string, isManagedFi
   return value === undefined ? isManagedFile && !isDefault(wanted) : !sameSetting(key, value, wanted);
 }
 
-/** The settings that take the place of a missing start guard. */
+/** The start guard keeps the unit from starting without its data. Where it has no effect, these settings take its place. */
 function protectionFromEmptyStart(
   present: EtcdSettings,
   options: EtcdOptions,
@@ -90,14 +90,17 @@ function protectionFromEmptyStart(
 ): Readonly<Record<string, string>> {
   const isGuarded = present[UNGUARDED] === undefined && !lost;
   if (isGuarded) return {};
-  if (hasForeignList(present)) return unsealing(present);
-  const needsSeal = lost || (inFile(present) && startsEmpty(present));
-  return needsSeal ? sealing(present, options, node, lost) : {};
+  if (hasForeignList(present)) return resetStateToNew(present);
+  const needsProtection = lost || (inFile(present) && startsEmpty(present));
+  return needsProtection ? settingsAgainstEmptyStart(present, options, node, lost) : {};
 }
 
 /** Whether the host has lost its settings: etcd listens on no address, and the other members expect it at `wantedPeer`. */
-const isLost = (present: EtcdSettings, { peerUrls }: Pick<Member, "peerUrls">, wantedPeer: string): boolean =>
-  present[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
+const hasLostSettings = (
+  present: EtcdSettings,
+  { peerUrls }: Pick<Member, "peerUrls">,
+  wantedPeer: string,
+): boolean => present[UNHEARD] !== undefined && sameSet(peerUrls, [wantedPeer]) && !isLocal(wantedPeer);
 
 /** The environment file has settings that Quorate keeps. */
 export const inFile = (present: EtcdSettings): boolean => LISTEN_PEER in present || LISTEN_CLIENT in present;
@@ -120,7 +123,7 @@ const KNOWN_AT_FIRST_START =
  * With `existing` and a list of the others, etcd starts on an empty disk under its former id, with its vote (seen on 3.5). With `new`
  * it asks the others first, and exits. Earlier releases of Quorate wrote `existing` beside such a list.
  */
-const unsealing = (present: EtcdSettings): Readonly<Record<string, string>> =>
+const resetStateToNew = (present: EtcdSettings): Readonly<Record<string, string>> =>
   present[INITIAL_STATE] === "existing" && flagged(present, INITIAL_STATE) === undefined
     ? { [INITIAL_STATE]: "new" }
     : {};
@@ -132,7 +135,7 @@ const unsealing = (present: EtcdSettings): Readonly<Record<string, string>> =>
  * Nothing is written beside a flag that says `new`: with the member alone in its list, etcd would begin a cluster of its own. Nor is
  * `existing` written beside a flag that lists others.
  */
-function sealing(
+function settingsAgainstEmptyStart(
   present: EtcdSettings,
   options: EtcdOptions,
   node: HostNode,

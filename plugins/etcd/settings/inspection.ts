@@ -16,12 +16,15 @@ import type { EtcdOptions } from "../options.ts";
 import { isVersioned, otherName } from "../versions/settings.ts";
 import { flagOf, keyOf } from "./sources.ts";
 
-/** They matter only for a first start, which every repair writes again. The check has compared the directories (S3). */
-const OF_A_JOIN =
+/**
+ * Flags, which are also reported as variables; the settings of a first start, which every repair writes again; and the
+ * directories, which the node check has already compared (S3).
+ */
+const NOT_COMPARED =
   /^(--|ETCD_(INITIAL_(CLUSTER.*|ADVERTISE_PEER_URLS)|DISCOVERY.*|FORCE_NEW_CLUSTER|DATA_DIR|WAL_DIR)$)/;
 
 /** With a config file, etcd ignores all flags and variables. The file may be in a container. */
-const RUNNING = `etcd_given=$(quorate_filter_process "$pid" etcd_told) || exit
+const PRINT_RUNNING_SETTINGS = `etcd_given=$(quorate_filter_process "$pid" etcd_told) || exit
 etcd_file=$(printf '%s\\n' "$etcd_given" | sed -n 's/^ETCD_CONFIG_FILE=//p' | tail -n 1)
 case $etcd_file in
 ('') printf '%s\\n' "$etcd_given" ;;
@@ -30,22 +33,28 @@ case $etcd_file in
 esac`;
 
 export const etcdEffective: EffectiveSettingsReader = {
-  ask: () => askSettings("running", RUNNING),
+  ask: () => askSettings("running", PRINT_RUNNING_SETTINGS),
   read({ running }) {
-    const settings = settingsOf(running, OF_A_JOIN);
+    const settings = settingsOf(running, NOT_COMPARED);
     // An upgrade drops the prefix of some variables, and a switch that is off is etcd's default.
-    const plain = Object.entries(settings ?? {})
+    const normalized = Object.entries(settings ?? {})
       .filter(([key, value]) => !(/(CERT_AUTH|AUTO_TLS)$/.test(key) && value === "false"))
       .map(([key, value]) => [
         key.startsWith("ETCD_EXPERIMENTAL_") ? otherName(key) ?? key : key,
         key.endsWith("_URLS") ? value.split(",").sort().join(",") : value,
       ]);
-    return settings && Object.fromEntries(plain);
+    return settings && Object.fromEntries(normalized);
   },
 };
 
 /** etcd reads these variables itself, without a flag. */
 const WITHOUT_FLAG = ["ETCD_UNSUPPORTED_ARCH", "ETCD_VERIFY", "ETCD_CLIENT_DEBUG"];
+
+/** `invalid value "x" for flag -snapshot-count: parse error` */
+const BAD_VALUE = /^invalid (boolean )?value /;
+
+/** `flag -snapshot-count:` in that error. */
+const FLAG_IN_ERROR = /(flag )?-[a-z0-9-]+:/;
 
 /**
  * etcd maps each variable to a flag, and only logs one that has none. With `--version` it parses its flags and exits, so it reports an
@@ -66,6 +75,7 @@ export const etcdSettingsTest = (options: EtcdOptions, version: string | undefin
     ].join("\n");
   },
   read(asks, settings) {
+    // The flags that begin the indented lines of `etcd --help`.
     const help = `${asks.help?.out}${asks.help?.err}`.match(/(?<=^ +)--[a-z][a-z0-9-]*/gm);
     if (help === null) {
       return {
@@ -75,17 +85,20 @@ export const etcdSettingsTest = (options: EtcdOptions, version: string | undefin
       };
     }
     const errorOf = (key: string): string => asks[`flag.${key}`]?.err.split("\n", 1)[0] ?? "";
+    // The unit's command may use the variable as `$KEY` or `${KEY}`.
+    const isUsedByUnit = (key: string): boolean =>
+      new RegExp(`\\$\\{?${key}\\b`).test(outputOf(asks.command) ?? "");
     const isReadElsewhere = (key: string): boolean =>
-      WITHOUT_FLAG.includes(key) || new RegExp(`\\$\\{?${key}\\b`).test(outputOf(asks.command) ?? "") ||
+      WITHOUT_FLAG.includes(key) || isUsedByUnit(key) ||
       (version !== undefined && isVersioned(key));
     const keys = Object.keys(settings);
-    const bad = keys.find((key) => /^invalid (boolean )?value /.test(errorOf(key)));
+    const bad = keys.find((key) => BAD_VALUE.test(errorOf(key)));
     return {
       ignored: keys.filter((key) =>
         errorOf(key).startsWith("flag provided but not defined") && !isReadElsewhere(key)
       ),
       known: help.map(keyOf),
-      rejected: bad && errorOf(bad).replace(/(flag )?-[a-z0-9-]+:/, `${bad}:`),
+      rejected: bad && errorOf(bad).replace(FLAG_IN_ERROR, `${bad}:`),
     };
   },
 });

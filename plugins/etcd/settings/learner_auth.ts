@@ -11,6 +11,7 @@ import { startOf } from "../versions/rules.ts";
 import { inEffect, placeOf } from "./effective.ts";
 import { isOn } from "./sources.ts";
 import { detailsOf } from "../details.ts";
+import { ETCD_3_6 } from "../versions/minors.ts";
 
 /** Refuses a join that could not be finished, before a member is removed for it. */
 export function unreadableLearner(
@@ -23,12 +24,13 @@ export function unreadableLearner(
   const { name } = start.node;
   const version = parseVersion(seen.nodes[name]?.installed);
   const hasPasswords = Object.values(seen.nodes).some((facts) => detailsOf(facts).passwords !== undefined);
-  if (version === undefined || minorOf(version) < 306 || !hasPasswords) return undefined;
+  if (version === undefined || minorOf(version) < ETCD_3_6 || !hasPasswords) return undefined;
   const settings = { ...seen.nodes[name]?.settings, ...options.env };
   const gateway = inEffect(settings, "ETCD_ENABLE_GRPC_GATEWAY");
   const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== name);
   const hasNoToken = others.length > 0 &&
     others.every((member) => detailsOf(seen.nodes[member.node ?? ""]).noGateway !== undefined);
+  // One voter with a gateway is enough to issue tokens. It needs a restart for that, so a follower is preferred.
   const issuer = hasNoToken ? (others.find(({ leader }) => !leader) ?? others[0])?.node : undefined;
   const edits: string[] = [];
   if (gateway !== undefined && !isOn(gateway.value)) {

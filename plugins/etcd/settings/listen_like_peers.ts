@@ -26,6 +26,7 @@ export interface Joiner {
 
 export const urlsIn = (value: string | undefined): readonly string[] =>
   value?.split(",").map((url) => url.trim()).filter((url) => url !== "") ?? [];
+/** Whether one of these comma-separated URLs listens on all addresses. */
 export const isWide = (value: string | undefined): boolean =>
   urlsIn(value).some((url) => isAnyAddress(hostIn(url) ?? "-"));
 export const isLocalOnly = (urls: readonly string[]): boolean =>
@@ -42,9 +43,12 @@ export function arePeersNarrow(peers: readonly Peer[], key: string): boolean {
   return values.length > 0 && !values.some(isWide);
 }
 
+/** A listener on all addresses ranks as if it were this many single ones. */
+const WILDCARD_EXPOSURE = 100;
+
 /** The URLs of the peer that exposes the least, with the addresses and ports of the node. Undefined if no peer has the setting. */
 export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
-  const exposure = (value: string): number => urlsIn(value).length + (isWide(value) ? 100 : 0);
+  const exposure = (value: string): number => urlsIn(value).length + (isWide(value) ? WILDCARD_EXPOSURE : 0);
   const [model] = joiner.peers.flatMap((peer) => {
     const value = valueOf(peer, key);
     return value === undefined ? [] : [{ peer, value }];
@@ -52,6 +56,7 @@ export function urlsLikePeers(joiner: Joiner, key: string): string | undefined {
   if (model === undefined) return undefined;
   const { peer, value } = model;
   const { node, options } = joiner;
+  // Maps each of the peer's two ports to that of the joining node.
   const ports = new Map(
     [peerUrl, clientUrl].map((url) => [portIn(url(peer.node, options)), portIn(url(node, options))]),
   );

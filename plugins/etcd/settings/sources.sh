@@ -3,6 +3,7 @@
 # [FILE…]: reads words that end with NUL. Prints etcd's variables unchanged, and each flag twice: as `--data-dir=/x` and as
 # `ETCD_DATA_DIR=/x`. Every node check runs this, so it is one process: the words become lines of sed's pattern space, and D moves
 # to the next one. $etcd_first may have sed commands that run first.
+# A flag without a value gets `=true`, and `--flag value` becomes `--flag=value`. The loop `name` turns dashes into underscores.
 # Reads: etcd_first (from etcd_told_both).
 etcd_told() {
 	sed -nE -e "$etcd_first" -e 's/\x00/\n/g
@@ -120,6 +121,9 @@ etcd_unit_variables() {
 
 # FILE: prints the settings of etcd's config file (YAML or JSON) as the variables with the same meaning. Sections are flattened.
 # A value has to be on the line of its key. Passwords stay on the node.
+# sed first splits a line that has several pairs. For each (`pair`), it turns `key: value` into `key=value`, and strips quotes,
+# brackets and comments. It then converts the key (`name`), and continues with what the hold space has left of the line (`rest`).
+
 etcd_config_told() {
 	sed -nE 's/\r$//
 /^[[:space:]]*#/d

@@ -17,16 +17,16 @@
  */
 export type EtcdSettings = Readonly<Record<string, string>>;
 
-/** Every check asks for about a hundred names. The limit is for names that come from nodes. */
+/** A cache for `flagOf`, which each check calls for about a hundred names. It is limited, because nodes can send any name. */
 const flags = new Map<string, string>();
-const MOST_FLAGS = 1_000;
+const MAX_CACHED_FLAGS = 1_000;
 
 /** `--data-dir` of `ETCD_DATA_DIR`. */
 export function flagOf(key: string): string {
   const known = flags.get(key);
   if (known !== undefined) return known;
-  const flag = `--${key.slice(5).toLowerCase().replaceAll("_", "-")}`;
-  if (flags.size < MOST_FLAGS) flags.set(key, flag);
+  const flag = `--${key.slice("ETCD_".length).toLowerCase().replaceAll("_", "-")}`;
+  if (flags.size < MAX_CACHED_FLAGS) flags.set(key, flag);
   return flag;
 }
 /** `ETCD_DATA_DIR` of `data-dir`, `-data-dir` or `--data-dir`. */

@@ -34,8 +34,11 @@ import { clearForceNewCluster } from "./force_new_cluster.ts";
 import { toWrite } from "./own_files.ts";
 import { configFileOf, IN_UNIT, overriding, UNREAD } from "./sources.ts";
 
+const RESTART_TIMEOUT_MS = 90_000;
+
 /** Records a new peer URL, writes the settings that have drifted, and restarts the member. */
 export function reconfigure(host: HostNode, context: Context, change: Changes["repairConfig"]) {
+  // `FORMER` is no setting of etcd: in the drift it stands for the leftovers of an upgrade.
   const { [FORMER]: _, ...settings } = change.settings;
   const ctl = etcdctl(context.options, endpoints(context));
   return [
@@ -51,7 +54,7 @@ export function reconfigure(host: HostNode, context: Context, change: Changes["r
     {
       ...restartStep(host, layout(context)),
       title: `restart etcd on ${host.name}`,
-      timeoutMs: 90_000,
+      timeoutMs: RESTART_TIMEOUT_MS,
       ...rollBackFrom(host, context, change.member.version),
     },
   ];
@@ -76,12 +79,10 @@ function undoSettings(
   // etcd ignores an empty variable.
   const formerValue = (key: string): string =>
     present[key] ?? present[otherName(key) ?? ""] ?? present[IN_UNIT + key] ?? "";
-  const former = keys.map((key) => [key, formerValue(key)]);
+  const former = settingWords(Object.fromEntries(keys.map((key) => [key, formerValue(key)])));
   return {
     undo: {
-      command: sh`etcd_set_keys ${options.unit} ${options.envFile} ${
-        settingWords(Object.fromEntries(former))
-      }`,
+      command: sh`etcd_set_keys ${options.unit} ${options.envFile} ${former}`,
       if: not(running(node)),
       effect: configures(node, "unchanged"),
     },
@@ -132,12 +133,12 @@ export function etcdWrites(change: Change, node: HostNode, cluster: SettingsCont
   const desired = change.case === "repairCrashed"
     ? lostSettings(node, cluster)
     : toWrite(node, cluster, settingsToJoin(node, cluster, installed));
-  return Object.fromEntries(
-    Object.entries(desired).filter(([key, value]) =>
-      present[UNREAD] === undefined && overriding(present, key) === undefined &&
-      present[IN_UNIT + key] !== value
-    ),
-  );
+  const hasEffect = (key: string, value: string): boolean => {
+    const envFileDecides = present[UNREAD] === undefined && overriding(present, key) === undefined;
+    const isSetByUnit = present[IN_UNIT + key] === value;
+    return envFileDecides && !isSetByUnit;
+  };
+  return Object.fromEntries(Object.entries(desired).filter(([key, value]) => hasEffect(key, value)));
 }
 
 /** Corrects the settings with which a stopped member would not start, or would leave its cluster. */

@@ -135,19 +135,21 @@ export function besideSelfSigned(
     !allPlain(member.peerUrls) && isOn(valueOn(member, seen, "ETCD_PEER_AUTO_TLS")) &&
     !valueOn(member, seen, "ETCD_PEER_CERT_FILE")
   );
+  const autoTlsEdit = isSelfSigned(options, "clients")
+    ? "set options.autoTls: clients"
+    : "remove options.autoTls";
   return found?.node === undefined ? undefined : {
     rule: "node",
     evidence:
       `${found.node} signs its own peer certificate, and a member with a peer CA would reject that certificate`,
-    unblock: `first move the peers to http: set options.tls.only: clients, ${
-      isSelfSigned(options, "clients") ? "set options.autoTls: clients" : "remove options.autoTls"
-    }, and run \`quorate apply\`. Then remove options.tls.only`,
+    unblock:
+      `first move the peers to http: set options.tls.only: clients, ${autoTlsEdit}, and run \`quorate apply\`. Then remove options.tls.only`,
     reason: { kind: "unsupported", what: "certificate", node: found.node },
     remedies: [{ do: "set", key: "options.tls.only", value: "clients" }],
   };
 }
 
-/** Reminds of the last phase, unless the config has decided. */
+/** Reminds the operator to turn http off (phase 3), unless the config sets `plainClients` either way. */
 export function plainClientsNotice(
   options: EtcdOptions,
   settings: EtcdSettings | undefined,

@@ -26,7 +26,7 @@ import { detailsOf } from "../details.ts";
 import { startOf } from "../versions/rules.ts";
 
 /** Nodes whose etcd gets settings for a first start. */
-function configured(change: Change, seen: Observation): readonly HostNode[] {
+function nodesToConfigure(change: Change, seen: Observation): readonly HostNode[] {
   if (change.case === "bootstrap") return change.nodes;
   if (change.case === "restore") {
     // A host that was a member keeps its settings.
@@ -44,7 +44,7 @@ export function unwritableSettings(
   seen: Observation,
 ): Refusal | undefined {
   return allObjections(
-    configured(change, seen).map((node): Refusal | undefined => {
+    nodesToConfigure(change, seen).map((node): Refusal | undefined => {
       const settings = seen.nodes[node.name]?.settings;
       if (settings === undefined) return undefined;
       // With a signer, `apply` issues the certificates first.
@@ -161,13 +161,11 @@ function conflictingFlag(
   const [first] = clashes;
   if (first === undefined) return undefined;
   const [key, value] = first;
+  const passed = `${flagOf(key)}=${flagged(settings, key)}`;
   const flags = clashes.map(([name]) => flagOf(name)).join(", ");
   return {
     what: "flag",
-    evidence:
-      `${unit} on ${node.name} passes ${flagOf(key)}=${
-        flagged(settings, key)
-      } to etcd, but ${node.name} needs ` +
+    evidence: `${unit} on ${node.name} passes ${passed} to etcd, but ${node.name} needs ` +
       `${key}=${value ?? "…"} to start. ` +
       "Quorate cannot set that variable, because etcd exits when a setting is both a flag and a variable",
     unblock: `remove ${flags} from ${unit} on ${node.name}, and from the files that the unit reads`,

@@ -24,6 +24,7 @@ etcd_verify() (
 	rmdir -- "$dir/restored" && why=$(etcd_restore "$file" "$dir/restored" 2>&1) ||
 		{ quorate_fail "${etcd_tool##*/} cannot restore the backup: $(echo "$why" | tail -n 1)"; exit; }
 	quorate_service_user "$binary"
+	# Rebuild the flags. A certificate or key that etcd's user cannot read is copied beside the restored data, and used from there.
 	for flag; do
 		shift
 		case $flag in

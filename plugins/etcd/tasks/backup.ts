@@ -15,9 +15,8 @@ export const etcdBackup: BackupCommands<Bound> = {
   data: ({ options }) => `${options.etcd.dataDir}/member/snap/db`,
   take({ options, seen, member, node, dir, file }) {
     const current = inTransition(options.etcd, seen);
-    return sh`etcd_backup ${
-      clientText(current, ownEndpoint(member, node, current) ?? clientUrl(node, current))
-    } ${dir} ${file}`;
+    const url = ownEndpoint(member, node, current) ?? clientUrl(node, current);
+    return sh`etcd_backup ${clientText(current, url)} ${dir} ${file}`;
   },
   verify({ options, seen, node, dir, file }) {
     const current = inTransition(options.etcd, seen);
@@ -32,6 +31,9 @@ export const etcdBackup: BackupCommands<Bound> = {
     if (clientTls?.clientCertAuth) tlsFlags.push(`--trusted-ca-file=${clientTls.ca}`, "--client-cert-auth");
     return sh`etcd_verify ${clientText(current, url)} ${dir} ${file} ${[current.binary, url, ...tlsFlags]}`;
   },
-  readBack: (facts, revision) =>
-    sh`echo ${revision} >${`${facts.dir}/expected`} && ${etcdBackup.verify(facts)}`,
+  readBack(facts, revision) {
+    // `etcd_verify` reads from this file which revision the backup must have.
+    const expectedFile = `${facts.dir}/expected`;
+    return sh`echo ${revision} >${expectedFile} && ${etcdBackup.verify(facts)}`;
+  },
 };

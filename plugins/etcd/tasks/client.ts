@@ -7,7 +7,10 @@ import { renderCommand } from "quorate";
 import { etcdctl } from "../etcdctl.ts";
 import type { EtcdOptions } from "../options.ts";
 
-/** These functions set the timeout and the output format by flags, and etcdctl refuses a flag beside its variable. */
+/**
+ * The etcdctl command for one member, as text that `etcd_client` evaluates. Its callers set the timeout and the output format
+ * by flags, and etcdctl refuses a flag beside its variable. `etcd_by_flags` makes tools.sh drop those variables.
+ */
 export const clientText = (options: EtcdOptions, url: string): string =>
   renderCommand(etcdctl(options, [url]), () => "")
     .replace(/ etcdctl$/, " etcd_by_flags=yes etcdctl");

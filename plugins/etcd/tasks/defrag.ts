@@ -38,6 +38,14 @@ import { MIB, mib, type Space, spaceDetails } from "./space.ts";
 
 type Facts = TaskFacts<Bound>;
 
+/** A smaller cluster loses its quorum while one member is defragmented. */
+const MIN_VOTERS = 3;
+/** For this long after a compaction, an alarm that Quorate has not cleared counts as the same one. */
+const SAME_ALARM_MS = 1_800_000;
+/** A compaction that has freed too little is repeated after this time. */
+const COMPACT_AGAIN_MS = 30_000;
+const COPY_OVERHEAD = 1.1;
+const LOG_SEGMENT_BYTES = 64 * MIB;
 /** Longer than the timeout of etcdctl in defrag.sh. */
 const TIMEOUT_MS = 660_000;
 /** The alarm stays while a member is above this share of its quota: it would be raised again at once. */
@@ -59,7 +67,7 @@ export const defragTasks = (policy: DefragPolicy): readonly Task<Bound>[] => [
       const { space } = spaceDetails(facts.host);
       if (policy.requestedMs !== undefined) return defragObstacle(facts, space) ?? "an operator asked for it";
       // With fewer than 3 voters the service would stop, so only an operator decides when.
-      const isDue = space !== undefined && voters(facts.seen).length >= 3 &&
+      const isDue = space !== undefined && voters(facts.seen).length >= MIN_VOTERS &&
         inTimeWindow(policy.window, facts.nowMs) &&
         isWorthDefragmenting(space, policy);
       return isDue
@@ -75,6 +83,7 @@ const isWorthDefragmenting = (space: Space, policy: DefragPolicy): boolean =>
 
 const unused = ({ size, inUse }: Space): number => size - inUse;
 const unusedText = (space: Space): string => `${mib(unused(space))} of ${mib(space.size)} are unused`;
+/** A defragmentation would free at least the usual slack, and 2 % of the file or the quota, whichever is smaller. */
 const isReclaimable = (space: Space): boolean =>
   unused(space) >= Math.max(SLACK_BYTES, Math.min(space.quota, space.size) / 50);
 const isFull = ({ size, quota }: Space): boolean => size >= quota * FULL_SHARE;
@@ -111,7 +120,7 @@ function defragObstacle(
     };
   }
   // etcd writes a second file beside the first, and its log needs room for another segment meanwhile.
-  const needed = space.inUse * 1.1 + 64 * MIB;
+  const needed = space.inUse * COPY_OVERHEAD + LOG_SEGMENT_BYTES;
   return disk.freeBytes >= needed ? undefined : {
     rule: "node",
     evidence: `defragmenting ${name} needs ${mib(needed)} on its data disk, but only ${
@@ -148,7 +157,7 @@ function probeObstacle({ node: { name }, host }: Facts, { inUse }: Space): Refus
  */
 function compactionObstacle({ seen, node }: Facts): Refusal | undefined {
   const count = voters(seen).length;
-  if (count < 3) {
+  if (count < MIN_VOTERS) {
     return {
       rule: "S6",
       evidence:
@@ -178,7 +187,7 @@ function defragSteps(facts: Pick<Facts, "options" | "member" | "node" | "seen">)
   const client = clientOf(facts.options, facts.member, facts.node);
   const seconds = probeSeconds(facts.seen.nodes[facts.node.name]);
   const defrag = sh`etcd_defrag_durably ${facts.options.etcd.dataDir} ${client}`;
-  const command = seconds === undefined ? defrag : sh`${defrag} ${`${seconds}`}`;
+  const command = seconds === undefined ? defrag : sh`${defrag} ${String(seconds)}`;
   return [
     step(`defrag:${facts.node.name}`, run(command), {
       title: `defragment ${facts.node.name}, which does not serve meanwhile`,
@@ -214,9 +223,9 @@ const compact: Task<Bound> = {
     if (blocked !== undefined) return sizes.some(isFull) ? blocked : undefined;
     const lastMs = facts.completedMs("compact");
     const ageMs = Math.abs(facts.nowMs - lastMs);
-    const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > 1_800_000;
+    const isNewAlarm = lastMs <= facts.completedMs("disarm") || ageMs > SAME_ALARM_MS;
     // An operator may have deleted keys since the last compaction.
-    const isStuck = ageMs > 30_000 && sizes.some(isFull) && !sizes.some(isReclaimable);
+    const isStuck = ageMs > COMPACT_AGAIN_MS && sizes.some(isFull) && !sizes.some(isReclaimable);
     const isDue = (isNewAlarm && !facts.isPlanned("compact")) || isStuck;
     return isDue ? "the alarm NOSPACE is raised" : undefined;
   },

@@ -33,14 +33,11 @@ import { cancellation } from "./refusals.ts";
 /** Installs the version that the member runs again. */
 export function reinstallRunningVersion(host: HostNode, context: Context) {
   const { installed } = context.seen.nodes[host.name] ?? {};
+  const { unit, binary } = context.options;
   return given(detailsOf(context.seen.nodes[host.name]).former, (former) => [
     step(
       `take-back:${host.name}`,
-      run(
-        sh`etcd_give_up ${context.options.unit} ${context.options.binary} ${
-          reinstallArguments(context, former)
-        }`,
-      ),
+      run(sh`etcd_give_up ${unit} ${binary} ${reinstallArguments(context, former)}`),
       {
         title:
           `reinstall etcd ${former}, the running version, on ${host.name}, so that the next start does not use ${installed}`,
@@ -120,17 +117,17 @@ export function cancelForbids(
   });
   if (bound.version !== undefined && endangered === undefined) return undefined;
   const cancel = cancellation(bound.etcd, bound.nodes, seen);
+  const installed = nodes[endangered?.node ?? ""]?.installed;
+  const danger = endangered === undefined
+    ? ""
+    : `; ${
+      memberText(endangered)
+    } could not start if the downgrade were cancelled, because ${installed} is installed there`;
   const reinstall = endangered &&
     `install etcd ${endangered.version} again on ${endangered.node} without a restart, then `;
   return {
     rule: "S22",
-    evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${
-      endangered === undefined
-        ? ""
-        : `; ${memberText(endangered)} could not start if the downgrade were cancelled, because ${
-          nodes[endangered.node ?? ""]?.installed
-        } is installed there`
-    }`,
+    evidence: `the cluster is being downgraded to etcd ${to}, and no member can join meanwhile${danger}`,
     unblock: `finish the downgrade, or ${reinstall ?? ""}run \`${cancel.command}\` on ${cancel.node}`,
     reason: { kind: "unsupported", what: "downgradeUnderWay", version: to },
     ...(endangered === undefined

@@ -27,6 +27,7 @@ import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl, ownEndpoint } from "../etcdctl.ts";
 import type { Context } from "../context.ts";
 import { minorIn, minorText } from "./next_version.ts";
+import { ETCD_3_5 } from "../versions/minors.ts";
 
 /** Enables the downgrade to `minor`, and waits until all members have converted their data. */
 export function enableDowngrade(
@@ -82,7 +83,7 @@ function converted(
   const facts = seen.nodes[host.name];
   const member = memberOn(seen, host.name);
   const url = member && ownEndpoint(member, host, options);
-  const checkLacksFormat = detailsOf(facts).stored === undefined && minorIn(facts?.installed) === 305;
+  const checkLacksFormat = detailsOf(facts).stored === undefined && minorIn(facts?.installed) === ETCD_3_5;
   if (!checkLacksFormat || url === undefined) {
     return [setting(host, "downgrade", format), setting(host, "stored", format)];
   }

@@ -33,6 +33,9 @@ import { laterStages, wantedOf } from "./next_version.ts";
 import { newestAvailable } from "./path.ts";
 import { detailsOf } from "../details.ts";
 
+const UNPACK_TIMEOUT_MS = 180_000;
+const INSTALL_COMMAND_TIMEOUT_MS = 900_000;
+
 const programsOf = ({ service, options }: Context): Programmed => ({
   service,
   program: "etcd",
@@ -61,6 +64,7 @@ export function copyVersion(node: HostNode, version: string, context: Context, f
 export const installVersion = (host: HostNode, version: string, context: Context, from?: string) =>
   given(sourceOf(context.options, version), () => {
     const { unit, dataDir, binary, envFile } = context.options;
+    // The command that installs this version. An archive has none, and is unpacked.
     const how = howToInstall(programsOf(context), version);
     const former = from === undefined ? undefined : howToInstall(programsOf(context), from);
     return [
@@ -76,7 +80,7 @@ export const installVersion = (host: HostNode, version: string, context: Context
           on: node(host),
           effect: installs(host, version),
           idempotent: true,
-          timeoutMs: how === undefined ? 180_000 : 900_000,
+          timeoutMs: how === undefined ? UNPACK_TIMEOUT_MS : INSTALL_COMMAND_TIMEOUT_MS,
         },
       ),
     ];
@@ -117,15 +121,14 @@ export function verifyLaterArchives(next: string, wanted: string | undefined, { 
   const versions = laterStages({ minor: minorOf(from) }, to).map((stage) => newestAvailable(options, stage))
     .filter((v) => v !== undefined);
   const files = versions.flatMap((v) => programFiles(options, versionText(v)));
+  const versionNames = versions.map(versionText).join(" and ");
   const checksums = files.map(({ sha256, path }) => `${sha256}  ${path}`);
   return given(files.length > 0, () => [
     step(
       "archives",
       run(sh`printf '%s\\n' ${checksums} | sha256sum --check --quiet`),
       {
-        title: `verify the checksums of the archives for ${
-          versions.map(versionText).join(" and ")
-        } on this machine`,
+        title: `verify the checksums of the archives for ${versionNames} on this machine`,
         on: management,
         effect: nothing,
         idempotent: true,

@@ -32,6 +32,7 @@ export function leftover(
     return {};
   }
   if (installed !== version) return former === version ? { [FORMER]: REINSTALL_FORMER } : {};
+  // The check reports the age of the process only while the new version is not yet recorded as working.
   if (age !== undefined) return { [FORMER]: RECORD_SUCCESS };
   const isOver = seen.members.every((member) =>
     member.health === "healthy" && member.version !== undefined &&

@@ -60,8 +60,8 @@ export function upgradesOf(
   }));
   const running = members.filter((r): r is RunningMember => r.version !== undefined);
   // An unhealthy member is left out: S26 refuses the upgrade anyway.
-  const silent = members.find((r) => r.version === undefined && r.member.health === "healthy");
-  if (silent !== undefined) return versionUnknown(silent.member);
+  const withoutVersion = members.find((r) => r.version === undefined && r.member.health === "healthy");
+  if (withoutVersion !== undefined) return versionUnknown(withoutVersion.member);
   const stage = stageOf(running.map((r) => r.version), wanted);
   const firstDue = running.find(({ version }) => stage.due(version));
   if (firstDue !== undefined && (stage.down || minorOf(firstDue.version) > wanted.minor)) {
@@ -126,6 +126,8 @@ const canReinstallFormer = (
   installed: string | undefined,
   from: string,
   to: string,
-): boolean =>
-  installed === to || (sourceOf(options, to)?.by ?? "archive") === "archive" ||
-  sourceOf(options, from) !== undefined;
+): boolean => {
+  const source = sourceOf(options, to);
+  const usesPackageManager = installed !== to && source !== undefined && source.by !== "archive";
+  return !usesPackageManager || sourceOf(options, from) !== undefined;
+};

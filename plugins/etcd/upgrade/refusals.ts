@@ -27,6 +27,7 @@ import {
   type VersionRange,
   type WantedVersion,
 } from "./next_version.ts";
+import { ETCD_3_5 } from "../versions/minors.ts";
 
 export interface RunningMember {
   readonly member: Member;
@@ -42,26 +43,28 @@ export const noSuchVersion = (version: string): Refusal => ({
 });
 
 /** A downgrade needs a permission, because the config may just be old. */
-export const downgradeForbids = (
+export function downgradeForbids(
   { member, version }: RunningMember,
   { text, minor }: WantedVersion,
   isPermitted: boolean,
-): Refusal | undefined =>
-  isPermitted && minor >= 305 ? undefined : {
+): Refusal | undefined {
+  const isPossible = minor >= ETCD_3_5;
+  if (isPermitted && isPossible) return undefined;
+  const running = versionText(version);
+  const runningMinor = minorText(minorOf(version));
+  const alternative = isPossible
+    ? ", or allow the downgrade with `downgrade: true` under policy.upgrade"
+    : " or remove `version:`, because etcd cannot be downgraded to 3.4";
+  const keepVersion: Remedy = { do: "set", key: "version", value: runningMinor };
+  const permit: Remedy = { do: "set", key: "policy.upgrade.downgrade", value: true };
+  return {
     rule: "S22",
-    evidence: `${memberText(member)} runs etcd ${
-      versionText(version)
-    }, but the config asks for the older version ${text}`,
-    unblock: `set \`version:\` to "${minorText(minorOf(version))}"` +
-      (minor < 305
-        ? " or remove `version:`, because etcd cannot be downgraded to 3.4"
-        : ", or allow the downgrade with `downgrade: true` under policy.upgrade"),
+    evidence: `${memberText(member)} runs etcd ${running}, but the config asks for the older version ${text}`,
+    unblock: `set \`version:\` to "${runningMinor}"${alternative}`,
     reason: { kind: "unsupported", what: "downgrade", node: member.node, version: text },
-    remedies: [
-      { do: "set", key: "version", value: minorText(minorOf(version)) },
-      ...(minor < 305 ? [] : [{ do: "set", key: "policy.upgrade.downgrade", value: true } as const]),
-    ],
+    remedies: isPossible ? [keepVersion, permit] : [keepVersion],
   };
+}
 
 export const downgradeUnfinished = (
   to: string,

@@ -55,18 +55,14 @@ export const renamed = (
 /** Renames them on the node of a member that is about to restart with this version. */
 export function renameOn(host: HostNode, version: string, { seen, options }: Context) {
   const pairs = renames(options, seen.nodes[host.name]?.settings ?? {}, parseVersion(version));
+  const words = pairs.map(([former, name]) => text`${former}=${name}`);
+  const summary = pairs.map(([former, name]) => `${former} to ${name}`).join(", ");
   return given(pairs.length > 0, () => [
-    step(
-      `rename:${host.name}`,
-      run(sh`etcd_rename ${options.envFile} ${pairs.map(([former, name]) => text`${former}=${name}`)}`),
-      {
-        title: `rename ${
-          pairs.map(([former, name]) => `${former} to ${name}`).join(", ")
-        } in ${options.envFile}`,
-        on: node(host),
-        effect: configures(host, "unchanged"),
-        idempotent: true,
-      },
-    ),
+    step(`rename:${host.name}`, run(sh`etcd_rename ${options.envFile} ${words}`), {
+      title: `rename ${summary} in ${options.envFile}`,
+      on: node(host),
+      effect: configures(host, "unchanged"),
+      idempotent: true,
+    }),
   ]);
 }

@@ -24,6 +24,7 @@ import { endpoints, etcdctl } from "../etcdctl.ts";
 import type { Context } from "../context.ts";
 import { reinstallArguments } from "./install.ts";
 import { detailsOf } from "../details.ts";
+import { ETCD_3_5 } from "../versions/minors.ts";
 
 /**
  * The rollback for a start in a later run. A version that has worked is rolled back only while other members run
@@ -36,7 +37,9 @@ export function rollbackInLaterRun(node: HostNode, context: Context, putBack?: C
   const isUnderWay = versionsBeside(node, context.seen).some((v) =>
     runsFormerVersion(versionText(v), from, installed)
   );
-  return age !== undefined || isUnderWay ? rollback(node, context, from, installed, putBack) : {};
+  // The check reports the age of the process only until the new version is recorded as working.
+  const hasNeverWorked = age !== undefined;
+  return hasNeverWorked || isUnderWay ? rollback(node, context, from, installed, putBack) : {};
 }
 
 /** Whether a member with `version` has not yet made the change from `from` to `to`. */
@@ -79,11 +82,11 @@ export function rollback(
     others.some((v) => minorOf(v) === minorOf(former));
   const versionCheck = formerCanStart ? sh`` : clusterVersionIs(former, context);
   if (versionCheck === undefined) return {};
+  const failedProgram = programId(options, versionText(next));
+  const reinstall = reinstallArguments(context, versionText(former));
   return {
     undo: {
-      command: sh`${versionCheck}${putBack} ${options.unit} ${options.binary} ${
-        programId(options, versionText(next))
-      } ${reinstallArguments(context, versionText(former))}`,
+      command: sh`${versionCheck}${putBack} ${options.unit} ${options.binary} ${failedProgram} ${reinstall}`,
       if: not(healthy(node)),
       effect: effect("restarts", node),
     },
@@ -91,10 +94,12 @@ export function rollback(
 }
 
 /** Succeeds while the cluster version is still that of `former`. Undefined if the cluster cannot be asked. */
-const clusterVersionIs = (former: Version, context: Context) =>
-  context.seen.state !== "held" || minorOf(former) < 305
-    ? undefined
-    : sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${former[1] - 1}`} && `;
+function clusterVersionIs(former: Version, context: Context): Command | undefined {
+  if (context.seen.state !== "held" || minorOf(former) < ETCD_3_5) return undefined;
+  // etcd accepts only the minor version right before the cluster version as the target. Validating it changes nothing.
+  const minorBefore = `3.${former[1] - 1}`;
+  return sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${minorBefore} && `;
+}
 
 /** The versions that the other members run. If the quorum is lost: the versions that they would start with. */
 const versionsBeside = (node: HostNode, { state, members, nodes }: Observation): readonly Version[] =>

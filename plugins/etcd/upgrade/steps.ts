@@ -141,13 +141,15 @@ export const waitForClusterVersion = (
   context: Context,
 ) => {
   const next = parseVersion(to);
+  // An unknown running version counts as the minor version before the next one.
   const [, minor] = parseVersion(from) ?? [3, (next?.[1] ?? 0) - 1];
   // 3.4 cannot be asked, and 3.5 joins a cluster of any 3.4.
   const mustWait = next !== undefined && minor >= 5 && next[1] > minor;
+  const minorBefore = `3.${minor - 1}`;
   return given(mustWait, () => [
     step(
       `agreed:${host.name}`,
-      run(sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${`3.${minor - 1}`}`),
+      run(sh`${etcdctl(context.options, endpoints(context))} downgrade validate ${minorBefore}`),
       {
         title: `wait until the cluster version is 3.${minor}`,
         on: node(host),
@@ -165,6 +167,7 @@ export const waitForClusterVersion = (
  */
 export function startOrRollBack(node: HostNode, context: Context) {
   const facts = context.seen.nodes[node.name];
+  // The check reports `age` only while the new version is not yet recorded as working.
   const { age } = detailsOf(facts);
   return [
     Object.freeze({ ...startOwn(node, context.seen, layout(context)), ...rollbackInLaterRun(node, context) }),

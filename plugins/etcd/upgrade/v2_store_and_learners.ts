@@ -21,29 +21,32 @@ import { URLS } from "../late_values.ts";
 import type { Context } from "../context.ts";
 import { versionForJoin } from "./version_to_install.ts";
 import { minorIn } from "./next_version.ts";
+import { ETCD_3_4, ETCD_3_5, ETCD_3_6 } from "../versions/minors.ts";
 
 /** Checks the data of every member before the first one is upgraded: 3.6 cannot read all data, and reads some differently. */
 export const checkDataForUpgrade = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
-  given(isTo306(from, to), () => checkEachMember(context));
+  given(mayBeUpgradeTo36(from, to), () => checkEachMember(context));
 
 /** Keeps 3.6 from mistaking voters for learners; see {@linkcode rewriteVoters}. */
 export const rewriteVotersForUpgrade = ({ from, to }: Facts<"upgrade", unknown>, context: Context) =>
-  given(isTo306(from, to), () => rewriteVoters(context));
+  given(mayBeUpgradeTo36(from, to), () => rewriteVoters(context));
 
-const isTo306 = (from: string | undefined, to: string | undefined): boolean =>
-  (minorIn(from) ?? 305) === 305 && (minorIn(to) ?? 306) === 306;
+const mayBeUpgradeTo36 = (from: string | undefined, to: string | undefined): boolean =>
+  (minorIn(from) ?? ETCD_3_5) === ETCD_3_5 && (minorIn(to) ?? ETCD_3_6) === ETCD_3_6;
 
 /** A node that joins members of 3.5 with 3.6 gets their data, so it needs the same preparation as an upgrade. */
 export function checkDataForJoin(node: HostNode, context: Context) {
   const next = minorIn(versionForJoin(context.options, node, context.seen) ?? installedOn(node, context));
-  const hasOlderMember = context.seen.members.some((m) => m.node !== node.name && minorIn(m.version) === 305);
-  return given(next === 306 && hasOlderMember, () => checkAndRewrite(context));
+  const hasOlderMember = context.seen.members.some((m) =>
+    m.node !== node.name && minorIn(m.version) === ETCD_3_5
+  );
+  return given(next === ETCD_3_6 && hasOlderMember, () => checkAndRewrite(context));
 }
 
 /** The same before a member of 3.5 is restarted for its settings, and starts a 3.6 that somebody has installed. */
 export const checkDataForRestart = (node: HostNode, version: string | undefined, context: Context) =>
   given(
-    minorIn(version) === 305 && minorIn(installedOn(node, context)) === 306,
+    minorIn(version) === ETCD_3_5 && minorIn(installedOn(node, context)) === ETCD_3_6,
     () => checkAndRewrite(context),
   );
 
@@ -100,7 +103,7 @@ export const writeKeyBeforeUpgrade = (
   { node: host, from, to }: Facts<"upgrade", unknown>,
   context: Context,
 ) =>
-  given(minorIn(from) === 304 && minorIn(to) === 305, () => {
+  given(minorIn(from) === ETCD_3_4 && minorIn(to) === ETCD_3_5, () => {
     const ctl = etcdctl(context.options, endpoints(context));
     return [
       step(`write:${host.name}`, run(sh`${ctl} put quorate/upgrade ${to} && ${ctl} del quorate/upgrade`), {

@@ -63,7 +63,9 @@ export function versionForBootstrap(
   if (!lacksEtcd(node, seen)) return undefined;
   const [other] = versionsIn(Object.values(seen.nodes).map((f) => f.installed)).toSorted(compareVersions);
   if (other !== undefined) return closestAvailable(etcd, other);
-  const wanted = broughtVersions(etcd).filter((v) => `${versionText(v)}.`.startsWith(`${version ?? 3}.`));
+  // The final dot keeps `3.5.1` from matching 3.5.12.
+  const prefix = `${version ?? 3}.`;
+  const wanted = broughtVersions(etcd).filter((available) => `${versionText(available)}.`.startsWith(prefix));
   const newest = wanted.toSorted(compareVersions).at(-1);
   return newest && versionText(newest);
 }

@@ -40,22 +40,25 @@ export function mayNotCreate({ createCluster }: CephMonOptions, seen: Observatio
   }
   for (const { node, latch, details } of Object.values(seen.nodes)) {
     const { trace } = detailsOf({ details });
-    if (typeof latch !== "string" || trace === "") continue;
-    return trace === undefined
-      ? {
+    const hasLatch = typeof latch !== "string";
+    const hasNoCephFiles = trace === "";
+    if (hasLatch || hasNoCephFiles) continue;
+    if (trace === undefined) {
+      return {
         rule: "S1",
         evidence: `whether ${node} belongs to a storage cluster is unknown`,
         unblock: `inspect /etc/ceph and /var/lib/ceph on ${node}`,
         reason: { kind: "unreadable", node, what: "data" },
-      }
-      : {
-        rule: "S1",
-        evidence: `${node} belongs to a storage cluster: Quorate found ${trace}`,
-        unblock:
-          "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If that " +
-          `cluster was destroyed on purpose or was never created, move ${trace} on ${node} away`,
-        reason: { kind: "holdsData", node },
       };
+    }
+    return {
+      rule: "S1",
+      evidence: `${node} belongs to a storage cluster: Quorate found ${trace}`,
+      unblock:
+        "start the monitors of that cluster, and take them over: `quorate init --from HOST`. If that " +
+        `cluster was destroyed on purpose or was never created, move ${trace} on ${node} away`,
+      reason: { kind: "holdsData", node },
+    };
   }
   return undefined;
 }

@@ -51,7 +51,8 @@ export function monitorForbids(
     case "repairWiped":
       return cannotJoin(change.node, seen, options, nodes);
     case "repairCrashed": {
-      // systemd has tried it, too: a monitor with another address than the config says may be well where it is.
+      // A monitor may work at another address than the config has. So a changed address forbids the start only if
+      // the unit has already failed or restarted.
       const unit = seen.nodes[change.node.name]?.unit;
       const fails = unit?.active === "failed" || (unit?.restarts ?? 0) > 0;
       return noRoom(change.node, seen) ?? (fails ? hasMoved(change.node, seen, options) : undefined);
@@ -80,7 +81,7 @@ const cannotJoin = (node: HostNode, seen: Observation, options: CephMonOptions, 
     holdsStrangers(node, seen, options),
   ]);
 
-/** Another run or an operator has started it, and it may be a member in a moment. */
+/** Protects a monitor that is joining: another run or an operator has started it, and it may be a member in a moment. */
 const joinsNow = (facts: NodeFacts | undefined): Objection | undefined =>
   facts !== undefined && ["synchronizing", "electing"].includes(detailsOf(facts).state ?? "")
     ? {

@@ -8,7 +8,7 @@ import { type HostNode, type Member, node, nothing, run, sh, step } from "quorat
 import { type Context, duringElection, election, layout, monitors } from "./context.ts";
 import { monitorOn } from "./options.ts";
 
-/** S18: it helps only if a majority of the disks is lost, since clients and OSDs are ahead of any older store. */
+/** Archives a store before a change (S18). That helps only if a majority of the disks is lost, since clients and OSDs are ahead of any older store. */
 export const snapshot = (context: Context, leaving?: Member) =>
   q.snapshotSteps(context, leaving, "store.tgz", (file, host) => ({
     title: `archive a copy of the monitor store of ${host.name}`,

@@ -8,6 +8,7 @@ ceph_do() {
 	for ceph_own in /run/ceph/ceph-mon.*.asok; do
 		ceph_own=${ceph_own#/run/ceph/ceph-mon.} ceph_own=${ceph_own%.asok}
 		ceph_in_quorum "$ceph_own" || continue
+		# `mon remove NAME [ELECTION]` first checks that the whole quorum of that election answers. Ceph does not get ELECTION.
 		[ "$1 $2" != "mon remove" ] || { ceph_all_answer "removes the monitor $3" "${4-}" && set -- mon remove "$3"; } || return
 		ceph_ask "$ceph_own" "$ceph_of" 8 "$@"
 		return
@@ -15,7 +16,7 @@ ceph_do() {
 	quorate_fail "the monitor here is in no quorum"
 }
 
-# ID: this monitor is in a quorum; sets ceph_election, the number of the election that has formed it.
+# ID: succeeds if this monitor is in a quorum; sets ceph_election, the number of the election that has formed it.
 ceph_in_quorum() {
 	ceph_says=$(ceph_socket "$1" mon_status 2>/dev/null)
 	ceph_election=$(printf '%s\n' "$ceph_says" | sed -nE 's/.*"election_epoch": *([0-9]+).*/\1/p')
@@ -27,6 +28,7 @@ ceph_in_quorum() {
 # Ceph answers it before the commit.
 # Reads: ceph_election (from ceph_in_quorum); ceph_of, ceph_own (from ceph_do or ceph_is_spare).
 ceph_all_answer() {
+	# The exit code 13 means that the monitors reject the key, and is passed on.
 	ceph_before=${2:-$ceph_election}
 	ceph_ask "$ceph_own" "$ceph_of" 8 log "Quorate $1" >/dev/null
 	case $? in
@@ -78,6 +80,7 @@ ceph_hand() (
 	ceph_work && ceph_user && ceph_share map || exit
 	[ $# -lt 2 ] || {
 		ceph_names=$(ceph_do "$1" quorum_status -f json 2>"$ceph_work/said" | sed -n 's/.*"quorum_names": *\[\([^]]*\)\].*/\1/p')
+		# The list looks like "a","b". It is empty if the query has failed.
 		case ,$ceph_names, in
 		,,)
 			why=$(tail -n 1 "$ceph_work/said")
@@ -114,7 +117,7 @@ ceph_home() {
 	quorate_make_dir /var/lib/ceph/mon 750 ceph:ceph && quorate_make_dir /var/log/ceph 2770 ceph:ceph
 }
 
-# DIR: its store was made, and has never been in a quorum.
+# DIR: succeeds if its store was created, but has never been in a quorum.
 ceph_is_unused() (
 	ceph_copy "$1" && ceph_key mkfs monmap && ! ceph_key monitor joined && ceph_scan
 )
@@ -124,6 +127,7 @@ ceph_is_unused() (
 ceph_bare() {
 	ceph_has_store "$1"
 	case $? in
+	# 0: there is a store. 3: there is a damaged one, which must not be deleted.
 	0) ceph_is_unused "$1" || { quorate_fail "$1 holds a store"; return; } ;;
 	3) return 3 ;;
 	esac
@@ -172,6 +176,7 @@ ceph_make() (
 		--auth-cluster-required "$auth" --auth-service-required "$auth" 2>&1)
 	[ -e "$made/store.db/CURRENT" ] && { [ "$key" = - ] || [ -s "$made/keyring" ]; } ||
 		{ quorate_fail "ceph-mon --mkfs made no store: $(printf '%s\n' "$why" | tail -n 1)"; exit 1; }
+	# store.db is moved last, so an interruption leaves no store without its other files.
 	for file in "$made"/*; do [ -d "$file" ] || ceph_as_user mv -- "$file" "$dir/" || exit; done
 	ceph_as_user mv -- "$made/store.db" "$dir/" && rm -rf -- "$made" || exit
 	quorate_sync "$dir"/* "$dir"
@@ -202,6 +207,7 @@ ceph_clone() (
 		quorate_open "$1$part" || exit
 		for file in /proc/self/fd/8/*; do
 			[ ! -d "$file" ] && [ "${file##*/}" != LOCK ] || continue
+			# Descriptor 8 is the source directory. A table (*.sst) is linked if possible, and everything else is copied.
 			case $file in *.sst) [ ! -L "$file" ] && ln -P -- "$file" "$2$part/" 2>/dev/null ;; *) false ;; esac ||
 				ceph_copy_file "$1$part" "$file" "$2$part" || exit
 			[ ! -L "$2$part/${file##*/}" ] || { quorate_fail "$1$part/${file##*/} has just been replaced"; exit; }
@@ -214,10 +220,12 @@ ceph_give_store() {
 	chmod 750 /proc/self/fd/6/ /proc/self/fd/6/store.db && chown -R ceph:ceph /proc/self/fd/6/.
 }
 
-# DATA DIR COPIES: DIR has room for so many copies of a store. None may take the last 5 % of a disk, with which no monitor starts. Sets
+# DATA DIR COPIES: succeeds if DIR has room for that many copies of the store in DATA.
+# None may take the last 5 % of a disk, with which no monitor starts. Sets
 # ceph_need and ceph_free, in MB.
 ceph_has_room() {
 	ceph_need=$(du -sm -- "$1/store.db" 2>/dev/null)
+	# stat prints a formula. The disk's bytes divided by 20971520 (20 MiB) are 5 % of the disk in MiB.
 	ceph_need=$((${ceph_need%%[!0-9]*} * $3 + $(stat -f -c '%b * %S / 20971520' -- "$2"))) &&
 		ceph_free=$(($(stat -f -c '%a * %S / 1048576' -- "$2"))) && [ "$ceph_free" -ge "$ceph_need" ]
 }

@@ -16,21 +16,25 @@ export function copiedListener(
   options: KafkaKraftOptions,
 ): Objection | undefined {
   const { name } = node;
-  const own = endpointOf(node, options);
+  const ownEndpoint = endpointOf(node, options);
   const deadId = leaving?.health === "unhealthy" ? leaving.id : undefined;
   const others = seen.members.filter((member) => member.node !== name && member.id !== deadId);
   const copied = ["listeners", "advertised.listeners"].flatMap((key) => {
-    const entry = listenersIn(seen.nodes[name]?.settings?.[key]).find((one) => one.name === options.listener);
+    const entry = listenersIn(seen.nodes[name]?.settings?.[key]).find((listener) =>
+      listener.name === options.listener
+    );
     if (entry?.host === undefined) return [];
     const found = endpoint(entry.host, entry.port);
     const owner = others.find(({ peerUrls }) => peerUrls.includes(found));
-    return owner === undefined || found === own ? [] : [{ key, found, owner }];
+    return owner === undefined || found === ownEndpoint ? [] : [{ key, found, owner }];
   });
   const [first] = copied;
   return first && {
     rule: "S22",
     evidence: `${options.config} on ${name} has the endpoint of ${memberText(first.owner)}, ${first.found}`,
-    unblock: `on ${name}, set ${options.listener}://${own} in ${copied.map(({ key }) => key).join(" and ")}`,
+    unblock: `on ${name}, set ${options.listener}://${ownEndpoint} in ${
+      copied.map(({ key }) => key).join(" and ")
+    }`,
     reason: { kind: "unsupported", what: "listener", node: name },
     preconditions: [{ kind: "hostSetting", node: name }],
   };

@@ -58,6 +58,7 @@ export function writeUnit(node: HostNode, { seen, options }: Context) {
 /** The directory of a broker stays as it is. */
 export function stage(node: HostNode, context: Context) {
   const { service, options: { unit, dataDir } } = context;
+  // `[_b]*` matches what an interrupted `format` leaves: __cluster_metadata-0 and bootstrap.checkpoint.
   const clear = combinedOn(node, context.seen)
     ? sh``
     : sh`quorate_clear_remains ${dataDir} kafka_disk_id ${unit} java '[_b]*' && `;
@@ -117,6 +118,7 @@ export const format = (
 
 /** Moves the formatted directory into place. */
 export function activate(node: HostNode, { service, seen, options }: Context, cluster: Arg) {
+  // With `blank`, the data directory may already hold topics, as long as it has no metadata records.
   const mode = combinedOn(node, seen) ? sh` blank` : sh``;
   return sh`kafka_activate ${service} ${options.unit} ${options.dataDir} ${cluster}${mode}`;
 }
@@ -125,6 +127,8 @@ export function activate(node: HostNode, { service, seen, options }: Context, cl
 const ownTopicDirs = (action: "check" | "format", node: HostNode, context: Context, cluster: Arg) =>
   topicDirs(action, node, nodeIdOf(node, context), cluster, context);
 
+/** The `voters` of `format` for a directory that has no vote. */
+const AS_OBSERVER = "";
 export const FORMAT_MS = 180_000;
 const clusterId = q.derived("clusterId");
 const voterEndpoints = q.derived("healthyEndpoints");
@@ -132,7 +136,12 @@ const voterEndpoints = q.derived("healthyEndpoints");
 /** A joining controller is an observer with a new directory id, so it cannot cast the vote of a disk that was lost. */
 export function preflight(node: HostNode, context: Context) {
   const checkTopicDirs = ownTopicDirs("check", node, context, clusterId);
-  const formatObserver = format(context, clusterId, "", propertyLines(node, context, voterEndpoints));
+  const formatObserver = format(
+    context,
+    clusterId,
+    AS_OBSERVER,
+    propertyLines(node, context, voterEndpoints),
+  );
   return step(`try:${node.name}`, run(sh`${checkTopicDirs}${formatObserver}`), {
     title: `check that Kafka runs on ${node.name}: format a temporary directory for an observer`,
     on: q.node(node),

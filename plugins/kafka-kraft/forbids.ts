@@ -33,16 +33,16 @@ export function controllerForbids(
   if (change.case === "recover") {
     return forbidsRecovery(change, seen, options) ?? unsupported([change.node], seen);
   }
-  const toSetUp = unsupported(changedNodes(change), seen);
-  if (toSetUp !== undefined) return toSetUp;
-  const toChange = allObjections([
+  const setupObjection = unsupported(changedNodes(change), seen);
+  if (setupObjection !== undefined) return setupObjection;
+  const changeObjection = allObjections([
     staticForbids(change, seen, options),
     forbidsWithBrokers(change, seen, options),
     forbidsRemoval(change, seen, options.config),
     ...joinObjections(change, seen, options),
   ]);
   // The operator is asked to confirm a repair only when nothing else forbids it.
-  return toChange ?? unconfirmedRepair(change, seen, options);
+  return changeObjection ?? unconfirmedRepair(change, seen, options);
 }
 
 function changedNodes(change: Change): readonly HostNode[] {
@@ -60,16 +60,17 @@ function joinObjections(
   const leaving = change.case === "replace" ? change.member : undefined;
   // A static quorum cannot change its voters, so the node takes over the id of the member.
   const inheritedId = isStatic(seen) && "member" in change ? nodeIdIn(change.member.id) : undefined;
-  const toNodes = joining.map((node) => {
+  const nodeObjections = joining.map((node) => {
     const nodeId = inheritedId ?? nodeIdFor(node.name, options, seen);
-    const toBroker = forbidsBrokerAfterRecovery(node.name, seen) ?? forbidsJoin(node, nodeId, seen, options);
-    if (inheritedId !== undefined) return toBroker;
-    return toBroker ?? allObjections([
+    const brokerObjection = forbidsBrokerAfterRecovery(node.name, seen) ??
+      forbidsJoin(node, nodeId, seen, options);
+    if (inheritedId !== undefined) return brokerObjection;
+    return brokerObjection ?? allObjections([
       badNodeId(node, joining, leaving, seen, options),
       copiedListener(node, leaving, seen, options),
     ]);
   });
-  return [cannotJoin(joining, seen, options), ...toNodes];
+  return [cannotJoin(joining, seen, options), ...nodeObjections];
 }
 
 /** Two nodes have the same id in the config. `validate` finds that without any host. */
@@ -89,11 +90,14 @@ function unsupported(changed: readonly HostNode[], seen: Observation): Objection
   for (const facts of Object.values(seen.nodes)) {
     const { node, data, latch } = facts;
     const found = detailsOf(facts).unsupported;
-    const hasPart = changed.some(({ name }) => name === node) || memberOn(seen, node) !== undefined ||
-      (typeof data.identity === "object" && !isBroker(facts.settings)) || typeof latch === "object";
-    if (found === undefined || !hasPart) continue;
+    if (found === undefined) continue;
+    const isChanged = changed.some(({ name }) => name === node);
+    const isMember = memberOn(seen, node) !== undefined;
+    const hasControllerData = typeof data.identity === "object" && !isBroker(facts.settings);
+    const isInvolved = isChanged || isMember || hasControllerData || typeof latch === "object";
+    if (!isInvolved) continue;
     const { what, evidence, unblock, effect } = found;
-    // A process that exits during the check has no command line.
+    // This objection may end by itself: a process that exits during the check has no command line.
     const passes = what === "unreadable";
     return {
       rule: "S22",

@@ -42,7 +42,10 @@ const removeLearner = (member: Member, name: string, context: Context) =>
     verify: q.not(q.any(q.recorded(q.member(member.id)), q.healthy({ name }))),
   });
 
-/** Kafka accepts a removal that loses the quorum, so the node counts again at the last moment. A dead voter is in no quorum. */
+/**
+ * Kafka accepts a removal that loses the quorum. So this command prefix checks at the last moment that the other voters
+ * still follow the leader. The removal of a dead voter needs no check, because the quorum does not depend on it.
+ */
 const othersFollow = (member: Member) =>
   member.health === "healthy" ? sh`kafka_others_follow ${q.derived("leader")} ${member.id} && ` : sh``;
 
@@ -67,6 +70,7 @@ const removeVoter = (member: Member, context: Context) => [
 
 /** The standard latch, which here also updates the bootstrap servers and deletes the mark of a join. */
 function latchStep(node: q.HostNode, context: Context) {
+  // The usual `diskId` function rejects a directory that holds a broker's files.
   const nodeLayout = { ...layout(context), ...combinedOn(node, context.seen) && { diskId: "kafka_ids" } };
   const latch = q.latch(node, nodeLayout, [...q.formerClusters(context.seen.nodes)]);
   if (latch.action.do !== "run") return latch;

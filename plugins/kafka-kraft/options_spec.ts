@@ -6,7 +6,7 @@
 import { type OptionsSpec, packageOptions } from "quorate";
 
 /** Keys that decide a controller's identity, its quorum, or how Quorate reaches it. */
-const OWN = [
+const RESERVED_KEYS = [
   "process\\.roles",
   "(node|broker)\\.id",
   "controller\\.quorum\\.(voters|bootstrap\\.servers|auto\\.join\\.enable)",
@@ -20,7 +20,7 @@ const OWN = [
  * The commands of a plan contain the values of `settings`, so the config format refuses these keys. This pattern hides nothing
  * (src/model/secret.ts does), and it must not grow: a config that a release has accepted has to load.
  */
-const REFUSED = ".*(password|secret|jaas\\.config|\\.key)";
+const SECRET_KEYS = ".*(password|secret|jaas\\.config|\\.key)";
 
 export const kafkaKraftOptions = {
   ids: {
@@ -84,9 +84,11 @@ export const kafkaKraftOptions = {
   settings: {
     kind: "map",
     doc: "More properties to keep in that file. A change restarts the controllers, one at a time.",
-    keys: `^(?!(?:${[...OWN, REFUSED].join("|")})$)[A-Za-z][A-Za-z0-9_.-]*$`,
+    // Any property name, except the reserved and the secret ones.
+    keys: `^(?!(?:${[...RESERVED_KEYS, SECRET_KEYS].join("|")})$)[A-Za-z][A-Za-z0-9_.-]*$`,
     example:
       "num.io.threads; secrets and keys for ids, roles, voters, listeners or directories are not allowed",
+    // Printable ASCII without backslashes, and without a space at either end.
     values: "^(?! )[ -\\[\\]-~]*(?<! )$",
     valueExample: '"8": a number needs quotes. Use only ASCII, and no backslashes',
     default: {},

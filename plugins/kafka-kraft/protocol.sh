@@ -33,6 +33,7 @@ kafka_with_quorum() {
 #
 # The fields that are read here only decide whom to ask and how long to wait. No conclusion is drawn from them.
 # If kafka_leader_to is exported, that file gets the endpoint of the leader.
+# In the script, `read -t` on the idle connection is a pause that starts no process.
 kafka_quorum() {
 	kafka_with_quorum 7 '
 		reached() {
@@ -82,7 +83,7 @@ kafka_change() {
 	' "$@"
 }
 
-# LEADER CLUSTER MEMBER LISTENER HOST PORT
+# LEADER CLUSTER MEMBER LISTENER HOST PORT: makes an observer a voter. Kafka gets CLUSTER without the `.EPOCH` of a recovery.
 kafka_add_voter() {
 	kafka_change "$1" addRaftVoter "${2%.*}" "$3" "$4" "$5" "$6"
 }
@@ -107,7 +108,7 @@ kafka_others_follow() {
 	' "$@"
 }
 
-# LEADER CLUSTER MEMBER: Kafka does not check that the remaining voters have a quorum.
+# LEADER CLUSTER MEMBER: removes a voter. Kafka does not check that the remaining voters have a quorum.
 kafka_remove_voter() {
 	kafka_change "$1" removeRaftVoter "${2%.*}" "$3"
 }

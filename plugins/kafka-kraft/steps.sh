@@ -64,20 +64,26 @@ kafka_topic_dir() {
 # FILE WORD…: prints a properties file in which each KEY=VALUE is set, and each KEY alone is deleted. A line keeps its place and its
 # spacing, unless it is continued. FILE may be missing.
 kafka_properties() (
+	# had: the keys that were set in place. word: the argument for the key of the current line. dropped: the current line is left
+	# out. continues: the line ends in a backslash, so the next one belongs to the same value.
 	file=$1 had=' ' dropped='' continues='' cr=$(printf '\r')
 	shift
 	if [ -e "$file" ]; then quorate_open "$file" || exit; else exec 8</dev/null; fi
 	while IFS= read -r line || [ -n "$line" ]; do
+		# The key is the text after the indentation, up to a space, `=` or `:`.
 		key=${line#"${line%%[![:space:]]*}"} key=${key%%[[:space:]=:]*} word=''
 		[ -n "$continues" ] || {
 			for pair; do [ "${pair%%=*}" != "$key" ] || word=$pair; done
 			dropped=$word
 		}
+		# A comment does not continue, and neither does a line that ends in an escaped backslash.
 		case $continues$key/${line%"$cr"} in [#!]* | *[!\\]\\\\) continues='' ;; *\\) continues=yes ;; *) continues='' ;; esac
+		# A value on a single line is replaced in place. A continued one is dropped here, and appended below.
 		case $continues/$word in /*=*) kafka_set_line && had="$had$key " dropped='' ;; esac
 		[ -n "$dropped" ] || printf '%s\n' "$line"
 	done <&8 || exit
 	for pair; do
+		# Appends each pair that was not set in place. An empty line first ends a continuation at the end of the file.
 		case $had in *" ${pair%%=*} "*) continue ;; esac
 		case $pair in *=*) printf '%s\n' ${continues:+""} "$pair" && continues='' ;; esac
 	done
@@ -86,6 +92,7 @@ kafka_properties() (
 # Gives $line, which sets $key, the value of $word.
 # Reads: cr, key, word (from kafka_properties).
 kafka_set_line() {
+	# rest is what follows the key, and value is rest without its separator. The separator and the line ending are kept.
 	rest=${line#*"$key"} && rest=${rest%"$cr"}
 	value=${rest#"${rest%%[![:blank:]]*}"} && value=${value#[=:]} && value=${value#"${value%%[![:blank:]]*}"}
 	[ "${value%"${value##*[![:blank:]]}"}" != "${word#*=}" ] || return 0
@@ -94,6 +101,7 @@ kafka_set_line() {
 
 # FILE WORD…: writes the output of kafka_properties to FILE, if it differs.
 kafka_configure() {
+	# The dot keeps the shell from removing the final line breaks.
 	kafka_text=$(kafka_properties "$@" && echo .) && mkdir -p -- "${1%/*}/" || return
 	[ -e "$1" ] && [ "$(printf %s "${kafka_text%.}")" = "$(quorate_read "$1")" ] || printf %s "${kafka_text%.}" | quorate_write "$1" 644
 }
@@ -109,6 +117,7 @@ kafka_format() (
 	tool=$(kafka_find_tool "$home" kafka-storage) && kafka_needs_no_plain_format "$unit" || exit
 	rm -rf -- "$work" && mkdir -m 700 -- "$work" && cd -- "$work" &&
 		kafka_properties "$file" "$@" "log.dirs=$work/data" "metadata.log.dir=$work/data" >properties || exit
+	# From here on, the arguments are the flags of `format` for the voters.
 	case $voters in static) set -- ;; '') set -- --no-initial-controllers ;; *) set -- --initial-controllers "$voters" ;; esac
 	why=$(kafka_tool_user "$unit" "$home" &&
 		kafka_run_tool "$work" timeout 150 "$tool" format --config "$work/properties" "--cluster-id=${cluster%.*}" "$@" 2>&1)
@@ -116,6 +125,7 @@ kafka_format() (
 	rm -f -- "$work/properties"
 	if [ "$code" = 0 ]; then
 		quorate_reclaim "$work" && quorate_give "$work" || exit
+		# After a recovery, the cluster id is KAFKA_ID.EPOCH, and the new directory must record that epoch.
 		case $cluster in *.*) kafka_mark_recovery "$work/data" "${cluster#*.}" ;; esac
 		exit
 	fi
@@ -132,6 +142,8 @@ kafka_activate() (
 	# A unit with Restart= keeps trying to pass the start guard, and may run its own `format` each time.
 	[ -z "${5-}" ] || [ "$(sv_value "$2" ActiveState)" != activating ] || sv_stop "$2" 30 || exit
 	if [ -n "${5-}" ]; then ids=$(kafka_ids "$dir"); else ids=$(kafka_disk_id "$dir"); fi
+	# Matches EXIT_CODE/MODE/IDS. With `blank`, an empty log of this cluster is deleted. Any other data (0) stops the step, as
+	# does an unreadable directory. 1 means that there is no data.
 	case $?/${5-}/$ids in
 	"0/blank/$4 "*" blank") quorate_stopped "$2" java "$dir" && quorate_enter "$dir" && rm -rf ./__cluster_metadata-0 || exit ;;
 	0/*) quorate_fail "$dir holds data"; exit ;;
@@ -176,6 +188,7 @@ kafka_archive() (
 	mkdir -p -- "${file%/*}" && quorate_check_links "$1/__cluster_metadata-0" && quorate_enter "$1" || exit
 	umask 077
 	set --
+	# The newest snapshot sorts last, and remains as the only argument.
 	for snapshot in __cluster_metadata-0/*.checkpoint; do [ ! -e "$snapshot" ] || set -- "$snapshot"; done
 	why=$(tar -czf "$file" meta.properties "$@" __cluster_metadata-0/*.log 2>&1)
 	[ $? -le 1 ] || { rm -f -- "$file"; quorate_fail "$why"; }

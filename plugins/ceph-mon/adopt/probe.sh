@@ -8,10 +8,11 @@ ceph_started_with() {
 
 # Prints the usual unit of the monitor whose arguments are on standard input.
 ceph_unit_for() {
+	# Joins a flag with its value on the next line. `--id=a` and `--name=mon.a` both give ceph-mon@a.service.
 	sed -nE '/^(-i|--id|-n|--name)$/{N;s/\n/=/;};s/^((-i|--id)=|(-n|--name)=mon\.)(.+)/ceph-mon@\4.service/p' | tail -n 1
 }
 
-# cephadm's own files beside the data of a monitor.
+# Succeeds if cephadm's own files are beside the data of a monitor.
 ceph_by_cephadm() {
 	for file in /var/lib/ceph/*/mon.*/unit.run; do [ -e "$file" ] && return; done
 }
@@ -32,7 +33,7 @@ ceph_logs_in() {
 	ceph_ask "$1" "$(sed -nE 's/.*"addr": *"(.*:[0-9]+)",?$/\1/p' status.out | sort -u | tr '\n' ,)" 6 fsid
 }
 
-# ID NAME: the same for a monitor that is stopped.
+# ID NAME: prints the data directory of a stopped monitor, from its flags or from ceph.conf, if that is not the usual one.
 ceph_stopped_elsewhere() {
 	ceph_data=$(quorate_process_words "$1" | sed -nE '/^--mon[-_]data$/{n;p};s/^--mon[-_]data=//p')
 	[ -n "$ceph_data" ] || ceph_data=$(timeout 3 ceph-conf --name "mon.$2" --lookup mon_data) || return 0
@@ -50,21 +51,25 @@ ceph_drop_duplicate() {
 	done
 }
 
+# Collects the answers about the running monitors, and then about the stopped ones.
 ceph_adopt() {
 	ask ceph 0 command -v ceph
 	ask cephadm 0 ceph_by_cephadm
 	ask processes 0 quorate_processes ceph-mon
 	while read -r id where unit; do
 		ask "started.$id" 0 ceph_started_with "$id"
+		# A process on the host that runs outside any unit.
 		if [ "$where $unit" = 'host -' ]; then
 			unit=$(ceph_unit_for <"started.$id.out")
 			tell "unit-for.$id" "$unit"
 		fi
+		# Only an instance of ceph-mon@ on the host is queried. Within this block, $unit becomes the monitor's name.
 		[ "$where" != host ] || [ "$unit" = "${unit#ceph-mon@}" ] || {
 			unit=${unit#ceph-mon@}
 			unit=${unit%.service}
 			ask status 0 ceph_socket "$unit" mon_status version
 			ask strangers 0 ceph_strangers "/var/lib/ceph/mon/ceph-$unit"
+			# The usual admin socket has not answered, so the one that the process has open is tried.
 			[ -s status.out ] || {
 				ask socket 0 ceph_open_socket "$id"
 				read -r ceph_path <socket.out && [ ! "$ceph_path" -ef "/run/ceph/ceph-mon.$unit.asok" ] || continue
@@ -78,6 +83,7 @@ ceph_adopt() {
 		}
 	done <processes.out
 	set --
+	# Each data directory suggests a unit that may be stopped. The arguments collect these units.
 	for folder in /var/lib/ceph/mon/ceph-*; do
 		case $folder in *.quorate-*) ;; *) [ ! -d "$folder" ] || set -- "$@" "ceph-mon@${folder#*/mon/ceph-}.service" ;; esac
 	done

@@ -8,10 +8,14 @@ import { placeOf } from "../options.ts";
 import { isLoginRefused, keyCommand } from "../settings/cephx.ts";
 import { answersIn, readStatus } from "./mon_status.ts";
 
+/** The exit codes of a shell for a program that it cannot run. */
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
+
 /** `id`: the name of the node's monitor. */
 export function accessOf(asks: Asks, id: string): Pick<ServiceView, "leaderless" | "toQuery"> {
   const status = readStatus(answersIn(asks)[0] ?? answersIn(asks, "other-status")[0]);
-  const toQuery = toQueryOf(asks, id);
+  const toQuery = accessAdvice(asks, id);
   return { leaderless: leaderlessIn(status?.state ?? ""), ...toQuery !== undefined && { toQuery } };
 }
 
@@ -20,11 +24,13 @@ function leaderlessIn(state: string): Tri {
   return ["leader", "peon"].includes(state) ? "no" : "unknown";
 }
 
-/** Undefined if the monitor answers, is starting, or may hang. */
-function toQueryOf(asks: Asks, id: string): string | undefined {
+/** What an operator must do so that queries work. Undefined if the monitor answers, is starting, or may hang. */
+function accessAdvice(asks: Asks, id: string): string | undefined {
   const { status, record } = asks;
   const { dataDir } = placeOf(id);
-  if (status?.code === 126 || status?.code === 127) return "install perl (Debian: perl-base)";
+  if (status?.code === NOT_EXECUTABLE || status?.code === NOT_FOUND) {
+    return "install perl (Debian: perl-base)";
+  }
   const socket = outputOf(asks["other-socket"])?.trim();
   if (socket) {
     const fix = asks["other-status"]?.code === 0
@@ -32,7 +38,9 @@ function toQueryOf(asks: Asks, id: string): string | undefined {
       : `the admin socket ${socket} was deleted: restart`;
     return `${fix} the monitor, ${oneAtATime()}`;
   }
-  if (record?.code === 126 || record?.code === 127) return "install the `ceph` command (Debian: ceph-common)";
+  if (record?.code === NOT_EXECUTABLE || record?.code === NOT_FOUND) {
+    return "install the `ceph` command (Debian: ceph-common)";
+  }
   const cannotReadKey = record?.code !== 0 && record?.err.includes(`${dataDir}/keyring`);
   if (!isLoginRefused(record) && !cannotReadKey) return undefined;
   return `store the monitors' current key on the host of mon.${id} with ${keyCommand(dataDir)}`;

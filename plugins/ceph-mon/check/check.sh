@@ -74,15 +74,20 @@ ceph_record() {
 	printf '%s\n' "$ceph_said" | ceph_filter_and_add_version "${3-}" '^\{.*|\{"section":"[^"]*","name":"public_network",[^{}]*\}'
 }
 
-# ID MONITORS STATES: the plugin's part of the node check. One read through the cluster covers the whole quorum, so only a
-# monitor in one of the STATES makes it. That is the leader, unless its node cannot be reached.
+# ID MONITORS STATES: the plugin's part of the node check for the monitor ID, whose configured addresses are MONITORS.
+# A monitor in the quorum has the state `leader` or `peon`, which is Ceph's word for a follower. One query through the cluster
+# shows that the whole quorum works, so only a monitor in one of the STATES sends it. STATES is usually `leader`. It is
+# `leader|peon` if the leader's node has given no result.
 # Reads: asked (from ask); dir, pid, service, unit (from the caller).
 ceph_look() {
-	# A disk that is slow must not keep the rest of the check from ending.
+	# Ceph's store tool gets only 4 s, so that a slow disk does not hold up the check.
+	# reading and proving are the process ids of background jobs, which are awaited at the end.
 	ceph_patience=4 reading='' proving=''
 	[ -z "$pid" ] || ask status 0 ceph_socket "$1" mon_status version =public_network =public_bind_addr =auth_supported \
 		=auth_cluster_required =auth_service_required
+	# $asked is the exit code of the last question. So the first branch is for a monitor that runs and has answered.
 	if [ -n "$pid" ] && [ "$asked" = 0 ]; then
+		# Empty if the monitor is outside the quorum.
 		ceph_state=$(sed -nE 's/^ *"state": *"(leader|peon)".*/\1/p' status.out)
 		if [ -n "$ceph_state" ]; then
 			ask proof 0 ceph_prove "$1" "$dir" &
@@ -91,7 +96,7 @@ ceph_look() {
 		if [ "$ceph_state" = leader ] || { [ -n "$ceph_state" ] && [ "$3" != leader ]; }; then
 			ask record 0 ceph_record "$1" "$(ceph_own_addresses "$1" "$2")" "$dir" &
 			reading=$!
-			# The leader's read has failed.
+			# Followers are asked to query only after the leader's query has failed, so the logged errors are of interest then.
 			[ "$3" = leader ] || look_errors
 		elif [ -z "$ceph_state" ]; then
 			ask addresses 0 ceph_addresses
@@ -99,6 +104,7 @@ ceph_look() {
 			look_errors
 		fi
 		! ceph_is_nearly_full || ask settings 0 ceph_settings "$1" "$unit"
+		# If the binary was replaced after the start, the installed version may differ from the running one.
 		case $(readlink "/proc/$pid/exe") in *' (deleted)') ask program 3 ceph-mon --version ;; esac
 	else
 		ceph_look_stopped "$1" &
@@ -112,6 +118,7 @@ ceph_look() {
 	done
 	! grep -qsx leveldb "$dir/kv_backend" || ask leveldb 0 ceph_engine "$dir"
 	! quorate_has_osds || tell osds yes
+	# Exit code 0: the store on the disk is not the one that the latch records.
 	ask other 0 ceph_is_other "$service" "$dir"
 	other=$asked
 	ask disk 0 ceph_look_disk "$dir" "$other"
@@ -121,6 +128,8 @@ ceph_look() {
 
 # ID CONFIGURED: prints the addresses that the monitor has in its own map. It accepts clients at no others.
 ceph_own_addresses() {
+	# In the list "mons" of the status, sed finds this monitor's entry. It collects each pair of "type" and "addr" as
+	# v2:HOST:PORT, and joins them with commas.
 	ceph_own=$(sed -nE '/"mons": \[/,$!d;/"name": "'"$1"'"/,/^ *\]/!d;/"type"/{N;s/.*"(v[12])".*"addr": "([^"]+)".*/\1:\2/;H;}
 		/^ *\]/{g;s/^\n//;s/\n/,/g;p;q;}' status.out)
 	printf '%s\n' "${ceph_own:-$2}"
@@ -135,6 +144,7 @@ ceph_check_other_socket() {
 
 # PID: prints the path of that socket, also if the file was deleted.
 ceph_open_socket() {
+	# Finds the sockets of the process in the kernel's table, and prints the first path that listens (flags 00010000).
 	quorate_sockets "$1" | grep -wFf - "/proc/$1/net/unix" | sed -n 's|^[^/]* 00010000 [^/]*/|/|;T;p;q'
 }
 
@@ -143,12 +153,12 @@ ceph_engine() {
 	[ ! -e "$1/store.db/IDENTITY" ] || echo rocksdb
 }
 
-# At most a tenth of the disk is free.
+# Succeeds if at most a tenth of the disk is free.
 ceph_is_nearly_full() {
 	{ read -r _ _ ceph_total ceph_free _ || [ -n "${ceph_free-}" ]; } <disk-free.out && [ $((10 * ceph_free)) -le "$ceph_total" ]
 }
 
-# ID: what decides whether a monitor that does not answer could start and join.
+# ID: collects the facts that decide whether a monitor that does not answer could start and join.
 # Reads: dir, pid, service, unit (from the caller).
 ceph_look_stopped() {
 	ask settings 0 ceph_settings "$1" "$unit" &
@@ -158,7 +168,8 @@ ceph_look_stopped() {
 	if [ ! -e "$dir/store.db/CURRENT" ]; then
 		ask strangers 0 ceph_strangers "$dir"
 	elif [ -z "$pid" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then
-		# A monitor that was stopped in good order gets its start: it may never need the block that is corrupt.
+		# The store is scanned for damage only after a failure or a fence. A monitor that was stopped cleanly is simply
+		# started, because it may never read a corrupt block.
 		ask whole 0 ceph_is_whole "$dir"
 	fi
 	wait
@@ -179,7 +190,7 @@ ceph_store() {
 	printf '%s\n' "$ceph_store"
 }
 
-# SERVICE DIR: 0 where the latch of this service names another store than the one in DIR.
+# SERVICE DIR: succeeds if the latch of this service names another store than the one in DIR.
 # Reads: ceph_store (from ceph_store).
 ceph_is_other() {
 	ceph_store "$2" >/dev/null 2>&1 || return 1
@@ -230,6 +241,7 @@ ceph_disk_id() (
 		[ -z "${ceph_map_to-}" ] || tell "$ceph_map_to" "$map"
 	}
 	cluster=$(printf '%s\n' "$map" | ceph_cluster)
+	# A cluster id has the 32 digits of the fsid, a T, and the 14 digits of the creation time.
 	[ "${#cluster}" = 47 ] || { quorate_fail "$1/store.db does not say of which cluster it is"; exit 2; }
 	printf '%s %s%s\n' "$cluster" "$ceph_id" "$blank"
 )
@@ -256,12 +268,13 @@ ceph_stored_map() (
 	ceph_copy "$1" && ceph_map_in_copy && [ -n "$ceph_served" ] && TZ=UTC monmaptool --print "$ceph_work/value"
 )
 
-# ID: the map on standard input, as monmaptool prints it, has this monitor: `0: [v2:10.0.0.11:3300/0] mon.n1; crush_location {…}`.
+# ID: succeeds if the map on standard input has this monitor. monmaptool prints it as
+# `0: [v2:10.0.0.11:3300/0] mon.n1; crush_location {…}`.
 ceph_lists() {
 	ceph_names | grep -qxF -e "$1"
 }
 
-# The monitors of the map on standard input, a line each.
+# Prints the names of the monitors in the map on standard input, a line each.
 ceph_names() {
 	sed -nE 's/^[0-9]+: [^ ]+ mon\.([^; ]+).*/\1/p'
 }

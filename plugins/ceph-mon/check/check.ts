@@ -8,16 +8,25 @@ import { addressesOf, type CephMonOptions, hostOf, monitorOn } from "../options.
 import { askMonHost } from "../settings/mon_host.ts";
 import { askNames } from "../settings/new_name.ts";
 
-/** Only the leader reads through the cluster. With `reads`, a peon does too. */
-export const monitorCheck = (options: CephMonOptions, node: HostNode, reads = false): string =>
-  '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n' + askMonHost +
-  askNames(monitorOn(node, options)) +
-  `ceph_look ${quote(monitorOn(node, options))} ${quote(asSeparateAddresses(addressesOf(node, options)))} ${
-    reads ? "'leader|peon'" : "leader"
-  }\n` +
-  (options.createCluster
-    ? '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n'
-    : "");
+const ASK_STORE_SIZE = '[ -z "$pid" ] || ask size 0 du -sk --apparent-size -- "$dir/store.db/"\n';
+/** On a node without a latch, searches for files of any storage cluster. They forbid the creation of a new one. */
+const ASK_CLUSTER_TRACE = '[ -e "/var/lib/quorate/$service/latch" ] || ask trace 0 ceph_trace "$dir"\n';
+/** The port of an address such as `v2:10.0.0.11:3300/0`. */
+const PORT = /:(\d+)(?:\/\d+)?$/;
+
+/**
+ * The shell text that checks the monitor on this node. Usually only the leader sends a query through the cluster.
+ * With `followerReads`, a follower (Ceph calls it a peon) does too.
+ */
+export function monitorCheck(options: CephMonOptions, node: HostNode, followerReads = false): string {
+  const id = monitorOn(node, options);
+  const addresses = asSeparateAddresses(addressesOf(node, options));
+  const readingStates = followerReads ? "'leader|peon'" : "leader";
+  const askMonitor = `ceph_look ${quote(id)} ${quote(addresses)} ${readingStates}\n`;
+  const lines = [ASK_STORE_SIZE, askMonHost, askNames(id), askMonitor];
+  if (options.createCluster) lines.push(ASK_CLUSTER_TRACE);
+  return lines.join("");
+}
 
 /** The functions that the check of a monitor in the quorum does not call. */
 export const rareFunctions: readonly string[] = [
@@ -38,7 +47,7 @@ export const rareFunctions: readonly string[] = [
  */
 const asSeparateAddresses = (addresses: string): string => addresses.slice(1, -1);
 
-/** Shell text for the node of a monitor in the quorum. */
+/** The shell text with which the node `from` reads who is in its quorum, and connects to each of these members. */
 export function askPeers(
   options: CephMonOptions,
   members: readonly RecordedMember[],
@@ -47,12 +56,10 @@ export function askPeers(
   const connects = members.flatMap((member) => {
     const [address = ""] = member.clientUrls;
     const host = hostOf(address);
-    const port = /:(\d+)(?:\/\d+)?$/.exec(address)?.[1];
+    const port = PORT.exec(address)?.[1];
     if (host === undefined || port === undefined) return [];
     return [`ask ${quote(`peer.${member.id}`)} 0 quorate_is_open ${quote(host)} ${port} &`];
   });
-  return [`ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status &`, ...connects, "wait\n"]
-    .join(
-      "\n",
-    );
+  const askStatus = `ask status 0 ceph_socket ${quote(monitorOn(from, options))} mon_status &`;
+  return [askStatus, ...connects, "wait\n"].join("\n");
 }

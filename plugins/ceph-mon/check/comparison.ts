@@ -10,23 +10,29 @@
  */
 import { type Comparison, type Fingerprint, outputOf } from "quorate";
 
+/** The output of `ceph_digest`: the Paxos version, the number of keys, and their hash. */
+const DIGEST_LINE = /^(\d+) (\d+) ([0-9a-f]{16})\n$/;
+
 /**
  * Each node takes two samples, so that the nodes usually have one version in common. They do not start at the same
  * time, and a busy cluster commits about once a second.
  */
-const SAMPLES = [1, 2];
+const SAMPLE_SECONDS = [1, 2];
 
 export const storeComparison: Comparison = {
-  ask: () =>
-    `${SAMPLES.map((second) => `ask digest.${second} 0 ceph_digest "$dir" ${second} &\n`).join("")}wait\n`,
+  ask() {
+    const jobs = SAMPLE_SECONDS.map((second) => `ask digest.${second} 0 ceph_digest "$dir" ${second} &\n`);
+    return `${jobs.join("")}wait\n`;
+  },
   read: (asks) => {
-    const found = SAMPLES.flatMap((second): readonly Fingerprint[] => {
+    const found = SAMPLE_SECONDS.flatMap((second): readonly Fingerprint[] => {
       const asked = asks[`digest.${second}`];
-      const [, version, keys, hash] = /^(\d+) (\d+) ([0-9a-f]{16})\n$/.exec(outputOf(asked) ?? "") ?? [];
+      const [, version, keys, hash] = DIGEST_LINE.exec(outputOf(asked) ?? "") ?? [];
       return version === undefined
         ? []
         : [{ at: `version ${version}`, is: `${keys} keys with hash ${hash}` }];
     });
+    // An idle cluster has the same version in both samples. Each version is reported once.
     return [...new Map(found.map((fingerprint) => [fingerprint.at, fingerprint])).values()];
   },
 };

@@ -32,9 +32,12 @@ export const provesDamageShell: string = `ceph_proves_damage() {
 }
 `;
 
-/** `ceph_disk_id` and `ceph_is_whole` return 3 for damage. */
+/** The exit code of `ceph_disk_id` and `ceph_is_whole` for a damaged store. */
+const STORE_DAMAGED = 3;
+
+/** The last error line of the command that has found damage, if any. */
 export const damageIn = ({ disk, whole }: Asks): string | undefined =>
-  [disk, whole].find((asked) => asked?.code === 3)?.err.trim().split("\n").at(-1);
+  [disk, whole].find((asked) => asked?.code === STORE_DAMAGED)?.err.trim().split("\n").at(-1);
 
 /** If Ceph 16 cannot read the file kv_backend, it assumes LevelDB and writes that into the file. The store is intact. */
 export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Notice[] {
@@ -48,6 +51,7 @@ export function wrongBackendNotices({ leveldb }: Asks, id: string): readonly Not
 const ERROR = /^\s*(?:-?\d+> )?\d{4}-\S+ [0-9a-f]+ -1 (.*)/;
 /** `./src/kv/RocksDBStore.cc: 1934: ceph_abort_msg("TEXT")`, or `FAILED ceph_assert(…)`. */
 const ABORT = /^\S+: \d+: (?:ceph_abort_msg\("(.*)"\)|(FAILED .*))/;
+/** Lines that Ceph logs as errors, but that name no cause. */
 const NOISE = /In function '|\*\*\* (Caught signal|Got Signal)|^received +signal|^WARNING/;
 /** These lines follow one that names the cause. */
 const EFFECT =

@@ -4,8 +4,10 @@
 # Reads: ceph_scanned (from ceph_scan); dir (from the caller).
 ceph_test_data() {
 	ceph_has_store "$dir" || { [ $? = 3 ] && return 3; return 2; }
+	# The time limit of Ceph's tool, in seconds.
 	ceph_patience=900
 	ceph_copy "$dir" || return 2
+	# The value is not needed. Reading any key ends this shell if the copy cannot be opened, with 3 if it is damaged.
 	ceph_key monitor magic
 	ceph_scan && { [ -n "$ceph_scanned" ] || quorate_fail "ceph-kvstore-tool did not read the copy to its end"; }
 }

@@ -5,6 +5,9 @@
  */
 import { type Asks, outputOf, type RecordedMember } from "quorate";
 
+const CLASSIC_ELECTION_STRATEGY = 1;
+const TIME_DIGITS = "YYYYMMDDhhmmss".length;
+
 type Fields = Readonly<Record<string, unknown>>;
 
 export const fieldsOf = (value: unknown): Fields =>
@@ -56,13 +59,14 @@ export const answersIn = (asks: Asks, name = "status"): readonly unknown[] =>
  */
 function clusterOf(fsid = "", created = ""): string | undefined {
   // Clusters that were created before 2017 have the time 0.000000.
-  const createdAt = created.replaceAll(/\D/g, "").padEnd(14, "0").slice(0, 14);
+  const createdAt = created.replaceAll(/\D/g, "").padEnd(TIME_DIGITS, "0").slice(0, TIME_DIGITS);
   const id = fsid.replaceAll("-", "");
   return /^[0-9a-f]{32}$/.test(id) && created !== "" ? `${id}T${createdAt}` : undefined;
 }
 
-export const compareClusterIds = (one: string, other: string): string | undefined =>
-  one.split("T")[0] === other.split("T")[0]
+/** Explains why two cluster ids differ, if Ceph's own id of the cluster, the fsid, is the same in both. */
+export const compareClusterIds = (first: string, second: string): string | undefined =>
+  first.split("T")[0] === second.split("T")[0]
     ? "Both have the same fsid, but their monitor maps were created at different times, as after " +
       "`monmaptool --create` and `ceph-mon --inject-monmap` or `--mkfs`"
     : undefined;
@@ -83,7 +87,7 @@ export function readMap(value: unknown, quorum = fieldsOf(value).quorum): Monito
     clusterId,
     members: monitors.map(recordedOf),
     quorum: listOf(quorum).flatMap((rank) => monitors.find((monitor) => monitor.rank === rank)?.name ?? []),
-    lowestLeads: (map.election_strategy ?? 1) === 1,
+    lowestLeads: (map.election_strategy ?? CLASSIC_ELECTION_STRATEGY) === CLASSIC_ELECTION_STRATEGY,
     stretched: map.stretch_mode === true,
     minRelease: typeof map.min_mon_release === "number" ? map.min_mon_release : undefined,
     features: Object.values(fieldsOf(map.features)).flatMap(listOf).flatMap((name) => textOf(name) ?? []),

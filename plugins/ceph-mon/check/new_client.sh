@@ -19,6 +19,7 @@ ceph_client_keyring() {
 
 # CLUSTER: whether standard input has the fsid of another cluster. Quorate's id of a cluster begins with the digits of its fsid.
 ceph_is_other_fsid() {
+	# Takes the last UUID of the input, and compares it without its dashes.
 	[ -n "$1" ] && grep -oiE '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}' | sed -n '$s/-//gp' | grep -qivxF -e "${1%%T*}"
 }
 
@@ -48,6 +49,8 @@ ceph_client_connect() (
 		[ -e "$2/store.db" ] || exit 2
 		exit 1
 	fi
+	# Without a key, a rejected login (errno 1, 13 or 95) shows only that a monitor is there. The exit code 2 leaves the result
+	# open, and 1 means that a client cannot connect.
 	case $keyring:$errors in /dev/null:*'[errno '1]* | /dev/null:*'[errno '13]* | /dev/null:*'[errno '95]*)
 		echo 'a monitor answers, but Quorate has no client key on this host' >&2
 		exit 2

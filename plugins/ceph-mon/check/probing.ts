@@ -9,6 +9,13 @@ import { keyCommand } from "../settings/cephx.ts";
 import { ipsOf } from "../settings/public_network.ts";
 import type { MonitorStatus } from "./mon_status.ts";
 
+/** `10.0.0.11:3300` or `[fd00::11]:3300`. */
+const IP_AND_PORT = /(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/;
+/** Addresses such as `127.0.1.1`. */
+const LOOPBACK = /^(127\.|::1$)/;
+/** What a monitor logs when another one answers its login with errno 13, "Permission denied". */
+const LOGIN_DENIED = /handle_auth_bad_method .*\(13\)/;
+
 type CurableProblem = Problem & { readonly unblock: string };
 
 export function probingProblems(asks: Asks, status: MonitorStatus | undefined): readonly CurableProblem[] {
@@ -21,9 +28,9 @@ export function loopbackProblem(asks: Asks, status: MonitorStatus | undefined): 
   if (status?.state !== "probing") return undefined;
   const own = status.members.find((m) => m.id === status.name);
   const [mapped] = ipsOf(own?.peerUrls ?? []);
-  const [configured] = ipsOf(outputOf(asks["public-addr"])?.match(/(?:\[[\da-f:]+\]|[\d.]{7,}):\d+/) ?? []);
+  const [configured] = ipsOf(outputOf(asks["public-addr"])?.match(IP_AND_PORT) ?? []);
   const address = mapped ?? configured;
-  if (address === undefined || !/^(127\.|::1$)/.test(address)) return undefined;
+  if (address === undefined || !LOOPBACK.test(address)) return undefined;
   return {
     evidence: `the monitor listens on the loopback address ${address}, which the other monitors cannot reach`,
     unblock: loopbackAdvice(status, own !== undefined),
@@ -42,7 +49,8 @@ function loopbackAdvice({ epoch }: MonitorStatus, isInMonmap: boolean): string {
 function keyRejected(asks: Asks, { name }: MonitorStatus): CurableProblem | undefined {
   const log = `${asks["running-files"]?.out}\n${asks["running-log"]?.out}`;
   const { dataDir } = placeOf(name);
-  return !/handle_auth_bad_method .*\(13\)/.test(log) ? undefined : {
+  if (!LOGIN_DENIED.test(log)) return undefined;
+  return {
     evidence:
       `other monitors reject its login, so the mon. key in ${dataDir}/keyring probably differs from theirs`,
     unblock: `write the cluster's key into that file with ${keyCommand(dataDir)}, and restart the monitor`,

@@ -6,6 +6,7 @@
 # No write is made for this purpose: Ceph commits an audit entry for each `mon_status`, and from release 16 on a monitor stores its
 # connection scores every few seconds. It syncs each write under its lock, so an answer after a write shows that the write is durable.
 ceph_prove() {
+	# Waits up to 2.5 s for a log file that was written in the last 6 s (0.1 minutes).
 	ceph_written=stale
 	for _ in 1 2 3 4 5 6 7 8 9 10; do
 		ceph_file=$(timeout 2 find "$2/store.db/" -name '*.log' -mmin -0.1 -print -quit) || break
@@ -23,11 +24,13 @@ ceph_prove() {
 	echo "$ceph_written $ceph_waited"
 }
 
-# ID: the age of the oldest request whose last event is such a wait, or 0. The requests may hold secrets, and stay on the node.
+# ID: prints the age in seconds of the oldest request that is waiting until the monitor may read, or 0.
+# The requests may hold secrets, and stay on the node.
 ceph_longest_wait() {
 	ceph_requests=$(ceph_socket "$1" ops) || return
 	case $ceph_requests in
 	*wait_for_readable*)
+		# In the JSON of each request, "age" comes first, then its events, and then "info".
 		printf '%s\n' "$ceph_requests" | LC_ALL=C awk '
 			$1 == "\"age\":" { age = $2 + 0 }
 			$1 == "\"event\":" { waits = /wait_for_readable/ }

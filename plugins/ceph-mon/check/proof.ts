@@ -1,11 +1,16 @@
 /**
  * Reads the evidence that a monitor in the quorum is working (S5). A successful read through the leader proves that for
- * a peon only if no request is stuck in the peon.
+ * a follower (Ceph calls it a peon) only if no request is stuck in that follower.
  *
  * @module
  */
 import { type Asked, outputOf, type ServiceView } from "quorate";
 import type { MonitorStatus } from "./mon_status.ts";
+
+const COMMAND_NOT_FOUND = 127;
+
+/** The state of the write-ahead log, and the age of the oldest waiting request in seconds: `written 0.4`. */
+const PROOF_LINE = /^(written|stale|unknown) ([\d.]+)\n$/;
 
 /** A commit takes milliseconds, so a request that has waited this long makes the monitor's health unknown. */
 const DOUBTFUL_S = 1;
@@ -18,8 +23,8 @@ export function proofOf(
   { name, state, quorumAgeS }: MonitorStatus,
   node: string,
 ): Partial<Pick<ServiceView, "durable" | "trouble" | "writeFaults">> {
-  const [, logState, requestAgeS] = /^(written|stale|unknown) ([\d.]+)\n$/.exec(outputOf(asked) ?? "") ?? [];
-  if (asked.code === 127 && asked.err.includes("awk")) {
+  const [, logState, requestAgeS] = PROOF_LINE.exec(outputOf(asked) ?? "") ?? [];
+  if (asked.code === COMMAND_NOT_FOUND && asked.err.includes("awk")) {
     return { durable: "unknown", trouble: "awk is not installed, so its waiting requests cannot be read" };
   }
   if (logState === undefined) {
@@ -33,5 +38,6 @@ export function proofOf(
     return { durable: "unknown", trouble: why, writeFaults: { [name]: { why, fix } } };
   }
   if (waitedS >= DOUBTFUL_S) return { durable: "unknown", trouble: why };
-  return logState === "unknown" ? {} : { durable: logState === "written" ? "yes" : "unknown" };
+  if (logState === "unknown") return {};
+  return { durable: logState === "written" ? "yes" : "unknown" };
 }

@@ -38,6 +38,18 @@ import { versionNotices } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
 import { accessOf } from "./access.ts";
 
+/** The exit code of `ceph_disk_id` for a directory without a store. */
+const NO_STORE = 1;
+/** The exit code of `quorate_is_open` if the port accepts no connection. */
+const PORT_CLOSED = 1;
+/** The exit code of `timeout`. */
+const TIMED_OUT = 124;
+
+/** The cluster id (see mon_status.ts) and the monitor's name, followed by `blank` if the store has nothing to serve. */
+const DISK_IDS = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/;
+/** The first line of JSON that `ceph_record` prints is the monitor map. */
+const MONMAP_LINE = /^\{.*/m;
+
 /** `id`: the name of the node's monitor. */
 export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const [statusAnswer, versionAnswer, ...configured] = answersIn(asks);
@@ -47,6 +59,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const version = versionIn(versionAnswer);
   const installed = versionIn(outputOf(asks.program)) ?? version;
   const upgrade = upgradeMarksIn(asks);
+  const hasOtherStoreThanLatched = asks.other?.code === 0;
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
   return {
     view: asks.status && {
@@ -61,7 +74,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true && asks.intent?.code !== 0,
     joining: asks.joining?.code === 0,
     // The change that writes the latch also finishes an interrupted join or upgrade.
-    latchOutdated: asks.other?.code === 0 || asks.joining?.code === 0 || isUpgraded,
+    latchOutdated: hasOtherStoreThanLatched || asks.joining?.code === 0 || isUpgraded,
     dataPath: undefined,
     settings,
     details: {
@@ -98,8 +111,8 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
 
 /** Reads the output of `ceph_disk_id`. */
 function diskOf(asked: Asked | undefined): NodeReading["disk"] {
-  if (asked?.code === 1) return "none";
-  const [, clusterId, memberId] = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/.exec(outputOf(asked) ?? "") ??
+  if (asked?.code === NO_STORE) return "none";
+  const [, clusterId, memberId] = DISK_IDS.exec(outputOf(asked) ?? "") ??
     [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
@@ -109,10 +122,11 @@ function diskOf(asked: Asked | undefined): NodeReading["disk"] {
  * signal is a read through the cluster. One such read, usually the leader's, covers all members of its quorum.
  */
 function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string | undefined): ServiceView {
-  const record = readMap(parseJson(/^\{.*/m.exec(outputOf(asks.record) ?? "")?.[0]));
+  const record = readMap(parseJson(MONMAP_LINE.exec(outputOf(asks.record) ?? "")?.[0]));
   const paxosVersion = /^committed (\d+)$/m.exec(outputOf(asks.record) ?? "")?.[1];
   const takesPart = status !== undefined && isInQuorum(status);
   const couldRead = status?.state === "peon" && asks.record === undefined;
+  const neverJoined = status?.state === "probing" && status.epoch === 0n;
   const linearizable = readResult(status, record?.clusterId);
   return {
     identity: status && { clusterId: status.clusterId, memberId: status.name },
@@ -120,7 +134,7 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
     local: status === undefined ? "unknown" : known(takesPart),
     members: linearizable === "yes" ? record?.members : status?.members,
     ...(linearizable === "yes" && record !== undefined ? { inQuorum: record.quorum } : {}),
-    ...(couldRead ? { couldRead } : {}),
+    ...couldRead && { couldRead },
     leaderId: takesPart ? leaderOf(status) : undefined,
     role: status?.members.some((m) => m.id === status.name) ? "voter" : undefined,
     term: status?.epoch,
@@ -129,7 +143,7 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
     version,
     alarms: [],
     pristine: "no",
-    ...(status?.state === "probing" && status.epoch === 0n && { neverJoined: true }),
+    ...neverJoined && { neverJoined },
     trouble: troubleOf(asks, status, linearizable),
   };
 }
@@ -151,7 +165,8 @@ function leaderOf({ state, name, quorum, lowestLeads }: MonitorStatus): string |
 }
 
 /** The node check has ended the command, or `timeout` in `ceph_ask` has. */
-const isTimedOut = (asked: Asked | undefined): boolean => asked?.code === "timedOut" || asked?.code === 124;
+const isTimedOut = (asked: Asked | undefined): boolean =>
+  asked?.code === "timedOut" || asked?.code === TIMED_OUT;
 
 function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: Tri): string | undefined {
   if (status === undefined) return lastErrorOf(asks.status) ?? "its admin socket gave an incomplete answer";
@@ -171,7 +186,7 @@ export function readPeers(asks: Asks, members: readonly RecordedMember[]): Reado
   const isAlive = (id: string): Tri => {
     const connectCode = asks[`peer.${id}`]?.code;
     // A failed monitor stays in the quorum for some seconds, but accepts no connection.
-    if (connectCode === 1) return "no";
+    if (connectCode === PORT_CLOSED) return "no";
     if (status === undefined || status.quorum.length === 0) return "unknown";
     if (!status.quorum.includes(id)) return "no";
     return connectCode === 0 ? "yes" : "unknown";

@@ -26,6 +26,7 @@ ceph_copy() {
 	ceph_work && mkdir "$ceph_work/store.db" && quorate_open "$1/store.db" || return
 	quorate_set_user "$(stat -L -c %u /proc/self/fd/8)"
 	ceph_store_user=$quorate_become
+	# A node check limits the size of the files that it writes. The copy needs more.
 	# shellcheck disable=SC3045
 	ulimit -S -f "$(ulimit -H -f)"
 	for ceph_file in /proc/self/fd/8/*; do
@@ -84,6 +85,7 @@ ceph_number() {
 ceph_cannot_open() {
 	ceph_why=$(sed -n 's/.* -1 rocksdb: //p' "$ceph_work/said" | tail -n 1)
 	[ -n "$ceph_why" ] || ceph_why=$(grep . "$ceph_work/said" | tail -n 1)
+	# perl replaces the path of the copy with that of the store, and the legacy extension .ldb with the real one, .sst.
 	ceph_why=$(printf '%s\n' "${ceph_why:-the tool gave no answer in time}" | perl -pe '
 		BEGIN { ($copy, $store) = splice @ARGV } s/\Q$copy\E/$store/g; s/(\d)[.]ldb\b/$1.sst/' "$ceph_work" "$ceph_from")
 	if printf '%s\n' "$ceph_why" | ceph_proves_damage && ceph_is_true_copy; then
@@ -99,6 +101,7 @@ ceph_cannot_open() {
 	return 2
 }
 
+# Succeeds if an error in the copy also applies to the store: the store has not changed since, and it uses RocksDB.
 # A monitor that runs, or that systemd has just started again, deletes tables while they are copied. And a store of LevelDB is
 # not RocksDB's to judge.
 # Reads: ceph_files, ceph_from (from ceph_copy).
@@ -106,13 +109,15 @@ ceph_is_true_copy() {
 	[ "$(ceph_files_of "$ceph_from")" = "$ceph_files" ] && ! grep -qsx leveldb "$ceph_from/kv_backend"
 }
 
-# 3: the copy has a corrupt block. The tool reports the keys in such a block as missing, and ends a listing there with exit code 0
+# Lists all keys of the copy, and returns 3 if it has a corrupt block.
+# The tool reports the keys in such a block as missing, and ends a listing there with exit code 0
 # (16.2 to 20.2). So the copy gets a last key, which the listing has to reach. A tool that fails or takes too long proves nothing.
 # Sets ceph_scanned if the whole copy was read.
 # Reads: ceph_from (from ceph_copy).
 ceph_scan() {
 	ceph_scanned=''
 	ceph_tool set zzz end ver 1 >/dev/null 2>&1 || return 0
+	# `listed` shows that the tool has succeeded. The line before it must be the added key.
 	case $({ ceph_tool list 2>/dev/null && echo listed; } | tail -n 2 | tr '\t\n' '  ') in
 	'zzz end listed ') ceph_scanned=yes ;;
 	*'listed ')
@@ -123,7 +128,7 @@ ceph_scan() {
 	esac
 }
 
-# DIR: the same for a store.
+# DIR: copies the store, and scans the copy. Returns 3 if it has a corrupt block, and 2 if it cannot be copied.
 ceph_is_whole() (
 	ceph_copy "$1" || exit 2
 	ceph_scan

@@ -6,6 +6,7 @@
 # Reads: dir (from the caller).
 ceph_needs_login() {
 	said=$(ceph_ask "$1" "$2" 10 fsid 2>&1) && return
+	# 124 is a timeout, and 13 is Ceph's exit code for a rejected key.
 	case $? in
 	124) return 124 ;;
 	13) quorate_refuse "the monitors reject the key in $dir/keyring" "$3" ;;

@@ -3,6 +3,7 @@
 # ID AUTH [ARCHIVE [beside-osds]]: starts the only monitor of that copy, and prints the epoch of its OSD map. AUTH is cephx or none.
 # Reads: ceph_answer (from ceph_answers_client); fsid (from ceph_can_begin); quorate_test_dir (from quorate_test_folder).
 ceph_load() {
+	# Both paths will name the folder of the copy: copy for this shell, and here for the monitor that runs in it.
 	id=$1 auth=$2 copy=/proc/self/fd/6/data here=/proc/self/cwd
 	shift 2
 	archive=${1-}
@@ -11,6 +12,7 @@ ceph_load() {
 	printf %s "$fsid" | ceph_first_map "$quorate_test_dir/data/map" "$id" '[v2:127.0.0.1:3300]' || return
 	ceph_user
 	quorate_give "$copy" && cd -- "$copy" || return
+	# From here on, the arguments are the monitor's command line. It runs twice: to install the map of one monitor, and to serve.
 	set -- "$(command -v ceph-mon)" -c /dev/null -i "$id" --chdir '' --mon-data $here/store --log-file '' --mon-cluster-log-file /dev/null \
 		--crash-dir '' --admin-socket $here/asok --auth-cluster-required "$auth" --auth-service-required "$auth"
 	why=$(ceph_as_user "$@" --inject-monmap $here/map 2>&1) || { quorate_fail "a copy of the store takes no other map: $why"; return; }

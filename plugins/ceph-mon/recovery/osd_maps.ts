@@ -18,6 +18,9 @@ import {
 import { type CephMonOptions, monitorOn, placeOf } from "../options.ts";
 import { PROCEDURE } from "./osds.ts";
 
+/** `ID FSID EPOCH DIR`, or only `ID` for an OSD whose newest map cannot be read. */
+const LOCAL_OSD_LINE = /^(\d+)(?: (\S+) (\d+) (\/.*))?$/gm;
+
 /** The OSD map of a store. A field is undefined if it could not be read. */
 interface StoredMap {
   readonly fsid?: string | undefined;
@@ -45,7 +48,7 @@ export function readOsdMaps(asks: Asks): OsdMaps {
   const text = outputOf(asks["stored-osds"]) ?? "";
   const field = (name: string) => new RegExp(`^${name} (.*)$`, "m").exec(text)?.[1];
   const number = (name: string) => /^\d+$/.test(field(name) ?? "") ? Number(field(name)) : undefined;
-  const lines = (asks["local-osds"]?.out ?? "").matchAll(/^(\d+)(?: (\S+) (\d+) (\/.*))?$/gm);
+  const lines = (asks["local-osds"]?.out ?? "").matchAll(LOCAL_OSD_LINE);
   return {
     stored: {
       fsid: field("fsid") || undefined,
@@ -78,8 +81,8 @@ export function monitorConsequences(source: RecoverySource, options: CephMonOpti
   const found = Object.entries(source.surveyed)
     .flatMap(([host, surveyed]) => (osdMapsOf(surveyed).local ?? []).map((osd) => ({ ...osd, host })));
   const known = found.flatMap(({ newest, ...osd }) => newest === undefined ? [] : [{ ...osd, ...newest }])
-    .filter(({ fsid }) => fsid === (map.fsid ?? fsid));
-  known.sort((one, other) => other.epoch - one.epoch);
+    .filter(({ fsid }) => map.fsid === undefined || fsid === map.fsid);
+  known.sort((first, second) => second.epoch - first.epoch);
   const [newestOsd] = known;
   const restart = source.behind === undefined ? [] : [RESTART];
   if (epoch === undefined) {
@@ -154,14 +157,13 @@ function catchUpAdvice({ node, surveyed }: RecoverySource, osd: NewestOsd, optio
   const { unit, dataDir } = placeOf(monitorOn(node, options));
   const update = `runuser -u ceph -- ceph-objectstore-tool --no-mon-config --data-path ${quote(osd.dir)} ` +
     `--op update-mon-db --mon-store-path ${dataDir}`;
+  const updateCopy = update.replace(dataDir, "/var/lib/ceph/update");
   const backup = `cp -aL ${dataDir} /var/lib/ceph/mon-before-update`;
   const caps = `ceph auth caps osd.${osd.id} mon 'allow profile osd' mgr 'allow profile osd' osd 'allow *'`;
   const how = osd.host === node.name
     ? `On ${node.name}, run \`systemctl stop ${unit} ceph-osd@${osd.id} && ${backup} && ${update}\``
     : `On ${node.name}, run \`systemctl stop ${unit} && ${backup}\`. Copy ${dataDir} to /var/lib/ceph/update on ${osd.host}, ` +
-      `for the user ceph, and there run \`systemctl stop ceph-osd@${osd.id} && ${
-        update.replace(dataDir, "/var/lib/ceph/update")
-      }\`. Replace ${dataDir}/store.db on ${node.name} with the result`;
+      `for the user ceph, and there run \`systemctl stop ceph-osd@${osd.id} && ${updateCopy}\`. Replace ${dataDir}/store.db on ${node.name} with the result`;
   return `bring back a monitor with a newer store. If none is left, add the missing maps from that OSD. ${how}. ` +
     `Then recover. That tool also replaces the OSD's capabilities, so set them again, by default with \`${caps}\`. Then start the OSD`;
 }

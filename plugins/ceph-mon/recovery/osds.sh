@@ -24,6 +24,7 @@ ceph_without_osds() (
 # Reads: ceph_work (from ceph_work).
 ceph_accepted_osd_epoch() (
 	last=$(ceph_number paxos last_committed) && ceph_key paxos $((last + 1)) || exit 0
+	# The value is a transaction, in which each string follows its length. perl finds its write of `osdmap last_committed`.
 	perl -0777 -ne 'print unpack("V", $1) if /osdmap\x0e\0\0\0last_committed\x08\0\0\0(.{4})/s' "$ceph_work/value"
 )
 
@@ -45,8 +46,10 @@ ceph_local_osds() (
 	for data in /var/lib/ceph/osd/*-[0-9]* /var/lib/ceph/*/osd.[0-9]*; do
 		id=${data##*[-.]}
 		case $id in '' | *[!0-9]*) continue ;; esac
+		# cephadm keeps an OSD in /var/lib/ceph/FSID/osd.ID, and packages in /var/lib/ceph/osd/CLUSTER-ID. Their sockets differ too.
 		cluster=${data%/*} socket=/run/ceph/${cluster##*/}/ceph-osd.$id.asok
 		[ "$cluster" != /var/lib/ceph/osd ] || cluster=${data##*/} socket=/run/ceph/${cluster%-*}-osd.$id.asok
+		# A running OSD is asked. With `all`, the disk of a stopped one is read, until the deadline.
 		found=$(ceph_socket "$socket" status 2>/dev/null | ceph_osd_position) ||
 			found=$([ "$1" = all ] && [ "$(date +%s)" -lt "$deadline" ] && ceph_osd_superblock "$data" 2>/dev/null | ceph_osd_position)
 		printf '%s\n' "$id${found:+ $found $data}"

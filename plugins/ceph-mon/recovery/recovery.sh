@@ -26,6 +26,7 @@ ceph_log_end() (
 # Reads: quorate_next (from quorate_next).
 ceph_ready() (
 	umask 077
+	# own and other will be the process ids of two temporary monitors: one on the new store, and its helper.
 	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
 	[ -d "$dir" ] || quorate_make_dir "$dir" 750 ceph:ceph || exit
 	quorate_stopped "ceph-mon@$id.service" ceph-mon "$dir" && quorate_next "$dir" || exit
@@ -46,7 +47,7 @@ ceph_ready() (
 		ceph_agree && ceph_alone && sync -f -- "$next" && mv -T -- "$next" "$quorate_next" && quorate_sync "${next%/*}"
 )
 
-# STORE [ARCHIVE [beside-osds]]: a new cluster can begin with this store. Sets before, fsid and ceph_ciphers.
+# STORE [ARCHIVE [beside-osds]]: tests that a new cluster can begin with this store. Sets before, fsid and ceph_ciphers.
 # Reads: ceph_free, ceph_need (from ceph_has_room); quorate_next (from quorate_next).
 ceph_can_begin() {
 	from=$1
@@ -72,6 +73,7 @@ ceph_can_begin() {
 
 # The parts of ceph_ready, which share its variables.
 
+# Marks the Paxos log of the new store as trimmed, so that joining monitors copy the whole store.
 # While Paxos has never trimmed its log, a joining monitor replays that log instead of copying the store (Monitor::handle_probe_reply).
 # It would lack the maps that an operator has added from an OSD, and crash.
 # Reads: before (from ceph_can_begin); from, next (from ceph_ready).
@@ -82,6 +84,7 @@ ceph_force_full_sync() {
 		quorate_fail "the log of the copied store cannot be trimmed: $(printf '%s\n' "$said" | tail -n 1)"
 }
 
+# Commits the last write that the new store has accepted.
 # A single monitor drops a write that it has accepted but not seen committed, although the lost monitors may have
 # acknowledged it. Two monitors commit that write. So the store first forms a quorum with a helper, at addresses that no
 # other host can reach.
@@ -100,6 +103,7 @@ ceph_agree() {
 	other=$! tries=0 size=''
 	ceph_guard "$own" "$other"
 	# A large store takes long to copy, so the wait continues while the copy grows.
+	# The condition counts the entries of the list "quorum" in the monitor's status.
 	until [ "$(ceph_socket "$next.asok" mon_status 2>/dev/null | sed -n '/"quorum": \[/,/\]/p' | grep -c '^ *[0-9]')" = 2 ]; do
 		now=$(du -s -- "$next.helper" 2>/dev/null)
 		[ "$now" = "$size" ] || size=$now tries=0
@@ -112,11 +116,13 @@ ceph_agree() {
 	kill -9 "$ceph_guard"
 	kill "$own" "$other" && wait "$own" "$other"
 	own='' other='' ceph_guard=''
+	# $before is `LAST 0` or `LAST 1 PROPOSAL`. So the last commit must now be at least the sum of its first two numbers.
 	accepted=${before#* }
 	after=$(ceph_log_end "$next") && [ "${after%% *}" -ge "$((${before%% *} + ${accepted% *}))" ] ||
 		quorate_fail "the last write was not committed: $before became $after"
 }
 
+# Gives the new store its final monmap, with this monitor alone at its real addresses.
 # A monitor accepts any newer monmap with the same fsid. The lost monitors may have changed theirs, or may come from a
 # recovery themselves. So the new epoch comes from the clock, which makes it higher than any that they or a client have.
 # Reads: at, id, next (from ceph_ready); fsid (from ceph_can_begin).
@@ -130,7 +136,7 @@ ceph_alone() {
 		quorate_fail "the store takes no map of one: $(ceph_last_line "$next.log")"
 }
 
-# DIR: the fsid of a store that nobody uses.
+# DIR: prints Ceph's id of the cluster, the fsid, from a copy of the store.
 # Reads: ceph_work (from ceph_work).
 ceph_fsid() (
 	ceph_copy "$1" && ceph_key monitor cluster_uuid && cat "$ceph_work/value"

@@ -6,9 +6,10 @@
 import { type NodeFacts, type Refusal, type SnapshotBytes, type SnapshotSight, tarEntries } from "quorate";
 import { membersIn, versionIn } from "../check/mon_status.ts";
 
-const LARGEST_TEXT = 64 * 1024;
+const DESCRIPTION_FILE = "quorate-snapshot";
+const MAX_DESCRIPTION_BYTES = 64 * 1024;
 /** Monitors without cephx have no keyring. */
-const REQUIRED_FILES = ["quorate-snapshot", "store/store.db/CURRENT"];
+const REQUIRED_FILES = [DESCRIPTION_FILE, "store/store.db/CURRENT"];
 
 /** Only `recover` and `restore` raise the epoch of the monitor map this far. */
 const RECOVERED_EPOCH = 1_000_000;
@@ -25,8 +26,8 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
   try {
     for await (const { name, size, content } of tarEntries(file)) {
       found.add(name);
-      if (name === REQUIRED_FILES[0]) {
-        description = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
+      if (name === DESCRIPTION_FILE) {
+        description = new TextDecoder().decode(await content.take(Math.min(size, MAX_DESCRIPTION_BYTES)));
         if (file.skipChecks) break;
       }
     }
@@ -34,26 +35,35 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
     const why = error instanceof Error ? error.message : String(error);
     return { ...unread, damage: `it was cut off, is damaged, or is not a snapshot of Ceph monitors: ${why}` };
   }
-  const missingFile = REQUIRED_FILES.slice(0, file.skipChecks ? 1 : undefined).find((name) =>
-    !found.has(name)
-  );
+  const required = file.skipChecks ? [DESCRIPTION_FILE] : REQUIRED_FILES;
+  const missingFile = required.find((name) => !found.has(name));
   if (missingFile !== undefined) return { ...unread, damage: `it holds no ${missingFile}` };
+  return { ...unread, ...parseDescription(description) };
+}
+
+/** Reads the output of `ceph_about`: lines such as `version=812`, the version of Ceph, and the monitor map from monmaptool. */
+function parseDescription(description: string): Omit<SnapshotSight, "hash"> {
   const lastCommit = /^version=(\d+)$/m.exec(description)?.[1];
   const osds = /^osds=(\d+)$/m.exec(description)?.[1];
   const osdEpoch = /^osd-epoch=(\d+)$/m.exec(description)?.[1];
   const version = versionIn(description);
   const fsid = /^fsid (\S+)$/m.exec(description)?.[1];
+  const monmapEpoch = Number(/^epoch (\d+)$/m.exec(description)?.[1]);
+
+  const details: { osds?: number; osdEpoch?: number } = {};
+  if (osds !== undefined) details.osds = Number(osds);
+  if (osdEpoch !== undefined) details.osdEpoch = Number(osdEpoch);
+  const hasDetails = Object.keys(details).length > 0;
+  const wasRecovered = monmapEpoch >= RECOVERED_EPOCH;
   return {
-    ...unread,
     revision: lastCommit === undefined ? undefined : BigInt(lastCommit),
     damage: undefined,
-    ...(lastCommit === undefined ? {} : { called: `version ${lastCommit}` }),
-    ...(version === undefined ? {} : { version }),
+    ...lastCommit !== undefined && { called: `version ${lastCommit}` },
+    ...version !== undefined && { version },
     members: membersIn(description),
-    ...(fsid === undefined ? {} : { landmarks: { fsid: { at: 0, digest: fsid } } }),
-    ...(Number(/^epoch (\d+)$/m.exec(description)?.[1]) >= RECOVERED_EPOCH ? { recovered: true } : {}),
-    ...(osds ?? osdEpoch) &&
-      { details: { ...osds && { osds: Number(osds) }, ...osdEpoch && { osdEpoch: Number(osdEpoch) } } },
+    ...fsid !== undefined && { landmarks: { fsid: { at: 0, digest: fsid } } },
+    ...wasRecovered && { recovered: true },
+    ...hasDetails && { details },
     caveat: OLD_MAPS,
   };
 }

@@ -18,6 +18,12 @@ import type { CephMonOptions } from "../options.ts";
 import { membersIn } from "../check/mon_status.ts";
 import { readOsdMaps } from "./osd_maps.ts";
 
+/** The exit code of `ceph_is_whole` for a store with a corrupt table. */
+const STORE_DAMAGED = 3;
+
+/** `LAST_COMMIT 0`, or `LAST_COMMIT 1 PROPOSAL` if the store has accepted one more write. */
+const LOG_END_LINE = /^(\d+) (?:0|1 (\d+))\n$/;
+
 export const monitorSurvey = (options: CephMonOptions): Survey => {
   const ports = [options.port, options.legacyPort].filter((port) => port !== 0);
   return {
@@ -34,8 +40,8 @@ export const monitorSurvey = (options: CephMonOptions): Survey => {
       ].join("\n"),
     read: (asks, silent) => ({
       ...logOf(asks.log),
-      ...listOf(asks.map),
-      ...(asks.whole?.code === 3 ? { gap: CORRUPT } : {}),
+      ...storedMembers(asks.map),
+      ...(asks.whole?.code === STORE_DAMAGED ? { gap: CORRUPT } : {}),
       details: readOsdMaps(asks),
       ready: readyIn(asks.ready),
       ...hostsProbed(asks, silent),
@@ -47,7 +53,7 @@ const CORRUPT =
   "this store has a corrupt table, and cannot be used for a recovery; choose another node with --from";
 
 /** An operator may have changed the map since the latches were written. */
-function listOf(asked: Asked | undefined): Pick<Surveyed, "members"> {
+function storedMembers(asked: Asked | undefined): Pick<Surveyed, "members"> {
   const members = membersIn(outputOf(asked) ?? "");
   return members.length === 0 ? {} : { members };
 }
@@ -61,7 +67,7 @@ const PROPOSALS = 2n ** 65n;
  * the earlier one may have reached no majority.
  */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "complete" | "why"> {
-  const [, last, proposal] = /^(\d+) (?:0|1 (\d+))\n$/.exec(outputOf(asked) ?? "") ?? [];
+  const [, last, proposal] = LOG_END_LINE.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined) return noLogEnd(asked, "the last commit in the monitor's store cannot be read");
   const more = proposal === undefined ? "" : `, and one more accepted (proposal ${proposal})`;
   const accepted = proposal === undefined ? 0n : BigInt(proposal) + 1n;

@@ -16,14 +16,13 @@ export function hasMoved(node: HostNode, seen: Observation, options: CephMonOpti
   const [mapAddress] = recorded;
   const configAddress = ipOf(node.address);
   const isAddressGone = seen.nodes[node.name]?.staleAddress !== undefined;
-  if (
-    mapAddress === undefined || configAddress === undefined ||
-    (recorded.includes(configAddress) && !isAddressGone)
-  ) return undefined;
+  if (mapAddress === undefined || configAddress === undefined) return undefined;
+  const configMatchesMap = recorded.includes(configAddress);
+  if (configMatchesMap && !isAddressGone) return undefined;
   const reason = { kind: "unsupported", what: "addressMoved", node: node.name, member: id } as const;
   const keepAddress: Remedy = { do: "set", key: `nodes.${node.name}.address`, value: mapAddress };
   const removeMember: Remedy = { do: "removeMember", node: node.name };
-  if (recorded.includes(configAddress)) {
+  if (configMatchesMap) {
     return {
       rule: "S22",
       evidence: `the monitor map has ${id} at ${mapAddress}, but ${node.name} no longer has that address`,

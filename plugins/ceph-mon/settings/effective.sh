@@ -6,8 +6,10 @@
 ceph_settings() (
 	set -f
 	flags=$(ceph_flags "$2")
+	# The last -c or --conf names the config file.
 	conf=$(printf '%s\n' "$flags" | sed -nE 's/^(-c|--conf) //p' | tail -n 1)
 	ceph_lend_conf "${conf:-/etc/ceph/ceph.conf}" || exit
+	# If the user ceph gets that file through an open descriptor, a further flag points there.
 	case $ceph_conf in /proc/*) flags="$flags --conf $ceph_conf" ;; esac
 	# shellcheck disable=SC2086
 	all=$(cd / && timeout -k 1 4 $quorate_become ceph-conf --name "mon.$1" $flags --show-config) || exit
@@ -17,6 +19,7 @@ ceph_settings() (
 # UNIT: prints its flags for the config file, networks and authentication: from ExecStart=, from the variables that it names, and
 # from CEPH_ARGS and CEPH_CONF.
 ceph_flags() {
+	# awk prints all arguments with their variables expanded, grep picks the flags, and sed writes each as `FLAG VALUE`.
 	start_awk "$(start_properties 3 "$1")" 'BEGIN {
 		if (variables["CEPH_CONF"] != "") print " --conf", variables["CEPH_CONF"]
 		print "", variables["CEPH_ARGS"], substitute(start)

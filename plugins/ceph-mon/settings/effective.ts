@@ -8,6 +8,13 @@ import { type Asks, linesOf, type NodeFacts, type Observation, outputOf } from "
 import { fieldsOf, type MonitorStatus, parseJson, textOf } from "../check/mon_status.ts";
 import type { MonitorDetails } from "../details.ts";
 
+/** A line of ceph-conf, such as `public_network = 10.0.0.0/24`. */
+const SETTING_LINE = /^(\w+) = (.*)$/gm;
+/** A line of monmaptool, such as `available:supported:[kraken(1),luminous(2)]`. */
+const SUPPORTED_FEATURES = /^available:supported:\[(.*)\]$/m;
+/** The number after the name of a feature in that line. */
+const FEATURE_BIT = /\(\d+\)/g;
+
 /** Ceph's settings for the methods of authentication between daemons, and for clients. */
 export const AUTH = ["auth_cluster_required", "auth_service_required"] as const;
 
@@ -17,15 +24,13 @@ export function settingsIn(
   status: MonitorStatus | undefined,
   configured: readonly unknown[],
 ): { readonly settings: Readonly<Record<string, string>>; readonly details: MonitorDetails } {
-  const values = new Map<string, unknown>([
-    ...[...(outputOf(asks.settings) ?? "").matchAll(/^(\w+) = (.*)$/gm)].map(([, name = "", value]) =>
-      [name, value] as const
-    ),
-    ...configured.flatMap((answer) => Object.entries(fieldsOf(answer))),
-  ]);
+  const fromCephConf = [...(outputOf(asks.settings) ?? "").matchAll(SETTING_LINE)]
+    .map(([, name = "", value]) => [name, value] as const);
+  const fromMonitor = configured.flatMap((answer) => Object.entries(fieldsOf(answer)));
+  const values = new Map<string, unknown>([...fromCephConf, ...fromMonitor]);
   // Ceph prints `-` for an address that is not set.
   const get = (name: string): string => (textOf(values.get(name)) ?? "").trim().replace(/^-$/, "");
-  const supported = /^available:supported:\[(.*)\]$/m.exec(outputOf(asks.features) ?? "")?.[1] ?? "";
+  const supported = SUPPORTED_FEATURES.exec(outputOf(asks.features) ?? "")?.[1] ?? "";
   // The old setting overrules the new ones.
   const auth = AUTH.map((name) => [name, get("auth_supported") || get(name)] as const);
   return {
@@ -40,7 +45,7 @@ export function settingsIn(
       bindAddress: get("public_bind_addr") || undefined,
       addresses: outputOf(asks.addresses)?.trim().split(/\s+/).join(" "),
       needsFeatures: status?.features.join(" "),
-      hasFeatures: supported.replaceAll(/\(\d+\)/g, "").replaceAll(",", " "),
+      hasFeatures: supported.replaceAll(FEATURE_BIT, "").replaceAll(",", " "),
       strangers: linesOf(outputOf(asks.strangers) ?? "").join(", ") || undefined,
       badConfig: /error reading config file\. (.+)/.exec(asks.settings?.err ?? "")?.[1],
     },
@@ -51,7 +56,8 @@ export function settingsIn(
 const storedNetworks = (record: string): readonly (readonly [string, string])[] =>
   record.split("\n").filter((line) => line.startsWith('{"section"')).map((line) => {
     const { section, mask, value } = fieldsOf(parseJson(line));
-    return [`${textOf(section)}${mask ? `/${textOf(mask)}` : ""}`, textOf(value) ?? ""];
+    const maskSuffix = mask ? `/${textOf(mask)}` : "";
+    return [`${textOf(section)}${maskSuffix}`, textOf(value) ?? ""];
   });
 
 /** The nodes of the healthy members. A stray or outdated monitor does not speak for the cluster. */

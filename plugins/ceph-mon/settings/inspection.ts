@@ -6,8 +6,11 @@
 import { askSettings, type EffectiveSettingsReader, quote, settingsOf } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
-/** `config diff` has an object for each setting, with its value from each source, and the final one. */
-const FROM_HOST = String.raw`perl -0777 -ne '
+/**
+ * `config diff` has an object for each setting, with its value from each source: `"KEY": { "file": "1", "final": "1" }`.
+ * This filter prints `KEY=FINAL_VALUE` if one of the sources is a file, a variable or the command line.
+ */
+const PRINT_HOST_SETTINGS = String.raw`perl -0777 -ne '
   while (/"(\w+)":\s*\{([^{}]*)\}/g) {
     my ($key, $sources) = ($1, $2);
     print "$key=$1\n" if $sources =~ /"(?:file|env|cmdline)":/ && $sources =~ /"final":\s*"?(.*?)"?\s*$/m;
@@ -17,12 +20,13 @@ const FROM_HOST = String.raw`perl -0777 -ne '
 const IGNORED = /^mon_(host|initial_members)$/;
 
 export const monitorEffective = (options: CephMonOptions): EffectiveSettingsReader => ({
-  ask: (node) =>
-    askSettings(
+  ask(node) {
+    const readDiff = `ceph_socket ${quote(monitorOn(node, options))} 'config diff'`;
+    // The variable keeps a failure of the query from being lost in the pipe.
+    return askSettings(
       "running",
-      `ceph_diff=$(ceph_socket ${
-        quote(monitorOn(node, options))
-      } 'config diff') && printf '%s\\n' "$ceph_diff" | ${FROM_HOST}`,
-    ),
+      `ceph_diff=$(${readDiff}) && printf '%s\\n' "$ceph_diff" | ${PRINT_HOST_SETTINGS}`,
+    );
+  },
   read: ({ running }) => settingsOf(running, IGNORED),
 });

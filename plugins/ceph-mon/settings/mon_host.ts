@@ -8,6 +8,11 @@ import type { MonitorStatus } from "../check/mon_status.ts";
 import { itemsOf } from "./effective.ts";
 import { ipOf, ipsOf } from "./public_network.ts";
 
+/** Captures either an IPv4 address that is not part of a host name, or an IPv6 address in brackets. */
+const IP_ADDRESS = /(?:^|[[:])(\d+(?:\.\d+){3})(?![\w.-])|\[([\da-f:]+)\]/i;
+/** The key, the quotes and the comment in a line such as `mon_host = "10.0.0.11" # n1`. */
+const AROUND_VALUE = /^[^=]*=|[#;].*|["']/g;
+
 /** The daemons of Ceph's packages, such as `ceph-osd@0`. Those of cephadm have the fsid in their names, and their own files. */
 export const clientConfig = {
   units: "ceph-[mor]*@*",
@@ -30,14 +35,14 @@ export const askMonHost =
 
 /** The address in `10.0.0.11`, `[v2:10.0.0.11:3300/0`, `v1:[fd00::11]:6789]` and the like. Undefined for a host name. */
 function addressIn(item: string): string | undefined {
-  const [, v4, v6] = /(?:^|[[:])(\d+(?:\.\d+){3})(?![\w.-])|\[([\da-f:]+)\]/i.exec(item) ?? [];
+  const [, v4, v6] = IP_ADDRESS.exec(item) ?? [];
   return ipOf(v4 ?? v6 ?? item);
 }
 
 /** The addresses in the answer `mon-host`. */
 export const monHostIn = (asks: Asks): readonly string[] =>
   (outputOf(asks["mon-host"]) ?? "").split("\n")
-    .flatMap((line) => itemsOf(line.replace(/^[^=]*=|[#;].*|["']/g, "")))
+    .flatMap((line) => itemsOf(line.replace(AROUND_VALUE, "")))
     .flatMap((item) => addressIn(item) ?? []);
 
 /** Only a monitor in the quorum has the current map. */

@@ -8,10 +8,10 @@ import { type CephMonOptions, monitorOn } from "../options.ts";
 
 /** With one name for two nodes, each would be matched with the other's monitor. */
 export function nameTwice(options: CephMonOptions, nodes: readonly HostNode[]): Objection | undefined {
-  const same = nodes.map((n) => nodes.filter((other) => monitorOn(other, options) === monitorOn(n, options)))
-    .find((found) => found.length > 1);
-  if (same === undefined) return undefined;
-  const names = same.map((n) => n.name);
+  const nodesByMonitor = Map.groupBy(nodes, (node) => monitorOn(node, options));
+  const sharing = nodesByMonitor.values().find((group) => group.length > 1);
+  if (sharing === undefined) return undefined;
+  const names = sharing.map((node) => node.name);
   return {
     rule: "S22",
     evidence: `${names.join(" and ")} have monitors with the same name`,

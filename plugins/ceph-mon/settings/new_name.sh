@@ -6,7 +6,8 @@ ceph_known_names() {
 	[ ! -e "/var/lib/quorate/$1/name" ] || cat "/var/lib/quorate/$1/name"
 }
 
-# SERVICE OLD NEW: the node's lock is named after the unit, so both names get the file that this run holds.
+# SERVICE OLD NEW: records the name NEW for a monitor that has no store, and disables the unit of OLD.
+# The node's lock is named after the unit, so both names get the file that this run holds.
 ceph_rename() (
 	old_lock=/run/quorate/ceph-mon@$2.service.lock
 	new_lock=/run/quorate/ceph-mon@$3.service.lock

@@ -7,6 +7,13 @@
 import { type Asks, type HostNode, type Observation, outputOf, quote, type Service, sh } from "quorate";
 import { type CephMonOptions, monitorOn } from "../options.ts";
 
+/** Reads `name=n3_gen2`. */
+const NAME_IN_MARK = /(?<=^name=).*/gm;
+/** Reads `memberId=n3_gen2`. */
+const NAME_IN_LATCH = /(?<=^memberId=).*/gm;
+/** Reads `/var/lib/ceph/mon/ceph-n3_gen2/store.db/CURRENT`. */
+const NAME_IN_STORE_PATH = /(?<=\/mon\/ceph-)[^/]+/g;
+
 const withoutGeneration = (name: string): string => name.replace(/_gen\d+$/, "");
 
 /** The line of the node check that lists the monitor names on the node. */
@@ -22,8 +29,8 @@ export function newNameIn(asks: Asks, configured: string, known = configured): s
   const namesIn = (answer: string, pattern: RegExp): readonly string[] =>
     (outputOf(asks[answer])?.match(pattern) ?? [])
       .filter((name) => withoutGeneration(name) === withoutGeneration(configured));
-  const marked = [...namesIn("names", /(?<=^name=).*/gm), ...namesIn("latch", /(?<=^memberId=).*/gm)];
-  const stored = namesIn("names", /(?<=\/mon\/ceph-)[^/]+/g);
+  const marked = [...namesIn("names", NAME_IN_MARK), ...namesIn("latch", NAME_IN_LATCH)];
+  const stored = namesIn("names", NAME_IN_STORE_PATH);
   const name = [...marked, configured].find((candidate) => stored.includes(candidate)) ?? stored.at(-1) ??
     marked[0];
   return name === configured ? undefined : name;

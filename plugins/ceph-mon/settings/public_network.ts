@@ -9,14 +9,18 @@ import { type CephMonOptions, hostOf, monitorOn } from "../options.ts";
 import { healthyNodes, itemsOf } from "./effective.ts";
 import { detailsOf, type MonitorDetails } from "../details.ts";
 
-const LOCAL = /^(127\.|::1$|fe80:)/;
+/** `10.0.0.11:3300` or `[fd00::11]:3300`. */
+const IP_AND_PORT = /(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi;
+
+const LOOPBACK_OR_LINK_LOCAL = /^(127\.|::1$|fe80:)/;
 
 /** One spelling for each address; undefined for the name of a host. */
 export function ipOf(text: string): string | undefined {
   if (/^\d+(\.\d+){3}$/.test(text)) return text;
-  return text.includes(":")
-    ? URL.parse(`http://[${text.replaceAll(/[[\]]/g, "")}]`)?.hostname.slice(1, -1)
-    : undefined;
+  if (!text.includes(":")) return undefined;
+  // The URL parser shortens an IPv6 address to its canonical form, and returns it in brackets.
+  const withoutBrackets = text.replaceAll(/[[\]]/g, "");
+  return URL.parse(`http://[${withoutBrackets}]`)?.hostname.slice(1, -1);
 }
 
 /** The 32 or 128 binary digits of an address. */
@@ -26,6 +30,7 @@ function bitsOf(text: string): string | undefined {
   if (!ip.includes(":")) {
     return ip.split(".").map((part) => Number(part).toString(2).padStart(8, "0")).join("");
   }
+  // In IPv6, `::` stands for as many zeros as are missing.
   const [head = "", tail = ""] = ip.split("::").map((half) =>
     half.split(":").filter((group) => group !== "")
       .map((group) => parseInt(group, 16).toString(2).padStart(16, "0")).join("")
@@ -92,8 +97,8 @@ export const badAddress = (
 function addressIsName(node: HostNode, seen: Observation, options: CephMonOptions): Objection | undefined {
   const all = addressesIn(detailsOf(seen.nodes[node.name]));
   if (ipOf(node.address) !== undefined || all.length === 0) return undefined;
-  const inside = all.filter((one) => isInside(one, networksFor(node, seen, options)));
-  const own = inside.length > 0 ? inside : all.filter((one) => !LOCAL.test(one));
+  const inside = all.filter((ip) => isInside(ip, networksFor(node, seen, options)));
+  const own = inside.length > 0 ? inside : all.filter((ip) => !LOOPBACK_OR_LINK_LOCAL.test(ip));
   return {
     rule: "S22",
     evidence: `the config has ${node.name} at the name ${node.address}, but a monitor needs an IP address`,
@@ -112,7 +117,7 @@ function outsideNetwork(node: HostNode, seen: Observation, options: CephMonOptio
   const networks = networksFor(node, seen, options);
   if (address === undefined || networks.length === 0 || isInside(address, networks)) return undefined;
   const details = detailsOf(seen.nodes[node.name]);
-  const chosen = ipsOf(details.ownAddress?.match(/(?:\[[0-9a-f:]+\]|[\d.]{7,}):\d+/gi) ?? []);
+  const chosen = ipsOf(details.ownAddress?.match(IP_AND_PORT) ?? []);
   const recorded = ipsOf(seen.members.flatMap((m) => m.peerUrls));
   if (chosen.includes(address) || recorded.includes(address)) return undefined;
   const inside = addressesIn(details).find((own) => isInside(own, networks));
@@ -140,7 +145,7 @@ export function lacksAddress(node: HostNode, seen: Observation): Objection | und
   const address = ipOf(node.address);
   const details = detailsOf(seen.nodes[node.name]);
   if (address === undefined || !cannotBind([address], details)) return undefined;
-  const own = addressesIn(details).filter((one) => !LOCAL.test(one));
+  const own = addressesIn(details).filter((ip) => !LOOPBACK_OR_LINK_LOCAL.test(ip));
   return {
     rule: "S22",
     evidence: `the config has ${node.name} at ${address}, but that host has only ${

@@ -20,16 +20,12 @@ export const monitorBackup: BackupCommands<{ readonly ceph: CephMonOptions }> = 
 const LIMIT_GIB = 15;
 
 export function storeNotices({ size }: Asks, id: string): readonly Notice[] {
-  const gib = Number.parseInt(outputOf(size) ?? "0", 10) / 1024 ** 2;
-  return gib >= LIMIT_GIB
-    ? [{
-      code: "disk",
-      certainty: "proven",
-      text:
-        `the monitor's store has ${
-          gib.toFixed(1)
-        } GiB, and Ceph warns at ${LIMIT_GIB} GiB. The store grows while placement ` +
-        `groups are not clean, so check \`ceph status\` first; then run \`ceph tell mon.${id} compact\``,
-    }]
-    : [];
+  const kib = Number.parseInt(outputOf(size) ?? "0", 10);
+  const gib = kib / 1024 ** 2;
+  const isLarge = gib >= LIMIT_GIB;
+  if (!isLarge) return [];
+  const text = `the monitor's store has ${gib.toFixed(1)} GiB, and Ceph warns at ${LIMIT_GIB} GiB. ` +
+    "The store grows while placement groups are not clean, " +
+    `so check \`ceph status\` first; then run \`ceph tell mon.${id} compact\``;
+  return [{ code: "disk", certainty: "proven", text }];
 }

@@ -14,6 +14,7 @@ ceph_test_release() {
 	return 1
 }
 
+# Prints the installed version, such as 18.2.7.
 ceph_installed() {
 	ceph-mon --version 2>/dev/null | sed -nE 's/^ceph version ([0-9.]+).*/\1/p'
 }
@@ -27,6 +28,7 @@ ceph_upgraded() {
 # Reads: ceph_free, ceph_need (from ceph_has_room).
 ceph_serves_copy() (
 	umask 077
+	# next is the directory of the copy, and own the process id of the monitor that runs on it.
 	id=$1 dir=/var/lib/ceph/mon/ceph-$1 next=/var/lib/ceph/mon/ceph-$1.quorate-trial own='' ceph_guard=''
 	ceph_end "$next" || exit 2
 	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
@@ -39,12 +41,14 @@ ceph_serves_copy() (
 		quorate_fail "no copy of the store could be made"
 		exit 2
 	}
+	# The copy gets a monitor map in which it is alone, so it cannot contact the real monitors.
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13302]' || exit 2
 	why=$( (ceph_program "$id" "$next" --inject-monmap "$next.map") 2>&1) || { ceph_cannot_serve "$why"; exit 1; }
 	ceph_says_to=$next.said
 	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >/dev/null 2>&1 &
 	own=$! tries=0
 	ceph_guard "$own"
+	# Waits about five minutes for the copy to elect itself.
 	until ceph_socket "$next.asok" mon_status 2>/dev/null | grep -q '"state": *"leader"'; do
 		kill -0 "$own" 2>/dev/null || { ceph_cannot_serve "$(ceph_as_user cat "$next.said")"; exit 1; }
 		tries=$((tries + 1))
@@ -53,7 +57,7 @@ ceph_serves_copy() (
 	done
 )
 
-# A copy of the store of a running monitor is whole if that has the same files before and after it.
+# Copies the store of a running monitor to $next. It tries again if the list of the store's files has changed meanwhile.
 # Reads: dir, next (from ceph_serves_copy).
 ceph_copy_whole() {
 	for try in 1 2 3 4 5 6 7 8; do
@@ -64,7 +68,7 @@ ceph_copy_whole() {
 	return 1
 }
 
-# TEXT: what the program has said.
+# TEXT: fails with the last line of TEXT, the output of the new release.
 ceph_cannot_serve() {
 	quorate_fail "Ceph $(ceph_installed) cannot serve the monitor's store, and the monitor goes on as it is: $(
 		printf '%s\n' "$1" | grep -v '^$' | tail -n 1 | cut -c 1-500

@@ -14,8 +14,10 @@ import {
 import type { CephMonOptions } from "../options.ts";
 import { detailsOf } from "../details.ts";
 
+const FIRST_WITHOUT_LEVELDB = 17;
+
 const RELEASES = [16, 17, 18, 19, 20];
-/** A monitor refuses a store that is more than two releases older. */
+/** A monitor refuses a store that is more than two releases older. Stable versions of Ceph have the minor number 2. */
 const paths = RELEASES.flatMap((from) =>
   RELEASES.filter((to) => to > from && to <= from + 2).map((to) => [`${from}.2`, `${to}.2`] as const)
 );
@@ -45,7 +47,7 @@ export function upgradeForbids(
   { nodes }: Observation,
   service: string,
 ): Objection | undefined {
-  if (change.case !== "upgrade" || Number(change.to.split(".")[0]) < 17) return undefined;
+  if (change.case !== "upgrade" || Number(change.to.split(".")[0]) < FIRST_WITHOUT_LEVELDB) return undefined;
   const old = Object.values(nodes).find((f) => detailsOf(f).leveldb !== undefined);
   return old === undefined ? undefined : {
     rule: "S22",

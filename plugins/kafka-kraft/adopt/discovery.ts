@@ -11,6 +11,11 @@ import { kafkaKraftOptions as spec } from "../options_spec.ts";
 import { DISABLE_AUTO_JOIN, hasAutoJoin } from "./auto_join.ts";
 import { emptyStart, formatIn } from "./start.ts";
 
+/** Captures the host of `n1:9093`, `1@n1:9093` or `CONTROLLER://[fd00::1]:9093`. */
+const HOST_IN_ENDPOINT = /^(?:.*(?::\/\/|@))?\[?([\w.:-]+?)\]?:\d+$/;
+/** What the probe prints as the unit of a process that runs outside any. */
+const NO_UNIT = "-";
+
 export const sought = {
   called: "Kafka controller",
   acceptsNoUnit: true,
@@ -18,20 +23,14 @@ export const sought = {
 };
 
 /** The host of `HOST:PORT`, which may follow `NAME://` or `ID@`. */
-export const hostIn = (url: string | undefined): string | undefined =>
-  /^(?:.*(?::\/\/|@))?\[?([\w.:-]+?)\]?:\d+$/.exec(url ?? "")?.[1];
+export const hostIn = (url: string | undefined): string | undefined => HOST_IN_ENDPOINT.exec(url ?? "")?.[1];
 
 /** Returns the controller that runs on a host, or the reason why it cannot be adopted. */
 export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes) {
   const running = q.findProcess(name, hostAsks, sought, givenOptions);
   const obstacle = q.obstacleOn(name);
   if ("kind" in running) return running;
-  // The answers about this process, under the names that a node check gives them.
-  const asks: Asks = Object.fromEntries(
-    Object.entries(hostAsks).map((
-      [key, asked],
-    ) => [key.replace(new RegExp(`\\.${running.pid}$`), ""), asked]),
-  );
+  const asks = answersAbout(running, hostAsks);
   const valueOf = (key: string) => givenOptions[key] ?? q.linesOf(q.outputOf(asks[key]))[0];
   const config = valueOf("config");
   const home = valueOf("home");
@@ -53,7 +52,8 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
       "write the full path there; Kafka needs no restart",
     ));
   }
-  if (asks["stops-all"] !== undefined && parseInt(q.outputOf(asks.servers) ?? "") > 1) {
+  const hasOtherKafka = parseInt(q.outputOf(asks.servers) ?? "") > 1;
+  if (asks["stops-all"] !== undefined && hasOtherKafka) {
     obstacles.push(obstacle(
       `${running.unit} runs kafka-server-stop, which also stops the other Kafka process on that host`,
       "delete ExecStop= from that unit, and run `systemctl daemon-reload`; systemd sends the same signal",
@@ -76,7 +76,7 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
     obstacles.push(obstacle(`${config} has no port for the listener ${listener}`, "pass --option port=PORT"));
   }
   const user = valueOf("user")?.match(spec.user.pattern)?.[0];
-  const hasUnit = running.unit !== "-";
+  const hasUnit = running.unit !== NO_UNIT;
   return {
     stops: obstacles,
     withoutUnit: hasUnit ? undefined : { host: name, asks: hostAsks, pid: running.pid },
@@ -98,6 +98,14 @@ export function controllerOn(name: string, hostAsks: Asks, givenOptions: Wishes)
     ),
     notes: notesOf(name, asks, config, settings),
   };
+}
+
+/** Gives the answers about one process the names that they have in a node check: `settings.1234` becomes `settings`. */
+function answersAbout({ pid }: Pick<q.Unitless, "pid">, hostAsks: Asks): Asks {
+  const pidSuffix = new RegExp(`\\.${pid}$`);
+  return Object.fromEntries(
+    Object.entries(hostAsks).map(([key, asked]) => [key.replace(pidSuffix, ""), asked]),
+  );
 }
 
 function notesOf(host: string, asks: Asks, config: string, settings: q.Settings): readonly SetupProblem[] {

@@ -21,9 +21,11 @@ kafka_check_start() {
 		ask arguments 0 kafka_arguments "$pid"
 		# `read` drops the NULs between the arguments.
 		read -r kafka_line <arguments.out
+		# The process may name the same file by another path.
 		case $kafka_line in *"kafka.Kafka$1"*) ;; *) [ ! "$(kafka_config_of "$pid")" -ef "$1" ] || tell same-config yes ;; esac
 		case $kafka_line in *kafka-clients-*) ;; *) ask jar 0 kafka_opened_jar "$pid" ;; esac
 	fi
+	# The unit is not read if Kafka runs, the node has a latch, and the check has nothing to report about the start guard.
 	[ -n "$kafka_line" ] && [ -s latch.out ] && [ ! -e guard.out ] || ask command 0 kafka_start_words "$unit" "$1"
 }
 
@@ -31,6 +33,7 @@ kafka_check_start() {
 # Reads: kafka_keys (from kafka_set_keys).
 kafka_arguments() {
 	kafka_set_keys
+	# From the main class on, sed prints every argument. It removes the value of each KEY=VALUE whose key the check does not need.
 	# shellcheck disable=SC2016 # The quoted text is for sed.
 	quorate_filter_words "$1" sed -znE 's/.*(kafka-clients-[^:/]*\.jar).*/\1/p
 		/^kafka\.Kafka$/,${ /^(--override=)?('"$kafka_keys"')=/!s/^((--override=)?[^=]*)=.*/\1/; p }'
@@ -39,6 +42,8 @@ kafka_arguments() {
 # PID: prints a path to the properties file of a Kafka server, or nothing.
 # Reads: quorate_proc (from quorate_find_stopped).
 kafka_config_of() {
+	# The file is the argument after the main class. A relative path gets the prefix /proc/PID/cwd, and an absolute one
+	# /proc/PID/root.
 	quorate_filter_words "$1" sed -zn "/^kafka\.Kafka\$/{n;s|^[^/]|${quorate_proc:-/proc}/$1/cwd/&|;t found;s|^|${quorate_proc:-/proc}/$1/root|;:found;p;q}" |
 		tr -d '\000'
 }
@@ -59,6 +64,8 @@ kafka_start_words() (
 	text=$(kafka_start_text "$1") || exit
 	[ -n "$text" ] || exit 0
 	kafka_set_keys
+	# In the pipeline below, sed spells out the short flags of `format`, and grep picks the relevant words. The loop passes on
+	# flags and `# SOURCE` headings, and reduces each properties file to FILE or `other-file`.
 	case $text in *"$2"*) printf '%s\n' "$2" ;; esac
 	printf '%s\n' "$text" |
 		sed -E '/storage[^ ]* +format /I{s/ -s\b/ --standalone/;s/ -I\b/ --initial-controllers/;s/ -N\b/ --no-initial-controllers/}' |
@@ -79,7 +86,7 @@ kafka_start_words() (
 		done
 )
 
-# HOME: a controller can be formatted and started here. It starts no JVM.
+# HOME: tests that a controller can be formatted and started here. It starts no JVM.
 # Reads: dir, unit (from the caller); kafka_user (from kafka_find_user).
 kafka_needs_tools() {
 	kafka_find_tool "$1" kafka-storage >/dev/null && kafka_needs_no_plain_format "$unit" || return
@@ -99,12 +106,16 @@ kafka_plain_format() {
 # UNIT: prints the script, or the unit with a shell command, that runs such a `format` on a formatted disk too.
 kafka_scripted_format() (
 	text=$(kafka_start_text "$1")
+	# A script is fine if it has a flag for the quorum, or tests whether meta.properties exists.
 	! printf '%s\n' "$text" | grep -qE -- '--standalone|--(no-)?initial-controllers|-[efs] [^ ]*meta\.properties' || exit 0
+	# sed remembers the last `# SOURCE` heading, and skips commands that may fail or have a short flag for the quorum. It prints
+	# that heading at the first `format` with --ignore-formatted.
 	printf '%s\n' "$text" | sed -nE '/^# /h; /ignore_errors=yes|\|\| *(true|:)| format.* -[sIN]\b/d
 		/storage[^ ]* +format.* (--ignore-formatted|-g)\b/I{g;s/^# //p;q}'
 )
 
-# UNIT: a joining node has no controller.quorum.voters, unless $kafka_static says that the quorum is static.
+# UNIT: refuses if the unit runs a `format` that needs controller.quorum.voters.
+# A joining node has no controller.quorum.voters, unless $kafka_static says that the quorum is static.
 # Reads: kafka_static (from the caller).
 kafka_needs_no_plain_format() {
 	[ -z "${kafka_static-}" ] || return 0

@@ -1,5 +1,6 @@
 # Discovers the KRaft controllers on a host for `quorate init --from`, and changes nothing; see adopt.ts.
 
+# Prints `PID WHERE UNIT` for each running controller, and lists every Kafka server in the file .servers.
 # Brokers are left out, so that a ZooKeeper beside one stays the only service of its host.
 kafka_controllers() {
 	quorate_processes java | while read -r id where unit; do
@@ -20,6 +21,8 @@ kafka_lasting() {
 
 # PID: prints the installation in its class path.
 kafka_home_of() {
+	# Splits the arguments and variables into paths, and cuts a path such as /opt/kafka/libs/* down to its installation. The first
+	# installation that has Kafka's tools is printed.
 	{ quorate_process_words "$1" && quorate_process_variables "$1"; } | tr ':=' '[\n*]' |
 		sed -nE 's#(^|/)(libs|share/java/kafka)/(kafka-clients-[^/]*|\*)$#\1.#p' | while read -r one; do
 		one=$(kafka_lasting "$1" "$one") && kafka_find_tool "$one" kafka-storage >/dev/null && printf '%s\n' "$one" && break
@@ -57,9 +60,11 @@ kafka_probe_one() {
 	ask "arguments.$1" 0 kafka_arguments "$1"
 	ask "command.$1" 0 kafka_start_words "$2" "$file"
 	ask "home.$1" 0 kafka_home_of "$1"
+	# Without one of these flags, the stop script ends every Kafka process on the host.
 	! sv_value "$2" ExecStop | grep kafka-server-stop | grep -qvE -- '--(node-id|process-role)=' || tell "stops-all.$1" yes
 }
 
+# First, the running controllers.
 ask processes 0 kafka_controllers
 [ ! -s processes.out ] || ask servers 0 wc -l .servers
 while read -r id where unit; do
@@ -67,6 +72,7 @@ while read -r id where unit; do
 	ask "jar.$id" 0 kafka_opened_jar "$id"
 	ask "user.$id" 0 stat -c %U -- "/proc/$id"
 done <processes.out
+# Then the stopped units. Only those that would start a controller stay in the answer `stopped`.
 quorate_find_stopped "$quorate_launch_names" "$quorate_launch_command"
 : >.controllers
 while read -r id where unit rank; do

@@ -33,6 +33,7 @@ kafka_partition_folders() (
 # Reads: quorate_lines (from quorate_place_of).
 kafka_topic_disks() {
 	grep -qs 'process\.roles.*broker' -- "$1" || return 0
+	# Takes the last value of these keys, splits it at its commas, and prints a paragraph about each directory.
 	for kafka_key in log.dir log.dirs; do
 		sed -nE "s/^\s*${kafka_key}[[:space:]=:]+//p" -- "$1"
 		# The last line may lack its line break.
@@ -45,7 +46,7 @@ kafka_topic_disks() {
 	done
 }
 
-# UNIT ADDRESS…: a broker answers only when it has loaded its logs, and the controller has unfenced it.
+# UNIT ADDRESS…: succeeds if the broker answers at any ADDRESS. It does so only when it has loaded its logs, and the controller has unfenced it.
 kafka_broker_serves() (
 	unit=$1
 	shift
@@ -63,6 +64,7 @@ kafka_topic_dirs() (
 		grep -qsxF "cluster.id=$cluster" "$dir/meta.properties" && grep -qxF -e "node.id=$id" -e "broker.id=$id" "$dir/meta.properties" && continue
 		quorate_is_bare "$dir" ||
 			{ quorate_refuse "$dir holds data that is not of broker $id in cluster $cluster" "correct log.dirs, or move that data away"; exit; }
+		# The directory may be empty only because its disk is not mounted. So each mount point above it must be mounted.
 		[ ! -e /etc/fstab ] || while read -r device mount _; do
 			case $device in '' | \#*) continue ;; esac
 			case $(readlink -m -- "$dir")/ in "${mount%/}"/*) ;; *) continue ;; esac
@@ -83,6 +85,7 @@ kafka_topic_dirs() (
 kafka_drop_own_vote() (
 	file=$2/__cluster_metadata-0/quorum-state
 	[ -s "$file" ] && id=$(sed -nE 's/^(node|broker)\.id=//p' -- "$2/meta.properties") || exit 0
+	# Unless this node is the recorded leader, replaces "votedId":ID with "votedId":-1. Spaces pad the text to its old length.
 	kafka_find_user "$1" && cd / && kafka_as_user sh -ec '
 		exec 3<>"$1"
 		state=$(cat /dev/fd/3) vote=\"votedId\":$2,

@@ -6,10 +6,19 @@
 import type { HostNode, Observation } from "quorate";
 import { endpoint } from "../options.ts";
 
+/** `NAME://HOST:PORT`, such as `CONTROLLER://[fd00::1]:9093` or `PLAINTEXT://:9092`. */
+const LISTENER = /^(.+):\/\/\[?(.*?)\]?:(\d+)$/;
+/** `0.0.0.0`, `::`, or no host. */
+const WILDCARD_HOST = /^[0.:]*$/;
+/** A host that other nodes cannot reach. */
+const LOOPBACK_HOST = /^(localhost$|127\.|::1$)/;
+/** The slash at the end of any path but `/`. */
+const TRAILING_SLASH = /(?<=.)\/$/;
+
 type Settings = Readonly<Record<string, string>> | undefined;
 
 export const listIn = (value = ""): readonly string[] =>
-  value.split(",").map((one) => one.trim()).filter((one) => one !== "");
+  value.split(",").map((item) => item.trim()).filter((item) => item !== "");
 
 const hasRole = (settings: Settings, role: string): boolean =>
   listIn(settings?.["process.roles"]).includes(role);
@@ -21,7 +30,7 @@ export const combinedOn = ({ name }: HostNode, seen: Observation): boolean =>
   isBroker(seen.nodes[name]?.settings);
 
 export const logDirsIn = (settings: Settings): readonly string[] =>
-  listIn(settings?.["log.dirs"] ?? settings?.["log.dir"]).map((dir) => dir.replace(/(?<=.)\/$/, ""));
+  listIn(settings?.["log.dirs"] ?? settings?.["log.dir"]).map((dir) => dir.replace(TRAILING_SLASH, ""));
 
 export const metadataDirIn = (settings: Settings): string | undefined =>
   settings?.["metadata.log.dir"] ?? logDirsIn(settings)[0];
@@ -35,10 +44,10 @@ interface Listener {
 
 export const listenersIn = (value: string | undefined): readonly Listener[] =>
   listIn(value).flatMap((entry) => {
-    const [, name, host = "", port] = /^(.+):\/\/\[?(.*?)\]?:(\d+)$/.exec(entry) ?? [];
+    const [, name, host = "", port] = LISTENER.exec(entry) ?? [];
     return name === undefined
       ? []
-      : [{ name: name.toUpperCase(), host: /^[0.:]*$/.test(host) ? undefined : host, port: Number(port) }];
+      : [{ name: name.toUpperCase(), host: WILDCARD_HOST.test(host) ? undefined : host, port: Number(port) }];
   });
 
 /** A listener of a broker, with two `HOST:PORT`. */
@@ -55,8 +64,7 @@ export function brokerListeners(node: HostNode, settings: Settings): readonly Br
   const interBroker = settings?.["inter.broker.listener.name"] ??
     settings?.["security.inter.broker.protocol"];
   const rank = ({ name }: Listener): number => name === (interBroker?.toUpperCase() ?? "PLAINTEXT") ? 0 : 1;
-  const isLocal = ({ host = "" }: Listener): boolean =>
-    /^(localhost$|127\.|::1$)/.test(host) && host !== node.address;
+  const isLocal = ({ host = "" }: Listener): boolean => LOOPBACK_HOST.test(host) && host !== node.address;
   // A host from a config provider or a variable is unknown.
   const hasKnownHost = ({ host = "" }: Listener): boolean => /^[\w.:-]+$/.test(host);
   const addressOf = ({ host = node.address, port }: Listener): string => endpoint(host, port);

@@ -39,17 +39,17 @@ interface Question {
 }
 
 /** The seconds before each further attempt, while the partitions are unknown. */
-const PAUSES = [2, 4, 8];
+const RETRY_PAUSES_S = [2, 4, 8];
 /** bash needs quadratic time to encode a request. */
 const TOPICS_PER_REQUEST = 50;
 
 /** What an operator checks instead. */
-const byHand = ({ purpose, tools }: Question): string =>
-  `in \`${toolIn(tools, "topics")} --describe\`, ${
-    purpose === "stop"
-      ? "each partition of this broker has min.insync.replicas in-sync replicas on other brokers"
-      : "another in-sync replica leads each partition that this broker has lost"
-  }`;
+function byHand({ purpose, tools }: Question): string {
+  const condition = purpose === "stop"
+    ? "each partition of this broker has min.insync.replicas in-sync replicas on other brokers"
+    : "another in-sync replica leads each partition that this broker has lost";
+  return `in \`${toolIn(tools, "topics")} --describe\`, ${condition}`;
+}
 
 /** The first command of the check. The node's own broker is asked first. */
 export function checkReplicas(
@@ -61,10 +61,10 @@ export function checkReplicas(
   home: string,
 ): Command {
   const running = [node, ...nodes.filter(({ name }) => name !== node.name)]
-    .map((broker) => ({ one: broker, facts: seen.nodes[broker.name] }))
+    .map((broker) => ({ broker, facts: seen.nodes[broker.name] }))
     .filter(({ facts }) => isBroker(facts?.settings) && facts?.process === "yes");
   // A node may not reach a public address, least of all its own.
-  const offered = running.flatMap(({ one: broker, facts }) =>
+  const offered = running.flatMap(({ broker, facts }) =>
     brokerListeners(broker, facts?.settings).flatMap(({ name, bound, advertised }) =>
       [...new Set(broker === node ? [bound] : [advertised, bound])].map((address) => ({ name, address }))
     )
@@ -103,6 +103,7 @@ export const judgeReplicas = (question: Question, output: Asked): Judgement =>
     ? afterPartitions(question, output)
     : afterMinimums(question, question.metadata, output);
 
+/** With a usable list of partitions, asks every broker for `min.insync.replicas`. Without one, tries the next address. */
 function afterPartitions(question: Question, output: Asked): Judgement {
   const { addresses, at, self, dirs } = question;
   const [clusterId, answer] = output.out.split("\n");
@@ -116,13 +117,14 @@ function afterPartitions(question: Question, output: Asked): Judgement {
   const own = metadata.partitions.filter(({ replicas }) => replicas.includes(self));
   const topics = [NO_SUCH_TOPIC, ...new Set(own.map(({ topic }) => topic))];
   const requests = Object.values(Object.groupBy(topics, (_, i) => Math.floor(i / TOPICS_PER_REQUEST)))
-    .map((some = []) => describeMinimums(some));
+    .map((batch = []) => describeMinimums(batch));
   const listener = addresses[at]?.split("://")[0];
   const brokers = metadata.brokers.map(({ address }) => `${listener}://${address}`);
   const next = sh`kafka_partition_folders ${dirs} && kafka_ask_brokers ${requests.join("\n")} ${brokers}`;
   return { is: "open", next: q.judged(next, { ...question, metadata }, byHand(question)) };
 }
 
+/** Judges the output: a line `folder NAME` for each partition on the node's disks, and `broker ANSWER…` for each broker. */
 function afterMinimums(question: Question, { brokers, partitions }: Metadata, output: Asked): Judgement {
   const linesOf = (word: string): readonly string[] =>
     output.out.split("\n").filter((line) => line.startsWith(word)).map((line) => line.slice(word.length));
@@ -145,13 +147,13 @@ function afterMinimums(question: Question, { brokers, partitions }: Metadata, ou
   return finding === undefined ? { is: "passed" } : judgementOf(finding, question);
 }
 
-const NAMED = 8;
+const MAX_NAMED_PARTITIONS = 8;
 const refused = (evidence: string, unblock: string): Judgement => ({ is: "refused", evidence, unblock });
 
 function judgementOf({ kind, partitions }: PartitionFinding, question: Question): Judgement {
   const { node, attempt, addresses, error } = question;
-  const more = partitions.length - NAMED;
-  const names = partitions.slice(0, NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+  const more = partitions.length - MAX_NAMED_PARTITIONS;
+  const names = partitions.slice(0, MAX_NAMED_PARTITIONS).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const tool = (name: string): string => toolIn(question.tools, name);
   switch (kind) {
     case "lost":
@@ -189,7 +191,7 @@ function judgementOf({ kind, partitions }: PartitionFinding, question: Question)
         } --election-type unclean, which may lose the newest records`,
       );
     case "unknown": {
-      const pause = PAUSES[attempt];
+      const pause = RETRY_PAUSES_S[attempt];
       const again = { ...question, at: 0, attempt: attempt + 1, error: undefined, metadata: undefined };
       if (pause !== undefined) return { is: "open", next: askPartitions(again, sh`sleep ${pause} && `) };
       const why = error ?? `the brokers at ${addresses.join(" ")} did not describe ${names}`;

@@ -25,17 +25,14 @@ function roleProperties(node: HostNode, { seen, options }: Context): readonly st
   const { listeners = "PLAINTEXT://:9092", "advertised.listeners": advertised } = settings;
   const withController = (list: string): string =>
     [
-      ...listIn(list).filter((one) => !one.toUpperCase().startsWith(`${options.listener}:`)),
+      ...listIn(list).filter((entry) => !entry.toUpperCase().startsWith(`${options.listener}:`)),
       `${options.listener}://${endpointOf(node, options)}`,
     ].join();
-  return [
-    "process.roles=broker,controller",
-    `listeners=${withController(listeners)}`,
-    ...advertised === undefined ? [] : [`advertised.listeners=${withController(advertised)}`],
-    // A controller does not start with a list that lacks it.
-    ..."controller.quorum.voters" in settings ? ["controller.quorum.voters="] : [],
-    ...withoutAutoJoin(node, seen),
-  ];
+  const lines = ["process.roles=broker,controller", `listeners=${withController(listeners)}`];
+  if (advertised !== undefined) lines.push(`advertised.listeners=${withController(advertised)}`);
+  // A controller does not start with a list of voters that lacks it, so the list is emptied.
+  if ("controller.quorum.voters" in settings) lines.push("controller.quorum.voters=");
+  return [...lines, ...withoutAutoJoin(node, seen)];
 }
 
 /** A process that is younger may still be reading the log. */
@@ -78,6 +75,7 @@ const gainRole = (node: HostNode, context: Context) =>
     ),
   ]);
 
+/** Makes the new role final: deletes the mark from which the former properties would be restored. */
 export const keepRole = (node: HostNode, context: Context) =>
   q.given(lacksRole(node, context), () => [
     step(`configured:${node.name}`, run(sh`quorate_unmark ${context.service} former-settings`), {

@@ -16,7 +16,7 @@ import { endpointOf } from "../options.ts";
 import { brokerListeners, combinedOn, isBroker, isCombined, logDirsIn } from "./broker.ts";
 import { checkReplicas } from "./replica_check.ts";
 
-/** Before every planned stop of a broker. */
+/** The command that checks whether the partitions allow a planned stop. Undefined if the node is no broker. */
 export function stopCheck(
   node: HostNode,
   nodes: readonly HostNode[],
@@ -104,11 +104,14 @@ export function joinCheck(node: HostNode, nodeId: string, context: Context, isRe
   );
 }
 
-/** A former voter needs this before it starts. */
+/** Deletes the vote that a former voter has cast for itself. Kafka 4 cannot start as an observer with that vote. */
 export const dropOwnVote = ({ options }: Context): Command =>
   sh`kafka_drop_own_vote ${options.unit} ${options.dataDir}`;
 
-/** The mark makes an observer a learner. A stopped one may know none of the present voters. */
+/**
+ * Writes the mark `joining`, with which Quorate counts this broker as a learner. It also updates the bootstrap servers if
+ * needed, because a broker that was stopped may know none of the present voters.
+ */
 export function markBroker(node: HostNode, context: Context) {
   const servers = joinsWithOwnList(node, context)
     ? sh``

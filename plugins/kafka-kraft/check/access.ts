@@ -8,12 +8,16 @@ import type { Unsupported } from "../details.ts";
 import { ERRORS } from "../wire/errors.ts";
 import type { Answers } from "./answers.ts";
 
+/** The exit codes of a shell for a program that it cannot run. */
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
+
 export function accessOf(
   asks: Asks,
   answers: Answers,
   unsupported: Unsupported | undefined,
 ): Pick<ServiceView, "leaderless" | "toQuery"> {
-  const toQuery = toQueryOf(asks, answers, unsupported);
+  const toQuery = accessAdvice(asks, answers, unsupported);
   return { leaderless: leaderlessOf(asks, answers), ...toQuery !== undefined && { toQuery } };
 }
 
@@ -30,14 +34,14 @@ function leaderlessOf(asks: Asks, { own, first }: Answers): Tri {
   return !namesItself && connection && connection !== "open" ? "yes" : "no";
 }
 
-/** Undefined if the controller answers, is starting, or may hang. */
-function toQueryOf(
+/** What an operator must do so that queries work. Undefined if the controller answers, is starting, or may hang. */
+function accessAdvice(
   { quorum }: Asks,
   { own }: Answers,
   unsupported: Unsupported | undefined,
 ): string | undefined {
   if (quorum === undefined) return undefined;
-  if (quorum.code === 126 || quorum.code === 127) return "install bash";
+  if (quorum.code === NOT_EXECUTABLE || quorum.code === NOT_FOUND) return "install bash";
   if (quorum.err.includes("python3")) return "install python3";
   if (unsupported?.what === "listenerSecurity" || unsupported?.what === "idleInterval") {
     return unsupported.unblock;

@@ -7,6 +7,9 @@ import type { Asked } from "quorate";
 import { endpoint } from "../options.ts";
 import { decode, type Reader } from "../wire/reader.ts";
 
+/** The tagged field of a partition in FetchResponse that has the id and the epoch of the leader. */
+const CURRENT_LEADER_TAG = 1;
+
 /** What a controller knows about the leader. */
 interface Leadership {
   /** Kafka's error code for the whole request. */
@@ -63,19 +66,19 @@ function readFetch(reader: Reader): Leadership {
   reader.int32(); // throttle time
   const error = reader.int16();
   reader.int32(); // session
-  const [current] = reader.structs(() => {
-    reader.uuid();
+  const [currentLeader] = reader.structs(() => {
+    reader.uuid(); // topic id
     return reader.array(() => {
       reader.bytes(4 + 2 + 3 * 8); // partition, error and three offsets
       reader.structs(() => reader.bytes(16)); // aborted transactions
       reader.int32(); // preferred replica
       reader.string(); // records
-      return reader.tags().get(1);
+      return reader.tags().get(CURRENT_LEADER_TAG);
     });
   }).flat();
   reader.tags();
-  const leader = current?.int32() ?? -1;
-  return { error, leader: leader < 0 ? undefined : leader, epoch: current?.int32() };
+  const leader = currentLeader?.int32() ?? -1;
+  return { error, leader: leader < 0 ? undefined : leader, epoch: currentLeader?.int32() };
 }
 
 /** DescribeQuorumResponse v2. */
@@ -89,13 +92,13 @@ function readDescribeQuorum(reader: Reader): DescribedQuorum | number | undefine
     return { id, nodeId, logEnd, lastFetch };
   };
   const error = reader.int16();
-  reader.string();
+  reader.string(); // error text
   const [partition] = reader.structs(() => {
-    reader.string();
+    reader.string(); // topic name
     return reader.structs(() => {
-      reader.int32();
+      reader.int32(); // partition index
       const error = reader.int16();
-      reader.string();
+      reader.string(); // error text
       const leader = reader.int32();
       const epoch = reader.int32();
       const highWatermark = reader.int64();
@@ -104,6 +107,7 @@ function readDescribeQuorum(reader: Reader): DescribedQuorum | number | undefine
       return error === 0 ? { leader, epoch, highWatermark, voters, observers } : error;
     });
   }).flat();
+  // A listener has a name, a host and an unsigned port.
   const listener = () => [reader.string(), endpoint(reader.string(), reader.int16() & 0xffff)] as const;
   const endpoints = new Map(
     reader.structs(() => [reader.int32(), new Map(reader.structs(listener))] as const),

@@ -32,6 +32,7 @@ kafka_ids() {
 	[ -n "$kafka_cluster" ] && [ -n "$kafka_directory" ] ||
 		{ quorate_fail "cannot read cluster.id, node.id and directory.id from $1/meta.properties"; return 2; }
 	[ ! -e "$1/__cluster_metadata-0" ] || [ -r "$1/__cluster_metadata-0" ] || { quorate_fail "cannot read the log in $1"; return 2; }
+	# The snapshot that `format` writes has only zeros in its name, and does not count as a log.
 	for kafka_file in "$1"/__cluster_metadata-0/*.log "$1"/__cluster_metadata-0/*[1-9]*.checkpoint; do
 		[ ! -s "$kafka_file" ] || kafka_log=''
 	done
@@ -60,6 +61,8 @@ kafka_set_keys() {
 kafka_settings() {
 	kafka_set_keys
 	kafka_keys=${2:-$kafka_keys}
+	# sed exits with 3 at a NUL or a stray carriage return, and drops comments. It joins lines while they end in an odd number of
+	# backslashes, and then prints those with a wanted key.
 	LC_ALL=C sed -nE 's/\r$//; /[\r\x00]/q 3; /^[[:space:]]*[#!]/d
 		:more
 		/(^|[^\\])(\\\\)*\\$/{ $!{ N; s/\r$//; s/\\\n[[:space:]]*//; b more }; s/\\$// }
@@ -80,7 +83,10 @@ kafka_check() {
 		[ ! -e "$kafka_file" ] || tell program "${kafka_file#"$3"/}"
 	done
 	kafka_check_start "$2"
+	# A controller is queried if it runs, and its ids could be read from the disk.
 	[ -z "$pid" ] || ! read -r kafka_cluster kafka_member _ <disk.out || kafka_check_quorum "$1"
+	# Each `read` counts a line of quorum.out: the controller's own answer, and then two of its leader. If one is missing, the
+	# errors of the running process are collected.
 	[ -z "$pid" ] || { [ -s quorum.out ] && { read -r _ && read -r _ && read -r _; } <quorum.out; } || look_errors
 	for kafka_file in former failed successor; do
 		[ ! -e "/var/lib/quorate/$service/$kafka_file" ] || ask "$kafka_file" 0 look_mark "/var/lib/quorate/$service/$kafka_file"
@@ -89,7 +95,9 @@ kafka_check() {
 	if { [ -z "$pid" ] && [ -s disk.out ]; } || { [ -s quorum.out ] && ! { read -r _ && read -r _ && read -r _; } <quorum.out; }; then
 		ask log-end 0 kafka_log_ends "$dir" 1048576
 	fi
+	# If a running controller with data gets no answer from a leader, the voters are read from its disk.
 	[ -z "$pid" ] || [ ! -s disk.out ] || { [ -s quorum.out ] && { read -r _ && read -r _; } <quorum.out; } || kafka_check_voters
+	# If nothing has answered, the node's credentials may be the reason.
 	[ -s quorum.out ] || [ ! -e "$2" ] || ask credentials 0 kafka_credentials
 	grep -qs '^[[:space:]]*authorizer\.class\.name' -- "$2" || return 0
 	ask authorizer 0 kafka_settings "$2" 'authorizer\.class\.name|super\.users|([[:alnum:]_.-]+\.)?principal\.builder\.class'
@@ -107,6 +115,7 @@ kafka_check_quorum() {
 	if [ ! -s quorum.out ] && quorate_listens_elsewhere "$quorate_host" "$quorate_port" $(kafka_own_endpoints); then
 		ask quorum 0 kafka_quorum "$quorate_real" "$kafka_cluster" 4 "$kafka_member"
 	fi
+	# Continues only if the controller has named a leader, and the second line, that leader's answer, is missing.
 	! { read -r _ && read -r _; } <quorum.out && read -r kafka_value <.leader || return 0
 	quorate_endpoint "$kafka_value"
 	ask leader-port 0 quorate_connect "$quorate_host" "$quorate_port" 1
@@ -125,10 +134,12 @@ kafka_own_endpoints() {
 kafka_check_voters() {
 	kafka_size=$(du -sk -- "$dir/__cluster_metadata-0" 2>/dev/null) && [ "${kafka_size%%[!0-9]*}" -le 262144 ] || return 0
 	ask voters 0 kafka_last_voters "$dir"
+	# Only a static quorum writes version 0 of this file.
 	! grep -qs '"data_version":0' -- "$dir/__cluster_metadata-0/quorum-state" || tell static yes
 }
 
 # PORT: succeeds if a process listens on it. PORT has four hex digits.
 kafka_listens() {
+	# 0A is the state LISTEN.
 	grep -qs ":$1 0*:0000 0A " /proc/net/tcp /proc/net/tcp6
 }

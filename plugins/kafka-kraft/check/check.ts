@@ -6,21 +6,38 @@
 import { type HostNode, quote, type RecordedMember } from "quorate";
 import { endpointOf, type KafkaKraftOptions } from "../options.ts";
 
-/** On a node that is meant for a controller, a port in use may be a cluster that the options do not describe (S1). */
+/** The shell text that checks the controller on this node. read.ts decodes its answers. */
 export function controllerCheck(options: KafkaKraftOptions, node: HostNode): string {
-  const port = options.port.toString(16).toUpperCase().padStart(4, "0");
-  const unlessMeant = Object.hasOwn(options.ids, node.name) ? "" : ` || [ ! -e ${quote(options.config)} ]`;
-  return `kafka_check ${[endpointOf(node, options), options.config, options.home].map(quote).join(" ")}\n` +
-    "ask other-disks 0 kafka_topic_disks settings.out\n" +
-    `[ -n "$pid" ]${unlessMeant} || ask port 0 kafka_listens ${port}\n`;
+  const checkArguments = [endpointOf(node, options), options.config, options.home].map(quote).join(" ");
+  return `kafka_check ${checkArguments}\n` + "ask other-disks 0 kafka_topic_disks settings.out\n" +
+    portCheck(options, node);
 }
 
-/** Eight pauses are 2 s, after which a follower would give up on the leader too (`controller.quorum.fetch.timeout.ms`). */
-export const askPeers = (
+/**
+ * If the unit does not run but its port is in use, the node may have a cluster that the options do not describe (S1).
+ * That matters only on a node that is meant for a controller: it has an id in the config, or a properties file.
+ */
+function portCheck(options: KafkaKraftOptions, node: HostNode): string {
+  // The format of /proc/net/tcp.
+  const hexPort = options.port.toString(16).toUpperCase().padStart(4, "0");
+  const isRunning = '[ -n "$pid" ]';
+  const lacksFile = `[ ! -e ${quote(options.config)} ]`;
+  const skipIf = Object.hasOwn(options.ids, node.name) ? isRunning : `${isRunning} || ${lacksFile}`;
+  return `${skipIf} || ask port 0 kafka_listens ${hexPort}\n`;
+}
+
+/** These take 2 s in all, after which a follower would give up on the leader too (`controller.quorum.fetch.timeout.ms`). */
+const PEER_POLLS = 8;
+
+/** The shell text with which the node `from` asks its leader whether these members still fetch records. */
+export function askPeers(
   options: KafkaKraftOptions,
   members: readonly RecordedMember[],
   from: HostNode,
-): string =>
-  `ids=$(kafka_ids "$dir") && ask quorum 0 kafka_quorum ${quote(endpointOf(from, options))} "\${ids%% *}" 8 ${
-    members.map(({ id }) => quote(id)).join(" ")
-  }\n`;
+): string {
+  const ownEndpoint = quote(endpointOf(from, options));
+  // The first word that `kafka_ids` prints.
+  const clusterId = '"${ids%% *}"';
+  const memberIds = members.map(({ id }) => quote(id)).join(" ");
+  return `ids=$(kafka_ids "$dir") && ask quorum 0 kafka_quorum ${ownEndpoint} ${clusterId} ${PEER_POLLS} ${memberIds}\n`;
+}

@@ -28,11 +28,20 @@ import { settingsIn, unsupportedOn } from "./settings.ts";
 import { accessOf } from "./access.ts";
 import { readView } from "./view.ts";
 
+/** The exit codes of `kafka_ids`. */
+const NO_DATA = 1;
+const DAMAGED = 3;
+
+/** `CLUSTER_ID[.RECOVERY_EPOCH] NODE_ID:DIRECTORY_ID`, followed by `blank` if there is no log. */
+const DISK_IDS = /^([\w-]+(?:\.\d+)?) (\d+:[\w-]{22})(?: blank)?\n$/;
+/** Such as `kafka-clients-4.1.0`, or Confluent's `kafka-clients-8.1.0-ccs`. */
+const CLIENTS_JAR = /kafka-clients-(\d+)(\.\d+\.\d+)(-ccs|-ce)?/;
+
 export function readController(asks: Asks, node: HostNode, options: KafkaKraftOptions): NodeReading {
   const disk = diskOf(asks.disk);
   const answers = answersIn(asks.quorum);
   const settings = settingsIn(asks);
-  const quorum = [answers.last, answers.first].find((one) => typeof one === "object");
+  const quorum = [answers.last, answers.first].find((answer) => typeof answer === "object");
   const isStatic = quorum?.voters.some(({ id }) => isStaticId(id)) || undefined;
   const confluent = outputOf(asks.program)?.startsWith("share/") || undefined;
   const features = featuresIn(asks, quorum, endpointOf(node, options), { home: options.home, confluent });
@@ -42,13 +51,15 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
   const trouble = view?.linearizable === "yes" ? undefined : unsupported?.evidence ?? view?.trouble;
   const joining = asks.joining?.code === 0;
   const { log } = logOf(asks["log-end"]);
-  const own = typeof disk === "object" ? view?.members?.find(({ id }) => id === disk.memberId) : undefined;
-  const advice = advertisingAdvice(node, own?.peerUrls[0], settings, options);
+  const ownMember = typeof disk === "object"
+    ? view?.members?.find(({ id }) => id === disk.memberId)
+    : undefined;
+  const advice = advertisingAdvice(node, ownMember?.peerUrls[0], settings, options);
   const succession = successionIn(asks.successor, settings?.["node.id"]);
-  const { members: stored } = votersOf(asks.voters, options.listener);
+  const { members: storedMembers } = votersOf(asks.voters, options.listener);
   const runsOnData = typeof disk === "object" && asks.quorum !== undefined;
   const obstacles = settings === undefined || !runsOnData ? [] : [
-    ...coldStartNotices(asks, settings, (quorum?.voters ?? stored)?.length, options),
+    ...coldStartNotices(asks, settings, (quorum?.voters ?? storedMembers)?.length, options),
     ...missingList(asks, settings, options),
   ];
   return {
@@ -61,7 +72,7 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
         version: versionIn(asks.arguments) ?? versionIn(asks.jar),
       },
     disk,
-    damage: asks.disk?.code === 3 ? lastErrorOf(asks.disk) : undefined,
+    damage: asks.disk?.code === DAMAGED ? lastErrorOf(asks.disk) : undefined,
     blank: isBlank(asks),
     latchOutdated: joining,
     dataPath: metadataDirIn(settings),
@@ -85,7 +96,7 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
     } satisfies ControllerDetails,
     installed: versionIn(asks.program),
     logEnd: typeof log === "object" ? log : undefined,
-    storedMembers: stored,
+    storedMembers,
     notices: unsupported === undefined
       ? [...features.notices, ...advice, ...obstacles]
       : [{ code: "unit", certainty: "proven", text: unsupported.evidence }, ...obstacles],
@@ -100,15 +111,13 @@ function isBlank(asks: Asks): boolean {
 
 /** Reads the output of `kafka_ids`. */
 function diskOf(asked: Asked | undefined): NodeReading["disk"] {
-  if (asked?.code === 1) return "none";
-  const [, clusterId, memberId] =
-    /^([\w-]+(?:\.\d+)?) (\d+:[\w-]{22})(?: blank)?\n$/.exec(outputOf(asked) ?? "") ?? [];
+  if (asked?.code === NO_DATA) return "none";
+  const [, clusterId, memberId] = DISK_IDS.exec(outputOf(asked) ?? "") ?? [];
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 
 /** Confluent Platform 7.9 is Kafka 3.9, and 8.1 is 4.1. */
 function versionIn(asked: Asked | undefined): string | undefined {
-  const [, major, rest, confluent] =
-    /kafka-clients-(\d+)(\.\d+\.\d+)(-ccs|-ce)?/.exec(outputOf(asked) ?? "") ?? [];
+  const [, major, rest, confluent] = CLIENTS_JAR.exec(outputOf(asked) ?? "") ?? [];
   return major && `${Number(major) - (confluent ? 4 : 0)}${rest}`;
 }

@@ -10,25 +10,44 @@ import type { Unsupported } from "../details.ts";
 import type { KafkaKraftOptions } from "../options.ts";
 import { withoutLogin } from "../security/security.ts";
 
+/** A line of Java properties: `node.id=1`, `node.id: 1`, `node.id 1`, or a key alone. */
+const PROPERTY_LINE = /^[ \t\f]*([\w.-]+)[ \t\f]*(?:[=: \t\f](.*))?$/gm;
+/** An escape that stands for the character after the backslash, as in `CONTROLLER\://`. */
+const PLAIN_ESCAPE = /\\([^\\tnrfu])/g;
+/** A listener after its name and the colon, such as `//localhost:9093`. */
+const LOOPBACK_ADDRESS = /^\/\/(localhost|127\.|\[::1\])/;
+
 type Settings = Readonly<Record<string, string>>;
 
-/** The keys that `kafka_check` selects; of two lines with one key, the last counts. Undefined if the file cannot be read. */
+/** The exit code of `grep` if the file has none of the keys. */
+const NO_MATCHING_LINE = 1;
+const DEFAULT_IDLE_INTERVAL_MS = 500;
+const MAX_IDLE_INTERVAL_MS = 1_000;
+
+/** The properties that the node check has read. Empty if there is no file; undefined if the file cannot be read. */
 export function settingsIn(asks: Asks): Settings | undefined {
+  // `settings` has the keys that every check reads, and `managed` those that the config lists.
   const { settings, managed } = asks;
   if (settings === undefined) return {};
-  if ([settings, managed ?? settings].some(({ code }) => code !== 0 && code !== 1)) return undefined;
-  const lines = `${settings.out}\n${managed?.out ?? ""}`;
-  const pairs = [...lines.matchAll(/^[ \t\f]*([\w.-]+)[ \t\f]*(?:[=: \t\f](.*))?$/gm)]
-    .map(([, key = "", value = ""]) => [key, value.replaceAll(/\\([^\\tnrfu])/g, "$1").trim()] as const);
-  // This key is often overridden, and Quorate never changes a value that exists.
+  const wasRead = [settings, managed ?? settings].every(({ code }) =>
+    code === 0 || code === NO_MATCHING_LINE
+  );
+  if (!wasRead) return undefined;
+
+  const inFile = parseProperties(`${settings.out}\n${managed?.out ?? ""}`);
+  // broker.id is the older name of node.id, and counts only if that is missing.
+  const brokerId = inFile["broker.id"];
+  const withNodeId = brokerId ? { "node.id": brokerId, ...inFile } : inFile;
+  // This key is often set on the command line. Quorate never changes an existing value, so it can accept that.
   const advertised = overridesIn(asks).get("advertised.listeners");
-  const all = Object.fromEntries(pairs);
-  const alias = all["broker.id"];
-  return {
-    ...alias && { "node.id": alias },
-    ...all,
-    ...advertised && { "advertised.listeners": advertised },
-  };
+  return advertised ? { ...withNodeId, "advertised.listeners": advertised } : withNodeId;
+}
+
+/** Of two lines with one key, the last counts. */
+function parseProperties(text: string): Settings {
+  const pairs = [...text.matchAll(PROPERTY_LINE)]
+    .map(([, key = "", value = ""]) => [key, value.replaceAll(PLAIN_ESCAPE, "$1").trim()] as const);
+  return Object.fromEntries(pairs);
 }
 
 const NOT_YET = "Quorate does not support that yet, and changes nothing";
@@ -80,9 +99,11 @@ function signOfBroker(asks: Asks, settings: Settings): string | undefined {
   return brokerFile ? `it holds ${brokerFile}` : undefined;
 }
 
+/** An idle leader appends a record at this interval, or never if it is 0. The node check waits for that record. */
 function longIdleInterval(file: string, settings: Settings): Unsupported | undefined {
-  const idle = Number(settings["metadata.max.idle.interval.ms"] ?? 500);
-  return idle > 0 && idle <= 1_000 ? undefined : {
+  const idle = Number(settings["metadata.max.idle.interval.ms"] ?? DEFAULT_IDLE_INTERVAL_MS);
+  if (idle > 0 && idle <= MAX_IDLE_INTERVAL_MS) return undefined;
+  return {
     what: "idleInterval",
     evidence:
       `${file} sets metadata.max.idle.interval.ms=${idle}, but Quorate needs a record each second to prove the quorum`,
@@ -103,7 +124,7 @@ function wrongListenerKey(
     // Only advertised.listeners may leave the controller out.
     if (entry === undefined) return key === "listeners" && key in settings;
     const address = entry.slice(name.length + 1);
-    const isLocal = /^\/\/(localhost|127\.|\[::1\])/.test(address) && !address.includes(node.address);
+    const isLocal = LOOPBACK_ADDRESS.test(address) && !address.includes(node.address);
     return isLocal || !address.endsWith(`:${port}`);
   };
   // A broker gets the listener when it joins.

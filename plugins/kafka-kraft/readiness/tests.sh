@@ -14,6 +14,7 @@ kafka_needs_release() (
 	trap 'rm -rf -- "$work"' EXIT
 	trap 'exit 1' HUP INT TERM
 	said=$(kafka_run_tool "$work" timeout 15 "$tool" format --help 2>&1)
+	# Matches EXIT_CODE/OUTPUT. The help has this flag from Kafka 3.9 on. 124 means that the tool has timed out.
 	case $?/$said in
 	*--no-initial-controllers*) ;;
 	124/*) exit 124 ;;

@@ -4,6 +4,7 @@
 # Prints the directories of this host that have a metadata log. The config does not name those of brokers.
 kafka_metadata_dirs() {
 	{
+		# Searches the files that processes have open, and then the local file systems. sed drops Quorate's own copies.
 		timeout 20 find /proc/[0-9]*/fd -lname '*/__cluster_metadata-0/*.log' -printf '%l\n'
 		{ echo /; findmnt -ln -o TARGET -t ext3,ext4,xfs,btrfs,zfs,tmpfs; } | sort -u | tr '\n' '\000' |
 			timeout 40 xargs -0 -I @ -P 4 find @ -xdev -maxdepth 6 \( -path /usr/lib -o -path /usr/share \) -prune -o \
@@ -30,6 +31,8 @@ kafka_registered_brokers() {
 	kafka_dump_seconds=150
 	# shellcheck disable=SC3045 # A check limits the size of files, and the tool may need a copy of the log.
 	ulimit -S -f "$(ulimit -H -f)"
+	# awk keeps the endpoints from each broker's last record, without the JSON syntax. An unregistration has none. The numbers 11
+	# and 13 are the lengths of the texts that were searched for.
 	kafka_dump_log "$kafka_unit" "$kafka_home" "$1/__cluster_metadata-0" --cluster-metadata-decoder | awk '
 		/"type":"(UN)?REGISTER_BROKER_RECORD"/ {
 			id = substr($0, index($0, "\"brokerId\":") + 11) + 0

@@ -18,6 +18,14 @@ import {
 import type { KafkaKraftOptions } from "../options.ts";
 import { decode, withHeaderTags } from "../wire/reader.ts";
 
+/** A tagged field of ApiVersionsResponse. */
+const FEATURES_EPOCH_TAG = 1;
+
+/** `CLUSTER NODE_ID ROLE EPOCH END_OFFSET DIR`. The epoch and the offset are `- -` if the log cannot be read. */
+const LOCAL_LOG_LINE = /^([^. \n]+)\S* (\d+) (\w+) (?:(\d+) (\d+)|- -) (\/.*)$/gm;
+/** The first word of `kafka_ids`, without the `.EPOCH` that a recovery adds. */
+const KAFKA_CLUSTER_ID = /^[^. ]+/;
+
 /** The end of a log on a disk, or of the records that a running broker has applied. The latter has no epoch. */
 interface Position {
   readonly epoch?: bigint;
@@ -46,10 +54,10 @@ const brokersOf = (surveyed: Surveyed | undefined): Brokers => surveyed?.details
 /** Reads `kafka_ids`, `kafka_broker_offsets` and `kafka_local_logs`. */
 export function readBrokers(asks: Asks): Brokers {
   const logs = (asks["local-logs"]?.out ?? "").matchAll(
-    /^([^. \n]+)\S* (\d+) (\w+) (?:(\d+) (\d+)|- -) (\/.*)$/gm,
+    LOCAL_LOG_LINE,
   );
   return {
-    cluster: /^[^. ]+/.exec(outputOf(asks.ids) ?? "")?.[0],
+    cluster: KAFKA_CLUSTER_ID.exec(outputOf(asks.ids) ?? "")?.[0],
     registered: outputOf(asks.brokers)?.split("\n").filter((id) => id !== "")
       .map((id) => ({ id, end: appliedEnd(outputOf(asks[`broker.${id}`])?.trim() ?? "") })),
     local: [...logs].map(([, cluster = "", id = "", role, epoch, offset = "", dir = ""]) => ({
@@ -68,7 +76,7 @@ function appliedEnd(answer: string): Position | undefined {
     reader.int16(); // error
     reader.structs(() => reader.bytes(6)); // requests
     reader.int32(); // throttle time
-    return reader.tags().get(1)?.int64();
+    return reader.tags().get(FEATURES_EPOCH_TAG)?.int64();
   });
   return last === undefined || last < 0n ? undefined : { offset: last + 1n };
 }
@@ -122,11 +130,11 @@ export function controllerConsequences(source: RecoverySource, options: KafkaKra
     const places = known.flatMap(({ place }) => place ?? []).join(", ");
     const origin = places === "" ? "" : ` (read from ${places})`;
     clients.push(
-      `This log is not behind ${named(known)}${origin}. A broker that is not ahead can keep running`,
+      `This log is not behind ${brokerNames(known)}${origin}. A broker that is not ahead can keep running`,
     );
   }
   const unread = brokers.filter(({ id }) => !known.some((broker) => broker.id === id));
-  const unknown = registered === undefined ? "any other broker" : named(unread);
+  const unknown = registered === undefined ? "any other broker" : brokerNames(unread);
   if (unknown !== "") {
     clients.push(
       `The metadata of ${unknown} is unknown. To compare it, add the hosts under \`nodes:\`. ${IF_AHEAD}`,
@@ -135,7 +143,7 @@ export function controllerConsequences(source: RecoverySource, options: KafkaKra
   return { clients };
 }
 
-function named(brokers: readonly { readonly id: string }[]): string {
+function brokerNames(brokers: readonly { readonly id: string }[]): string {
   const ids = [...new Set(brokers.map(({ id }) => id))];
   return ids.length === 0 ? "" : `${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
 }

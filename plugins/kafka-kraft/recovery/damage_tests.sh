@@ -1,11 +1,13 @@
 # The tests before an unattended rebuild of a controller; see damage.ts.
 
-# HOME LISTENER FATAL DAMAGE: 3 if meta.properties has no ids, or if Kafka finds a copy of the data damaged.
+# HOME LISTENER FATAL DAMAGE: starts Kafka on a copy of the data. FATAL and DAMAGE are patterns for its output.
+# Returns 3 if meta.properties has no ids, or if Kafka finds a copy of the data damaged.
 # Reads: dir, unit (from the caller); kafka_java (from kafka_tool_user).
 kafka_test_data() {
 	kafka_member=$(kafka_disk_id "$dir") || { [ $? = 3 ] && return 3; return 2; }
 	kafka_member=${kafka_member#* }
 	kafka_start=$(kafka_find_tool "$1" kafka-server-start) && quorate_test_copy kafka_data_files 65536 || return 2
+	# Descriptor 6 is the folder of the test. Kafka runs in its subfolder data, and finds that as /proc/self/cwd.
 	printf '%s\n' process.roles=controller "node.id=${kafka_member%%:*}" "listeners=$2://127.0.0.1:9093" "controller.listener.names=$2" \
 		"listener.security.protocol.map=$2:PLAINTEXT" controller.quorum.bootstrap.servers=127.0.0.1:9094 \
 		log.dirs=/proc/self/cwd/log >/proc/self/fd/6/data/properties || return
@@ -22,6 +24,7 @@ kafka_copy_heap() {
 # DIR: prints the runner's option for the memory. A controller holds its newest snapshot, whose name sorts last.
 kafka_memory_option() (
 	for newest in "$1"/__cluster_metadata-0/*.checkpoint; do :; done
+	# In KiB: 128 MiB, plus the size of that snapshot.
 	echo "--memory=$((131072 + $(quorate_used_kib "$newest")))"
 )
 
@@ -32,7 +35,7 @@ kafka_data_files() {
 	printf 'log/__cluster_metadata-0 %s\n' "$dir"/__cluster_metadata-0/*
 }
 
-# PID: a controller listens when it has opened its log.
+# PID: succeeds if the temporary controller listens, which it does when it has opened its log.
 kafka_test_listens() {
 	quorate_listens "$1" '' 9093
 }

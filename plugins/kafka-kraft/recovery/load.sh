@@ -7,6 +7,7 @@
 # Reads: kafka_listener (from kafka_bash); kafka_refusal (from kafka_commits); quorate_test_dir (from quorate_test_folder).
 kafka_load() {
 	kafka_site
+	# Descriptor 6 will be the folder of the test.
 	copy=/proc/self/fd/6/data
 	kafka_needs_dedicated_voters "$unit" "$kafka_home" "$dir" "$1" && ids=$(kafka_disk_id "$dir") || return
 	member=${ids#* } start=$(kafka_find_tool "$kafka_home" kafka-server-start) && quorate_test_copy kafka_data_files 65536 || return
@@ -14,6 +15,7 @@ kafka_load() {
 	# Kafka's user reaches the copy by its path, and nobody else does.
 	chmod 700 "$copy" && quorate_give "$copy" && chmod 711 /proc/self/fd/6/ && cd / &&
 		kafka_make_only_voter "$unit" "$quorate_test_dir/data/log" "$kafka_home" "$kafka_listener" 127.0.0.1 9093 0 || return
+	# deadline and rejections keep the state between the polls. classes is the last CLASSPATH that the unit sets, for its plugins.
 	deadline='' rejections=0 classes=$(kafka_start_text "$unit" | grep -oE "CLASSPATH=[\"']?/[^ \"';]*" | sed -n '$s|^[^/]*||p')
 	quorate_test_run kafka_commits . 'Exception: ' "$(kafka_memory_option "$dir")" \
 		env ${kafka_java:+"JAVA_HOME=$kafka_java"} ${classes:+"CLASSPATH=$classes"} \
@@ -55,5 +57,6 @@ kafka_commits() {
 	[ $? != 3 ] || rejections=$((rejections + 1))
 	kafka_refusal=${kafka_refusal:-it gives no answer}
 	sleep 1
+	# Gives up after 15 failed connections, or at the deadline.
 	[ "$rejections" -ge 15 ] || [ "$(date +%s)" -ge "$deadline" ]
 }

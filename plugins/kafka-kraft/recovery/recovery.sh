@@ -36,10 +36,12 @@ kafka_voters_batch() {
 # LOG: removes a torn last batch from the log in this directory, and prints `EPOCH END_OFFSET`. As at Kafka's own start, a snapshot
 # that is ahead replaces the segments.
 kafka_trim_log() (
+	# newest is the highest `EPOCH END_OFFSET` of the log and the snapshots. end is `EPOCH END_OFFSET BYTES` of the last segment.
 	newest=$(kafka_log_ends "${1%/*}" | sort -n -k 1,1 -k 2,2 | tail -n 1) segment=''
 	for file in "$1"/*.log; do [ ! -s "$file" ] || segment=$file; done
 	[ -z "$segment" ] || end=$(kafka_last_batch "$segment" 0)
 	[ -n "$newest" ] && { [ -z "$segment" ] || [ -n "$end" ]; } || { quorate_fail "the end of the log cannot be read"; exit; }
+	# Removes the leading zeros that the numbers have in the name of a snapshot.
 	newest=$(echo "$newest" | awk '{ printf "%.0f %.0f", $1, $2 }')
 	if [ -n "$segment" ] && [ "${end% *}" = "$newest" ]; then
 		# A batch of the metadata log has at most 8 MB, so a longer rest is a damaged log.
@@ -64,6 +66,7 @@ kafka_dump_log() (
 		for file in *.checkpoint *.log; do [ ! -e "$file" ] || quorate_copy "$file" "$work/$file" || exit; done
 		cd -- "$work" || exit
 	}
+	# Builds a list with commas: the newest snapshot, which sorts last, and then all segments.
 	for file in *.checkpoint; do files=$file; done
 	[ -e "$files" ] || files=''
 	for file in *.log; do files=$files${files:+,}$file; done
@@ -73,6 +76,7 @@ kafka_dump_log() (
 
 # UNIT HOME DIR ADVICE: fails unless the quorum is dynamic and no voter is a broker. For lost hosts, only the log shows that.
 kafka_needs_dedicated_voters() (
+	# awk tracks which node ids are registered brokers, and compares them with the last record of voters.
 	why=$(kafka_dump_log "$1" "$2" "$3/__cluster_metadata-0" --cluster-metadata-decoder | awk '
 		function after(key, text) { return substr(text, index(text, key) + length(key)) + 0 }
 		/"type":"(UN)?REGISTER_BROKER_RECORD"/ { broker[after("\"brokerId\":", $0)] = /"type":"REGISTER/ }

@@ -4,6 +4,8 @@
 # SEGMENT POSITION: prints `EPOCH END_OFFSET BYTES` up to the last complete batch from POSITION on, or nothing. Checksums are not verified.
 # A batch begins with its first offset (8 bytes), its length (4), its epoch (4) and the format 2; its last offset delta is at 23.
 kafka_last_batch() {
+	# awk gets one number for each byte, and `at` is the position in the current batch. It keeps the first 27 bytes, which have
+	# those fields. A batch shorter than its header of 61 bytes is invalid.
 	quorate_od "$1" "$2" -v -tu1 | awk '
 		function number(from, bytes, value) {
 			while (bytes--) value = value * 256 + head[from++]
@@ -30,6 +32,7 @@ kafka_last_batch() {
 # It fails if it would have to read more than MOST bytes.
 kafka_segment_end() (
 	[ -r "$1" ] || { quorate_fail "cannot read $1"; exit; }
+	# An entry of the index has two numbers of 4 bytes: an offset, and the position of its batch in the segment.
 	position=$(od -An -w8 --endian=big -tu4 -- "${1%.log}.index" 2>/dev/null | awk '$2 > 0 { last = $2 } END { print last }')
 	for position in "${position:-0}" 0; do
 		[ -z "${2-}" ] || [ $(($(stat -c %s -- "$1") - position)) -le "$2" ] || exit
@@ -44,6 +47,7 @@ kafka_log_ends() (
 	kafka_ids "$1" >/dev/null || exit
 	set -- "$1/__cluster_metadata-0" "${2-}"
 	for file in "$1"/*.checkpoint; do
+		# A snapshot is named END_OFFSET-EPOCH.checkpoint.
 		name=${file##*/} name=${name%.checkpoint}
 		[ ! -s "$file" ] || printf '%s %s\n' "${name#*-}" "${name%-*}"
 	done

@@ -18,6 +18,9 @@ import { endpoint, type KafkaKraftOptions } from "../options.ts";
 import { decode, type Reader } from "../wire/reader.ts";
 import { readBrokers } from "./brokers.ts";
 
+/** `EPOCH END_OFFSET`, such as `7 10452`. */
+const LOG_END_LINE = /^(\d+) (\d+)$/gm;
+
 const CAVEAT =
   "Kafka's cluster id stays, so a majority of the old controllers that returns can overwrite the new log";
 
@@ -43,15 +46,15 @@ export const controllerSurvey = ({ port, listener }: KafkaKraftOptions): Survey 
   }),
 });
 
-/** `decode` reads answers, which begin with a correlation id and tags. */
-const NO_HEADER = "0000000000";
+/** `decode` reads answers, which begin with a correlation id and tags. A record from the log gets this prefix instead. */
+const EMPTY_HEADER = "0000000000";
 
 /**
  * Reads the VotersRecord that `kafka_last_voters` has found in the log. A static quorum has none. Bytes that only look like such
  * a record do not fill its length exactly, so `decode` rejects them.
  */
 export function votersOf(asked: Asked | undefined, listener: string): Pick<Surveyed, "members"> {
-  const members = decode(NO_HEADER + recordIn(outputOf(asked) ?? ""), (reader) => {
+  const members = decode(EMPTY_HEADER + recordIn(outputOf(asked) ?? ""), (reader) => {
     reader.int16(); // version
     const voters = reader.structs(() => readVoter(reader, listener));
     reader.tags();
@@ -63,6 +66,7 @@ export function votersOf(asked: Asked | undefined, listener: string): Pick<Surve
 /** The record follows its length, which is a zigzag varint of one or two bytes. */
 function recordIn(hex: string): string {
   const bytes = (start: number, count: number): string => hex.slice(2 * start, 2 * (start + count));
+  // Zigzag encoding doubles a positive number. Each byte has seven of its bits, and 128 is added if another byte follows.
   const low = parseInt(bytes(0, 1), 16);
   if (low < 128) return bytes(1, low / 2);
   const high = parseInt(bytes(1, 1), 16);
@@ -84,7 +88,7 @@ function readVoter(reader: Reader, listener: string): RecordedMember {
 
 /** Reads the output of `kafka_log_ends`. A snapshot that was fetched from the leader may be ahead of the log. */
 export function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why"> {
-  const last = [...(outputOf(asked) ?? "").matchAll(/^(\d+) (\d+)$/gm)]
+  const last = [...(outputOf(asked) ?? "").matchAll(LOG_END_LINE)]
     .map(([, epoch = "", offset = ""]) => ({ term: BigInt(epoch), index: BigInt(offset) }))
     .sort((a, b) => Number(a.term - b.term || a.index - b.index)).at(-1);
   return last === undefined

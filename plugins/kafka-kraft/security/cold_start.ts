@@ -29,7 +29,9 @@ export function coldStartNotices(
 ): readonly Notice[] {
   const isAlone = (voters ?? listIn(settings["controller.quorum.voters"]).length) === 1;
   if (isAlone || !listIn(settings["process.roles"]).includes("controller")) return [];
-  return [...scram(asks, settings, options), ...authorizer(asks, settings, options)].map(noticeOf);
+  return [...scramProblems(asks, settings, options), ...authorizerProblems(asks, settings, options)].map(
+    noticeOf,
+  );
 }
 
 function noticeOf({ evidence, unblock, isActive }: ColdStartProblem): Notice {
@@ -43,7 +45,11 @@ function noticeOf({ evidence, unblock, isActive }: ColdStartProblem): Notice {
 }
 
 /** KAFKA-15513, seen on 4.4.0. `format --add-scram` does not help: the first leader writes those credentials. */
-function scram(asks: Asks, settings: Settings, options: KafkaKraftOptions): readonly ColdStartProblem[] {
+function scramProblems(
+  asks: Asks,
+  settings: Settings,
+  options: KafkaKraftOptions,
+): readonly ColdStartProblem[] {
   const mechanism = scramIn(settings, options);
   return mechanism === undefined ? [] : [{
     evidence:
@@ -57,19 +63,26 @@ function scram(asks: Asks, settings: Settings, options: KafkaKraftOptions): read
 }
 
 /** Until it has loaded the ACLs, the authorizer throws AuthorizerNotReadyException for all but super users, whatever else it allows. */
-function authorizer(asks: Asks, settings: Settings, options: KafkaKraftOptions): readonly ColdStartProblem[] {
-  const own = asks.authorizer && settingsIn({ settings: asks.authorizer }) || {};
-  const users = own["super.users"] ?? "";
+function authorizerProblems(
+  asks: Asks,
+  settings: Settings,
+  options: KafkaKraftOptions,
+): readonly ColdStartProblem[] {
+  const authorizerSettings = (asks.authorizer && settingsIn({ settings: asks.authorizer })) ?? {};
+  const users = authorizerSettings["super.users"] ?? "";
+  // `${…}` refers to a config provider, whose value Quorate cannot read.
   const isSetElsewhere = users.includes("${") || overridesIn(asks).has("super.users");
-  if (!own["authorizer.class.name"]?.endsWith(".StandardAuthorizer") || isSetElsewhere) return [];
+  if (!authorizerSettings["authorizer.class.name"]?.endsWith(".StandardAuthorizer") || isSetElsewhere) {
+    return [];
+  }
   const isActive = answersIn(asks.quorum).own?.error === ERRORS.UNKNOWN_SERVER_ERROR;
-  const hasBuilder = Object.keys(own).some((key) => key.endsWith("principal.builder.class"));
+  const hasBuilder = Object.keys(authorizerSettings).some((key) => key.endsWith("principal.builder.class"));
   const principal = hasBuilder ? undefined : principalOf(asks, protocolIn(settings, options));
   // If the principal is unknown, only a refused request shows the problem.
   if (principal === undefined && !isActive) return [];
   if (users.split(";").some((user) => user.trim() === principal)) return [];
 
-  const list = `super.users${users === "" ? "" : `=${users}`}`;
+  const list = users === "" ? "super.users" : `super.users=${users}`;
   const finding = principal === undefined
     ? `the controller refuses its own principal, which may be missing from ${list}`
     : `the controllers reach each other as ${principal}, which is not in ${list}`;

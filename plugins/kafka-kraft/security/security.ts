@@ -23,6 +23,7 @@ import shell from "./security.sh" with { type: "text" };
 
 type Settings = NodeFacts["settings"];
 
+/** security.sh, and the function `kafka_site`, which puts the service's options and the text of relay.py into variables. */
 export const securityShell = (options: KafkaKraftOptions): string =>
   `kafka_site() {
 \tkafka_config=${quote(options.config)} kafka_home=${quote(options.home)} kafka_unit=${quote(options.unit)}
@@ -44,7 +45,7 @@ export function withoutLogin(
     return { what: "listenerSecurity", evidence, unblock };
   }
   const error = [asks.credentials, asks.quorum].map((asked) => asked && lastErrorOf(asked))
-    .find((one) => one?.startsWith("cannot authenticate: "));
+    .find((message) => message?.startsWith("cannot authenticate: "));
   return error === undefined ? undefined : {
     what: "listenerSecurity",
     evidence: `${node.name} ${error}`,
@@ -57,8 +58,9 @@ const protocolOn = (node: string, seen: Observation, options: KafkaKraftOptions)
 
 /** The security protocol of the controllers' listener. */
 export function protocolIn(settings: Settings, { listener }: KafkaKraftOptions): string {
+  // Such as `CONTROLLER:SSL,INTERNAL:PLAINTEXT`. A listener without an entry may be named after its protocol.
   const map = settings?.["listener.security.protocol.map"] ?? "";
-  const entry = map.toUpperCase().split(",").map((one) => one.split(":").map((part) => part.trim()))
+  const entry = map.toUpperCase().split(",").map((mapping) => mapping.split(":").map((part) => part.trim()))
     .find(([name]) => name === listener);
   const protocol = entry?.[1] ?? listener;
   return /^(SSL|SASL_SSL|SASL_PLAINTEXT)$/.test(protocol) ? protocol : "PLAINTEXT";
@@ -111,13 +113,13 @@ export function cannotJoin(
 ): Objection | undefined {
   const names = joining.map(({ name }) => name);
   const members = Object.keys(seen.nodes).filter((name) => q.memberOn(seen, name) !== undefined);
-  const model = [...members, ...names].find((name) => protocolOn(name, seen, options) !== "PLAINTEXT");
-  if (model === undefined) return undefined;
-  const protocol = protocolOn(model, seen, options);
+  const securedNode = [...members, ...names].find((name) => protocolOn(name, seen, options) !== "PLAINTEXT");
+  if (securedNode === undefined) return undefined;
+  const protocol = protocolOn(securedNode, seen, options);
   return q.allObjections(
     names.filter((name) => protocolOn(name, seen, options) !== protocol).map((node) => ({
       rule: "S22",
-      evidence: `the listener ${options.listener} uses ${protocol} on ${model}, but ${
+      evidence: `the listener ${options.listener} uses ${protocol} on ${securedNode}, but ${
         protocolOn(node, seen, options)
       } on ${node}`,
       unblock: `put the security settings and the credentials of ${node} into ${options.config} there`,

@@ -10,6 +10,9 @@ import type { Context } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpoint } from "../options.ts";
 
+/** From this major version on, a controller raises its epoch only if it could win the election (KIP-996). */
+const FIRST_WITH_PRE_VOTE = 4;
+
 export const SERVERS = "controller.quorum.bootstrap.servers";
 
 /** The nodes that the list on this node names. An entry that names no node is undefined. */
@@ -18,11 +21,11 @@ function listedOn(
   { seen, nodes, options: { port } }: Context,
 ): readonly (string | undefined)[] {
   const spellings = ({ name, host, address }: HostNode): readonly string[] => [
-    ...[name, host, address].map((one) => endpoint(one, port)),
+    ...[name, host, address].map((spelling) => endpoint(spelling, port)),
     ...memberOn(seen, name)?.peerUrls ?? [],
   ];
   return listIn(seen.nodes[node.name]?.settings?.[SERVERS])
-    .map((entry) => nodes.find((one) => spellings(one).includes(entry))?.name);
+    .map((entry) => nodes.find((candidate) => spellings(candidate).includes(entry))?.name);
 }
 
 const serves = (seen: Observation, name: string): boolean =>
@@ -47,12 +50,14 @@ export function joinsWithOwnList(node: HostNode, context: Context): boolean {
     return facts?.process !== "no" && facts?.view?.linearizable !== "yes";
   };
   const hasPreVote = context.seen.members.every((member) =>
-    member.version === undefined ? member.health !== "healthy" : parseInt(member.version) >= 4
+    member.version === undefined
+      ? member.health !== "healthy"
+      : parseInt(member.version) >= FIRST_WITH_PRE_VOTE
   );
   return findsLeader(node, context) && (hasPreVote || !listedOn(node, context).some(mayMislead));
 }
 
-/** Whether a latch of this node leaves its list as it is. */
+/** Whether the step that writes this node's latch leaves its bootstrap servers as they are. */
 export function keepsList(node: HostNode, context: Context): boolean {
   const { seen } = context;
   // The facts are from before this node's join, which has shortened the list.

@@ -26,8 +26,10 @@ export function identityDrift(facts: NodeFacts | undefined): Settings {
 export function settingsCheck({ config, settings }: KafkaKraftOptions): string {
   const file = quote(config);
   const keys = Object.keys(settings).map(quote).join(" ");
-  return `[ ! -e "/var/lib/quorate/$service/former-settings" ] || tell restartDue yes\n` +
-    (keys === "" ? "" : `[ ! -e ${file} ] || ask managed 0 kafka_lines_of ${file} ${keys}\n`);
+  const reportUnfinished = '[ ! -e "/var/lib/quorate/$service/former-settings" ] || tell restartDue yes\n';
+  if (keys === "") return reportUnfinished;
+  const readKeys = `[ ! -e ${file} ] || ask managed 0 kafka_lines_of ${file} ${keys}\n`;
+  return reportUnfinished + readKeys;
 }
 
 /** Kafka reads the file only when it starts. After an interrupted change, the file does not show what is in effect. */
@@ -51,7 +53,7 @@ export function controllerDrift(
   };
 }
 
-/** The end of an unfinished upgrade, the id, and the end of a conversion. */
+/** What can be corrected without a restart: an unfinished upgrade, a wrong node.id, and bootstrap servers after a conversion. */
 function driftWithoutRestart(facts: NodeFacts, { health }: Member, options: KafkaKraftOptions): Settings {
   if (health !== "healthy") return identityDrift(facts);
   const { view, settings = {} } = facts;

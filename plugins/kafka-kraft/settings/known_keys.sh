@@ -15,6 +15,7 @@ kafka_run_on_text() (
 kafka_known_keys() {
 	kafka_text=$(kafka_run_on_text "$1" "$2" kafka-run-class kafka.server.KafkaConfig </dev/null) ||
 		{ quorate_fail "$(printf '%s\n' "$kafka_text" | tail -n 1)"; return; }
+	# The documentation is HTML, with a heading <h4>…<a …>node.id</a></h4> for each property.
 	printf '%s\n' "$kafka_text" | sed -n 's/^<h4>.*>\([^<>][^<>]*\)<\/a><\/h4>.*/\1/p'
 }
 
@@ -28,6 +29,7 @@ kafka_rejects() (
 # KEY=VALUE…: the part of kafka_rejects that parses. 1: there is no error.
 # Reads: file, home, unit (from kafka_rejects).
 kafka_parse_error() {
+	# Without a usable file, the changes are tested on top of the minimal properties of a controller.
 	kafka_lines_of "$file" process.roles >/dev/null 2>&1 || set -- process.roles=controller node.id=1 controller.listener.names=CONTROLLER \
 		listeners=CONTROLLER://localhost:9093 controller.quorum.bootstrap.servers=localhost:9093 "$@"
 	kafka_properties "$file" "$@" | kafka_run_on_text "$unit" "$home" kafka-storage info --config |

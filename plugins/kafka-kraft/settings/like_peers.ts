@@ -26,11 +26,15 @@ import { kafkaKraftOptions } from "../options_spec.ts";
 export type PeersContext = Pick<Context, "seen" | "nodes" | "options">;
 
 /** The part of the node check that reads the properties which a controller could share. Only plain words and numbers leave the node. */
-export const shareableCheck = ({ config }: KafkaKraftOptions): string =>
-  `if [ -n "$pid" ] && [ -e ${quote(config)} ]; then\n${
-    askSettings("shareable", `${propertiesOf(config)} | sed -n '/^[^=]*=[A-Za-z0-9_*,.+ -]*$/p'`)
-  }fi\n`;
+export function shareableCheck({ config }: KafkaKraftOptions): string {
+  const runsWithFile = `[ -n "$pid" ] && [ -e ${quote(config)} ]`;
+  // Keeps `num.io.threads=8`, but no value with a path, a URL or quotes.
+  const keepPlainValues = "sed -n '/^[^=]*=[A-Za-z0-9_*,.+ -]*$/p'";
+  const question = askSettings("shareable", `${propertiesOf(config)} | ${keepPlainValues}`);
+  return `if ${runsWithFile}; then\n${question}fi\n`;
+}
 
+/** Adds the answer of `shareableCheck` to the settings that the rest of the check has read. */
 export const withShareable = (reading: NodeReading, { shareable }: Asks): NodeReading => ({
   ...reading,
   settings: reading.settings && { ...settingsOf(shareable), ...reading.settings },

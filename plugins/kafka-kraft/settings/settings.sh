@@ -3,6 +3,7 @@
 # FILE KEY…: prints the lines of these keys. Returns 1 if there are none.
 kafka_lines_of() (
 	[ -e "$1" ] && quorate_open "$1" || exit 2
+	# The file is now open as descriptor 8. "$*" joins the keys into the pattern KEY|KEY, and sed escapes their dots.
 	IFS='|'
 	shift
 	grep -aE "^[[:space:]]*($(printf %s "$*" | sed 's/\./\\./g'))([[:space:]=:]|\$)" <&8
@@ -16,6 +17,7 @@ kafka_former_settings() (
 	[ -n "$keys" ] || exit 0
 	# shellcheck disable=SC2086 # Keys have no spaces or wildcards.
 	set -- $keys
+	# A key alone deletes its line. Each saved line is added as KEY=VALUE, so only the keys that were new are deleted.
 	while IFS= read -r line; do
 		[ -z "$line" ] || set -- "$@" "$line"
 	done <<-end
@@ -34,6 +36,7 @@ kafka_set_settings() (
 	for pair; do keys="$keys ${pair%%=*}"; done
 	# shellcheck disable=SC2086
 	lines=$(kafka_lines_of "$file" $keys) || [ $? = 1 ] || exit
+	# A final backslash continues a value. The mark would have only its first line, and could not restore it.
 	! printf '%s\n' "$lines" | grep -q '\\[[:space:]]*$' ||
 		{ quorate_refuse "a value in $file continues on the next line (one of$keys)" "write that value on one line"; exit; }
 	quorate_mark "$service" former-settings "keys=$keys" "$(printf '%s\n' "$lines" | sed 's/^/line=/')" && kafka_configure "$file" "$@"

@@ -20,17 +20,17 @@ import { propertiesToRejoin } from "../static/rejoin.ts";
 import { VOTERS } from "../static/voter_list.ts";
 import { rollback } from "../upgrade/steps.ts";
 
-const takeBack = (context: Context): Command =>
+const restoreFormerSettings = (context: Context): Command =>
   sh`kafka_take_back ${context.service} ${context.options.config}`;
 
-const managed = (settings: Settings, { options }: PeersContext): Settings =>
+const managedSettings = (settings: Settings, { options }: PeersContext): Settings =>
   Object.fromEntries(
     Object.entries(settings).filter(([key]) => key === VOTERS || Object.hasOwn(options.settings, key)),
   );
 
 /** Quorate manages only the keys that the config lists. A wrong one is taken back, or it would stay after the operator has deleted it. */
 export function reconfigure(node: HostNode, context: Context, { settings }: q.ChangeOf<"repairConfig">) {
-  const changed = Object.entries(managed(settings, context));
+  const changed = Object.entries(managedSettings(settings, context));
   const pairs = changed.map(([key, value]) => `${key}=${value}`);
   const effect = q.configures(node, "unchanged");
   return [
@@ -42,7 +42,7 @@ export function reconfigure(node: HostNode, context: Context, { settings }: q.Ch
         on: q.node(node),
         effect,
         idempotent: true,
-        undo: { command: takeBack(context), if: q.not(q.running(node)), effect },
+        undo: { command: restoreFormerSettings(context), if: q.not(q.running(node)), effect },
       },
     ),
     q.restartStep(node, layout(context), { elects: true }),
@@ -102,7 +102,7 @@ const restoreId = (node: HostNode, { seen, options }: Context) =>
 export function controllerWrites(change: q.Change, node: HostNode, cluster: PeersContext): Settings {
   if (change.case === "repairConfig") {
     const id = change.settings[NODE_ID];
-    return { ...managed(change.settings, cluster), ...id !== undefined && { [NODE_ID]: id } };
+    return { ...managedSettings(change.settings, cluster), ...id !== undefined && { [NODE_ID]: id } };
   }
   if (isStatic(cluster.seen) && (change.case === "repairWiped" || change.case === "replace")) {
     return propertiesToRejoin(change, cluster);
@@ -120,7 +120,7 @@ export const resume = (node: HostNode, context: Context) => [
   ...restoreLostFile(node, context),
   ...restoreId(node, context),
   ...q.given(detailsOf(context.seen.nodes[node.name]).restartDue, () => [
-    step(`take-back:${node.name}`, run(takeBack(context)), {
+    step(`take-back:${node.name}`, run(restoreFormerSettings(context)), {
       title: `take back the unfinished change of properties on ${node.name}`,
       on: q.node(node),
       effect: q.configures(node, "unchanged"),

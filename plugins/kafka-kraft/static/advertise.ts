@@ -10,23 +10,31 @@ import type { Bound } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 
-const NAME = "advertise-controller";
+const TASK_NAME = "advertise-controller";
 
-function linesFor({ node, peerUrls: [recorded] }: q.Member, seen: q.Observation, options: KafkaKraftOptions) {
+function missingLines(
+  { node, peerUrls: [recorded] }: q.Member,
+  seen: q.Observation,
+  options: KafkaKraftOptions,
+) {
   return recorded === undefined ? [] : advertising(recorded, seen.nodes[node ?? ""], options);
 }
 
-/** It is also due in a quorum that is dynamic already, as long as the file has the voters. */
+/**
+ * Writes a voter's recorded endpoint into its advertised.listeners. This is also due in a quorum that is dynamic already,
+ * as long as the file has controller.quorum.voters.
+ */
 export const advertise: q.Task<Bound> = {
-  name: NAME,
+  name: TASK_NAME,
   every: "1s",
-  due: ({ options: { kafka }, seen, member, host }) =>
-    kafka.convertStaticQuorum && member.role === "voter" && host.settings?.["controller.quorum.voters"] &&
-      linesFor(member, seen, kafka).length > 0
-      ? `without controller.quorum.voters, this voter would not keep its endpoint ${member.peerUrls[0]}`
-      : undefined,
+  due({ options: { kafka }, seen, member, host }) {
+    if (!kafka.convertStaticQuorum || member.role !== "voter") return undefined;
+    const hasVoterList = Boolean(host.settings?.["controller.quorum.voters"]);
+    if (!hasVoterList || missingLines(member, seen, kafka).length === 0) return undefined;
+    return `without controller.quorum.voters, this voter would not keep its endpoint ${member.peerUrls[0]}`;
+  },
   steps({ node, member, seen, options: { kafka } }) {
-    const lines = linesFor(member, seen, kafka);
+    const lines = missingLines(member, seen, kafka);
     return [step(`advertise:${node.name}`, run(sh`kafka_configure ${kafka.config} ${lines}`), {
       title: `set ${lines[0] ?? "advertised.listeners"} on ${node.name}, for its next start`,
       on: q.node(node),
@@ -36,7 +44,7 @@ export const advertise: q.Task<Bound> = {
   },
 };
 
-/** A voter that would lose its endpoint with controller.quorum.voters. */
+/** A voter that would lose its endpoint if controller.quorum.voters were deleted. */
 export function unadvertised(
   seen: q.Observation,
   options: KafkaKraftOptions,
@@ -46,7 +54,9 @@ export function unadvertised(
     const facts = seen.nodes[node];
     const { overridesAdvertised } = detailsOf(facts);
     const value = recorded === undefined ? undefined : advertisedWith(recorded, facts?.settings, options);
-    if (value === undefined || (isPlanned(NAME) && !overridesAdvertised)) continue;
+    if (value === undefined) continue;
+    const isFixedByTask = isPlanned(TASK_NAME) && !overridesAdvertised;
+    if (isFixedByTask) continue;
     return {
       evidence: `${node} does not advertise ${recorded}, so Kafka would replace that endpoint`,
       unblock: overridesAdvertised
@@ -65,19 +75,19 @@ export function endpointChecks(
   const { registered = {} } = detailsOf(seen.nodes[leader.name]);
   const voters = q.voters(seen);
   return voters.flatMap((to) => {
-    const next = registered[nodeIdIn(to.id)];
+    const newEndpoint = registered[nodeIdIn(to.id)];
     const name = q.memberText(to);
-    if (next === undefined || to.peerUrls.includes(next)) return [];
+    if (newEndpoint === undefined || to.peerUrls.includes(newEndpoint)) return [];
     const others = options.nodes.filter((node) =>
       node.name !== to.node && voters.some((member) => member.node === node.name)
     );
     const fix =
       `check that advertised.listeners on ${name} has ${to.peerUrls[0]} for the controller, and run ` +
-      `\`quorate restart ${service}\`; or make ${next} reachable`;
+      `\`quorate restart ${service}\`; or make ${newEndpoint} reachable`;
     return others.map((from) => {
-      const why = `in a dynamic quorum, ${name} would be at ${next}, which ${from.name} cannot reach`;
-      return step(`reach-${name}:${from.name}`, run(sh`kafka_reaches ${next} ${why} ${fix}`), {
-        title: `check that ${from.name} reaches ${name} at ${next}, which it advertises`,
+      const why = `in a dynamic quorum, ${name} would be at ${newEndpoint}, which ${from.name} cannot reach`;
+      return step(`reach-${name}:${from.name}`, run(sh`kafka_reaches ${newEndpoint} ${why} ${fix}`), {
+        title: `check that ${from.name} reaches ${name} at ${newEndpoint}, which it advertises`,
         on: q.node(from),
         effect: q.preflightOn(from),
         idempotent: true,

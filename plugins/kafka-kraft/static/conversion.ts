@@ -1,5 +1,6 @@
 /**
- * Makes a static quorum dynamic. That is one request, and no controller restarts. The properties files follow with the latches.
+ * Makes a static quorum dynamic. That is one request, and no controller restarts. The properties files are updated
+ * afterwards, by `repairConfig`.
  *
  * @module
  */
@@ -20,10 +21,12 @@ export const conversion: q.Task<Bound> = {
       staticRefusal(`the static quorum cannot be made dynamic: ${why}`, unblock);
     const unhealthy = q.voters(seen).find((member) => member.health !== "healthy");
     if (unhealthy) return cannot(`${q.memberText(unhealthy)} is not healthy`, "repair that voter first");
-    const lacking = tooOldToConvert(seen, options.kafka) ?? unadvertised(seen, options.kafka, isPlanned);
-    return lacking
-      ? { ...cannot(lacking.evidence, lacking.unblock), ...lacking.effect && { effect: lacking.effect } }
-      : "the quorum is static, and the config asks for a dynamic one; this cannot be undone";
+    const obstacle = tooOldToConvert(seen, options.kafka) ?? unadvertised(seen, options.kafka, isPlanned);
+    if (obstacle === undefined) {
+      return "the quorum is static, and the config asks for a dynamic one; this cannot be undone";
+    }
+    const refusal = cannot(obstacle.evidence, obstacle.unblock);
+    return obstacle.effect ? { ...refusal, effect: obstacle.effect } : refusal;
   },
   steps: (facts) => [...endpointChecks(facts), ...convert(facts)],
 };

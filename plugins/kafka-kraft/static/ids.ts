@@ -8,12 +8,15 @@ import type { Identity, NodeFacts, Observation } from "quorate";
 import { detailsOf } from "../details.ts";
 import { nodeIdIn } from "../options.ts";
 
-/** Only the leader's answer shows that. The files of a dynamic quorum may still have controller.quorum.voters. */
+/** The UUID zero in base64, which Kafka reports for a voter without a directory id. */
+const NO_DIRECTORY_ID = "AAAAAAAAAAAAAAAAAAAAAA";
+
+/** Whether the voters are fixed. Only the leader's answer shows that: the files of a dynamic quorum may still have controller.quorum.voters. */
 export const isStatic = ({ nodes }: Observation): boolean =>
   Object.values(nodes).some((facts) => detailsOf(facts).staticQuorum);
 
 /** The id under which a static quorum lists this member. */
-export const staticIdOf = (memberId: string): string => `${nodeIdIn(memberId)}:AAAAAAAAAAAAAAAAAAAAAA`;
+export const staticIdOf = (memberId: string): string => `${nodeIdIn(memberId)}:${NO_DIRECTORY_ID}`;
 
 export const isStaticId = (memberId: string): boolean => memberId === staticIdOf(memberId);
 

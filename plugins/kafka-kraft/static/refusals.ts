@@ -22,6 +22,9 @@ import { toolIn } from "../tools.ts";
 import { isStatic, staticIdOf } from "./ids.ts";
 import { voterList } from "./voter_list.ts";
 
+/** Versions such as `3.9.1` and `4.0.0`, which cannot convert a quorum. */
+const RELEASE_BEFORE_4_1 = /^(3\.|4\.0\.)/;
+
 export const staticRefusal = (evidence: string, unblock: string): Objection => ({
   rule: "S22",
   evidence,
@@ -41,14 +44,14 @@ const withRemedy = (node: string, evidence: string, unblock: string, remedy: Rem
 });
 
 /** kraft.version=1 needs metadata.version 3.9-IV0. */
-const LEAST_LEVEL = 21;
+const MIN_METADATA_LEVEL = 21;
 
 /** What has to be upgraded before the quorum can become dynamic. */
 export function tooOldToConvert(
   seen: Observation,
   options: KafkaKraftOptions,
 ): Problem & { readonly unblock: string } | undefined {
-  const old = voters(seen).find((member) => /^(3\.|4\.0\.)/.test(member.version ?? ""));
+  const old = voters(seen).find((member) => RELEASE_BEFORE_4_1.test(member.version ?? ""));
   if (old !== undefined) {
     return {
       evidence: `${memberText(old)} runs Kafka ${old.version}`,
@@ -56,12 +59,12 @@ export function tooOldToConvert(
     };
   }
   const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""];
-  const { metadataLevel = LEAST_LEVEL, confluent, featuresVia } = detailsOf(leader);
+  const { metadataLevel = MIN_METADATA_LEVEL, confluent, featuresVia } = detailsOf(leader);
   const tool = toolIn({ home: options.home, confluent }, "features");
-  return metadataLevel >= LEAST_LEVEL ? undefined : {
+  return metadataLevel >= MIN_METADATA_LEVEL ? undefined : {
     evidence: "metadata.version is below 3.9",
     unblock:
-      `run \`${tool} ${featuresVia} upgrade --feature metadata.version=${LEAST_LEVEL}\` on ${leader?.node}, ` +
+      `run \`${tool} ${featuresVia} upgrade --feature metadata.version=${MIN_METADATA_LEVEL}\` on ${leader?.node}, ` +
       "when all brokers run Kafka 3.9 or later",
   };
 }
@@ -90,7 +93,9 @@ export function staticForbids(
   if (isRepair(change)) {
     return allObjections([...possibleCandidates(change, seen), unfitSuccessor(change, seen, options)]);
   }
-  if (change.case === "retire") return maybeTheVoter(change, seen) ?? duplicateBroker(change, seen, options);
+  if (change.case === "retire") {
+    return ambiguousVoterDisk(change, seen) ?? duplicateBroker(change, seen, options);
+  }
   if (change.case !== "add" && change.case !== "remove" && change.case !== "replace") return undefined;
   const forCapacity =
     ". A server that only adds capacity needs no vote: leave it out of `members:`, set process.roles=broker there, " +
@@ -99,7 +104,9 @@ export function staticForbids(
     "the quorum is static, so Kafka cannot change its voters",
     conversionAdvice(seen, options) + (change.case === "add" ? forCapacity : ""),
   );
-  return options.convertStaticQuorum || tooOldToConvert(seen, options) ? refusal : {
+  const onlyLacksOption = !options.convertStaticQuorum && tooOldToConvert(seen, options) === undefined;
+  if (!onlyLacksOption) return refusal;
+  return {
     ...refusal,
     preconditions: [],
     remedies: [{ do: "set", key: "options.convertStaticQuorum", value: true }],
@@ -158,11 +165,17 @@ function unreadableList(seen: Observation, { config }: KafkaKraftOptions): Objec
 }
 
 /** Two disks have the id of a voter, and nothing shows which one counts. One that runs may be the voter. */
-function maybeTheVoter({ node: { name } }: ChangeOf<"retire">, seen: Observation): Objection | undefined {
+function ambiguousVoterDisk(
+  { node: { name } }: ChangeOf<"retire">,
+  seen: Observation,
+): Objection | undefined {
   const facts = seen.nodes[name];
   const disk = facts?.data.identity;
   if (typeof disk !== "object" || facts?.process === "no") return undefined;
-  return seen.members.every((member) => member.id !== staticIdOf(disk.memberId)) ? undefined : withRemedy(
+  // `completeId` leaves a member without its directory id if several disks could be its own.
+  const isAmbiguous = seen.members.some((member) => member.id === staticIdOf(disk.memberId));
+  if (!isAmbiguous) return undefined;
+  return withRemedy(
     name,
     `and both ${name} and another node have the data of voter ${nodeIdIn(disk.memberId)}`,
     `find out which host has the older data. If it is ${name}, stop the controller there`,

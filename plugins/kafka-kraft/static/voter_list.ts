@@ -20,6 +20,9 @@ import { overridesIn } from "../adopt/start.ts";
 import { listIn } from "../broker/broker.ts";
 import { type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 
+/** The exit code of `kafka_last_voters` if the log records no voters, as in a static quorum. */
+const NO_VOTERS_RECORD = 1;
+
 export const VOTERS = "controller.quorum.voters";
 
 export type SuccessorMark = NonNullable<NodeFacts["tookOver"]>;
@@ -29,16 +32,22 @@ export function successionIn(
   mark: Asked | undefined,
   nodeId: string | undefined,
 ): (SuccessorMark & { readonly since: number }) | undefined {
-  const [voter, to, from = "", since = "0"] = ["voter", "to", "from", "since"]
-    .map((key) => new RegExp(`^${key}=(.+)$`, "m").exec(outputOf(mark) ?? "")?.[1]);
-  return to === undefined || voter !== nodeId
-    ? undefined
-    : { to, from: from.match(/[^,]+/g) ?? [], since: Number(since) };
+  const field = (key: string): string | undefined =>
+    new RegExp(`^${key}=(.+)$`, "m").exec(outputOf(mark) ?? "")?.[1];
+  const to = field("to");
+  if (to === undefined || field("voter") !== nodeId) return undefined;
+  const from = field("from")?.split(",").filter((former) => former !== "") ?? [];
+  return { to, from, since: Number(field("since") ?? 0) };
 }
 
-/** `list` with the entry of this node id at another endpoint, if it is at one of the former ones. */
-export const moved = (list: string, id: string, { from, to }: SuccessorMark): string =>
-  list.replace(/[^,\s]+/g, (entry) => from.some((old) => entry === `${id}@${old}`) ? `${id}@${to}` : entry);
+/** One entry of a list such as `1@n1:9093, 2@n2:9093`. */
+const ENTRY = /[^,\s]+/g;
+
+/** `list` with the entry of this node id at its new endpoint, if it is at one of the former ones. */
+export function moved(list: string, id: string, { from, to }: SuccessorMark): string {
+  const formerEntries = from.map((former) => `${id}@${former}`);
+  return list.replace(ENTRY, (entry) => formerEntries.includes(entry) ? `${id}@${to}` : entry);
+}
 
 /** `list` after all moves that the voters' nodes have recorded. */
 const afterMoves = (list: string, seen: Observation): string =>
@@ -77,8 +86,8 @@ export function missingList(
   settings: NodeFacts["settings"],
   options: KafkaKraftOptions,
 ): readonly Notice[] {
-  const isStatic = asks.static !== undefined && asks.voters?.code === 1 &&
-    !outputOf(asks.disk)?.endsWith(" blank\n");
+  const hasLog = !outputOf(asks.disk)?.endsWith(" blank\n");
+  const isStatic = asks.static !== undefined && asks.voters?.code === NO_VOTERS_RECORD && hasLog;
   const isController = listIn(settings?.["process.roles"]).includes("controller");
   const hasList = Boolean(settings?.[VOTERS]) || overridesIn(asks).has(VOTERS);
   if (!isStatic || !isController || hasList) return [];

@@ -1,7 +1,8 @@
 # Requests about the cluster's features and its registered controllers.
 # shellcheck disable=SC2016,SC2154 # The quoted text is for bash.
 
-# FILE: a follower reports its directory id three fetch timeouts after it has found the leader. Until then the leader may have the id of
+# FILE: sleeps for three fetch timeouts, as FILE sets them, and three more seconds.
+# A follower reports its directory id three fetch timeouts after it has found the leader. Until then the leader may have the id of
 # a lost disk, and a conversion would give that one the vote. No request shows which ids it has.
 kafka_wait_for_reports() {
 	kafka_ms=$(kafka_lines_of "$1" controller.quorum.fetch.timeout.ms | tail -n 1 | tr -dc 0-9)
@@ -22,7 +23,7 @@ kafka_make_dynamic() {
 	kafka_change "$1" makeDynamic
 }
 
-# LEADER NODE_ID
+# LEADER NODE_ID: deletes the registration of a controller that was removed.
 kafka_unregister() {
 	kafka_change "$1" unregisterController "$2"
 }

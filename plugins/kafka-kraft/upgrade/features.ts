@@ -14,10 +14,14 @@ import { endpoint, nodeIdIn } from "../options.ts";
 import { toolIn, type Tools } from "../tools.ts";
 import { decode, type Reader, withHeaderTags } from "../wire/reader.ts";
 
+/** The tagged fields of ApiVersionsResponse. */
+const SUPPORTED_FEATURES_TAG = 0;
+const FINALIZED_FEATURES_TAG = 2;
+
 /** The level of metadata.version 3.7-IV0. Below it, controllers do not register, and Kafka's tools reject `--bootstrap-controller`. */
-const REGISTERS = 15;
+const LEVEL_WITH_REGISTRATION = 15;
 /** The level of metadata.version 4.4-IV2. */
-const UNREGISTERS = 33;
+const LEVEL_WITH_UNREGISTRATION = 33;
 
 /** The highest level of metadata.version that each release supports. */
 const HIGHEST_LEVELS: Readonly<Record<string, number>> = {
@@ -42,7 +46,10 @@ function levels(reader: Reader) {
   reader.structs(() => reader.bytes(6)); // requests
   reader.int32(); // throttle time
   const tags = reader.tags();
-  return { supported: metadataLevelIn(tags.get(0)), finalized: metadataLevelIn(tags.get(2)) };
+  return {
+    supported: metadataLevelIn(tags.get(SUPPORTED_FEATURES_TAG)),
+    finalized: metadataLevelIn(tags.get(FINALIZED_FEATURES_TAG)),
+  };
 }
 
 /** Each feature has a name and two levels. The two lists of features have the higher level in different places. */
@@ -84,7 +91,7 @@ export function featuresIn(
   const [versions = "", cluster] = asks.quorum?.out.split("\n").slice(3) ?? [];
   const { supported = 0, finalized } = decode(withHeaderTags(versions), levels) ?? {};
   if (quorum === undefined || finalized === undefined) return { notices: [] };
-  const featuresVia = finalized >= REGISTERS
+  const featuresVia = finalized >= LEVEL_WITH_REGISTRATION
     ? `--bootstrap-controller ${address}`
     : "--bootstrap-server BROKER:PORT";
 
@@ -103,7 +110,7 @@ export function featuresIn(
   const registered = decode(cluster, registrations);
   const removed = Object.keys(registered ?? {}).filter((id) => !inUse.includes(id));
   for (const id of removed) {
-    const advice = finalized >= UNREGISTERS
+    const advice = finalized >= LEVEL_WITH_UNREGISTRATION
       ? `Run \`${toolIn(tools, "cluster")} unregister-controller ${featuresVia} --id ${id}\``
       : "Kafka can unregister it only from metadata.version 4.4 on. If it blocks the rise, run an observer with that node.id and the new release once";
     texts.push(
@@ -117,7 +124,9 @@ export function featuresIn(
 /** It follows the fence, because a running controller registers again. A failure leaves the removal complete, and `status` reports it. */
 export const unregister = (member: q.Member, { seen }: Context) =>
   q.given(
-    Object.values(seen.nodes).some((facts) => (detailsOf(facts).metadataLevel ?? 0) >= UNREGISTERS),
+    Object.values(seen.nodes).some((facts) =>
+      (detailsOf(facts).metadataLevel ?? 0) >= LEVEL_WITH_UNREGISTRATION
+    ),
     () => [
       step("unregister", run(sh`kafka_unregister ${q.derived("leader")} ${nodeIdIn(member.id)} || :`), {
         title: `try to unregister controller ${nodeIdIn(member.id)}`,

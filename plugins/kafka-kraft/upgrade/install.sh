@@ -9,6 +9,7 @@ kafka_installed() {
 kafka_alone() (
 	own=$(sv_value "$1" ControlGroup) real=$(readlink -m -- "$2")
 	for pid in $(quorate_pids_with_word kafka.Kafka); do
+		# Skips a process that names no file of this installation, or that is in the unit's own control group.
 		quorate_process_words "$pid" | grep -qF -e "$2/" -e "$real/" && ! grep -qsF ":${own:-none}" "/proc/$pid/cgroup" || continue
 		quorate_refuse "another Kafka server (/proc/$pid) uses $2 too" "give the controller its own \`home\`, or remove \`version:\` and upgrade Kafka with \`quorate maintain NODE -- COMMAND\`"
 		exit

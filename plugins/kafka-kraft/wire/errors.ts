@@ -17,6 +17,6 @@ export const ERRORS = {
 
 /** The code with the name that Kafka's logs and documentation use. */
 export function errorText(code: number): string {
-  const [name] = Object.entries(ERRORS).find(([, one]) => one === code) ?? [];
-  return `error ${code}${name === undefined ? "" : ` (${name})`}`;
+  const [name] = Object.entries(ERRORS).find(([, knownCode]) => knownCode === code) ?? [];
+  return name === undefined ? `error ${code}` : `error ${code} (${name})`;
 }

@@ -23,22 +23,25 @@ export const withHeaderTags = (hex: string): string => `${hex.slice(0, 8)}00${he
 
 /** The types of Kafka's flexible message versions. Throws RangeError at the end of the bytes. */
 export class Reader {
-  #at = 0;
+  #offset = 0;
   readonly #view: DataView;
   constructor(readonly all: Uint8Array) {
     this.#view = new DataView(all.buffer, all.byteOffset, all.length);
   }
 
   get isAtEnd(): boolean {
-    return this.#at === this.all.length;
+    return this.#offset === this.all.length;
   }
   /** Passes over these bytes, and returns their offset. */
   #take(count: number): number {
-    if (this.#at + count > this.all.length) throw new RangeError("the answer is incomplete");
-    return (this.#at += count) - count;
+    if (this.#offset + count > this.all.length) throw new RangeError("the answer is incomplete");
+    const start = this.#offset;
+    this.#offset += count;
+    return start;
   }
   bytes(count: number): Uint8Array {
-    return this.all.subarray(this.#take(count), this.#at);
+    const start = this.#take(count);
+    return this.all.subarray(start, start + count);
   }
   int16(): number {
     return this.#view.getInt16(this.#take(2));
@@ -52,6 +55,7 @@ export class Reader {
   uuid(): string {
     return this.bytes(16).toBase64({ alphabet: "base64url", omitPadding: true });
   }
+  /** An integer of up to four bytes with seven bits each, the lowest first. The eighth bit means that another byte follows. */
   #varint(): number {
     for (let value = 0, shift = 0; shift < 28; shift += 7) {
       const byte = this.#view.getUint8(this.#take(1));
@@ -60,7 +64,7 @@ export class Reader {
     }
     throw new RangeError("a length is too large");
   }
-  /** Null counts as empty. */
+  /** Kafka stores a length plus one, and 0 for null. Null counts as empty here. */
   #length(): number {
     return Math.max(0, this.#varint() - 1);
   }
@@ -80,10 +84,13 @@ export class Reader {
       return value;
     });
   }
+  /** The optional fields at the end of a structure, by their tag. */
   tags(): ReadonlyMap<number, Reader> {
     const found = new Map<number, Reader>();
     for (let left = this.#varint(); left > 0; left--) {
-      found.set(this.#varint(), new Reader(this.bytes(this.#varint())));
+      const tag = this.#varint();
+      const size = this.#varint();
+      found.set(tag, new Reader(this.bytes(size)));
     }
     return found;
   }

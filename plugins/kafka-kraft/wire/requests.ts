@@ -24,6 +24,7 @@ const int16 = int(2);
 const int32 = int(4);
 const int64 = int(8);
 const uuid = int(16);
+/** Seven bits in each byte, the lowest first. The eighth bit means that another byte follows. */
 const varint = (value: number): string =>
   value < 128 ? int8(value) : int8(value & 127 | 128) + varint(value >> 7);
 const utf8 = (text: string): string => new TextEncoder().encode(text).toHex();
@@ -35,6 +36,20 @@ const FALSE = "00";
 const NO_TAGS = "00";
 const struct = (...fields: readonly string[]): string => fields.join("") + NO_TAGS;
 
+/** The numbers by which Kafka's protocol identifies its requests. */
+const API_KEY = {
+  fetch: 1,
+  metadata: 3,
+  apiVersions: 18,
+  describeConfigs: 32,
+  describeQuorum: 55,
+  updateFeatures: 57,
+  describeCluster: 60,
+  addRaftVoter: 80,
+  removeRaftVoter: 81,
+  unregisterController: 94,
+} as const;
+
 const CLIENT = "quorate";
 const CORRELATION_ID = 1;
 const header = (key: number, version: number): string =>
@@ -42,22 +57,28 @@ const header = (key: number, version: number): string =>
 const request = (key: number, version: number, ...fields: readonly string[]): string =>
   header(key, version) + struct(...fields);
 
-const TOPIC = 2;
-const BROKER = 4;
+const TOPIC_RESOURCE = 2;
+const BROKER_RESOURCE = 4;
 export const AUTO_JOIN = "controller.quorum.auto.join.enable";
 
 /** DescribeConfigs v4 for one key of each resource, without synonyms or documentation. */
 const describeConfigs = (type: number, names: readonly string[], key: string): string =>
-  request(32, 4, array(...names.map((name) => struct(int8(type), name, array(string(key))))), FALSE, FALSE);
+  request(
+    API_KEY.describeConfigs,
+    4,
+    array(...names.map((name) => struct(int8(type), name, array(string(key))))),
+    FALSE,
+    FALSE,
+  );
 
 export const describeMinimums = (topics: readonly string[]): string =>
-  describeConfigs(TOPIC, topics.map(string), "min.insync.replicas");
+  describeConfigs(TOPIC_RESOURCE, topics.map(string), "min.insync.replicas");
 
 /** The node's shell has a variable of each name. */
 export const requests = {
   /** Fetch v17 in epoch 0. Hole: the cluster id. */
   fetchInEpochZero: [
-    header(1, 17),
+    header(API_KEY.fetch, 17),
     int32(0) + int32(0) + int32(0), // the wait, and the least and the most bytes
     int8(0) + int32(0) + int32(-1), // the isolation level, and no session
     // Partition 0 of the metadata topic: the leader's epoch, the offset, the last epoch, the log's start, and the most bytes.
@@ -65,17 +86,21 @@ export const requests = {
     array() + string(""), // the forgotten topics, and the rack
     varint(1) + varint(0) + HOLE.taggedString, // one tagged field, with the tag 0
   ].join(""),
-  describeQuorum: request(55, 2, array(struct(string("__cluster_metadata"), array(struct(int32(0)))))),
-  apiVersions: request(18, 4, string(CLIENT), string("1")),
+  describeQuorum: request(
+    API_KEY.describeQuorum,
+    2,
+    array(struct(string("__cluster_metadata"), array(struct(int32(0))))),
+  ),
+  apiVersions: request(API_KEY.apiVersions, 4, string(CLIENT), string("1")),
   /** DescribeCluster v1 for the endpoint type 2. */
-  describeControllers: request(60, 1, FALSE, int8(2)),
+  describeControllers: request(API_KEY.describeCluster, 1, FALSE, int8(2)),
   /** Metadata v9 for all topics. It creates none, and asks for no permissions. */
-  describePartitions: request(3, 9, NULL, FALSE, FALSE, FALSE),
+  describePartitions: request(API_KEY.metadata, 9, NULL, FALSE, FALSE, FALSE),
   /** Hole: the controller's node id. */
-  describeAutoJoin: describeConfigs(BROKER, [HOLE.string], AUTO_JOIN),
+  describeAutoJoin: describeConfigs(BROKER_RESOURCE, [HOLE.string], AUTO_JOIN),
   /** Holes: the cluster id, the member, and the name, host and port of its listener. */
   addRaftVoter: request(
-    80,
+    API_KEY.addRaftVoter,
     0,
     HOLE.string,
     int32(5_000), // the timeout
@@ -83,17 +108,17 @@ export const requests = {
     array(struct(HOLE.string, HOLE.string, HOLE.uint16)),
   ),
   /** Holes: the cluster id, and the member. */
-  removeRaftVoter: request(81, 0, HOLE.string, HOLE.member),
+  removeRaftVoter: request(API_KEY.removeRaftVoter, 0, HOLE.string, HOLE.member),
   /** UpdateFeatures v2 with a timeout of 10 s: an upgrade to level 1, which is not only validated. */
   makeDynamic: request(
-    57,
+    API_KEY.updateFeatures,
     2,
     int32(10_000),
     array(struct(string("kraft.version"), int16(1), int8(1))),
     FALSE,
   ),
   /** Hole: the node id. */
-  unregisterController: request(94, 0, HOLE.int32),
+  unregisterController: request(API_KEY.unregisterController, 0, HOLE.int32),
   /**
    * The VotersRecord v0 that a recovery appends to the log: one voter, which supports kraft.version 0 to 1. Holes: the member, and the
    * name, host and port of its listener.

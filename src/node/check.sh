@@ -53,6 +53,7 @@ look() {
 	[ ! -e "/var/lib/quorate/$service/accepted" ] || ask acceptance 0 look_mark "/var/lib/quorate/$service/accepted"
 	pid='' name=''
 	[ -z "$main" ] || read -r name <"/proc/$main/comm"
+	# Usually the unit's main process is the member. Only otherwise is all of /proc searched.
 	if [ "$name" = "$process" ] && ! quorate_is_shell "$main"; then
 		pid=$main
 		tell pids "$pid
@@ -94,6 +95,7 @@ look() {
 look_own_room() {
 	for own; do
 		read -r _ _ blocks _ unused inodes spare _ || break
+		# A disk has room with more than 16 free blocks and more than 4 free inodes. A total of 0 means that it has no such limit.
 		{ [ "$blocks" = 0 ] || [ "$unused" -gt 16 ]; } && { [ "$inodes" = 0 ] || [ "$spare" -gt 4 ]; } || [ ! -w "$own" ] || tell no-room "$own"
 	done
 }
@@ -121,6 +123,7 @@ look_same_process() {
 	[ -n "$pid" ] && [ -s activity.out ] && read -r line <activity.out || return 0
 	# shellcheck disable=SC2086
 	set -- ${line##*) }
+	# The arguments are now the fields after the name in /proc/PID/stat. The 20th is the start time, in hundredths of a second.
 	if [ $# -ge 20 ] && [ $((${begun%.*} - ${20} / 100)) -lt 30 ] && [ ! -e running-log.code ]; then
 		while read -r line; do case $line in NRestarts=[1-9]*) sleep 1 ;; esac; done <unit.out
 	fi

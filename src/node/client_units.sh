@@ -68,6 +68,7 @@ client_setting() {
 # Prints the files among the words on standard input, and the settings in the directories among them.
 client_files() (
 	set +f
+	# Split at NULs, spaces, equals signs and quotes. Keep each absolute path once, except for kernel files, logs and keys.
 	tr '\0 ="'"'" '[\n*]' | awk '/^\/./ && !/^\/(dev|proc|sys|var\/log)\/|\.(log|out|key|pem)$/ && !had[$0]++' | while read -r path; do
 		case $path in /etc/?* | *conf*) set -- "$path"/*.yml "$path"/*.yaml "$path"/*.conf ;; *) set -- ;; esac
 		for file in "$path" "$@"; do [ ! -f "$file" ] || printf '%s\n' "$file"; done
@@ -82,12 +83,15 @@ client_text() {
 # SOURCE PORTS: prints each host that standard input has with one of these ports. Without ports, each word is a host. A client
 # may listen on the same port, as a Kafka broker may on 9093.
 client_hosts() {
+	# An IPv6 address in brackets, or else a host name or an IPv4 address.
 	host='(\[[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*\]|[A-Za-z0-9][A-Za-z0-9_.-]*)'
 	if [ -n "$2" ]; then
+		# Drop the settings for listening and advertising, which name the client itself.
 		client_lines=$(sed -E 's/(listen|advertis|LISTEN|ADVERTIS)[A-Za-z_.-]*"? *[=:] *"?[^ "]*//g' | grep -E ":($2)") || exit 0
 		printf '%s\n' "$client_lines" | grep -oE "$host:($2)([^A-Za-z0-9@]|\$)" | sed -E 's/:[0-9]+.?$//'
 		printf '%s\n' "$client_lines" | client_portless_hosts "$2"
 	else
+		# Remove "scheme://user@" and the "v2:" of Ceph, pick out the addresses, and cut off their "/NUMBER" and ":PORT".
 		sed -E 's/[a-z]+:\/\/([^@, ]*@)?//g; s/(^|[[,; ])v[0-9]:/ /g' | grep -oE "$host(:[0-9A-Fa-f:]+)?(/[0-9]+)?" | sed -E 's/\/.*//; s/^([^:]*|.*\]):[0-9]+$/\1/'
 	fi | tr -d '[]' | awk '!had[$0]++ && ++n <= 20' | while read -r host; do
 		printf 'Host=%s\t%s\n' "$(client_resolve "$host")" "$1"

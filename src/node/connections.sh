@@ -7,6 +7,16 @@
 # come first, unless it has thousands. Beside thousands of outgoing connections, the first 999 descriptors stand for a large process.
 # Quorate's own queries are descendants of sshd.
 # Of two cgroup hierarchies, the unused one has the path /, which sorts first.
+# The lines of the answer:
+#   own ADDRESS                   a local address of a connection on these ports
+#   from ADDRESS                  a host that is connected to one of the ports; `more` stands for all after the first 500
+#   to ADDRESS PID CGROUP NAME    a local process that is connected to one of the ports at ADDRESS
+#   ssh ADDRESS                   a host with an SSH connection to this one
+#   member CGROUP                 the control group of the member
+#   listed, sum NUMBER            the end of the connections, and the checksum of FILE
+# In the awk program, `say` prints a line once, `field` reads a value from a file in /proc/PID, and `scan` fills `by`, which maps
+# sockets to process ids. `others` scans all processes but the member. `table` reads /proc/net/tcp, in which the state 0A is
+# "listening", 01 is "established", and the port 0016 is 22.
 # Reads: pid (from the caller).
 look_connections() {
 	# shellcheck disable=SC2016

@@ -5,11 +5,14 @@
 look_data_files() {
 	line=''
 	[ ! -e disk.out ] || read -r line <disk.out
+	# Continue only if the plugin has found no data, or data without a log ("blank").
 	case $line in '' | *' blank'*) ;; *) return 0 ;; esac
 	[ -s disk-free.out ] && { [ -n "$pid" ] || [ -s latch.out ] || [ -s started.out ]; } || return 0
 	look_list_data_files
 }
 
+# Answers `data-files` with up to 500 files that are not empty. `deleted-files` succeeds if the member has a deleted file open
+# that is neither temporary nor in /var/log.
 # Reads: dir, pid (from the caller).
 look_list_data_files() {
 	# shellcheck disable=SC2016

@@ -24,6 +24,7 @@ look_machine_disk() {
 	while read -r machine_line; do
 		case $machine_line in "${3}fsId=$machine_fs") return 0 ;; "${3}fsId="*) break ;; esac
 	done <latch.out
+	# A latch without such a line gives nothing to compare with, so print nothing.
 	[ -n "$machine_line" ] || [ ! -s latch.out ] || return 0
 	quorate_mounted=$1
 	quorate_mount || return 0

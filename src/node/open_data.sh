@@ -4,11 +4,14 @@
 # PID DIR PATTERN: prints DIR, another directory, or nothing if that is unknown. The usual case costs no process.
 # Reads: quorate_only_file (from src/node/shell.ts).
 look_open_data() {
+	# The empty loop keeps the last file that matches. If the process has that file open, it uses DIR.
 	for open_newest in "$2"/$3; do :; done
 	for open_fd in "/proc/$1"/fd/*; do
 		[ ! "$open_fd" -ef "$open_newest" ] || { printf %s "$2"; return; }
 	done
+	# The paths of a process in a container cannot be compared with the host's.
 	[ "/proc/$1/root" -ef / ] || return 0
+	# Walk up from each open file. DIR wins if it is among the parents; otherwise the first parent with files that match PATTERN.
 	readlink -- "/proc/$1"/fd/* | {
 		other=''
 		while IFS= read -r path; do

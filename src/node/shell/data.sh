@@ -35,6 +35,7 @@ quorate_set_aside() (
 		quorate_put_empty "$dir" || exit
 		! { quorate_is_bare "$dir" && quorate_is_bare "${log:-$dir}"; } || exit 0
 		ids='none none'
+		# Replace the argument WHOSE: these files belong to no member.
 		set -- "$1" none "$3" "$4" "$5"
 		;;
 	# The data is too damaged to say whose it is, so it is named after the latch.
@@ -228,6 +229,7 @@ quorate_succeed() (
 	dir=$(quorate_real_path "$4") || exit
 	# Restored data may have no log before its first start.
 	quorate_next "$dir" && quorate_stopped "$unit" "$process" "$dir" && quorate_unguard || exit
+	# Without prepared data, an earlier call may have put it in place already. Then only the clean-up is left.
 	ids=$("$idfn" "$quorate_next" 2>/dev/null) || {
 		ids=$("$idfn" "$dir") && grep -qsxF "clusterId=${ids%% *}" "/var/lib/quorate/$service/latch" && {
 			[ ! -d "$quorate_next" ] || quorate_drop_next
@@ -240,6 +242,7 @@ quorate_succeed() (
 	quorate_mark_place "$service" latch "$dir" "clusterId=$cluster" "memberId=$member" "voters=$node" ${former:+"$former"} &&
 		quorate_unmark "$service" started intent && quorate_set_aside "$dir" "$whose" "$idfn" "$unit" "$process" || exit
 	quorate_open "$quorate_next" && quorate_enter "$dir" && quorate_label "$dir" /proc/self/fd/8/. || exit
+	# Descriptor 8 is the prepared directory. Its files are copied first, and then its folders are moved.
 	set -- /proc/self/fd/8/.[!.]* /proc/self/fd/8/..?* /proc/self/fd/8/*
 	for entry; do
 		[ ! -d "$entry" ] && { [ -e "$entry" ] || [ -L "$entry" ]; } || continue

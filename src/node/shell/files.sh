@@ -98,11 +98,14 @@ quorate_write() (
 quorate_edit() (
 	file=$1
 	shift
+	# The final dot keeps the shell from dropping the line breaks at the end.
 	quorate_open "$file" && text=$("$@" <&8 && echo .) || exit
 	printf %s "${text%.}" | quorate_write "$file" 644
 )
 
 # FILE KEY=VALUE…: sets keys in an environment file. Other lines stay byte for byte, and missing keys are appended.
+# In the loop, `bare` is the line without its indentation, `goes_on` marks a line that ends in a backslash, and `unended` a last
+# line without a line break. `done` lists the keys that were found, and `out` collects the new content.
 quorate_set_keys() (
 	file=$1 nl='
 ' done=' ' out='' changed='' goes_on='' unended=''
@@ -142,6 +145,7 @@ quorate_set_keys() (
 
 # WRITTEN WANTED: systemd reads what is written in an environment file as this value.
 quorate_is_value() {
+	# Trim the blanks at both ends, and then one pair of quotes. A value with escapes or inner quotes counts as different.
 	quorate_now=${1#"${1%%[! 	]*}"} quorate_now=${quorate_now%"${quorate_now##*[! 	]}"}
 	case $quorate_now in
 	*\\*) return 1 ;;

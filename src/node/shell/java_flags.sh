@@ -32,10 +32,12 @@ quorate_java_heap() (
 		heap=$(($(quorate_java_largest '-Xmx|-XX:MaxHeapSize=' "$flags") / 1024))
 		if [ "$heap" = 0 ]; then
 			percent=$(quorate_java_largest -XX:MaxRAMPercentage= "$flags")
+			# Java's default is 25% of the memory.
 			heap=$((total * (percent > 0 ? percent : 25) / 100))
 		fi
 		largest=$((heap > largest ? heap : largest))
 	done
+	# All sizes are in KiB. Leave 96 MiB for what Java needs outside the heap.
 	most=$((available - 98304))
 	echo "-Xmx$(((largest < most ? largest : most) / 1024))m"
 )

@@ -29,6 +29,7 @@ quorate_stage() {
 quorate_start() {
 	[ "${quorate_waited:-0}" -gt 0 ] || quorate_unguard || return
 	quorate_start_own "$@"
+	# Keep the exit code as the second argument. Only 1 is a failure; 75 means that the unit is still starting.
 	set -- "$1" $?
 	[ "$2" -ne 1 ] || sv_stop "$1" 30
 	return "$2"
@@ -99,6 +100,7 @@ quorate_fence() (
 	quorate_mark "$service" fenced "unit=${own:-$unit}" "$@" || exit
 	case " $* " in *" removed=yes "*) ;; *) quorate_note_dependents "$service" "$unit" || exit ;; esac
 	sv_fence "$unit" || exit
+	# Wait ten seconds for the processes to end, and kill them after five.
 	tries=0
 	until why=$(quorate_stopped "$unit" "$process" "$dir" 2>&1); do
 		tries=$((tries + 1))

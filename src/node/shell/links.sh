@@ -39,7 +39,10 @@ quorate_judge_link() {
 		walk_next=$(readlink -- "./$walk_name") || return
 	# shellcheck disable=SC2086
 	set -- $walk_seen
+	# The arguments 1 to 6 describe the folder, and 7 to 12 the link: owner, mode in hexadecimal, inode, and three words of ctime.
+	# The link is trusted if the folder is ours, and neither its group nor others can write to it (18 is octal 022).
 	[ ! -O . ] || [ $((0x$2 & 18)) != 0 ] || return 0
+	# The file must be a link (file type 10), and the same one as before its target was read.
 	[ $((0x$8 >> 12)) = 10 ] && [ "$(stat -c '%i %z' -- "./$walk_name")" = "$9 ${10} ${11} ${12}" ] ||
 		{ quorate_fail "$walk_real/$walk_name has just been replaced"; return; }
 	[ "$7" = 0 ] || walk_foreign="$walk_foreign$7 $walk_real/$walk_name
@@ -54,6 +57,8 @@ quorate_real_path() (
 	[ -z "$walk_foreign" ] || {
 		near=$walk_real
 		while [ ! -e "$near" ]; do near=${near%/*} near=${near:-/}; done
+		# Accept links of the current user, and of the owner of the target or of its nearest existing parent. For an existing
+		# file, also accept those of its folder's owner.
 		owners=" $(id -u) $(stat -c %u -- "$near") "
 		[ -d "$walk_real" ] || [ "$near" != "$walk_real" ] || owners="$owners$(stat -c %u -- "${walk_real%/*}/") "
 		printf %s "$walk_foreign" | while read -r owner link; do

@@ -31,8 +31,9 @@ quorate_unmark() (
 )
 
 # SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, installs its start guard, and removes what an
-# interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between is not latched as the empty folder below it.
-# Without it, as in a runbook, the latch keeps its roster.
+# interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between
+# is not latched as the empty folder below it.
+# If the caller has set no roster, as in a runbook, the latch keeps its roster.
 # Reads: quorate_lines (from quorate_place).
 quorate_latch() {
 	quorate_place "$2" && quorate_holds "$2" "$3" "$4" && quorate_guard "$2" || return
@@ -47,6 +48,7 @@ quorate_latch() {
 # latched, which would later count as proof that the data is lost.
 quorate_holds() {
 	ids=$("$3" "$1")
+	# IDFN exits with 0 and prints "CLUSTER MEMBER", or with 1 if there is no data. With 2 or 3 the ids cannot be read, which is accepted.
 	case $?/$ids/ in
 	1/*) quorate_fail "there is no data in $1: is a disk not mounted?" ;;
 	0/*\ blank/) quorate_fail "the log in $1 holds nothing: is a disk not mounted?" ;;
@@ -81,6 +83,7 @@ quorate_first() {
 	[ ! -e "$marks/started" ] || { quorate_fail "$5 was started here before"; return 1; }
 	[ ! -e "$marks/latch" ] || { quorate_fail "a latch lies here: the service was formed before"; return 1; }
 	"$4" "$3" >/dev/null 2>&1
+	# Only exit code 1 of IDFN proves that there is no data.
 	[ $? -eq 1 ] || { quorate_fail "$3 holds data"; return 1; }
 	pids=$(quorate_pids "$5" "$2" "$3") || return 1
 	[ -z "$pids" ] || { quorate_fail "$5 runs already (pid $pids)"; return 1; }

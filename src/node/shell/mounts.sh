@@ -44,6 +44,7 @@ fsId=$quorate_lines"
 
 # PATH, which exists: sets quorate_mounted to the id of its mount. Every check needs this, so it starts no process.
 quorate_mounted() {
+	# Open PATH as descriptor 9, and read the mount id from what the kernel reports about that descriptor.
 	quorate_mounted=''
 	{
 		while read -r quorate_key quorate_value; do
@@ -60,6 +61,7 @@ quorate_mount() {
 	while read -r quorate_key _ _ quorate_root quorate_point quorate_value; do
 		[ "$quorate_key" = "$quorate_mounted" ] || continue
 		quorate_mount="$quorate_root $quorate_point"
+		# A line of mountinfo ends with " - TYPE DEVICE OPTIONS".
 		quorate_value=${quorate_value#* - } quorate_value=${quorate_value#* }
 		quorate_source=${quorate_value%% *}
 		return
@@ -82,6 +84,7 @@ quorate_uuid() {
 quorate_room() {
 	for quorate_folder in "$2" /var/lib/quorate; do
 		quorate_near "$quorate_folder" && quorate_free=$(stat -f -c '%a %S' -- "$quorate_near") || return
+		# Available blocks times the block size, in MiB.
 		quorate_free=$((${quorate_free% *} * ${quorate_free#* } / 1048576))
 		[ "$quorate_free" -ge 200 ] || {
 			quorate_refuse "$1 has $quorate_free MB free in $quorate_folder, and a new version beside the present one may need 200 MB" \
@@ -93,6 +96,7 @@ quorate_room() {
 
 # PATH: prints a mount point above PATH that /etc/fstab or a mount unit names, and where nothing is mounted.
 quorate_unmounted() {
+	# sed prints the mount points: the Where= of each mount unit, and the second field of each line of fstab.
 	sed -snE 's/^Where=//p;s/^[[:space:]]*[^#[:space:]=]+(=[^[:space:]]+)?[[:space:]]+(\/[^[:space:]]+)[[:space:]].*/\2/p' \
 		/etc/fstab /etc/systemd/system/*.mount 2>/dev/null | while read -r point; do
 		point=${point%/}

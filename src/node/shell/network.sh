@@ -11,6 +11,7 @@ quorate_listens() {
 	case $2 in
 	*:*) ;;
 	*.*.*.*)
+		# The kernel writes the four bytes in reverse order: 10.0.0.5 is 0500000A.
 		quorate_rest=${2#*.} quorate_last=${2#*.*.}
 		quorate_hex=$(printf %02X "${2##*.}" "${quorate_last%.*}" "${quorate_rest%%.*}" "${2%%.*}")
 		;;
@@ -33,6 +34,7 @@ quorate_has_listener() {
 	for quorate_table in tcp tcp6; do
 		[ -r "$quorate_net/$quorate_table" ] || continue
 		while read -r _ quorate_local _ quorate_socket _; do
+			# The state 0A is "listening", and 01 is "established". An address of only zeros stands for all addresses.
 			case $quorate_socket in 0A) ;; 01) break ;; *) continue ;; esac
 			case ${quorate_local%:*} in "$quorate_hex") ;; *[!0]*) [ -z "$quorate_hex" ] || continue ;; esac
 			for quorate_wanted; do [ $((0x${quorate_local#*:})) != "$quorate_wanted" ] || return 0; done
@@ -166,6 +168,7 @@ quorate_find_chain() {
 	quorate_chain='' quorate_begins=''
 	[ -f "$1" ] && [ -r "$1" ] || return 0
 	while read -r quorate_line; do
+		# The first certificate only sets the second variable, so the result stays empty unless another one follows.
 		case $quorate_line in *'BEGIN CERTIFICATE'*) quorate_chain=$quorate_begins quorate_begins=$1 ;; esac
 	done <"$1"
 }

@@ -16,6 +16,7 @@ quorate_started_as() (
 )
 
 # PATH: prints a path to the same place. A name with a version in it gives way to a link beside it that has none.
+# For example, /opt/kafka-3.9/bin becomes /opt/kafka/bin if /opt/kafka is a link to /opt/kafka-3.9.
 quorate_unversioned() (
 	rest=$(realpath -ms -- "$1")/ path=''
 	rest=${rest#/}

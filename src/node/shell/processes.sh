@@ -20,6 +20,7 @@ quorate_list_processes() (
 	shells='' found=''
 	for p in /proc/[0-9]*; do
 		read -r name <"$p/comm" && [ "$name" = "$1" ] && read -r stat <"$p/stat" || continue
+		# Skip zombies and dead processes.
 		case ${stat##*) } in Z* | X*) continue ;; esac
 		where=host unit=
 		[ "$p/root" -ef / ] || where=container
@@ -29,6 +30,7 @@ quorate_list_processes() (
 			*/kubepods* | */docker/* | */docker-* | *libpod-* | *cri-containerd* | *crio-* | */lxc*) where=container ;;
 			*/user@*) where=user ;;
 			esac
+			# The unit is the last part of the path that ends in ".service".
 			case $path in *.service*) unit=$(printf '%s\n' "$path" | tr / '\n' | sed -n '/\.service$/h;${g;p}') ;; esac
 		done <"$p/cgroup"
 		line="${p#/proc/} $where ${unit:--}
@@ -44,6 +46,7 @@ quorate_age() {
 	set -- ${stat##*) }
 	# A process can put a line break into its name, and bash runs commands that it finds in arithmetic.
 	[ $# -gt 19 ] || return
+	# The 20th field after the name is the start time.
 	shift 19
 	echo $((${up%%.*} - $1 / 100))
 }
@@ -75,12 +78,15 @@ quorate_pids() (
 			says=$nl$(quorate_process_words "${p##*/}"; quorate_process_variables "${p##*/}" | sed /^OLDPWD=/d; readlink -- "$p/cwd" "$p"/fd/*)$nl
 			for dir in "$3${quorate_only_file:+/$quorate_only_file}" ${quorate_log_dir:+"$quorate_log_dir"}; do
 				real=$(readlink -m -- "$dir")
+				# The process counts if its arguments, variables or open files name the directory. If none of them could be read,
+				# the result is unknown.
 				case $says in
 				*["= $nl"]"$dir"["/$nl"]* | *["= $nl"]"$real"["/$nl"]*)
 					[ "$p/root" -ef / ] || [ "$p/root$real" -ef "$real" ] && own=yes
 					;;
 				"$nl$nl") quorate_is_exiting "${p#/proc/}" || unsure=yes ;;
 				esac
+				# A container also counts if it has mounted the directory, or one above it.
 				[ "$p/root" -ef / ] || for bound in $(cut -d ' ' -f 4 "$p/mountinfo"); do
 					case $bound in /) continue ;; esac
 					case $real/ in "$bound"/*) own=yes ;; esac
@@ -101,6 +107,7 @@ quorate_is_configured_for() (
 	[ -n "${quorate_launch_marker-}" ] && [ "/proc/$1/ns/net" -ef /proc/self/ns/net ] && [ "/proc/$1/root" -ef / ] || exit
 	quorate_process_mentions "$1" "$quorate_launch_marker" && cd "/proc/$1/cwd" || exit
 	file=$(quorate_process_words "$1" | tail -n 1)
+	# sed prints the value of each KEY=VALUE line, without trailing slashes.
 	[ -f "$file" ] && sed -nE 's,[/[:space:]]*$,,;s/^[^#=]*= *//p' -- "$file" | grep -qxF -- "$2"
 )
 
@@ -131,6 +138,7 @@ quorate_listeners() (
 # HEX OTHERWISE: prints an address of the kernel's tables, which have words of 32 bits with the lowest byte first. For all addresses,
 # or none, it prints OTHERWISE.
 quorate_kernel_address() {
+	# Strip the prefix of an IPv4 address in IPv6 notation. Then 8 digits are IPv4, and 32 are IPv6.
 	set -- "${1#0000000000000000FFFF0000}" "$2"
 	# shellcheck disable=SC2046,SC2183
 	case ${#1}/$1 in
@@ -145,6 +153,7 @@ quorate_local_address() (
 	address=$(quorate_resolve "$1") || exit
 	case $address in
 	*:*)
+		# Make a pattern for the 32 digits of if_inet6: drop the zone, pad each group to four digits, and let "::" match zeros.
 		pattern=$(echo ":$address:" | sed -E 's/%[^:]*//;:pad
 s/:([0-9a-fA-F]{1,3}):/:0\1:/;t pad
 s/::+/(0000)+/;s/://g')

@@ -1,5 +1,6 @@
 # Chooses the user that runs a program of the service. Root runs only what nobody else can replace (SECURITY.md).
 #
+# 65533 is the id of the unprivileged user. `[ -O /proc/1 ]` tests whether this shell runs as root.
 # The functions that choose set quorate_become, the words to put before a command, which are empty for root; and quorate_uid and
 # quorate_gid. The unit is $quorate_service_unit, or $unit in a check.
 
@@ -173,6 +174,7 @@ quorate_load_variables() {
 		quorate_fail "cannot load $1"
 		return
 	fi
+	# No output means that no other user had to run the file, so this shell can load it directly.
 	[ -n "$quorate_values" ] || {
 		quorate_options=$-
 		set -a

@@ -81,6 +81,7 @@ quorate_with_argument_files() (
 )
 
 # ID: prints the class path of a Java process. The last flag counts, and overrides the variable.
+# sed holds the word after each class path flag, and prints the last one at the end.
 # shellcheck disable=SC2016 # The quoted text is for sed.
 quorate_class_path() {
 	quorate_process_words "$1" | quorate_with_argument_files "$1" | sed -nE '/^(-cp|-classpath|--class-path)$/{n;h;};${g;p;}' | grep . ||

@@ -32,6 +32,7 @@ start_follow_paths() {
 	for file in $(printf '%s\n' "$2" | grep -oE '[[:alnum:]_.@+-]*/[[:alnum:]_./@+-]+'); do
 		[ -f "$file" ] || file=${1%/*}/${file##*/}
 		case $visited in *" $file "*) continue ;; esac
+		# Follow only scripts, executable files and environment files. Binary files are dropped below.
 		case $file in
 		*/"${4:-/}"* | *.properties) continue ;;
 		*.sh | *env | /etc/default/* | /etc/sysconfig/*) ;;
@@ -39,6 +40,7 @@ start_follow_paths() {
 		esac
 		visited="$visited$file "
 		[ -f "$file" ] && grep -qI . -- "$file" || continue
+		# sed drops comments, joins lines that end in a backslash, and turns tabs into spaces.
 		start_follow_paths "$file" "$(sed -E '/^[[:space:]]*#/d;:more;/\\$/{N;s/\\\n//;b more};y/\t/ /' -- "$file")" $(($3 - 1)) "${4-}"
 	done
 }

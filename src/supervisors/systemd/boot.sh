@@ -5,11 +5,13 @@
 # `systemctl list-dependencies --reverse` cannot tell: it also follows PartOf=, which starts nothing.
 systemd_at_boot() (
 	seen=" $1 " first=$1 disabled=''
+	# A breadth-first search through the units that pull this one in. The argument list is the queue.
 	while [ $# -gt 0 ]; do
 		# systemd learns of a new link only at its next reload.
 		parents=''
 		for link in /etc/systemd/system/*.wants/"$1" /etc/systemd/system/*.requires/"$1"; do
 			[ -e "$link" ] || continue
+			# The parent is in the name of the directory: "a.target.wants/UNIT" gives "a.target".
 			link=${link%.*/*} && parents="$parents ${link##*/}"
 		done
 		shown=$(timeout 3 systemctl show -p UnitFileState -p WantedBy -p RequiredBy -p BoundBy -p UpheldBy -- "$1") || exit 2

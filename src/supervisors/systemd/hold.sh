@@ -5,6 +5,7 @@
 # Reads: quorate_name (from quorate_name).
 quorate_hold() (
 	systemd_require_own "$1" && quorate_stopped "$1" "$3" "$4" || exit
+	# IDFN prints the ids of the data in DIR. Continue only if there is no data (exit 1), or if it has ids but no log ("blank").
 	ids=$("$5" "$4")
 	case $?/$ids in
 	1/* | 0/*\ blank) ;;
@@ -20,6 +21,7 @@ ConditionPathExists=!/" && systemd_reload
 # UNIT SERVICE PROCESS DIR IDFN: sets aside a directory that has ids and no log, as an installer's `format` leaves it.
 quorate_set_blank_aside() (
 	ids=$("$5" "$4" 2>/dev/null) && [ "${ids##* }" = blank ] || exit 0
+	# The output is "CLUSTER MEMBER blank". Pass on its second word.
 	ids=${ids#* }
 	quorate_set_aside "$4" "${ids%% *}" "$5" "$1" "$3"
 )

@@ -42,6 +42,7 @@ systemd_other_work() (
 	shift 2
 	family=" $member $(systemd_ancestors "${member:-0}")"
 	for other; do
+		# Skip the member, its ancestors and its descendants.
 		case $family in *" $other "*) continue ;; esac
 		case " $(systemd_ancestors "$other")" in *" ${member:-none} "*) continue ;; esac
 		read -r name <"/proc/$other/comm" && ! quorate_is_shell "$other" || continue
@@ -119,6 +120,7 @@ systemd_why_foreign() (
 	if [ "$main" = "$member" ]; then exit 0; fi
 	if [ -n "$is_job" ] && [ -z "$remains" ]; then echo "it runs $binary as a job, and keeps no service running" && exit; fi
 
+	# The more the unit is named after the service, the fewer of its other processes count against it.
 	scope=all
 	if [ -n "$member" ] && systemd_names_service "$1"; then
 		# A unit that is named after the service may have sidecars, such as a TLS proxy.
@@ -127,6 +129,7 @@ systemd_why_foreign() (
 		if [ "$main" = 0 ] || quorate_is_shell "$main"; then scope=servers; fi
 	elif ! systemd_wraps "$main" "${member:-0}" && ! systemd_has_proven_guard "$1"; then
 		systemd_starts_service "$1"
+		# 0: the unit starts the service. 1: it does not, which is only certain if it is active or has the member. Else unknown.
 		case $?/$is_active$member in
 		0/*) ;;
 		1/) echo "nothing shows that its command, $binary, starts this service" && exit ;;

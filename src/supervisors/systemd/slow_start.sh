@@ -10,7 +10,8 @@ quorate_up() {
 		quorate_forgets_fence "$2" || return
 		sv_reset "$2"
 		timeout 3 systemctl "$1" -- "$2" && { quorate_limit "$2"; return 0; }
-		# Before RestartSec is over a start is only queued; nothing runs then that a restart could end.
+		# While the unit waits for RestartSec, a start is only queued and times out (124). A restart skips that wait, and is safe,
+		# because no process runs.
 		case $?$(sv_value "$2" SubState) in
 		124auto-restart*) timeout 3 systemctl restart -- "$2" && { quorate_limit "$2"; return 0; } ;;
 		esac
@@ -59,8 +60,9 @@ quorate_goes_on() {
 	case $quorate_state$quorate_job in active | inactive | failed) return 1 ;; esac
 }
 
-# UNIT [SECONDS]: systemd lets the start that goes on take SECONDS more, once for each start, and never less than its unit says.
-# Without SECONDS the unit has its own limit again. systemd counts from the last change of state, so what has passed is added.
+# UNIT [SECONDS]: gives the current start SECONDS more, through a temporary drop-in. It never shortens the unit's own timeout.
+# systemd counts from the last change of state, so the elapsed time is added. The drop-in names the invocation id, so that each
+# start is extended only once. Without SECONDS, this removes the drop-in.
 # Reads: quorate_tries (from quorate_up); quorate_waited (from src/engine/steps/step_context.ts).
 quorate_limit() {
 	quorate_drop=/run/systemd/system/$1.d/zz-quorate-start.conf

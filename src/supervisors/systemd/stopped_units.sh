@@ -20,12 +20,14 @@ systemd_stopped_units() (
 		file=${file##*/}
 		case $file in *@.service) ;; *) set -- "$@" "${file%.service}.service" ;; esac
 	done
+	# systemctl prints one paragraph for each unit. awk prints the Id of each one that mentions the word and has a command, once.
 	timeout 5 systemctl show -p Id -p Description -p ExecStart -p User -- '*.service' "$@" |
 		awk -v RS= -v word="$word" 'tolower($0) ~ word && /(^|\n)ExecStart=/ && match($0, /(^|\n)Id=[^\n]+/) {
 			id = substr($0, RSTART, RLENGTH)
 			sub(/^\n?Id=/, "", id)
 			if (!seen[id]++) print id
 		}' | while read -r unit; do
+		# Skip a unit that has a running process of the service.
 		! cut -d ' ' -f 3 processes.out | grep -qxF -- "$unit" || continue
 		shown=$(start_properties 3 "$unit" ActiveState SubState UnitFileState) || continue
 		count=$((count + 1)) rank=idle

@@ -1,12 +1,15 @@
 # Finds the members without a unit of their own, for `--from`; see src/playbook/checks/without_unit.ts.
 
-# COMM: as quorate_processes, with "-" in place of a unit that is not the service's. The answer `foreign-unit.PID` then says why.
-# If systemd does not answer, the unit does not count either, and `unproven-unit.PID` names it.
-# A process under a user's systemd has no system unit either, and counts unless there is another one.
+# COMM: prints a line "PID WHERE UNIT" for each process with the name COMM. WHERE is `host`, `user` or `container`.
+# A process may be in a unit that only happened to launch it, such as cron.service. Quorate must not stop such a unit, so UNIT
+# is "-" in two more cases than a missing unit:
+# - The unit is not the service's own. The answer `foreign-unit.PID` has its name and the reason.
+# - systemd does not answer, so the unit cannot be examined. The answer `unproven-unit.PID` has its name.
 systemd_proven_processes() (
 	quorate_launch_process=$1 quorate_launch_names=${quorate_launch_names:-$1} quorate_launch_command=${quorate_launch_command:-"^([^ ]*/)?$1 "}
 	found=$(quorate_list_processes "$1")
 	[ -n "$found" ] || exit 0
+	# If no process runs directly on the host, treat those under a per-user systemd as host processes without a unit.
 	case $found in *' host '*) ;; *) found=$(printf '%s\n' "$found" | sed 's/ user .*/ host -/') ;; esac
 	printf '%s\n' "$found" | while read -r id where unit; do
 		if [ "$where" = host ] && [ "$unit" != - ]; then
@@ -26,6 +29,7 @@ systemd_proven_processes() (
 systemd_describe_process() {
 	printf '%s\n' "ExecStart=$(quorate_started_as "$1")" "WorkingDirectory=$(readlink -- "/proc/$1/cwd")"
 	stat --printf 'User=%U\nGroup=%G\n' -- "/proc/$1"
+	# Turns "Max open files  1024  4096  files" into "LimitNOFILE=1024:4096".
 	sed -nE 's/^Max open files +([0-9]+) +([0-9]+).*/LimitNOFILE=\1:\2/p' "/proc/$1/limits"
 	echo --
 	quorate_process_words "$1" | sed 1d | quorate_mask_secrets literal=1

@@ -1,6 +1,6 @@
 # Unit files, aliases, drop-ins, transient units and the journal.
 
-# UNIT: sets quorate_name, its own name if this is an alias, which is a link: of the unit, or of its template.
+# UNIT: sets quorate_name to the unit's real name. systemd is queried only if the unit or its template is a link, as an alias is.
 quorate_name() {
 	quorate_name=$1
 	for quorate_folder in /etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system /usr/lib/systemd/system /lib/systemd/system; do
@@ -11,8 +11,8 @@ quorate_name() {
 	done
 }
 
-# VERB UNIT: enable or disable, on disk only. Those of a SysV script are nothing to systemd where there is a unit, and
-# cost Debian half a second. systemd enables nothing by an alias.
+# VERB UNIT: enables or disables the unit on disk, without a reload. The first attempt skips the SysV links, which systemd ignores
+# if there is a unit, and which take half a second on Debian. It uses the real name, because systemd does not enable an alias.
 # Reads: quorate_name (from quorate_name).
 quorate_boot() {
 	quorate_name "$2"
@@ -44,14 +44,14 @@ systemd_check_new_aliases() {
 	done
 }
 
-# UNIT: a target has it started. Where something else does, it is enabled once more, which changes nothing.
+# UNIT: succeeds if a .wants folder links to the unit. One that is enabled in another way is enabled again, which is harmless.
 quorate_linked() {
 	for quorate_link in /etc/systemd/system/*.wants/"$1"; do [ ! -e "$quorate_link" ] || return 0; done
 	return 1
 }
 
-# UNIT PROPERTY PATTERN: systemd knows what the files say. Of a unit that is not loaded it remembers nothing that could be old,
-# and reading all files again takes it an eighth of a second.
+# UNIT PROPERTY PATTERN: reloads systemd unless the property matches the pattern. A reload takes an eighth of a second, and is
+# often needless, because systemd reads the current files of a unit that it has not loaded yet.
 quorate_knows() {
 	# shellcheck disable=SC2254
 	case $(sv_value "$1" "$2" 2>/dev/null) in
@@ -60,7 +60,8 @@ quorate_knows() {
 	esac
 }
 
-# UNIT: an end of a fence that was cut off has left its mark, and maybe systemd with the fence in mind: then no start succeeds.
+# UNIT: reloads systemd if the removal of a fence was interrupted. The mark is then still there, and systemd may still have the
+# deleted drop-in loaded, which would fail every start.
 quorate_forgets_fence() {
 	for quorate_left in /var/lib/quorate/*/fenced; do
 		[ ! -e "$quorate_left" ] || quorate_knows "$1" NeedDaemonReload no || return

@@ -15,10 +15,13 @@ import { stopsForGood } from "../rules/s29_dependents.ts";
 import { dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { whyNotYetReplaced } from "./replaced_line.ts";
 
-/** `why` is given if the config still lists the node, which then joins again. `blocked`: a successor that can join only afterwards. */
-export function removal(input: Input, member: Member, why?: string, blocked?: HostNode): Finding {
+/**
+ * `why` is given if the config still lists the node, which then joins again. `successor` is a new node that can join only
+ * after this member has left.
+ */
+export function removal(input: Input, member: Member, why?: string, successor?: HostNode): Finding {
   const node = hostNode(input, member.node);
-  return dueUnless(cannotLeave(input, member, blocked), {
+  return dueUnless(cannotLeave(input, member, successor), {
     case: "remove",
     member,
     ...node && { node },
@@ -47,13 +50,14 @@ function cannotLeave(
   const maintenance = role === "voter" ? inMaintenance(node, seen.nodes[node]) : undefined;
   if (maintenance !== undefined) return maintenance;
 
-  const whyNotReplaced = member.node === undefined
+  // A member that waits for its replacement is kept. Any other member may leave unless it cannot be fenced (S17).
+  const reasonToKeep = member.node === undefined
     ? target.notReplaced?.[member.id]
     : whyNotYetReplaced({ target, seen }, member, successor);
   const refusal = allObjections([
-    whyNotReplaced === undefined
+    reasonToKeep === undefined
       ? cannotFence(member, target.policy.removeUnfenced)
-      : notReplaced(member, whyNotReplaced),
+      : notReplaced(member, reasonToKeep),
     stopsForGood(target, seen, member.node),
   ]);
   if (refusal !== undefined) return refusal;

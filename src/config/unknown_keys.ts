@@ -20,10 +20,10 @@ export interface Shape {
   readonly message?: unknown;
 }
 type Entries = Readonly<Record<string, v.GenericSchema>>;
-type Written = Readonly<Record<string, unknown>>;
+type ConfigMap = Readonly<Record<string, unknown>>;
 
 /** Valibot drops these names from every record, to prevent prototype pollution. */
-const UNSAFE = ["__proto__", "constructor", "prototype"];
+const RESERVED_NAMES = ["__proto__", "constructor", "prototype"];
 
 /** The problems of the keys of a value, at any depth. */
 export function* keyProblems(
@@ -31,67 +31,69 @@ export function* keyProblems(
   value: unknown,
   place: Place,
 ): Generator<ConfigFinding> {
-  const { type, entries, key, value: each, wrapped, options }: Shape = schema;
+  const { type, entries, key: keySchema, value: valueSchema, wrapped, options }: Shape = schema;
   if (wrapped !== undefined) return yield* keyProblems(wrapped, value, place);
   if (type === "union") {
-    const maps = (options ?? []).filter((one: Shape) => one.entries !== undefined);
-    for (const one of maps) yield* keyProblems(one, value, place);
+    const mapSchemas = (options ?? []).filter((option: Shape) => option.entries !== undefined);
+    for (const mapSchema of mapSchemas) yield* keyProblems(mapSchema, value, place);
     return;
   }
-  if (entries === undefined && key === undefined) return;
+  if (entries === undefined && keySchema === undefined) return;
   // To valibot a list is an object as well.
   if (Array.isArray(value)) yield badKey(place, `${labelOf(place)} cannot be a list`, expectedOf(schema));
   if (!isMap(value)) return;
   if (entries !== undefined) {
-    const likely = new Set<string>();
-    yield* unknownKeys(entries, value, place, likely);
-    yield* entryProblems(entries, value, place, likely);
-  } else if (key !== undefined && each !== undefined) {
-    for (const [name, one] of Object.entries(value)) {
+    yield* unknownKeyProblems(entries, value, place);
+    yield* entryProblems(entries, value, place);
+  } else if (keySchema !== undefined && valueSchema !== undefined) {
+    for (const [name, entry] of Object.entries(value)) {
       const at = [...place, name];
-      if (UNSAFE.includes(name)) yield badKey(at, `"${name}" cannot be a name`, "any other name");
-      else if (!v.is(key, name)) yield badKey(at, `"${name}" cannot be a name here`, expectedOf(key));
-      yield* keyProblems(each, one, at);
+      if (RESERVED_NAMES.includes(name)) yield badKey(at, `"${name}" cannot be a name`, "any other name");
+      else if (!v.is(keySchema, name)) {
+        yield badKey(at, `"${name}" cannot be a name here`, expectedOf(keySchema));
+      }
+      yield* keyProblems(valueSchema, entry, at);
     }
   }
 }
 
-/** Reports unknown keys, and adds the suggested spelling of each to `likely`. */
-function* unknownKeys(
-  entries: Entries,
-  value: Written,
-  place: Place,
-  likely: Set<string>,
-): Generator<ConfigFinding> {
-  const valid = Object.keys(entries);
-  for (const key of Object.keys(value).filter((one) => !Object.hasOwn(entries, one))) {
-    const near = nearest(key, valid.filter((one) => !Object.hasOwn(value, one)));
-    if (near !== undefined) likely.add(near);
-    const below = valid.find((one) => Object.hasOwn(innermost(entries[one]).entries ?? {}, key));
+const unknownKeysIn = (entries: Entries, value: ConfigMap): readonly string[] =>
+  Object.keys(value).filter((key) => !Object.hasOwn(entries, key));
+
+/** The valid key that `unknownKey` may be a misspelling of. A key that the map already has is never suggested. */
+function intendedKey(unknownKey: string, entries: Entries, value: ConfigMap): string | undefined {
+  const absentKeys = Object.keys(entries).filter((key) => !Object.hasOwn(value, key));
+  return nearest(unknownKey, absentKeys);
+}
+
+function* unknownKeyProblems(entries: Entries, value: ConfigMap, place: Place): Generator<ConfigFinding> {
+  const validKeys = Object.keys(entries);
+  for (const key of unknownKeysIn(entries, value)) {
+    const didYouMean = intendedKey(key, entries, value);
+    // The key may be valid one level deeper.
+    const parent = validKeys.find((name) => Object.hasOwn(innermost(entries[name]).entries ?? {}, key));
+    const hint = parent && `${key} goes under ${parent}:`;
     const message = `unknown key "${key}"${place.length === 0 ? "" : ` in ${labelOf(place)}`}`;
-    const { said, ...rest } = badKey([...place, key], message, `one of ${valid.join(", ")}`);
-    yield { ...rest, said: { ...said, didYouMean: near, hint: below && `${key} goes under ${below}:` } };
+    const finding = badKey([...place, key], message, `one of ${validKeys.join(", ")}`);
+    yield { ...finding, said: { ...finding.said, didYouMean, hint } };
   }
 }
 
-/** Reports the problems inside each entry, and missing keys. A key in `likely` was already reported as misspelt. */
-function* entryProblems(
-  entries: Entries,
-  value: Written,
-  place: Place,
-  likely: ReadonlySet<string>,
-): Generator<ConfigFinding> {
+/** Reports the problems inside each entry, and missing keys. A misspelt key is not reported again as missing. */
+function* entryProblems(entries: Entries, value: ConfigMap, place: Place): Generator<ConfigFinding> {
+  const suggestedKeys = unknownKeysIn(entries, value).map((key) => intendedKey(key, entries, value));
   for (const [key, schema] of Object.entries(entries)) {
     const shape: Shape = schema;
     if (Object.hasOwn(value, key)) yield* keyProblems(schema, value[key], [...place, key]);
     else if (shape.type === "exact_optional") {
       if (shape.default !== undefined) yield* keyProblems(schema, shape.default, [...place, key]);
-    } else if (!likely.has(key)) {
+    } else if (!suggestedKeys.includes(key)) {
       yield badKey(place, `${labelOf(place)} has no "${key}"`, expectedOf(schema));
     }
   }
 }
 
+/** The schema inside wrappers such as `v.optional`. */
 const innermost = (schema: v.GenericSchema | undefined): Partial<Shape> => {
   const shape: Partial<Shape> = schema ?? {};
   return shape.wrapped === undefined ? shape : innermost(shape.wrapped);
@@ -101,7 +103,7 @@ const expectedOf = (schema: v.GenericSchema): string | undefined => {
   return typeof message === "string" ? message : undefined;
 };
 
-export const isMap = (value: unknown): value is Written =>
+export const isMap = (value: unknown): value is ConfigMap =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The name of a place in messages, such as `members[2]`. */

@@ -8,6 +8,17 @@ import type { Asks, Service } from "../playbook/contract/plugin.ts";
 import type { Document } from "./document.ts";
 import { fatalLineOf, shortened } from "./last_error.ts";
 
+/** /proc/PID/stat: `812 (etcd) S 1 …`. */
+const PROC_STAT = /^(\d+) \(.*\) (.*)/;
+/** The last line of `du -c`. */
+const DU_TOTAL = /^(\d+)\ttotal$/m;
+/** The state of a process that a signal or a debugger has stopped. */
+const SUSPENDED_STATE = /^[Tt]$/;
+/** Decimal and hexadecimal numbers. */
+const NUMBERS = /[0-9a-f]*\d[0-9a-f]*/g;
+/** `2026-01-02T03:04:05Z ` or `[2026-01-02 03:04:05,678] `. */
+const LEADING_TIME = /^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? /;
+
 /** Only growth matters, so a node with larger pages may be underestimated. */
 const PAGE_BYTES = 4096;
 /** The unit of times in /proc. */
@@ -22,7 +33,7 @@ export function readActivity(
 ): Pick<NodeFacts, "activity"> {
   const text = asks.activity?.out ?? "";
   // proc(5): after the name come the state, the start time as the 20th field, and the resident pages as the 22nd.
-  const [, pid, rest = ""] = /^(\d+) \(.*\) (.*)/.exec(text) ?? [];
+  const [, pid, rest = ""] = PROC_STAT.exec(text) ?? [];
   const fields = rest.split(" ");
   if (pid === undefined || fields.length < 22) return {};
   const state = fields[0] ?? "";
@@ -30,7 +41,7 @@ export function readActivity(
   const residentPages = Number(fields[21]) || 0;
   // Only `rchar` has sockets and the page cache, and only `read_bytes` has mapped files.
   const bytes = [...text.matchAll(/^(?:rchar|read_bytes): (\d+)$/gm)].map(([, count]) => Number(count));
-  const storedKib = /^(\d+)\ttotal$/m.exec(asks.stored?.out ?? "")?.[1];
+  const storedKib = DU_TOTAL.exec(asks.stored?.out ?? "")?.[1];
   const processLog = asks["running-log"]?.out ?? "";
   const error = repeatedError(`${asks["running-files"]?.out ?? ""}\n${processLog}`);
   // A log file may still have the errors of an earlier process, so it proves nothing.
@@ -43,12 +54,12 @@ export function readActivity(
   return {
     activity: {
       run: `${pid}@${startTicks}`,
-      workBytes: bytes.reduce((sum, one) => sum + one, 0),
+      workBytes: bytes.reduce((sum, count) => sum + count, 0),
       memoryBytes: residentPages * PAGE_BYTES,
       ...(storedKib !== undefined && { storedBytes: Number(storedKib) * 1024 }),
       ...(ageMs !== undefined && { ageMs }),
       ...(tookMs !== undefined && { checkMs: tookMs }),
-      ...(/^[Tt]$/.test(state) && { stopped: true }),
+      ...(SUSPENDED_STATE.test(state) && { stopped: true }),
       ...(error !== undefined && { error }),
       ...(fatal?.damaged && { damage: shortened(fatal.line) }),
       ...(crashLoop && { crashLoop }),
@@ -71,13 +82,13 @@ export function repeatedError(log: string): string | undefined {
   for (const level of LEVELS) {
     const groups = Map.groupBy(
       lines.filter((line) => level.test(line)).map(withoutPrefix),
-      (line) => line.replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0"),
+      (line) => line.replaceAll(NUMBERS, "0"),
     );
     // Of equally frequent lines, the one that appeared last.
-    const most = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0] ?? [];
-    // A single warning is usually one of the start.
-    const least = level === LEVELS[0] ? 1 : 2;
-    if (most.length >= least) return shortened(most.at(-1) ?? "");
+    const mostFrequent = [...groups.values()].reverse().toSorted((a, b) => b.length - a.length)[0] ?? [];
+    // A single warning usually comes from the startup, and explains no fault.
+    const minRepeats = level === LEVELS[0] ? 1 : 2;
+    if (mostFrequent.length >= minRepeats) return shortened(mostFrequent.at(-1) ?? "");
   }
   return undefined;
 }
@@ -86,6 +97,6 @@ export function repeatedError(log: string): string | undefined {
 export function withoutPrefix(line: string): string {
   const field = (name: string) => new RegExp(`"${name}":"((?:[^"\\\\]|\\\\.)*)"`).exec(line)?.[1];
   return line.startsWith("{") && field("msg") !== undefined
-    ? [field("msg"), field("error")].filter((one) => one !== undefined).join(": ")
-    : line.replace(/^\[?\d{4}-\d\d-\d\d[T ][\d:.,+Z-]+\]? /, "");
+    ? [field("msg"), field("error")].filter((text) => text !== undefined).join(": ")
+    : line.replace(LEADING_TIME, "");
 }

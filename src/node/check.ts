@@ -62,11 +62,17 @@ export const laterCheckScript = (services: readonly Service[], node: HostNode): 
 const partsOf = (services: readonly Service[], node: HostNode): readonly Part[] =>
   services.map((service) => ({
     service: placedOn(service, node),
-    text: `look\n${askMachine(service)}${askConnections(service, node)}\n${
-      withTaskChecks(service, node, service.check(node))
-    }\nlook_used_directory "$pid" "$dir"\nlook_same_process\nlook_hide_secrets\nlook_data_files\nlook_place\nlook_addresses ${
-      quote(node.address)
-    }`,
+    text: [
+      "look",
+      askMachine(service) + askConnections(service, node),
+      withTaskChecks(service, node, service.check(node)),
+      'look_used_directory "$pid" "$dir"',
+      "look_same_process",
+      "look_hide_secrets",
+      "look_data_files",
+      "look_place",
+      `look_addresses ${quote(node.address)}`,
+    ].join("\n"),
   }));
 
 const programsOf = (services: readonly Service[], node: HostNode): readonly string[] => [
@@ -133,8 +139,8 @@ interface Form {
   readonly afterServices: string;
 }
 
-/** By the functions that a check needs: the same without comments and indentation. */
-const tersed = new Map<string, string>();
+/** A cache from shell text to the same text without comments and indentation. */
+const terseCache = new Map<string, string>();
 
 /** A form that sends `checkShell` once for all services, with systemd's functions. `stubs` replace some of those. */
 function sharingForm(stubs: string): Form {
@@ -155,7 +161,7 @@ function sharingForm(stubs: string): Form {
   };
 }
 
-/** By its stubs. A form is built when it is first needed, because a steady run needs none of these. */
+/** A cache of the forms, keyed by their stubs. A form is built when it is first needed, because a steady run needs none of these. */
 const forms = new Map<string, Form>();
 const formWith = (stubs: string): Form => forms.getOrInsertComputed(stubs, sharingForm);
 
@@ -170,7 +176,7 @@ const short: Form = {
 };
 
 const shortFunctions = (text: string, service: Part["service"]): string =>
-  tersed.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
+  terseCache.getOrInsertComputed(shellFor(text, withoutRareFunctions(checkShell, service)), terse);
 
 function script(parts: readonly Part[], needed: readonly string[], form: Form = formWith("")): string {
   // A single service needs no subfolder, which saves a process.
@@ -193,6 +199,7 @@ ${form.preamble({ service, text })}${text}
 `
   );
   const folders = parts.length === 1 ? "" : `mkdir ${parts.map((_, i) => folder(i)).join(" ")} || exit\n`;
+  // Each item of a JSON list is printed with a comma after it, so the lists end with a filler, `0`.
   // The script comes in on standard input: the shell must read all of it first, and no command may consume it.
   // After a signal, a service's part may still create a file while the folder is deleted.
   return `check() {

@@ -11,6 +11,9 @@ import { quote, terse } from "../playbook/dsl/render.ts";
 import { canonicalHost, listIn, processIn, valuesIn } from "./client_lists.ts";
 import shell from "./client_units.sh" with { type: "text" };
 
+/** A JVM exits with this status when an operator stops it, which is not a failure. */
+const JVM_STOPPED_STATUS = "143";
+
 interface UnitQuery {
   /** The units that are known to be clients. */
   readonly units: readonly string[];
@@ -89,8 +92,7 @@ function stateOf(value: (key: string) => string | undefined): ClientUnit["state"
   if (value("Type") === "oneshot") return "retired";
   const state = value("ActiveState");
   const keepsFailing = value("SubState") === "auto-restart" && value("Result") !== "success";
-  // A JVM exits with 143 when an operator stops it.
-  if ((state === "failed" || keepsFailing) && value("ExecMainStatus") !== "143") return "failed";
+  if ((state === "failed" || keepsFailing) && value("ExecMainStatus") !== JVM_STOPPED_STATUS) return "failed";
   if (state !== "failed" && state !== "inactive") return "running";
   return value("UnitFileState")?.startsWith("enabled") ? "stopped" : "retired";
 }

@@ -11,11 +11,17 @@ import { canonicalIp, readKernelAddress } from "../playbook/formats/ip_address.t
 import { quote } from "../playbook/dsl/render.ts";
 import { newClientOn } from "./new_client.ts";
 
+/** The id in a container's control group, as in `/system.slice/docker-3f9a….scope`. */
+const CONTAINER_ID = /[0-9a-f]{32}/;
+/** The last part of `/system.slice/app.service`. */
+const UNIT_IN_CGROUP = /\/([\w:.@\\-]+\.service)$/;
+
 /** Peer ports count too: the clients of Ceph and of Kafka use them. */
 export function askConnections(
   service: Pick<Service, "ports" | "newClient" | "clientConfig">,
   node: HostNode,
 ): string {
+  // /proc/net/tcp shows a port as four hexadecimal digits in upper case.
   const ports = (service.ports?.(node) ?? []).map(({ port }) => port.toString(16).padStart(4, "0"));
   const file = newClientOn(service, node)?.file;
   return `look_connections '${ports.join(" ").toUpperCase()}'${file === undefined ? "" : ` ${quote(file)}`}`;
@@ -25,12 +31,13 @@ export function askConnections(
 const LAUNCHER = /^(?:sshd?|crond?|atd|rc-local|supervisord?|docker|containerd)[.@]/;
 
 function unitOf(cgroup: string): string | undefined {
-  const unit = /\/([\w:.@\\-]+\.service)$/.exec(cgroup)?.[1];
+  const unit = UNIT_IN_CGROUP.exec(cgroup)?.[1];
   return unit === undefined || LAUNCHER.test(unit) || cgroup.includes("/user@") ? undefined : unit;
 }
 
 /** Undefined if the host could not list its connections. `memberUnit` is systemd's name for the service's unit. */
 export function readConnections(asks: Asks, memberUnit: string | undefined): Connections | undefined {
+  // If the output ends at `listed`, the connections are complete, but reading the client configuration did not finish.
   const isConfigHung = asks.connections?.out.endsWith("\nlisted\n") === true;
   const output = isConfigHung ? asks.connections?.out : outputOf(asks.connections);
   const lines = output?.split("\n").map((line) => line.split(" "));
@@ -44,7 +51,7 @@ export function readConnections(asks: Asks, memberUnit: string | undefined): Con
   const outgoing = rows("to").flatMap(([hex = "", pid, cgroup = "", ...name]) => {
     const to = readKernelAddress(hex);
     const unit = unitOf(cgroup);
-    const isInMemberContainer = cgroup === memberGroup && /[0-9a-f]{32}/.test(cgroup);
+    const isInMemberContainer = cgroup === memberGroup && CONTAINER_ID.test(cgroup);
     const isOwnUnit = unit !== undefined && (unit === memberUnit || /^quorate\b/.test(unit));
     // Any user can give a process a name with control characters.
     const program = unit ?? name.join(" ").replace(/[^ -~]/g, "?");

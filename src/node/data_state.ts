@@ -11,6 +11,10 @@ import { foundPlace, placeOf, withoutFinalSlashes } from "./data_place.ts";
 import type { Fence } from "./marks.ts";
 import { type FoundPlace, whyNotGone } from "./mount_proof.ts";
 
+/** How long check.sh waits for each file system. These values are only for messages. */
+const DATA_STAT_SECONDS = 3;
+const LOG_STAT_SECONDS = 2;
+
 interface Marks {
   readonly latch: Latch | "none" | "unknown";
   readonly started: DataPlace | "none" | "unknown";
@@ -44,9 +48,9 @@ export function dataOf(
   const log = service.logDir === undefined ? undefined : placeOf(asks, "log-");
   const place = dataPlace && log ? { ...dataPlace, log } : dataPlace;
   const unknown = (why: string): DataFacts => ({ state: "unknown", identity: reading.disk, place, why });
-  if (place === undefined) return unknown(whyNoPlace("data", asks["disk-free"], 3));
+  if (place === undefined) return unknown(whyNoPlace("data", asks["disk-free"], DATA_STAT_SECONDS));
   if (service.logDir !== undefined && log === undefined) {
-    return unknown(whyNoPlace("log", asks["log-disk-free"], 2));
+    return unknown(whyNoPlace("log", asks["log-disk-free"], LOG_STAT_SECONDS));
   }
   const mismatch = pathMismatch("the service uses", reading.dataPath, service.dataDir, place) ??
     pathMismatch("the service keeps its transaction log in", reading.logPath, service.logDir, log);

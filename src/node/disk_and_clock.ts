@@ -20,12 +20,13 @@ export function readDisk(
   asks: Asks,
   { dataDir, logDir }: Pick<Service, "dataDir" | "logDir">,
 ): DiskFacts | undefined {
-  const own = diskOf(asks, "");
+  const dataDisk = diskOf(asks, "");
   const log = diskOf(asks, "log-");
-  if (own === undefined || (logDir && log === undefined)) return undefined;
-  const isWorse = log !== undefined && !own.readOnly && (log.readOnly || roomOn(log) < roomOn(own));
-  if (isWorse) return { ...log, holds: "log", ...(logDir && { path: logDir }) };
-  return { ...own, ...(dataDir && { path: dataDir }) };
+  if (dataDisk === undefined || (logDir && log === undefined)) return undefined;
+  const isLogWorse = log !== undefined && !dataDisk.readOnly &&
+    (log.readOnly || roomOn(log) < roomOn(dataDisk));
+  if (isLogWorse) return { ...log, holds: "log", ...(logDir && { path: logDir }) };
+  return { ...dataDisk, ...(dataDir && { path: dataDir }) };
 }
 
 /** A file system without a size, such as ramfs, reports no free space either. */
@@ -46,11 +47,12 @@ function diskOf(asks: Asks, prefix: "" | "log-"): DiskFacts | undefined {
   if (mount?.code !== 0 || mount.out.trim() === "") return undefined;
   // File systems that allocate inodes as needed report none at all.
   const noInodes = inodes > 0 && freeInodes === 0;
-  const isRoot = asks.activity?.out.endsWith("root\n") === true;
+  // A member that runs as root can also use the blocks that the file system reserves.
+  const runsAsRoot = asks.activity?.out.endsWith("root\n") === true;
   return {
     freeBytes: noInodes ? 0 : size * available,
     ...(noInodes && { noInodes }),
-    ...(isRoot && unused > available && { reservedBytes: size * (unused - available) }),
+    ...(runsAsRoot && unused > available && { reservedBytes: size * (unused - available) }),
     totalBytes: size * total,
     readOnly: mount.out.trim() === "ro" && asks.rights === undefined,
   };
@@ -108,10 +110,12 @@ export function offsetOf(
   return Math.round((begun + ended) / 2);
 }
 
+const TOLERATED_OFFSET_MS = 2000;
+
 /** Reports only an offset that the network delay cannot explain. */
 export function clockNotices(offset: number | undefined, clock: Sent, tookMs = 0): readonly Notice[] {
   const networkMs = Math.max(0, clock.receivedMs - clock.sentMs - tookMs);
-  if (offset === undefined || Math.abs(offset) - networkMs / 2 <= 2000) return [];
+  if (offset === undefined || Math.abs(offset) - networkMs / 2 <= TOLERATED_OFFSET_MS) return [];
   const off = `${(Math.abs(offset) / 1000).toFixed(1)} s ${offset > 0 ? "ahead" : "behind"}`;
   return [{ code: "clock", certainty: "proven", text: `its clock is ${off}` }];
 }

@@ -6,7 +6,7 @@
 import type { NodeFacts } from "../model/node.ts";
 import type { ElectionTraits, Logged } from "../model/stability.ts";
 import { quote } from "../playbook/dsl/render.ts";
-import { exitText } from "../supervisors/systemd/exit.ts";
+import { CLD_EXITED, CLD_KILLED, exitText } from "../supervisors/systemd/exit.ts";
 import shell from "./disturbance_log.sh" with { type: "text" };
 
 /** The line that a new leader logs in the Raft libraries of etcd, HashiCorp and Open vSwitch. */
@@ -31,6 +31,7 @@ export function readDisturbances(answers: Readonly<Record<string, string>>, wall
   const lines = Object.entries(answers).flatMap(([node, text]) => {
     const now = Number(/^now (\d+)$/m.exec(text)?.[1]);
     return text.split("\n").map((line) => {
+      // `won TIME`, `exit TIME exited 1` or `result TIME oom-kill`, with TIME in seconds since 1970.
       const [kind, time, word, status] = line.split(" ");
       return { node, kind, word, status, atMs: wallMs - 1000 * (now - Number(time)) };
     });
@@ -45,7 +46,8 @@ export function readDisturbances(answers: Readonly<Record<string, string>>, wall
       return {
         node,
         atMs,
-        how: exitText(word === "exited" ? 1 : 2, Number(status), result?.word) ?? "exit code 0",
+        how: exitText(word === "exited" ? CLD_EXITED : CLD_KILLED, Number(status), result?.word) ??
+          "exit code 0",
       };
     }),
   };

@@ -6,6 +6,9 @@
 import { scrubbed } from "../model/scrub.ts";
 import type { Asks, FatalLine, Service } from "../playbook/contract/plugin.ts";
 
+/** A word of at least three letters, perhaps with punctuation around it: `panic:`, but not `main.go:12`. */
+const PLAIN_WORD = /(?:^|\s)[("']?\p{L}{3,}[)"':,.!]*(?:\s|$)/u;
+
 /** The answers without the logs of a failed start. They say nothing about a start with other settings or another binary. */
 export function withoutExitLogs(asks: Asks): Asks {
   const { "last-log": _journal, "log-file": _file, logged: _line, ...others } = asks;
@@ -33,7 +36,7 @@ export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): F
 
 /** A crash prints its cause first, and details after it. A detail is indented, or has values and symbols but no word. */
 const isMessage = (line: string): boolean =>
-  line.startsWith("{") || (!/^\s/.test(line) && /(?:^|\s)[("']?\p{L}{3,}[)"':,.!]*(?:\s|$)/u.test(line));
+  line.startsWith("{") || (!/^\s/.test(line) && PLAIN_WORD.test(line));
 
 /** Entries below the level of a warning, as zap, capnslog and log4j write them. */
 const ROUTINE = /"level":"(info|debug)"|\b(INFO|DEBUG)\b| [IDN] \| /;

@@ -7,6 +7,11 @@ import type { DataPlace, Machine, MountedDisk, NodeFacts } from "../model/node.t
 import { outputOf } from "../playbook/checks/answers.ts";
 import type { Asked, Asks, Service } from "../playbook/contract/plugin.ts";
 
+/** The UUID in each `/dev/disk/by-uuid/UUID`. A glob without a match leaves `*` there. */
+const DISK_UUIDS = /(?<=by-uuid\/)[^\s*]+/g;
+/** Firmware without an id reports only zeros or only `f`. */
+const PLACEHOLDER_ID = /^(0+|f+)$/;
+
 /** The line of the node check. A service that does not use the roster has none. */
 export const askMachine = ({ newIds }: Service): string =>
   newIds === undefined ? "" : 'ask machine 0 look_machine "${looked_mount-}" "${log_mount-}" "$dir"\n';
@@ -23,7 +28,7 @@ export function readMachine(
   const disks = [diskOf(answer, "", place, latched)];
   if (place.log !== undefined) disks.push(diskOf(answer, "log.", place.log, latched?.log));
   if (!disks.every((disk) => disk !== undefined)) return undefined;
-  const attached = valueOf(answer, "attached")?.match(/(?<=by-uuid\/)[^\s*]+/g) ?? [];
+  const attached = valueOf(answer, "attached")?.match(DISK_UUIDS) ?? [];
   const otherDisks = readOtherDisks(asks["other-disks"]);
   if (otherDisks === undefined) return undefined;
   return {
@@ -46,13 +51,16 @@ function readOtherDisks(asked: Asked | undefined): Machine["otherDisks"] {
   return disks?.every((disk) => disk !== undefined) ? disks : undefined;
 }
 
+const FNV_OFFSET_BASIS = 0xcbf29ce484222325n;
+const FNV_PRIME = 0x100000001b3n;
+
 /** The id in the output of `look_machine_id`. It is hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */
 export function machineIdIn(answer: string): string | undefined {
   const digits = valueOf(answer, "machine")?.replaceAll("-", "").toLowerCase() ?? "";
-  if (!/^[0-9a-f]{32}$/.test(digits) || /^(0+|f+)$/.test(digits)) return undefined;
-  let hash = 0xcbf29ce484222325n;
+  if (!/^[0-9a-f]{32}$/.test(digits) || PLACEHOLDER_ID.test(digits)) return undefined;
+  let hash = FNV_OFFSET_BASIS;
   for (const byte of Uint8Array.fromHex(digits)) {
-    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n);
+    hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * FNV_PRIME);
   }
   return hash.toString(16);
 }

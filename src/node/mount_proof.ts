@@ -21,6 +21,9 @@
  */
 import type { DataPlace } from "../model/node.ts";
 
+/** A mount is written as `ROOT POINT`. `/ /data` is a whole file system that is mounted somewhere other than at `/`. */
+const WHOLE_NON_ROOT_MOUNT = /^\/ \/./;
+
 /** Where a data directory was found empty. What the node did not report is false, or missing. */
 export interface FoundPlace extends DataPlace {
   /** The UUIDs of all file systems on the node's disks, mounted or not. */
@@ -65,7 +68,7 @@ function isSame(was: DataPlace, now: FoundPlace): boolean {
 }
 
 const isSuccessor = (was: DataPlace, now: FoundPlace): boolean =>
-  was.mount !== undefined && was.mount === now.mount && /^\/ \/./.test(was.mount) && now.isNewer &&
+  was.mount !== undefined && was.mount === now.mount && WHOLE_NON_ROOT_MOUNT.test(was.mount) && now.isNewer &&
   was.fsUuid !== undefined && !now.attached.includes(was.fsUuid) &&
   // A list without the disk that is mounted there says nothing about others.
   now.fsUuid !== undefined && now.attached.includes(now.fsUuid);

@@ -14,6 +14,9 @@ import shell from "./new_client.sh" with { type: "text" };
 /** The time that `NewClient.connect` may take. */
 export const CONNECT_TIMEOUT_MS = 20_000;
 const LONGEST_ERROR = 200;
+/** Exit codes of `new_client_list` and `new_client_connect`. Any other failure leaves the result unknown. */
+const NOT_CONFIGURED = 1;
+const CANNOT_CONNECT = 1;
 
 /** How a new client connects on this node. With only `clientConfig`, the addresses can be read but not tested. */
 export function newClientOn(
@@ -58,11 +61,14 @@ export function readNewClient(asks: Asks, client: NewClient, node: HostNode): Cl
 
 function listOf(asked: Asked | undefined, file: string, node: HostNode): ClientConfigReading["list"] {
   if (asked?.code === 0) return listIn(asked.out, node) ?? { origin: "read", hosts: [], files: [file] };
-  return asked?.code === 1 ? "absent" : "unknown";
+  return asked?.code === NOT_CONFIGURED ? "absent" : "unknown";
 }
 
 function resultOf(asked: Asked): ConnectResult {
   if (asked.code === 0) return { connects: "yes" };
   const why = lastErrorOf(asked)?.replace(/\p{Cc}/gu, "?").slice(0, LONGEST_ERROR);
-  return { connects: asked.code === 1 ? "no" : "unknown", why: why ?? `exit code ${asked.code}` };
+  return {
+    connects: asked.code === CANNOT_CONNECT ? "no" : "unknown",
+    why: why ?? `exit code ${asked.code}`,
+  };
 }

@@ -144,7 +144,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   };
 }
 
-/** What a process has said before it exited proves nothing. */
+/** What a process has reported before it exited proves nothing. */
 const ofExited = (view: ServiceView): ServiceView => ({
   ...view,
   linearizable: "unknown",
@@ -167,9 +167,14 @@ function missingOf(
   data: DataFacts,
 ): readonly string[] {
   const joins = data.state === "empty" || data.state === "pristine" || data.state === "blank";
-  const brought = joins && brings.every((one) => missing.includes(one)) ? brings : [];
-  const needed = [...tools, ...supervisor.programs, ...programs.filter((one) => !brought.includes(one))];
-  return missing.filter((one) => needed.includes(one));
+  // `brings` lists the programs that a join installs. A node that will join may lack all of them, but not just some.
+  const installedByJoin = joins && brings.every((program) => missing.includes(program)) ? brings : [];
+  const needed = [
+    ...tools,
+    ...supervisor.programs,
+    ...programs.filter((program) => !installedByJoin.includes(program)),
+  ];
+  return missing.filter((program) => needed.includes(program));
 }
 
 /** When the node was booted, by its own clock. */
@@ -198,9 +203,13 @@ export function unreached(node: HostNode, reply: Reply): NodeFacts {
         heard: true,
       };
     case "exited": {
-      const said = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1) ?? "";
+      const lastError = new TextDecoder().decode(reply.stderr).trim().split("\n").at(-1) ?? "";
       return {
-        ...unknownFacts(node, `the check ended with ${reply.code}${said === "" ? "" : `: ${said}`}`, again),
+        ...unknownFacts(
+          node,
+          `the check ended with ${reply.code}${lastError === "" ? "" : `: ${lastError}`}`,
+          again,
+        ),
         heard: true,
       };
     }

@@ -152,8 +152,8 @@ interface Functions {
   readonly sent: Map<string, string>;
 }
 
-/** By supervisor and plugin's shell text: a process knows few of them, and asks for each step of each service on each node. */
-const known = new WeakMap<Supervisor, Map<string, Functions>>();
+/** Keyed by the supervisor and the plugin's shell text. There are few of those, and every step needs their functions. */
+const functionsCache = new WeakMap<Supervisor, Map<string, Functions>>();
 
 /** Preflights, installation and start guards fail with a reason under a supervisor that does not define them. */
 const onlySystemd = (): string =>
@@ -164,7 +164,7 @@ const onlySystemd = (): string =>
 const MAY_ALWAYS_FENCE = "sv_can_fence() {\n\t:\n}\n";
 
 /** For a supervisor that declares no capabilities. Its own definitions replace these. */
-const OPTIONAL = Object.entries({
+const DEFAULT_FUNCTIONS = Object.entries({
   sv_can_start: ":",
   sv_guard: ":",
   sv_has_guard: "false",
@@ -172,7 +172,10 @@ const OPTIONAL = Object.entries({
   sv_check_guard: ":",
 }).map(([name, body]) => `${name}() {\n\t${body}\n}\n`).join("");
 
-/** A `quorate_trial` of another supervisor or of a plugin does not know about read-only restart preflights, so it gets systemd's first line. */
+/**
+ * systemd's `quorate_trial` begins with `quorate_end_if_read_only`. A version from another supervisor or from a plugin may not,
+ * so it is wrapped in a function that does.
+ */
 function withReadOnlyEnd(texts: Map<string, string>): ReadonlyMap<string, string> {
   const own = texts.get("quorate_trial");
   if (own === new Map(definedIn(systemd.shell)).get("quorate_trial")) return texts;
@@ -181,10 +184,10 @@ function withReadOnlyEnd(texts: Map<string, string>): ReadonlyMap<string, string
 }
 
 function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
-  const byPlugin = known.get(supervisor) ?? new Map<string, Functions>();
-  const before = byPlugin.get(pluginShell);
-  if (before !== undefined) return before;
-  const optional = supervisor.capabilities === undefined ? OPTIONAL : "";
+  const byPlugin = functionsCache.get(supervisor) ?? new Map<string, Functions>();
+  const cached = byPlugin.get(pluginShell);
+  if (cached !== undefined) return cached;
+  const optional = supervisor.capabilities === undefined ? DEFAULT_FUNCTIONS : "";
   const shared = supervisor === systemd
     ? nodeShell
     : `${core}\n${onlySystemd()}${MAY_ALWAYS_FENCE}${optional}${supervisor.shell}`;
@@ -198,7 +201,7 @@ function functionsOf(pluginShell: string, supervisor: Supervisor): Functions {
     own: new Map(),
     sent: new Map(),
   };
-  known.set(supervisor, byPlugin.set(pluginShell, functions));
+  functionsCache.set(supervisor, byPlugin.set(pluginShell, functions));
   return functions;
 }
 

@@ -44,15 +44,15 @@ const stubsFor = (names: readonly string[]): string =>
 /** A check reads the scripts of a unit only if neither its name nor its start guard shows that the unit is the service's. */
 export const unitProofStubs: string = stubsFor(["start_read", "systemd_check_stray_guard"]);
 
-/** By the plugin's shell text, and by its rare functions. The texts are long, and `shellFor` uses them as keys. */
-const known = new Map<string, Map<string, string>>();
+/** A cache, keyed by the plugin's shell text and then by its rare functions. The texts are long, and `shellFor` uses them as keys. */
+const shellCache = new Map<string, Map<string, string>>();
 
 /** The functions of the check and of the plugin, followed by the stubs that replace some of them. */
 export function withoutRareFunctions(
   checkShell: string,
   { shell, rareFunctions = [] }: Pick<Service, "shell" | "rareFunctions">,
 ): string {
-  return known.getOrInsertComputed(shell, () => new Map()).getOrInsertComputed(
+  return shellCache.getOrInsertComputed(shell, () => new Map()).getOrInsertComputed(
     rareFunctions.join(" "),
     () => `${checkShell}\n${shell}\n${stubsFor([...rareCoreFunctions, ...rareFunctions])}`,
   );

@@ -9,25 +9,27 @@ import { quoteScript } from "../playbook/dsl/render.ts";
 import { secretsIn } from "../playbook/dsl/secret.ts";
 import { preambleFor } from "./shell.ts";
 
+/** The deadline of a task's command. */
+const TASK_SECONDS = 3;
+
 /** Containers share the kernel's boot id, so the start time of process 1 is a part of it. */
-const BOOT =
+const REPORT_BOOT_ID =
   `read -r boot </proc/sys/kernel/random/boot_id && read -r line </proc/1/stat && set -- \${line##*) } && tell boot "$boot \${20}"\n`;
 
 /** Surrounds a plugin's check. Each task runs beside it and has a deadline, so that it cannot delay a repair. */
 export function withTaskChecks(service: Service, node: HostNode, text: string): string {
-  if (!service.tasks?.length) return `${BOOT}${text}`;
+  if (!service.tasks?.length) return `${REPORT_BOOT_ID}${text}`;
   const asks = service.tasks.map(({ name, check }) => {
     const command = check?.(node);
     if (command === undefined) return "";
-    const ask = `ask task.${name} 3 env pid="$pid" sh -c ${
-      quoteScript(preambleFor(command, service) + command)
-    }`;
+    const script = quoteScript(preambleFor(command, service) + command);
+    const ask = `ask task.${name} ${TASK_SECONDS} env pid="$pid" sh -c ${script}`;
     if (secretsIn(command).size === 0) return `${ask} &\n`;
-    return `(ask task.${name} 0 quorate_export_secrets ${
-      quoteScript(command)
-    }; [ "$asked" != 0 ] || ${ask}) &\n`;
+    // The subshell keeps the secrets from the rest of the check. If they cannot be read, that error is the task's answer.
+    const exportSecrets = `ask task.${name} 0 quorate_export_secrets ${quoteScript(command)}`;
+    return `(${exportSecrets}; [ "$asked" != 0 ] || ${ask}) &\n`;
   });
-  return `${BOOT}${asks.join("")}${text}\nwait`;
+  return `${REPORT_BOOT_ID}${asks.join("")}${text}\nwait`;
 }
 
 export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks" | "taskErrors"> {
@@ -45,7 +47,9 @@ export function readTaskChecks(asks: Asks): Pick<NodeFacts, "boot" | "tasks" | "
     ),
     taskErrors: Object.fromEntries(failed.map(({ name, code, err }) => [
       name,
-      code === "timedOut" ? "it took more than 3 s" : `exit code ${code}: ${err.trim().split("\n").at(-1)}`,
+      code === "timedOut"
+        ? `it took more than ${TASK_SECONDS} s`
+        : `exit code ${code}: ${err.trim().split("\n").at(-1)}`,
     ])),
   };
 }

@@ -45,11 +45,13 @@ export function revertedTwice(
   if (written[name] === undefined || facts === undefined) return undefined;
   const reverted = differencesOn(judge, change, seen)?.find(({ key, wanted }) => {
     const lastWrite = written[name]?.[key];
-    // A member that has stopped starts with the other tool's value, unless it cannot start with that.
-    const isWritten = change.case === "repairConfig"
+    // Only a setting that this change would write counts. The repair of a crashed member usually keeps the other tool's
+    // value, and overwrites it only if the member cannot start with it.
+    const wouldWrite = change.case === "repairConfig"
       ? key in change.settings
       : key in (judge.writes?.(change, change.node, seen) ?? {});
-    return isWritten && lastWrite?.value === wanted && lastWrite.wasInPlace && lastWrite.reverts >= 1;
+    // `reverts` counts the earlier reverts. If the last write took effect and differs now, that is one more.
+    return wouldWrite && lastWrite?.value === wanted && lastWrite.wasInPlace && lastWrite.reverts >= 1;
   });
   if (reverted === undefined) return undefined;
   const { key, wanted, found } = reverted;

@@ -14,9 +14,9 @@
  */
 export function withOverrides(base: string, overrides: string): string {
   const replaced = new Set([...overrides.matchAll(DEFINITION)].map(([, name]) => name));
-  return `${
-    base.replace(DEFINITION, (line, name) => replaced.has(name) ? `plain_${line}` : line)
-  }\n${overrides}`;
+  const renamedBase = base.replace(DEFINITION, (line, name) => replaced.has(name) ? `plain_${line}` : line);
+  return `${renamedBase}\n${overrides}`;
 }
 
+/** The start of a function definition: `greet()`. */
 const DEFINITION = /^(\w+) *\( *\)/gm;

@@ -27,6 +27,9 @@ import { type Backups, manifestPath, snapshotPath } from "./records.ts";
 import { SnapshotSource } from "./snapshot_source.ts";
 import { type BackupChange, chooseSource } from "./choose_follower.ts";
 
+/** The number of entries, and optionally a digest of the cluster's origin: `1200 9f2c`. */
+const CONTENTS_LINE = /^(\d+)(?: (\w+))?$/;
+
 /** How a backup or a copy ended without success. Its events have already reported that. */
 export interface Unsuccessful {
   readonly outcome: "failed" | "refused" | "unfinished";
@@ -50,23 +53,14 @@ export async function takeBackup(
   onDownload: (source: SnapshotSource) => void = () => {},
   onChecked: (seen: Observation) => void = () => {},
 ): Promise<Manifest | Unsuccessful> {
-  const { clock, store } = base.outside;
-  let downloaded: Downloaded | undefined;
-  let contents = "";
-  const snapshot: Store["snapshot"] = async (kind) => {
-    if (kind !== BACKUP) return await store.snapshot(kind);
-    const source = new SnapshotSource(name, snapshotPath(backups, name));
-    const file = await partFile(`${source.path}.part`, () => source.notify(), (found) => downloaded = found);
-    onDownload(source);
-    return file;
-  };
-  const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
-  const emit: Emit = (happening) => {
-    if (happening.event === "stepDone" && happening.step.id === READ_CONTENTS) {
-      contents = happening.output ?? "";
-    }
-    report(happening);
-  };
+  const { clock } = base.outside;
+  // The name has the time at which the source was chosen, so it is set further down, before any step runs.
+  const { run, emit, results } = captureResults(
+    base,
+    report,
+    () => new SnapshotSource(name, snapshotPath(backups, name)),
+    onDownload,
+  );
 
   const view = viewOf(run);
   const choice = await chooseSource(run, backups, view);
@@ -75,7 +69,7 @@ export async function takeBackup(
   if ("refusal" in choice) return unsuccessful({ kind: "refused", refusal: choice.refusal }, emit);
 
   const { seen, change, steps } = choice;
-  const name = backupName(run.request?.do === "backup", clock.wall());
+  const name: string = backupName(run.request?.do === "backup", clock.wall());
   const locks = backupLocks(run);
   try {
     const lock = await locks.on(change.node.name);
@@ -89,6 +83,7 @@ export async function takeBackup(
       if (lock.session.held) await cleanUp(execution, steps);
       return unsuccessful(end, emit);
     }
+    const { downloaded, contents } = results;
     if (downloaded === undefined) {
       throw new Error("no step has fetched the snapshot: keep the step fetch-snapshot");
     }
@@ -98,6 +93,45 @@ export async function takeBackup(
   } finally {
     await locks.close();
   }
+}
+
+/** What the steps of a backup produce. The fields are filled in while the steps run. */
+interface StepResults {
+  downloaded: Downloaded | undefined;
+  contents: string;
+}
+
+/**
+ * Steps return no values. So this wraps the store, to send the download to a `.part` file, and the event handler, to keep the
+ * output of the step `read-contents`. Run the steps with the returned `run` and `emit`, and then read `results`.
+ */
+function captureResults(
+  base: ServiceRun,
+  report: Emit,
+  newSource: () => SnapshotSource,
+  onDownload: (source: SnapshotSource) => void,
+): { readonly run: ServiceRun; readonly emit: Emit; readonly results: Readonly<StepResults> } {
+  const { store } = base.outside;
+  const results: StepResults = { downloaded: undefined, contents: "" };
+  const snapshot: Store["snapshot"] = async (kind) => {
+    if (kind !== BACKUP) return await store.snapshot(kind);
+    const source = newSource();
+    const file = await partFile(
+      `${source.path}.part`,
+      () => source.notify(),
+      (found) => results.downloaded = found,
+    );
+    onDownload(source);
+    return file;
+  };
+  const emit: Emit = (happening) => {
+    if (happening.event === "stepDone" && happening.step.id === READ_CONTENTS) {
+      results.contents = happening.output ?? "";
+    }
+    report(happening);
+  };
+  const run = { ...base, outside: { ...base.outside, store: { ...store, snapshot } } };
+  return { run, emit, results };
 }
 
 /** Locks are named after the unit, so another name gives the backup a lock that no repair waits for. */
@@ -168,7 +202,7 @@ async function storeBackup({ service }: ServiceRun, backups: Backups, taken: Tak
   if (found.damage !== undefined) {
     throw new Error(`the snapshot of ${node.name} is unusable: ${found.damage}`);
   }
-  const [, entries, origin] = /^(\d+)(?: (\w+))?$/.exec(taken.contents) ?? [];
+  const [, entries, origin] = CONTENTS_LINE.exec(taken.contents) ?? [];
   const manifest: Manifest = {
     format: 1,
     name,

@@ -11,22 +11,28 @@ import { quote } from "../dsl/render.ts";
 /** These limits keep the check small in a folder that the whole host shares. */
 const MAX_FILES = 32;
 const MAX_LINES = 150;
-const PRINT = `1F;1,${MAX_LINES}{/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p}`;
+/** A sed address for the lines of a PEM certificate. */
+const PEM_BLOCK = "/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/";
+/** A sed program that prints the name of each file (`1F`), and then the certificates in its first lines. */
+const PRINT_CERTIFICATES = `1F;1,${MAX_LINES}{${PEM_BLOCK}p}`;
+/** The start of a line such as `/etc/ssl/client.crt`. A line of base64 may start with a slash too, but has no dot. */
+const BEFORE_FILE_NAME = /^(?=\/.*\.(?:crt|pem)$)/m;
 
 /** The part of the node check that prints the other PEM certificates in the folders of `own`. It prints no key. */
 export function askNearby(own: readonly string[]): string {
   if (own.length === 0) return "";
   const folders = [...new Set(own.map((path) => path.slice(0, path.lastIndexOf("/") + 1)))];
+  const globs = folders.flatMap((folder) => [`${quote(folder)}*.crt`, `${quote(folder)}*.pem`]).join(" ");
+  const isOwnFile = own.map((path) => `[ "$nearby" -ef ${quote(path)} ]`).join(" || ");
+  // The function collects the files in its argument list. It skips keys, symbolic links and the member's own files.
   return `nearby_certificates() {
 	set --
-	for nearby in ${
-    folders.flatMap((folder) => [`${quote(folder)}*.crt`, `${quote(folder)}*.pem`]).join(" ")
-  }; do
+	for nearby in ${globs}; do
 		case $nearby in *key.pem) continue ;; esac
 		[ $# -lt ${MAX_FILES} ] && [ -f "$nearby" ] && [ ! -L "$nearby" ] || continue
-		${own.map((path) => `[ "$nearby" -ef ${quote(path)} ]`).join(" || ")} || set -- "$@" "$nearby"
+		${isOwnFile} || set -- "$@" "$nearby"
 	done
-	[ $# = 0 ] || ask nearby-expiry 0 sed -n -s -e ${quote(PRINT)} -- "$@"
+	[ $# = 0 ] || ask nearby-expiry 0 sed -n -s -e ${quote(PRINT_CERTIFICATES)} -- "$@"
 }
 nearby_certificates
 `;
@@ -39,8 +45,7 @@ export function nearbyNotices(
   nowMs: number,
   watched: readonly string[],
 ): readonly Notice[] {
-  // A line of base64 may start with a slash too, but has no dot.
-  const nearby = output.split(/^(?=\/.*\.(?:crt|pem)$)/m).flatMap((file) => {
+  const nearby = output.split(BEFORE_FILE_NAME).flatMap((file) => {
     const [first] = fieldsIn(file);
     const isIssued = first !== undefined && first.subject !== first.issuer &&
       cas.some((ca) => namesIssuer(first, ca));

@@ -9,6 +9,9 @@ import type { Service } from "../contract/plugin.ts";
 import { quote, terse } from "../dsl/render.ts";
 import text from "./other_owner.sh" with { type: "text" };
 
+/** `marked Ansible /etc/default/etcd`: the kind of evidence (in the file, or on the host), the tool or `-`, and the file. */
+const GENERATED_ANSWER = /^(marked|host) ([A-Za-z-]+) (\/[ -~]*)$/;
+
 const ownerShell = terse(text);
 
 type Checking = Pick<Service, "check" | "read">;
@@ -22,8 +25,7 @@ export function withOwner(own: Checking, { path, variable, listsMembers = false 
     check: (node, reads) => `${ownerShell}\n${own.check(node, reads)}\n${ask}\n`,
     read(asks, node) {
       const reading = own.read(asks, node);
-      const [, how, tool = "", file] =
-        /^(marked|host) ([A-Za-z-]+) (\/[ -~]*)$/.exec(asks.generated?.out ?? "") ?? [];
+      const [, how, tool = "", file] = GENERATED_ANSWER.exec(asks.generated?.out ?? "") ?? [];
       if (file === undefined) return reading;
       const by = tool === "-" ? "another tool" : tool;
       const generated: Generated = { file, by, isMarked: how === "marked", listsMembers };

@@ -8,6 +8,12 @@ import { lastErrorOf } from "./answers.ts";
 import type { Asked, Asks, Surveyed } from "../contract/plugin.ts";
 import { quote } from "../dsl/render.ts";
 
+/** Exit statuses of a port probe. Any other status means that the port could not be tested. */
+const ANSWERS = 0;
+const NO_ANSWER = 1;
+/** The exit status of a command that reads a log, if the node has no data. */
+const NO_DATA = 1;
+
 /** Lines that test whether the unreachable hosts accept a connection on one of these ports. {@linkcode hostsProbed} reads them. */
 export const askHosts = (silent: readonly HostNode[], ports: readonly number[]): readonly string[] =>
   silent.map(({ name, address }) =>
@@ -44,17 +50,17 @@ export const answeringHosts = (
   ports?: readonly number[],
 ): readonly string[] =>
   silent.map(({ name }) => name).filter((name) =>
-    statusesOf(asks, name, ports).some((status) => status !== 1)
+    statusesOf(asks, name, ports).some((status) => status !== NO_ANSWER)
   );
 
-/** The same hosts. `untested` are those that count only because they could not be tested. */
+/** The result of {@linkcode answeringHosts}. `untested` are those that count only because they could not be tested. */
 export function hostsProbed(
   asks: Asks,
   silent: readonly HostNode[],
   ports?: readonly number[],
 ): Pick<Surveyed, "answering" | "untested"> {
   const answering = answeringHosts(asks, silent, ports);
-  const untested = answering.filter((name) => !statusesOf(asks, name, ports).includes(0));
+  const untested = answering.filter((name) => !statusesOf(asks, name, ports).includes(ANSWERS));
   return { answering, ...untested.length > 0 && { untested } };
 }
 
@@ -63,4 +69,4 @@ export const noLogEnd = (
   asked: Asked | undefined,
   why = "the end of the member's transaction log cannot be read",
 ): Pick<Surveyed, "log" | "why"> =>
-  asked?.code === 1 ? { log: "none" } : { log: "unknown", why: lastErrorOf(asked) ?? why };
+  asked?.code === NO_DATA ? { log: "none" } : { log: "unknown", why: lastErrorOf(asked) ?? why };

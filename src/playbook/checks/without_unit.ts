@@ -12,6 +12,11 @@ import { unitCommand } from "../formats/unit_text.ts";
 import { outputOf } from "./answers.ts";
 import { parseMemberStart } from "./start.ts";
 
+/** With such a flag, as in `--daemon`, the process forks and its parent exits. */
+const DETACH_FLAG = /^--?(fork|detach|daemon|daemonize)$/;
+/** The `=` in `WorkingDirectory=/root/x`. With `=-` in its place, systemd ignores a failure to enter the directory. */
+const BEFORE_ROOT_HOME = /=(?=\/root(\/|$))/;
+
 /** A running member that has no unit of its own. */
 export interface Unitless {
   readonly host: string;
@@ -37,7 +42,7 @@ function foreignUnitOf({ asks, pid }: Unitless): { readonly unit: string; readon
 }
 
 function unitLines(
-  called: string,
+  serviceName: string,
   { asks, pid, forUnit }: Unitless,
   envFile: string,
 ): readonly string[] | undefined {
@@ -45,17 +50,17 @@ function unitLines(
   const { ExecStart: binary, ...directives } = variables;
   if (!binary?.startsWith("/")) return undefined;
   const args = forUnit?.(words) ?? words;
-  const detaches = args.some((word) => /^--?(fork|detach|daemon|daemonize)$/.test(word));
+  const detaches = args.some((word) => DETACH_FLAG.test(word));
   return [
     "[Unit]",
-    `Description=${called}`,
+    `Description=${serviceName}`,
     "Wants=network-online.target",
     "After=network-online.target",
     "[Service]",
     ...detaches ? ["Type=forking"] : [],
     // A process that root has started may be in root's home, which its user cannot enter.
     ...Object.entries(directives).map((pair) =>
-      pair.join("=").replaceAll("%", "%%").replace(/=(?=\/root(\/|$))/, "=-")
+      pair.join("=").replaceAll("%", "%%").replace(BEFORE_ROOT_HOME, "=-")
     ),
     `EnvironmentFile=${envFile}`,
     `ExecStart=${unitCommand([binary, ...args])}`,
@@ -66,24 +71,25 @@ function unitLines(
   ];
 }
 
-function instructionsFor(called: string, member: Unitless): readonly string[] {
+function instructionsFor(serviceName: string, member: Unitless): readonly string[] {
   const { host, pid } = member;
   const isTaken = foreignUnitOf(member)?.unit === member.unit;
   const name = member.unit.replace(/\.service$/, isTaken ? "-member" : "");
   const envFile = member.envFile ?? `/etc/${name}.unit.env`;
-  const unit = unitLines(called, member, envFile);
+  const unit = unitLines(serviceName, member, envFile);
   if (unit === undefined) {
     return [`On ${host}, process ${pid} could not be read, so write its unit yourself.`];
   }
   // The variables may hold secrets, so they are copied on the host.
-  const toFile = String.raw`/^(${DROPPED_VARIABLES})=/d;/^\w+=/!d;s/[\\"]/\\&/g;s/=(.*)/="\1"/`;
+  // This sed program drops unwanted and malformed variables, escapes `\` and `"`, and quotes each value.
+  const toEnvFile = String.raw`/^(${DROPPED_VARIABLES})=/d;/^\w+=/!d;s/[\\"]/\\&/g;s/=(.*)/="\1"/`;
   const hasSecrets = unit.some((line) => line.includes("(secret)"));
   return [
     `The unit for ${host}, /etc/systemd/system/${name}.service:`,
     ...unit.map((line) => `  ${line}`),
     ...hasSecrets ? [`Replace each (secret) with its value from /proc/${pid}/cmdline.`] : [],
     `Step 1 on ${host}:`,
-    `  sed -zE '${toFile}' /proc/${pid}/environ | tr '\\0' '\\n' | install -b -m 600 /dev/stdin ${
+    `  sed -zE '${toEnvFile}' /proc/${pid}/environ | tr '\\0' '\\n' | install -b -m 600 /dev/stdin ${
       quote(envFile)
     }`,
     `Step 3 on ${host}:`,
@@ -92,28 +98,28 @@ function instructionsFor(called: string, member: Unitless): readonly string[] {
 }
 
 /** The member may well have its own unit, so neither a read-only config nor a new unit is the right advice. */
-function unprovenUnit(called: string, { host, asks, pid }: Unitless): SetupProblem | undefined {
+function unprovenUnit(serviceName: string, { host, asks, pid }: Unitless): SetupProblem | undefined {
   const unit = outputOf(asks[`unproven-unit.${pid}`]);
   if (unit === undefined) return undefined;
   return {
     kind: "stop",
     evidence:
-      `systemd on ${host} does not answer, so it is unknown whether ${unit} exists only to run ${called}`,
+      `systemd on ${host} does not answer, so it is unknown whether ${unit} exists only to run ${serviceName}`,
     unblock: `try again when \`systemctl show ${unit}\` answers on ${host}`,
   };
 }
 
 /** Makes the service read-only, unless `members` is empty. Quorate can observe such a member, but neither start it nor keep it stopped. */
-export function withoutOwnUnit(called: string, members: readonly Unitless[]): readonly SetupProblem[] {
+export function withoutOwnUnit(serviceName: string, members: readonly Unitless[]): readonly SetupProblem[] {
   if (members.length === 0) return [];
-  const unproven = members.flatMap((member) => unprovenUnit(called, member) ?? []);
+  const unproven = members.flatMap((member) => unprovenUnit(serviceName, member) ?? []);
   if (unproven.length > 0) return unproven;
   const foreign = members.flatMap((member) => foreignUnitOf(member) ?? [])
     .map(({ unit, why }) => `${unit} does not count, because ${why}`);
   const hosts = members.map(({ host }) => host).join(", ");
   return [{
     kind: "readOnly",
-    evidence: [`no systemd unit runs ${called} on ${hosts}`, ...new Set(foreign)].join("; "),
+    evidence: [`no systemd unit runs ${serviceName} on ${hosts}`, ...new Set(foreign)].join("; "),
     unblock: [
       `to let Quorate make changes, switch to the units below: ${oneAtATime("quorate audit --from HOST")}.`,
       "Switch the leader last. With fewer than three voters, each switch interrupts the service.",
@@ -122,7 +128,7 @@ export function withoutOwnUnit(called: string, members: readonly Unitless[]): re
       "3. Stop the process if it still runs, and start the unit.",
       "4. Wait until the member is healthy again.",
       "After the last member, write a new config with `quorate init --from HOST`.",
-      ...members.flatMap((member) => instructionsFor(called, member)),
+      ...members.flatMap((member) => instructionsFor(serviceName, member)),
     ].join("\n"),
   }];
 }

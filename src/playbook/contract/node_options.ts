@@ -52,7 +52,7 @@ export interface FoundOptions {
 }
 
 /**
- * The reverse, for `init --from`: one set of options for all hosts, and the exceptions. A value that differs becomes a pattern if
+ * The reverse of `optionsOn`, for `init --from`: one set of options for all hosts, and the exceptions. A value that differs becomes a pattern if
  * one fits all hosts. Otherwise the most frequent value is the common one. A host without a value accepts the common one.
  */
 export function commonOptions(
@@ -60,37 +60,59 @@ export function commonOptions(
 ): { readonly options: WrittenOptions; readonly nodeOptions: Readonly<Record<string, WrittenOptions>> } {
   const options: Record<string, WrittenOptions[string]> = {};
   const nodeOptions: Record<string, WrittenOptions> = {};
-  const addException = (node: string, key: string, value: WrittenOptions[string]): void => {
-    nodeOptions[node] = { ...nodeOptions[node], [key]: value };
-  };
   for (const key of new Set(hosts.flatMap((host) => Object.keys(host.options)))) {
-    const found = hosts.flatMap(({ name, options: { [key]: value } }) =>
-      value === undefined ? [] : [{ name, value }]
-    );
-    const groups = found.flatMap(({ name, value }) =>
-      typeof value === "object" ? [{ name, options: value }] : []
-    );
-    if (groups.length > 0) {
-      const inner = commonOptions(groups);
-      options[key] = inner.options;
-      for (const [node, own] of Object.entries(inner.nodeOptions)) addException(node, key, own);
-      continue;
-    }
-    const [mostFrequent, ...others] = [...Map.groupBy(found, ({ value }) => value).values()]
-      .toSorted((a, b) => b.length - a.length);
-    if (mostFrequent === undefined) continue;
-    const pattern = others.length > 0 ? patternOf(found) : undefined;
-    options[key] = pattern ?? mostFrequent[0]?.value;
-    if (pattern !== undefined) continue;
-    for (const { name, value } of found) {
-      if (value !== options[key]) addException(name, key, value);
-    }
+    const found = valuesOf(key, hosts);
+    if (found.length === 0) continue;
+    const { common, exceptions } = splitGroup(found) ?? splitScalar(found);
+    options[key] = common;
+    for (const { name, value } of exceptions) nodeOptions[name] = { ...nodeOptions[name], [key]: value };
   }
   return { options, nodeOptions };
 }
 
-const patternOf = (
-  found: readonly { readonly name: string; readonly value: unknown }[],
-): string | undefined =>
-  found.flatMap(({ name, value }) => typeof value === "string" ? value.replaceAll(name, NODE) : [])
-    .find((pattern) => found.every(({ name, value }) => pattern.replaceAll(NODE, name) === value));
+/** The value of one option on the host `name`. */
+interface HostValue {
+  readonly name: string;
+  readonly value: WrittenOptions[string];
+}
+
+/** One option, split into the value for all hosts and the hosts that differ from it. */
+interface SplitOption {
+  readonly common: WrittenOptions[string];
+  readonly exceptions: readonly HostValue[];
+}
+
+const valuesOf = (key: string, hosts: readonly FoundOptions[]): readonly HostValue[] =>
+  hosts.map(({ name, options }) => ({ name, value: options[key] })).filter(({ value }) =>
+    value !== undefined
+  );
+
+/** Undefined unless the option is a group of nested options. */
+function splitGroup(found: readonly HostValue[]): SplitOption | undefined {
+  const groups = found.flatMap(({ name, value }) =>
+    typeof value === "object" ? [{ name, options: value }] : []
+  );
+  if (groups.length === 0) return undefined;
+  const { options, nodeOptions } = commonOptions(groups);
+  const exceptions = Object.entries(nodeOptions).map(([name, value]) => ({ name, value }));
+  return { common: options, exceptions };
+}
+
+function splitScalar(found: readonly HostValue[]): SplitOption {
+  const hostsByValue = Map.groupBy(found, ({ value }) => value);
+  const pattern = hostsByValue.size > 1 ? patternOf(found) : undefined;
+  if (pattern !== undefined) return { common: pattern, exceptions: [] };
+  const [mostFrequent] = [...hostsByValue.values()].toSorted((a, b) => b.length - a.length);
+  const common = mostFrequent?.[0]?.value;
+  return { common, exceptions: found.filter(({ value }) => value !== common) };
+}
+
+/** A pattern that fits all hosts: `/data/{node}` for `/data/n1` on n1 and `/data/n2` on n2. */
+function patternOf(found: readonly HostValue[]): string | undefined {
+  const candidates = found.flatMap(({ name, value }) =>
+    typeof value === "string" ? value.replaceAll(name, NODE) : []
+  );
+  return candidates.find((pattern) =>
+    found.every(({ name, value }) => pattern.replaceAll(NODE, name) === value)
+  );
+}

@@ -6,6 +6,9 @@
 import type { Arg, Command, Late, Text } from "./command.ts";
 import { SECRET_REFERENCE } from "./secret.ts";
 
+/** A word that needs no quotes, such as `--name=n1`. */
+const PLAIN_WORD = /^[A-Za-z0-9_./:=@%+,-]+$/;
+
 /** How a late value is written: as its quoted value when a step runs, as a shell expression in a runbook. */
 export type LateText = (late: Late) => string;
 
@@ -18,7 +21,7 @@ export const quote = (word: string): string =>
 
 /** The same for a rendered command that another shell will run. Its secrets are sent with it; see `quorate_export_secrets`. */
 export const quoteScript = (script: string): string =>
-  /^[A-Za-z0-9_./:=@%+,-]+$/.test(script) ? script : `'${script.replaceAll("'", `'\\''`)}'`;
+  PLAIN_WORD.test(script) ? script : `'${script.replaceAll("'", `'\\''`)}'`;
 
 /**
  * Removes comments and indentation from shell text that is sent with every check. No quoted text in it may have lines that begin

@@ -29,6 +29,7 @@ export function secret(given: SecretSource): Secret {
   const label = sourceText(source);
   const variable = `QUORATE_SECRET_${checksum(label)}`;
   declared.set(variable, source);
+  // With `${NAME:?LABEL}`, the shell fails and prints the label if the secret was not sent.
   const word = `"\${${variable}:?${label.replaceAll(/[^\w ./-]/g, "_")}}"`;
   return Object.defineProperty({ sh: [word], args: [], secret: source }, "toString", {
     value: rejectAsString,
@@ -59,7 +60,9 @@ function rejectAsString(): never {
   );
 }
 
+const FNV_PRIME = 16_777_619;
+
 function checksum(label: string): string {
-  const sum = new TextEncoder().encode(label).reduce((sum, byte) => Math.imul(sum ^ byte, 16_777_619), 1);
+  const sum = new TextEncoder().encode(label).reduce((sum, byte) => Math.imul(sum ^ byte, FNV_PRIME), 1);
   return (sum >>> 0).toString(16).padStart(8, "0");
 }

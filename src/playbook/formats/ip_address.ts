@@ -4,15 +4,19 @@
  * @module
  */
 
+const IPV4 = /^\d+(\.\d+){3}$/;
+/** An IPv4 address in IPv6 notation: `::ffff:a00:5` is 10.0.0.5. */
+const MAPPED_IPV4 = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/;
+
 /** One spelling for each IP address, without brackets; undefined for a name. `/proc/net/if_inet6` has 32 hexadecimal digits. */
 export function canonicalIp(host: string): string | undefined {
-  if (/^\d+(\.\d+){3}$/.test(host)) return host;
+  if (IPV4.test(host)) return host;
   const isKernelForm = /^[0-9a-f]{32}$/i.test(host);
   const ipv6 = isKernelForm ? host.replace(/(.{4})(?!$)/g, "$1:") : host.replace(/^\[|\]$/g, "");
   if (!ipv6.includes(":")) return undefined;
   // The URL parser writes the shortest form.
   const shortest = URL.parse(`http://[${ipv6}]`)?.hostname.slice(1, -1);
-  const mappedIpv4 = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/.exec(shortest ?? "");
+  const mappedIpv4 = MAPPED_IPV4.exec(shortest ?? "");
   if (mappedIpv4 === null) return shortest;
   const words = mappedIpv4.slice(1).map((word) => parseInt(word, 16));
   return words.flatMap((word) => [word >> 8, word & 255]).join(".");
@@ -32,6 +36,7 @@ export const isAnyAddress = (host: string): boolean =>
 export const isLoopbackAddress = (host: string): boolean =>
   host === "localhost" || /^(127\.|::1$)/.test(canonicalIp(host) ?? "");
 
+/** The address as a string of 32 or 128 binary digits. In IPv6, `::` stands for the missing zeros. */
 function bitsOf(ip: string): string {
   const binary = (words: readonly string[], radix: number, width: number): string =>
     words.map((word) => parseInt(word, radix).toString(2).padStart(width, "0")).join("");

@@ -15,6 +15,9 @@ import { node as stepOn } from "../dsl/where.ts";
 import type { PlanContext } from "../standard/steps.ts";
 import type { Attributes, BaseOptions, ListedMember } from "./spec.ts";
 
+/** Two lines of the mark: `clusterId=7f3a`, and `attributes={"priority":"2"}`. */
+const SAVED_ATTRIBUTES = /^clusterId=(.+)\nattributes=(\{[^\n]*\})$/m;
+
 type Context = PlanContext<BaseOptions>;
 
 /** The `details` of a node. */
@@ -33,8 +36,7 @@ export const askAttributes: string = `[ ! -e ${MARK_PATH} ] || ask attributes 2 
 export function readAttributes(asks: Asks, members: readonly ListedMember[]): AttributeFacts {
   const entries = members.flatMap(({ id, attributes }) => attributes ? [[id, attributes]] : []);
   const listed: Record<string, Attributes> = Object.fromEntries(entries);
-  const [, clusterId, json] =
-    /^clusterId=(.+)\nattributes=(\{[^\n]*\})$/m.exec(outputOf(asks.attributes) ?? "") ?? [];
+  const [, clusterId, json] = SAVED_ATTRIBUTES.exec(outputOf(asks.attributes) ?? "") ?? [];
   if (clusterId === undefined || json === undefined) return { listed };
   try {
     return { listed, saved: { clusterId, attributes: JSON.parse(json) } };

@@ -19,6 +19,8 @@ type On = OnNode<BaseOptions>;
 
 /** The nodes are checked at slightly different moments, so a learner of a busy cluster never shows the leader's index. */
 const IN_SYNC_ENTRIES = 1000n;
+/** The exit code of `quorate_is_open` if nothing accepts the connection. */
+const PORT_CLOSED = 1;
 
 function askLine(
   spec: Spec,
@@ -31,19 +33,18 @@ function askLine(
 }
 
 /** The read comes before the status, so the member list is at least as new as the majority's answer (S2). */
-export const checkOf = (spec: Spec, on: On): string =>
-  [
-    `ask disk 0 ${DISK_ID} "$dir"`,
-    ...recordsIds(spec) ? ['[ "$asked" = 0 ] || ask recorded-ids 0 raft_recorded_ids "$dir"'] : [],
-    askAttributes,
-    'if [ -n "$pid" ]; then',
-    ...spec.writeProbe ? [`${askLine(spec, "writeProbe", on, "write-probe")} & raft_probe_pid=$!`] : [],
-    ...spec.quorumRead ? [askLine(spec, "quorumRead", on, "quorum-read")] : [],
-    askLine(spec, "status", on),
-    '[ "$asked" = 0 ] || look_errors',
-    ...spec.writeProbe ? ['wait "$raft_probe_pid"'] : [],
-    "fi",
-  ].join("\n");
+export function checkOf(spec: Spec, on: On): string {
+  const lines = [`ask disk 0 ${DISK_ID} "$dir"`];
+  if (recordsIds(spec)) lines.push('[ "$asked" = 0 ] || ask recorded-ids 0 raft_recorded_ids "$dir"');
+  lines.push(askAttributes, 'if [ -n "$pid" ]; then');
+  // The write probe runs in the background, beside the other two queries.
+  if (spec.writeProbe) lines.push(`${askLine(spec, "writeProbe", on, "write-probe")} & raft_probe_pid=$!`);
+  if (spec.quorumRead) lines.push(askLine(spec, "quorumRead", on, "quorum-read"));
+  lines.push(askLine(spec, "status", on), '[ "$asked" = 0 ] || look_errors');
+  if (spec.writeProbe) lines.push('wait "$raft_probe_pid"');
+  lines.push("fi");
+  return lines.join("\n");
+}
 
 function roleOf({ isLearner, isNonVoter }: Partial<ListedMember>): RecordedMember["role"] {
   if (isNonVoter) return "observer";
@@ -59,6 +60,7 @@ function membersOf(listed: RaftStatus["members"]): readonly RecordedMember[] | u
     const role = roleOf(entry ?? {});
     return [{
       id,
+      // An empty name marks a member that was registered, but has never started.
       name: hasStarted === false && role !== "observer" ? "" : id,
       role,
       peerUrls: [url],
@@ -161,6 +163,7 @@ export function readNode(spec: Spec, asks: Asks, on: On): NodeReading {
 export function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined) return "unknown";
   const behind = leader.index - learner.index;
+  // In a short log, that many entries may be all there are. So the learner also needs 90% of the log.
   const isClose = behind <= IN_SYNC_ENTRIES && behind * 10n <= leader.index;
   return known(learner.local === "yes" && learner.term === leader.term && isClose);
 }
@@ -196,7 +199,7 @@ export function peerQuestions(
       return Object.fromEntries(members.map(({ id }, index): [string, Tri] => {
         const isInContact = listed.find((entry) => entry.id === id)?.isInContact;
         if (isInContact !== undefined) return [id, known(isInContact)];
-        return [id, asks[`peer.${index}`]?.code === 1 ? "no" : "unknown"];
+        return [id, asks[`peer.${index}`]?.code === PORT_CLOSED ? "no" : "unknown"];
       }));
     },
   };

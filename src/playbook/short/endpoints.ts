@@ -7,6 +7,9 @@ import type { HostNode, RecordedMember } from "../../model/node.ts";
 import type { Member } from "../../model/observation.ts";
 import type { BaseOptions, Endpoint, OnNode, Spec } from "./spec.ts";
 
+/** The end of a URL. Its groups are an IPv6 address in brackets, any other host, and the optional port. */
+const HOST_AND_PORT = /(?:^|[:/@])(?:\[([\w:.%]+)\]|(\w[\w.-]*))(?::(\d+)(?:\/.*)?)?$/;
+
 /** An address as the host of a URL (RFC 3986). */
 export const urlHost = (address: string): string => address.includes(":") ? `[${address}]` : address;
 
@@ -24,7 +27,7 @@ export const onNode = (spec: Spec, node: HostNode, options: BaseOptions): OnNode
 export function socketOf(
   member: RecordedMember | undefined,
 ): { readonly address: string | undefined; readonly port: number | undefined } {
-  const [, bracketed, plain, port] = /(?:^|[:/@])(?:\[([\w:.%]+)\]|(\w[\w.-]*))(?::(\d+)(?:\/.*)?)?$/
+  const [, bracketed, plain, port] = HOST_AND_PORT
     .exec(member?.peerUrls[0] ?? "") ?? [];
   return { address: bracketed ?? plain, port: port === undefined ? undefined : Number(port) };
 }

@@ -17,6 +17,9 @@ import type { BaseOptions, Spec } from "./spec.ts";
 import { secondsFor } from "./timeouts.ts";
 
 export const DISK_ID = "raft_disk_id";
+/** Exit codes of that shell function. */
+const NO_DATA = 1;
+const IDS_UNKNOWN = 2;
 /** A recorded id that is not known yet. */
 export const PENDING = "-";
 /** The id of an adopted cluster whose service has none. Two such clusters still differ in their leaders and lists (S3). */
@@ -47,13 +50,13 @@ export function shellOf(spec: Spec, options: BaseOptions): string {
   // The empty quotes keep a line of the author from looking like a comment, or like the end of the function.
   const scriptOf = (name: "clusterId" | "memberId"): string =>
     quote(dataScript(spec, name, options)).replaceAll("\n", "\n''");
+  const idSeconds = secondsFor("status", spec, options);
+  const copySeconds = secondsFor("copy", spec, options);
   return `${raftShell}
 ${confinedShell}
 raft_settings() {
 \traft_file=${quote(data.file)} raft_ids_file=${idsFileOf(spec)}
-\traft_id_seconds=${secondsFor("status", spec, options)} raft_copy_seconds=${
-    secondsFor("copy", spec, options)
-  }
+\traft_id_seconds=${idSeconds} raft_copy_seconds=${copySeconds}
 \traft_shared_file=${quote(data.sharesDir ? data.file : "")} raft_needs_copy=${data.needsCopy ? "yes" : "''"}
 \traft_cluster_script=${scriptOf("clusterId")}
 \traft_member_script=${scriptOf("memberId")}
@@ -76,9 +79,10 @@ export function readDisk(
   asks: Asks,
   running: Identity | undefined,
 ): Pick<NodeReading, "disk" | "latchOutdated"> {
-  if (asks.disk?.code === 1) return { disk: "none" };
+  if (asks.disk?.code === NO_DATA) return { disk: "none" };
   const [clusterId, memberId] = idsIn(outputOf(asks.disk));
   if (isId(clusterId) && isId(memberId)) return { disk: { clusterId, memberId } };
-  const isPending = asks.disk?.code === 2 && idsIn(outputOf(asks["recorded-ids"])).includes(PENDING);
+  const isPending = asks.disk?.code === IDS_UNKNOWN &&
+    idsIn(outputOf(asks["recorded-ids"])).includes(PENDING);
   return isPending && running ? { disk: running, latchOutdated: true } : { disk: "unknown" };
 }

@@ -46,6 +46,7 @@ export function scriptText(name: string, command: Command | undefined): string {
 
 /** Like `scriptText`, but returns one argument for a step's command, with late values in place of the placeholders. */
 export function script(name: string, command: Command | undefined): Text {
+  // The pattern has a group, so the result alternates between plain text and a placeholder's key.
   const parts = scriptText(name, command).split(PLACEHOLDER);
   return {
     plain: parts.filter((_, index) => index % 2 === 0),

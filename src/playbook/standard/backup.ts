@@ -78,26 +78,27 @@ function standardSteps<O>(
   const onSource = (id: BackupStepId, action: Acting, title: string): Step<BackupStepId> =>
     step(id, action, { title, on: node(facts.node), effect: nothing, idempotent: true, timeoutMs });
   const isVerified = verifies(settings, facts.seen, commands);
+  // After this time the node deletes the temporary files itself, in case the backup was interrupted.
   const expirySeconds = Math.ceil(4 * timeoutMs / 1000);
+  // A test restore needs room for a second copy of the data.
   const copies = isVerified ? 2 : 1;
   const create = sh`quorate_scratch_create ${dir} ${expirySeconds} ${commands.data(facts)} ${copies}`;
   const isFollower = must(not(leader(member(facts.member.id))), `${name} has become the leader`, "try again");
+  const testRestoreSteps = (): readonly Step<BackupStepId>[] => [
+    step("follower", isFollower, { title: `check that ${name} is still a follower` }),
+    onSource(
+      "verify",
+      run(commands.verify(facts)),
+      commands.titles?.verify ?? "test the snapshot with the plugin's command",
+    ),
+  ];
   return [
     onSource(
       "snapshot",
       run(sh`${create} && ${commands.take(facts)}`),
       commands.titles?.take ?? "take a snapshot",
     ),
-    ...isVerified
-      ? [
-        step("follower", isFollower, { title: `check that ${name} is still a follower` }),
-        onSource(
-          "verify",
-          run(commands.verify(facts)),
-          commands.titles?.verify ?? "test the snapshot with the plugin's command",
-        ),
-      ]
-      : [],
+    ...isVerified ? testRestoreSteps() : [],
     onSource("fetch-snapshot", fetch(facts.file, BACKUP), "download the snapshot and verify its hash"),
     onSource(
       "read-contents",

@@ -14,6 +14,9 @@ import { put, run, step, wait } from "../dsl/step.ts";
 import { type Version, versionsIn } from "../formats/version.ts";
 import { node as onNode } from "../dsl/where.ts";
 
+/** `HASH  PATH`, or `HASH *PATH` in binary mode. */
+const CHECKSUM_LINE = /^(\S+) +\*?(\S.*)$/s;
+
 /** The options that say where each version comes from. The keys are versions. */
 export interface ProgramSources {
   /** Files on the management node: lines of `SHA256  PATH`, as sha256sum prints them. */
@@ -45,7 +48,7 @@ export const broughtVersions = (
 
 /** Reads one line of `sha256sum`. */
 export function checksumLine(line: string): ProgramFile | undefined {
-  const [, sha256, path] = /^(\S+) +\*?(\S.*)$/s.exec(line) ?? [];
+  const [, sha256, path] = CHECKSUM_LINE.exec(line) ?? [];
   return sha256 === undefined || path === undefined ? undefined : { sha256, path };
 }
 
@@ -123,10 +126,10 @@ export const bringFile = <const Id extends string>(
   node: HostNode,
   file: ProgramFile,
   to: string,
-  called: string,
+  label: string,
 ) =>
   step(id, put(file.path, to, file.sha256), {
-    title: `copy ${called} to ${node.name} and verify its hash there`,
+    title: `copy ${label} to ${node.name} and verify its hash there`,
     on: onNode(node),
     effect: nothing,
     idempotent: true,

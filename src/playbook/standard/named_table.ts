@@ -41,6 +41,7 @@ export function namedRows(playbook: Cases<never>): {
       continue;
     }
     const byVariant = Object.fromEntries(lists.map(({ variant, order }) => [variant, namesOf(order)]));
+    // A case without variants has a single list, under the empty name.
     rows.set(kind, byVariant[""] ?? byVariant);
   }
   return { rows, phases };

@@ -14,8 +14,8 @@ import { waitSettled } from "./fence_latch_steps.ts";
 import { bringPackages, howToInstall, type Programmed, roomFor } from "./install_source.ts";
 import type { PlanContext } from "./steps.ts";
 
-/** A line of sha256sum. */
-const FILE = "[0-9a-fA-F]{64} +\\*?[^\\s~*][^\\n]*\\.(?:deb|rpm)";
+/** A line of sha256sum for a package: `9f2c…  /srv/etcd.deb`. */
+const PACKAGE_LINE = "[0-9a-fA-F]{64} +\\*?[^\\s~*][^\\n]*\\.(?:deb|rpm)";
 
 /** How a plugin describes the options `archives` and `installCommands`. */
 interface PackageOptions {
@@ -39,7 +39,7 @@ export const packageOptions = ({ versions, example, files, installs, packages }:
       doc:
         "For upgrades: .deb or .rpm packages on the management node. Each key is a version, and its value is " +
         `the output of sha256sum for the package files.${packages === undefined ? "" : ` ${packages}`}`,
-      values: `^${FILE}(?:\\n${FILE})*\\n?$`,
+      values: `^${PACKAGE_LINE}(?:\\n${PACKAGE_LINE})*\\n?$`,
       valueExample: `the output of \`sha256sum ${files}\``,
     },
     installCommands: {

@@ -9,6 +9,10 @@ const SIGNALS =
   "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ"
     .split(" ");
 
+/** Values of `si_code` in waitid(2): the process has exited by itself, or a signal has killed it. */
+export const CLD_EXITED = 1;
+export const CLD_KILLED = 2;
+
 /** The values of `Result=` that explain a signal. */
 const REASONS: Readonly<Record<string, string>> = {
   "oom-kill": " for lack of memory",
@@ -23,7 +27,7 @@ export function exitText(
   result = "",
 ): string | undefined {
   if (!code || !status) return undefined;
-  if (code === 1) return `exit code ${status}`;
+  if (code === CLD_EXITED) return `exit code ${status}`;
   const name = SIGNALS[status - 1];
   return `killed with ${name === undefined ? `signal ${status}` : `SIG${name}`}${REASONS[result] ?? ""}`;
 }

@@ -50,38 +50,42 @@ export const systemd: Supervisor = {
   read,
 };
 
-const loads = ["loaded", "masked", "not-found"] as const;
-const actives = ["active", "activating", "deactivating", "inactive", "failed"] as const;
+/** The exit code of `systemd_at_boot` if nothing pulls the unit in. */
+const NOT_STARTED_AT_BOOT = 1;
+const LOAD_STATES = ["loaded", "masked", "not-found"] as const;
+const ACTIVE_STATES = ["active", "activating", "deactivating", "inactive", "failed"] as const;
 const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
   known.find((k) => k === value) ?? "unknown";
 
-function read({ unit, dependents: needing, boot: atBoot }: Asks): UnitReading {
+function read({ unit, dependents: dependentsAnswer, boot: atBoot }: Asks): UnitReading {
   const lines = unit?.code === 0 ? unit.out.split("\n") : [];
-  const get = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
-  const count = (key: string) => (/^\d+$/.test(get(key) ?? "") ? Number(get(key)) : undefined);
-  const dependents = needing?.out.split("\n").filter((name) => name !== "").sort() ?? [];
-  const name = get("Id");
-  const target = atBoot?.code === 1 ? atBoot.out.trim() : "";
+  const property = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
+  const numberOf = (key: string) => (/^\d+$/.test(property(key) ?? "") ? Number(property(key)) : undefined);
+  const dependents = dependentsAnswer?.out.split("\n").filter((name) => name !== "").sort() ?? [];
+  const name = property("Id");
+  const disabledTarget = atBoot?.code === NOT_STARTED_AT_BOOT ? atBoot.out.trim() : "";
+  // A unit that waits for its automatic restart is "activating".
+  const mayHaveExited = ["failed", "activating"].includes(property("ActiveState") ?? "");
   return {
     id: name,
-    ignoresFence: get("LoadState") === "loaded" &&
-      get("DropInPaths")?.includes("/quorate-fence.conf") === false,
-    ...["failed", "activating"].includes(get("ActiveState") ?? "") &&
-      { exit: exitText(count("ExecMainCode"), count("ExecMainStatus"), get("Result")) },
+    ignoresFence: property("LoadState") === "loaded" &&
+      property("DropInPaths")?.includes("/quorate-fence.conf") === false,
+    ...mayHaveExited &&
+      { exit: exitText(numberOf("ExecMainCode"), numberOf("ExecMainStatus"), property("Result")) },
     facts: {
       ...name && { name },
-      load: oneOf(loads, get("LoadState")),
-      // "reloading" and "maintenance" are states in which systemd has a process.
-      active: oneOf(actives, get("ActiveState")?.replace(/^(reloading|refreshing)$/, "active")),
-      enabled: get("UnitFileState") ?? "",
-      restarts: count("NRestarts"),
-      result: get("Result") ?? "",
-      mainPid: count("MainPID") || undefined,
-      ...(dependents.length === 0 ? {} : { dependents }),
-      ...target !== "" && {
+      load: oneOf(LOAD_STATES, property("LoadState")),
+      // "reloading" and "refreshing" are states in which systemd has a process.
+      active: oneOf(ACTIVE_STATES, property("ActiveState")?.replace(/^(reloading|refreshing)$/, "active")),
+      enabled: property("UnitFileState") ?? "",
+      restarts: numberOf("NRestarts"),
+      result: property("Result") ?? "",
+      mainPid: numberOf("MainPID") || undefined,
+      ...dependents.length > 0 && { dependents },
+      ...disabledTarget !== "" && {
         disabled: {
-          what: `${target} is disabled, and nothing else starts the unit at boot`,
-          now: `run \`systemctl enable ${target}\``,
+          what: `${disabledTarget} is disabled, and nothing else starts the unit at boot`,
+          now: `run \`systemctl enable ${disabledTarget}\``,
         },
       },
     },

@@ -41,7 +41,7 @@ function judgedBy(judge: Service["judge"]): World {
   return w;
 }
 
-Deno.test("the judge gets each output with its question, and can ask for more facts", async () => {
+Deno.test("a plugin that evaluates a command's output can request a second command and gets its output", async () => {
   const heard: unknown[] = [];
   const w = judgedBy((question, { out }) => {
     heard.push([question, out]);

@@ -128,7 +128,7 @@ Deno.test("a removal that stops another unit for good needs the config's permiss
   assert.equal(judge(three, three, over(["n3"], { ...empty, unit })), "repairWiped n3");
 });
 
-Deno.test("a member without data or marks is rebuilt on request, and removed only if the plugin forbids that", () => {
+Deno.test("the advice for a reinstalled host is a rebuild, or a removal if the plugin forbids a rebuild", () => {
   const reinstalled = { ...empty, latch: "none", started: "none" } as const;
   const seen = cluster(t, three, over(["n3"], reinstalled));
   const remedies = (isFixed: boolean) => {

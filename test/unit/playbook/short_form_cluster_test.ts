@@ -112,7 +112,7 @@ Deno.test("a voter whose write probe fails is neither relied on nor restarted", 
   assert.equal(checked(setup).plan.case, "steady");
 });
 
-Deno.test("a cluster whose write probes all fail is not called serving, and confirms no stop", () => {
+Deno.test("if all write probes time out, it is unknown whether the cluster serves and has a majority", () => {
   const { service, seen, state } = checked({
     spec: probing,
     nodes: { n1: timedOutProbe, n2: timedOutProbe, n3: timedOutProbe },

@@ -63,7 +63,7 @@ Deno.test("a hook may be deleted, or be assigned in place", () => {
   );
 });
 
-Deno.test("a description may copy a built-in service and override a hook, or borrow only a hook", () => {
+Deno.test("a custom plugin can copy a built-in service and override a hook, or reuse a single hook", () => {
   const described = (fields: object): Service => {
     const { unit, dataDir, process, check, read, claims } = builtIn;
     const describe = () => ({

@@ -13,12 +13,11 @@ import { isStatic, serverSpec } from "./options.ts";
 const sortedMembers = ({ desired }: Context): readonly HostNode[] =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1);
 
-const serversOf = (context: Context): string =>
-  sortedMembers(context).map((node, index) =>
-    `server.${index + 1}=${serverSpec(node, "participant", context.options)}`
-  ).join(
-    " ",
-  );
+/** The `server.N` lines of the new ensemble, separated by spaces. */
+function serversOf(context: Context): string {
+  const addresses = sortedMembers(context).map((node) => serverSpec(node, "participant", context.options));
+  return addresses.map((address, index) => `server.${index + 1}=${address}`).join(" ");
+}
 
 export function configureNew(node: HostNode, context: Context, { token }: ChangeOf<"bootstrap">) {
   const id = sortedMembers(context).findIndex(({ name }) => name === node.name) + 1;
@@ -31,10 +30,9 @@ export function nameNewEnsemble(context: Context, { token }: ChangeOf<"bootstrap
   const options = context.options;
   // Without credentials in the options, the unit shows whether a static ensemble has a super user.
   const acl = isAuthenticated(options) ? sh` ${nameAcl(options)}` : sh``;
+  const servers = serversOf(context);
   const command = isStatic(options)
-    ? sh`zk_intended=${
-      serversOf(context)
-    } && zk_name_static ${token} ${context.service} ${options.unit}${acl}`
+    ? sh`zk_intended=${servers} && zk_name_static ${token} ${context.service} ${options.unit}${acl}`
     : sh`zk_name ${token} ${context.desired.length}`;
   return [
     step("name-ensemble", run(through(context, command)), {

@@ -44,25 +44,27 @@ function digestWord(options: ZooKeeperOptions): Command {
 }
 
 /** Writes the digest of the super user, which the unit reads. */
-export const superWord = ({ service, options: o }: Context): Command =>
-  sh`${digestWord(o)}zk_super ${service}${authWord(o)}`;
+export const superWord = ({ service, options }: Context): Command =>
+  sh`${digestWord(options)}zk_super ${service}${authWord(options)}`;
 
 /** Writes a missing unit. The unit of a member must be ready to start after this step: the next run may only start it. */
 export const writeUnit = (host: HostNode, context: Context) =>
   given(context.seen.nodes[host.name]?.unit.load === "not-found", () => {
-    const o = context.options;
+    const options = context.options;
     // TLS needs Netty in the class path.
-    const netty = o.clientTls || usesTls(o.settings)
-      ? sh`zk_has_netty ${o.classPath} options.classPath && `
+    const netty = options.clientTls || usesTls(options.settings)
+      ? sh`zk_has_netty ${options.classPath} options.classPath && `
       : sh``;
-    const canRun = sh`zk_can_run ${o.java} ${o.classPath}`;
-    const write = sh`${netty}zk_unit ${o.unit} ${o.user} ${unitFile(o, context.service)}`;
+    const canRun = sh`zk_can_run ${options.java} ${options.classPath}`;
+    const write = sh`${netty}zk_unit ${options.unit} ${options.user} ${unitFile(options, context.service)}`;
     const command = memberOn(context.seen, host.name) === undefined
       ? sh`${canRun} && ${write}`
-      : sh`${canRun} && ${superWord(context)} && zk_wanted ${o.unit} && ${write} && quorate_enable ${o.unit}`;
+      : sh`${canRun} && ${
+        superWord(context)
+      } && zk_wanted ${options.unit} && ${write} && quorate_enable ${options.unit}`;
     return [
       step(`unit:${host.name}`, run(command), {
-        title: `write ${o.unit} on ${host.name}`,
+        title: `write ${options.unit} on ${host.name}`,
         on: node(host),
         effect: configures(host, "unchanged"),
         idempotent: true,
@@ -82,19 +84,20 @@ export const stage = (
 ];
 
 export function stageStep(node: HostNode, context: Context, justFenced = false) {
-  const { service, seen, options: o } = context;
+  const { service, seen, options } = context;
   const isFenced = justFenced || seen.nodes[node.name]?.fenced === "yes";
   // A member that is neither fenced nor enabled would look as if an operator had stopped it. An installer may have written `myid`
   // already, so the server must lose its vote before anything can start it.
   const enable = isFenced && memberOn(seen, node.name) !== undefined
-    ? sh`${withoutVote(node, context)}quorate_enable ${o.unit} && `
+    ? sh`${withoutVote(node, context)}quorate_enable ${options.unit} && `
     : sh``;
-  const login = o.clientSasl === undefined ? sh`` : sh`zk_can_login && `;
-  const words = sh`${service} ${o.unit} ${o.dataDir} ${o.config} ${o.java} ${o.classPath} ${o.membership}`;
+  const login = options.clientSasl === undefined ? sh`` : sh`zk_can_login && `;
+  const words =
+    sh`${service} ${options.unit} ${options.dataDir} ${options.config} ${options.java} ${options.classPath} ${options.membership}`;
   return stageNode(
     node,
     layout(context),
-    sh`${login}${enable}${digestWord(o)}zk_stage ${words}${authWord(o)}`,
+    sh`${login}${enable}${digestWord(options)}zk_stage ${words}${authWord(options)}`,
   );
 }
 
@@ -119,21 +122,27 @@ export function keysToJoin(
   { seen, nodes, options }: Cluster,
 ): { readonly own: Settings; readonly defaults: Settings } {
   const hasFile = returnsWithItsFile(node, seen);
-  const there = seen.nodes[node.name]?.settings ?? {};
+  const present = seen.nodes[node.name]?.settings ?? {};
   const { generated, listed } = detailsOf(seen.nodes[node.name]);
   const isGenerated = generated !== undefined && listed !== undefined;
-  const o = keepingExpiring(
-    (hasFile || isGenerated) && !options.configureMembers
-      ? { ...options, settings: {} }
-      : toJoin(options, node.name, seen),
-    seen,
-  );
-  const defaults = Object.entries({ ...defaultSettings(o), ...settingsLikePeers(node, seen, nodes) })
-    .filter(([key]) =>
-      o.settings[key] === undefined && !(hasFile && (key in SAMPLE || key === WORDS) && !(key in there))
-    );
+  const keepsOwnSettings = (hasFile || isGenerated) && !options.configureMembers;
+  const configured = keepsOwnSettings ? { ...options, settings: {} } : toJoin(options, node.name, seen);
+  const joinOptions = keepingExpiring(configured, seen);
+  // A server that has run without one of these keys keeps ZooKeeper's built-in default.
+  const staysUnset = (key: string): boolean =>
+    hasFile && (key in SAMPLE || key === WORDS) && !(key in present);
+  const defaults = Object.entries({
+    ...defaultSettings(joinOptions),
+    ...settingsLikePeers(node, seen, nodes),
+  })
+    .filter(([key]) => joinOptions.settings[key] === undefined && !staysUnset(key));
+  const required = {
+    ...placeSettings(joinOptions),
+    ...ownSettings(joinOptions),
+    ...boundSettings(node, joinOptions),
+  };
   return {
-    own: toWrite(node, seen, o, { ...placeSettings(o), ...ownSettings(o), ...boundSettings(node, o) }),
+    own: toWrite(node, seen, joinOptions, required),
     defaults: Object.fromEntries(defaults),
   };
 }
@@ -146,14 +155,15 @@ export function configureCommand(
   ensemble: Arg,
   servers: Arg,
 ): Command {
-  const o = context.options;
+  const options = context.options;
   const keys = keysToJoin(node, context);
-  const write = isStatic(o) ? sh`zk_configure_static` : sh`zk_configure`;
-  const defaults = sh`${wildcardWords(node, context)}zk_defaults ${o.config} ${settingWords(keys.defaults)}`;
+  const write = isStatic(options) ? sh`zk_configure_static` : sh`zk_configure`;
+  const defaults = sh`${wildcardWords(node, context)}zk_defaults ${options.config} ${
+    settingWords(keys.defaults)
+  }`;
   const settings = settingWords(keys.own);
-  return sh`${
-    withoutVote(node, context)
-  }${defaults} && ${write} ${context.service} ${o.unit} ${o.dataDir} ${o.config} ${id} ${ensemble} ${servers} ${settings}`;
+  const preventVote = withoutVote(node, context);
+  return sh`${preventVote}${defaults} && ${write} ${context.service} ${options.unit} ${options.dataDir} ${options.config} ${id} ${ensemble} ${servers} ${settings}`;
 }
 
 /** The static list for a member that has lost its own. */

@@ -4,10 +4,10 @@
  * @module
  */
 
-/** The key of zoo.cfg that says which four-letter words are let through; `srvr` alone where it is not there. */
+/** The key of zoo.cfg that lists the allowed "four-letter words", ZooKeeper's admin commands. The default is only `srvr`. */
 export const WORDS = "4lw.commands.whitelist";
 
-/** A list of words with `conf` in it. It replaces the one that is there, so all that probes already ask for stay in it. */
+/** Merges comma-separated lists of commands, and adds `srvr` and `conf`. It drops none, because monitoring may use them. */
 export function withConf(found: readonly (string | undefined)[]): string {
   const words = found.flatMap((list) => (list ?? "").split(",")).map((word) => word.trim());
   return words.includes("*")
@@ -15,7 +15,7 @@ export function withConf(found: readonly (string | undefined)[]): string {
     : [...new Set([...words, "srvr", "conf"])].filter((w) => w !== "").join(",");
 }
 
-/** `set /quorate …` and the like: not everybody may write that znode. */
+/** Advice to run a command such as `set /quorate …`, which needs a login because not everybody may write that znode. */
 export const inShell = (command: string): string =>
   "open ZooKeeper's shell on a member, and enter `addauth` with the credentials from " +
   `options.auth or /var/lib/quorate/SERVICE/super. Then ${command}`;

@@ -24,24 +24,28 @@ export function plannedHighestId(options: ZooKeeperOptions, seen: Observation): 
 
 /** The refusal if all ids are used, or if `/quorate` does not record which ones are. */
 export function noId(options: ZooKeeperOptions, seen: Observation): Refusal {
-  const written = idsAreWritten(seen);
-  // In a static ensemble the list of servers follows.
-  const explanation = `${
-    isStatic(options) ? " followed by the rest of its old value" : ""
-  }, where HIGHEST is`;
-  const advice = (verb: string, rest = explanation) =>
-    inShell(`${verb} /quorate "${seen.clusterId} HIGHEST"${rest}`);
+  const areAllUsed = idsAreWritten(seen);
+  const znodeAndValue = `/quorate "${seen.clusterId} HIGHEST"`;
+  // In a static ensemble, the list of servers follows in the same value.
+  const keepList = isStatic(options) ? " followed by the rest of its old value" : "";
+  const allUsed = {
+    evidence: "all 255 server ids have been used, and a new server needs an unused one",
+    unblock: "make sure that no disk of a former server can come back; then, " +
+      inShell(`set ${znodeAndValue}${keepList}, where HIGHEST is the highest id in use`),
+  };
+  const notRecorded = {
+    evidence:
+      "/quorate does not say which server ids have been used, and Quorate needs that list to change members",
+    unblock: inShell(
+      `create ${znodeAndValue}, where HIGHEST is the highest id that a server of this ensemble ever had`,
+    ),
+  };
+  const { evidence, unblock } = areAllUsed ? allUsed : notRecorded;
   return {
     rule: "S22",
-    evidence: written
-      ? "all 255 server ids have been used, and a new server needs an unused one"
-      : "/quorate does not say which server ids have been used, and Quorate needs that list to change members",
-    unblock: written
-      ? `make sure that no disk of a former server can come back; then, ${
-        advice("set")
-      } the highest id in use`
-      : `${advice("create", ", where HIGHEST is")} the highest id that a server of this ensemble ever had`,
-    reason: { kind: "unsupported", what: written ? "allIdsGiven" : "idsNotWritten" },
+    evidence,
+    unblock,
+    reason: { kind: "unsupported", what: areAllUsed ? "allIdsGiven" : "idsNotWritten" },
     preconditions: [{ kind: "changedByHand", what: "serverIds" }],
   };
 }

@@ -49,22 +49,24 @@ export const zookeeperShell: string = [
   upgrade,
 ].join("\n");
 
-/** The functions for a service with these options; a replay has a port of its own, without TLS and logins. */
-export const shellOf = (
-  { clientTls, clientSasl, config, clientPortBound, initScript, settings }:
-    & Pick<ZooKeeperOptions, "clientTls" | "clientSasl" | "config">
-    & Partial<ZooKeeperOptions>,
-): string =>
-  [
-    zookeeperShell,
-    ...(clientPortBound ? [always("zk_is_bound")] : []),
-    ...(sessionsAreLocal(settings) ? [always("zk_by_write")] : []),
-    ...(initScript ? [always("zk_native")] : []),
-    ...(clientTls ? [unlessReplaying("zk_by_tls", `zk_tls=${quote(config)}`)] : []),
-    ...(clientSasl === undefined
-      ? []
-      : [loginShell, unlessReplaying("zk_by_login", `zk_jaas=${quote(clientSasl)}`)]),
-  ].join("\n");
-const unlessReplaying = (name: string, sets: string): string =>
-  `${name}() {\n\t${sets}\n\t[ -z "\${zk_replaying-}" ]\n}\n`;
-const always = (name: string): string => `${name}() {\n\t:\n}\n`;
+type ShellOptions = Pick<ZooKeeperOptions, "clientTls" | "clientSasl" | "config"> & Partial<ZooKeeperOptions>;
+
+/** The functions for a service with these options. An option takes effect by redefining the shell function that tests for it. */
+export function shellOf(
+  { clientTls, clientSasl, config, clientPortBound, initScript, settings }: ShellOptions,
+): string {
+  const parts = [zookeeperShell];
+  if (clientPortBound) parts.push(alwaysTrue("zk_is_bound"));
+  if (sessionsAreLocal(settings)) parts.push(alwaysTrue("zk_by_write"));
+  if (initScript) parts.push(alwaysTrue("zk_native"));
+  if (clientTls) parts.push(trueUnlessReplaying("zk_by_tls", `zk_tls=${quote(config)}`));
+  if (clientSasl !== undefined) {
+    parts.push(loginShell, trueUnlessReplaying("zk_by_login", `zk_jaas=${quote(clientSasl)}`));
+  }
+  return parts.join("\n");
+}
+
+/** A recovery replays the data in a temporary server, whose port needs neither TLS nor a login. */
+const trueUnlessReplaying = (name: string, assignment: string): string =>
+  `${name}() {\n\t${assignment}\n\t[ -z "\${zk_replaying-}" ]\n}\n`;
+const alwaysTrue = (name: string): string => `${name}() {\n\t:\n}\n`;

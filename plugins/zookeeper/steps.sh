@@ -73,6 +73,7 @@ zk_java_user() {
 	quorate_find_tool "$1"
 	zk_runtime=$(readlink -m -- "$quorate_tool") zk_places=$2:
 	shift 2
+	# Replace the arguments by the paths from which Java loads code: first those in the words, then those in the class path.
 	for zk_loaded; do
 		shift
 		case $zk_loaded in /*) ;; -javaagent:/* | -agentpath:/* | -Xbootclasspath*:/*) zk_loaded=${zk_loaded#*:} ;; *) continue ;; esac
@@ -136,7 +137,7 @@ zk_configure() (
 	unit=$2 dir=$3 config=$4 myid=$5 ensemble=$6 servers=$7
 	shift 7
 	case $myid in '' | *[!0-9]*) quorate_fail "no id was given to this server"; exit ;; esac
-	# The list that the leader sends may name no port for clients of this server. Then zoo.cfg has to.
+	# The leader's list may lack this server's client port, so copy the port from its own line into zoo.cfg.
 	zk_client=$(printf '%s\n' $servers | sed -n "s/^server\.$myid=.*;.*:/clientPort=/p")
 	zk_owned "$unit" "${config%/*}" && zk_without_list "$config" || exit
 	zk_drop_lists "$config"
@@ -176,6 +177,7 @@ zk_respell() {
 zk_defaults() {
 	zk_file=$1
 	shift
+	# Keep only the arguments whose key is not in the file.
 	for zk_pair; do
 		shift
 		grep -qs "^[[:blank:]]*${zk_pair%%=*}[[:blank:]=:]" -- "$zk_file" || set -- "$@" "$zk_pair"
@@ -251,6 +253,7 @@ zk_reads() (
 	case $2 in /*) ;; *) exit 0 ;; esac
 	[ -e "/proc/$1/root$2" ] || exit 1
 	[ -e "$2" ] || exit 0
+	# Test with the user and the groups that the process has now, and then with the groups that a restart would give it.
 	groups=$(sed -n 's/^Groups:[[:space:]]*//p' "/proc/$1/status" | tr -s '[:space:]' , | sed 's/,$//')
 	rights="--reuid $(stat -c %u "/proc/$1") --regid $(stat -c %g "/proc/$1")"
 	if [ -n "$groups" ]; then rights="$rights --groups $groups"; else rights="$rights --clear-groups"; fi
@@ -275,6 +278,7 @@ zk_set() {
 zk_take_back() (
 	config=$1 added=''
 	shift
+	# The KEY=VALUE words stay as arguments. Each bare KEY adds a command to the sed script in `added`, which deletes its line.
 	for word; do
 		shift
 		case $word in
@@ -382,6 +386,7 @@ zk_config_text() {
 
 # ID: prints the server's role in the current list: participant, observer, or nothing. A change may succeed although its reply is
 # lost (S13). The read is retried, because the removal of the leader causes an election.
+# Callers pass the ID 0 and discard the output when they only need that read.
 zk_role() {
 	zk_tries=0
 	until zk_record; do
@@ -526,7 +531,7 @@ zk_backup() (
 	quorate_check_links "$1/version-2" && quorate_check_links "${quorate_log_dir:-$1}/version-2" && needed=$(zk_needed .) && logs=$(zk_logs_of "$PWD") || exit
 	older=$(zk_needed . 1) || exit
 	case $older in */snapshot.*) needed=$(printf '%s\n' "$needed" "$older" | sort -u) ;; esac
-	# 1: a log grew meanwhile. The default format depends on how tar was built.
+	# tar exits with 1 if a log grew meanwhile, which is harmless. Its default format depends on how tar was built.
 	tar --format=gnu -czSf "$2" -C "${2%/*}" quorate-snapshot -C "$PWD" $(printf '%s\n' "$needed" | grep /snapshot) myid \
 		-C "$logs" $(printf '%s\n' "$needed" | grep /log) 2>/dev/null
 	packed=$?
@@ -534,7 +539,7 @@ zk_backup() (
 	[ "$packed" -le 1 ] || quorate_fail "cannot write $2"
 )
 
-# FILE: the hexadecimal number in the name of a log or a snapshot.
+# FILE: prints the transaction id in the name of a log or a snapshot, in decimal: log.2a gives 42.
 zk_zxid() {
 	case $1 in *.gz | *.snappy) set -- "${1%.*}" ;; esac
 	case ${1##*.} in *[!0-9a-f]* | '') return 1 ;; esac

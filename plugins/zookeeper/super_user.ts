@@ -37,31 +37,31 @@ export function missingSuperUserForbids(
     .flatMap((m) => m.node ?? [])
     .filter((name) => detailsOf(seen.nodes[name]).noSuperUser === true);
   if (withoutSuperUser.length === 0) return undefined;
+  const names = withoutSuperUser.join(", ");
   const reason = { kind: "unsupported", what: "noSuperUser", nodes: withoutSuperUser } as const;
   if (options.clientSasl !== undefined && options.auth === undefined) {
     return {
       rule: "S22",
-      evidence: `the user that Quorate logs in as on ${
-        withoutSuperUser.join(", ")
-      } (${options.clientSasl}) is not allowed to change the members`,
+      evidence:
+        `the user that Quorate logs in as on ${names} (${options.clientSasl}) is not allowed to change the members`,
       unblock: giveRights(),
       effect: restartsByHand(),
       reason,
       preconditions: [{ kind: "hostSetting", setting: "superUser" }],
     };
   }
+  const cause = options.auth === undefined
+    ? "options.auth is not set, and Quorate has not created a super user on these servers"
+    : `the file ${options.auth} (options.auth) does not exist or cannot be read`;
+  const pathAdvice = options.auth === undefined
+    ? ", and set options.auth to its path"
+    : `, at ${options.auth}`;
   return {
     rule: "S22",
-    evidence: `Quorate has no super user to change the members with on ${withoutSuperUser.join(", ")}: ${
-      options.auth === undefined
-        ? "options.auth is not set, and Quorate has not created a super user on these servers"
-        : `the file ${options.auth} (options.auth) does not exist or cannot be read`
-    }`,
+    evidence: `Quorate has no super user to change the members with on ${names}: ${cause}`,
     unblock:
       "put `digest super:PASSWORD`, with the password of the servers' super user (superDigest), into a " +
-      `file of mode 600 on each host${
-        options.auth === undefined ? ", and set options.auth to its path" : `, at ${options.auth}`
-      }`,
+      `file of mode 600 on each host${pathAdvice}`,
     reason,
     preconditions: [{ kind: "configured", key: "options.auth" }],
   };

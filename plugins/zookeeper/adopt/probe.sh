@@ -43,6 +43,7 @@ zk_foreign_in() {
 # PID: the zoo.cfg that it was started with.
 # Reads: quorate_proc (from zk_probe_stopped); zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_config_path() {
+	# The config file is the argument after the main class.
 	file=$(sed -n "/^$zk_main\$/{n;p;}" "started.$1.out")
 	case $file in
 	'') return 1 ;;
@@ -64,6 +65,7 @@ zk_lists() {
 zk_ids_here() (
 	# The kernel lists the IPv4 addresses as they are written, and those of IPv6 in full.
 	own=" $(hostname -I 2>/dev/null) $(zk_host_addresses | sed -n 's/.*-- //p' | tr '\n' ' ') "
+	# Turn each line such as `server.2=n2:2888:3888` into `2 n2`. IPv6 addresses lose their brackets.
 	sed -nE '/^--$/q;s/^[[:space:]]*server\.([0-9]+)[[:space:]]*[=:][[:space:]]*(\[([^]]+)\]|([^:]+)):.*/\1 \3\4/p' "lists.$1.out" |
 		while read -r number host; do
 			address=$(timeout 1 getent ahosts -- "$host" | sed -n '1s/ .*//p')
@@ -73,11 +75,13 @@ zk_ids_here() (
 
 # PID MYID: opens a session at the client port in the server's config.
 zk_session_of() {
+	# The port is at the end of the server's own line (`server.2=n2:2888:3888;2181`), or else in clientPort or secureClientPort.
 	port=$(sed -nE "s/^[[:space:]]*server\.$2[[:space:]]*[=:].*;(.*:)?([0-9]+)[[:space:]]*$/\2/p" "lists.$1.out" | sed -n 1p)
 	port=${port:-$(zk_key clientPort "config.$1.out")} zk_tls=''
 	[ -n "$port" ] || zk_tls=config.$1.out port=$(zk_key secureClientPort "config.$1.out")
-	# The copy lacks the password of the trust store.
+	# TLS needs the real zoo.cfg, because the password of the trust store is masked in the copy.
 	[ -z "$zk_tls" ] || [ ! -s "file.$1.out" ] || read -r zk_tls <"file.$1.out"
+	# If clients must log in, use the server's own JAAS file, which is Java's file of users and passwords.
 	zk_jaas=''
 	! grep -qiE "(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[[:space:]]*[=:][[:space:]]*true" "started.$1.out" "config.$1.out" ||
 		read -r zk_jaas <"jaas.$1.out"
@@ -112,6 +116,7 @@ zk_logins() (
 # Reads: quorate_proc (from zk_probe_stopped).
 zk_probe_one() {
 	id=$1 unit=$2
+	# Each question stores its output in NAME.out, where later questions read it. First the process, then its files.
 	ask "started.$id" 0 zk_started_with "$id"
 	ask "binary.$id" 0 zk_lasting_java "$id"
 	ask "jars.$id" 0 zk_lasting_class_path "$id"
@@ -131,6 +136,7 @@ zk_probe_one() {
 	[ -z "$logs" ] || ask "foreign-logs.$id" 0 zk_foreign_in "$logs"
 	ask "name.$id" 0 cat -- "$(zk_key dataDir "config.$id.out")/quorate-ensemble"
 	read -r classes <"jars.$id.out" && ask "release.$id" 0 zk_installed "$classes"
+	# A stopped server has a placeholder id that begins with 0. Without a process, the owner of the data counts as its user.
 	case $id in
 	0*) ask "owner.$id" 0 stat -L -c %U -- "$(zk_key dataDir "config.$id.out")" ;;
 	*) ask "owner.$id" 0 stat -c %U -- "/proc/$id" ;;
@@ -140,6 +146,7 @@ zk_probe_one() {
 	ask "folder.$id" 0 zk_may_write "${user:-root}" "${file%/*}"
 	ask "lists.$id" 0 zk_lists "$id"
 	[ ! -d "/proc/$id" ] || ! read -r myid <"myid.$id.out" || ask "session.$id" 0 zk_session_of "$id" "$myid"
+	# The remaining questions identify a server that did not answer.
 	[ ! -s "session.$id.out" ] || return 0
 	ask "here.$id" 0 zk_ids_here "$id"
 	ask "epochs.$id" 0 zk_epochs "$(zk_key dataDir "config.$id.out")"

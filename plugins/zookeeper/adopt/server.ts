@@ -76,27 +76,34 @@ export const onlyByTls = ({ settings, list, myid }: FoundServer): boolean =>
 export const ownLine = ({ list, myid }: Pick<FoundServer, "list" | "myid">): string | undefined =>
   list.find((line) => line.startsWith(`server.${Number(myid)}=`))?.replace(/^[^=]*=/, "");
 
+/** Captures the client host at the end of `n1:2888:3888;10.0.0.11:2181`. */
+const CLIENT_HOST = /;(.*):\d+$/;
+/** `0.0.0.0`, `*`, or `[::]` in any spelling. */
+const ALL_ADDRESSES = /^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/;
+const BRACKETS = /^\[|\]$/g;
+/** For parsing a list whose client addresses are not needed. */
+const ANY_CLIENT_PORT = 1;
+
 /** The address on which the server listens for clients; undefined if it listens on all addresses. */
 export function boundTo(server: FoundServer): string | undefined {
   const { settings } = server;
-  const host = /;(.*):\d+$/.exec(ownLine(server) ?? "")?.[1] ??
-    (onlyByTls(server) ? settings.secureClientPortAddress : settings.clientPortAddress);
-  return host === undefined || /^(0\.0\.0\.0|\*|\[?[0:]*\]?)$/.test(host)
-    ? undefined
-    : plainHost(host.replace(/^\[|\]$/g, ""));
+  const inOwnLine = CLIENT_HOST.exec(ownLine(server) ?? "")?.[1];
+  const inSettings = onlyByTls(server) ? settings.secureClientPortAddress : settings.clientPortAddress;
+  const host = inOwnLine ?? inSettings;
+  if (host === undefined || ALL_ADDRESSES.test(host)) return undefined;
+  return plainHost(host.replace(BRACKETS, ""));
 }
 
 /** Its own line has `0.0.0.0` or `[::]` instead of its address. */
 export const hasOwnWildcard = (server: FoundServer): boolean => isWildcard(hostIn(ownLine(server) ?? ""));
 
 /** The voters' addresses in the server's files, by id. The address is undefined for a wildcard. */
-export const addressesIn = ({ list }: Pick<FoundServer, "list">): ReadonlyMap<string, string | undefined> =>
-  new Map(
-    (readServers(list.map((line) => line.replace(/\s+/g, "")), 1, () => false) ?? [])
-      .filter((member) => member.role === "voter").map((
-        member,
-      ) => [member.id, hasWildcard(member) ? undefined : hostOf(member)]),
-  );
+export function addressesIn({ list }: Pick<FoundServer, "list">): ReadonlyMap<string, string | undefined> {
+  const lines = list.map((line) => line.replace(/\s+/g, ""));
+  const members = readServers(lines, ANY_CLIENT_PORT, () => false) ?? [];
+  const voters = members.filter((member) => member.role === "voter");
+  return new Map(voters.map((voter) => [voter.id, hasWildcard(voter) ? undefined : hostOf(voter)]));
+}
 
 /** The directory of the transaction log; undefined if that is the data directory. */
 export function ownLogDir({ settings }: FoundServer): string | undefined {
@@ -105,5 +112,7 @@ export function ownLogDir({ settings }: FoundServer): string | undefined {
     ? undefined
     : logDir;
 }
+
+/** The path without a trailing slash. */
 export const trimmed = (path: string): string =>
   path.length > 1 && path.endsWith("/") ? path.slice(0, -1) : path;

@@ -5,18 +5,22 @@
 # Reads: conf, file, home (from zk_start_config); quorate_proc (from zk_probe_stopped).
 # Reads: zk_main (from plugins/zookeeper/adopt/probe.sh).
 zk_as_java() (
+	# This folder imitates /proc/PID for the stopped unit, so that it can be read like a running server.
 	folder=$quorate_proc/$1
 	cd -- "$folder/cwd" || exit
 	if quorate_process_has_word "$1" "$zk_main"; then exit 0; fi
 	start_text=$(cat -- "$folder/text") && command -v -- "$(start_words | head -n 1)" >/dev/null || exit
 	zk_start_config
+	# The class path: the folder with ZooKeeper's jar in the layout of Apache, Kafka or Confluent, or else Debian's jar.
 	classes=''
 	for one in "$home/lib" "$home/libs" "$home/share/java/kafka"; do
 		for jar in "$one"/zookeeper-[0-9]*.jar; do [ ! -e "$jar" ] || classes="$one/*"; done
 	done
 	[ -n "$classes" ] || [ ! -e /usr/share/java/zookeeper.jar ] || classes=/usr/share/java/zookeeper.jar
+	# The Java of JAVA_HOME, or else the one in PATH.
 	java=$(quorate_process_variable "$1" JAVA_HOME)/bin/java
 	[ "$java" != /bin/java ] && [ -x "$java" ] || java=$(command -v java)
+	# The -D and -X flags in variables such as SERVER_JVMFLAGS or KAFKA_OPTS, and in the files that the start script sources.
 	flags=$({ quorate_process_variable "$1" '[A-Z_]*\(JVMFLAGS\|OPTS\)' && cat -- "$conf/java.env" "$conf/zookeeper-env.sh"; } 2>/dev/null |
 		grep -v '^[[:space:]]*#' | grep -oE -- "-[DX][^[:space:]\"']+")
 	set -f

@@ -19,17 +19,17 @@ export function zookeeperCertificates(service: string, options: ZooKeeperOptions
   const peer = stores("peer", "ssl.quorum");
   const issue = options.tls?.issue;
   if (issue === undefined && server.length + peer.length === 0) return undefined;
-  const onPort = (port: number) => (leaf: Leaf) => ({ port, presents: leaf, accepts: leaf });
+  const onPort = (port: number, leaves: readonly Leaf[]) =>
+    leaves.map((leaf) => ({ port, presents: leaf, accepts: leaf }));
+  const clientPorts = options.clientTls ? onPort(options.clientPort, server) : [];
+  // Every server listens on the election port, but only the leader on the quorum port.
+  const peerPorts = usesTls(options.settings) ? onPort(options.electionPort, peer) : [];
   return {
     issue,
     leaves: [...server, ...peer],
-    // Only the leader listens on the quorum port.
-    ports: [
-      ...options.clientTls ? server.map(onPort(options.clientPort)) : [],
-      ...usesTls(options.settings) ? peer.map(onPort(options.electionPort)) : [],
-    ],
+    ports: [...clientPorts, ...peerPorts],
     reloads: false,
-    // ZOOKEEPER-4992
+    // Of several CAs with the same subject in a PEM trust store, ZooKeeper loads only one (ZOOKEEPER-4992).
     oneCaPerSubject: true,
     user: options.user,
     restart: (node) => sh`zk_restart ${service} ${options.unit} ${clientAddress(node, options)}`,

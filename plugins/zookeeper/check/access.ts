@@ -7,6 +7,14 @@ import { type Asks, oneAtATime, outputOf, type ServiceView, type Tri } from "quo
 import type { ZooKeeperOptions } from "../options.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
 
+/** Exit codes of the shell. */
+const NOT_EXECUTABLE = 126;
+const COMMAND_NOT_FOUND = 127;
+
+/** Lines in the answer to `srvr`, ZooKeeper's status command. */
+const WITHOUT_LEADER = /is not currently serving requests|^Mode: read-only$/m;
+const ACCEPTS_WRITES = /^Mode: (leader|follower|observer|standalone)$/m;
+
 export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceView, "leaderless" | "toQuery"> {
   const toQuery = toQueryOf(asks, options);
   return { leaderless: leaderlessOf(asks), ...toQuery !== undefined && { toQuery } };
@@ -15,8 +23,8 @@ export function accessOf(asks: Asks, options: ZooKeeperOptions): Pick<ServiceVie
 /** A server is read-only only while it has no leader. A standalone server accepts writes. */
 function leaderlessOf(asks: Asks): Tri {
   const answer = outputOf(asks["other-srvr"] ?? asks.srvr) ?? "";
-  if (/is not currently serving requests|^Mode: read-only$/m.test(answer)) return "yes";
-  return /^Mode: (leader|follower|observer|standalone)$/m.test(answer) ? "no" : "unknown";
+  if (WITHOUT_LEADER.test(answer)) return "yes";
+  return ACCEPTS_WRITES.test(answer) ? "no" : "unknown";
 }
 
 /** The server's client port, if the config has another one. */
@@ -26,13 +34,15 @@ export const otherPortIn = (asks: Asks): string | undefined =>
 const setAdvice = (option: string, value: string): string =>
   `set options.${option} to ${value} (with --from: --option ${option}=${value})`;
 
-/** Undefined if the server answers, or may hang. */
+/** What the operator must do so that Quorate can query the server. Undefined if the server answers, or may hang. */
 function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptions): string | undefined {
   const { srvr, read } = asks;
   const port = otherPortIn(asks);
   if (port !== undefined) return setAdvice("clientPort", port);
   if (srvr === undefined || srvr.code === "timedOut") return undefined;
-  if (srvr.code === 126 || srvr.code === 127) return `install ${clientTls ? "openssl" : "bash"}`;
+  if (srvr.code === NOT_EXECUTABLE || srvr.code === COMMAND_NOT_FOUND) {
+    return `install ${clientTls ? "openssl" : "bash"}`;
+  }
   if (srvr.out.includes("not in the whitelist")) {
     return `add srvr to 4lw.commands.whitelist in ${config}, and restart ${oneAtATime()}`;
   }
@@ -58,4 +68,5 @@ function toQueryOf(asks: Asks, { clientTls, clientSasl, config }: ZooKeeperOptio
     : undefined;
 }
 
+/** A line of zoo.cfg such as `sessionRequireClientSASLAuth=true`. */
 const NEEDS_LOGIN = /^\s*(sessionRequireClientSASLAuth|enforce\.auth\.enabled)[\s=:]+true/im;

@@ -5,7 +5,14 @@
  */
 import type { Tri } from "quorate";
 
+/** The bit for writing in the permissions of an ACL entry. */
 const WRITE = 2;
+/** An answer begins with a request number, a transaction id and an error code. Offsets count hexadecimal digits. */
+const ERROR_OFFSET = 24;
+const BODY_OFFSET = 32;
+const NO_ERROR = "00000000";
+/** Limits the work for a malformed answer. */
+const MAX_ENTRIES = 1000;
 
 /**
  * Whether the user may write `/zookeeper/config`, as a reconfiguration requires: as a super user, or by that
@@ -23,23 +30,22 @@ export function mayReconfigure(whoAmI: string | undefined, acl: string | undefin
   return isSuper || isNamed ? "yes" : "no";
 }
 
-/** Scheme and id, or scheme and name. */
+/** Reads an identity, such as the scheme `sasl` with the id `admin`. */
 const idIn = (reader: Reader) => ({ scheme: reader.text(), id: reader.text() });
 
 /** The entries of an answer's list; undefined where there is no whole answer, or an error. */
 function listIn<T>(packet: string | undefined, entry: (reader: Reader) => T): readonly T[] | undefined {
-  // The error code follows the xid and the zxid.
-  if (packet === undefined || packet.slice(24, 32) !== "00000000") return undefined;
-  const reader = new Reader(packet.slice(32));
+  if (packet === undefined || packet.slice(ERROR_OFFSET, BODY_OFFSET) !== NO_ERROR) return undefined;
+  const reader = new Reader(packet.slice(BODY_OFFSET));
   try {
-    return Array.from({ length: Math.min(reader.number(), 1000) }, () => entry(reader));
+    return Array.from({ length: Math.min(reader.number(), MAX_ENTRIES) }, () => entry(reader));
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
 }
 
-/** Reads jute, which ZooKeeper speaks, from hexadecimal digits. */
+/** Reads ZooKeeper's binary format (jute) from hexadecimal digits. */
 class Reader {
   #at = 0;
   constructor(readonly hex: string) {}
@@ -51,6 +57,7 @@ class Reader {
     this.#at = end;
     return taken;
   }
+  /** A signed 32-bit integer. */
   number(): number {
     return parseInt(this.#take(4), 16) | 0;
   }

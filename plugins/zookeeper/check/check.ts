@@ -16,7 +16,7 @@ export const checkShell: string = text;
 
 /** Shell text of ZooKeeper's part of the check on a node. */
 export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): string {
-  const look = [
+  const checkArguments = [
     node.address,
     options.clientPort,
     options.config,
@@ -24,14 +24,14 @@ export function zookeeperCheck(options: ZooKeeperOptions, node: HostNode): strin
     options.electionPort,
     options.classPath,
     options.membership,
-    ...(options.auth === undefined ? [] : [options.auth]),
   ];
+  if (options.auth !== undefined) checkArguments.push(options.auth);
+  const check = `zk_look ${checkArguments.map((word) => quote(String(word))).join(" ")}\n`;
   // A secret stays on the node, unless the config has it too, and has to be compared with it.
-  const hide = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
-  const given = givenName(options, node.name);
-  return `zk_look ${look.map((word) => quote(String(word))).join(" ")}\n${askSample}${hide}${
-    given && `${given}ask given-disk 0 zk_disk_id "$dir"\n`
-  }`;
+  const maskSecrets = `quorate_mask_answers ${quote(Object.keys(options.settings).join("|"))} config.out\n`;
+  const setGivenName = givenName(options, node.name);
+  const askGivenDisk = setGivenName === "" ? "" : `${setGivenName}ask given-disk 0 zk_disk_id "$dir"\n`;
+  return check + askSample + maskSecrets + askGivenDisk;
 }
 
 /** The functions that the check of a healthy server does not call with these options. */
@@ -54,19 +54,22 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
 
 /** A line of shell text with the name for the data in `options.unnamedData`, on one node or on all; empty if there is none. */
 export function givenName({ ensemble, unnamedData = {} }: ZooKeeperOptions, node?: string): string {
-  const ids = Object.entries(unnamedData).filter(([name]) => name === (node ?? name)).map(([, id]) => id);
-  return ensemble === undefined || ids.length === 0
-    ? ""
-    : `zk_given=${quote(`${ensemble.split(" ")[0]} ${ids.join(" ")} `)}\n`;
+  const ids = Object.entries(unnamedData).filter(([name]) => node === undefined || name === node).map((
+    [, id],
+  ) => id);
+  if (ensemble === undefined || ids.length === 0) return "";
+  const [ensembleName] = ensemble.split(" ");
+  const nameAndIds = `${ensembleName} ${ids.join(" ")} `;
+  return `zk_given=${quote(nameAndIds)}\n`;
 }
 
 /** Shell text that opens a session at each of these members from another one's node. */
 export function zookeeperAskPeers(members: readonly RecordedMember[]): string {
   const asks = members.flatMap((member) => {
-    const at = hostAndPort(member.clientUrls[0] ?? "");
-    return at
-      ? `ask ${quote(`peer.${member.id}`)} 0 zk_read_member ${quote(at.host)} ${quote(at.port)} &`
-      : [];
+    const address = hostAndPort(member.clientUrls[0] ?? "");
+    if (address === undefined) return [];
+    const question = `peer.${member.id}`;
+    return `ask ${quote(question)} 0 zk_read_member ${quote(address.host)} ${quote(address.port)} &`;
   });
   return asks.length === 0 ? "" : `${asks.join("\n")}\nwait\n`;
 }

@@ -5,6 +5,7 @@
 zk_compare() {
 	zk_own_host=$1 zk_own_port=$2 zk_writes=$3
 	shift 3
+	# Find out in parallel which servers report digests. Number 1 is the server of this node.
 	zk_nth=0
 	for zk_other in "$zk_own_host:$zk_own_port" "$@"; do
 		zk_nth=$((zk_nth + 1))
@@ -12,6 +13,7 @@ zk_compare() {
 		ask "allowed.$zk_nth" 0 zk_allows_hash "$zk_host" "$zk_port" &
 	done
 	wait
+	# If any server reports none, the znodes are counted too, so that all servers have a value in common.
 	zk_counts=''
 	for zk_answer in allowed.*.code; do
 		read -r zk_code <"$zk_answer"
@@ -19,6 +21,7 @@ zk_compare() {
 	done
 	read -r zk_code <allowed.1.code
 	if [ "$zk_code" = 0 ]; then
+		# A server records a digest only at every 128th transaction, so move it on to the next one.
 		zk_advance "$zk_own_host" "$zk_own_port" "$zk_writes" >/dev/null
 		ask digests 0 zk_digests "$zk_own_host" "$zk_own_port"
 		[ "$asked" = 0 ] || zk_counts=yes
@@ -29,6 +32,7 @@ zk_compare() {
 # HOST PORT: the server answers the four-letter word `hash`, and has digests turned on.
 zk_allows_hash() {
 	zk_told=$(zk_word "$1" "$2" hash) || return
+	# The answer has lines of `HEXZXID: DIGEST`. Other letters are an error message, and the digest 0 means that they are off.
 	case $zk_told in *[g-z]* | *': 0') return 1 ;; esac
 }
 
@@ -40,12 +44,14 @@ zk_digests() {
 # HOST PORT COUNT: uses up COUNT zxids. Each request deletes a znode that does not exist; a write that fails gets a zxid, too.
 zk_advance() (
 	zk_rounds=$3 zk_pause=''
+	# In octal: the length, the request number 8, the operation 2 (delete), the path with its length, and a version.
 	zk_ask_repeatedly "$1" "$2" '\0\0\0\035\0\0\0\010\0\0\0\002\0\0\0\015/quorate/none\177\377\377\377'
 )
 
 # HOST PORT: asks for the number of znodes (getAllChildrenNumber of /) for about 1.5 s, and prints the answers as hexadecimal digits.
 zk_count() (
 	zk_rounds=120 zk_pause=0.01
+	# In octal: the length, the request number 9, the operation 104, and the path with its length.
 	zk_ask_repeatedly "$1" "$2" '\0\0\0\015\0\0\0\011\0\0\0\150\0\0\0\001/' | od -An -v -tx1 | tr -d ' \n'
 )
 
@@ -73,6 +79,8 @@ zk_log_heads() (
 		first=$(zk_zxid "$file")
 		[ -f "$file" ] && [ "$((first >> 32))" -ge "$epoch" ] || break
 		epoch=$((first >> 32))
+		# awk gets the 16 KiB after the file header as decimal bytes. The offsets in a record are: 4 checksum, 8 length,
+		# 12 session, 24 zxid, 32 time. The byte 66 (B) ends it. `a` and `b` are the two sums of Adler-32.
 		timeout 1 od -An -v -tu1 -j 16 -N 16384 -- "$file" | awk '
 		function pair(at) { return byte[at] * 256 + byte[at + 1] }
 		function hex(at) { return sprintf("%04x%04x%04x%04x", pair(at), pair(at + 2), pair(at + 4), pair(at + 6)) }
@@ -101,6 +109,7 @@ zk_log_range() (
 	# Without a log, the snapshot is its whole history.
 	[ -n "$file" ] || { [ -r . ] && echo "0 0 $snapshot"; exit; }
 	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
+	# Search a window around the end of the used blocks. Only zeros may follow it; otherwise the log ends elsewhere.
 	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
 	! quorate_od "$file" $((from + window - 4096)) -tx8 -N 65536 2>/dev/null | grep -q '[1-9a-f]' || exit 1
 	if [ "$from" = 0 ]; then

@@ -26,10 +26,19 @@ import { detailsOf } from "../details.ts";
 
 /** `DataTree.DIGEST_LOG_INTERVAL` */
 const DIGEST_INTERVAL = 128n;
-/** The xid that `zk_count` gives its requests. */
-const COUNT = "00000009";
 /** `srvr` counts the root twice, under the names "" and "/"; `getAllChildrenNumber` does not count it. */
 const ROOTS = 2;
+
+/** Three lines of the answer to `srvr`: `Zxid: 0x10000002a`, `Mode: leader`, `Node count: 7`. */
+const ZXID_AND_COUNT = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m;
+/** A zxid, a session and a time in milliseconds: `000000010000002a 0100003f2b1c0000 0000019a3c5e1f00`. */
+const TRANSACTION = /^([0-9a-f]{16}) ([0-9a-f]{16}) 0000([0-9a-f]{12})$/gm;
+/** The first and the last zxid of a log, and the zxid of the newest snapshot: `1 42 0`. */
+const LOG_RANGE = /^(\d+) (\d+) (\d+)\n$/;
+/** A line of the answer to `hash`, with a zxid and the digest: `100000080: 2718281828`. */
+const DIGEST = /^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm;
+/** The request number 9 of `zk_count`, the zxid, the error code 0, and the count, in hexadecimal. */
+const COUNT_ANSWER = /^00000009(.{16})00000000(.{8})$/;
 
 const ONLY_COUNTED =
   "only the znodes were counted. A full comparison needs the word `hash` in 4lw.commands.whitelist, and digests turned on";
@@ -46,14 +55,16 @@ const counted = (zxid: bigint, znodes: number): Fingerprint => ({
  * Any other count is approximate: the sessions of the other servers' checks often come in between.
  */
 export function fingerprintsOf(srvr: string, session: ClientSession): readonly Fingerprint[] {
-  const [, hex, count] = /^Zxid: (0x[0-9a-f]{1,16})\n.*\nNode count: (\d+)$/m.exec(srvr) ?? [];
+  const [, hex, count] = ZXID_AND_COUNT.exec(srvr) ?? [];
   if (hex === undefined || count === undefined) return [];
   const zxid = BigInt(hex);
   if (BigInt(`0x${session.zxid}`) !== zxid + 1n) {
     return [{ ...counted(zxid, Number(count)), approximate: true }];
   }
   const closed = session.closed !== undefined && BigInt(`0x${session.closed}`) === zxid + 2n;
-  return [zxid, zxid + 1n, ...(closed ? [zxid + 2n] : [])].map((at) => counted(at, Number(count)));
+  const zxidsWithCount = [zxid, zxid + 1n];
+  if (closed) zxidsWithCount.push(zxid + 2n);
+  return zxidsWithCount.map((at) => counted(at, Number(count)));
 }
 
 /**
@@ -61,7 +72,7 @@ export function fingerprintsOf(srvr: string, session: ClientSession): readonly F
  * because each server serializes a transaction itself, with or without a digest.
  */
 export const transactionsIn = (asks: Asks): readonly Fingerprint[] =>
-  [...(outputOf(asks["log-heads"]) ?? "").matchAll(/^([0-9a-f]{16}) ([0-9a-f]{16}) 0000([0-9a-f]{12})$/gm)]
+  [...(outputOf(asks["log-heads"]) ?? "").matchAll(TRANSACTION)]
     .map(([, zxid, session, time]) => ({
       at: `zxid 0x${BigInt(`0x${zxid}`).toString(16)}`,
       is: `written ${new Date(Number(`0x${time}`)).toISOString()} by session 0x${session}`,
@@ -69,8 +80,8 @@ export const transactionsIn = (asks: Asks): readonly Fingerprint[] =>
 
 /** What `zk_log_range` has read. A standalone server begins a log with its first write. */
 export function newestLogIn(asks: Asks): Pick<NodeReading, "newestLog"> {
-  const [first, last, snapshot] =
-    /^(\d+) (\d+) (\d+)\n$/.exec(outputOf(asks["log-range"]) ?? "")?.slice(1).map(BigInt) ?? [];
+  const [first, last, snapshot] = LOG_RANGE.exec(outputOf(asks["log-range"]) ?? "")?.slice(1).map(BigInt) ??
+    [];
   if (first === undefined || last === undefined || snapshot === undefined || last < first) return {};
   // A leader's snapshot advances the data without an entry in the log.
   return { newestLog: { first, last: snapshot > last ? snapshot : last } };
@@ -96,19 +107,17 @@ const newestZxid = ({ nodes }: Observation): bigint =>
 /** Only digests that are newer than the observation: that older ones are equal proves nothing about the data now. */
 function digestsIn({ digests, since }: Asks): readonly Fingerprint[] {
   const after = BigInt(/^\d+/.exec(outputOf(since) ?? "")?.[0] ?? 0);
-  return [...(outputOf(digests) ?? "").matchAll(/^([0-9a-f]{1,16}): (-?[1-9]\d*)$/gm)]
+  return [...(outputOf(digests) ?? "").matchAll(DIGEST)]
     .filter(([, zxid]) => BigInt(`0x${zxid}`) > after)
     .map(([, zxid, digest]) => ({ at: `zxid 0x${zxid} (digest)`, is: `digest ${digest}` }));
 }
 
-/** An answer is the xid, the zxid, an error code and the count. */
 function countsIn({ counts }: Asks): readonly Fingerprint[] {
   const hex = outputOf(counts) ?? "";
   const answers = /^[0-9a-f]*$/.test(hex) ? packetsOf(hex) : [];
-  return [...new Set(answers)]
-    .filter((packet) =>
-      packet.length === 40 && packet.startsWith(COUNT) && packet.slice(24, 32) === "00000000"
-    )
-    .map((packet) => counted(BigInt(`0x${packet.slice(8, 24)}`), parseInt(packet.slice(32), 16) + ROOTS))
-    .map((count) => ({ ...count, partial: ONLY_COUNTED }));
+  return [...new Set(answers)].flatMap((packet) => {
+    const [, zxid, count] = COUNT_ANSWER.exec(packet) ?? [];
+    if (zxid === undefined || count === undefined) return [];
+    return { ...counted(BigInt(`0x${zxid}`), parseInt(count, 16) + ROOTS), partial: ONLY_COUNTED };
+  });
 }

@@ -11,15 +11,18 @@ zk_check_failure() {
 	ask snapshots 0 zk_snapshot_state "$2"
 }
 
-# UNIT CLASSPATH DIR: prints the end of a log file in which the unit's last start has written that it exits. 1: there is none, or
-# the data in DIR has changed since: an operator may have repaired it.
+# UNIT CLASSPATH DIR: prints the end of the log file that records the unit's last failed start. Exits with 1 if there is no such
+# file. A log that is older than the last change of the data in DIR does not count: an operator may have repaired the data since.
 # Reads: quorate_log_dir (from src/node/shell.ts).
 zk_log_file_end() (
+	# The time of the last start, in seconds since 1970. The name of the time zone is cut off first.
 	since=$(sv_show 3 "$1" ExecMainStartTimestamp InactiveExitTimestamp | cut -d = -f 2 | grep -m 1 .) &&
 		since=$(date -d "${since% *}" +%s) || exit 1
+	# Move that time forward to the last change of a data file. ZooKeeper keeps its data in the subdirectory version-2.
 	for changed in $(stat -c %Z -- "$3"/myid "$3"/version-2 "$3"/version-2/* ${quorate_log_dir:+"$quorate_log_dir"/version-2/*} 2>/dev/null); do
 		[ "$changed" -le "$since" ] || since=$changed
 	done
+	# Print the first log that was written since then, and has ZooKeeper's fatal message near its end.
 	for place in $(zk_log_places "$1" "$2"); do
 		for file in "$place" "$place"/*.log "$place"/*.out; do
 			[ -f "$file" ] && [ "$(stat -L -c %Y -- "$file")" -ge "$since" ] || continue
@@ -35,12 +38,15 @@ zk_log_file_end() (
 # most of them; the start scripts of ZooKeeper and Kafka use `logs` beside `bin` and `lib`.
 zk_log_places() (
 	unit=$(timeout 3 systemctl cat -- "$1")
+	# Replace the arguments by the paths to examine: the entries of the class path, and every absolute path in the unit.
 	set -f
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$2" | tr : ' ') $(printf '%s\n' "$unit" | grep -v '^#' | grep -oE '/[A-Za-z0-9_./@+-]+')
+	# Collect all text that may name a log. The filters after this block keep the paths that contain "log" or end in ".out".
 	{
 		printf '%s\n' "$unit"
 		for path; do
+			# /opt/zookeeper/bin/zkServer.sh gives /opt/zookeeper/logs.
 			case $path in */bin/* | */lib/* | */libs/*) echo "${path%/[bl]i[nb]*/*}/logs" ;; esac
 			for file in "$path/log4j.properties" "$path/logback.xml" "$path/zookeeper-env.sh" "$path/java.env"; do
 				[ ! -f "$file" ] || cat -- "$file"

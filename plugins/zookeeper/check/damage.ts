@@ -12,8 +12,12 @@ import { type Asks, type FatalLine, type NodeReading, outputOf } from "quorate";
 /** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
 const FATAL =
   /exiting abnormally|Severe unrecoverable error|I'm leaving the listener|Leaving listener thread|^Error: (?!Could not create|A fatal)|^Error occurred during|^Exception in thread "main"|^Terminating due to|^Unrecognized (VM )?option/;
-/** The first line of an exception in a stack trace. */
+/** The first line of an exception in a stack trace: `Caused by: java.io.IOException: CRC check failed`. */
 const EXCEPTION = /^(?:Caused by: )?(?:[a-z0-9_]+\.)+([\w$]*(?:Exception|Error))(?:: (.*))?$/;
+/** A line of systemd itself: `zookeeper.service: Main process exited`. */
+const SYSTEMD_MESSAGE = /^\S+\.service: |^Failed to start /;
+/** What comes before a message: `[main] ERROR QuorumPeerMain - `. */
+const LOG_PREFIX = /^.*(ERROR|WARN) .*? - /;
 /** The last line of a start that failed. */
 const EXIT = /Exiting JVM with code/;
 
@@ -75,7 +79,7 @@ export function fatalLine(log: string): FatalLine | undefined {
 
 /** A log file holds many starts. Each one that fails ends with {@linkcode EXIT}, and each one begins with its config. */
 function lastStart(lines: readonly string[]): readonly string[] {
-  const end = lines.findLastIndex((line) => line !== "" && !/^\S+\.service: |^Failed to start /.test(line));
+  const end = lines.findLastIndex((line) => line !== "" && !SYSTEMD_MESSAGE.test(line));
   const before = lines.findLastIndex((line, index) =>
     (index < end && EXIT.test(line)) || line.includes("Reading configuration from")
   );
@@ -85,7 +89,7 @@ function lastStart(lines: readonly string[]): readonly string[] {
 /** Without time, thread, level and class. Java gives the reason of some errors in a second line. */
 const withoutPrefix = ([first = "", second = ""]: readonly string[]): string =>
   printable(
-    first.startsWith("Error occurred") ? `${first}: ${second}` : first.replace(/^.*(ERROR|WARN) .*? - /, ""),
+    first.startsWith("Error occurred") ? `${first}: ${second}` : first.replace(LOG_PREFIX, ""),
   );
 
 const printable = (text: string): string => text.replace(/[^ -~]+/g, "?");
@@ -98,7 +102,7 @@ export function failureOf(asks: Asks): Pick<NodeReading, "damage" | "lastError">
   // The check runs as root, so permissions do not matter to it.
   const isConfirmed = NO_SNAPSHOT.test(fatal.line) && /^(torn|none)\n$/.test(outputOf(asks.snapshots) ?? "");
   return {
-    ...(inFile === undefined ? {} : { lastError: inFile.line }),
-    ...(fatal.damaged || isConfirmed ? { damage: fatal.line } : {}),
+    ...inFile !== undefined && { lastError: inFile.line },
+    ...(fatal.damaged || isConfirmed) && { damage: fatal.line },
   };
 }

@@ -1,13 +1,16 @@
 # The tests before an unattended rebuild of a server; see damage_tests.ts.
+#
+# They start a temporary server in a private folder, which is open as file descriptor 6. Its data is in /proc/self/fd/6/data.
+# JVM stands for Java's flags, and DAMAGE for a pattern of the log messages that prove damage.
 
-# JAVA CLASSPATH JVM DAMAGE [CONFIG]: 3 if ZooKeeper finds a copy of the data damaged.
+# JAVA CLASSPATH JVM DAMAGE [CONFIG]: returns 3 if ZooKeeper finds a copy of the data damaged.
 zk_test_data() {
 	zk_with_fallback zk_test_data_once "$@"
 }
 # Reads: dir (from the caller).
 zk_test_data_once() {
 	zk_next_snapshot "$dir" && quorate_test_copy zk_data_files 65536 || return
-	# Any number will do as the id of a server that is alone.
+	# Give the copy the id 1 if its myid is a number or is missing. Other content is damage, which the test must find.
 	! grep -qsxE '[0-9]+[[:space:]]*' /proc/self/fd/6/data/myid && [ -e /proc/self/fd/6/data/myid ] || echo 1 >/proc/self/fd/6/data/myid
 	zk_test_run "$@"
 }
@@ -16,6 +19,7 @@ zk_test_data_once() {
 # Reads: dir (from the caller); zk_rejected (from zk_with_fallback).
 zk_data_files() (
 	logs=$(zk_logs_of "$dir") && needed=$(zk_needed "$dir" "${zk_rejected-}") || exit
+	# If no snapshot is usable, copy the newest one anyway, so that ZooKeeper itself judges it.
 	case $needed in *snapshot.*) ;; *) needed="$needed $(cd -- "$dir/version-2" && zk_newest snapshot | sed 's|^|version-2/|;q')" ;; esac
 	printf '. %s\n' "$dir/myid"
 	for file in $needed version-2/currentEpoch version-2/acceptedEpoch version-2/currentEpoch.tmp; do
@@ -34,6 +38,8 @@ zk_test_run() {
 zk_test_start() {
 	zk_is_ready=$1
 	shift
+	# After the shift: $1 is JAVA, $2 CLASSPATH, $3 JVM, $4 DAMAGE and $5 CONFIG.
+	# Write a zoo.cfg for an ensemble of one server, and settings for both logging libraries, log4j and logback.
 	zk_test=/proc/self/fd/6/data
 	printf '%s\n' tickTime=2000 initLimit=10 syncLimit=5 dataDir=/proc/self/cwd standaloneEnabled=false admin.enableServer=false \
 		extendedTypesEnabled=true clientPort=2181 server.1=127.0.0.1:2888:3888 >>"$zk_test/zoo.cfg" &&
@@ -52,6 +58,7 @@ zk_test_start() {
 		-Dorg.slf4j.simpleLogger.defaultLogLevel=warn -Dlog4j.configuration=file:/proc/self/cwd/log4j.properties \
 		-Dlogback.configurationFile=/proc/self/cwd/logback.xml -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain /proc/self/cwd/zoo.cfg
 	zk_outcome=$?
+	# A lack of memory or disk space says nothing about the data, and returns 2.
 	[ "$zk_outcome" = 0 ] || zk_had_resources "$zk_flags" || return 2
 	case $zk_outcome/${quorate_why-} in 3/*'valid snapshots'*) return 4 ;; *) return "$zk_outcome" ;; esac
 }

@@ -9,6 +9,13 @@ import type { ZooKeeperOptions } from "../options.ts";
 import { type EnsembleRecord, readName } from "./member_list.ts";
 import type { ClientSession } from "./session.ts";
 
+/** The answer of `zk_disk_id`, with the ensemble's name and the server id: `5f3c09a1 3`. */
+const DISK_ID = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/;
+/** Exit codes of `zk_disk_id`. */
+const NO_DATA = 1;
+const NAMED_ONLY_BY_LATCH = 3;
+const NO_ENSEMBLE_NAME = 4;
+
 /** The name of an ensemble. `given`: it comes from the options, because `/quorate` does not exist yet. */
 export interface EnsembleName extends EnsembleRecord {
   readonly given: boolean;
@@ -55,19 +62,21 @@ export function identityOf(
  * least, a leader that was once an observer assumes that these begin at zxid 0, where an empty server is
  * (`Observer` makes requests without a zxid). If such a server became the leader, all earlier data would be lost.
  */
-export const lacksHistory = (
+export function lacksHistory(
   asks: Asks,
   session: ClientSession | undefined,
   written: NodeReading["disk"],
-): boolean =>
-  session?.own === "none" && (typeof written === "object" || asks.latch?.code === 0) &&
-  asks.intent?.code !== 0;
+): boolean {
+  const lacksZnode = session?.own === "none";
+  const hadName = typeof written === "object" || asks.latch?.code === 0;
+  const hasIntent = asks.intent?.code === 0;
+  return lacksZnode && hadName && !hasIntent;
+}
 
 /** Reads the answer of `zk_disk_id`. */
 export function writtenDisk(asks: Asks): NodeReading["disk"] {
-  if (asks.disk?.code === 1) return "none";
-  const [, clusterId, memberId] = /^([0-9A-Za-z]+) (\d{1,3})(?: blank)?\n$/.exec(outputOf(asks.disk) ?? "") ??
-    [];
+  if (asks.disk?.code === NO_DATA) return "none";
+  const [, clusterId, memberId] = DISK_ID.exec(outputOf(asks.disk) ?? "") ?? [];
   return clusterId === undefined || memberId === undefined
     ? "unknown"
     : { clusterId, memberId: String(Number(memberId)) };
@@ -75,7 +84,7 @@ export function writtenDisk(asks: Asks): NodeReading["disk"] {
 
 /** There is data, and Quorate has written no name beside it, as in an ensemble that others built. */
 const isUnnamed = (asks: Asks, written: NodeReading["disk"]): boolean =>
-  written === "unknown" && (asks.disk?.code === 3 || asks.disk?.code === 4);
+  written === "unknown" && (asks.disk?.code === NAMED_ONLY_BY_LATCH || asks.disk?.code === NO_ENSEMBLE_NAME);
 
 /**
  * The identity of the data. Without a name beside it, the running server or `options.unnamedData` supplies the

@@ -6,6 +6,17 @@
 import type { RecordedMember } from "quorate";
 import { plainAddress } from "../address.ts";
 
+/** Captures the id, the peer addresses, the role and the client address: `server.3=n3:2888:3888:participant;2181`. */
+const SERVER_LINE = /^server\.(\d{1,3})=([^;]+?)(?::(participant|observer))?(?:;([^;]+)?(?:;.*)?)?$/;
+/** Captures the host of `n3:2888:3888` or `[fd00::13]:2888:3888`. */
+const PEER_ADDRESS = /^(\[[^\]]+\]|[^:]+):\d+:\d+$/;
+/** `0.0.0.0:2181`, `[::]:2181`, or only `2181`. */
+const CLIENT_ADDRESS = /^(?:(\[[^\]]+\]|[^:]+):)?(\d+)$/;
+/** The content of `/quorate`: `5f3c09a1 3 server.1=… server.2=…`. */
+const ENSEMBLE_RECORD = /^([0-9A-Za-z]{1,64}) (\d{1,3})((?: server\.\S+)*)\s*$/;
+/** `key=value`, `key: value` or `key value`. A line that begins with `#` or `!` is a comment. */
+const PROPERTY = /^[ \t\f]*([^#!\s=:\\](?:\\.|[^\s=:\\])*)[ \t\f]*[=:]?[ \t\f]*(.*?)[ \t\f]*$/;
+
 /** The members, and the version of the znode that lists them: `/zookeeper/config` or `/quorate`. */
 export interface Ensemble {
   readonly members: readonly RecordedMember[];
@@ -57,14 +68,13 @@ function readServer(
   clientPort: number,
   isHost: (peerAddress: string) => boolean,
 ): RecordedMember | undefined {
-  const [, id, addresses, role = "participant", client] =
-    /^server\.(\d{1,3})=([^;]+?)(?::(participant|observer))?(?:;([^;]+)?(?:;.*)?)?$/.exec(line) ?? [];
+  const [, id, addresses, role = "participant", client] = SERVER_LINE.exec(line) ?? [];
   if (id === undefined || addresses === undefined) return undefined;
   const peerUrls = addresses.split("|").map(plainAddress);
   const [first = ""] = peerUrls;
-  const host = /^(\[[^\]]+\]|[^:]+):\d+:\d+$/.exec(first)?.[1];
+  const host = PEER_ADDRESS.exec(first)?.[1];
   if (host === undefined) return undefined;
-  const [, listens, port] = /^(?:(\[[^\]]+\]|[^:]+):)?(\d+)$/.exec(client ?? `${clientPort}`) ?? [];
+  const [, listens, port] = CLIENT_ADDRESS.exec(client ?? `${clientPort}`) ?? [];
   if (port === undefined) return undefined;
   const listensOnAll = listens === undefined || listens === "0.0.0.0" || /^\[[0:]*\]$/.test(listens);
   const roleWithoutVote = peerUrls.some(isHost) ? "learner" : "observer";
@@ -87,8 +97,7 @@ export interface EnsembleRecord {
 }
 
 export function readName(text: string): EnsembleRecord | undefined {
-  const [, ensemble, highest, list = ""] =
-    /^([0-9A-Za-z]{1,64}) (\d{1,3})((?: server\.\S+)*)\s*$/.exec(text) ?? [];
+  const [, ensemble, highest, list = ""] = ENSEMBLE_RECORD.exec(text) ?? [];
   return ensemble === undefined
     ? undefined
     : { ensemble, highest: Number(highest), servers: list.split(" ").filter((line) => line !== "") };
@@ -99,20 +108,27 @@ export function readName(text: string): EnsembleRecord | undefined {
  * other character is left out, and of two values of one key the last counts.
  */
 export function readProperties(text: string): Readonly<Record<string, string>> {
-  const lines = text.split(/\r\n|\r|\n/).reduce<readonly string[]>((all, line) => {
-    const before = all.at(-1);
-    return before !== undefined && isContinued(before)
-      ? [...all.slice(0, -1), before.slice(0, -1) + line.trimStart()]
-      : [...all, line];
-  }, []);
   return Object.fromEntries(
-    lines.flatMap((line) => {
-      const [, key, value] =
-        /^[ \t\f]*([^#!\s=:\\](?:\\.|[^\s=:\\])*)[ \t\f]*[=:]?[ \t\f]*(.*?)[ \t\f]*$/.exec(line) ?? [];
+    joinContinuedLines(text).flatMap((line) => {
+      const [, key, value] = PROPERTY.exec(line) ?? [];
       return key === undefined || value === undefined ? [] : [[unescaped(key), unescaped(value)]];
     }),
   );
 }
+
+function joinContinuedLines(text: string): readonly string[] {
+  const lines: string[] = [];
+  for (const line of text.split(/\r\n|\r|\n/)) {
+    const previous = lines.at(-1);
+    if (previous !== undefined && isContinued(previous)) {
+      lines[lines.length - 1] = previous.slice(0, -1) + line.trimStart();
+    } else {
+      lines.push(line);
+    }
+  }
+  return lines;
+}
+
 const unescaped = (text: string): string => text.replace(/\\(.)/g, "$1");
 /** A final backslash continues the line, unless it is escaped or in a comment. */
 const isContinued = (line: string): boolean => !/^\s*[#!]/.test(line) && /(?<!\\)(\\\\)*\\$/.test(line);

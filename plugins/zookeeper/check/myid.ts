@@ -10,6 +10,9 @@ import { type Asks, type HostNode, linesOf, type Notice, outputOf } from "quorat
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { hasWildcard, listedIn, ownId } from "../settings/wildcard_address.ts";
 
+/** The exit code of `zk_disk_id` for a directory without data. */
+const NO_DATA = 1;
+
 /** A server's id according to its files. */
 interface Ids {
   readonly dataDir: string;
@@ -31,7 +34,10 @@ export function idMismatch({ dataDir, found, listed }: Ids): Record<"text" | "cu
   };
 }
 
-/** Reads `zk_epochs`. A server that starts on an empty disk writes the epoch 0, and an empty snapshot. */
+/**
+ * Whether a leader has ever synchronized this data. `epochs` is the accepted and the current epoch, such as `7 4`.
+ * A server that starts on an empty disk writes the epoch 0, and an empty snapshot.
+ */
 export const hasSynchronized = (epochs = ""): boolean => / [1-9]\d*$/m.test(epochs);
 
 const MAY_OUTVOTE = ". Its data has never been in a quorum, and could outvote the others: " +
@@ -48,9 +54,9 @@ export function idNotices(
   const found = ownId(asks);
   const listed = node && listedId(asks, options, node);
   const { dataDir } = options;
-  const mismatch = listed === undefined || listed === found || serves || !hasMemberData(asks)
-    ? undefined
-    : explainMismatch({ dataDir, found, listed }, latched);
+  const isListedUnderOtherId = listed !== undefined && listed !== found;
+  const needsCorrection = isListedUnderOtherId && !serves && hasMemberData(asks);
+  const mismatch = needsCorrection ? explainMismatch({ dataDir, found, listed }, latched) : undefined;
   if (mismatch !== undefined) {
     const restart = asks.port === undefined ? "" : ", and restart ZooKeeper";
     const risk = hasSynchronized(outputOf(asks.epochs)) ? "" : MAY_OUTVOTE;
@@ -106,6 +112,9 @@ function listedId(asks: Asks, options: ZooKeeperOptions, node: HostNode): string
  * Whether it is safe to advise writing an id. It is not for a wiped server or a standalone one (which has no epoch
  * files), because the id would let it vote. Nor is it for a node with an intent or a fence, whose id is changing.
  */
-const hasMemberData = (asks: Asks): boolean =>
-  asks.epochs?.code === 0 && asks.disk?.code !== 1 && !asks.disk?.out.endsWith(" blank\n") &&
-  asks.intent?.code !== 0 && asks.fenced?.code !== 0;
+function hasMemberData({ epochs, disk, intent, fenced }: Asks): boolean {
+  const hasEpochFiles = epochs?.code === 0;
+  const isWiped = disk?.code === NO_DATA || disk?.out.endsWith(" blank\n");
+  const isIdChanging = intent?.code === 0 || fenced?.code === 0;
+  return hasEpochFiles && !isWiped && !isIdChanging;
+}

@@ -22,7 +22,7 @@ zk_find_transaction() (
 	fi
 	[ "$next" != "$zxid" ] || { echo logged; exit; }
 
-	# Any other gap is a missing file.
+	# The lower 32 bits of a zxid count the transactions of its epoch. Unless the next one begins an epoch, a file is missing.
 	[ -n "$next" ] && [ "$((next & 0xffffffff))" -le 1 ] || exit
 	# A snapshot from the leader replaces the transactions before it. A purge deletes the oldest snapshots first, so while an older
 	# one exists, that snapshot would exist too.
@@ -44,18 +44,21 @@ zk_files_around() {
 zk_first_from() (
 	file=$1 zxid=$2
 	[ -f "$file" ] && [ -r "$file" ] || exit
-	# A repair may be waiting, and this is much faster than the scan. The time of the transaction follows its zxid.
+	# First search for the bytes of the zxid, which is much faster than a scan of all records. To avoid chance matches, the
+	# pattern includes the first three bytes of the timestamp that follows the zxid.
 	pattern=$(printf %016x0000 "$zxid" | sed 's/../\\x&/g')
 	if LC_ALL=C grep -qaP -e "${pattern}[\\x01-\\x03]" -- "$file"; then echo "$zxid"; exit; fi
 
 	# shellcheck disable=SC2046
 	set -- $(zk_log_scan "$file" "$((zxid - 1))" "$zxid")
+	# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 	[ $# -ge 2 ] || exit
 	if [ "$((0x$2))" -ge "$zxid" ]; then
 		echo "$zxid"
 	elif [ $# = 3 ]; then
 		echo "$((0x$3))"
 	else
+		# The log ends before ZXID. It is damaged if more records follow that end.
 		! zk_last_record_after "$file" "$1" >/dev/null
 	fi
 )

@@ -1,6 +1,7 @@
 /**
- * Reads the position that the quorum has committed (S32). The upper half of a zxid is the epoch, which rises with each election. So
- * the zxid is usually higher after a rollback than before it, and only the transaction logs show the loss.
+ * Reads the position that the quorum has committed (S32). That is a zxid, ZooKeeper's 64-bit id of a transaction.
+ * Its upper half is the epoch, which rises with each election. So the zxid is usually higher after a rollback than before it,
+ * and only the transaction logs show the loss.
  *
  * @module
  */
@@ -12,12 +13,16 @@ export const committedPosition = ({ zxid }: ClientSession): Position => ({
   zxid: `0x${BigInt(`0x${zxid}`).toString(16)}`,
 });
 
+const epochOf = (zxid: bigint): bigint => zxid >> 32n;
+
+/** What `zk_find_transaction` prints, and whether that means that the log has the transaction. */
 const ANSWERS: ReadonlyMap<string | undefined, Tri> = new Map([["logged\n", "yes"], ["skipped\n", "no"]]);
 
+/** Searches the logs for the recorded transaction. Within one epoch no search is needed: the zxids can be compared. */
 export function logSearch(recorded: Position, current: Position): LogSearch | undefined {
   if (recorded.zxid === undefined || current.zxid === undefined) return undefined;
   const zxid = BigInt(recorded.zxid);
-  if (zxid >> 32n === BigInt(current.zxid) >> 32n) return undefined;
+  if (epochOf(zxid) === epochOf(BigInt(current.zxid))) return undefined;
   return {
     counter: "zxid",
     question: `ask transaction 0 zk_find_transaction "$dir" ${zxid}`,

@@ -12,6 +12,13 @@ import type { ClientSession } from "./session.ts";
 import { otherPortIn } from "./access.ts";
 import { hasStoppedServing, isNotServing, modeOf } from "./srvr.ts";
 
+/** The exit code of the question `port` if nothing listens on the client port. */
+const NOT_LISTENING = 1;
+/** Captures the reason in `error:0A00010B:SSL routines:ssl3_get_record:wrong version number`. */
+const OPENSSL_ERROR = /:SSL routines:\w*:([^:\n]+)/;
+const MAX_QUOTED_LENGTH = 200;
+
+/** The first problem, in the order of the check: the port, the status command `srvr`, the session, and the znodes. */
 export function troubleOf(
   asks: Asks,
   session: ClientSession | undefined,
@@ -24,19 +31,21 @@ export function troubleOf(
   }
   const otherPort = otherPortIn(asks);
   if (otherPort !== undefined) return `ZooKeeper listens on port ${otherPort}, not on ${clientPort}`;
-  if (asks.port.code === 1) return "ZooKeeper does not listen yet";
+  if (asks.port.code === NOT_LISTENING) return "ZooKeeper does not listen yet";
   if (isNotServing(asks.srvr)) return "ZooKeeper finds no majority";
   if (isStandalone(asks)) return "ZooKeeper runs as a standalone server, which is no member of an ensemble";
   const answer = asks.srvr?.out.trim() ?? "";
   if (answer.includes("not in the whitelist")) {
     return "the four-letter command 'srvr' is not allowed: add it to 4lw.commands.whitelist in zoo.cfg";
   }
-  const tlsError = /:SSL routines:\w*:([^:\n]+)/.exec(asks.srvr?.err ?? "")?.[1];
+  const tlsError = OPENSSL_ERROR.exec(asks.srvr?.err ?? "")?.[1];
   if (modeOf(asks.srvr) === undefined) {
     if (tlsError !== undefined) return `no TLS connection to ZooKeeper: ${tlsError}`;
     return asks.srvr?.code === "timedOut"
       ? "ZooKeeper did not answer in time"
-      : `ZooKeeper did not answer srvr: ${lastLine(asks.srvr?.err) || answer.slice(0, 200) || "no answer"}`;
+      : `ZooKeeper did not answer srvr: ${
+        lastLine(asks.srvr?.err) || answer.slice(0, MAX_QUOTED_LENGTH) || "no answer"
+      }`;
   }
   if (session === undefined) {
     if (asks.read?.code === NO_LOGIN) return lastLine(asks.read.err);
@@ -56,4 +65,4 @@ export function troubleOf(
     : '/quorate does not hold "NAME HIGHEST-ID", or not everybody may read it';
 }
 export const lastLine = (text: string | undefined): string =>
-  text?.trim().split("\n").at(-1)?.slice(0, 200) ?? "";
+  text?.trim().split("\n").at(-1)?.slice(0, MAX_QUOTED_LENGTH) ?? "";

@@ -54,9 +54,9 @@ export function readZooKeeper(
   const disk = readDisk(asks, session, written, name);
   const settings = readSettings(asks.config);
   // In a static ensemble, the leader's /zookeeper/config may be outdated; see readLists.
-  const isOld = isStatic(options) && /^Mode: leader/m.test(outputOf(asks.srvr) ?? "");
+  const mayBeOutdated = isStatic(options) && /^Mode: leader/m.test(outputOf(asks.srvr) ?? "");
   const running = runningList(asks) ??
-    (typeof session?.config === "object" && !isOld ? session.config.text : "");
+    (typeof session?.config === "object" && !mayBeOutdated ? session.config.text : "");
   const counts = weighing(running);
   const isHost = (address: string) => nodes.some((n) => peerAddress(n, options) === address);
   const lists = isStatic(options) ? readLists(asks, session, settings, options, isHost, node) : undefined;
@@ -75,10 +75,10 @@ export function readZooKeeper(
   return {
     view,
     disk,
-    ...(stored.length === 0 ? {} : { storedFingerprints: stored }),
-    ...(isStandalone(asks) ? {} : newestLogIn(asks)),
+    ...stored.length > 0 && { storedFingerprints: stored },
+    ...!isStandalone(asks) && newestLogIn(asks),
     ...failureOf(asks),
-    ...(stale === undefined ? {} : { staleAddress: stale }),
+    ...stale !== undefined && { staleAddress: stale },
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
     ...pathsOf(outputOf(asks.used)?.trim(), settings, options),
     settings: settings && { ...settings, ...counts },
@@ -283,9 +283,11 @@ function readSettings(asked: Asked | undefined): Settings {
   return asked !== undefined && /: No such file or directory\s*$/.test(asked.err) ? {} : undefined;
 }
 
+const WARN_FROM_ID = 240;
+
 /** Ids end at 255, so this warns before a join fails. */
 const usedIdsNotices = (name: EnsembleName | undefined): readonly Notice[] =>
-  name === undefined || name.highest < 240
+  name === undefined || name.highest < WARN_FROM_ID
     ? []
     : [{ code: "alarm", certainty: "proven", text: `${name.highest} of 255 server ids have been used` }];
 

@@ -29,23 +29,36 @@ export interface ClientSession {
   readonly mayReconfigure: Tri | undefined;
 }
 
-const NO_NODE = 0xffffff9b; // -101
+/** ZooKeeper's error -101: the znode does not exist. */
+const NO_NODE = 0xffffff9b;
+/** The length -1: the znode has no data. */
+const NO_DATA = 0xffffffff;
+
+/** Where the fields of an answer begin and end, in hexadecimal digits. The xid is the number of the request. */
+const ANSWER = { xid: [0, 8], zxid: [8, 24], error: [24, 32], dataLength: [32, 40] } as const;
+const HEADER_END = ANSWER.error[1];
+const DATA_START = ANSWER.dataLength[1];
+/** The same for the first answer, which opens the session. */
+const HELLO = { timeout: [8, 16], sessionId: [16, 32], serverId: [16, 18] } as const;
+/** In the metadata of a znode (its stat), the version follows two zxids and two times. */
+const STAT_VERSION = [64, 72] as const;
+const LENGTH_DIGITS = 8;
 
 /** Reads hexadecimal digits; undefined unless a session was opened and both answers came. */
 export function readSession(hex: string): ClientSession | undefined {
   if (!/^([0-9a-f]{2})+$/.test(hex)) return undefined;
   const [hello, own, config, ...more] = packetsOf(hex);
   if (hello === undefined || own === undefined || config === undefined) return undefined;
-  // Protocol, timeout in milliseconds, session id. A server that rejects the session answers with zeros.
-  const timeout = hello.slice(8, 16);
-  const id = hello.slice(16, 32);
+  // A server that rejects the session answers with zeros.
+  const timeout = hello.slice(...HELLO.timeout);
+  const id = hello.slice(...HELLO.sessionId);
   if (id.length < 16 || /^0*$/.test(timeout) || /^0*$/.test(id)) return undefined;
   return {
-    server: String(parseInt(id.slice(0, 2), 16)),
-    zxid: config.slice(8, 24),
-    closed: answerTo(CLOSE, more)?.slice(8, 24) || undefined,
-    own: znodeOf(own, 1),
-    config: znodeOf(config, 2),
+    server: String(parseInt(hello.slice(...HELLO.serverId), 16)),
+    zxid: config.slice(...ANSWER.zxid),
+    closed: answerTo(CLOSE, more)?.slice(...ANSWER.zxid) || undefined,
+    own: znodeOf(own, GET_OWN),
+    config: znodeOf(config, GET_CONFIG),
     mayReconfigure: answerTo(WHO_AM_I, more) === undefined
       ? undefined
       : mayReconfigure(answerTo(WHO_AM_I, more), answerTo(GET_ACL, more)),
@@ -53,6 +66,8 @@ export function readSession(hex: string): ClientSession | undefined {
 }
 
 /** How `zk_packets` and `zk_dialog` number these requests. */
+const GET_OWN = 1;
+const GET_CONFIG = 2;
 const CLOSE = "00000003";
 const WHO_AM_I = "00000006";
 const GET_ACL = "00000007";
@@ -62,27 +77,27 @@ const answerTo = (xid: string, packets: readonly string[]): string | undefined =
 /** The payloads in hexadecimal, without an incomplete last one. */
 export function packetsOf(hex: string): readonly string[] {
   const packets: string[] = [];
-  for (let offset = 0; offset + 8 <= hex.length;) {
-    const length = 2 * parseInt(hex.slice(offset, offset + 8), 16);
-    if (offset + 8 + length > hex.length) break;
-    packets.push(hex.slice(offset + 8, offset + 8 + length));
-    offset += 8 + length;
+  let offset = 0;
+  while (offset + LENGTH_DIGITS <= hex.length) {
+    const start = offset + LENGTH_DIGITS;
+    const end = start + 2 * parseInt(hex.slice(offset, start), 16);
+    if (end > hex.length) break;
+    packets.push(hex.slice(start, end));
+    offset = end;
   }
   return packets;
 }
 
 /** An answer has the xid, the zxid and an error code. On success, the data with its length and the stat follow. */
 function znodeOf(packet: string, xid: number): Znode | "none" | "unreadable" {
-  if (packet.length < 32 || parseInt(packet.slice(0, 8), 16) !== xid) return "unreadable";
-  const error = parseInt(packet.slice(24, 32), 16);
+  if (packet.length < HEADER_END || parseInt(packet.slice(...ANSWER.xid), 16) !== xid) return "unreadable";
+  const error = parseInt(packet.slice(...ANSWER.error), 16);
   if (error === NO_NODE) return "none";
   if (error !== 0) return "unreadable";
-  const length = parseInt(packet.slice(32, 40), 16);
-  // A node without data has the length -1.
-  const end = 40 + (length === 0xffffffff ? 0 : 2 * length);
-  const stat = packet.slice(end);
-  // Two transactions and two times of 64 bits, then the version.
-  if (stat.length < 72) return "unreadable";
-  const bytes = Uint8Array.fromHex(packet.slice(40, end));
-  return { text: new TextDecoder().decode(bytes), version: parseInt(stat.slice(64, 72), 16) };
+  const length = parseInt(packet.slice(...ANSWER.dataLength), 16);
+  const dataEnd = DATA_START + (length === NO_DATA ? 0 : 2 * length);
+  const stat = packet.slice(dataEnd);
+  if (stat.length < STAT_VERSION[1]) return "unreadable";
+  const bytes = Uint8Array.fromHex(packet.slice(DATA_START, dataEnd));
+  return { text: new TextDecoder().decode(bytes), version: parseInt(stat.slice(...STAT_VERSION), 16) };
 }

@@ -8,34 +8,53 @@
  */
 import { type Asks, type NodeReading, type Notice, outputOf } from "quorate";
 
-/** Follower.followLeader, since ZooKeeper 3.6. */
+/** Since 3.6, a follower logs this when it loses its leader: `Was connected for 20013ms. Sync state: false`. */
 const DISCONNECTED = /Was connected for (\d+)ms\. Sync state: (true|false)/g;
+/** The answer of `zk_epochs`, with the accepted and the current epoch: `7 4`. */
+const EPOCHS = /^(\d+) (\d+)$/m;
+/** `ZooKeeperServer.DEFAULT_TICK_TIME` */
+const DEFAULT_TICK_MS = 3000;
+/** The leader's timer starts a little before the connection, so this share of the limit counts as a timeout. */
+const TIMEOUT_SHARE = 0.8;
+const ELECTION_ALLOWANCE_MS = 60_000;
 
 export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): readonly Notice[] {
-  const [, accepted, current] = /^(\d+) (\d+)$/m.exec(outputOf(asks.epochs) ?? "") ?? [];
-  // 3000 ms is ZooKeeperServer.DEFAULT_TICK_TIME.
+  if (asks.syncs === undefined) return [];
+  const [, accepted, current] = EPOCHS.exec(outputOf(asks.epochs) ?? "") ?? [];
+  const unfinishedEpochs = Number(accepted) - Number(current);
   const ticks = Number(settings?.initLimit);
-  const limitMs = ticks * Number(settings?.tickTime ?? 3000);
-  if (asks.syncs === undefined || !(Number(accepted) > Number(current) && limitMs > 0)) return [];
+  const limitMs = ticks * Number(settings?.tickTime ?? DEFAULT_TICK_MS);
+  // Unknown values are NaN, which fails every comparison.
+  const mayBeSlow = unfinishedEpochs > 0 && limitMs > 0;
+  if (!mayBeSlow) return [];
+
+  // Without a new epoch, the leader is gone, and the log is about the past.
+  const epochAgeMs = Number(outputOf(asks["epoch-age"])) * 1000;
+  const hasRecentLeader = epochAgeMs < 3 * limitMs + ELECTION_ALLOWANCE_MS;
+  if (!hasRecentLeader) return [];
+
+  const processAgeMs = Number(outputOf(asks["sync-age"])) * 1000;
+  const isConnected = asks.syncs.out !== "";
+  const keepsRetrying = isConnected && unfinishedEpochs > 1 && processAgeMs > 2 * limitMs;
+  return keepsRetrying || logShowsTimeout(asks, limitMs) ? [slowSyncNotice(ticks, limitMs)] : [];
+}
+
+function logShowsTimeout(asks: Asks, limitMs: number): boolean {
   const log = `${asks["running-files"]?.out ?? ""}\n${asks["running-log"]?.out ?? ""}`;
   const [, lastedMs, synced] = [...log.matchAll(DISCONNECTED)].at(-1) ?? [];
-  // The leader's time starts a little before the connection.
-  const timedOut = synced === "false" && Number(lastedMs) >= 0.8 * limitMs;
-  const repeats = asks.syncs.out !== "" && Number(accepted) - Number(current) > 1 &&
-    Number(outputOf(asks["sync-age"])) * 1000 > 2 * limitMs;
-  // Without a new epoch, the leader is gone, and the log is about the past.
-  const isRecent = Number(outputOf(asks["epoch-age"])) * 1000 < 3 * limitMs + 60_000;
-  return !isRecent || !(timedOut || repeats) ? [] : [{
+  return synced === "false" && Number(lastedMs) >= TIMEOUT_SHARE * limitMs;
+}
+
+function slowSyncNotice(ticks: number, limitMs: number): Notice {
+  const seconds = limitMs / 1000;
+  const advisedTicks = ticks * 10;
+  return {
     code: "unit",
     certainty: "probable",
     text:
-      `a leader is elected, but this server does not finish synchronizing with it within initLimit (${ticks} ticks, ${
-        limitMs / 1000
-      } s), and then starts over`,
+      `a leader is elected, but this server does not finish synchronizing with it within initLimit (${ticks} ticks, ${seconds} s), and then starts over`,
     cure:
-      `the synchronization needs more time. Set initLimit=${
-        ticks * 10
-      } in the zoo.cfg of every server, and restart those that ` +
-      `do not serve. Set initLimit: "${ticks * 10}" under options.settings too, or apply reverts it`,
-  }];
+      `the synchronization needs more time. Set initLimit=${advisedTicks} in the zoo.cfg of every server, and restart those that ` +
+      `do not serve. Set initLimit: "${advisedTicks}" under options.settings too, or apply reverts it`,
+  };
 }

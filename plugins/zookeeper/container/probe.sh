@@ -1,6 +1,7 @@
 # Discovers a ZooKeeper in a container for `quorate init --from`: the answers of adopt/probe.sh, with the paths of the host.
 
-# PID UNIT
+# PID UNIT: probes one server. It also reports a zoo.cfg that is not mounted from the host, and what keeps Quorate from changing
+# the server. Such an obstacle has two lines: the problem, and the advice.
 container_probe() {
 	zk_probe_one "$1" "$2" container_translate
 	read -r file <"file.$1.out"

@@ -27,45 +27,52 @@ import { stageStep, writeUnit } from "../configure_steps.ts";
 import { type Context, layout } from "../context.ts";
 import { ownWords, settingWords } from "../settings/first_start.ts";
 
-/** Those of the other healthy voters. Of `ADDRESS:QUORUMPORT:ELECTIONPORT`, a follower listens only on the last. */
-const electionPorts = (seen: Observation, { name }: HostNode): readonly string[] =>
-  voters(seen).flatMap((member) =>
-    member.health === "healthy" && member.node !== name
-      ? member.peerUrls.map((url) => url.replace(/^\[?(.*?)\]?:\d+(:\d+)$/, "$1$2"))
-      : []
-  );
+/** Captures the host and the election port of `10.0.0.11:2888:3888` or `[fd00::11]:2888:3888`. */
+const PEER_ADDRESS = /^\[?(.*?)\]?:\d+(:\d+)$/;
+
+/** `HOST:ELECTIONPORT` of each other healthy voter. The quorum port is of no use here: only the leader listens on it. */
+function electionAddresses(seen: Observation, { name }: HostNode): readonly string[] {
+  const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== name);
+  return others.flatMap((member) => member.peerUrls).map((url) => url.replace(PEER_ADDRESS, "$1$2"));
+}
+
+/** The list of servers for a test start, in which the server is alone. */
+const singleServerList = (host: HostNode, options: ZooKeeperOptions): string =>
+  `server.1=${serverSpec(host, "participant", options)}`;
 
 /** Tests that a running server could start again. */
 export const restartPreflightOf =
-  (service: string, options: ZooKeeperOptions): TestOn<"restart"> => (node, seen, settings) =>
-    sh`zk_can_return ${service} ${options.config} ${options.quorumPort} ${`server.1=${
-      serverSpec(node, "participant", options)
-    }`} ${electionPorts(seen, node).join(" ")} ${settingWords(settings)}`;
+  (service: string, options: ZooKeeperOptions): TestOn<"restart"> => (node, seen, settings) => {
+    const list = singleServerList(node, options);
+    const peers = electionAddresses(seen, node).join(" ");
+    const changes = settingWords(settings);
+    return sh`zk_can_return ${service} ${options.config} ${options.quorumPort} ${list} ${peers} ${changes}`;
+  };
 
 export function preflight(host: HostNode, context: Context) {
-  const { options: o, seen, service } = context;
-  const peers = electionPorts(seen, host);
-  const defaults = Object.entries(defaultSettings(o)).map(([key, value]) => `${key}=${value}`);
+  const peers = electionAddresses(context.seen, host);
   return [
-    ...discardPackageData(host, seen, layout(context)),
+    ...discardPackageData(host, context.seen, layout(context)),
     ...writeUnit(host, context),
-    ...given(peers.length > 0 && host, (at) => [
-      step(
-        `try:${at.name}`,
-        run(
-          sh`zk_try ${at.name} ${service} ${o.unit} ${o.dataDir} ${o.config} ${o.quorumPort} ${`server.1=${
-            serverSpec(at, "participant", o)
-          }`} ${peers.join(" ")} ${defaults.join(" ")} ${ownWords(o)}`,
-        ),
-        {
-          title: `check that ZooKeeper can start on ${at.name}`,
-          on: node(at),
-          effect: preflightOn(at),
-          timeoutMs: 120_000,
-          unless: recorded(at),
-        },
-      ),
-    ]),
+    ...given(peers.length > 0 && host, (target) => [testStart(target, peers.join(" "), context)]),
     stageStep(host, context),
   ];
+}
+
+function testStart(host: HostNode, peers: string, { options, service }: Context) {
+  const { unit, dataDir, config, quorumPort } = options;
+  const list = singleServerList(host, options);
+  const defaults = Object.entries(defaultSettings(options)).map(([key, value]) => `${key}=${value}`).join(
+    " ",
+  );
+  const settings = ownWords(options);
+  const command =
+    sh`zk_try ${host.name} ${service} ${unit} ${dataDir} ${config} ${quorumPort} ${list} ${peers} ${defaults} ${settings}`;
+  return step(`try:${host.name}`, run(command), {
+    title: `check that ZooKeeper can start on ${host.name}`,
+    on: node(host),
+    effect: preflightOn(host),
+    timeoutMs: 120_000,
+    unless: recorded(host),
+  });
 }

@@ -8,7 +8,7 @@ zk_can_return() (
 	zk_config=$(quorate_real_path "$2" read) || exit
 	shift 5
 	[ -s "$zk_config" ] || { quorate_stays "$zk_config is missing or empty" "put that file back"; exit; }
-	# The test start has its own id and list of servers.
+	# The test start uses its own id and list of servers, so check here that the real files with these exist.
 	zk_changes=$(printf '%s\n' "$@") zk_list=$(zk_next dynamicConfigFile)
 	case $zk_list in /*) zk_needs_file "$zk_list" || exit ;; esac
 	zk_needs_file "$dir/myid" && zk_can_be_reached || exit
@@ -73,7 +73,8 @@ zk_can_load() (
 	[ -e "$store" ] || store=$root$store
 	if grep -q -e '-----BEGIN' -- "$store"; then listed=$(cat -- "$store"); else zk_list_store "$1" "$store" || exit; fi
 	[ -n "$listed" ] && command -v openssl >/dev/null || { quorate_warn "the certificates in $store on $node were not tested"; exit 0; }
-	# Of a key store, only the first certificate of each key counts.
+	# awk prints each certificate on one line, with | for its line breaks. Of a key store, it prints only the first certificate
+	# of each key: the others are its CAs. The loop succeeds at the first certificate that has not expired.
 	printf '%s\n' "$listed" | awk -v own="${1##*.}" '
 		/^Entry type/ { skips = own == "keyStore" && !/PrivateKeyEntry/ }
 		/^-----BEGIN CERTIFICATE/ { on = !skips; text = "" }
@@ -94,11 +95,12 @@ zk_list_store() {
 	zk_tool=${zk_tool%/*}/keytool
 	[ -x "$zk_tool" ] || zk_tool=$(command -v keytool) || return 0
 	zk_java_user "$zk_tool" ''
+	# A password file overrides the password in zoo.cfg.
 	zk_file=$(zk_next "$1.passwordPath")
 	# shellcheck disable=SC2086
 	[ -z "$zk_file" ] || zk_secret=$(quorate_lend 5 "$zk_file" "$zk_config" && $quorate_become cat -- "$quorate_lent") || return 0
 	quorate_lend 7 "$2" "$zk_config" 2>/dev/null || return 0
-	# keytool has no provider for BCFKS, and an escape in zoo.cfg is not undone here.
+	# Skip the format BCFKS, which keytool cannot read, and a password that is empty or has backslash escapes.
 	case $(zk_next "$1.type")$2/$zk_secret in BCFKS* | *.bcfks/* | *\\* | */) return 0 ;; esac
 	# shellcheck disable=SC2086
 	listed=$(cd / && zk_secret=$zk_secret timeout 60 $quorate_become "$zk_tool" -J-Duser.language=en -J-Xmx64m -J-XX:+UseSerialGC -J-XX:TieredStopAtLevel=1 \

@@ -14,96 +14,102 @@ export const readinessShell: string = `${classPath}\n${tests}`;
 /** These start a temporary server from the jars in the options. */
 const REPLAYS = ["verify", "recover", "restore"] as const;
 
+/** The last part of a path: `/zoo.cfg`. */
+const FILE_NAME = /\/[^/]*$/;
+/** Captures the jar in `-javaagent:/opt/exporter.jar=7000`. */
+const AGENT_FLAG = /^-javaagent:(\/[^=]+)/;
+
 const need = (id: string, neededFor: Need["neededFor"], test: Command): Need => ({ id, neededFor, test });
 
 /** The needs of a healthy member. */
 export function memberNeeds(service: string, options: ZooKeeperOptions): TestOn<"member"> {
-  const loads = sh`zk_needs_server ${options.java} ${options.classPath}`;
+  const { clientPort, java, classPath, dataDir, dataLogDir } = options;
   const agents = agentsIn(options);
-  const folders = options.dataLogDir === undefined
-    ? [options.dataDir]
-    : [options.dataDir, options.dataLogDir];
-  const client = [
-    service,
-    options.clientPort,
-    options.java,
-    options.classPath,
-    ...options.auth === undefined ? [] : [options.auth],
-  ];
+  const dataFolders = dataLogDir === undefined ? [dataDir] : [dataDir, dataLogDir];
+  const configFolder = options.config.replace(FILE_NAME, "");
+  const membersZnode = isStatic(options) ? "/quorate" : "/zookeeper/config";
+  const clientArguments = [service, clientPort, java, classPath];
+  if (options.auth !== undefined) clientArguments.push(options.auth);
+
   return ({ name }, seen) => {
-    const isOtherVersion = !options.container &&
-      seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
-    return [
-      need("jars", REPLAYS, loads),
-      ...isOtherVersion
-        ? [
-          {
-            ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${options.classPath}`),
-            ofRunningMember: true,
-          } as const,
-        ]
-        : [],
-      ...agents.length > 0 ? [need("agents", REPLAYS, sh`zk_needs_agents ${agents}`)] : [],
+    const needs = [need("jars", REPLAYS, sh`zk_needs_server ${java} ${classPath}`)];
+    const runsOtherVersion = seen.nodes[name]?.installed !== memberOn(seen, name)?.version;
+    if (runsOtherVersion && !options.container) {
+      needs.push({ ...need("own-jars", REPLAYS, sh`zk_needs_own_jars ${classPath}`), ofRunningMember: true });
+    }
+    if (agents.length > 0) needs.push(need("agents", REPLAYS, sh`zk_needs_agents ${agents}`));
+    needs.push(
       need("tar", ["backup"], sh`zk_needs_tar`),
       need("awk", ["recover"], sh`quorate_needs_programs '' awk`),
       need("recovery-room", ["recover"], sh`zk_needs_room`),
-      need("own-files", ["repair"], sh`zk_needs_own_files ${folders}`),
-      ...isStatic(options) ? [] : [
-        need(
-          "config-folder",
-          ["repair", "replace"],
-          sh`zk_needs_folder ${options.config.replace(/\/[^/]*$/, "")}`,
-        ),
-      ],
-      need(
-        "write-permission",
-        ["replace"],
-        sh`zk_near ${client} && zk_needs_write ${isStatic(options) ? "/quorate" : "/zookeeper/config"}`,
-      ),
-    ];
+      need("own-files", ["repair"], sh`zk_needs_own_files ${dataFolders}`),
+    );
+    if (!isStatic(options)) {
+      needs.push(need("config-folder", ["repair", "replace"], sh`zk_needs_folder ${configFolder}`));
+    }
+    const writeTest = sh`zk_near ${clientArguments} && zk_needs_write ${membersZnode}`;
+    needs.push(need("write-permission", ["replace"], writeTest));
+    return needs;
   };
 }
 
+const joinNeed = (id: string, test: Command): Need => ({
+  ...need(id, ["replace", "repair"], test),
+  atBootstrap: true,
+});
+
 /** The needs of a node that joins. The rules report a missing Java. */
 export function joinNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
-  const joinNeed = (id: string, test: Command): Need => ({
-    ...need(id, ["replace", "repair"], test),
-    atBootstrap: true,
-  });
-  const files = (id: string, option: string, path: string | undefined): readonly Need[] =>
-    path === undefined
-      ? []
-      : [joinNeed(id, sh`quorate_needs_files ${`copy ${path} (options.${option}) from a member`} ${path}`)];
-  // A unit that Quorate writes starts ZooKeeper from the options. Any other may have a class path of its own.
-  const hasNoUnit = facts?.unit.load === "not-found";
-  const agents = agentsIn(options);
-  const loads = sh`zk_needs_loading ${options.java} ${options.classPath}`;
-  const jars = hasNoUnit ? joinNeed("jars", loads) : need("jars", ["replace"], loads);
-  const settings = { ...facts?.settings, ...options.settings };
-  const stores = options.container || options.tls?.issue !== undefined || !usesTls(settings)
-    ? []
-    : ["keyStore", "trustStore"].flatMap((store) => settings[`ssl.quorum.${store}.location`] ?? [])
-      .filter((path) => path.startsWith("/"));
-  return [
-    joinNeed("start", sh`zk_needs_start ${[options.clientPort, options.quorumPort, options.electionPort]}`),
-    ...options.container ? [] : [
+  const ports = [options.clientPort, options.quorumPort, options.electionPort];
+  const needs = [joinNeed("start", sh`zk_needs_start ${ports}`)];
+  if (!options.container) {
+    needs.push(
       joinNeed("installed", sh`zk_needs_jar ${options.classPath}`),
       joinNeed("data-dir", sh`quorate_needs_data_dir ${options.user} version-2`),
-    ],
-    ...facts?.missing.includes(options.java) ? [] : [jars],
-    ...hasNoUnit && (options.clientTls || usesTls(options.settings))
-      ? [joinNeed("netty", sh`zk_needs_netty ${options.classPath}`)]
-      : [],
-    ...hasNoUnit && agents.length > 0 ? [joinNeed("agents", sh`zk_needs_agents ${agents}`)] : [],
-    ...files("auth", "auth", options.auth),
-    ...files("login", "clientSasl", options.clientSasl),
-    ...stores.length === 0
-      ? []
-      : [joinNeed("certificates", sh`quorate_needs_files ${NO_STORES} ${[...new Set(stores)]}`)],
-  ];
+    );
+  }
+  needs.push(...javaNeeds(options, facts));
+  if (options.auth !== undefined) needs.push(fileNeed("auth", "auth", options.auth));
+  if (options.clientSasl !== undefined) needs.push(fileNeed("login", "clientSasl", options.clientSasl));
+  const stores = requiredTlsStores(options, facts);
+  if (stores.length > 0) needs.push(joinNeed("certificates", sh`quorate_needs_files ${NO_STORES} ${stores}`));
+  return needs;
+}
+
+/** A unit that Quorate writes starts Java with the jars and flags of the options. An existing unit may have its own. */
+function javaNeeds(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly Need[] {
+  const needs: Need[] = [];
+  const writesUnit = facts?.unit.load === "not-found";
+  const lacksJava = facts?.missing.includes(options.java);
+  if (!lacksJava) {
+    const loadTest = sh`zk_needs_loading ${options.java} ${options.classPath}`;
+    needs.push(writesUnit ? joinNeed("jars", loadTest) : need("jars", ["replace"], loadTest));
+  }
+  if (!writesUnit) return needs;
+
+  const hasTls = options.clientTls || usesTls(options.settings);
+  if (hasTls) needs.push(joinNeed("netty", sh`zk_needs_netty ${options.classPath}`));
+  const agents = agentsIn(options);
+  if (agents.length > 0) needs.push(joinNeed("agents", sh`zk_needs_agents ${agents}`));
+  return needs;
+}
+
+/** The file that an option names must exist on the joining node. */
+function fileNeed(id: string, option: string, path: string): Need {
+  const advice = `copy ${path} (options.${option}) from a member`;
+  return joinNeed(id, sh`quorate_needs_files ${advice} ${path}`);
+}
+
+/** The key store and the trust store for TLS between the servers, if the operator has to put them on the host. */
+function requiredTlsStores(options: ZooKeeperOptions, facts: NodeFacts | undefined): readonly string[] {
+  const settings = { ...facts?.settings, ...options.settings };
+  const isIssuedByQuorate = options.tls?.issue !== undefined;
+  if (options.container || isIssuedByQuorate || !usesTls(settings)) return [];
+  const paths = ["keyStore", "trustStore"].flatMap((store) => settings[`ssl.quorum.${store}.location`] ?? []);
+  return [...new Set(paths)].filter((path) => path.startsWith("/"));
 }
 
 const NO_STORES = "install the key store and the trust store of this server";
 
 const agentsIn = ({ jvm }: ZooKeeperOptions): readonly string[] =>
-  jvm.split(" ").flatMap((flag) => /^-javaagent:(\/[^=]+)/.exec(flag)?.[1] ?? []);
+  jvm.split(" ").flatMap((flag) => AGENT_FLAG.exec(flag)?.[1] ?? []);

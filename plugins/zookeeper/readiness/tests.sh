@@ -15,10 +15,11 @@ zk_needs_server() {
 	zk_java_user "$1" "$2"
 	cd / || return
 	said=$(timeout 15 $quorate_become "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.apache.zookeeper.server.quorum.QuorumPeerMain 2>&1) && {
-		# A dry run does not initialize the class, and so misses the library that its first line needs.
+		# A dry run does not initialize the class, so it misses an absent logging library (SLF4J). Load that separately.
 		said=$(timeout 15 $quorate_become "$1" -Xmx32m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --dry-run -cp "$2" org.slf4j.LoggerFactory 2>&1)
 		case $said in *ClassNotFound*) ;; *) return 0 ;; esac
 	}
+	# 124 is the exit code after a timeout, which leaves the result unknown.
 	[ $? != 124 ] || return 124
 	case $said in
 	*'Unrecognized option: --dry-run'*) quorate_refuse "$1 is older than Java 9" "install a newer Java, and set options.java to its path" ;;
@@ -97,6 +98,7 @@ zk_needs_room() {
 	for file in $(zk_needed "$dir"); do
 		case $file in version-2/log.*) set -- "$@" "$logs/$file" ;; esac
 	done
+	# The arguments are now the logs to replay. The fixed amount, in KiB, is two snapshots and a reserve of 32 MiB.
 	quorate_needs_room "$dir" 2 $((2 * $(zk_snapshot_kib "$dir") + 32768)) /dev/null "$@"
 }
 

@@ -14,11 +14,13 @@ zk_copy_flags() (
 		*) printf '%s ' "$flag" ;;
 		esac
 	done
+	# For the stack size and the largest znode (jute.maxbuffer), use the highest value of the options, the unit and the process.
 	for limit in -Xss -Djute.maxbuffer= -Dzookeeper.jute.maxbuffer.extrasize=; do
 		size=$(quorate_java_largest "$limit" "$1 $configured $running")
 		[ "$size" = 0 ] || printf '%s ' "$limit$size"
 	done
-	# These switches change how snapshots are read. A key of zoo.cfg overrides the flag.
+	# Copy the switches that change how snapshots are read. sed turns each `KEY=VALUE` of zoo.cfg into `-Dzookeeper.KEY=VALUE`.
+	# These come last, so that they override the flags.
 	{
 		printf '%s\n' "$configured" "$running"
 		quorate_read "$config" 2>/dev/null | sed -E 's/^[[:blank:]]*/-Dzookeeper./;s/[[:blank:]=:]+/=/'
@@ -32,6 +34,7 @@ zk_copy_flags() (
 zk_process_limits() (
 	file=/run/quorate-replay-${1%.service}.limits words=$(quorate_java_process_words "$1" "$2")
 	[ -n "$words" ] || { cat -- "$file" 2>/dev/null; exit 0; }
+	# Matches flags such as -Xmx2g, -XX:MaxRAMPercentage=50 and -Djute.maxbuffer=0x400000.
 	numbers='-(Xmx|Xss|XX:Max(HeapSize|RAMPercentage)=|D(zookeeper\.)?jute\.maxbuffer[.a-z]*=)[0-9a-fxkmg]+'
 	limits="java $(printf '%s\n' "$words" | grep -ioE -e "$numbers" -e '-Dzookeeper\.[a-z0-9.]+=(true|false)\b')"
 	[ -z "${quorate_recovers-}" ] || printf '%s\n' "$limits" >"$file"
@@ -47,7 +50,7 @@ zk_unit_words() (
 	{
 		printf '%s\n' "$shown" "$words"
 		case $words in *QuorumPeerMain*) ;; *)
-			# The default of zkEnv.sh.
+			# A start script runs Java. Its default heap is 1000 MB; the sed below turns this variable into -Xmx1000m.
 			echo ZK_SERVER_HEAP=1000
 			for file in java.env zookeeper-env.sh environment; do quorate_read "$2/$file"; done
 			;;
@@ -71,6 +74,7 @@ zk_snapshot_kib() (
 # COPY: deletes all snapshots except the one that the stopped server has written at its start, which is not compressed.
 zk_drop_superseded() (
 	cd -- "$1/version-2" || exit
+	# The name of a compressed snapshot has a second dot, as in snapshot.1a.gz.
 	for kept in $(zk_newest snapshot | grep -v '\..*\.'); do
 		zk_whole "$kept" || continue
 		for file in snapshot.*; do [ "$file" = "$kept" ] || rm -f -- "$file" || exit; done

@@ -2,6 +2,7 @@
 
 # JAVA CLASSPATH JVM DAMAGE CONFIG AUTH [BACKUP]: prints the last zxid that ZooKeeper finds in the node's data, or in a backup.
 zk_load() {
+	# The file AUTH must hold a scheme and credentials, such as `digest super:PASSWORD`.
 	[ -z "$6" ] || quorate_read "$6" 2>/dev/null | grep -q '. .' ||
 		{ quorate_fail "cannot read $6, the credentials for changing members: copy that file from a member"; return; }
 	zk_can_run "$1" "$2" && zk_with_fallback zk_load_once "$@"
@@ -11,6 +12,7 @@ zk_load() {
 # Reads: dir (from the caller); quorate_test_log (from quorate_test_folder); zk_login_flags (from zk_server_login).
 # Reads: zk_refusal (from zk_answers_client).
 zk_load_once() {
+	# The private folder of the test is open as file descriptor 6. Fill it from BACKUP ($7), or else from the node's data.
 	zk_copy=/proc/self/fd/6/data
 	if [ $# -gt 6 ]; then
 		quorate_test_folder && zk_unpack_backup "$7" "$zk_copy" || return
@@ -20,9 +22,10 @@ zk_load_once() {
 	echo 1 >"$zk_copy/myid" && zk_server_login "$3" && zk_client_settings "$5" || return
 	zk_test_start zk_answers_client "$1" "$2" "$3 $zk_login_flags" "$4" "$5" || {
 		zk_outcome=$?
+		# After 2, as from a lack of memory or disk space, an older snapshot would not help.
 		[ "$zk_outcome" != 2 ] || return 1
 		zk_explain_large_record
-		# Without a logging library, ZooKeeper does not say why it exits.
+		# "NOP" means that ZooKeeper has no logging library, and cannot say why it exits. Return 4 to try an older snapshot.
 		! grep -qs NOP -- "$quorate_test_log" || return 4
 		return "$zk_outcome"
 	}
@@ -40,6 +43,7 @@ zk_load_once() {
 zk_server_login() {
 	zk_login_flags='-Dzookeeper.sessionRequireClientSASLAuth=false -Dzookeeper.enforce.auth.enabled=false'
 	zk_by_login || return 0
+	# Find the flag that names the file of users (JAAS): in JVM, in the running process, or in the unit, in this order.
 	zk_users=$({
 		printf '%s\n' "$1"
 		quorate_java_process_words "$unit" "$dir" | tac

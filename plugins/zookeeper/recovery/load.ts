@@ -8,37 +8,41 @@ import { DAMAGED_COPY } from "../check/damage.ts";
 import type { ZooKeeperOptions } from "../options.ts";
 
 /** Loads the node's own data, or the uploaded `backup`. */
-export const loadCommand = (
+export function loadCommand(
   service: string,
   options: ZooKeeperOptions,
   ...backup: readonly string[]
-): Command =>
-  sh`quorate_load_copy ${[service, options.unit, options.dataDir]} zk_load ${[
-    ...[options.java, options.classPath, options.jvm, DAMAGED_COPY, options.config, options.auth ?? ""],
-    ...backup,
-  ]}`;
+): Command {
+  const { unit, dataDir, java, classPath, jvm, config, auth } = options;
+  const loadArguments = [java, classPath, jvm, DAMAGED_COPY, config, auth ?? "", ...backup];
+  return sh`quorate_load_copy ${[service, unit, dataDir]} zk_load ${loadArguments}`;
+}
 
 export const zookeeperLoad = (service: string, options: ZooKeeperOptions): DiskLoad => ({
   command: () => loadCommand(service, options),
   read: loadedLog,
 });
 
+/** The id of the last transaction, in `ZooKeeper serves the copy at zxid 0x300000012`. */
+const LAST_ZXID = /zxid (0x[0-9a-f]+)$/;
+const UNKNOWN_AGE = 0;
+
+/** Corrects the end of the log, which the survey has estimated from the files, by what ZooKeeper has really loaded. */
 function loadedLog(line: string, { log }: Surveyed): Partial<Surveyed> {
-  const zxid = /zxid (0x[0-9a-f]+)$/.exec(line)?.[1];
+  const zxid = LAST_ZXID.exec(line)?.[1];
   if (zxid === undefined) return {};
   const index = BigInt(zxid);
+  // The upper half of a zxid is the epoch, ZooKeeper's election term.
   const epoch = index >> 32n;
   const estimate = typeof log === "object" ? log : { term: 0n, index: 0n };
   // The epoch file claims the whole history of that epoch's leader, which is false for data that has lost its end.
   const isShorter = index < estimate.index;
   const term = isShorter || epoch > estimate.term ? epoch : estimate.term;
+  const loaded = { term, index, called: `epoch ${term}, zxid ${zxid}` };
+  if (!isShorter) return { log: loaded };
   return {
-    log: { term, index, called: `epoch ${term}, zxid ${zxid}` },
-    ...isShorter &&
-      {
-        ageMs: 0,
-        gap:
-          `ZooKeeper loads it only up to zxid ${zxid}; the later writes cannot be recovered from this disk`,
-      },
+    log: loaded,
+    ageMs: UNKNOWN_AGE,
+    gap: `ZooKeeper loads it only up to zxid ${zxid}; the later writes cannot be recovered from this disk`,
   };
 }

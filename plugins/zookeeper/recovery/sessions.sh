@@ -18,6 +18,7 @@ zk_update_age() {
 zk_expired_sessions() (
 	[ "$(head -c 4 -- "$1")" = ZKSN ] && count=$(od -An -j 16 -N 4 -tu4 --endian=big -- "$1") ||
 		{ quorate_fail "cannot read the sessions in ${1##*/}"; exit; }
+	# od prints one session on each line: fields 1 to 8 are its id, and 9 to 12 its timeout.
 	od -An -v -j 20 -N $((count * 12)) -w12 -tu1 -- "$1" |
 		awk -v age="$2" 'NF == 12 && (age == 0 || (($9 * 256 + $10) * 256 + $11) * 256 + $12 <= age) { print $1, $2, $3, $4, $5, $6, $7, $8 }'
 )
@@ -25,6 +26,9 @@ zk_expired_sessions() (
 # ZXID: prints a log (see txn_log.sh) that begins at ZXID, and closes the sessions on standard input. Such a transaction is a header
 # with the type -11. The checksum is Adler-32.
 zk_closing_log() {
+	# The file header comes first. awk then builds each record as decimal bytes: it appends the request counter, the zxid, the time
+	# and the type to the session id, and wraps that in the checksum, the length and the end mark 66 (B). It prints the bytes as
+	# octal escapes, which the shell turns into binary.
 	printf 'ZKLG\0\0\0\002\0\0\0\0\0\0\0\0'
 	# shellcheck disable=SC2059
 	awk -v epoch=$(($1 >> 32)) -v counter=$(($1 & 0xffffffff)) -v now="$(date +%s)000" '
@@ -51,6 +55,7 @@ zk_end_sessions() {
 		[ -n "$zk_sessions" ] || return 0
 		zk_replay_stop "$unit" && quorate_reclaim "$replay" && zk_drop_superseded "$replay" &&
 			zk_first=$(quorate_log_dir='' && zk_log_end "$replay") || return
+		# The end of the log is `EPOCH ZXID`. The new log begins with the next zxid.
 		zk_first=$((${zk_first#* } + 1))
 		printf '%s\n' "$zk_sessions" | zk_closing_log "$zk_first" >"$replay/version-2/log.$(printf %x "$zk_first")" && zk_replay_start || return 1
 	done

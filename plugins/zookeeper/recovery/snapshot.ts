@@ -15,7 +15,13 @@ import {
 import { readEnsemble } from "../check/member_list.ts";
 
 /** The last thing in a snapshot is the text `/`, with its length before it. */
-const SEAL = "000000012f";
+const TRAILER = "000000012f";
+/** The first four bytes of each kind of file. */
+const SNAPSHOT_MAGIC = "ZKSN";
+const SNAPPY_MAGIC = "\x82SNA";
+const LOG_MAGIC = "ZKLG";
+/** Captures the kind, the zxid (transaction id) and the compression of `version-2/snapshot.10000002a.gz`. */
+const DATA_FILE = /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})(?:\.(gz|snappy))?$/;
 const LARGEST_TEXT = 64 * 1024;
 /** A young ensemble reaches this epoch only through `recover` or `restore`. */
 const RECOVERED_EPOCH = 1_000n;
@@ -24,24 +30,24 @@ const RECOVERED_EPOCH = 1_000n;
 export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> {
   const hash = await file.sha256(file.size);
   const none = { revision: undefined, hash };
-  const found: Found = { trees: 0, last: -1n, about: "" };
+  const found: Found = { snapshotCount: 0, lastZxid: -1n, description: "" };
   try {
     for await (const entry of tarEntries(file)) await readEntry(entry, found);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     return { ...none, damage: `it was cut off, is damaged, or is not a snapshot of ZooKeeper: ${why}` };
   }
-  if (found.trees === 0) {
+  if (found.snapshotCount === 0) {
     return { ...none, damage: found.damage ?? "it holds no ZooKeeper snapshot file (snapshot.*)" };
   }
-  const members = readEnsemble(found.about, 0, () => true)?.members;
-  const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(found.about)?.[1];
+  const members = readEnsemble(found.description, 0, () => true)?.members;
+  const version = /^zookeeper=(\d+\.\d+\.\d+)$/m.exec(found.description)?.[1];
   return {
-    revision: found.last,
+    revision: found.lastZxid,
     hash,
     damage: undefined,
-    ...(found.last >> 32n >= RECOVERED_EPOCH ? { recovered: true } : {}),
-    called: `zxid 0x${found.last.toString(16)}`,
+    ...(found.lastZxid >> 32n >= RECOVERED_EPOCH ? { recovered: true } : {}),
+    called: `zxid 0x${found.lastZxid.toString(16)}`,
     ...(version === undefined ? {} : { version }),
     ...(members === undefined ? {} : { members }),
   };
@@ -49,44 +55,43 @@ export async function readSnapshot(file: SnapshotBytes): Promise<SnapshotSight> 
 
 interface Found {
   /** The number of complete snapshot files. */
-  trees: number;
+  snapshotCount: number;
   /** The last transaction. */
-  last: bigint;
+  lastZxid: bigint;
   /** What `zk_backup` wrote. */
-  about: string;
+  description: string;
   damage?: string;
 }
 
 async function readEntry({ name, size, content }: TarEntry, found: Found): Promise<void> {
-  const [, kind, digits, method] =
-    /^version-2\/(snapshot|log)\.([0-9a-f]{1,16})(?:\.(gz|snappy))?$/.exec(name) ?? [];
+  const [, kind, digits, method] = DATA_FILE.exec(name) ?? [];
   if (name === "quorate-snapshot") {
-    found.about = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
+    found.description = new TextDecoder().decode(await content.take(Math.min(size, LARGEST_TEXT)));
   } else if (kind === "snapshot") {
-    const { magic, seal } = method === "gz" ? await endsOfGzip(content) : await endsOf(content, size);
-    if (magic !== (method === "snappy" ? "\x82SNA" : "ZKSN") || seal !== SEAL) {
+    const { magic, trailer } = method === "gz" ? await endsOfGzip(content) : await endsOf(content, size);
+    if (magic !== (method === "snappy" ? SNAPPY_MAGIC : SNAPSHOT_MAGIC) || trailer !== TRAILER) {
       found.damage ??= `${name} in the archive is incomplete`;
       return;
     }
-    found.trees++;
-    found.last = later(found.last, BigInt(`0x${digits}`));
+    found.snapshotCount++;
+    found.lastZxid = later(found.lastZxid, BigInt(`0x${digits}`));
   } else if (kind === "log") {
     const last = await lastZxidIn(content);
-    if (last !== undefined) found.last = later(found.last, last);
+    if (last !== undefined) found.lastZxid = later(found.lastZxid, last);
   }
 }
 
 /** The first four bytes as text, and the last five as hexadecimal digits. */
 interface Ends {
   readonly magic: string;
-  readonly seal: string;
+  readonly trailer: string;
 }
 
-/** Snappy stores the last bytes of a block uncompressed, so this also finds the seal of such a file. */
+/** Snappy stores the last bytes of a block uncompressed, so this also finds the trailer of such a file. */
 async function endsOf(content: TarEntry["content"], size: number): Promise<Ends> {
   const magic = text(await content.take(4));
-  await content.skip(size - 4 - SEAL.length / 2);
-  return { magic, seal: (await content.take(SEAL.length / 2)).toHex() };
+  await content.skip(size - 4 - TRAILER.length / 2);
+  return { magic, trailer: (await content.take(TRAILER.length / 2)).toHex() };
 }
 
 async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
@@ -98,27 +103,37 @@ async function endsOfGzip(content: TarEntry["content"]): Promise<Ends> {
     },
   });
   let magic = "";
-  let seal = "";
+  let trailer = "";
   for await (const bytes of packed.pipeThrough(new DecompressionStream("gzip"))) {
     magic += text(bytes.subarray(0, 4 - magic.length));
-    seal = (seal + bytes.subarray(-SEAL.length / 2).toHex()).slice(-SEAL.length);
+    trailer = (trailer + bytes.subarray(-TRAILER.length / 2).toHex()).slice(-TRAILER.length);
   }
-  return { magic, seal };
+  return { magic, trailer };
 }
+
+const LOG_HEADER_BYTES = 16;
+/** The head of a record is its checksum, its length, and its transaction up to the end of the zxid. */
+const RECORD = {
+  headBytes: 32,
+  transactionBytesInHead: 20,
+  lengthOffset: 8,
+  zxidOffset: 24,
+  endMark: "B",
+} as const;
 
 /** The last zxid of a log, whose format txn_log.sh describes. */
 async function lastZxidIn(log: TarEntry["content"]): Promise<bigint | undefined> {
   let last: bigint | undefined;
-  if (text(await log.take(16)).slice(0, 4) !== "ZKLG") return undefined;
+  if (text(await log.take(LOG_HEADER_BYTES)).slice(0, LOG_MAGIC.length) !== LOG_MAGIC) return undefined;
   for (;;) {
-    const head = await log.take(32);
-    if (head.length < 32) return last;
+    const head = await log.take(RECORD.headBytes);
+    if (head.length < RECORD.headBytes) return last;
     const view = new DataView(head.buffer, head.byteOffset);
-    const size = view.getUint32(8);
-    if (size < 20) return last;
-    await log.skip(size - 20);
-    if (text(await log.take(1)) !== "B") return last;
-    last = view.getBigUint64(24);
+    const remainingBytes = view.getUint32(RECORD.lengthOffset) - RECORD.transactionBytesInHead;
+    if (remainingBytes < 0) return last;
+    await log.skip(remainingBytes);
+    if (text(await log.take(1)) !== RECORD.endMark) return last;
+    last = view.getBigUint64(RECORD.zxidOffset);
   }
 }
 
@@ -142,6 +157,7 @@ export function cannotRestore(
   };
 }
 
+/** The major and minor version as one comparable number: 3.9.6 gives 3009. */
 const minorOf = (version: string | undefined): number | undefined => {
   const [, major, minor] = /^(\d+)\.(\d+)\.\d+/.exec(version ?? "") ?? [];
   return major === undefined ? undefined : Number(major) * 1_000 + Number(minor);

@@ -39,6 +39,7 @@ zk_unpack_backup() (
 	kept=$(zk_snapshot "$zk_rejected") || { quorate_fail "the backup has no complete snapshot file"; exit; }
 	for file in snapshot.*; do [ "$file" = "$kept" ] || rm -f -- "$file" || exit; done
 	[ -n "$zk_bridged" ] || exit 0
+	# An older snapshot is only usable if its logs reach the rejected one without a gap. `end` is `EPOCH ZXID`.
 	end=$(zk_log_end "$2") && [ "${end#* }" -ge "$zk_bridged" ] && ! zk_log_gap "$2" >/dev/null ||
 		quorate_fail "the newest snapshot file of this backup is damaged, and the logs since the one before it are incomplete"
 )

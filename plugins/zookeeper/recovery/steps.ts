@@ -37,9 +37,11 @@ const readyArguments = (
   const options = context.options;
   // A dynamic list has the port and its address, and ZooKeeper does not start with only the address in zoo.cfg.
   const bound = isStatic(options) || options.clientTls ? boundSettings(node, options) : {};
-  return sh`${context.service} ${options.unit} ${options.dataDir} ${options.config} ${options.java} ${options.classPath} ${options.jvm} ${
-    serverSpec(node, "participant", options)
-  } ${token} ${highestKnown(context)} ${settingWords({ ...placeSettings(options), ...bound, ...settings })}`;
+  const { unit, dataDir, config, java, classPath, jvm } = options;
+  const server = serverSpec(node, "participant", options);
+  const highestId = highestKnown(context);
+  const keys = settingWords({ ...placeSettings(options), ...bound, ...settings });
+  return sh`${context.service} ${unit} ${dataDir} ${config} ${java} ${classPath} ${jvm} ${server} ${token} ${highestId} ${keys}`;
 };
 
 /**
@@ -48,10 +50,9 @@ const readyArguments = (
  */
 function settingsOn(node: HostNode, { options, seen }: Context): Readonly<Record<string, string>> {
   const withTtl = keepingExpiring(options, seen);
-  const words = isStatic(withTtl)
-    ? { [WORDS]: withConf([seen.nodes[node.name]?.settings?.[WORDS] ?? wordsByFlag(withTtl) ?? "hash"]) }
-    : {};
-  return { ...words, ...ownSettings(withTtl) };
+  if (!isStatic(withTtl)) return ownSettings(withTtl);
+  const allowedCommands = seen.nodes[node.name]?.settings?.[WORDS] ?? wordsByFlag(withTtl) ?? "hash";
+  return { [WORDS]: withConf([allowedCommands]), ...ownSettings(withTtl) };
 }
 
 /** The first server of the new ensemble accepts the same super user as the others. */
@@ -74,13 +75,12 @@ export const newEnsemble = (change: ChangeOf<"recover" | "restore">, context: Co
 
 function fromDisk(change: Changes["recover"], context: Context) {
   const { node, token, loadedEnd } = change;
+  const words = readyArguments(node, token, context, settingsOn(node, context));
   const confirmed = loadedEnd === undefined ? sh`` : sh`zk_confirmed=${`${loadedEnd.index}`} && `;
   return [
     prepareNewCluster(
       node,
-      sh`${ageWord(change)}${confirmed}${superUser(context)} && zk_ready_disk ${
-        readyArguments(node, token, context, settingsOn(node, context))
-      }`,
+      sh`${ageWord(change)}${confirmed}${superUser(context)} && zk_ready_disk ${words}`,
       `replay a copy of the data of ${node.name}, and build a new ensemble from that copy in a separate directory`,
     ),
   ];

@@ -21,6 +21,11 @@ import {
 import { peerAddress, type ZooKeeperOptions } from "../options.ts";
 import { addressing, listedIn } from "../settings/wildcard_address.ts";
 
+/** The answer of `zk_log_end`, with the epoch and the last zxid (transaction id): `1 4294967301`. */
+const LOG_END = /^(\d+) (\d+)\n$/;
+/** The answer of `zk_log_gap`, with a file, an offset, and the zxids around the gap: `log.100000001 512 4294967301 4294967309`. */
+const LOG_GAP = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/;
+
 export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostNode[] = []): Survey => {
   const ports = [options.clientPort, options.electionPort];
   return {
@@ -48,7 +53,7 @@ export const zookeeperSurvey = (options: ZooKeeperOptions, nodes: readonly HostN
 
 /** Logs are ordered by epoch, then by their last transaction, as in an election (FastLeaderElection). */
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revision"> {
-  const [, epoch, zxid] = /^(\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
+  const [, epoch, zxid] = LOG_END.exec(outputOf(asked) ?? "") ?? [];
   if (epoch === undefined || zxid === undefined) return noLogEnd(asked);
   const index = BigInt(zxid);
   return {
@@ -59,15 +64,17 @@ function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "revisi
 
 function ageOf(asked: Asked | undefined): Pick<Surveyed, "ageMs"> {
   const seconds = /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
+  // The age 0 would mean that it is unknown.
   return seconds === undefined ? {} : { ageMs: Math.max(1, Number(seconds) * 1_000) };
 }
 
 /** A log with a gap counts only up to the gap, so that an intact disk with more transactions is preferred. */
 function gapOf(asked: Asked | undefined): Pick<Surveyed, "log" | "gap"> | undefined {
-  const [, file, last, later] = /^(log\.[0-9a-f]+) \d+ (\d+) (\d+)\n$/.exec(outputOf(asked) ?? "") ?? [];
+  const [, file, last, later] = LOG_GAP.exec(outputOf(asked) ?? "") ?? [];
   if (last === undefined || later === undefined) return undefined;
   const index = BigInt(last);
-  const term = BigInt(last) >> 32n;
+  // The upper half of a zxid is its epoch.
+  const term = index >> 32n;
   return {
     log: { term, index, called: `epoch ${term}, zxid 0x${index.toString(16)}` },
     gap:

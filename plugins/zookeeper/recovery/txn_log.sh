@@ -11,6 +11,9 @@
 # zxid of the first record that breaks this rule is printed too. Such a gap occurs when a follower receives a snapshot
 # from its leader, and continues its log without the transactions in between.
 zk_log_scan() {
+	# awk reads the file as hexadecimal text, and alternates between two states. While `size` is 0, it expects the first 32 bytes
+	# of a record at the position `want`. Otherwise it expects the end mark 42 (B) there. `intact` is the end of the last good
+	# record, and `stray` the first zxid after a gap. A zxid has 8 digits for the epoch, and 8 for a counter.
 	od -An -v -tx8 --endian=big -w4096 -- "$1" | tr -d ' ' | awk -v before="${3:+$(printf x%016x "$2")}" -v through="$(printf x%016x "${3:-0}")" '
 	function number(digits,  at, sum) {
 		for (at = 1; at <= 8; at++) sum = sum * 16 + index("123456789abcdef", substr(digits, at, 1))
@@ -65,6 +68,7 @@ zk_last_record_after() {
 zk_log_gap() (
 	logs=$(zk_logs_of "$1") && needed=$(zk_needed "$1") || exit 2
 	last=$(zk_zxid "$(printf '%s\n' "$needed" | grep /snapshot)") || last=-1
+	# The second sed reverses the list, so that the oldest log comes first.
 	for file in $(printf '%s\n' "$needed" | sed -n '\|/log|p' | sed -n '1!G;h;$p'); do
 		first=$(zk_zxid "$file")
 		# Within one epoch, zxids have no gaps, and each epoch counts from 1.
@@ -74,6 +78,7 @@ zk_log_gap() (
 		fi
 		# shellcheck disable=SC2046
 		set -- $(zk_log_scan "$logs/$file" "$last" "${zk_bridged-}")
+		# Now $1 is the offset at which the scan ended, $2 the last zxid before it, and $3 the zxid after a gap, if there is one.
 		[ $# = 1 ] || [ "$((0x$2))" -le "$last" ] || last=$((0x$2))
 		later=${3:-$(zk_last_record_after "$logs/$file" "$1")}
 		[ -n "$later" ] && [ "$((0x$later))" -gt "$last" ] || continue
@@ -89,9 +94,11 @@ zk_cut_at_gap() (
 	cd -- "$1/version-2" || exit
 	# shellcheck disable=SC2086
 	set -- $gap
+	# Now $1 is the log with the gap, and $2 the offset of the gap. Delete all newer logs.
 	for file in $(zk_newest log); do
 		[ "$file" != "$1" ] || break
 		rm -f -- "$file" || exit
 	done
+	# Delete that log too if only its header of 16 bytes would remain.
 	if [ "$2" -gt 16 ]; then truncate -s "$2" -- "$1"; else rm -f -- "$1"; fi
 )

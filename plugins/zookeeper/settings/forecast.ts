@@ -3,40 +3,45 @@
  *
  * @module
  */
-import type { Forecast, PlannedStart } from "quorate";
-import { detailsOf } from "../details.ts";
+import type { Forecast, PlannedStart, Settings } from "quorate";
+import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 import { isStatic, type ZooKeeperOptions } from "../options.ts";
 import { listText, SERVERS } from "../static/server_list.ts";
 import { ownSettings } from "./drift.ts";
 import { keysOf } from "./first_start.ts";
 import { toJoin } from "./quorum_tls.ts";
 
-export function zookeeperForecast(
+export function zookeeperForecast(options: ZooKeeperOptions, start: PlannedStart): Forecast {
+  return { settings: settingsAfter(options, start), details: detailsAfter(options, start) };
+}
+
+function settingsAfter(options: ZooKeeperOptions, { node, facts, change, before }: PlannedStart): Settings {
+  const isChangedNode = "node" in change && change.node?.name === node.name;
+  const joins = isChangedNode && ["add", "replace", "repairWiped"].includes(change.case);
+  const isConfiguredAsNew = detailsOf(facts).noConfig || change.case === "bootstrap" || joins;
+  const settings = { ...facts.settings };
+  if (isConfiguredAsNew) Object.assign(settings, ownSettings(toJoin(options, node.name, before)));
+  // A change that writes the list of servers writes no other settings.
+  const getsSettings = isChangedNode && change.case === "repairConfig" && !(SERVERS in change.settings);
+  if (getsSettings) Object.assign(settings, keysOf(change.settings));
+  return settings;
+}
+
+function detailsAfter(
   options: ZooKeeperOptions,
-  { node, facts, change, before, after }: PlannedStart,
-): Forecast {
-  const { restartDue: _, noConfig, ...details } = detailsOf(facts);
-  const isSubject = "node" in change && change.node?.name === node.name;
-  const isNew = noConfig || change.case === "bootstrap" ||
-    (isSubject && ["add", "replace", "repairWiped"].includes(change.case));
-  const settings = {
-    ...facts.settings,
-    ...isNew && ownSettings(toJoin(options, node.name, before)),
-    // A change of the list is made alone.
-    ...isSubject && change.case === "repairConfig" && !(SERVERS in change.settings) &&
-      keysOf(change.settings),
-  };
+  { facts, change, before, after }: PlannedStart,
+): ZooKeeperDetails {
+  // After its start, the server has a zoo.cfg and runs with it.
+  const { restartDue: _restartDue, noConfig: _noConfig, ...details } = detailsOf(facts);
+  if (!isStatic(options)) return details;
+
   const list = listText(after.members);
-  const getsList = isStatic(options) && change.case === "repairConfig" && details.servers === list;
-  const keepsList = isStatic(options) && change.case === "repairCrashed" && details.written !== undefined;
-  // A stopped server has not read `/quorate`.
-  const servers = Object.values(before.nodes).map((f) => detailsOf(f).servers).find((text) => text === list);
-  return {
-    settings,
-    details: {
-      ...details,
-      ...keepsList && { running: details.written, ...servers !== undefined && { servers } },
-      ...getsList && { written: list, running: list },
-    },
-  };
+  const getsRecordedList = change.case === "repairConfig" && details.servers === list;
+  if (getsRecordedList) return { ...details, written: list, running: list };
+  if (change.case !== "repairCrashed" || details.written === undefined) return details;
+
+  // A crashed server starts with the list in its zoo.cfg. Only the other servers have reported what `/quorate` records.
+  const restarted = { ...details, running: details.written };
+  const isListRecorded = Object.values(before.nodes).some((other) => detailsOf(other).servers === list);
+  return isListRecorded ? { ...restarted, servers: list } : restarted;
 }

@@ -20,9 +20,18 @@ import {
 import type { ZooKeeperOptions } from "../options.ts";
 import text from "./known_keys.sh" with { type: "text" };
 
-/** The list of servers is compared through the member list, and the client port through the sockets. Scripts add flags for logs. */
-const IGNORED =
-  /^((server|group|weight)\.\d+|dynamicConfigFile|peerType|clientPort(Address)?|-Dzookeeper\.(log|root\.logger).*|-D(?!zookeeper\.|jute\.|java\.security\.|javax\.).*)$/;
+/** Patterns for the keys and Java flags that are not compared. */
+const IGNORED_KEYS = [
+  // The list of servers is compared through the member list.
+  /(server|group|weight)\.\d+|dynamicConfigFile|peerType/,
+  // The client port is compared through the sockets.
+  /clientPort(Address)?/,
+  // Start scripts add flags for logging, such as -Dzookeeper.log.dir.
+  /-Dzookeeper\.(log|root\.logger).*/,
+  // Properties that concern neither ZooKeeper nor security, such as -Dfile.encoding.
+  /-D(?!zookeeper\.|jute\.|java\.security\.|javax\.).*/,
+];
+const IGNORED = new RegExp(`^(${IGNORED_KEYS.map((pattern) => pattern.source).join("|")})$`);
 
 export const zookeeperEffective = (options: ZooKeeperOptions): EffectiveSettingsReader => ({
   ask: () => askSettings("running", `${propertiesOf(options.config)} && echo && ${JAVA_FLAGS}`),
@@ -42,7 +51,10 @@ export const READ_DIRECTLY: readonly string[] =
     /\s+/,
   );
 
-/** The rest of these names is the operator's, or a provider's. */
+/** If the search does not find this key, it has not read ZooKeeper's jar. */
+const KEY_OF_EVERY_RELEASE = "snapCount";
+
+/** Keys with a freely chosen suffix, such as `authProvider.1`. No jar has their full names. */
 const OPEN_ENDED = /^(authProvider|metricsProvider|superUser)\./;
 
 export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest => ({
@@ -57,7 +69,7 @@ export const zookeeperSettingsTest = (options: ZooKeeperOptions): SettingsTest =
       !READ_DIRECTLY.includes(key) && !OPEN_ENDED.test(key)
     );
     const found: readonly string[] = outputOf(keys)?.match(/.+/g) ?? [];
-    if (others.length > 0 && !found.includes("snapCount")) {
+    if (others.length > 0 && !found.includes(KEY_OF_EVERY_RELEASE)) {
       return {
         untested: keys ? lastErrorOf(keys) ?? "its jars could not be read" : "it runs in a container",
       };

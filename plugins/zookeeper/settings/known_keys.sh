@@ -18,9 +18,11 @@ zk_known_keys() (
 	command -v unzip >/dev/null || quorate_find_python || { quorate_fail "that needs unzip or python3"; exit; }
 	own=$(zk_jar "$1") || { quorate_fail "ZooKeeper is not in the class path"; exit; }
 	export LC_ALL=C
-	# The class path has wildcards.
+	# The class path is not quoted, so that its wildcards expand. The filters turn `zookeeper.snapCount` into `snapCount`, and
+	# drop Java package names, which begin with `apache.zookeeper.`.
 	for jar in $(printf '%s\n' "$1" | tr : ' '); do
 		case $jar in *.jar) zk_unpack "$jar" '*.class' ;; esac
 	done | grep -aoE '(apache\.)?zookeeper\.[A-Za-z0-9_.-]*[A-Za-z0-9]' | sed -n 's/^zookeeper\.//p' | sort -u
+	# Print each word of the TLS classes with both prefixes: `protocol` gives `ssl.protocol` and `ssl.quorum.protocol`.
 	zk_unpack "$own" '*/common/*X509Util.class' | grep -aoE '[a-z][A-Za-z.]+' | sort -u | sed 's/.*/ssl.&\nssl.quorum.&/'
 )

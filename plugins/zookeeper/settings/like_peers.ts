@@ -20,6 +20,8 @@ import { zookeeperOptions } from "../options_spec.ts";
 
 /** Without these, the admin server and the metrics listen on all addresses. */
 const ADDRESSES = ["admin.serverAddress", "metricsProvider.httpHost"];
+/** Keys such as `sslQuorum`, `secureClientPort` and `portUnification`. */
+const TLS_KEY = /ssl|secure|unification/i;
 const LISTENERS = ["admin.enableServer", "admin.serverPort"];
 
 /** The options, with `clientPortBound` if every healthy server has a bound client port. */
@@ -29,18 +31,17 @@ export function boundAsFound(options: ZooKeeperOptions, seen: Observation): ZooK
     const address = facts?.settings?.clientPortAddress;
     return detailsOf(facts).boundInList ?? (address !== undefined && !isWildcard(address));
   });
-  return options.clientTls || bound.length === 0 || bound.includes(false)
-    ? options
-    : { ...options, clientPortBound: true };
+  const areAllBound = bound.length > 0 && !bound.includes(false);
+  return areAllBound && !options.clientTls ? { ...options, clientPortBound: true } : options;
 }
 
-/** The node has a voter, and the zoo.cfg that it ran with: that of a package lists no servers. */
+/** Whether the node is a voter that still has its own zoo.cfg. The default file of a package lists no servers. */
 export function returnsWithItsFile(node: HostNode, seen: Observation): boolean {
   const { noConfig, listed } = detailsOf(seen.nodes[node.name]);
   return memberOn(seen, node.name)?.role === "voter" && !noConfig && listed !== undefined;
 }
 
-/** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so only the config can bring it. */
+/** Defaults for the keys that the node's zoo.cfg lacks. TLS needs files and passwords, so its keys are never copied. */
 export function settingsLikePeers(
   joining: HostNode,
   seen: Observation,
@@ -51,7 +52,7 @@ export function settingsLikePeers(
   const [first] = peers;
   if (first === undefined) return {};
   const mayCopy = (key: string): boolean =>
-    new RegExp(zookeeperOptions.settings.keys).test(key) && !/ssl|secure|unification/i.test(key);
+    new RegExp(zookeeperOptions.settings.keys).test(key) && !TLS_KEY.test(key);
   const shared = memberOn(seen, joining.name)?.role === "voter" ? sharedSettings(peers, mayCopy) : {};
   const isSetOnAll = (key: string): boolean => peers.every(({ settings }) => settings[key] !== undefined);
   const isEqualOnAll = (key: string): boolean =>

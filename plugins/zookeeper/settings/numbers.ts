@@ -22,6 +22,9 @@ const UNITS: ReadonlyMap<string, string> = new Map([
   ["autopurge.purgeInterval", "hours"],
 ]);
 
+const BEFORE_3_10 = /^3\.\d\./;
+/** A number with a unit, such as `30m` or `1d`. */
+const DURATION = /^\d{1,9}(ms|MS|[smhdSMHD])$/;
 const PURGE_INTERVAL = "autopurge.purgeInterval";
 
 /** Whether a server with these settings deletes old snapshots and logs. */
@@ -35,9 +38,9 @@ export function numbersForbid(
 ): Refusal | undefined {
   // Since 3.10, the purge interval may have a unit.
   const acceptsUnit = versions === undefined ||
-    (versions.length > 0 && !versions.some((version) => /^3\.\d\./.test(version)));
+    (versions.length > 0 && !versions.some((version) => BEFORE_3_10.test(version)));
   const isValid = (key: string, value: string): boolean =>
-    isInt(value) || (acceptsUnit && key === PURGE_INTERVAL && /^\d{1,9}(ms|MS|[smhdSMHD])$/.test(value));
+    isInt(value) || (acceptsUnit && key === PURGE_INTERVAL && DURATION.test(value));
   const wrong = Object.entries(settings).find(([key, value]) => UNITS.has(key) && !isValid(key, value));
   if (wrong === undefined) return undefined;
   const [key, value] = wrong;
@@ -50,4 +53,5 @@ export function numbersForbid(
   };
 }
 
+/** Whether the value fits Java's 32-bit `int`. */
 const isInt = (value: string): boolean => /^[+-]?\d+$/.test(value) && Math.abs(Number(value)) < 2 ** 31;

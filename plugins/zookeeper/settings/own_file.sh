@@ -1,7 +1,8 @@
 # Keeps a server that has its own zoo.cfg from voting on an empty disk, without a lasting edit of that file; see own_file.ts.
 
-# UNIT CONFIG KEY=VALUE: a system property for the start on an empty disk. Java takes it from a variable, if the unit is known to pass
-# that on, and if zoo.cfg does not overrule it. Otherwise it is the last line of zoo.cfg until zk_end_first_start.
+# UNIT CONFIG KEY=VALUE: applies a setting only to the start on an empty disk. It goes into the variable _JAVA_OPTIONS, if the
+# unit passes that on to Java, and if zoo.cfg does not have KEY. Otherwise it is appended to zoo.cfg below a marker comment, and
+# zk_end_first_start deletes both lines.
 zk_first_start() {
 	! grep -qs '^# Quorate deletes the next line' -- "$2" || return 0
 	if ! grep -q "^[[:blank:]]*${3%%=*}[[:blank:]=:]" -- "$2" && zk_passes_variables "$1" "${2%/*}"; then
@@ -17,6 +18,7 @@ zk_passes_variables() (
 	shown=$(start_properties 10 "$1") || exit
 	! printf '%s\n' "$shown" | grep -qw _JAVA_OPTIONS || exit
 	printf '%s\n' "$shown" | grep -qE '^ExecStart=\{ path=[^ ]*/(java|zkServer\.sh|zookeeper-server-start(\.sh)?) ;' || exit
+	# Search the unit's environment files, except Quorate's own, and files such as java.env in FOLDER.
 	printf '%s\n' "$shown" | start_environment_files | grep -v zz-quorate-first | {
 		set -- "$2"/*env*
 		while IFS= read -r file; do set -- "$@" "$file"; done
@@ -24,7 +26,8 @@ zk_passes_variables() (
 	}
 )
 
-# UNIT CONFIG: deletes that line, once the start guard is back.
+# UNIT CONFIG: deletes the marker comment and the setting below it, once the start guard is back. The first sed expression
+# handles them at the end of the file, with the line break that was added before them; the second handles them elsewhere.
 zk_end_first_start() {
 	! grep -qs '^# Quorate deletes the next line' -- "$2" || ! sv_has_guard "$1" ||
 		quorate_edit "$2" sed -z 's/\n# Quorate deletes the next line[^\n]*\n[^\n]*\n$//;s/# Quorate deletes the next line[^\n]*\n[^\n]*\n//'

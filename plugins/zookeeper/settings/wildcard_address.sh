@@ -17,6 +17,7 @@ zk_list_of() {
 
 # LINE: sets zk_any to the address of this server.N line. Returns 1 unless that is 0.0.0.0 or [::], in any spelling.
 zk_is_wildcard() {
+	# Strip the key, and then the separator: `server.1 = 0.0.0.0:2888:3888` becomes `0.0.0.0:2888:3888`.
 	zk_any=${1#"${1%%[!a-z0-9.]*}"}
 	zk_any=${zk_any#"${zk_any%%[!=:[:blank:]]*}"}
 	case $zk_any in
@@ -46,6 +47,7 @@ zk_wildcard_of() {
 
 # HOST: /etc/hosts gives this name a loopback address, as Debian does for a host's own name.
 zk_is_loopback_name() {
+	# IP addresses and `localhost` do not count.
 	case $1 in *:* | localhost) return 1 ;; *[!0-9.]*) ;; *) return 1 ;; esac
 	case $(getent -s files ahostsv4 "$1" 2>/dev/null) in 127.*) ;; *) return 1 ;; esac
 }
@@ -66,6 +68,7 @@ zk_with_wildcard() (
 	id=$1 wildcard=$2
 	shift 2
 	for line; do
+		# A line with several addresses (A|B) stays. Otherwise replace the IPv6 address in brackets, or the host before the colon.
 		case ${wildcard:+$line} in
 		"server.$id="*\|*) ;;
 		"server.$id=["*) line="server.$id=$wildcard${line#*\]}" ;;
@@ -103,5 +106,6 @@ zk_replace_list() {
 	# shellcheck disable=SC2086,SC2034
 	zk_said=$(set -f; printf 'reconfig -v %s -members %s\n' "$1" "$(printf '%s\n' $2 | paste -sd , -)" | zk_cli)
 	zk_role 0 >/dev/null || return
+	# If the list still has the old version, the change has failed.
 	case $zk_text in *"version=$1"*) zk_complain ;; esac
 }

@@ -30,6 +30,15 @@ import { detailsOf, type ZooKeeperDetails } from "../details.ts";
 
 type Members = readonly RecordedMember[];
 
+/** The host in `n1:2888:3888` or `[::]:2888:3888`. */
+const LEADING_HOST = /^(\[[^\]]+\]|[^:]+)/;
+/** Captures the client host in `server.1=n1:2888:3888;10.0.0.11:2181`. */
+const CLIENT_HOST = /;(\[.*\]|[^:;]+):\d+/;
+/** The address in a line such as `10.0.0.11 STREAM n1`. */
+const RESOLVED_ADDRESS = /^[0-9a-f.:]+(?=\s)/gm;
+/** For parsing a list whose client addresses are not needed. */
+const ANY_CLIENT_PORT = 1;
+
 /** The host in the first peer address of a server. */
 export const hostOf = (member: Pick<RecordedMember, "peerUrls"> | undefined): string | undefined =>
   member?.peerUrls[0] === undefined ? undefined : hostIn(member.peerUrls[0]);
@@ -40,7 +49,7 @@ export const hasWildcard = (member: Pick<RecordedMember, "peerUrls">): boolean =
 function atHost<M extends RecordedMember>(member: M, host: string | undefined): M {
   const withHost = (url: string): string =>
     host !== undefined && isWildcard(hostIn(url))
-      ? url.replace(/^(\[[^\]]+\]|[^:]+)/, () => bracketed(plainHost(host)))
+      ? url.replace(LEADING_HOST, () => bracketed(plainHost(host)))
       : url;
   return { ...member, peerUrls: member.peerUrls.map(withHost), clientUrls: member.clientUrls.map(withHost) };
 }
@@ -69,7 +78,7 @@ export function addressing(
     const hostsIn = (lists: readonly (Members | undefined)[]) =>
       lists.flatMap((list) => hostOf(list?.find((m) => m.id === id)) ?? []);
     // A snapshot from the leader brings the leader's wildcard into /zookeeper/config.
-    if (id !== ownId(asks)) return hostsIn([listedIn(asks, 1)])[0];
+    if (id !== ownId(asks)) return hostsIn([listedIn(asks, ANY_CLIENT_PORT)])[0];
     const hosts = hostsIn([record, ...listsOfOthers(asks)]);
     return hosts.find((host) => !isWildcard(host)) ?? hosts[0] ?? node?.address;
   };
@@ -80,16 +89,18 @@ export function addressing(
 const listsOfOthers = (asks: Asks): readonly (Members | undefined)[] =>
   Object.keys(asks).filter((name) => name.startsWith("other.")).map((name) => {
     const config = readSession(outputOf(asks[name]) ?? "")?.config;
-    return typeof config === "object" ? readServers(config.text.split("\n"), 1, () => false) : undefined;
+    return typeof config === "object"
+      ? readServers(config.text.split("\n"), ANY_CLIENT_PORT, () => false)
+      : undefined;
   });
 
 /** The details of a node that concern its own line in the list. */
 export function ownLineDetails(asks: Asks): ZooKeeperDetails {
-  const host = hostOf(listedIn(asks, 1)?.find((m) => m.id === ownId(asks)));
+  const host = hostOf(listedIn(asks, ANY_CLIENT_PORT)?.find((m) => m.id === ownId(asks)));
   const line = serverLines(outputOf(asks.list) ?? "").find((entry) =>
     entry.startsWith(`server.${ownId(asks)}=`)
   );
-  const bound = /;(\[.*\]|[^:;]+):\d+/.exec(line ?? "")?.[1]?.replace(/^\[|\]$/g, "");
+  const bound = CLIENT_HOST.exec(line ?? "")?.[1]?.replace(/^\[|\]$/g, "");
   return {
     ...bound !== undefined && !isWildcard(bound) && { boundInList: true },
     ...hasTlsPort(line ?? "") && { tlsPortInList: true },
@@ -100,7 +111,7 @@ export function ownLineDetails(asks: Asks): ZooKeeperDetails {
 
 function whyUnusable(asks: Asks): ZooKeeperDetails["unusable"] {
   if (asks.resolved === undefined) return asks.loopback?.code === 0 ? "loopback" : undefined;
-  const found = outputOf(asks.resolved)?.match(/^[0-9a-f.:]+(?=\s)/gm) ?? [];
+  const found = outputOf(asks.resolved)?.match(RESOLVED_ADDRESS) ?? [];
   // Java prefers IPv4.
   const address = found.find((entry) => !entry.includes(":")) ?? found[0];
   if (address === undefined) return "unresolved";
@@ -123,7 +134,7 @@ export const withoutWildcards = (seen: Observation, nodes: readonly HostNode[]):
       return atHost(member, address);
     }
     return atHost(
-      { ...member, peerUrls: member.peerUrls.map((url) => url.replace(/^(\[[^\]]+\]|[^:]+)/, "0.0.0.0")) },
+      { ...member, peerUrls: member.peerUrls.map((url) => url.replace(LEADING_HOST, "0.0.0.0")) },
       address,
     );
   });

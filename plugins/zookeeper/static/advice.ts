@@ -140,7 +140,7 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
 
 const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
   withConf(
-    voters(seen).map((version) => seen.nodes[version.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)),
+    voters(seen).map((voter) => seen.nodes[voter.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)),
   );
 
 /** Also works after a change of the list, when a leader without `conf` may show an old list that holds Quorate's restarts back. */

@@ -42,7 +42,13 @@ import {
 import { FORMER } from "../upgrade/interrupted.ts";
 import { finishByHand, nameOf, orPause } from "./advice.ts";
 import { pauses, pausesToGrow } from "./pause.ts";
-import { fencedFirst, fixed, halfway, type Membership, unreadyServers } from "./preconditions.ts";
+import {
+  earlyLatchForbids,
+  fencedFirst,
+  type Membership,
+  reconfigEnabledForbids,
+  unreadyServers,
+} from "./preconditions.ts";
 import { lacksLeadersList, stillCounted, unfencedIdForbids } from "./reused_ids.ts";
 
 /** Why this change must not be made, or undefined. Asked of changes that concern members. */
@@ -53,10 +59,12 @@ export function staticForbids(
   observed: Observation,
 ): Objection | undefined {
   const seen = withoutReinstalledHost(observed, change);
-  const stop = forbids(options, nodes, change, seen);
-  if (stop?.rule !== "S6" || options.allowPause) return stop;
+  const refusal = forbids(options, nodes, change, seen);
+  if (refusal?.rule !== "S6" || options.allowPause) return refusal;
   // The pause is advised only if it lifts the refusal.
-  return forbids({ ...options, allowPause: true }, nodes, change, seen) === undefined ? orPause(stop) : stop;
+  return forbids({ ...options, allowPause: true }, nodes, change, seen) === undefined
+    ? orPause(refusal)
+    : refusal;
 }
 
 /** A reinstalled host shows neither the list on the server's former disk, nor can it fence that disk. So the server counts as lost. */
@@ -73,8 +81,8 @@ function forbids(
 ): Objection | undefined {
   if (seen.state !== "held") return undefined;
   if (change.case === "repairCrashed" || change.case === "repairConfig" && !change.latchOnly) {
-    const stop = lacksLeadersList(change.node, seen);
-    if (stop !== undefined) return stop;
+    const refusal = lacksLeadersList(change.node, seen);
+    if (refusal !== undefined) return refusal;
   }
   switch (change.case) {
     case "retire":
@@ -87,12 +95,14 @@ function forbids(
     case "rebuild": {
       // The servers may still count a former member, so the record alone does not show whether this one can be spared.
       if (seen.quorum.voters < 3) return undefined;
-      const stop = stopForbids(seen, change.member.id);
-      if (stop === undefined) return unknownListForbidsFence(options, seen, change.member);
-      return { ...stop, unblock: finishByHand(options, seen, change.member) ?? stop.unblock };
+      const refusal = stopForbids(seen, change.member.id);
+      if (refusal === undefined) return unknownListForbidsFence(options, seen, change.member);
+      return { ...refusal, unblock: finishByHand(options, seen, change.member) ?? refusal.unblock };
     }
     case "repairConfig":
-      if (change.latchOnly) return change.settings[FORMER] === undefined ? halfway(options, seen) : undefined;
+      if (change.latchOnly) {
+        return change.settings[FORMER] === undefined ? earlyLatchForbids(options, seen) : undefined;
+      }
       // With fewer than three voters, the general quorum rule gives better advice.
       if (change.settings[SERVERS] === undefined) {
         return change.mayStop || seen.quorum.voters < 3 ? undefined : stopForbids(seen, change.member.id);
@@ -118,8 +128,8 @@ function forbids(
           unknownListForbidsFence(options, seen, change.member);
       }
       // The costs of a change can be computed only if the list of every server is known.
-      return fixed(seen) ?? allObjections([
-        unreadyServers(options, nodes, change, seen) ?? rolls(options, nodes, change, seen),
+      return reconfigEnabledForbids(seen) ?? allObjections([
+        unreadyServers(options, nodes, change, seen) ?? restartsForbid(options, nodes, change, seen),
         cannotYield(options, nodes, change, seen),
       ]);
     default:
@@ -136,7 +146,7 @@ const lateIds = (seen: Observation, also?: Member): Ids =>
   );
 
 /** Judges each rolling restart of a change, in their order. */
-function rolls(
+function restartsForbid(
   options: ZooKeeperOptions,
   nodes: readonly HostNode[],
   change: Membership,
@@ -150,13 +160,13 @@ function rolls(
   const vacatedId = vacated(seen, nodes, options);
   const reusesId = joining === undefined && id === vacatedId &&
     (change.case === "add" || (change.case === "replace" && !change.dead));
-  const stop = reusesId ? idReuseForbids(seen) : undefined;
-  if (stop !== undefined) return stop;
+  const refusal = reusesId ? idReuseForbids(seen) : undefined;
+  if (refusal !== undefined) return refusal;
   const roll = (list: Ids, leaving?: Member): Roll => ({
     list,
     pauses: pauses({ seen, nodes, options }, leaving),
   });
-  const through = (up: Ids, ...next: readonly Roll[]) => {
+  const afterPendingRestarts = (up: Ids, ...next: readonly Roll[]) => {
     const first = vacatedId === undefined ? [{ ...roll(now), whom: lateIds(seen) }] : [];
     return rollingRestartForbids(seen, [...first, ...next], up, vacatedId);
   };
@@ -169,33 +179,35 @@ function rolls(
         without(serve, member.id),
         member.id,
       )
-      : through(serve, roll(without(now, member.id), member));
+      : afterPendingRestarts(serve, roll(without(now, member.id), member));
   switch (change.case) {
     case "add":
-      return through(plus(serve, id), {
+      return afterPendingRestarts(plus(serve, id), {
         list: plus(now, id),
         pauses: pausesToGrow({ seen, nodes, options }),
       });
     case "remove": {
-      const stop = leaves(change.member);
-      return change.member.health === "healthy" || stop?.reason?.kind !== "serverNeeded"
-        ? stop
-        : { ...stop, unblock: `${withoutDisk(change.member)}. Else ${stop.unblock}` };
+      const refusal = leaves(change.member);
+      return change.member.health === "healthy" || refusal?.reason?.kind !== "serverNeeded"
+        ? refusal
+        : { ...refusal, unblock: `${withoutDisk(change.member)}. Else ${refusal.unblock}` };
     }
     case "replace": {
       const { member, dead, oldNode } = change;
       if (!dead) {
-        return through(plus(serve, id), { list: plus(now, id) }, { list: without(plus(now, id), member.id) });
+        return afterPendingRestarts(plus(serve, id), { list: plus(now, id) }, {
+          list: without(plus(now, id), member.id),
+        });
       }
       // The new server reuses the id, so no list becomes shorter, and no earlier change has to be finished.
       if (canVacate(seen, member, oldNode, nodes)) {
         return rollingRestartForbids(seen, [{ list: now }], plus(serve, member.id), undefined);
       }
       // Otherwise the dead server leaves first. If the list can shrink, it can also grow again.
-      const stop = leaves(member);
+      const refusal = leaves(member);
       const hosts = [nameOf(member), ...uncheckedNodes(seen, nodes)];
-      return stop && {
-        ...stop,
+      return refusal && {
+        ...refusal,
         unblock:
           `bring ${
             hosts.join(", ")

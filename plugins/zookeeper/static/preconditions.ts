@@ -38,7 +38,7 @@ export function fencedFirst(change: Membership, seen: Observation): boolean {
  * Refuses a latch during a change of the list. A latch counts as proof that all its voters have the recorded list
  * (`hasTheList`).
  */
-export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal | undefined {
+export function earlyLatchForbids(options: ZooKeeperOptions, seen: Observation): Refusal | undefined {
   const late = voters(seen).find((member) => hasTheList(seen, member) !== "yes");
   if (late === undefined || !hasRecordedList(seen)) return undefined;
   return {
@@ -55,7 +55,7 @@ export function halfway(options: ZooKeeperOptions, seen: Observation): Refusal |
 }
 
 /** Refuses if a server has `reconfigEnabled`, because it then ignores the list in zoo.cfg. */
-export function fixed(seen: Observation): Refusal | undefined {
+export function reconfigEnabledForbids(seen: Observation): Refusal | undefined {
   for (const member of voters(seen)) {
     const there = member.node === undefined ? undefined : seen.nodes[member.node]?.settings;
     if (there === undefined) continue;
@@ -158,7 +158,11 @@ function listUnread(
 }
 
 /** A stopped server would not get the new list, and a joining server needs a majority of that list to follow the leader. */
-function isDown(change: Membership, seen: Observation, among: readonly Member[]): Refusal | undefined {
+function isDown(
+  change: Membership,
+  seen: Observation,
+  among: readonly Member[],
+): Refusal | undefined {
   const leaving = leavingMember(change);
   const member = among.find(({ id, node, health, maintenance }) =>
     id !== leaving?.id && health !== "healthy" && node !== undefined &&

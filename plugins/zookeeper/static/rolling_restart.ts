@@ -85,8 +85,8 @@ export function finishRoll(context: Context, also?: HostNode) {
   if (!isStatic(context.options)) return [];
   const hasVacatedId = vacated(context.seen, context.nodes, context.options) !== undefined;
   if (also === undefined && hasVacatedId) return [];
-  const late = voters(context.seen).filter((leaving) =>
-    leaving.node !== undefined && (leaving.node === also?.name || needsRecordedList(context.seen, leaving))
+  const late = voters(context.seen).filter((voter) =>
+    voter.node !== undefined && (voter.node === also?.name || needsRecordedList(context.seen, voter))
   ).sort(restartOrder(context));
   const nodes = late.flatMap((m) => context.nodes.find((n) => n.name === m.node) ?? []);
   if (pauses(context)) {

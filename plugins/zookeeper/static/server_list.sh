@@ -12,8 +12,10 @@ zk_servers() (
 	[ -e "$file" ] || : | quorate_replace "$file" 644 || exit
 	[ -n "$myid" ] || myid=$(zk_number "$(zk_key dataDir "$file")/myid")
 	# A server whose list shrinks to one voter would serve standalone.
+	# So turn that mode off, if the new list has at most one voter and the file still lists several servers.
 	[ "$(printf '%s\n' "$@" | grep -vc :observer)" -gt 1 ] || [ "$(grep -c '^[[:blank:]]*server\.' -- "$file")" -le 1 ] ||
 		zk_set_keys "$file" standaloneEnabled=false || exit
+	# The file is opened as descriptor 8. The appended dot keeps the shell from stripping the final line breaks.
 	quorate_open "$file" && text=$(zk_lines_for /proc/self/fd/8 $(zk_own_list "$file" "$myid" "$@") && echo .) || exit
 	# A last line may lack its line break.
 	[ "$(printf %s "${text%.}")" = "$(cat /proc/self/fd/8)" ] || printf %s "${text%.}" | quorate_write "$file" 644
@@ -25,12 +27,14 @@ zk_servers() (
 zk_lines_for() (
 	file=$1 cr=$(printf '\r') like='' had=' ' left=0
 	shift
+	# First pass: `had` collects the keys of the servers in the file, and `left` counts their lines. The second pass prints the file.
 	while IFS= read -r line || [ -n "$line" ]; do
 		zk_split_line "$line" || continue
 		had="$had$key " left=$((left + 1))
 	done <"$file"
 	while IFS= read -r line || [ -n "$line" ]; do
 		zk_split_line "$line" || { printf '%s\n' "$line"; continue; }
+		# Insert the new servers with a lower id before this line, in its style.
 		like=$line
 		for want; do
 			id=${want%%=*}
@@ -38,12 +42,14 @@ zk_lines_for() (
 		done
 		for want; do
 			case $want in "$key="*) plain=$(zk_plain "${want#*=}") ;; *) continue ;; esac
+			# This server stays. Keep its line if the address and the role are the same, and otherwise rewrite it.
 			case $(zk_plain "$value") in
 			"$plain" | "$plain"[!0-9:]*) printf '%s\n' "$line" ;;
 			*) zk_line_like "$line" "$want" ;;
 			esac
 		done
 		left=$((left - 1))
+		# The remaining new servers follow the last server line.
 		[ "$left" -gt 0 ] || zk_add_lines "$@"
 	done <"$file"
 	zk_add_lines "$@"
@@ -72,6 +78,8 @@ zk_add_lines() {
 zk_line_like() (
 	new=$(zk_plain "${2#*=}") client=''
 	zk_split_line "$1" || { printf '%s\n' "${2%%=*}=$new"; exit; }
+	# Each case tests the model before the slash, and the new line after it. They add `:participant` if the model has it, add
+	# the client address if both have one, and shorten `;0.0.0.0:2181` to `;2181` if the model has only a port.
 	case ${value%%;*}/$new in */*:observer) ;; *:participant/*) new=$new:participant ;; esac
 	case $value/$2 in *\;*/*\;*) client=\;${2#*;} ;; esac
 	case ${value#*;}/$client in *:*/*) ;; */\;0.0.0.0:*) client=\;${client##*:} ;; esac
@@ -111,6 +119,7 @@ zk_configure_static() (
 zk_serving() {
 	zk_hex=$(zk_session "$1" "$2" 2>/dev/null | od -An -v -tx1 -N 24 | tr -d ' \n')
 	case $zk_hex in '' | ????????????????00000000*) return 1 ;; esac
+	# Skip the 24 digits before the session id, and print the next two in decimal.
 	zk_hex=${zk_hex#????????????????????????}
 	printf '%d\n' "0x${zk_hex%"${zk_hex#??}"}"
 }
@@ -120,6 +129,7 @@ zk_serving() {
 zk_version() {
 	zk_hex=$(zk_session "$1" "$2" 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
 	[ ${#zk_hex} -gt 8 ] || return
+	# The position counts hexadecimal digits. It moves to the end of the data's length field, and then to the end of the version.
 	zk_at=$((56 + 2 * 0x$(printf %s "$zk_hex" | cut -c 1-8)))
 	[ ${#zk_hex} -ge "$zk_at" ] || return
 	zk_at=$((zk_at + 72 + 2 * 0x$(printf %s "$zk_hex" | cut -c "$((zk_at - 7))-$zk_at")))
@@ -247,6 +257,7 @@ zk_spared() (
 	shift
 	old=$(zk_running "${zk_here:-localhost}" "$zk_port")
 	[ -n "$old" ] || { quorate_fail "server $own does not report its list of servers: not yet spared"; exit; }
+	# `up` collects the ids of the other serving voters, and `others` the lines of those that are also in the new list.
 	up=' ' others=''
 	for line in $old "$@"; do
 		zk_server "$line" || continue

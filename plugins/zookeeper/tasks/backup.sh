@@ -18,12 +18,15 @@ zk_noted_backup() {
 zk_contents() (
 	read -r _ count <"$1" || exit
 	hex=$(zk_session "$zk_host" "$zk_port" 2>/dev/null | od -An -v -tx1 | tr -d ' \n')
+	# OFFSET: prints the 32-bit integer at this offset. All offsets count hexadecimal digits, two for each byte.
 	number() { echo $((0x0$(printf %s "$hex" | cut -c "$(($1 + 1))-$(($1 + 8))"))); }
+	# Skip the first packet and both length prefixes. The second packet must answer request 1 with the error code 0.
 	at=$((16 + 2 * $(number 0))) created=''
 	[ "$(number "$at") $(number $((at + 24)))" != '1 0' ] || {
 		at=$((at + 72 + 2 * $(number $((at + 32)))))
 		created=$(printf %s "$hex" | cut -c "$((at + 1))-$((at + 16))")
 	}
+	# ZooKeeper's and Quorate's own znodes count as 6.
 	echo "$((count > 6 ? count - 6 : 0))${created:+ $created}"
 )
 
@@ -35,6 +38,7 @@ zk_contents() (
 # Reads: quorate_answer (from quorate_scratch_await); quorate_become (from quorate_user_for or quorate_unit_user).
 zk_verify() (
 	dir=$1
+	# `first` and `count` are the zxid and the number of znodes before the backup; `last` and `later` are those after it.
 	read -r first count <"$dir/before" && read -r last later <"$dir/after" && quorate_scratch_reset "$dir" || exit
 	quorate_runner_room_to_unpack "$dir" "$2" || exit
 	why=$(tar -xzf "$2" -C "$dir/restored" 2>&1) || { quorate_fail "cannot unpack the backup: ${why##*: }"; exit; }
@@ -50,6 +54,7 @@ zk_verify() (
 		{ zk_had_resources "$flags"; exit 1; }
 	# shellcheck disable=SC2046
 	set -- $(printf '%s\n' "$quorate_answer" | zk_totals)
+	# Now $1 is the zxid of the restored server, and $2 its number of znodes.
 	[ $# = 2 ] && [ $(($1)) -ge $((first)) ] ||
 		{ quorate_fail "the restored backup has zxid ${1-unknown}, and the server had $first"; exit; }
 	# One transaction may create or delete many znodes, which the count after the snapshot shows.

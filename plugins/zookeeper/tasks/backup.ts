@@ -10,19 +10,19 @@ import type { ZooKeeperOptions } from "../options.ts";
 export const zookeeperBackup: BackupCommands<{ readonly zookeeper: ZooKeeperOptions }> = {
   titles: fullBackupTitles,
   data: ({ options }) => `${options.zookeeper.dataDir}/version-2`,
-  take: ({ service, options: { zookeeper: options }, dir, file }) =>
-    sh`zk_near ${[
-      service,
-      options.clientPort,
-      options.java,
-      options.classPath,
-    ]} && zk_noted_backup ${options.dataDir} ${dir} ${file}`,
+  take({ service, options: { zookeeper: options }, dir, file }) {
+    const clientArguments = [service, options.clientPort, options.java, options.classPath];
+    return sh`zk_near ${clientArguments} && zk_noted_backup ${options.dataDir} ${dir} ${file}`;
+  },
   verify: ({ options: { zookeeper: options }, dir, file }) =>
     sh`zk_verify ${dir} ${file} ${options.java} ${options.classPath} ${options.jvm} ${options.config} ${options.dataDir}`,
-  readBack: (facts, revision) =>
-    sh`echo ${`0x${
-      BigInt(revision).toString(16)
-    }`} | tee ${`${facts.dir}/before`} >${`${facts.dir}/after`} && ${zookeeperBackup.verify(facts)}`,
+  readBack(facts, revision) {
+    // `verify` expects the server's last transaction id in the two files that `take` would have written.
+    const zxid = `0x${BigInt(revision).toString(16)}`;
+    const beforeFile = `${facts.dir}/before`;
+    const afterFile = `${facts.dir}/after`;
+    return sh`echo ${zxid} | tee ${beforeFile} >${afterFile} && ${zookeeperBackup.verify(facts)}`;
+  },
 };
 
 /** By default ZooKeeper deletes no snapshot and no transaction log. */

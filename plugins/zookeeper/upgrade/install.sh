@@ -10,7 +10,8 @@ zk_install() (
 	quorate_installed "$unit" || exit
 	pid=$(sv_value "$unit" MainPID) && zk_alone "$unit" "$jars" || exit
 	process=$(zk_process "$pid")
-	# Once a run that was broken off has installed VERSION, the class path may lead to another folder than this process has.
+	# Check that the server uses these jars, unless an interrupted run has checked the same process. That run may have installed
+	# VERSION already, so that the class path leads to a new folder.
 	grep -qsxF "process=$process" "/var/lib/quorate/$service/former" || zk_takes "$unit" "$pid" "$jars" || exit
 	quorate_mark "$service" former "version=$from" "process=$process" || exit
 	quorate_begin_upgrade "$service" ZooKeeper "$unit" "$config" zk_require_installed "$jars" "$version" "$how" "$from" "$how_from" \
@@ -44,7 +45,7 @@ zk_alone() {
 		quorate_fail "another server uses $zk_shared as well (pid $zk_other): give each its own jars and options.classPath, or remove \`version:\` and upgrade ZooKeeper with \`quorate maintain NODE -- COMMAND\`"
 }
 
-# UNIT PID CLASSPATH: fails if the server takes its jars from another folder. It would be restarted, and run what it ran before.
+# UNIT PID CLASSPATH: fails if the server takes its jars from another folder. A restart would then not change its version.
 zk_takes() (
 	jar=$(zk_jar "$3") || exit 0
 	places=$(quorate_class_path "$2")
@@ -104,12 +105,13 @@ zk_runs() (
 	zk_word "$zk_host" "$zk_port" srvr 2>/dev/null | sed -n 's/^Zookeeper version: \([0-9.]*\).*/\1/p'
 )
 
-# UNIT CONFIG HOW VERSION
+# UNIT CONFIG HOW VERSION: reinstalls VERSION for a rollback.
 zk_install_again() {
 	quorate_install_version ZooKeeper "$1" "$2" "$4" "$3"
 }
 
-# SERVICE VERSION: with VERSION the server runs well. Deletes all that its upgrade has left.
+# SERVICE VERSION: ends the upgrade of a server that is healthy with VERSION, and deletes its files. After a successful upgrade,
+# it clears the mark `failed`. After a rollback, it records there which version did not start.
 zk_over() {
 	if [ "$(zk_upgrade_of "$1" version)" != "$2" ]; then
 		quorate_unmark "$1" failed
@@ -119,7 +121,7 @@ zk_over() {
 	fi && quorate_clear_upgrade "$1" ZooKeeper
 }
 
-# SERVICE KEY: prints what the mark of the upgrade says.
+# SERVICE KEY: prints the value of KEY in the mark `former`.
 zk_upgrade_of() {
 	sed -n "s/^$2=//p" "/var/lib/quorate/$1/former" 2>/dev/null
 }

@@ -13,10 +13,12 @@ export const FORMER = "former";
  * The drift that an interrupted upgrade has left on the node of a healthy server, with its running version. The
  * run may not have recorded that this version works, or may have installed another one that never ran.
  */
-export const unsettled = (
+export function unsettled(
   { details, view }: Pick<NodeFacts, "details" | "view">,
   { health }: Pick<Member, "health">,
-): Readonly<Record<string, string>> =>
-  detailsOf({ details }).former === undefined || view?.version === undefined || health !== "healthy"
-    ? {}
-    : { [FORMER]: view.version };
+): Readonly<Record<string, string>> {
+  // A node records its former version from the start of an upgrade until its end.
+  const isUpgradeUnfinished = detailsOf({ details }).former !== undefined;
+  const runningVersion = health === "healthy" ? view?.version : undefined;
+  return isUpgradeUnfinished && runningVersion !== undefined ? { [FORMER]: runningVersion } : {};
+}

@@ -33,8 +33,8 @@ export const upgradesOf = (
   }, nodes);
 
 /**
- * On one node at most, another version may be installed than its server runs (S26). Until the one that runs is installed there again
- * (`endInterruptedUpgrade`), no healthy server is restarted.
+ * Refuses to restart healthy servers while an interrupted upgrade has left an untested version installed on a node (S26). That
+ * node's next start may fail. `endInterruptedUpgrade` lifts the refusal, by reinstalling the version that still runs there.
  */
 export function unprovenForbids(change: Change, { members, nodes }: Observation): Refusal | undefined {
   if (!restartsHealthy(change)) return undefined;
@@ -57,7 +57,8 @@ export function unprovenForbids(change: Change, { members, nodes }: Observation)
   };
 }
 
-const restartsHealthy = (change: Change): boolean =>
-  change.case === "upgrade" || change.case === "downgrade" || change.case === "add" ||
-  change.case === "remove" ||
-  (change.case === "repairConfig" && !change.latchOnly) || (change.case === "replace" && !change.dead);
+function restartsHealthy(change: Change): boolean {
+  if (change.case === "repairConfig") return !change.latchOnly;
+  if (change.case === "replace") return !change.dead;
+  return ["upgrade", "downgrade", "add", "remove"].includes(change.case);
+}

@@ -17,7 +17,6 @@ etcd_stage() {
 
 # SERVICE UNIT DIR: starts a member of a new cluster. All members start at the same time, and none is ready before a majority runs.
 # It waits briefly for that, so that the next check finds them up.
-
 etcd_start_new() {
 	quorate_start_new "$1" "$2" "$3" etcd_disk_id etcd 5
 }

@@ -123,7 +123,6 @@ etcd_unit_variables() {
 # A value has to be on the line of its key. Passwords stay on the node.
 # sed first splits a line that has several pairs. For each (`pair`), it turns `key: value` into `key=value`, and strips quotes,
 # brackets and comments. It then converts the key (`name`), and continues with what the hold space has left of the line (`rest`).
-
 etcd_config_told() {
 	sed -nE 's/\r$//
 /^[[:space:]]*#/d

@@ -26,13 +26,21 @@ import { versionInOutput } from "../versions/version.ts";
 import { tlsOf } from "./tls.ts";
 import { hostOptions, type MemberHost, ownOptions } from "./host_options.ts";
 
+/** Versions 2.x and 3.0 to 3.3, which have no members without a vote. */
+const BEFORE_LEARNERS = /^(2|3\.[0-3])\./;
+
 export const adoptEtcd: Discovery = {
   probe: launchVariables({ process: "etcd", launch }) + text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
-  unsupportedRelease(asks, wishes) {
-    const one = findProcess("", asks, { called: "etcd", isUnit: () => true, acceptsNoUnit: true }, wishes);
-    const release = "kind" in one ? undefined : versionInOutput(asks[`version.${one.pid}`]?.out);
-    return release === undefined || !/^(2|3\.[0-3])\./.test(release) ? undefined : {
+  unsupportedRelease(asks, givenOptions) {
+    const process = findProcess(
+      "",
+      asks,
+      { called: "etcd", isUnit: () => true, acceptsNoUnit: true },
+      givenOptions,
+    );
+    const release = "kind" in process ? undefined : versionInOutput(asks[`version.${process.pid}`]?.out);
+    return release === undefined || !BEFORE_LEARNERS.test(release) ? undefined : {
       evidence:
         `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,
       unblock:
@@ -48,17 +56,19 @@ export const adoptEtcd: Discovery = {
 
 function read(
   found: readonly FoundHost[],
-  wishes: Wishes,
+  givenOptions: Wishes,
   yaml: (text: string) => unknown = () => undefined,
 ): Discovered {
   const stops: SetupProblem[] = [];
-  const hosts = found.map((host): MemberHost => {
-    const etcd = host.asks === undefined ? undefined : findEtcd(host.name, host.asks, wishes, yaml);
-    if (etcd !== undefined && "kind" in etcd) stops.push(etcd);
-    const known = etcd === undefined || "kind" in etcd ? undefined : etcd;
-    if (known !== undefined && host.asks?.etcdctl?.code !== 0) stops.push(noEtcdctl(host.name));
-    return { name: host.name, member: host.member, etcd: known, ...urlsOf(host.member, known) };
-  });
+  const hosts: MemberHost[] = [];
+  for (const { name, member, asks } of found) {
+    const result = asks && findEtcd(name, asks, givenOptions, yaml);
+    const isProblem = result !== undefined && "kind" in result;
+    if (isProblem) stops.push(result);
+    const etcd = isProblem ? undefined : result;
+    if (etcd !== undefined && asks?.etcdctl?.code !== 0) stops.push(noEtcdctl(name));
+    hosts.push({ name, member, etcd, ...urlsOf(member, etcd) });
+  }
   const addresses = hosts.map((host) => host.peer?.host);
   const running = hosts.flatMap(({ name, etcd }) => etcd === undefined ? [] : [{ name, etcd }]);
   const first = running[0]?.etcd;
@@ -66,17 +76,17 @@ function read(
     return { addresses, options: [], problems: stops, ...peersOf(hosts) };
   }
 
-  const { schemes, problems: obstacles } = commonSchemes(hosts, wishes);
-  const tls = tlsOf(running, schemes, wishes);
+  const { schemes, problems: obstacles } = commonSchemes(hosts, givenOptions);
+  const tls = tlsOf(running, schemes, givenOptions);
   const shared = sharedSettings(running);
   const env = { ...tls.env, ...shared.env };
   const { options: common, nodeOptions } = hostOptions(hosts);
   const drift = driftOf(hosts, (host) => optionsOf(ownOptions(host), tls.on(host.name), tls, env));
   const options = tls.candidates.map((credentials): WrittenOptions => ({
     ...common,
-    ...(Object.keys(env).length === 0 ? {} : { env }),
+    ...Object.keys(env).length > 0 && { env },
     ...credentials.options,
-    ...(drift.length === 0 ? {} : { configureMembers: false }),
+    ...drift.length > 0 && { configureMembers: false },
   }));
   const exceptions = tls.candidates.map((credentials) =>
     Object.fromEntries(
@@ -89,7 +99,7 @@ function read(
     ...tls.problems,
     ...shared.problems,
     ...emptyStartNotes(running),
-    ...wishes.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running) : [],
+    ...givenOptions.ctlEnv !== undefined || first.ctlEnv !== undefined ? withoutGateway(running) : [],
     ...drift,
   ];
   const standalone = hosts.filter(isStandalone).map(({ name }) => name);

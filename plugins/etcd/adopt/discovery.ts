@@ -56,14 +56,15 @@ const isUser = new RegExp(etcdOptions.user.pattern);
 export function findEtcd(
   host: string,
   asks: Asks,
-  wishes: Wishes,
+  givenOptions: Wishes,
   yaml: (text: string) => unknown,
 ): FoundEtcd | SetupProblem {
   const stop = obstacleOn(host);
   const sought = { called: "etcd", isUnit: (unit: string) => isUnit.test(unit), acceptsNoUnit: true };
-  const one = findProcess(host, asks, sought, wishes);
-  if ("kind" in one) return one;
-  const { pid, unit } = one;
+  const process = findProcess(host, asks, sought, givenOptions);
+  if ("kind" in process) return process;
+  const { pid, unit } = process;
+  const hasUnit = unit !== "-";
   const answer = (name: string) => outputOf(asks[`${name}.${pid}`]);
   const started = answer("started");
   if (started === undefined) {
@@ -93,15 +94,16 @@ export function findEtcd(
     );
   }
 
+  // Each line is `VARIABLE /FILE`. In place of a variable, `-` only names the file, and `sh` says that a shell can read it.
   const names = linesOf(answer("names")).flatMap((line) => {
     const [, name, file] = /^(\S+) (\/.*)$/.exec(line) ?? [];
     return name === undefined || !isPath(file) ? [] : [{ name, file }];
   });
-  const ofEtcd = (name: string) => /^ETCD_/.test(name);
-  const envFile = (names.find((n) => ofEtcd(n.name)) ?? names.find((n) => n.name === "-"))?.file;
+  const isEtcdVariable = (name: string) => /^ETCD_/.test(name);
+  const envFile = (names.find((n) => isEtcdVariable(n.name)) ?? names.find((n) => n.name === "-"))?.file;
   const ctlEnv = names.find((n) => /^ETCDCTL_(CERT|USER)$/.test(n.name))?.file;
 
-  if (unit !== "-" && asks[`unit.${pid}`]?.code) {
+  if (hasUnit && asks[`unit.${pid}`]?.code) {
     return stop(
       `the settings of ${unit} cannot be read: ${lastLine(asks[`unit.${pid}`]?.err)}`,
       `try again when \`systemctl show ${unit}\` answers`,
@@ -115,11 +117,13 @@ export function findEtcd(
   const dataDir = [settings.ETCD_DATA_DIR, database].find(isPath);
   const user = unitProperty("User") || "root";
   const binary = linesOf(answer("binary"))[0]?.replace(/ \(deleted\)$/, "");
-  const inFile = names.filter((n) => n.file === envFile && ofEtcd(n.name)).map((n) => n.name);
+  const inFile = names.filter((n) => n.file === envFile && isEtcdVariable(n.name)).map((n) => n.name);
   return {
-    unit: unit === "-" ? etcdOptions.unit.default : unit,
-    unitless: unit === "-" ? { host, asks, pid, unit: etcdOptions.unit.default, forUnit } : undefined,
-    isSilent: unit !== "-" && (unitProperty("ActiveState") ?? "active") !== "active",
+    unit: hasUnit ? unit : etcdOptions.unit.default,
+    unitless: hasUnit
+      ? undefined
+      : { host, asks, pid, unit: etcdOptions.unit.default, forUnit: withoutForceFlag },
+    isSilent: hasUnit && (unitProperty("ActiveState") ?? "active") !== "active",
     user: isUser.test(user) ? user : undefined,
     binary: isPath(binary) ? binary : undefined,
     dataDir,
@@ -138,7 +142,7 @@ export function findEtcd(
 }
 const DATABASE = "/member/snap/db";
 /** In a unit, this flag would remove all other members at each start. */
-const forUnit = (args: readonly string[]): readonly string[] =>
+const withoutForceFlag = (args: readonly string[]): readonly string[] =>
   args.filter((word) => !/^--?force-new-cluster/.test(word));
 
 const lastLine = (text: string | undefined): string => linesOf(text).at(-1)?.slice(0, 300) ?? "no answer";
@@ -150,11 +154,14 @@ const variables = (lines: readonly string[]): Readonly<Record<string, string>> =
     return key === undefined || value === undefined ? [] : [[key, value]];
   }));
 
+/** `--name=value`, `--name`, or the same with one dash. */
+const FLAG = /^--?([a-z][a-z0-9-]*)(=(.*))?$/;
+
 /** Flags as Go's `flag` package reads them, converted to the equivalent variables. */
 function flagsOf(args: readonly string[]): Readonly<Record<string, string>> {
   const found: Record<string, string> = {};
   for (let i = 0; i < args.length; i++) {
-    const [, flag, , value] = /^--?([a-z][a-z0-9-]*)(=(.*))?$/.exec(args[i] ?? "") ?? [];
+    const [, flag, , value] = FLAG.exec(args[i] ?? "") ?? [];
     if (flag === undefined) continue;
     const next = args[i + 1];
     const takesNext = value === undefined && next !== undefined && !next.startsWith("-");

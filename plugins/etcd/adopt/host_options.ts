@@ -33,9 +33,10 @@ export const ownOptions = ({ etcd, client, peer }: MemberHost): WrittenOptions =
 });
 
 /** Where there is no environment file, one of the unit's own name, for nodes that join. */
-const envFileOf = (etcd: FoundEtcd): string =>
-  etcd.envFile ??
-    `/etc/default/${etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd"}`;
+function envFileOf(etcd: FoundEtcd): string {
+  const fileName = etcd.unit.replace(/\.service$/, "").replace(/[^A-Za-z0-9_.-]/g, "-") || "etcd";
+  return etcd.envFile ?? `/etc/default/${fileName}`;
+}
 
 /** Undefined if the log is in its usual place. */
 function logOf({ etcd }: MemberHost): string | undefined {
@@ -66,34 +67,37 @@ const DEFAULTS: WrittenOptions = {
   binary: etcdOptions.binary.default,
   memberName: "{node}",
 };
-const isName = new RegExp(etcdOptions.memberName.pattern);
+const VALID_NAME = new RegExp(etcdOptions.memberName.pattern);
 
 /** The common options without defaults, and the exceptions by host. */
 export function hostOptions(hosts: readonly MemberHost[]): ReturnType<typeof commonOptions> {
-  const walDir = (host: MemberHost): string | undefined =>
-    [logOf(host)].find((log) => log && isSeparate(log, host));
-  const memberName = ({ member }: MemberHost): string | undefined =>
-    member !== undefined && isName.test(member.name) &&
-      hosts.filter((h) => h.member?.name === member.name).length === 1
-      ? member.name
-      : undefined;
+  const walDir = (host: MemberHost): string | undefined => {
+    const log = logOf(host);
+    return log && isSeparate(log, host) ? log : undefined;
+  };
+  const memberName = ({ member }: MemberHost): string | undefined => {
+    if (member === undefined || !VALID_NAME.test(member.name)) return undefined;
+    const isUnique = hosts.filter((host) => host.member?.name === member.name).length === 1;
+    return isUnique ? member.name : undefined;
+  };
   const common = (of: (host: MemberHost) => WrittenOptions) =>
-    commonOptions(hosts.map((h) => ({ name: h.name, options: of(h) })));
+    commonOptions(hosts.map((host) => ({ name: host.name, options: of(host) })));
   // Other nodes get the common value. That is wrong for a log that only some hosts have, and for a name without a pattern.
-  const allHaveLog = hosts.every((h) => h.etcd === undefined || walDir(h) !== undefined);
-  const pattern = common((h) => ({ memberName: memberName(h) })).options.memberName;
+  const allHaveLog = hosts.every((host) => host.etcd === undefined || walDir(host) !== undefined);
+  const pattern = common((host) => ({ memberName: memberName(host) })).options.memberName;
   const hasPattern = String(pattern).includes("{node}");
   const { options, nodeOptions } = common((host) => ({
     ...ownOptions(host),
     walDir: allHaveLog ? walDir(host) : undefined,
   }));
   const exceptions = hosts.map((host) => {
-    const [log, name] = [walDir(host), memberName(host)];
-    return [host.name, {
-      ...nodeOptions[host.name],
-      ...(allHaveLog || log === undefined ? {} : { walDir: log }),
-      ...(hasPattern || name === undefined || name === host.name ? {} : { memberName: name }),
-    }] as const;
+    const log = walDir(host);
+    const name = memberName(host);
+    const own = { ...nodeOptions[host.name] };
+    if (!allHaveLog && log !== undefined) own.walDir = log;
+    const hasOwnName = name !== undefined && name !== host.name;
+    if (!hasPattern && hasOwnName) own.memberName = name;
+    return [host.name, own] as const;
   });
   const all = Object.entries({ ...options, ...(hasPattern ? { memberName: pattern } : {}) });
   return {

@@ -34,7 +34,7 @@ const FILES = {
 export function tlsOf(
   running: readonly HostWithEtcd[],
   schemes: Readonly<Record<"peers" | "clients", Scheme>>,
-  wishes: Wishes,
+  givenOptions: Wishes,
 ): Tls {
   const ctlEnv = same(running.map((h) => h.etcd.ctlEnv));
   const withEnv = ctlEnv === undefined ? [] : [{ ctlEnv }];
@@ -44,6 +44,7 @@ export function tlsOf(
   const peers = securityOf(running, schemes.peers, "ETCD_PEER_");
   const clients = securityOf(running, schemes.clients, "ETCD_");
   const autoTls = sidesWith(peers === "auto", clients === "auto");
+  // The sides that have certificates from a CA, as `options.tls.only` names them.
   const only = sidesWith(peers === "ca", clients === "ca");
   const auto = autoTls === undefined ? {} : { autoTls };
   if (only === undefined) {
@@ -67,8 +68,8 @@ export function tlsOf(
   const [cert, key] = only === "peers" ? [path("peerCert"), path("peerKey")] : [path("cert"), path("key")];
   const clientCa = only === "peers" ? undefined : path("ca");
   const peerCa = only === "clients" ? undefined : path("peerCa");
-  const named = wishes["tls.ca"];
-  const ca = clientCa ?? peerCa ?? (named === undefined ? undefined : running.map(() => named));
+  const givenCa = givenOptions["tls.ca"];
+  const ca = clientCa ?? peerCa ?? (givenCa === undefined ? undefined : running.map(() => givenCa));
   if (cert === undefined || key === undefined) {
     return stop(
       "the members use https, but not all of them specify their certificate and key with absolute paths",
@@ -85,17 +86,19 @@ export function tlsOf(
   const [peerCert, peerKey] = only === "both" ? [path("peerCert"), path("peerKey")] : [];
   const peerAuth = settings.some((s) => isOn(s.ETCD_PEER_CLIENT_CERT_AUTH));
   const clientAuth = only === "peers" ? peerAuth : settings.some((s) => isOn(s.ETCD_CLIENT_CERT_AUTH));
+  const hasPeerCa = differs(peerCa, ca);
+  const hasPeerCert = differs(peerCert, cert) && peerKey !== undefined;
+  const hasOwnPeerAuth = only !== "clients" && peerAuth !== clientAuth;
+  /** `options.tls` of the host at this index of `running`. Peer options are written only where they differ. */
   const optionsAt = (at: number): Omit<EtcdTls, "issue"> => ({
     ca: ca[at] ?? "",
     cert: cert[at] ?? "",
     key: key[at] ?? "",
-    ...(differs(peerCa, ca) ? { peerCa: peerCa?.[at] ?? "" } : {}),
-    ...(differs(peerCert, cert) && peerKey
-      ? { peerCert: peerCert?.[at] ?? "", peerKey: peerKey[at] ?? "" }
-      : {}),
+    ...hasPeerCa && { peerCa: peerCa?.[at] ?? "" },
+    ...hasPeerCert && { peerCert: peerCert?.[at] ?? "", peerKey: peerKey[at] ?? "" },
     clientCertAuth: clientAuth,
-    ...(peerAuth === clientAuth || only === "clients" ? {} : { peerClientCertAuth: peerAuth }),
-    ...(only === "both" ? {} : { only }),
+    ...hasOwnPeerAuth && { peerClientCertAuth: peerAuth },
+    ...only !== "both" && { only },
   });
   const candidate = (more: WrittenOptions, asPeer = false) =>
     commonOptions(running.map(({ name }, at) => {
@@ -113,8 +116,8 @@ export function tlsOf(
     // A server's certificate may not be for clients; a peer's is for both, as peers connect with it.
     // A peer's certificate from another CA is the least likely.
     candidates: optionsAt(0).peerCa === undefined
-      ? ordered([candidate({}), ...asPeer, ...withEnv.map((one) => candidate(one))])
-      : [...ordered([candidate({}), ...withEnv.map((one) => candidate(one))]), ...asPeer],
+      ? ordered([candidate({}), ...asPeer, ...withEnv.map((envOption) => candidate(envOption))])
+      : [...ordered([candidate({}), ...withEnv.map((envOption) => candidate(envOption))]), ...asPeer],
     problems: [],
   };
 }

@@ -37,24 +37,25 @@ export const orKubeadm = (usual: Discovery): Adopt =>
     ...usual,
     probe: `${usual.probe}\nask pod-manifest 0 cat ${MANIFEST}\n`,
     read: (found, ...rest) =>
-      found.some((h) => manifestOn(h) !== undefined) ? read(found) : usual.read(found, ...rest),
+      found.some((host) => manifestOn(host) !== undefined) ? read(found) : usual.read(found, ...rest),
   });
 
 function read(found: readonly FoundHost[]): Discovered {
-  const hosts = found.map((h) => ({ ...h, manifest: manifestOn(h) }));
-  const addresses = hosts.map((h) =>
-    hostIn(h.member?.peerUrls[0] ?? firstUrl(h.manifest, "--initial-advertise-peer-urls") ?? "")
+  const hosts = found.map((host) => ({ ...host, manifest: manifestOn(host) }));
+  const addresses = hosts.map((host) =>
+    hostIn(host.member?.peerUrls[0] ?? firstUrl(host.manifest, "--initial-advertise-peer-urls") ?? "")
   );
   const obstacles = hosts.flatMap(obstaclesOn);
   const stops = obstacles.filter(({ kind }) => kind === "stop");
-  const dataDir = sameOn(hosts, (h) => h.manifest?.flags["--data-dir"], (values) =>
+  const dataDir = sameOn(hosts, (host) => host.manifest?.flags["--data-dir"], (values) =>
     stops.push({
       kind: "stop",
       evidence: `--data-dir differs between the manifests: ${values}`,
       unblock: "use the same value on all nodes",
     }));
   if (stops.length > 0) return { addresses, options: [], problems: stops };
-  const ways = [false, true].map((asPeer) =>
+  // Two sets of credentials to try: kubeadm's certificate for health checks, and then the peer certificate.
+  const candidates = [false, true].map((asPeer) =>
     commonOptions(
       hosts.flatMap(({ name, manifest }) =>
         manifest === undefined ? [] : { name, options: optionsOf(manifest, asPeer) }
@@ -62,25 +63,33 @@ function read(found: readonly FoundHost[]): Discovered {
     )
   );
   const isDefault = ([key, value]: readonly [string, unknown]): boolean => DEFAULTS[key] === value;
-  const unsealed = hosts.filter((h) => h.manifest !== undefined && !isSealed(h.manifest)).map((h) => h.name);
+  const unsealed = hosts.filter((host) => host.manifest !== undefined && !isSealed(host.manifest)).map((
+    host,
+  ) => host.name);
   return {
     addresses,
-    options: ways.map(({ options }) => ({
+    options: candidates.map(({ options }) => ({
       manifest: MANIFEST,
       dataDir,
-      ...Object.fromEntries(Object.entries(options).filter((one) => !isDefault(one))),
+      ...Object.fromEntries(Object.entries(options).filter((entry) => !isDefault(entry))),
     })),
-    nodeOptions: ways.map(({ nodeOptions }) => nodeOptions),
-    problems: obstacles.length > 0 || unsealed.length === 0 ? obstacles : [{
-      kind: "note",
-      evidence: `if a disk is lost on ${
-        unsealed.join(", ")
-      }, the kubelet starts etcd there without its data, or as a second, empty cluster`,
-      unblock:
-        "with three or more members, the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
-        "To leave the manifests unchanged, set configureMembers: false",
-    }],
+    nodeOptions: candidates.map(({ nodeOptions }) => nodeOptions),
+    problems: obstacles.length > 0 ? obstacles : unsealedNotes(unsealed),
   };
+}
+
+/** A manifest is "sealed" if its flags make etcd exit on an empty disk (`isSealed`). */
+function unsealedNotes(hosts: readonly string[]): readonly SetupProblem[] {
+  if (hosts.length === 0) return [];
+  const names = hosts.join(", ");
+  return [{
+    kind: "note",
+    evidence:
+      `if a disk is lost on ${names}, the kubelet starts etcd there without its data, or as a second, empty cluster`,
+    unblock:
+      "with three or more members, the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
+      "To leave the manifests unchanged, set configureMembers: false",
+  }];
 }
 
 const DEFAULTS: Readonly<Record<string, number>> = { clientPort: 2379, peerPort: 2380 };
@@ -125,11 +134,12 @@ function obstaclesOn(
   }
   if (manifest === undefined) return [];
   const { flags, mounts } = manifest;
-  const unseen = CERTIFICATES.find((flag) =>
+  const unmountedFlag = CERTIFICATES.find((flag) =>
     !isPath(flags[flag]) || !mounts.some((mount) => flags[flag]?.startsWith(`${mount}/`))
   );
   const flaw = flawOf(manifest, flags["--data-dir"] ?? "") ??
-    (unseen && `its ${unseen} does not name a file that is mounted from the same path on the host`);
+    (unmountedFlag &&
+      `its ${unmountedFlag} does not name a file that is mounted from the same path on the host`);
   if (flaw === undefined) return [];
   const problem: SetupProblem = {
     ...stop(
@@ -140,6 +150,7 @@ function obstaclesOn(
     effect: { does: "restarts" },
   };
   // Quorate can still ask the member if it finds the process and the certificates.
-  const isReadable = unseen === undefined && isPath(flags["--data-dir"]) && !("--config-file" in flags);
+  const isReadable = unmountedFlag === undefined && isPath(flags["--data-dir"]) &&
+    !("--config-file" in flags);
   return [isReadable ? { ...problem, kind: "readOnly" } : problem];
 }

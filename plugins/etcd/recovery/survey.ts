@@ -93,21 +93,24 @@ function ageOf(asks: Asks): Pick<Surveyed, "ageMs"> {
   return { ageMs: 1000 * Math.max(0, Number(log), isReplayable(asks) ? 0 : Number(database)) };
 }
 
+/** The exit code of `etcd_log_survey` for a disk without a log. */
+const NO_LOG = 1;
+/** Its output begins with the last entry's term and index. A line `gap` follows if later entries are unreadable. */
+const LOG_END = /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/;
+
 function logOf(asked: Asked | undefined): Pick<Surveyed, "log" | "why" | "gap"> {
-  if (asked?.code === 1) return { log: "none" };
-  const [, term, index, gap] =
-    /^(\d+) (\d+) .+ \d+ \d+\n(gap\n)?$/.exec(asked?.code === 0 ? asked.out : "") ?? [];
-  return term === undefined || index === undefined
-    ? {
-      log: "unknown",
-      why: asked?.err.trim().split("\n").at(-1) || "the end of the member's write-ahead log cannot be read",
-    }
-    : {
-      log: { term: BigInt(term), index: BigInt(index) },
-      ...(gap === undefined ? {} : {
-        gap: `the member's write-ahead log is unreadable after index ${index}, and all later writes are lost`,
-      }),
-    };
+  if (asked?.code === NO_LOG) return { log: "none" };
+  const [, term, index, gap] = LOG_END.exec(asked?.code === 0 ? asked.out : "") ?? [];
+  if (term === undefined || index === undefined) {
+    const lastError = asked?.err.trim().split("\n").at(-1);
+    return { log: "unknown", why: lastError || "the end of the member's write-ahead log cannot be read" };
+  }
+  const log = { term: BigInt(term), index: BigInt(index) };
+  if (gap === undefined) return { log };
+  return {
+    log,
+    gap: `the member's write-ahead log is unreadable after index ${index}, and all later writes are lost`,
+  };
 }
 
 /** A failed start leaves an empty database in place of a missing one. A test without a result rules nothing out. */

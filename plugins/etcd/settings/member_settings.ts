@@ -44,20 +44,29 @@ export interface SettingsContext {
 const ADVERTISE_PEER = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
 const MORE_LISTENERS = ["ETCD_LISTEN_METRICS_URLS", "ETCD_LISTEN_CLIENT_HTTP_URLS"];
 
-const names = (urls: readonly string[], url: string): boolean =>
-  urls.some((one) => withScheme(one, "http") === withScheme(url, "http"));
+const includesIgnoringScheme = (urls: readonly string[], url: string): boolean =>
+  urls.some((listed) => withScheme(listed, "http") === withScheme(url, "http"));
 
 /** The node's entry in the member list, unless the node has got another address since. */
-const entryOf = (node: HostNode, { seen, options }: SettingsContext): Member | undefined =>
-  [memberOn(seen, node.name)].find((m) => m !== undefined && names(m.peerUrls, peerUrl(node, options)));
+function entryOf(node: HostNode, { seen, options }: SettingsContext): Member | undefined {
+  const member = memberOn(seen, node.name);
+  return member && includesIgnoringScheme(member.peerUrls, peerUrl(node, options)) ? member : undefined;
+}
 
 /** A package's defaults listen on localhost, and a copy of another host's files advertises that host. */
-export function hasOwnSettings(node: HostNode, told: EtcdSettings, cluster: SettingsContext): boolean {
+export function hasOwnSettings(
+  node: HostNode,
+  nodeSettings: EtcdSettings,
+  cluster: SettingsContext,
+): boolean {
   const url = peerUrl(node, cluster.options);
-  const advertised = inEffect(told, ADVERTISE_PEER)?.value;
-  const listens = urlsIn(inEffect(told, LISTEN_PEER)?.value);
-  return listens.length > 0 && told[STALE] === undefined && (!isLocalOnly(listens) || isLocalOnly([url])) &&
-    (advertised === undefined ? entryOf(node, cluster) !== undefined : names(urlsIn(advertised), url));
+  const advertised = inEffect(nodeSettings, ADVERTISE_PEER)?.value;
+  const listens = urlsIn(inEffect(nodeSettings, LISTEN_PEER)?.value);
+  if (listens.length === 0 || nodeSettings[STALE] !== undefined) return false;
+  const isPackageDefault = isLocalOnly(listens) && !isLocalOnly([url]);
+  if (isPackageDefault) return false;
+  if (advertised === undefined) return entryOf(node, cluster) !== undefined;
+  return includesIgnoringScheme(urlsIn(advertised), url);
 }
 
 /** etcd takes two members of one name for one, so a member gives up a name that is not only its own. */
@@ -83,12 +92,14 @@ export function nameToJoin(joiner: HostNode, cluster: SettingsContext): string {
 /** A member may have peer URLs in several networks. The node's own is the first. */
 export function peerUrlsToJoin(node: HostNode, cluster: SettingsContext): readonly string[] {
   const url = peerUrl(node, cluster.options);
-  const told = cluster.seen.nodes[node.name]?.settings ?? {};
+  const nodeSettings = cluster.seen.nodes[node.name]?.settings ?? {};
   const stated = entryOf(node, cluster)?.peerUrls ??
-    (hasOwnSettings(node, told, cluster) ? urlsIn(inEffect(told, ADVERTISE_PEER)?.value) : []);
-  const isKept = !cluster.options.configureMembers || configFileOf(told) !== undefined ||
-    overriding(told, ADVERTISE_PEER) !== undefined;
-  return isKept && stated.includes(url) ? [url, ...stated.filter((one) => one !== url)] : [url];
+    (hasOwnSettings(node, nodeSettings, cluster)
+      ? urlsIn(inEffect(nodeSettings, ADVERTISE_PEER)?.value)
+      : []);
+  const isKept = !cluster.options.configureMembers || configFileOf(nodeSettings) !== undefined ||
+    overriding(nodeSettings, ADVERTISE_PEER) !== undefined;
+  return isKept && stated.includes(url) ? [url, ...stated.filter((other) => other !== url)] : [url];
 }
 
 /** All but the settings of the first start. `program` is the version that will start: some variables have other names in others. */
@@ -97,27 +108,27 @@ export function settingsToJoin(
   cluster: SettingsContext,
   program: string | undefined,
 ): Settings {
-  const { seen, nodes, options: o } = cluster;
+  const { seen, nodes, options } = cluster;
   const facts = seen.nodes[node.name];
-  const told = facts?.settings ?? {};
-  const wanted = ownSettings({ ...o, env: namedForVersion(o.env, parseVersion(program)) }, node);
-  const j: Joiner = { node, facts, peers: peersOf(node, seen, nodes), options: o };
+  const nodeSettings = facts?.settings ?? {};
+  const wanted = ownSettings({ ...options, env: namedForVersion(options.env, parseVersion(program)) }, node);
+  const joiner: Joiner = { node, facts, peers: peersOf(node, seen, nodes), options };
   const entry = entryOf(node, cluster);
   const returns = entry !== undefined && entry.name !== "";
-  const isOwn = hasOwnSettings(node, told, cluster);
-  const own = (key: string): string | undefined => isOwn ? inEffect(told, key)?.value : undefined;
+  const isOwn = hasOwnSettings(node, nodeSettings, cluster);
+  const own = (key: string): string | undefined => isOwn ? inEffect(nodeSettings, key)?.value : undefined;
 
   const advertised = (): string | undefined => {
     // A member that has started without its settings has published etcd's default, localhost.
     if (returns && !isLocalOnly(entry.clientUrls)) return entry.clientUrls.join(",");
     // Quorate's certificate for a new node names only the node's address.
-    return o.tls?.issue === undefined ? urlsLikePeers(j, ADVERTISE_CLIENT) : undefined;
+    return options.tls?.issue === undefined ? urlsLikePeers(joiner, ADVERTISE_CLIENT) : undefined;
   };
   const listens = (key: string): string | undefined => {
-    if (own(key) !== undefined && (returns || !isWide(own(key)) || !arePeersNarrow(j.peers, key))) {
+    if (own(key) !== undefined && (returns || !isWide(own(key)) || !arePeersNarrow(joiner.peers, key))) {
       return own(key);
     }
-    const like = urlsLikePeers(j, key);
+    const like = urlsLikePeers(joiner, key);
     // The config's address is narrower than a wildcard, and enough for a new member.
     const isEnough = !returns && isWide(like) && isIp(node.address) &&
       urlsIn(own(ADVERTISE_CLIENT) ?? advertised()).every((url) => hostIn(url) === node.address);
@@ -131,27 +142,32 @@ export function settingsToJoin(
   const urls = Object.entries(stated).map(([key, value]) => {
     const convention = wanted[key] ?? "";
     const isFixed = isOwn &&
-      (configFileOf(told) !== undefined || told[UNREAD] !== undefined || overriding(told, key) !== undefined);
+      (configFileOf(nodeSettings) !== undefined || nodeSettings[UNREAD] !== undefined ||
+        overriding(nodeSettings, key) !== undefined);
     if (value === undefined) return [key, convention];
-    if (!o.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
+    if (!options.configureMembers || isFixed || sameSetting(key, value, convention)) return [key, value];
     return [key, keepingAddresses(key, value, convention)];
   });
   // Without `configureMembers`, the config is only for nodes that have no settings of a member.
   const isKept = returns || detailsOf(facts).generated !== undefined;
-  const rest = isKept && isOwn && !o.configureMembers ? {} : wanted;
-  return { ...returns && !isOwn ? lostWithFile(j, told, wanted) : {}, ...rest, ...Object.fromEntries(urls) };
+  const rest = isKept && isOwn && !options.configureMembers ? {} : wanted;
+  return {
+    ...returns && !isOwn ? lostWithFile(joiner, nodeSettings, wanted) : {},
+    ...rest,
+    ...Object.fromEntries(urls),
+  };
 }
 
 /** What all peers have besides the config. Their version may be another one, and TLS follows from the options. */
-function lostWithFile(joiner: Joiner, told: EtcdSettings, wanted: Settings): Settings {
-  const isFree = (key: string): boolean =>
+function lostWithFile(joiner: Joiner, nodeSettings: EtcdSettings, wanted: Settings): Settings {
+  const mayCopy = (key: string): boolean =>
     new RegExp(etcdOptions.env.keys).test(key) && !isVersioned(key) &&
     !/^ETCD_(\w*AUTO_TLS|CONFIG_FILE)$/.test(key) &&
-    !((otherName(key) ?? key) in wanted) && told[key] === undefined;
+    !((otherName(key) ?? key) in wanted) && nodeSettings[key] === undefined;
   const listeners = MORE_LISTENERS.filter((key) =>
-    isFree(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
+    mayCopy(key) && joiner.peers.every(({ settings }) => inEffect(settings, key) !== undefined)
   ).map((key) => [key, urlsLikePeers(joiner, key) ?? ""]).filter(([, value]) => value !== "");
-  return { ...sharedSettings(joiner.peers, isFree), ...Object.fromEntries(listeners) };
+  return { ...sharedSettings(joiner.peers, mayCopy), ...Object.fromEntries(listeners) };
 }
 
 /**
@@ -159,23 +175,28 @@ function lostWithFile(joiner: Joiner, told: EtcdSettings, wanted: Settings): Set
  * `configureMembers`, the peers must show that the environment file is the place for these settings.
  */
 export function lostSettings(node: HostNode, cluster: SettingsContext): Settings {
-  const { seen, nodes, options: o } = cluster;
+  const { seen, nodes, options } = cluster;
   const facts = seen.nodes[node.name];
-  const told = facts?.settings ?? {};
-  if (told[UNHEARD] === undefined || told[UNREAD] !== undefined || entryOf(node, cluster) === undefined) {
+  const nodeSettings = facts?.settings ?? {};
+  if (
+    nodeSettings[UNHEARD] === undefined || nodeSettings[UNREAD] !== undefined ||
+    entryOf(node, cluster) === undefined
+  ) {
     return {};
   }
   const peers = peersOf(node, seen, nodes);
-  const isInFile = o.configureMembers ||
+  const isInFile = options.configureMembers ||
     (peers.length > 0 && peers.every(({ settings }) => inFile(settings)));
-  if (!isInFile || isLocalOnly([peerUrl(node, o)])) return {};
+  if (!isInFile || isLocalOnly([peerUrl(node, options)])) return {};
   const all = {
     ETCD_NAME: nameToJoin(node, cluster),
-    ETCD_DATA_DIR: o.dataDir,
-    ...o.walDir !== undefined && { ETCD_WAL_DIR: o.walDir },
+    ETCD_DATA_DIR: options.dataDir,
+    ...options.walDir !== undefined && { ETCD_WAL_DIR: options.walDir },
     [ADVERTISE_PEER]: peerUrlsToJoin(node, cluster).join(","),
     ...settingsToJoin(node, cluster, facts?.installed),
-    ...sealed(o, node),
+    ...sealed(options, node),
   };
-  return Object.fromEntries(Object.entries(all).filter(([key]) => overriding(told, key) === undefined));
+  return Object.fromEntries(
+    Object.entries(all).filter(([key]) => overriding(nodeSettings, key) === undefined),
+  );
 }

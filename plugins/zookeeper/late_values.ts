@@ -84,21 +84,30 @@ function deriveStatic(
   }
   if (verb === "led") return leadersListFor(own, seen, options);
   const highest = newest(seen, "highest", BigInt);
+  // The content of `/quorate`: the ensemble's name, the highest id ever used, and the servers.
   // Ids that an operator has assigned in the servers' files also count as used.
-  const text = (members: readonly Member[], more: readonly string[], id?: string): string | undefined => {
+  const recordText = (
+    members: readonly Member[],
+    addedLines: readonly string[],
+    id?: string,
+  ): string | undefined => {
     if (highest === undefined) return undefined;
-    const given = Math.max(...[highest, ...seen.members.map((m) => m.id), id ?? 0].map(Number));
-    return [seen.clusterId, given, ...members.map((m) => serverLine(m, options)), ...more].join(" ");
+    const highestUsedId = Math.max(...[highest, ...seen.members.map((m) => m.id), id ?? 0].map(Number));
+    return [seen.clusterId, highestUsedId, ...members.map((m) => serverLine(m, options)), ...addedLines].join(
+      " ",
+    );
   };
-  if (verb === "removing") return text(seen.members.filter((m) => m.id !== subject), []);
-  if (verb === "leaving") return text(seen.members.filter((m) => m !== own), []);
-  if (verb === "promoting") return own === undefined ? undefined : text(seen.members.map(withOwnVote), []);
+  if (verb === "removing") return recordText(seen.members.filter((m) => m.id !== subject), []);
+  if (verb === "leaving") return recordText(seen.members.filter((m) => m !== own), []);
+  if (verb === "promoting") {
+    return own === undefined ? undefined : recordText(seen.members.map(withOwnVote), []);
+  }
   if (verb !== "registering") return undefined;
   const vacant = ifUnused(vacated(seen, nodes, options), seen);
   if (reusedId !== undefined && reusedId !== vacant) return undefined;
   const id = reusedId ?? nextId(seen, options);
   const node = nodes.find((n) => n.name === subject);
-  return id === undefined || node === undefined ? undefined : text(
+  return id === undefined || node === undefined ? undefined : recordText(
     seen.members,
     [`server.${id}=${serverSpec(node, "observer", options)}`],
     id,
@@ -139,7 +148,7 @@ export function idToJoin(
 const ifUnused = (id: string | undefined, seen: Observation): string | undefined =>
   seen.members.some((m) => m.id === id) ? undefined : id;
 
-/** The value that the most advanced reader saw. */
+/** The greatest value that any node reports. Both values only grow, so the greatest is the newest. */
 function newest(
   seen: Observation,
   key: "listVersion" | "highest",
@@ -156,14 +165,15 @@ function newest(
 function nextId(seen: Observation, options: ZooKeeperOptions): string | undefined {
   const highest = newest(seen, "highest", BigInt) ?? plannedHighestId(options, seen);
   if (highest === undefined) return undefined;
-  const known = Object.values(seen.nodes).flatMap((facts) =>
+  const idsOnDisks = Object.values(seen.nodes).flatMap((facts) =>
     [facts.latch, facts.data.identity, ...facts.aside].flatMap((identity) =>
       typeof identity === "string" || identity.clusterId !== seen.clusterId ? [] : [Number(identity.memberId)]
     )
   );
   // An id stays in use while any server's list has it.
   const listed = runningLists(seen).flatMap(idsIn).map(Number);
-  const next = Math.max(Number(highest), ...known, ...seen.members.map((m) => Number(m.id)), ...listed) + 1;
+  const next = Math.max(Number(highest), ...idsOnDisks, ...seen.members.map((m) => Number(m.id)), ...listed) +
+    1;
   // A server's id must fit into the first byte of its session ids.
   return next > lastId(options, seen) ? undefined : String(next);
 }

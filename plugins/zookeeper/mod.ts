@@ -41,7 +41,7 @@ import { listText, listToJoin } from "./static/server_list.ts";
 import { cannotRestore, readSnapshot } from "./recovery/snapshot.ts";
 import backupShell from "./tasks/backup.sh" with { type: "text" };
 import { withPurgeNotice, zookeeperBackup } from "./tasks/backup.ts";
-import { WORDS } from "./manual_advice.ts";
+import { WORDS as COMMAND_WHITELIST } from "./manual_advice.ts";
 import { shellOf } from "./shell.ts";
 import { zookeeperOptions } from "./options_spec.ts";
 import { zookeeperSurvey } from "./recovery/survey.ts";
@@ -61,6 +61,9 @@ export type { ZooKeeperOptions } from "./options.ts";
 /** The built-in playbook, for dynamic and static ensembles. */
 export const zookeeperPlaybook = bySetUp(dynamicPlaybook, staticPlaybook);
 
+/** ZooKeeper's `tickTime` if zoo.cfg has none. */
+const DEFAULT_TICK_MS = "3000";
+
 /** An observer this many transactions behind catches up within the round trip that makes it a voter. */
 const IN_SYNC_TRANSACTIONS = 1000n;
 
@@ -72,10 +75,9 @@ function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined || learner.local === "unknown") {
     return "unknown";
   }
-  const near = leader.index - learner.index <= IN_SYNC_TRANSACTIONS;
-  return learner.local === "yes" && learner.linearizable === "yes" && learner.term === leader.term && near
-    ? "yes"
-    : "no";
+  const isNear = leader.index - learner.index <= IN_SYNC_TRANSACTIONS;
+  const isServing = learner.local === "yes" && learner.linearizable === "yes";
+  return isServing && learner.term === leader.term && isNear ? "yes" : "no";
 }
 
 /**
@@ -105,7 +107,7 @@ export const zookeeper = definePlugin({
     process: "java",
     testsWrites: true,
     // A new leader serves once a majority has synchronized with it, which may take initLimit ticks.
-    electionMs: ({ initLimit, tickTime = "3000" }) => Number(initLimit) * Number(tickTime),
+    electionMs: ({ initLimit, tickTime = DEFAULT_TICK_MS }) => Number(initLimit) * Number(tickTime),
     launch,
     ...(options.initScript ? { supervisor: initScriptSupervisor(options.user) } : {}),
     programs: [
@@ -168,7 +170,8 @@ export const zookeeper = definePlugin({
         // A server that has to join with the leader's list serves no clients, so its restart stops nothing.
         const mayStop = drift.shared && list !== listText(seen.members);
         // No change of the list begins before every server reports its own, also a server that is to leave.
-        const needsConf = isStatic(options) && member.health === "healthy" && WORDS in drift.settings &&
+        const needsConf = isStatic(options) && member.health === "healthy" &&
+          COMMAND_WHITELIST in drift.settings &&
           detailsOf(facts).running === undefined;
         const firstStart = unsettled(facts, member);
         return {

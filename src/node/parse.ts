@@ -57,15 +57,11 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
   const connections = readConnections(asks, unit.name);
   const unwritable = disk?.readOnly ? undefined : asks.unwritable?.out;
   const clockOffsetMs = offsetOf(document, clock);
-  const fatal = process === "no" ? fatalLineOf(service, asks["last-log"]?.out ?? "") : undefined;
-  const damage = process !== "no" ? undefined : byPlugin.damage ?? (fatal?.damaged ? fatal.line : undefined);
   const exit = changedSinceExit
     ? `${reading.exit ?? "it exited"}, before ${changedSinceExit} was changed`
     : reading.exit;
-  const lastError = process === "no"
-    ? withExit(damage ?? byPlugin.lastError ?? fatal?.line, exit)
-    : undefined;
-  const isSuspected = !fatal?.lostWrites && (damage === fatal?.line || damage === byPlugin.lastError);
+  const failure = process === "no" ? readExitCause(asks, service, byPlugin, exit) : NO_EXIT_CAUSE;
+  const { damage, lastError, isSuspected } = failure;
   const data = dataOf(
     asks,
     {
@@ -141,6 +137,33 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
       ...unwritable ? [unwritableNotice(unwritable)] : [],
       ...clockNotices(clockOffsetMs, clock, document.tookMs),
     ],
+  };
+}
+
+/** Why a member has no process. */
+interface ExitCause {
+  readonly damage?: string | undefined;
+  readonly lastError?: string | undefined;
+  /** Whether damage to the data, if there is any, still needs proof. */
+  readonly isSuspected: boolean;
+}
+
+const NO_EXIT_CAUSE: ExitCause = { isSuspected: true };
+
+/** The plugin's findings take precedence over the fatal line of the last log. */
+function readExitCause(
+  asks: Asks,
+  service: Service,
+  byPlugin: NodeReading,
+  exit: string | undefined,
+): ExitCause {
+  const fatal = fatalLineOf(service, asks["last-log"]?.out ?? "");
+  const damage = byPlugin.damage ?? (fatal?.damaged ? fatal.line : undefined);
+  const isOnlyLogged = damage === fatal?.line || damage === byPlugin.lastError;
+  return {
+    damage,
+    lastError: withExit(damage ?? byPlugin.lastError ?? fatal?.line, exit),
+    isSuspected: !fatal?.lostWrites && isOnlyLogged,
   };
 }
 

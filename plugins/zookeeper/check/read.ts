@@ -41,6 +41,15 @@ import { lastLine, troubleOf } from "./query_errors.ts";
 
 type Settings = NodeReading["settings"];
 
+/** The exit codes of a yes-or-no question of the check. Any other code leaves the answer unknown. */
+const EXIT_YES = 0;
+const EXIT_NO = 1;
+
+/** The version at the beginning of a text such as `3.8.0.jar`. */
+const LEADING_VERSION = /^\d+\.\d+\.\d+/;
+/** In the answer to `conf`, the lines `server.1=...` follow the line `membership:`. */
+const MEMBERSHIP_SECTION = /^membership: *\n([^]*)$/m;
+
 /** Reads the answers of the check on `node`. */
 export function readZooKeeper(
   asks: Asks,
@@ -57,7 +66,7 @@ export function readZooKeeper(
   const mayBeOutdated = isStatic(options) && /^Mode: leader/m.test(outputOf(asks.srvr) ?? "");
   const running = runningList(asks) ??
     (typeof session?.config === "object" && !mayBeOutdated ? session.config.text : "");
-  const counts = weighing(running);
+  const voteSettings = weighing(running);
   const isHost = (address: string) => nodes.some((n) => peerAddress(n, options) === address);
   const lists = isStatic(options) ? readLists(asks, session, settings, options, isHost, node) : undefined;
   const ensemble = lists === undefined
@@ -72,6 +81,8 @@ export function readZooKeeper(
   );
   // A server that still runs standalone has advice of its own.
   const stored = isStandalone(asks) ? [] : transactionsIn(asks);
+  const lacksSuperUser = asks.super?.code === EXIT_NO && (session?.mayReconfigure ?? "no") === "no";
+  const highestListedId = listed && String(Math.max(...listed.map((m) => Number(m.id))));
   return {
     view,
     disk,
@@ -81,19 +92,21 @@ export function readZooKeeper(
     ...stale !== undefined && { staleAddress: stale },
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,
     ...pathsOf(outputOf(asks.used)?.trim(), settings, options),
-    settings: settings && { ...settings, ...counts },
+    settings: settings && { ...settings, ...voteSettings },
     details: settings && {
-      counts: running === "" ? undefined : Object.entries(counts).map((pair) => pair.join("=")).join(" "),
+      counts: running === ""
+        ? undefined
+        : Object.entries(voteSettings).map((pair) => pair.join("=")).join(" "),
       noConfig: settings.dataDir === undefined || undefined,
       nextCounts: settings.dataDir !== undefined && isStatic(options) ? votesIn(settings) : undefined,
-      restartDue: asks.restart?.code === 0 || undefined,
-      noSuperUser: (asks.super?.code === 1 && (session?.mayReconfigure ?? "no") === "no") || undefined,
+      restartDue: asks.restart?.code === EXIT_YES || undefined,
+      noSuperUser: lacksSuperUser || undefined,
       loginError: asks.read?.code === NO_LOGIN ? lastLine(asks.read.err) : undefined,
       listVersion: ensemble?.version,
       ...(name && (name.given ? { unnamed: true } : { highest: String(name.highest) })),
       ...lists?.details,
       ...ownLineDetails(asks),
-      listed: listed && String(Math.max(...listed.map((m) => Number(m.id)))),
+      listed: highestListedId,
       ...upgradeMarksIn(asks),
     } satisfies ZooKeeperDetails,
     installed: installedVersion(asks, options) ?? versionOf(asks.srvr) ?? jarIn(asks),
@@ -110,9 +123,9 @@ export function readZooKeeper(
   };
 }
 
-const jarIn = ({ jar }: Asks): string | undefined => /^\d+\.\d+\.\d+/.exec(outputOf(jar) ?? "")?.[0];
+const jarIn = ({ jar }: Asks): string | undefined => LEADING_VERSION.exec(outputOf(jar) ?? "")?.[0];
 
-/** A running server has its log open, and no other file of its data. */
+/** A running server keeps only its transaction log open, so `used` is the directory of the log. Other paths come from zoo.cfg. */
 function pathsOf(
   used: string | undefined,
   settings: Settings,
@@ -141,7 +154,7 @@ function ensembleOf(
 
 /** The list that the server runs with, from its answer to `conf`. */
 const runningList = ({ conf }: Asks): string | undefined =>
-  /^membership: *\n([^]*)$/m.exec(outputOf(conf) ?? "")?.[1];
+  MEMBERSHIP_SECTION.exec(outputOf(conf) ?? "")?.[1];
 
 /**
  * The lists of a static ensemble. A server reports its running list only through `conf`, which must be
@@ -188,7 +201,7 @@ function viewOf(
   settings: Settings,
   options: ZooKeeperOptions,
 ): ServiceView | undefined {
-  if (asks.port === undefined && asks.taken?.code !== 0) return undefined;
+  if (asks.port === undefined && asks.taken?.code !== EXIT_YES) return undefined;
   const mode = modeOf(asks.srvr);
   const identity = session === undefined ? undefined : identityOf(session, written, name);
   const zxid = session === undefined ? zxidOf(asks.srvr) : BigInt(`0x${session.zxid}`);
@@ -239,8 +252,8 @@ function linearizableOf(asks: Asks, session: ClientSession | undefined, hasLocal
 
 /** After a write to its log has failed, a server of 3.8.0 can keep answering without its `SyncThread`. */
 function durableOf({ logs }: Asks, hasWritten: boolean): Tri {
-  if (logs?.code === 0) return "yes";
-  return hasWritten && logs?.code === 1 ? "no" : "unknown";
+  if (logs?.code === EXIT_YES) return "yes";
+  return hasWritten && logs?.code === EXIT_NO ? "no" : "unknown";
 }
 
 function localOf(asks: Asks): Tri {
@@ -248,7 +261,7 @@ function localOf(asks: Asks): Tri {
   if (otherPortIn(asks) !== undefined) return "unknown";
   if (isNotServing(srvr)) return "no";
   if (modeOf(srvr) !== undefined) return "yes";
-  return port?.code === 1 ? "no" : "unknown";
+  return port?.code === EXIT_NO ? "no" : "unknown";
 }
 
 /** Why local sessions prove no quorum, and the setting that helps. */

@@ -77,7 +77,7 @@ export const firstSettings = (options: ZooKeeperOptions): Readonly<Record<string
 
 /**
  * The drift of a server. ZooKeeper reads zoo.cfg at its start, and rewrites it when members change. So neither the
- * file nor its age shows what is in effect. A mark does, which the restart removes.
+ * file nor its age shows what is in effect. So Quorate leaves a mark (`restartDue`), which the restart removes.
  *
  * Only the keys of `options.settings` are compared, so that an adopted ensemble gets no unrequested restart.
  */
@@ -97,13 +97,13 @@ export function zookeeperDrift(
   if (!options.configureMembers) return { settings: servers, ...shared };
   const isRestartDue = detailsOf(facts).restartDue;
   const amended = amendedSettings(options);
-  const differs = Object.entries(optionsForTlsRound(options, facts, seen).settings)
-    .filter(([key, value]) =>
-      isRestartDue || (present[key] !== value && present[key] !== (amended[key] ?? value))
-    )
+  const isWritten = (key: string, value: string): boolean =>
+    present[key] === value || present[key] === (amended[key] ?? value);
+  const pending = Object.entries(optionsForTlsRound(options, facts, seen).settings)
+    .filter(([key, value]) => isRestartDue || !isWritten(key, value))
     .map(([key, value]) => [key, amended[key] ?? value] as const);
-  const restart = isRestartDue && differs.length === 0 ? { [RESTART]: "due" } : {};
-  return { ...shared, settings: { ...servers, ...restart, ...Object.fromEntries(differs) } };
+  const restart = isRestartDue && pending.length === 0 ? { [RESTART]: "due" } : {};
+  return { ...shared, settings: { ...servers, ...restart, ...Object.fromEntries(pending) } };
 }
 
 /**
@@ -135,5 +135,6 @@ function serversDrift(
   return running === list && (present.written ?? list) === list ? {} : { [SERVERS]: list };
 }
 
+/** The list in zoo.cfg, or else the running one, if it differs from `list`. Empty if neither is known to differ. */
 const otherList = ({ written, running }: ZooKeeperDetails, list: string): string =>
   [written, running].find((found) => found !== undefined && found !== list) ?? "";

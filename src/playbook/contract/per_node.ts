@@ -15,6 +15,10 @@ import type { ServiceTask } from "../dsl/task.ts";
 import { placedSteps, subjectNodeOf } from "./per_node_steps.ts";
 
 type ByNode<T> = (node: string) => T;
+type Survey = NonNullable<Service["survey"]>;
+
+/** The node name for the binding that has only the common options. */
+const NO_NODE = "";
 
 function cached<T>(make: ByNode<T>): ByNode<T> {
   const known = new Map<string, T>();
@@ -34,14 +38,14 @@ function bindingOn(plugin: Plugin, to: Binding & AllOptions): ByNode<Binding> {
 export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?: Cases<unknown>): Service {
   if (!differsByNode(plugin.options, to)) return plugin.bind(to, playbook);
   const binding = bindingOn(plugin, to);
-  const common = plugin.bind({ ...binding(""), options: to.options }, playbook);
+  const common = plugin.bind({ ...binding(NO_NODE), options: to.options }, playbook);
   const serviceOn = cached((node) => plugin.bind(binding(node), playbook));
   const serviceFor = (change: Change): Service => {
     const node = subjectNodeOf(change);
     return node === undefined ? common : serviceOn(node);
   };
   const { comparison, diagnostics, survey, ports, effective } = common;
-  const load = survey?.load;
+  // A hook behind `...hook &&` is defined only if the plugin has it.
   return {
     ...common,
     placeOn(node) {
@@ -87,33 +91,41 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     ...diagnostics && {
       diagnostics: { ...diagnostics, ask: (node) => serviceOn(node.name).diagnostics?.ask(node) ?? "" },
     },
-    survey: survey &&
-      {
-        ...survey,
-        ask: (node, silent, isConfirmed) => serviceOn(node.name).survey?.ask(node, silent, isConfirmed) ?? "",
-        ...load && {
-          load: {
-            ...load,
-            command: (node, seen) => (serviceOn(node.name).survey?.load ?? load).command(node, seen),
-          },
-        },
-      },
+    survey: survey && surveyPerNode(survey, serviceOn),
     consequences: (source) => serviceOn(source.node.name).consequences?.(source) ?? {},
-    tasks: (common.tasks ?? []).map((task): ServiceTask => {
-      const own = (node: string): ServiceTask =>
-        serviceOn(node).tasks?.find(({ name }) => name === task.name) ?? task;
-      return {
-        ...task,
-        check: task.check && ((node) => own(node.name).check?.(node)),
-        due: (facts) => own(facts.node.name).due(facts),
-        steps: (due, context) => own(due.node.name).steps(due, context),
-      };
-    }),
+    tasks: (common.tasks ?? []).map((task) => taskPerNode(task, serviceOn)),
     steps(change, context) {
       const stepsOn = cached((node) => serviceOn(node).steps(change, context));
       const subject = subjectNodeOf(change);
       const steps = subject === undefined ? common.steps(change, context) : stepsOn(subject);
       return placedSteps(steps, stepsOn, change, context.seen);
     },
+  };
+}
+
+/** The survey, with each command built from the options of the node that runs it. */
+function surveyPerNode(survey: Survey, serviceOn: ByNode<Service>): Survey {
+  const { load } = survey;
+  return {
+    ...survey,
+    ask: (node, silent, isConfirmed) => serviceOn(node.name).survey?.ask(node, silent, isConfirmed) ?? "",
+    ...load && {
+      load: {
+        ...load,
+        command: (node, seen) => (serviceOn(node.name).survey?.load ?? load).command(node, seen),
+      },
+    },
+  };
+}
+
+/** The task, with each call passed to the task of the same name on the node concerned. */
+function taskPerNode(task: ServiceTask, serviceOn: ByNode<Service>): ServiceTask {
+  const taskOn = (node: string): ServiceTask =>
+    serviceOn(node).tasks?.find(({ name }) => name === task.name) ?? task;
+  return {
+    ...task,
+    check: task.check && ((node) => taskOn(node.name).check?.(node)),
+    due: (facts) => taskOn(facts.node.name).due(facts),
+    steps: (due, context) => taskOn(due.node.name).steps(due, context),
   };
 }

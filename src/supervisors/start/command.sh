@@ -6,6 +6,14 @@
 # matches. It follows environment files and scripts, and knows assignments, `.`, `cd` and ${NAME:-DEFAULT}. A word or a variable that
 # depends on anything else is left out, because a wrong data directory would look like a wiped one. With MARKED it is
 # printed, with the byte 1 in place of the unknown part. Inside a script, a command that matches MENTION counts too.
+# Standard input has the properties of the unit. The parts of the awk program:
+#   expand      fills in variables; the result of a command substitution is UNKNOWN
+#   linesOf     reads a text file without its comments, and joins continued lines
+#   assign      records NAME=VALUE, and returns whether the line was an assignment
+#   script      follows a script, each only once and at most four levels deep
+#   commands    splits a line at the shell's operators
+#   command     skips prefixes such as `exec`, then sets `found` or follows the command further
+#   launched    tries each word after a launcher such as sudo as the beginning of the command
 systemd_read_start() (
 	export COMMAND="$1" MARKED="${2-}" MENTION="${3-}"
 	start_awk "$(cat)" '
@@ -113,13 +121,13 @@ systemd_read_start() (
 )
 
 # UNIT COMMAND [MENTION]: sets start_text to the output of systemd_read_start, with its unknown parts. The functions below read it.
-# 1: the unit does not run COMMAND. 2: systemd does not answer.
+# Returns 1 if the unit does not run COMMAND, and 2 if systemd does not answer.
 start_read() {
 	start_text=$(start_show 10 "$1") || return 2
 	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked "${3-}")
 }
 
-# UNIT: start_text cannot be wrong, because the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
+# UNIT: succeeds if start_text is certain: the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
 start_is_exact() (
 	shown=$(start_show 10 "$1" -p BindPaths -p RootDirectory -p RootImage -p PassEnvironment -p UnsetEnvironment) || exit
 	case $shown in *"argv[]=$(start_words | head -n 1) "*) ;; *) exit 1 ;; esac
@@ -132,7 +140,7 @@ start_words() {
 	printf '%s\n' "$start_text" | sed '1,/^--$/d'
 }
 
-# Prints the variables as NAME=VALUE, after an unknown line if a script may set further ones.
+# Prints the variables as NAME=VALUE, after a line with the byte 1 (unknown) if a script may set further ones.
 # Reads: start_text (from the caller).
 start_variables() {
 	printf '%s\n' "$start_text" | sed '1,2d;/^--$/,$d'
@@ -147,6 +155,7 @@ start_flags() {
 }
 
 # PATH: prints it as an absolute path. Fails if it is empty, unknown, or YAML that is not a plain value.
+# A relative path begins at the working directory, which is the second line of start_text.
 # Reads: start_text (from zk_as_java or start_read).
 start_path() {
 	case $1 in '' | [\>\|\&\*\!~]*) return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
@@ -155,6 +164,8 @@ start_path() {
 }
 
 # FILE: prints the plain settings of a properties, INI, YAML or JSON file as NAME=VALUE. Fails if it cannot be read.
+# It reads at most 256 KiB. The first sed drops a byte order mark, and puts each JSON field on its own line. After the quotes
+# are removed, the second drops trailing comments, makes a YAML null empty, and replaces the separator with "=".
 start_settings() {
 	set -- "$(start_path "$1")"
 	[ -f "$1" ] && [ -r "$1" ] || return
@@ -163,6 +174,7 @@ start_settings() {
 }
 
 # NAME: prints the last value of NAME among the lines NAME=VALUE on standard input. Fails if it has none.
+# A line with only the byte 1 may set any name, so it makes the value unknown.
 start_value() {
 	NAME=$1= awk 'index($0, ENVIRON["NAME"]) == 1 { value = substr($0, length(ENVIRON["NAME"]) + 1) }
 		$0 == "\001" { value = $0 }

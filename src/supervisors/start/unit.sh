@@ -2,7 +2,7 @@
 # The start guard has a copy of this file on the node, so nothing here calls a function of another file.
 # shellcheck disable=SC2016 # The quoted text is for awk.
 
-# SECONDS UNIT [-p PROPERTY]…: prints the properties that say how the unit starts, and these.
+# SECONDS UNIT [-p PROPERTY]…: prints the properties that say how the unit starts, and each PROPERTY. SECONDS is the timeout.
 start_show() {
 	start_seconds=$1 start_unit=$2
 	shift 2
@@ -29,7 +29,8 @@ start_environment_files() {
 #   variables    the values by name; `names` has their order
 #   property     all properties by name
 #   ARGV         the environment files
-# The properties may have secrets, so they are no argument of awk.
+# The properties may have secrets, so they are passed in the environment, which `ps` does not show.
+# The loop expands the patterns of the environment files into the arguments of awk. It leaves out directories and pipes.
 # Reads: start_file (from start_names_file).
 start_awk() (
 	export PROPERTIES="$1"

@@ -32,8 +32,8 @@ function partOf(faults: KnownFaults): readonly string[] {
   const minors = versionsIn(faults.all.flatMap((a) => a.affected.map(([from]) => from)))
     .filter((v) => faults.ended[`${v[0]}.${v[1]}`] === undefined).map((v) => versionText([v[0], v[1], 0]));
   const best = versionsIn([...new Set(minors)]).toSorted(compareVersions).flatMap((version) => {
-    const mended = faults.mendedIn(version);
-    return mended === undefined ? [] : [versionText(mended)];
+    const fixed = faults.mendedIn(version);
+    return fixed === undefined ? [] : [versionText(fixed)];
   });
   const ended = Object.entries(faults.ended).map(([minor, since]) => `${minor} since ${since}`).join(", ");
   return [

@@ -9,7 +9,7 @@ const SIGNALS =
   "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ"
     .split(" ");
 
-/** Values of `si_code` in waitid(2): the process has exited by itself, or a signal has killed it. */
+/** Values of `si_code` in waitid(2): the process has exited, or a signal has killed it. */
 export const CLD_EXITED = 1;
 export const CLD_KILLED = 2;
 

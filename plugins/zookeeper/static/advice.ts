@@ -62,12 +62,10 @@ export function shrinkByHand(options: ZooKeeperOptions, seen: Observation): stri
   const conf = lacksConf ? `, write ${WORDS}=${wordsWithConf(options, seen)} there` : "";
   const record = [seen.clusterId, Math.max(...ids.map(Number)), ...healthy.map((m) => serverLine(m, options))]
     .join(" ");
+  const hosts = healthy.map(nameOf).join(", ");
+  const setRecord = inShell(`enter \`set /quorate "${record}"\``);
   return "keep the lost hosts powered off, and change the list by hand during a short outage. Set policy.paused: true, and stop ZooKeeper on " +
-    `all of ${
-      healthy.map(nameOf).join(", ")
-    }. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${
-      inShell(`enter \`set /quorate "${record}"\``)
-    }. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
+    `all of ${hosts}. Leave only these servers as voters in each zoo.cfg${conf}, and start them. Next, ${setRecord}. Finally, remove the lost nodes from \`members:\`, and remove policy.paused`;
 }
 
 /**
@@ -120,9 +118,9 @@ export function toLearnItsList(options: ZooKeeperOptions, member: Member, seen: 
       dropped.join(", ")
     } under \`nodes:\` again (not under \`members:\`), with the old address. The host need not exist`;
   }
-  return `make ${nameOf(member)} reachable${
-    isLost(seen, member) ? `. If it is gone for good, ${shrinkByHand(options, seen)}` : ""
-  }`;
+  const makeReachable = `make ${nameOf(member)} reachable`;
+  if (!isLost(seen, member)) return makeReachable;
+  return `${makeReachable}. If it is gone for good, ${shrinkByHand(options, seen)}`;
 }
 
 /** For a server that cannot be fenced because the list of `silent` is unknown. */
@@ -138,6 +136,7 @@ export function toSpare(options: ZooKeeperOptions, seen: Observation, silent: Me
   return { unblock: `the list of servers on ${nameOf(silent)} must be known first. ${CONF_WHILE_DIVERGED}` };
 }
 
+/** The whitelist of ZooKeeper's four-letter commands that the voters have now, plus `conf`. */
 const wordsWithConf = (options: ZooKeeperOptions, seen: Observation): string =>
   withConf(
     voters(seen).map((voter) => seen.nodes[voter.node ?? ""]?.settings?.[WORDS] ?? wordsByFlag(options)),
@@ -163,13 +162,11 @@ export function allowConf(options: ZooKeeperOptions, seen: Observation): Advice 
       preconditions: [{ kind: "hostSetting", setting: WORDS, value: words }],
     };
   }
-  const furtherOptions = [
-    ...(options.configureMembers ? [] : ["options.configureMembers: true"]),
-    ...(hasNoneToSpare(seen) && needsPause && !options.allowPause ? ["options.allowPause: true"] : []),
-  ];
+  const edits = [set];
+  if (!options.configureMembers) edits.push("set options.configureMembers: true");
+  if (hasNoneToSpare(seen) && needsPause && !options.allowPause) edits.push("set options.allowPause: true");
   return {
-    unblock:
-      `allow the word conf: ${[set, ...furtherOptions.map((key) => `set ${key}`)].join(", ")}, and apply. ` +
+    unblock: `allow the word conf: ${edits.join(", ")}, and apply. ` +
       `Quorate restarts the servers one at a time${
         hasNoneToSpare(seen) ? "; the service stops for a few seconds during each restart" : ""
       }`,

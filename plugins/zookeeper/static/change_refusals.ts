@@ -107,7 +107,7 @@ function forbids(
       if (change.settings[SERVERS] === undefined) {
         return change.mayStop || seen.quorum.voters < 3 ? undefined : stopForbids(seen, change.member.id);
       }
-      // It serves nothing, and joins with the list that the leader has (`listToJoin`).
+      // A server that gets the leader's list (`listToJoin`) does not serve yet, so its restart costs no vote.
       if (change.settings[SERVERS] !== listText(seen.members)) return undefined;
       return rollingRestartForbids(
         seen,
@@ -232,25 +232,23 @@ function cannotYield(
   if (!member.leader || seen.nodes[member.node ?? ""]?.reached || pauses({ seen, nodes, options }, member)) {
     return undefined;
   }
+  const host = nameOf(member);
   return {
     rule: "S24",
-    evidence: `${
-      nameOf(member)
-    } cannot be reached, but its server is the leader, and must be stopped before its removal`,
-    unblock: `make ${
-      nameOf(member)
-    } reachable, or restart ZooKeeper there so that another server becomes the leader`,
+    evidence:
+      `${host} cannot be reached, but its server is the leader, and must be stopped before its removal`,
+    unblock: `make ${host} reachable, or restart ZooKeeper there so that another server becomes the leader`,
     effect: {
       does: "restarts",
-      nodes: [nameOf(change.member)],
+      nodes: [host],
       byHand: true,
-      otherwise: `make ${nameOf(change.member)} reachable`,
+      otherwise: `make ${host} reachable`,
     },
     reason: { kind: "memberSilent", member: member.id, node: member.node },
   };
 }
 
-/** Its id and address stay, so nobody needs another list. */
+/** Advice for a server that has lost only its disk. It keeps its id and address, so no list has to change. */
 const withoutDisk = ({ id }: Member): string =>
   `if only the disk of server ${id} is gone, start that server again on an empty disk, at the same address: ` +
   'docs/recovery.md has the steps under "A server without its disk"';

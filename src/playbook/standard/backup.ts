@@ -16,6 +16,8 @@ import { node } from "../dsl/where.ts";
 /** The name of the task, and the kind of the snapshot that it fetches. */
 export const BACKUP = "backup";
 
+const DEFAULT_STEP_TIMEOUT_MS = 600_000;
+
 export const backupStepIds = [
   "snapshot",
   "follower",
@@ -73,7 +75,7 @@ function standardSteps<O>(
   facts: BackupFacts<O>,
   settings: BackupSettings,
 ): readonly Step<BackupStepId>[] {
-  const { timeoutMs = 600_000 } = settings;
+  const { timeoutMs = DEFAULT_STEP_TIMEOUT_MS } = settings;
   const { dir, node: { name } } = facts;
   const onSource = (id: BackupStepId, action: Acting, title: string): Step<BackupStepId> =>
     step(id, action, { title, on: node(facts.node), effect: nothing, idempotent: true, timeoutMs });

@@ -16,6 +16,10 @@ import { node as onNode } from "../dsl/where.ts";
 
 /** `HASH  PATH`, or `HASH *PATH` in binary mode. */
 const CHECKSUM_LINE = /^(\S+) +\*?(\S.*)$/s;
+const PACKAGE_FILE = /\.(?:deb|rpm)$/;
+
+/** A member whose time to join has run out still gets this long to answer. */
+const MIN_WAIT_MS = 5_000;
 
 /** The options that say where each version comes from. The keys are versions. */
 export interface ProgramSources {
@@ -62,7 +66,7 @@ export function sourceOf(
   const files = (archives[version] ?? "").split("\n").flatMap((line) => checksumLine(line) ?? []);
   const [file] = files;
   if (file === undefined) return undefined;
-  return /\.(?:deb|rpm)$/.test(file.path) ? { by: "packages", files } : { by: "archive", file };
+  return PACKAGE_FILE.test(file.path) ? { by: "packages", files } : { by: "archive", file };
 }
 
 /** The files that a version comes from; none if a command installs it. */
@@ -152,6 +156,6 @@ export function waitServed(
   if (!isActive || Number.isNaN(age)) return waitSettled("wait-all", [node], seen);
   return step("wait-all", wait(healthy(node)), {
     title: `wait until ${node.name} serves with its current binary`,
-    timeoutMs: Math.max(5_000, joinTimeoutMs - 1000 * age),
+    timeoutMs: Math.max(MIN_WAIT_MS, joinTimeoutMs - 1000 * age),
   });
 }

@@ -121,7 +121,8 @@ function serversForbid(
   const nameRefusal = plannedHighestId(options, seen) === undefined
     ? beforeItsName(change, seen, options)
     : undefined;
-  if (nameRefusal !== undefined) return nameRefusal;
+  // A restart by hand needs no name, but it needs the quorum.
+  if (nameRefusal !== undefined) return allObjections([nameRefusal, weighedForbids(change, seen)]);
   const unsupported = allObjections([
     change.case === "repairConfig" && !change.latchOnly ? switchedAtOnce(change, seen) : undefined,
     weighedForbids(change, seen),

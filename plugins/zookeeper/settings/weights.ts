@@ -5,7 +5,15 @@
  *
  * @module
  */
-import { type Change, CHANGING_MEMBERS, type Observation, type Refusal, voters } from "quorate";
+import {
+  type Change,
+  CHANGING_MEMBERS,
+  type HostNode,
+  type Member,
+  type Observation,
+  type Refusal,
+  voters,
+} from "quorate";
 import { detailsOf } from "../details.ts";
 
 type Settings = Readonly<Record<string, string>>;
@@ -89,17 +97,34 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
       preconditions: [{ kind: "changedByHand", what: "weights" }],
     };
   }
-  if (change.case !== "repairConfig" || change.latchOnly) return undefined;
-  const others = voters(seen).filter((m) => m.health === "healthy" && m.id !== change.member.id);
+  const stop = plannedStopOf(change);
+  if (stop === undefined) return undefined;
+  const others = voters(seen).filter((m) => m.health === "healthy" && m.id !== stop.member.id);
   return isQuorum(settings, new Set(others.map((m) => m.id))) ? undefined : {
     rule: "S6",
     evidence:
-      `restarting ${change.node.name} would leave no quorum: votes count by groups and weights (${key})`,
+      `restarting ${stop.node.name} would leave no quorum: votes count by groups and weights (${key})`,
     unblock:
       "first bring the other members back; or, if a short outage is acceptable, restart the server by hand",
     reason,
-    preconditions: [{ kind: "changedByHand", what: "weights", node: change.node.name }],
+    preconditions: [{ kind: "changedByHand", what: "weights", node: stop.node.name }],
   };
+}
+
+/** The server that a change stops or restarts. Advice for a restart by hand is judged as a task. */
+function plannedStopOf(change: Change): { readonly member: Member; readonly node: HostNode } | undefined {
+  switch (change.case) {
+    case "repairConfig":
+      return change.latchOnly ? undefined : change;
+    case "task":
+      return change.disturbs && change.member.health === "healthy" ? change : undefined;
+    case "upgrade":
+    case "downgrade":
+    case "rebuild":
+      return change.member.health === "healthy" ? change : undefined;
+    default:
+      return undefined;
+  }
 }
 
 /** The nodes whose servers a change may start with their present zoo.cfg. */

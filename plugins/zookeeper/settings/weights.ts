@@ -12,6 +12,7 @@ import {
   type Member,
   type Observation,
   type Refusal,
+  takesPart,
   voters,
 } from "quorate";
 import { detailsOf } from "../details.ts";
@@ -102,14 +103,15 @@ export function weighedForbids(change: Change, seen: Observation): Refusal | und
   const others = voters(seen).filter((m) => m.health === "healthy" && m.id !== stop.member.id);
   return isQuorum(settings, new Set(others.map((m) => m.id))) ? undefined : {
     rule: "S6",
-    evidence:
-      `restarting ${stop.node.name} would leave no quorum: votes count by groups and weights (${key})`,
+    evidence: `stopping ${stop.node.name} would leave no quorum: votes count by groups and weights (${key})`,
     unblock:
-      "first bring the other members back; or, if a short outage is acceptable, restart the server by hand",
+      "first bring the other members back, or change the weights; a stop by hand interrupts the service until this server is back",
     reason,
     preconditions: [{ kind: "changedByHand", what: "weights", node: stop.node.name }],
   };
 }
+
+const mayVote = (member: Member): boolean => takesPart(member) || member.health === "unknown";
 
 /** The server that a change stops or restarts. Advice for a restart by hand is judged as a task. */
 function plannedStopOf(change: Change): { readonly member: Member; readonly node: HostNode } | undefined {
@@ -117,11 +119,11 @@ function plannedStopOf(change: Change): { readonly member: Member; readonly node
     case "repairConfig":
       return change.latchOnly ? undefined : change;
     case "task":
-      return change.disturbs && change.member.health === "healthy" ? change : undefined;
+      return change.disturbs && mayVote(change.member) ? change : undefined;
     case "upgrade":
     case "downgrade":
     case "rebuild":
-      return change.member.health === "healthy" ? change : undefined;
+      return mayVote(change.member) ? change : undefined;
     default:
       return undefined;
   }

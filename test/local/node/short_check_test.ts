@@ -40,10 +40,10 @@ for (const { plugin, example, first, later, full } of BUDGETS) {
     const [one, node] = await configured(path, plugin);
     const laterScript = laterCheckScript([one], node);
     const sent = shortCheckScript([one], node) ?? laterScript;
-const fullScript = checkScript([one], node);
+    const fullScript = checkScript([one], node);
     assert.ok(sent.length <= first, `the first check has ${sent.length} bytes`);
     assert.ok(laterScript.length <= later, `a later check has ${laterScript.length} bytes`);
-assert.ok(fullScript.length <= full, `the full check has ${fullScript.length} bytes`);
+    assert.ok(fullScript.length <= full, `the full check has ${fullScript.length} bytes`);
     const defined = functionNames(one.shell);
     assert.deepEqual(one.rareFunctions?.filter((name) => !defined.includes(name)) ?? [], []);
   });

@@ -33,13 +33,15 @@ export const adoptEtcd: Discovery = {
   probe: launchVariables({ process: "etcd", launch }) + text,
   runs: (asks) => asks.manifest?.code === 0 || (asks.processes?.out ?? "") !== "",
   unsupportedRelease(asks, givenOptions) {
-    const process = findProcess(
+    const etcdProcess = findProcess(
       "",
       asks,
       { called: "etcd", isUnit: () => true, acceptsNoUnit: true },
       givenOptions,
     );
-    const release = "kind" in process ? undefined : versionInOutput(asks[`version.${process.pid}`]?.out);
+    const release = "kind" in etcdProcess
+      ? undefined
+      : versionInOutput(asks[`version.${etcdProcess.pid}`]?.out);
     return release === undefined || !BEFORE_LEARNERS.test(release) ? undefined : {
       evidence:
         `etcd ${release} is not supported, because it lets a new member vote before it holds any data`,

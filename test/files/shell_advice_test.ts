@@ -1,7 +1,7 @@
 /** A shell error cannot declare an effect, so its advice to interrupt a member leads through Quorate, or names the outage. */
 import assert from "node:assert/strict";
-import { globSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { sourceFiles } from "./source_files.ts";
 
 const ROOT = fileURLToPath(new URL("../../", import.meta.url));
 const INTERRUPTS =
@@ -9,7 +9,7 @@ const INTERRUPTS =
 const IS_GUARDED = /quorate (restart|maintain)|when clients can wait/;
 
 Deno.test("no shell error advises an unguarded restart or upgrade", () => {
-  const advice = globSync("{src,plugins}/**/*.sh", { cwd: ROOT })
+  const advice = sourceFiles(/\.sh$/)
     .flatMap((file) => Deno.readTextFileSync(ROOT + file).split("\n")).filter((line) =>
       INTERRUPTS.test(line)
     );

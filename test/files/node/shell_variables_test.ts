@@ -1,12 +1,13 @@
 /** Each shell function declares the variables that it gets from elsewhere; see CONTRIBUTING.md. */
 import assert from "node:assert/strict";
-import { existsSync, globSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { sourceFiles } from "../source_files.ts";
 import { EXEMPT } from "../../../scripts/shellcheck_exempt.ts";
 import { functionsIn } from "./shell_variables.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const functions = globSync("{src,plugins}/**/*.sh", { cwd: root }).flatMap((file) =>
+const functions = sourceFiles(/\.sh$/).flatMap((file) =>
   functionsIn(Deno.readTextFileSync(`${root}${file}`)).map((found) => ({ ...found, file }))
 );
 const checked = functions.filter(({ file }) => !EXEMPT.includes(file));

@@ -1,7 +1,7 @@
 /** Only src/supervisors/start reads how a member is started. */
 import assert from "node:assert/strict";
-import { globSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { sourceFiles } from "../source_files.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const READER = /^src\/(supervisors\/start\/|playbook\/checks\/start\.ts)/;
@@ -19,9 +19,7 @@ const EXCEPTIONS: Readonly<Record<string, number>> = {
 };
 
 Deno.test("no file outside the reader reads a command line, an environment or a unit's variables", () => {
-  const files = globSync("{src,plugins}/**/*.{ts,sh,awk,py}", { cwd: root }).filter((file) =>
-    !READER.test(file)
-  );
+  const files = sourceFiles(/\.(ts|sh|awk|py)$/).filter((file) => !READER.test(file));
   const counts = files.flatMap((file) => {
     const lines = Deno.readTextFileSync(root + file).split("\n").filter((line) => SOURCE.test(line));
     return lines.length === 0 ? [] : [[file, lines.length]];

@@ -43,7 +43,7 @@ export function findNewNameToJoin(input: Input, node: HostNode): Finding | undef
   const onFormerHosts = seen.members.filter((member) =>
     isDead(member) && hostNode(input, member.node)?.formerName !== undefined
   );
-  const wasRetired = facts.aside.length > 0 || (facts.fenced !== "no" && !wasProvisioned(input, node));
+  const wasRetired = facts.aside.length > 0 || (facts.fenced === "yes" && !wasProvisioned(input, node));
   const isUntouched = !wasRetired && !facts.joining && facts.latch === "none" && facts.data.state === "empty";
   const departed = isUntouched ? departedEntries(seen) : [];
   const ids = [...onFormerHosts.map(({ id }) => id), ...departed.map(({ member }) => member)];

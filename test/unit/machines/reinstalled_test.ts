@@ -202,4 +202,5 @@ Deno.test("classify() renames an untouched host before it joins with the name of
   const removed = latched(project(reinstalled(formed), { does: "removes", member: id }));
   assert.equal(verdictOf(removed, "byName", named), RENAME);
   assert.equal(verdictOf(changed(removed, "n3", { fenced: "yes" }), "byName", named), "add n3");
+  assert.notEqual(verdictOf(changed(removed, "n3", { fenced: "unknown" }), "byName", named), "add n3");
 });

@@ -45,7 +45,7 @@ export function beforeRejoin(
   if (!input.judge.forbids(repair, input.seen)?.needsRemovalFirst) return undefined;
   const refusal = heldByPerson(node, facts, "masked") ?? policyObjections(input, repair)[0];
   if (refusal !== undefined) return refused(refusal);
-  return removal(input, member, "its data is lost, and its host can be prepared only after its removal");
+  return removal(input, member, "its host has no data, and can be prepared only after the removal");
 }
 
 /** The member leaves only if its node may join again. */
@@ -55,7 +55,7 @@ function removalForNewId(input: Input, member: Member, node: HostNode, facts: No
   const found = removal(
     input,
     member,
-    "its data is lost, and it needs a new id because its former disk could return",
+    "its host has no data, and needs a new id because the former disk could return",
   );
   if (!isChangeOf(found, "remove")) return found;
 

@@ -47,12 +47,9 @@ async function recovered(site: Site, config: string, ...args: readonly string[])
 async function missing(site: Site, writer: Writer, host: string) {
   await writer[Symbol.asyncDispose]();
   const kept = await site.driver.keys(host) ?? assert.fail(`cannot read the keys on ${host}`);
-  const lost = writer.writes().filter(({ key }) => !kept.has(key)).map(({ key }) =>
-    Number(key.slice("writer/".length))
-  );
-  let first = 0;
-  while (kept.has(`writer/${first + 1}`)) first++;
-  return { lost, first };
+  const writes = writer.writes();
+  const lost = writes.flatMap(({ key }, at) => kept.has(key) ? [] : [at + 1]);
+  return { lost, first: (lost[0] ?? writes.length + 1) - 1 };
 }
 
 Deno.test("recover survives the loss of two of three hosts, which then rejoin one by one (etcd 3.4)", async (test) => {

@@ -94,7 +94,8 @@ const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 const urlAt = (turn: number): string => urls[turn % urls.length] ?? "";
 
 async function writeKeys(): Promise<never> {
-  for (let number = 1, turn = 0, failures = 0;; await sleep(Number(pauseMs))) {
+  // A second writer must not repeat the keys of the first, or one's write would hide the loss of the other's.
+  for (let number = Date.now() * 1_000, turn = 0, failures = 0;; await sleep(Number(pauseMs))) {
     const key = `writer/${number}`;
     const ms = failures < 2 * urls.length ? ANSWER_MS.first : ANSWER_MS.later;
     const isAcknowledged = await call(urlAt(turn), "KV/Put", [key, `${number}`], ms) !== undefined;

@@ -18,7 +18,7 @@ const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = 
   ],
   "starts a member that Quorate has not identified": [
     /(?<!stop or )\bstart (that|this) (member|server)\b|\bstart (the member|ZooKeeper) on (each|\$\{node\} with)/,
-    /ONLY_ON_OWN_DATA|docs\/recovery\.md/,
+    /ONLY_ON_OWN_DATA|has the steps under/,
   ],
 };
 

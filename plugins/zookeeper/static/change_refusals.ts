@@ -251,4 +251,4 @@ function cannotYield(
 /** Advice for a server that has lost only its disk. It keeps its id and address, so no list has to change. */
 const withoutDisk = ({ id }: Member): string =>
   `if only the disk of server ${id} is gone, start that server again on an empty disk, at the same address: ` +
-  'docs/recovery.md has the steps under "A server without its disk"';
+  'docs/zookeeper.md has the steps under "A server without its disk"';

@@ -53,7 +53,7 @@ Deno.test("the id of a dead server of three is reused only after that server is 
     const { unblock } = zookeeperForbids(options, nodes, change, wiped) ?? {};
     assert.match(
       unblock ?? "",
-      /docs\/recovery\.md has the steps under "A server without its disk"/,
+      /docs\/zookeeper\.md has the steps under "A server without its disk"/,
       change.case,
     );
   }

@@ -50,7 +50,7 @@ const bugs: readonly Mutant[] = [
     invariants.promise,
     "classify/assess",
     "waysOf(decisive.input, decisive.verdict, problems, background)",
-    "waysOf(input, verdict, [], copies)",
+    "waysOf(input, verdict, [], background)",
   ),
 ];
 

@@ -16,6 +16,7 @@ const lies: readonly Mutant[] = [
   },
   {
     name: "the data of another member is not found",
+    service: "zookeeper",
     edits: [{
       file: "src/classify/data_fault.ts",
       find: '{ kind: "dataMissing", node, member: id',

@@ -37,7 +37,7 @@ export function reinstallationOf({ seen, judge, target }: Input, member: Member)
   if (!isSame && !hasAddress(node, facts)) {
     return {
       needs: "operator",
-      why: `SSH reaches a machine that does not have the address ${node.address}`,
+      why: `SSH reaches a machine on which the address ${node.address} is not found`,
       unblock: `correct the host of ${node.name} under \`nodes:\``,
     };
   }
@@ -97,9 +97,10 @@ function isUnused(facts: NodeFacts): boolean {
 }
 
 function hasAddress({ address }: HostNode, { addresses }: NodeFacts): boolean {
+  if (addresses === undefined) return false;
   const ip = canonicalIp(address);
-  // A host may resolve its own name to a loopback address, so only an IP address can be compared.
-  return ip === undefined || addresses?.all.includes(ip) === true;
+  if (ip !== undefined) return addresses.all.includes(ip);
+  return addresses.named.length > 0 || addresses.isNameLoopback === true;
 }
 
 function whyNotMounted(

@@ -216,7 +216,12 @@ export interface NodeFacts {
    * The IP addresses of the host without loopback, and those of them that the node's address resolves to if it is a name. Not read
    * beside a latched member that serves.
    */
-  readonly addresses?: { readonly all: readonly string[]; readonly named: readonly string[] };
+  readonly addresses?: {
+    readonly all: readonly string[];
+    readonly named: readonly string[];
+    /** The name resolves to a loopback address there, as Debian's /etc/hosts has it for the host's own name. */
+    readonly isNameLoopback?: true;
+  };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
   /** Despite `staleAddress`, the member serves at the node's address once the playbook has started it. */

@@ -13,7 +13,8 @@ export function readHostAddresses(asks: Asks): Pick<NodeFacts, "addresses"> {
     ...new Set((outputOf(asks[name])?.match(/^\S+/gm) ?? []).flatMap((word) => canonicalIp(word) ?? [])),
   ];
   const all = listed("host-addresses").filter((ip) => !isLoopbackAddress(ip) && !ip.startsWith("fe80:"));
-  return all.length === 0
-    ? {}
-    : { addresses: { all, named: listed("own-name").filter((ip) => all.includes(ip)) } };
+  if (all.length === 0) return {};
+  const resolved = listed("own-name");
+  const addresses = { all, named: resolved.filter((ip) => all.includes(ip)) };
+  return { addresses: resolved.some(isLoopbackAddress) ? { ...addresses, isNameLoopback: true } : addresses };
 }

@@ -59,5 +59,9 @@ Deno.test("a host's own name counts only where it resolves to an address of the 
     all: ["10.0.0.4", "fd00::4"],
     named: ["10.0.0.4"],
   });
-  assert.deepEqual(read("127.0.1.1 STREAM n4\n")?.named, []);
+  assert.deepEqual(read("127.0.1.1 STREAM n4\n"), {
+    all: ["10.0.0.4", "fd00::4"],
+    named: [],
+    isNameLoopback: true,
+  });
 });

@@ -5,7 +5,7 @@
  */
 import { tryKey } from "../model/change_key.ts";
 import { firstName, generationOf, nextName } from "../model/member_name.ts";
-import type { HostNode } from "../model/node.ts";
+import type { HostNode, RosterEntry } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import { departedEntries, recordedEntries } from "../model/roster.ts";
 import { isDead } from "../rules/s05_health.ts";
@@ -43,11 +43,17 @@ export function findNewNameToJoin(input: Input, node: HostNode): Finding | undef
   const onFormerHosts = seen.members.filter((member) =>
     isDead(member) && hostNode(input, member.node)?.formerName !== undefined
   );
-  const wasRetired = facts.aside.length > 0 || (facts.fenced === "yes" && !wasProvisioned(input, node));
-  const isUntouched = !wasRetired && !facts.joining && facts.latch === "none" && facts.data.state === "empty";
-  const departed = isUntouched ? departedEntries(seen) : [];
+  const isUnused = !facts.joining && facts.latch === "none" && facts.data.state === "empty";
+  const departed = isUnused ? departedEntries(seen).filter((entry) => !wasRetiredOn(input, node, entry)) : [];
   const ids = [...onFormerHosts.map(({ id }) => id), ...departed.map(({ member }) => member)];
   return ids.flatMap((id) => findNewName(input, node, id) ?? [])[0];
+}
+
+/** `provision` also leaves a fence, and may set a store aside. So these traces prove nothing on another machine than the member's. */
+function wasRetiredOn(input: Input, node: HostNode, { machine }: RosterEntry): boolean {
+  const facts = input.seen.nodes[node.name];
+  if (facts === undefined || machine !== facts.machine?.id) return false;
+  return facts.aside.length > 0 || (facts.fenced === "yes" && !wasProvisioned(input, node));
 }
 
 /** `rebuild` keeps the member's name, which a reinstalled node no longer knows. */

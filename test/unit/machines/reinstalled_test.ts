@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
-import type { Machine, NodeFacts } from "../../../src/model/node.ts";
+import type { HostNode, Machine, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";
 import { sh } from "../../../src/playbook/dsl/command.ts";
 import { project } from "../../../src/playbook/projection.ts";
@@ -135,6 +135,23 @@ Deno.test("classify() refuses if SSH reaches another machine than the address do
   assert.equal(verdictOf(reinstalled(formed, facts), "always"), REFUSED);
 });
 
+const resolutions = [
+  { to: "another machine", found: {}, verdict: REFUSED },
+  { to: "its own address", found: { named: ["10.0.0.9"] }, verdict: REPAIR },
+  { to: "loopback", found: { isNameLoopback: true }, verdict: REPAIR },
+] as const;
+
+for (const { to, found, verdict } of resolutions) {
+  Deno.test(`classify() returns ${verdict} for a new machine that resolves the node's name to ${to}`, () => {
+    const addresses = { all: ["10.0.0.9"], named: [], ...found };
+    const byAddress = target(THREE);
+    const named = (node: HostNode) => node.name === "n3" ? { ...node, address: "n3.example" } : node;
+    const byName = { ...byAddress, nodes: byAddress.nodes.map(named), desired: byAddress.desired.map(named) };
+    const base = input(byName, reinstalled(formed, { machine: machine("other"), addresses }));
+    assert.equal(text(classify({ ...base, judge: { ...base.judge, newIds: () => "always" } })), verdict);
+  });
+}
+
 Deno.test("classify() repairs no member of unknown health, and none whose unit is masked", () => {
   assert.equal(verdictOf(changed(formed, "n3", bare, { health: "unknown" }), "always"), REFUSED);
   assert.equal(
@@ -203,4 +220,12 @@ Deno.test("classify() renames an untouched host before it joins with the name of
   assert.equal(verdictOf(removed, "byName", named), RENAME);
   assert.equal(verdictOf(changed(removed, "n3", { fenced: "yes" }), "byName", named), "add n3");
   assert.notEqual(verdictOf(changed(removed, "n3", { fenced: "unknown" }), "byName", named), "add n3");
+});
+
+Deno.test("classify() renames a new machine although provision has fenced it", () => {
+  const id = idOf(formed, "n3");
+  const named = { renaming: { ...renaming, nameOn: () => id } };
+  const removed = latched(project(reinstalled(formed), { does: "removes", member: id }));
+  const provisioned = changed(removed, "n3", { fenced: "yes", machine: machine("other") });
+  assert.equal(verdictOf(provisioned, "byName", named), RENAME);
 });

@@ -19,6 +19,8 @@ interface LastListing {
   readonly desired: readonly string[];
   /** The ids in the member list. */
   readonly members: readonly string[];
+  /** Set once this manager has seen the member's removal. */
+  readonly removed?: object;
 }
 
 interface Situation {
@@ -30,6 +32,10 @@ interface Situation {
 /** Why the edit of the config is no replacement of this member, as a sentence without a full stop; undefined if it is one. */
 export function whyNotReplaced(situation: Situation, member: Member, last: LastListing): string | undefined {
   const { target, seen } = situation;
+  // A Ceph monitor keeps its id if it was retired, and another manager has then added it.
+  if (last.removed !== undefined) {
+    return "It has joined again since its removal, so the config may be outdated";
+  }
   const staying = [...target.desired, ...target.spares ?? []];
   const listed = last.isSpare ? staying : target.desired;
   const successors = listed.filter(({ name, address }) =>

@@ -22,6 +22,8 @@ interface Edit {
   /** The cluster when the config last had n1, n2 and n3. */
   readonly before?: Observation;
   readonly spares?: readonly HostNode[];
+  /** The manager has seen the removal of n3. */
+  readonly removed?: object;
   readonly why?: RegExp;
 }
 
@@ -57,9 +59,16 @@ const edits: readonly Edit[] = [
     why: /can be reached/,
   },
   { edit: "a new address of a working member", lines: [moved], why: /may be a mistake/ },
+  {
+    edit: "a member that another manager has added again",
+    lines: [host("n4")],
+    seen: four,
+    removed: {},
+    why: /joined again/,
+  },
 ];
 
-for (const { edit, lines, seen = three, before = three, spares = [], why } of edits) {
+for (const { edit, lines, seen = three, before = three, spares = [], removed, why } of edits) {
   Deno.test(`whyNotReplaced() ${why ? "rejects" : "accepts"} ${edit}`, () => {
     const desired = [host("n1"), host("n2"), ...lines];
     const claims = ({ peerUrls }: RecordedMember, { address }: HostNode) => peerUrls.join().includes(address);
@@ -72,6 +81,7 @@ for (const { edit, lines, seen = three, before = three, spares = [], why } of ed
       name: "n3",
       desired: ["10.0.0.1", "10.0.0.2", "10.0.0.3"],
       members: before.members.map(({ id }) => id),
+      ...removed && { removed },
     };
     assert.match(whyNotReplaced(situation, memberOn(seen, "n3") ?? assert.fail(), last) ?? "", why ?? /^$/);
   });

@@ -92,10 +92,11 @@ function whyRenumbered(input: Input, member: Member, node: HostNode, facts: Node
   return `its address has changed from ${staleAddress} to ${node.address}`;
 }
 
-/** If only the data is old, the wrong disk may be mounted. An old latch shows that the whole machine has gone back. */
+/** If only the data is old, the wrong disk may be mounted. A matching latch shows that the whole machine is from another time. */
 function whyRolledBack({ seen }: Input, facts: NodeFacts): string | undefined {
   const { latch } = facts;
   if (typeof latch !== "object" || latch.clusterId !== seen.clusterId) return undefined;
   if (dataOwner(facts) !== latch.memberId || memberById(seen, latch.memberId) !== undefined) return undefined;
-  return `its machine was rolled back, and has the data of the removed member ${latch.memberId}`;
+  // Nothing on this host shows whether it was rolled back, or the majority was. S32 detects the second case.
+  return `its machine has the data and the latch of member ${latch.memberId}, which the cluster does not list`;
 }

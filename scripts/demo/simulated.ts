@@ -5,7 +5,7 @@
  * @module
  */
 import { modelOf } from "../../src/manager/simulator_models.ts";
-import { configFormat } from "../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../src/manager/registry.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import { targetsOf } from "../../src/config/targets.ts";
 import { applyService } from "../../src/engine/apply.ts";
@@ -31,6 +31,8 @@ import { Random } from "../../src/sim/random.ts";
 import { World } from "../../src/sim/world.ts";
 import { configText } from "./config.ts";
 import { type Kind, serviceOf, type Stage, type Wish, wordsOf } from "./stage.ts";
+
+await loadPlugins();
 
 const SEED = 1;
 const LONGEST_MS = 3_600_000;

@@ -11,14 +11,16 @@ import { rehearse } from "./load/validate_with_samples.ts";
 import { isCases } from "../playbook/dsl/playbook.ts";
 import * as testing from "./testing/mod.ts";
 import * as quorate from "../../mod.ts";
+import * as cephMon from "../../plugins/ceph-mon/mod.ts";
 import * as kafkaKraft from "../../plugins/kafka-kraft/mod.ts";
+import * as zookeeper from "../../plugins/zookeeper/mod.ts";
 import { builtIn, plugins, serviceOf } from "../manager/registry.ts";
 
 /**
  * The modules that the registry refers to by name. Awaiting them at the top level would break the parallel import of
  * the commands.
  */
-const lazyModules = { kafkaKraft };
+const lazyModules = { cephMon, kafkaKraft, zookeeper };
 
 /** The loader of this process. */
 export const own = new CustomFiles(

@@ -4,10 +4,10 @@
  *
  * @module
  */
-import * as cephMon from "../../plugins/ceph-mon/mod.ts";
+import { cephMonOptions } from "../../plugins/ceph-mon/options_spec.ts";
 import * as etcd from "../../plugins/etcd/mod.ts";
 import { kafkaKraftOptions } from "../../plugins/kafka-kraft/options_spec.ts";
-import * as zookeeper from "../../plugins/zookeeper/mod.ts";
+import { zookeeperOptions } from "../../plugins/zookeeper/options_spec.ts";
 import type { Config, ServiceConfig } from "../config/config.ts";
 import type { ConfigFormat } from "../config/format.ts";
 import { targetIn } from "../config/targets.ts";
@@ -25,8 +25,6 @@ import type { Service } from "../playbook/contract/plugin.ts";
 import { lazyPlugin } from "../playbook/contract/lazy_plugin.ts";
 import { bindPerNode } from "../playbook/contract/per_node.ts";
 
-const kafkaKraft = () => import("../../plugins/kafka-kraft/mod.ts");
-
 /**
  * The first plugin is the default of `quorate init`. Authors import `module` as `quorate/plugins/NAME`; extensions.ts resolves a string. `simulation` is loaded
  * only by the simulator; a plugin without one runs on the default Raft model.
@@ -34,15 +32,25 @@ const kafkaKraft = () => import("../../plugins/kafka-kraft/mod.ts");
 export const builtIn = [
   { plugin: etcd.etcd, module: etcd, simulation: () => import("../sim/etcd/model.ts") },
   {
-    plugin: zookeeper.zookeeper,
-    module: zookeeper,
+    plugin: lazyPlugin(
+      { name: "zookeeper", options: zookeeperOptions, upgrades: true, backup: true },
+      async () => (await import("../../plugins/zookeeper/mod.ts")).zookeeper,
+    ),
+    module: "zookeeper",
     simulation: () => import("../sim/zookeeper/model.ts"),
   },
-  { plugin: cephMon.cephMon, module: cephMon, simulation: () => import("../sim/ceph/model.ts") },
+  {
+    plugin: lazyPlugin(
+      { name: "ceph-mon", options: cephMonOptions, upgrades: true, backup: true },
+      async () => (await import("../../plugins/ceph-mon/mod.ts")).cephMon,
+    ),
+    module: "cephMon",
+    simulation: () => import("../sim/ceph/model.ts"),
+  },
   {
     plugin: lazyPlugin(
       { name: "kafka-kraft", options: kafkaKraftOptions, upgrades: true },
-      async () => (await kafkaKraft()).kafkaKraft,
+      async () => (await import("../../plugins/kafka-kraft/mod.ts")).kafkaKraft,
     ),
     module: "kafkaKraft",
     simulation: undefined,
@@ -50,6 +58,11 @@ export const builtIn = [
 ] as const;
 
 export const plugins: readonly Plugin[] = builtIn.map(({ plugin }) => plugin);
+
+/** Loads every built-in plugin, for code that binds services without the config loader. */
+export async function loadPlugins(): Promise<void> {
+  await Promise.all(plugins.map((plugin) => plugin.load?.()));
+}
 
 export const configFormat: ConfigFormat = {
   plugins,

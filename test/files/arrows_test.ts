@@ -120,7 +120,11 @@ const locks = [
 
 for (
   const { called, words, may } of [
-    { called: "ZooKeeper", words: /zookeeper|zoo\.cfg|\bzk_/i, may: bound },
+    {
+      called: "ZooKeeper",
+      words: /zookeeper|zoo\.cfg|\bzk_/i,
+      may: [...bound, "src/authoring/extensions.ts"],
+    },
     { called: "etcd", words: /etcd/i, may: [...bound, ...locks] },
   ]
 ) {

@@ -7,12 +7,14 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { ProbedHost } from "../../src/features/adopt/probe.ts";
 import { candidateConfigs } from "../../src/features/adopt/candidate_configs.ts";
-import { configFormat, plugins } from "../../src/manager/registry.ts";
+import { configFormat, loadPlugins, plugins } from "../../src/manager/registry.ts";
 import { discoveryOf } from "../../src/released/adoption.ts";
 import { parseConfig } from "../../src/config/read.ts";
 import type { RecordedMember } from "../../src/model/node.ts";
 import type { Discovery, Wishes } from "../../src/playbook/contract/adopt.ts";
 import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
+
+await loadPlugins();
 
 interface Input {
   /** etcd unless told. */

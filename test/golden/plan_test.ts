@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { assess } from "../../src/classify/assess.ts";
 import * as v from "valibot";
-import { plugins } from "../../src/manager/registry.ts";
+import { loadPlugins, plugins } from "../../src/manager/registry.ts";
 import { optionsSchema } from "../../src/config/options.ts";
 import type { HostNode, NodeFacts } from "../../src/model/node.ts";
 import type { Member, Memory, Observation, Policy, Target } from "../../src/model/observation.ts";
@@ -17,6 +17,8 @@ import { type ShownPlan, withImpacts } from "../../src/report/impact.ts";
 import { planSummary, planText } from "../../src/report/plan_text.ts";
 import { blank, ink } from "../../src/report/lines.ts";
 import { recount } from "../../src/playbook/projection.ts";
+
+await loadPlugins();
 
 interface Input {
   /** etcd unless told. */

@@ -12,7 +12,9 @@ import { parseConfig } from "../../src/config/read.ts";
 import type { Plugin } from "../../src/playbook/contract/define_plugin.ts";
 import type { Asks } from "../../src/playbook/contract/plugin.ts";
 import { forAll, mostly } from "./for_all.ts";
-import { configFormat } from "../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../src/manager/registry.ts";
+
+await loadPlugins();
 
 const syntax = ["\n", "# ", ": ", "'", '"', "}\n", "]", "- ", "&a", "*a", "!!x", "%", "--\n", "="];
 const invisible = ["\u2028", "\u0085", "\u202e"];

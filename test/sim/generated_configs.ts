@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { parseConfig } from "../../src/config/read.ts";
-import { configFormat } from "../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../src/manager/registry.ts";
 import { simulationFor } from "../../src/manager/simulator_models.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
+
+await loadPlugins();
 
 export interface Generated {
   readonly version: 1;

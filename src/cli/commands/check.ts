@@ -18,7 +18,7 @@ import type { Line } from "../../report/lines.ts";
 import { type Cli, coloured, EXIT, type GlobalFlags, misused, say } from "../cli.ts";
 import { selectServices } from "../config.ts";
 import { own, rehearsed } from "../../authoring/extensions.ts";
-import { configFormat, plugins, serviceOf } from "../../manager/registry.ts";
+import { configFormat, loadPlugins, plugins, serviceOf } from "../../manager/registry.ts";
 import { KIND } from "../version.ts";
 import { oneArgument } from "../flags.ts";
 import { type HostFlags, hostFlags, requireConsistent } from "../check_on_hosts/flags.ts";
@@ -54,7 +54,7 @@ export async function check(cli: Cli, flags: HostFlags, file: string): Promise<n
   const typeErrors = KIND === "from source" ? await typeProblems(path) : [];
   printProblems(typeErrors);
   // No config file has loaded the plugin of a playbook that is checked on samples.
-  await Promise.all(plugins.map((plugin) => plugin.load?.()));
+  await loadPlugins();
   const found = flags.config === undefined ? onSamples(path, loaded) : await inConfig(cli, flags, path, file);
   if (typeof found === "number") return found;
   if ("problems" in found) return printProblems(found.problems);

@@ -69,7 +69,7 @@ export interface Plugin {
   /** How `quorate init --from` adopts an existing cluster. Left out: it cannot. */
   readonly adopt?: Adopt | undefined;
   /** Reads the metadata of a snapshot file. Left out: the contents of snapshots are unknown. */
-  readSnapshot?(file: SnapshotBytes): Promise<SnapshotSight>;
+  readonly readSnapshot?: ((file: SnapshotBytes) => Promise<SnapshotSight>) | undefined;
   /** Why these options forbid changes, whatever the hosts have. `validate` reports that as an error. */
   unsupportedOptions?(to: Binding): Refusal | undefined;
 }

@@ -7,7 +7,8 @@ import type { Plugin } from "./define_plugin.ts";
 
 /**
  * Stands in for the plugin that `load` returns. `known` is all that the config parser and the help need; it must have every
- * member of that plugin but `bind`, `adopt`, `playbook` and `unsupportedOptions`. Those need `load`; without it, `bind` throws TypeError.
+ * member of that plugin but `bind`, `adopt`, `playbook`, `readSnapshot` and `unsupportedOptions`. Those need `load`;
+ * without it, `bind` throws TypeError.
  */
 export function lazyPlugin(known: Omit<Plugin, "bind" | "load">, load: () => Promise<Plugin>): Plugin {
   let loaded: Plugin | undefined;
@@ -18,6 +19,9 @@ export function lazyPlugin(known: Omit<Plugin, "bind" | "load">, load: () => Pro
     },
     get playbook() {
       return loaded?.playbook;
+    },
+    get readSnapshot() {
+      return loaded?.readSnapshot;
     },
     unsupportedOptions: (to) => loaded?.unsupportedOptions?.(to),
     async load() {

@@ -6,7 +6,7 @@ import { builtInTables, listsOf } from "../../../scripts/docs/tables.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { stagesOf } from "../../../src/engine/steps/parallel_lanes.ts";
 import { playbookSources } from "../../../src/manager/playbook_sources.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { loadPlugins, plugins } from "../../../src/manager/registry.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import { sampleCase, samplesOf } from "../../../src/plan/sample.ts";
 import { planChange } from "../../../src/plan/steps.ts";
@@ -14,7 +14,7 @@ import { baseId } from "../../../src/playbook/dsl/step.ts";
 import { rowOf, tableCases } from "../../../src/playbook/standard/table.ts";
 import { files } from "../imports.ts";
 
-await Promise.all(plugins.map((plugin) => plugin.load?.()));
+await loadPlugins();
 
 const quoted = (text: string): readonly string[] => [...text.matchAll(/`([a-z-]+)`/g)].map((m) => m[1] ?? "");
 

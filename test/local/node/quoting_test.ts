@@ -4,10 +4,12 @@ import { unitFile as etcdUnit } from "../../../plugins/etcd/settings/first_start
 import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { unitFile as zookeeperUnit } from "../../../plugins/zookeeper/settings/first_start.ts";
 import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
-import { configFormat } from "../../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 import { areOptionsOf } from "../../../src/playbook/contract/options.ts";
+
+await loadPlugins();
 
 const ODD = `/var/lib/it's "50%n" \\ $HOME:x`;
 

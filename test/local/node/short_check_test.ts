@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { loadConfig } from "../../../src/config/find_file.ts";
 import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
-import { bind, configFormat } from "../../../src/manager/registry.ts";
+import { bind, configFormat, loadPlugins } from "../../../src/manager/registry.ts";
 import type { Fleet } from "../../../src/model/fleet.ts";
 import type { HostNode } from "../../../src/model/node.ts";
 import { checkScript, laterCheckScript, shortCheckScript, tools } from "../../../src/node/check.ts";
@@ -15,6 +15,8 @@ import { type Host, n1, service } from "../../unit/node/host.ts";
 import { all, healthy, log } from "../etcd/gateway_answers.ts";
 import { EtcdHost } from "../etcd/host.ts";
 import { onHost } from "./on_host.ts";
+
+await loadPlugins();
 
 async function configured(path: string, plugin: string): Promise<readonly [Service, HostNode]> {
   const { config } = await loadConfig({ env: {}, cwd: "/", path }, configFormat);

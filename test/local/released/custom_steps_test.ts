@@ -2,12 +2,14 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { parseConfig } from "../../../src/config/read.ts";
-import { configFormat, serviceOf } from "../../../src/manager/registry.ts";
+import { configFormat, loadPlugins, serviceOf } from "../../../src/manager/registry.ts";
 import { functionNames, preambleFor } from "../../../src/node/shell.ts";
 import type { Service } from "../../../src/playbook/contract/plugin.ts";
 import { removedFunctions, renamedFunctions } from "../../../src/released/shell_functions.ts";
 import { Author, configOf } from "../../files/authoring/load/author.ts";
 import { rootTest } from "../../needs.ts";
+
+await loadPlugins();
 
 function serviceWith(plugin: string, options: object = {}): Service {
   const text = configOf(undefined, plugin, `    options: ${JSON.stringify(options)}\n`);

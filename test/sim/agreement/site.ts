@@ -9,7 +9,7 @@ import { stringify } from "yaml";
 import type { Message } from "../../../src/alerts/message.ts";
 import { runLine } from "../../../src/cli/main.ts";
 import { parseConfig } from "../../../src/config/read.ts";
-import { configFormat, plugins } from "../../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../../src/manager/registry.ts";
 import { simulationFor } from "../../../src/manager/simulator_models.ts";
 import type { Event } from "../../../src/model/event.ts";
 import { valuesOf } from "../../../src/sim/command_line.ts";
@@ -25,7 +25,7 @@ import { applyIn, finished, newRun } from "../runs.ts";
 import { enter } from "./doubles/current.ts";
 import { injectFaults } from "./faults.ts";
 
-for (const plugin of plugins) await plugin.load?.();
+await loadPlugins();
 
 /** The keys of each simulated service in a config. */
 export const services: Readonly<Record<string, object>> = {

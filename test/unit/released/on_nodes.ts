@@ -1,11 +1,11 @@
 /** What a release leaves on nodes, and the step ids that playbooks extend. */
 import { caseNames } from "../../../src/model/change.ts";
-import { plugins } from "../../../src/manager/registry.ts";
+import { loadPlugins, plugins } from "../../../src/manager/registry.ts";
 import { samplesOf } from "../../../src/plan/sample.ts";
 import { planCase } from "../../../src/authoring/testing/plan_case.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 
-await Promise.all(plugins.map((plugin) => plugin.load?.()));
+await loadPlugins();
 
 const root = new URL("../../../", import.meta.url).pathname;
 

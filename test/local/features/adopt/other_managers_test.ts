@@ -1,7 +1,7 @@
 /** The probe for other managers, on files in their layout. The managers themselves do not run here. */
 import assert from "node:assert/strict";
 import { adopt, type Adopting } from "../../../../src/features/adopt/adopt.ts";
-import { plugins } from "../../../../src/manager/registry.ts";
+import { loadPlugins, plugins } from "../../../../src/manager/registry.ts";
 import type { Fleet } from "../../../../src/model/fleet.ts";
 import { discoveryOf } from "../../../../src/released/adoption.ts";
 import { Host } from "../../../unit/node/host.ts";
@@ -23,7 +23,7 @@ async function refusal(files: Files, service?: string): Promise<string> {
     );
     return { kind: "exited", code, stdout: bytes, stderr: new TextEncoder().encode(err) };
   };
-  for (const plugin of plugins) await plugin.load?.();
+  await loadPlugins();
   const outside: Adopting = {
     plugins: plugins.flatMap(({ name, adopt }) =>
       adopt && name === (service ?? name) ? [{ name, adopt: discoveryOf(adopt) }] : []

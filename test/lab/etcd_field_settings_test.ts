@@ -63,7 +63,7 @@ furtherTest(
     await site.refuses(
       config,
       "S22",
-      /on one other voter and restart it. That restart causes a short outage/,
+      /n3 cannot be repaired before this fix.*enable-grpc-gateway on n[12]/,
     );
     await site.lab.must("n2", "systemctl restart etcd");
     await site.converges(config, ...THREE);

@@ -172,6 +172,16 @@ function whatComesFirst(input: Input, problem: Problem, objection: Refusal): str
   if (toRepair.length === 0) return objection.unblock;
   // These members would be down only because of the same advice.
   if (toRepair.every((node) => memberOn(input.seen, node)?.health === "healthy")) return undefined;
+  const waiting = toRepair.find((node) => waitsForOthers(problem, node));
+  if (waiting !== undefined) {
+    return `${waiting} cannot be repaired before this fix, so choose a time when clients can wait`;
+  }
   const others = toRepair.filter((node) => !cutOff.includes(node) && !mayCarryQuorum(input.seen, node));
   return others.length === 0 ? undefined : `first repair ${others.join(", ")}`;
+}
+
+/** The problem is a limit that keeps this node from joining, and its fix interrupts only other members. */
+function waitsForOthers(problem: Problem, node: string): boolean {
+  if (!isRefusal(problem) || problem.reason?.kind !== "unsupported") return false;
+  return problem.reason.node === node && problem.effect?.nodes?.includes(node) === false;
 }

@@ -40,6 +40,12 @@ Deno.test("judgeAdvice() puts the repair of another voter before a restart", () 
   assert.deepEqual(judgeAdvice(degraded, restartOf("n3")), restartOf("n3"), "n3 has no vote to lose");
 });
 
+Deno.test("judgeAdvice() does not advise first the repair that the problem itself prevents", () => {
+  const reason = { kind: "unsupported", what: "setting", node: "n3" } as const;
+  const { unblock } = judgeAdvice(degraded, { ...restartOf("n2"), reason });
+  assert.match(unblock, /^n3 cannot be repaired before this fix.*not restart n2/);
+});
+
 Deno.test("judgeAdvice() protects an unhealthy voter if the healthy ones cannot explain the quorum", () => {
   const seen = cluster(three, THREE, { members: { ...members, n2: members.n3 } });
   assert.match(assess(input(three, seen)).ways[0]?.instruction ?? "", /Restart no member/);

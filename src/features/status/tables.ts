@@ -78,7 +78,9 @@ function remarksOn(member: MemberStatus, isListKnown: boolean): readonly string[
   if (member.diverged) remarks.push("data has diverged");
   if (member.cannotWrite !== undefined) remarks.push("cannot write");
   if (member.unproven !== undefined) remarks.push(`unproven: ${member.unproven}`);
-  if (!member.desired && member.role !== "observer") remarks.push("to be removed");
+  const isUnlisted = member.node !== undefined && !member.desired && member.role !== "observer";
+  // The remark promises no removal, because a rule may refuse that.
+  if (isUnlisted) remarks.push("not under members:");
   return remarks;
 }
 

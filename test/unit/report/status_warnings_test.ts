@@ -48,17 +48,17 @@ Deno.test("a refusal that several checks have found is printed once", () => {
   assert.equal(refusalBlock([one, { ...one, evidence: "other", unblock: "wait" }]).length, 4);
 });
 
-Deno.test("an observer is not marked as to be removed: Quorate leaves it alone", () => {
+Deno.test("status does not mark an observer as unlisted, because Quorate leaves it alone", () => {
   const seen = observation();
   const marked = (role: "voter" | "observer"): boolean => {
-    const members = seen.members.map((m) => ({ ...m, role, node: undefined }));
+    const members = seen.members.map((m) => ({ ...m, role }));
     const text = statusText(assessed({
       plugin: "etcd",
-      target,
+      target: { ...target, desired: [] },
       seen: { ...seen, members },
       verdict: { kind: "steady" },
     }));
-    return JSON.stringify(text).includes("to be removed");
+    return JSON.stringify(text).includes("not under members:");
   };
   assert.deepEqual([marked("voter"), marked("observer")], [true, false]);
 });

@@ -198,6 +198,11 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
       const effect = `This stops the former member on ${name}, and sets its data aside`;
       return desired.some((node) => node.name === name) ? `${effect}. Then ${name} joins again` : effect;
     }
+    case "remove": {
+      const effect = `This will ${changeTitle(namedChange(change))}`;
+      const name = change.node?.name;
+      return desired.some((node) => node.name === name) ? `${effect}. Then ${name} joins again` : effect;
+    }
     case "task":
       return `This runs ${change.task} on ${change.node.name}`;
     default:

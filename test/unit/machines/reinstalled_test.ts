@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Judge } from "../../../src/classify/input.ts";
 import type { HostNode, Machine, NodeFacts } from "../../../src/model/node.ts";
@@ -228,4 +229,10 @@ Deno.test("classify() renames a new machine although provision has fenced it", (
   const removed = latched(project(reinstalled(formed), { does: "removes", member: id }));
   const provisioned = changed(removed, "n3", { fenced: "yes", machine: machine("other") });
   assert.equal(verdictOf(provisioned, "byName", named), RENAME);
+});
+
+Deno.test("assess() says that a member which is removed for a new id joins again", () => {
+  const base = input(target(THREE), reinstalled(formed, { machine: machine("other") }));
+  const [way] = assess({ ...base, judge: { ...base.judge, newIds: () => "onJoin" } }).ways;
+  assert.match(way?.effect ?? "", /remove n3\. Then n3 joins again/);
 });

@@ -39,7 +39,10 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const { outside, from, wishes, checked, named } = search;
   // The search can take a minute, so this error comes first.
   if (!flags.add && file !== "-" && await exists(cli, file)) {
-    throw new Exit(EXIT.failed, `cannot write ${file}: ${FILE_EXISTS}, or extend it with --add`);
+    throw new Exit(
+      EXIT.failed,
+      `cannot write ${file}: ${FILE_EXISTS}, extend it with --add, or name another file`,
+    );
   }
   if (flags.unattended) requireAnswers(cli, flags);
   const adoption = await adopt(outside, from, wishes);

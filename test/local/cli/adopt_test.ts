@@ -49,7 +49,7 @@ Deno.test("init leaves an existing config alone, and contacts no host", () =>
     const { code, err } = await run("init", "--from", "nobody@127.0.0.1:1");
     assert.deepEqual([code, err], [
       1,
-      "quorate: cannot write quorate.yaml: the file exists; delete or rename it first, or extend it with --add\n",
+      "quorate: cannot write quorate.yaml: the file exists; delete or rename it first, extend it with --add, or name another file\n",
     ]);
   }));
 

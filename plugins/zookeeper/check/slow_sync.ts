@@ -35,7 +35,9 @@ export function slowSyncNotices(asks: Asks, settings: NodeReading["settings"]): 
 
   const processAgeMs = Number(outputOf(asks["sync-age"])) * 1000;
   const isConnected = asks.syncs.out !== "";
-  const keepsRetrying = isConnected && unfinishedEpochs > 1 && processAgeMs > 2 * limitMs;
+  // An epoch that is older than the process says nothing about its attempts. It may be the reason why it rejects the leader.
+  const hasAcceptedEpoch = epochAgeMs < processAgeMs;
+  const keepsRetrying = isConnected && hasAcceptedEpoch && unfinishedEpochs > 1 && processAgeMs > 2 * limitMs;
   return keepsRetrying || logShowsTimeout(asks, limitMs) ? [slowSyncNotice(ticks, limitMs)] : [];
 }
 

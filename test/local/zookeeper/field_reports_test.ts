@@ -111,5 +111,7 @@ Deno.test("a synchronization that outlasts initLimit is named, and one that fail
   assert.equal(causes(between(300)), "");
   assert.equal(causes({ ...between(21_198), "epoch-age": answered("900\n") }), "", "the leader is gone");
   assert.equal(causes({ ...syncing, "sync-age": answered("8\n") }), "");
+  const withOlderEpoch = { ...syncing, "sync-age": answered("60\n"), "epoch-age": answered("90\n") };
+  assert.equal(causes(withOlderEpoch), "", "this process has accepted no epoch");
   assert.equal(causes({ ...syncing, epochs: answered("4 4\n") }), "");
 });

@@ -122,9 +122,10 @@ function lostQuorumRefusal(
   const { seen, startedWithoutQuorum = recentFailedStarts(input) } = input;
   const { able } = count;
   const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
+  const needed = reason.needed === 1 ? "1 is needed" : `${reason.needed} are needed`;
   const evidence = [
     able < reason.needed
-      ? `${able} of ${reason.voters} members can run, but ${reason.needed} are needed`
+      ? `${able} of ${reason.voters} members can run, but ${needed}`
       : `the members have formed no quorum, although ${able} of ${reason.voters} members can run`,
     ...[...count.unable, ...count.further].map(({ why }) => why),
     ...running.filter(hasMoved).map(movedText),

@@ -61,6 +61,7 @@ const benches: Readonly<Record<string, Bench>> = {
   "recover": async ({ rounds, megabytes, against }) =>
     await (await import("../bench/recover.ts")).recover(rounds, megabytes, against),
   "large": async ({ largeSelection }) => await (await import("../bench/large/mod.ts")).large(largeSelection),
+  "connections": async ({ rounds }) => await (await import("../bench/connections.ts")).connections(rounds),
   "history": async ({ rounds }) => await (await import("../bench/history.ts")).history(rounds),
   "idle": async ({ rounds }) => await (await import("../bench/idle.ts")).idle(rounds),
   "timeline": async ({ against }) => await (await import("../bench/timeline.ts")).timelines(against),

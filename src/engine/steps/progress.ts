@@ -61,6 +61,8 @@ export function followCopies(
   const mayCopyData = action.do === "run" && effect.does === "nothing" && timeoutMs >= COPY_TIMEOUT_MS;
   if (!mayCopyData || on.on !== "node" || copiedBytes === undefined) return undefined;
   const report = progressOf(execution, name);
+  // The rate counts from the start of the step. A copy that has ended before its first report would otherwise show 0 B/s.
+  report(0, undefined);
   let previous = Infinity;
   let written = 0;
   // The first measurement is the baseline, so it must precede most of the first copy.

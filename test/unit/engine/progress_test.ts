@@ -27,8 +27,11 @@ Deno.test("the progress of a step adds up its copies, without the files that wer
     if (size === undefined) measured.resolve();
     return Promise.resolve(size && size * 1e6);
   };
+  const rates: number[] = [];
   const emit = (happening: Happening): void => {
-    if (happening.event === "stepProgress") reported.push(happening.bytes / 1e6);
+    if (happening.event !== "stepProgress") return;
+    reported.push(happening.bytes / 1e6);
+    rates.push(happening.bytesPerSecond / 1e6);
   };
   const options = {
     on: node({ name: "n1" }),
@@ -39,7 +42,8 @@ Deno.test("the progress of a step adds up its copies, without the files that wer
   const execution = { run: { ...base, outside: { ...base.outside, clock, copiedBytes } }, emit };
   using _progress = followCopies(execution, NAME, step(NAME.id, run(sh`true`), options));
   await measured.promise;
-  assert.deepEqual(reported, [200, 200, 250]);
+  assert.deepEqual(reported, [100, 200, 200, 250]);
+  assert.equal(rates[0], 25, "100 MB in the first 4 s");
 });
 
 Deno.test("a log gets the progress of a step every 15 seconds", () => {

@@ -90,7 +90,13 @@ export class Refresher {
       const provenDead = asked.then(() => this.#areDead(waiting, question));
       if (skipDeadHosts && await Promise.race([allAnswered.then(() => false), provenDead])) {
         this.hosts(waiting).forEach((node) => this.#stopWaitingFor(node));
-      } else await Promise.all([allAnswered, asked]);
+      } else {
+        // An error of the question is thrown only if its answer is needed.
+        provenDead.catch(() => {});
+        await allAnswered;
+        // A "no" takes a timeout, and adds nothing if the late nodes have shown the health of their members.
+        if (this.#needsPeers(question)) await asked;
+      }
     }
     await this.#recheckLagging();
     await this.#askPeers(question, new Set());
@@ -100,6 +106,11 @@ export class Refresher {
       concerned.every((member) => member.id !== id)
     );
     this.current.peers = Object.fromEntries([...others, ...question.answers]);
+  }
+
+  #needsPeers({ concerns }: PeerQuestion): boolean {
+    const seen = this.current.without(new Set(), {});
+    return seen.state !== "held" || toAskPeers(seen).some(concerns);
   }
 
   /** In a busy cluster, no two checks show the same index. A member lags only if it does not reach what the leader had earlier. */

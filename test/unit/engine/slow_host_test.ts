@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { firstAnswer } from "../../../src/cli/first_answers.ts";
 import { viewOf } from "../../../src/engine/facts/view.ts";
+import { memberOn } from "../../../src/model/observation.ts";
 import type { Tri } from "../../../src/model/tri.ts";
 import { ink } from "../../../src/report/lines.ts";
 import { target } from "../core_samples.ts";
 import { hosts, World } from "./world.ts";
 
 /** The check of n3 ends only with `timeOut`. The other members say `peers` about it. */
-function slowN3(peers: Tri, replaceAfterMs = 1_000) {
+function slowN3(peers: Tri | Promise<Tri>, replaceAfterMs = 1_000) {
   const t = target("n1 n2 n3", hosts, { replaceAfterMs });
   const w = new World({ ...t, spares: t.nodes.filter(({ name }) => name === "n4") }, "n1 n2 n3");
   const timeout = Promise.withResolvers<void>();
@@ -19,7 +20,7 @@ function slowN3(peers: Tri, replaceAfterMs = 1_000) {
     checks: {
       check: (_, node) => node.name === "n3" ? timeout.promise.then(() => w.check(node)) : w.check(node),
       late: () => new Promise((resolve) => setImmediate(resolve)),
-      peers: () => Promise.resolve({ [id]: peers }),
+      peers: async () => ({ [id]: await peers }),
     },
   });
   return { w, run, timeOut: timeout.resolve };
@@ -64,3 +65,22 @@ Deno.test("no spare is used before policy.replaceAfter, or unless the peers conf
     assert.equal(w.names, "n1 n2 n3", `${peers} ${replaceAfterMs}`);
   }
 });
+
+for (const isReachable of [true, false]) {
+  const result = isReachable
+    ? "does not wait for the peers of a late host that shows a stopped member"
+    : "waits for the peers of a late host that turns out to be unreachable";
+  Deno.test(`observe() ${result}`, async () => {
+    const peersAnswer = Promise.withResolvers<Tri>();
+    const { w: world, run, timeOut } = slowN3(peersAnswer.promise);
+    if (isReachable) world.silent.delete("n3");
+    let hasEnded = false;
+    const observed = viewOf(run).observe().finally(() => hasEnded = true);
+    await turns();
+    timeOut();
+    await turns();
+    assert.equal(hasEnded, isReachable);
+    peersAnswer.resolve("no");
+    assert.equal(memberOn(await observed, "n3")?.health, "unhealthy");
+  });
+}

@@ -57,7 +57,7 @@ const ACTIVE_STATES = ["active", "activating", "deactivating", "inactive", "fail
 const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
   known.find((k) => k === value) ?? "unknown";
 
-function read({ unit, dependents: dependentsAnswer, boot: atBoot }: Asks): UnitReading {
+function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): UnitReading {
   const lines = unit?.code === 0 ? unit.out.split("\n") : [];
   const property = (key: string) => lines.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1);
   const numberOf = (key: string) => (/^\d+$/.test(property(key) ?? "") ? Number(property(key)) : undefined);

@@ -1,7 +1,7 @@
 # The functions that every supervisor defines, implemented with systemd. Their comments are the contract.
 
 # UNIT: the supervisor's part of the node check. Asks `unit` (for Supervisor.read), `fence` (exit code 0: it is on the disk), and
-# optionally `dependents`, `boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
+# optionally `dependents`, `at-boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
 # Reads: dir (from etcd_check_data).
 sv_check() {
 	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
@@ -22,7 +22,7 @@ sv_check() {
 	done <unit.out
 	systemd_check_owner "${id:-$1}" "$main" "$dir"
 	[ -z "$needed_by" ] || ask dependents 0 sv_dependents "$1"
-	[ -z "$is_enabled" ] || [ -e "/etc/systemd/system/multi-user.target.wants/${id:-$1}" ] || ask boot 0 systemd_at_boot "${id:-$1}"
+	[ -z "$is_enabled" ] || [ -e "/etc/systemd/system/multi-user.target.wants/${id:-$1}" ] || ask at-boot 0 systemd_at_boot "${id:-$1}"
 	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 systemd_last_log "$started_as"
 	[ ! -e last-log.out ] || ask changed-since-exit 0 systemd_changed_since_exit "$1" "$dir"
 	# 0.1.0 fenced an alias under the name of the alias.

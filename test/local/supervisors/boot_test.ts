@@ -1,8 +1,10 @@
 /** Whether systemd starts a unit at boot. Source: https://github.com/ceph/ceph-ansible/issues/1392 */
 import assert from "node:assert/strict";
+import { checkScript } from "../../../src/node/check.ts";
+import { readCheck } from "../../../src/node/parse.ts";
 import boot from "../../../src/supervisors/systemd/boot.sh" with { type: "text" };
 import { systemd } from "../../../src/supervisors/systemd/mod.ts";
-import { answered, Host } from "../../unit/node/host.ts";
+import { answered, Host, n1, service } from "../../unit/node/host.ts";
 
 /** `target`: what systemd shows of kv.target, which wants the unit. The unit also wants the target. */
 async function atBoot(target: string, link?: string): Promise<readonly [number, string]> {
@@ -38,7 +40,24 @@ Deno.test("an enabled unit starts at boot only if the boot pulls in its target",
 
 Deno.test("the node check names a disabled target", () => {
   const read = (out: string, code: number) =>
-    systemd.read({ unit: answered("UnitFileState=enabled\n"), boot: answered(out, code) }).facts.disabled;
+    systemd.read({ unit: answered("UnitFileState=enabled\n"), "at-boot": answered(out, code) }).facts
+      .disabled;
   assert.equal(read("kv.target", 1)?.now, "run `systemctl enable kv.target`");
   assert.deepEqual([read("", 0), read("", 2)], [undefined, undefined]);
+});
+
+Deno.test("a whole node check reports both a disabled target and the id of the boot", async () => {
+  await using host = new Host();
+  host.unit({
+    LoadState: "loaded",
+    ActiveState: "inactive",
+    UnitFileState: "enabled",
+    WantedBy: "kv.target",
+  });
+  host.onSystemctl({ show: "case $* in *kv.target) echo UnitFileState=disabled; exit ;; esac" });
+  const checked = service(host);
+  const { bytes } = await host.sh(checkScript([checked], n1));
+  const facts = readCheck(bytes, checked, n1, { sentMs: 0, receivedMs: 0 });
+  assert.match(facts.unit.disabled?.what ?? "", /kv\.target/);
+  assert.match(facts.boot ?? "", /^[0-9a-f-]{36} \d+$/);
 });

@@ -48,7 +48,9 @@ export async function untilStarted(
     return { reply };
   }
   const { unit } = placedAt(run.service, run.target.nodes, on);
-  const waiting = new Waiting(execution, name, `${unit} is still starting`);
+  // The former process may take a while to exit. How long it had stalled says nothing about this restart.
+  const knownStalls = step.effect.does === "restarts" ? {} : execution.knownStalls;
+  const waiting = new Waiting({ ...execution, knownStalls }, name, `${unit} is still starting`);
   waiting.report();
   let lostReplies = 0;
   while (true) {

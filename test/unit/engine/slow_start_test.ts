@@ -1,6 +1,8 @@
 /** Starts that go on: 75 is what `quorate_start` ends with then. */
 import assert from "node:assert/strict";
 import { effect, healthy, sh } from "../../../mod.ts";
+import { viewOf } from "../../../src/engine/facts/view.ts";
+import { untilStarted } from "../../../src/engine/steps/slow_start.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, World, world } from "./world.ts";
@@ -91,4 +93,33 @@ Deno.test("a member with an expired certificate is not waited for as if it were 
   w.loads.set("n2", 1_500_000);
   await ends(w, "failed");
   assert.match(JSON.stringify(w.told("stepFailed")), /this did not become true in 60 s/);
+});
+
+Deno.test("a restart does not fail for the stall of the process that it replaces", async () => {
+  const cluster = world("n1 n2 n3");
+  const run = cluster.runWith({});
+  const check = cluster.check.bind(cluster);
+  cluster.check = async (node) => ({ ...await check(node), activity: { run: "former", workBytes: 0 } });
+  const exited = (code: number) =>
+    ({ kind: "exited", code, stdout: new Uint8Array(), stderr: new Uint8Array() }) as const;
+  const session = { run: () => Promise.resolve(exited(0)) };
+  const execution = {
+    run,
+    view: viewOf(run),
+    locks: { on: () => Promise.resolve({ kind: "held", session }) },
+    lease: { holds: () => Promise.resolve({ kind: "held" }) },
+    emit: () => {},
+    stop: new AbortController().signal,
+    deadlineAt: Infinity,
+    stallLimitMs: 60_000,
+    knownStalls: { n2: { run: "former", sinceMs: -70_000, workBytes: 0 } },
+  };
+  const endOf = async (does: "starts" | "restarts") => {
+    const step = { effect: { does, node: "n2" } };
+    const name = { id: does, title: does, index: 1, total: 1 };
+    const sent = { on: "n2", text: "true", sentAt: 0, first: exited(goesOn.code) };
+    return (await untilStarted(execution as never, step as never, name, sent)).end?.kind;
+  };
+  assert.equal(await endOf("restarts"), undefined);
+  assert.equal(await endOf("starts"), "failed", "a start that is resumed keeps the time of its stall");
 });

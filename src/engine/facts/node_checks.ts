@@ -210,11 +210,20 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   };
   const readings = new StableReadings(clock);
   return {
-    check: (service, node, fullTimeout = false) =>
-      readings.read(`${service.name} ${node.name}`, () => checkByName(service, node, fullTimeout)),
+    async check(service, node, fullTimeout = false) {
+      const facts = await readings.read(
+        `${service.name} ${node.name}`,
+        () => checkByName(service, node, fullTimeout),
+      );
+      // A question to the peers may outlast the member's restart. Its "no" must not be reused once the member has served.
+      if (facts.view?.linearizable === "yes" && facts.view.identity !== undefined) {
+        peerReports.set(reportKey(service, facts.view.identity.memberId), { at: clock.now() });
+      }
+      return facts;
+    },
     late: (tookMs, cancel) => clock.sleep(Math.max(LATE_MS, tookMs / 2), cancel),
     async peers(service, members, from, maxAgeMs) {
-      const key = (member: RecordedMember) => `${service.name} ${member.id}`;
+      const key = (member: RecordedMember) => reportKey(service, member.id);
       const askedAt = clock.now();
       const names = from.map(({ name }) => name);
       const isKnownDead = (member: RecordedMember) => {
@@ -263,6 +272,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     writePaths: (service, query) => testWritePaths(fleet, service, query),
   };
 }
+
+const reportKey = (service: Service, memberId: string): string => `${service.name} ${memberId}`;
 
 const needsFullCheck = (reply: Reply): boolean => reply.kind === "exited" && reply.code === NEEDS_FULL_CHECK;
 

@@ -14,6 +14,7 @@ import type { Member, Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
+import { latchedPeers } from "./latched_peers.ts";
 import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
 import { addressOf, hostsOfMembers, isAt, refusedLogins, type Search, withPeers } from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
@@ -74,7 +75,11 @@ export async function findMembers(
     firstWithoutQuorum ??= seen;
     const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
     const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
-    hosts = await withPeers(search, hosts, listed);
+    // A damaged member may have no list, and the settings of a sealed one name no peer.
+    const latched = reached.flatMap((host) =>
+      latchedPeers(host.asks, seen.nodes[nodeOf(host)]?.data.place?.dataPath)
+    );
+    hosts = await withPeers(search, hosts, lists.length > 0 ? listed : latched);
     const hasReachedNewHost = hosts.slice(progress.hosts.length).some(isReached);
     if (!hasReachedNewHost) return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
   }

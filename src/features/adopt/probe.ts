@@ -10,6 +10,7 @@ import { readDocument } from "../../node/document.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 import type { SshTarget } from "../../ssh/config/settings.ts";
+import { ASK_LATCHES } from "./latched_peers.ts";
 
 /** The SSH login that `--from` specifies. ssh_config supplies the rest. */
 export interface SshLogin {
@@ -52,6 +53,8 @@ const provingUnits = ({ name, probe }: ProbeOf): ProbeOf => ({
   probe: `quorate_processes() {\n\tsystemd_proven_processes "$1"\n}\n${probe}\nsystemd_describe_unitless`,
 });
 
+const withLatches = ({ name, probe }: ProbeOf): ProbeOf => ({ name, probe: `${ASK_LATCHES}\n${probe}` });
+
 /** Probes hosts in parallel. An incomplete answer is reported as `trouble`. */
 export async function probeHosts(
   open: (targets: readonly SshTarget[]) => Fleet,
@@ -71,7 +74,7 @@ export async function probeHosts(
   }));
   try {
     return await Promise.all(hosts.map(async ({ name, place }): Promise<Probed> => {
-      const reply = await fleet.run(name, probeScript(probes.map(provingUnits)), {
+      const reply = await fleet.run(name, probeScript(probes.map(withLatches).map(provingUnits)), {
         timeoutMs: checkTimeoutMs,
       });
       const answers = reply.kind === "exited" ? readDocument(reply.stdout)?.services : undefined;

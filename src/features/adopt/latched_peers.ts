@@ -1,0 +1,32 @@
+/**
+ * Finds the peers of a member that Quorate has managed, from its latch. Without a config, the name of its service is unknown, so
+ * the data directory selects the latch.
+ *
+ * @module
+ */
+import { endpointIn } from "../../model/endpoint.ts";
+import type { Latch } from "../../model/node.ts";
+import { readLatch } from "../../node/marks.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
+
+/** The line of the probe. */
+export const ASK_LATCHES = "ask all-latches 3 cat /var/lib/quorate/*/latch";
+
+/** Every mark begins with this line. */
+const BEFORE_EACH_MARK = /^(?=quorate=1$)/m;
+
+/** The addresses of the voters in the latches of this data directory. They may be outdated, so they only say where to search. */
+export function latchedPeers(asks: Asks | undefined, dataPath: string | undefined): readonly string[] {
+  const answer = asks?.["all-latches"];
+  if (answer === undefined) return [];
+  return answer.out.split(BEFORE_EACH_MARK).flatMap((text) => {
+    const latch = readLatch({ ...answer, out: text });
+    return typeof latch === "object" && latch.dataPath === dataPath ? voterAddresses(latch) : [];
+  });
+}
+
+/** The roster lists the voters first. A member that has left may follow under the same node name. */
+function voterAddresses({ voters, roster = [] }: Latch): readonly string[] {
+  const entries = voters.flatMap((voter) => roster.find(({ node }) => node === voter) ?? []);
+  return entries.flatMap(({ peerUrl }) => endpointIn(peerUrl)?.host ?? []);
+}

@@ -195,7 +195,7 @@ function effectOf(change: Change, { desired }: Input["target"]): string {
       return `This tests the data. If it is damaged, ${change.node.name} gets a new copy`;
     case "retire": {
       const { name } = change.node;
-      const effect = `This stops the former member on ${name}, and sets its data aside`;
+      const effect = `This stops the service on ${name}, and sets its data aside`;
       return desired.some((node) => node.name === name) ? `${effect}. Then ${name} joins again` : effect;
     }
     case "remove": {

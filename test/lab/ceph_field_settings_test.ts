@@ -4,6 +4,7 @@ import { dataOf } from "../../lab/ceph/witness.ts";
 import { shellFor } from "../../src/node/shell.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
+import { mustHaveRefusal } from "./refusals.ts";
 import { furtherTest } from "./scope.ts";
 
 furtherTest("Ceph monitors without cephx are managed like any others", async (test) => {
@@ -73,8 +74,8 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   const init = await site.exits(78, "init --from n1 other.yaml");
   // Either the test of the login or the read of the members meets the key first.
   assert.match(init.err, /n1: (the key in \S+ is missing or not valid|its key is rejected)/);
-  const { err } = await site.says(3, /ceph auth rotate/, "apply", "-v");
-  assert.match(err, /S24 +no member has reported the state of the quorum/);
+  const applied = await site.says(3, /ceph auth rotate/, "apply", "-o", "json");
+  mustHaveRefusal(applied, "S24", { kind: "quorumUnknown" });
   await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");
 
   const advice = /key=\$\(ceph auth get mon\.\) && echo "\$key" >/.exec(init.err.replaceAll(/\s+/g, " "))

@@ -1,10 +1,12 @@
 /** One cluster meets diverged data, damaged data, a dependent unit and a firewall. The other etcd_field tests have the variants. */
 import assert from "node:assert/strict";
+import { provide } from "../../lab/setup.ts";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherStep } from "./scope.ts";
+import { furtherStep, long } from "./scope.ts";
 
 Deno.test("etcd survives diverged data, damaged data, a dependent unit and a firewall", async (test) => {
+  if (long) await provide({ iptables: "a firewall on a new host" });
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const three = await site.formed(THREE);

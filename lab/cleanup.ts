@@ -7,6 +7,7 @@
 import { CLIENTS, exists, MGMT, type Place, placeOf, RUN } from "./place.ts";
 import { until } from "./process.ts";
 
+/** The script of an owner that was interrupted may still run, so whatever is already gone is no error. */
 const CLEAN = `
   cgroup=$1 root=$2 mgmt=$3 prefix=$4 clients=$5
   for side in $mgmt $clients; do
@@ -25,14 +26,14 @@ const CLEAN = `
     rmdir --ignore-fail-on-non-empty $(dirname $cgroup) || true
   fi
   for netns in $(ip netns list | cut -d' ' -f1); do
-    case $netns in "$prefix"*) ip netns delete $netns ;; esac
+    case $netns in "$prefix"*) ip netns delete $netns || [ ! -e /run/netns/$netns ] ;; esac
   done
   rm -rf /etc/netns/$mgmt
   rmdir --ignore-fail-on-non-empty /etc/netns 2>/dev/null || true
   # Emptied first: a host of another lab may hold a copy of these mounts, and their memory with it.
   for mount in $(awk -v root=$root '$5 == root || index($5, root "/") == 1 { print $5 }' /proc/self/mountinfo | tac); do
     rm -rf $mount/* 2>/dev/null || true
-    umount -l $mount
+    umount -l $mount || if mountpoint -q $mount; then exit 1; fi
   done
   rm -rf $root
   [ ! -d $cgroup ]`;

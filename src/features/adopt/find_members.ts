@@ -75,11 +75,13 @@ export async function findMembers(
     firstWithoutQuorum ??= seen;
     const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
     const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
-    // A damaged member may have no list, and the settings of a sealed one name no peer.
+    // A damaged member may have no list, and the settings of a sealed one name no peer. But a latch may be outdated, so an
+    // operator who names several hosts overrules it.
+    const needsLatches = lists.length === 0 && named.length === 1;
     const latched = reached.flatMap((host) =>
       latchedPeers(host.asks, seen.nodes[nodeOf(host)]?.data.place?.dataPath)
     );
-    hosts = await withPeers(search, hosts, lists.length > 0 ? listed : latched);
+    hosts = await withPeers(search, hosts, needsLatches ? latched : listed);
     const hasReachedNewHost = hosts.slice(progress.hosts.length).some(isReached);
     if (!hasReachedNewHost) return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
   }
@@ -116,7 +118,7 @@ async function withoutQuorum(
   if (stored === undefined) {
     // If the operator has named several hosts, and the settings name no other, a wider search would find nothing.
     const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
-    const unconfirmed = "the settings on the hosts";
+    const unconfirmed = "the settings or latches on the hosts";
     return refusedLogins(hosts) ?? { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
   }
   const { members, nodes } = stored;

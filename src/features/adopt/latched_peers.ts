@@ -15,7 +15,7 @@ export const ASK_LATCHES = "ask all-latches 3 cat /var/lib/quorate/*/latch";
 /** Every mark begins with this line. */
 const BEFORE_EACH_MARK = /^(?=quorate=1$)/m;
 
-/** The addresses of the voters in the latches of this data directory. They may be outdated, so they only say where to search. */
+/** The addresses of the voters in the latches of this data directory. Like settings, they may be outdated. */
 export function latchedPeers(asks: Asks | undefined, dataPath: string | undefined): readonly string[] {
   const answer = asks?.["all-latches"];
   if (answer === undefined) return [];

@@ -76,7 +76,8 @@ furtherTest("Ceph 20.2: a rotated key of the monitors is reported, and is no los
   assert.match(init.err, /n1: (the key in \S+ is missing or not valid|its key is rejected)/);
   const applied = await site.says(3, /ceph auth rotate/, "apply", "-o", "json");
   mustHaveRefusal(applied, "S24", { kind: "quorumUnknown" });
-  await site.says(3, /reports a quorum/, "recover", "ceph-mon", "--from", "n1", "--dry-run");
+  const recovery = await site.exits(3, "recover ceph-mon --from n1 --dry-run -o json");
+  assert.equal(JSON.parse(recovery.out).services[0].refusals[0].reason.kind, "unqueried");
 
   const advice = /key=\$\(ceph auth get mon\.\) && echo "\$key" >/.exec(init.err.replaceAll(/\s+/g, " "))
     ?.[0];

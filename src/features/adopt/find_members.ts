@@ -75,13 +75,11 @@ export async function findMembers(
     firstWithoutQuorum ??= seen;
     const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
     const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
-    // A damaged member may have no list, and the settings of a sealed one name no peer. But a latch may be outdated, so an
-    // operator who names several hosts overrules it.
-    const needsLatches = lists.length === 0 && named.length === 1;
+    // A damaged member may have no list, and the settings of a sealed one name no peer.
     const latched = reached.flatMap((host) =>
       latchedPeers(host.asks, seen.nodes[nodeOf(host)]?.data.place?.dataPath)
     );
-    hosts = await withPeers(search, hosts, needsLatches ? latched : listed);
+    hosts = await withPeers(search, hosts, lists.length > 0 ? listed : latched);
     const hasReachedNewHost = hosts.slice(progress.hosts.length).some(isReached);
     if (!hasReachedNewHost) return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
   }
@@ -116,7 +114,7 @@ async function withoutQuorum(
   if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
   const notes = unconfirmedNotes(seen, plugin.adopt);
   if (stored === undefined) {
-    // If the operator has named several hosts, and the settings name no other, a wider search would find nothing.
+    // If the operator has named several hosts, and no setting or latch names another, a wider search would find nothing.
     const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
     const unconfirmed = "the settings or latches on the hosts";
     return refusedLogins(hosts) ?? { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };

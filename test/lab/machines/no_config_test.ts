@@ -4,13 +4,20 @@ import { Site } from "../kit.ts";
 import { runTool, THREE, writeSshConfig } from "../managed.ts";
 import { releaseTest } from "../scope.ts";
 
-releaseTest("init --from a damaged member finds the other members in its latch", async () => {
+releaseTest("init --from damaged members finds the other members in their latches", async () => {
   await using site = await Site.up(`latch${Deno.pid}`, { hosts: 3, etcd: "3.5" });
   const { lab } = site;
   await site.formed(THREE);
   writeSshConfig(lab);
-  await lab.must("n2", `systemctl stop etcd; shred -n 1 ${site.data}/member/snap/db; ! systemctl start etcd`);
 
-  const { out, err } = await runTool(lab, ["init", "--from", "n2", "-"], lab.dir);
-  assert.deepEqual(parse(out)?.services.etcd.members, THREE, err);
+  const fromFlags = [];
+  for (const host of ["n2", "n3"]) {
+    await lab.must(
+      host,
+      `systemctl stop etcd; shred -n 1 ${site.data}/member/snap/db; ! systemctl start etcd`,
+    );
+    fromFlags.push("--from", host);
+    const { out, err } = await runTool(lab, ["init", ...fromFlags, "-"], lab.dir);
+    assert.deepEqual(parse(out)?.services.etcd.members, THREE, `${fromFlags.join(" ")}: ${err}`);
+  }
 });

@@ -90,7 +90,7 @@ const REPLACED =
   "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted";
 const FENCED = "those under `members:` join the new cluster with empty disks";
 const KEEP_OFF = "Keep these hosts powered off. If enough of them come back, they run the old cluster. " +
-  "Keep or add them under `nodes:`, so that apply fences them when they return";
+  "After the recovery, list them under `nodes:`, so that apply fences them when they return";
 
 const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): Survivor | undefined =>
   survivors.find((survivor) => survivor.node === node);

@@ -14,13 +14,13 @@ const CLEAN = `
     if [ -e /run/netns/$side ]; then ip netns pids $side | xargs -r kill -9 || true; fi
   done
   if [ -d $cgroup ]; then
-    echo 1 >$cgroup/cgroup.kill
+    echo 1 >$cgroup/cgroup.kill || [ ! -d $cgroup ]
     for try in $(seq 6000); do
-      if grep -q 'populated 0' $cgroup/cgroup.events; then break; fi
+      if [ ! -d $cgroup ] || grep -q 'populated 0' $cgroup/cgroup.events; then break; fi
       sleep 0.01
     done
     for try in $(seq 500); do
-      if find $cgroup -depth -type d -exec rmdir {} + 2>/dev/null; then break; fi
+      if [ ! -d $cgroup ] || find $cgroup -depth -type d -exec rmdir {} + 2>/dev/null; then break; fi
       sleep 0.02
     done
     rmdir --ignore-fail-on-non-empty $(dirname $cgroup) || true

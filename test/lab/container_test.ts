@@ -1,4 +1,4 @@
-/** etcd in a container in the default run. `deno task fleets podman` and container_runtimes_test.ts have the rest. */
+/** The main path of etcd in a container. `deno task fleets podman` and container_runtimes_test.ts have the rest. */
 import assert from "node:assert/strict";
 import { installContainers } from "../../lab/containers.ts";
 import { until } from "../../lab/mod.ts";

@@ -3,10 +3,9 @@ import assert from "node:assert/strict";
 import { provide } from "../../lab/setup.ts";
 import { addDependent, counts, damage, diverge, KEYS, THREE, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherStep, long } from "./scope.ts";
 
 Deno.test("etcd survives diverged data, damaged data, a dependent unit and a firewall", async (test) => {
-  if (long) await provide({ iptables: "a firewall on a new host" });
+  await provide({ iptables: "a firewall on a new host" });
   await using site = await Site.up("etcd-field", { hosts: 4, etcd: "3.5" });
   const { lab } = site;
   const three = await site.formed(THREE);
@@ -21,13 +20,12 @@ Deno.test("etcd survives diverged data, damaged data, a dependent unit and a fir
     await lab.must("n3", `test -s ${DATA}.quorate-*/member/snap/db`);
   });
 
-  // firewall_test.ts has dependent units and firewalls in the default run.
-  await furtherStep(test, "a member with a dependent unit is not removed", async () => {
+  await test.step("a member with a dependent unit is not removed", async () => {
     await addDependent(site, "n2");
     await site.refuses(site.config(["n1", "n3"]), "S29", /patroni\.service/);
   });
 
-  await furtherStep(test, "a dependent unit runs again after its member was rebuilt", async () => {
+  await test.step("a dependent unit runs again after its member was rebuilt", async () => {
     await site.prints(three, 0, "rebuild metadata n2");
     await lab.awaits("n2", "systemctl is-active -q patroni");
   });
@@ -40,19 +38,15 @@ Deno.test("etcd survives diverged data, damaged data, a dependent unit and a fir
   });
 
   for (const verdict of ["REJECT", "DROP"]) {
-    await furtherStep(
-      test,
-      `a new host whose firewall has ${verdict} for the peer port gets no vote`,
-      async () => {
-        const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
-        await lab.must("n4", `iptables -A ${rule}`);
-        await site.refuses(site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
-        await lab.must("n4", `iptables -D ${rule}`);
-      },
-    );
+    await test.step(`a new host whose firewall has ${verdict} for the peer port gets no vote`, async () => {
+      const rule = `INPUT ! -i lo -p tcp --dport 2380 -j ${verdict}`;
+      await lab.must("n4", `iptables -A ${rule}`);
+      await site.refuses(site.config([...THREE, "n4"]), "S28", /n1[^]*n4[^]*2380/);
+      await lab.must("n4", `iptables -D ${rule}`);
+    });
   }
 
-  await furtherStep(test, "the host joins once its firewall is open", async () => {
+  await test.step("the host joins once its firewall is open", async () => {
     await site.applied(site.config([...THREE, "n4"]));
     await site.mustBe(...THREE, "n4");
   });

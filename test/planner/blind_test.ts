@@ -1,4 +1,4 @@
-/** The planner check with a blinded observer. The default run checks another part of each range each time. */
+/** The planner check with a blinded observer. The default run checks the part of each range that the seed selects. */
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";
 import { long } from "../lab/scope.ts";

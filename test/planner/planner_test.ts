@@ -1,7 +1,7 @@
 /**
  * Recorded and desired nodes of every kind, whatever holds of them and whatever of it can be known, with a quorum and
  * without, and static ensembles whose servers go by lists that differ: each plan is followed to its end in a small world.
- * The default run checks another part of each range each time; `deno task planner` checks all of them, and more.
+ * The default run checks the part of each range that the seed selects; `deno task planner` checks all of them, and more.
  */
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";

@@ -24,7 +24,8 @@ export interface Background extends Copies {
 
 const SEARCH_FIRST =
   "look for the other members first: they may still serve, and a new cluster would then be a second one. " +
-  "Give one --from for each host that may be a member";
+  "If no other host is left, continue with the config that init writes. " +
+  "Otherwise give one --from for each reachable host that may be a member";
 
 const WIDER_SEARCH: Way = {
   rung: "correct",

@@ -108,7 +108,7 @@ function optionsToKeepSettings({ plugin, wishes }: Search): Wishes {
 
 const uncheckedNote = (node: string, trouble: Trouble): SetupProblem => ({
   kind: "note",
-  evidence: `${node} was not checked, so its entry is a guess from the member list: ${trouble.detail}`,
+  evidence: `${node} was not checked, so its entry is a guess from the other hosts: ${trouble.detail}`,
   unblock: `${OTHER_ADDRESS_ADVICE}. Otherwise ${trouble.unblock}; then see \`quorate plan\``,
 });
 

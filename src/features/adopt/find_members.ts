@@ -114,10 +114,12 @@ async function withoutQuorum(
   if (servesOnlyOthers(seen)) return unreadList(seen, plugin.adopt);
   const notes = unconfirmedNotes(seen, plugin.adopt);
   if (stored === undefined) {
+    const refused = refusedLogins(hosts);
+    if (refused !== undefined) return { ...refused, remarks: refused.remarks.map(withOutdatedAddress) };
     // If the operator has named several hosts, and no setting or latch names another, a wider search would find nothing.
     const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
     const unconfirmed = "the settings or latches on the hosts";
-    return refusedLogins(hosts) ?? { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
+    return { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
   }
   const { members, nodes } = stored;
   const memberOn = (host: ProbedHost) =>
@@ -125,6 +127,13 @@ async function withoutQuorum(
   const unconfirmed = `the member list stored on ${nodes.join(", ")}`;
   return await fromList(progress, members, memberOn, { notes, unconfirmed });
 }
+
+/** No login helps if the address now belongs to someone else's machine. */
+const withOutdatedAddress = (remark: SetupProblem): SetupProblem => ({
+  ...remark,
+  unblock: `${remark.unblock}. The address comes from settings or a latch, and may be outdated. ` +
+    "If no member has it now, write the config yourself, with `existing: true`",
+});
 
 /** A copied disk has the id of another member, so the address counts first. A name counts only where neither identifies a host. */
 function hostOfStored(
@@ -188,7 +197,7 @@ function servesWithout(named: readonly ProbedHost[], members: readonly Member[])
     kind: "stop",
     comesFirst: true,
     evidence:
-      `the member list or the settings on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
+      `the member list, settings or latches on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
     unblock:
       `check with the service's own client whether the cluster on ${serving} has your data. If so, give one of its hosts as --from. ` +
       `If it was started by mistake and no client needs it, stop the service on ${serving}, and repeat this command`,

@@ -68,7 +68,7 @@ export const ONLY_SETTINGS: SetupProblem = {
   evidence: "no member list could be read, so the members are a guess from the settings or latches. " +
     "The cluster may have other members, and they may still serve",
   unblock:
-    "before you start a new cluster, repeat this command with a further --from for each other host that may be a member. " +
+    "before you start a new cluster, repeat this command with a further --from for each other reachable host that may be a member. " +
     "If it has written a config, delete that first",
 };
 

@@ -660,6 +660,13 @@ Deno.test("adopt() asks for a wider search only until all hosts of the settings 
   assert.deepEqual([await isGuessed("n1"), await isGuessed("n1", "10.0.0.12")], [true, false]);
 });
 
+Deno.test("adopt() stops at a guessed peer that refuses the login, and names a way without it", async () => {
+  const hosts = { n1: stoppedOn(1, "12"), "10.0.0.12": troubled("authRefused") };
+  const { end } = await adopting({ hosts, plan: onlyServing([], []) }, "n1");
+  assert.equal(end.kind, "unreached");
+  assert.match(end.remarks[0]?.unblock ?? "", /may be outdated.*`existing: true`/);
+});
+
 Deno.test("adopt() accepts the only member at localhost while it is down, so that it can be recovered", async () => {
   const members = [member(1, { peerUrls: ["https://localhost:2380"] })];
   const { end } = await adopting({ hosts: { n1: stoppedOn(1) }, plan: onlyServing([], members) }, "n1");

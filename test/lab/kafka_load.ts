@@ -51,9 +51,9 @@ export const SMALL_BROKER: readonly string[] = [
 ];
 
 /** KAFKA FOLDER CLUSTER LINE…: Kafka is mounted where the hosts have it, because its archive of classes is valid only there. */
-const RUN_BROKER = `mount --bind $1/opt /opt; mkdir $2; cd $2; cluster=$3; shift 3
+const RUN_BROKER = `export PATH=/opt/kafka/bin:/usr/bin:/bin
+  mount --bind $1/opt /opt; mkdir $2; cd $2; cluster=$3; shift 3
   printf '%s\\n' "$@" log.dirs=$PWD/data >properties
-  export PATH=/opt/kafka/bin:/usr/bin:/bin
   kafka-storage.sh format -c properties --cluster-id=$cluster
   exec kafka-server-start.sh properties >log 2>&1`;
 

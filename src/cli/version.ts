@@ -7,11 +7,19 @@ export const VERSION: string = about.version;
 
 /** How Quorate was built: `scripts/compile.ts` makes two kinds of executables. */
 type BuildKind = "deno compile" | "self-extracting" | "from source";
-const EXECUTABLE_KIND: BuildKind = Deno.build.standalone ? "deno compile" : "self-extracting";
-export const KIND: BuildKind = typeof QUORATE_COMMIT === "undefined" ? "from source" : EXECUTABLE_KIND;
+
+/** A `deno compile` that is typed by hand embeds the sources instead of a bundle. */
+const IS_BUNDLED = typeof QUORATE_COMMIT !== "undefined";
+
+function buildKind(): BuildKind {
+  if (Deno.build.standalone) return "deno compile";
+  return IS_BUNDLED ? "self-extracting" : "from source";
+}
+
+export const KIND: BuildKind = buildKind();
 
 /** What `quorate --version` prints. */
 export function versionText(): string {
-  const commit = KIND === "from source" ? "" : `commit ${QUORATE_COMMIT}, `;
+  const commit = IS_BUNDLED ? `commit ${QUORATE_COMMIT}, ` : "";
   return `quorate ${VERSION} (${commit}Deno ${Deno.version.deno}, ${KIND})`;
 }

@@ -22,6 +22,9 @@ export const statePaths = (dir: string) => ({
   metrics: join(dir, "quorate.prom"),
   /** For each metrics file: why its last write failed. */
   metricsErrors: join(dir, "metrics-errors"),
+  /** For each config, by a hash of its path: its last valid receivers, and its incidents while it does not load. */
+  configs: join(dir, "configs"),
+  configsLock: join(dir, "locks", ".configs"),
   /** For each target of `publish:`, what it last received. */
   published: join(dir, "published"),
   locks: join(dir, "locks"),

@@ -58,7 +58,7 @@ export function storedRecord<T>(
 }
 
 /** Undefined if the text is not JSON, or does not match the schema. */
-function parseRecord<T>(schema: v.GenericSchema<unknown, T>, text: string): T | undefined {
+export function parseRecord<T>(schema: v.GenericSchema<unknown, T>, text: string): T | undefined {
   try {
     return v.parse(schema, JSON.parse(text));
   } catch {

@@ -1,0 +1,48 @@
+/**
+ * A record in the state directory that moves to `/dev/shm` while that directory is not writable. So a full disk does not repeat
+ * the same alert every minute.
+ *
+ * @module
+ */
+import type * as v from "valibot";
+import { parseRecord, storedRecord } from "../state/record.ts";
+import { hashOf } from "./problems.ts";
+import { readShared, writeShared } from "./shared_memory.ts";
+
+export interface OpenRecord<T> {
+  readonly record: T;
+  /** Throws the file system's error if neither place is writable. */
+  write(record: T): Promise<void>;
+}
+
+interface Format<T> {
+  readonly schema: v.GenericSchema<unknown, T>;
+  /** Returns undefined for "no file". */
+  storedForm(record: T): object | undefined;
+  /** An unreadable record counts as this one, which costs one repeated alert at most. */
+  readonly empty: T;
+}
+
+export async function openRecord<T>(
+  path: string,
+  { schema, storedForm, empty }: Format<T>,
+): Promise<OpenRecord<T>> {
+  const file = storedRecord(path, schema, storedForm);
+  const key = hashOf(path);
+  // It exists only if the last write to the state directory has failed, so it is the newer one.
+  const fallback = await readShared(key);
+  return {
+    record: (fallback === undefined ? file.read().value : parseRecord(schema, fallback)) ?? empty,
+    async write(record) {
+      if (fallback === undefined && file.holds(record)) return;
+      try {
+        await file.write(record);
+      } catch (error) {
+        // An empty record is written too, because it has to hide the older one in the state directory.
+        if (await writeShared(key, `${JSON.stringify(storedForm(record) ?? {})}\n`)) return;
+        throw error;
+      }
+      if (fallback !== undefined) await writeShared(key, undefined);
+    },
+  };
+}

@@ -1,5 +1,6 @@
 /**
- * Writes the pages in docs/ that are made of the program itself: `deno task docs`. A test holds them to it.
+ * `deno task docs` writes the generated pages in docs/, and the generated comment of each built-in playbook. Tests check that
+ * they are up to date.
  *
  * @module
  */
@@ -9,6 +10,7 @@ import { commandsPage } from "./docs/commands.ts";
 import { configPage } from "./docs/config.ts";
 import { exportsPage } from "./docs/exports.ts";
 import { formatted } from "./docs/markdown.ts";
+import { PLAYBOOK_FILES, withAdditionsComment } from "./docs/playbook_comments.ts";
 import { withRuleKinds } from "./docs/rule_kinds.ts";
 
 const inDocs = (name: string): URL => new URL(`../docs/${name}`, import.meta.url);
@@ -28,5 +30,9 @@ export async function pages(): Promise<Readonly<Record<string, string>>> {
 if (import.meta.main) {
   for (const [name, text] of Object.entries(await pages())) {
     await Deno.writeTextFile(inDocs(name), text);
+  }
+  for (const path of PLAYBOOK_FILES) {
+    const file = new URL(`../${path}`, import.meta.url);
+    await Deno.writeTextFile(file, withAdditionsComment(await Deno.readTextFile(file)));
   }
 }

@@ -74,6 +74,7 @@ export class JoinChecks implements ParallelChecks, AsyncDisposable {
     return this.#ports?.refusal;
   }
 
+  /** Waits for the checks that protect this step. Returns its end if it must not run. */
   async before(step: Step): Promise<EarlyEnd | undefined> {
     if (isPreflight(step)) return undefined;
     if (!await this.hasPassedInspection()) return { kind: "outdated" };

@@ -10,19 +10,16 @@ import { tryKey } from "../model/change_key.ts";
 import type { Failure } from "../model/event.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { arranged } from "../plan/additions.ts";
 import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import { noRoomFor } from "../rules/node_fit.ts";
-import { inOrderAfterRecovery, inRunOrder } from "../rules/s18_snapshot.ts";
-import { joinersOf } from "../rules/s28_network.ts";
 import { keepsNobody } from "../rules/s10_move_all.ts";
 import { damageError } from "../model/member_process.ts";
 import { dataStays } from "../rules/s15_unproven_damage.ts";
-import { checkNetwork } from "./facts/data_and_network_checks.ts";
-import { afterOwnSteps, lackingFor } from "./facts/join_needs.ts";
+import { lackingFor } from "./facts/join_needs.ts";
 import { causeInConfig, refuseWherever } from "./facts/settings_preflight.ts";
 import {
-  checksNetworkLate,
   inspectChange,
   inspectDataAndNetwork,
   type InspectionResult,
@@ -31,11 +28,10 @@ import {
   type NextChange,
 } from "./inspections.ts";
 import { JoinChecks, overlapsChecks } from "./join_checks.ts";
-import { publishingFirst } from "./publish.ts";
 import type { Ending, Next } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
 import { awaitSettings } from "./settings_review.ts";
-import { reusedSnapshot } from "./spares.ts";
+import { stepChecksOf } from "./step_checks.ts";
 import { reportStart } from "./steps/change.ts";
 import { type ChangeEnd, failureText, monitorOf, runSteps } from "./steps/runner.ts";
 import { bootBefore, failedOnce, joinTimeLeft, unprovenOnce } from "./stored_memory.ts";
@@ -70,10 +66,9 @@ function lookUpSteps(state: RunState, change: Change, seen: Observation): NextCh
     ? joinTimeLeft(state.stored.now, seen, change.node.name, policy.joinTimeoutMs, outside.clock.wall())
     : policy.joinTimeoutMs;
   const backup = policy.backup !== false;
-  const listedSteps = stepsFor(service, target, change, { seen, desired, backup, joinTimeoutMs });
-  const steps = run.afterRecovery
-    ? inOrderAfterRecovery(listedSteps, change, seen, desired)
-    : inRunOrder(listedSteps, change, seen);
+  const context = { seen, desired, backup, joinTimeoutMs };
+  const listedSteps = stepsFor(service, target, change, context);
+  const steps = arranged(listedSteps, { service, target, change, context, afterRecovery: run.afterRecovery });
   const postponed = listedSteps.filter(({ id }) => !steps.some((step) => step.id === id));
   if (postponed.length > 0) state.owedSnapshot = postponed;
   return { run, change, seen, listedSteps, steps };
@@ -166,7 +161,6 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   const { change, seen, steps } = candidate;
   const { run, view, stored } = state;
   const { clock } = run.outside;
-  let lateNetworkResult: Promise<Refusal | undefined> | undefined;
   view.concern(steps.flatMap(({ effect }) => "node" in effect ? [effect.node] : []));
   const inspector = inspectorOf(state);
   const inspection = overlapsChecks(candidate) ? inspectDataAndNetwork(candidate, inspector) : undefined;
@@ -174,7 +168,7 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
   const end = await runSteps({
     ...state.execution,
     parallelChecks,
-    skipped: await reusedSnapshot(state, change, steps),
+    stepChecks: await stepChecksOf(state, candidate, parallelChecks),
     dead: "member" in change && change.member?.health === "unhealthy" ? change.member.id : undefined,
     keptMember: (change.case === "remove" || change.case === "replace") &&
       keepsNobody(run.target, seen) === undefined,
@@ -188,15 +182,6 @@ async function execute(state: RunState, candidate: NextChange): Promise<ChangeEn
         stored.write({ ...stored.now, reboot: { change: tryKey(change), boot, atMs: clock.wall() } }),
     },
     declared: declaredEffects(state, change, steps),
-    beforeStep: publishingFirst(run, view, change),
-    lateNeeds: {
-      before: afterOwnSteps(steps),
-      check: async () => lackingFor(run, change, await view.see("all")),
-    },
-    lateNetworkCheck: checksNetworkLate(change, steps)
-      ? () =>
-        lateNetworkResult ??= checkNetwork(run, seen, joinersOf(change), true).then(({ refusal }) => refusal)
-      : undefined,
   }, steps);
   // A finding may explain why the preflight has refused, and `plan` reports the finding too.
   const isSuperseded = end.kind === "refused" && !await parallelChecks.hasPassedInspection();

@@ -15,7 +15,7 @@ import type { Notice } from "../model/node.ts";
 import { memberOn, type Memory, type Observation, stepContext, voters } from "../model/observation.ts";
 import type { CheckResult } from "../model/plan.ts";
 import { flappingNotices, withFlapping } from "../rules/quorum/s06_recent_outage.ts";
-import { inRunOrder } from "../rules/s18_snapshot.ts";
+import { arranged } from "../plan/additions.ts";
 import { afterElection } from "./election.ts";
 import { backupStatusOf } from "./facts/backups_check.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
@@ -145,8 +145,9 @@ async function classifyAndInspect(configured: ServiceRun, inspector: ReadOnlyIns
     if (unlocked !== undefined) return { ...classified, verdict: { kind: "refused", refusals: [unlocked] } };
     inspected.add(tryKey(change));
     const run = { ...configured, target };
-    const listedSteps = stepsFor(run.service, target, change, stepContext(target, seen));
-    const steps = inRunOrder(listedSteps, change, seen);
+    const context = stepContext(target, seen);
+    const listedSteps = stepsFor(run.service, target, change, context);
+    const steps = arranged(listedSteps, { service: run.service, target, change, context });
     const result = await inspectChange({ run, change, seen, listedSteps, steps }, inspector);
     if (result.kind === "passed") return classified;
     if (result.kind === "refused") {

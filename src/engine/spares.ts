@@ -16,7 +16,6 @@ import type { RunState } from "./run_state.ts";
 import { shareReturns } from "./shared_returns.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
-import type { Execution } from "./steps/step_context.ts";
 
 /** A silent host is usually given up after this long, so a later replacement gains nothing. */
 const LONGEST_TIMEOUT_MS = 30_000;
@@ -109,7 +108,7 @@ export async function reusedSnapshot(
   { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,
   change: Change,
   steps: readonly Step[],
-): Promise<Execution["skipped"]> {
+): Promise<{ readonly steps: readonly Step[]; readonly why: string } | undefined> {
   const snapshot = snapshotStepsIn(steps);
   const download = snapshot[1]?.action;
   if (memory.down === undefined || download?.do !== "fetch") return undefined;

@@ -5,16 +5,14 @@
  *
  * @module
  */
-import type { Change } from "../model/change.ts";
-import type { Observation } from "../model/observation.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
 import { damageError } from "../model/member_process.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
+import type { ChangeToPlan } from "./change_to_plan.ts";
 
 /** The copy of a large database takes minutes. */
 const DATA_MS = 1_800_000;
@@ -22,9 +20,7 @@ const START_MS = 300_000;
 
 export function withDamageTests(
   steps: readonly Step[],
-  service: Service,
-  change: Change,
-  seen: Observation,
+  { service, change, context: { seen } }: ChangeToPlan,
 ): readonly Step[] {
   if (change.case !== "rebuild" || change.requested || steps.some(({ action }) => action.do === "refuse")) {
     return steps;

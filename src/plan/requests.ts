@@ -1,6 +1,6 @@
 /**
- * The steps of a change. An operator's request is made of the playbook's cases `task`, which transfers leadership, and
- * `restartMember` or `stopMember`.
+ * The steps of a change: those of the playbook, with what `additions.ts` inserts. An operator's request is made of the
+ * playbook's cases `task`, which transfers leadership, and `restartMember` or `stopMember`.
  *
  * @module
  */
@@ -10,20 +10,15 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { HostWork, RequestedWork } from "../model/request.ts";
 import { ACCEPTANCE_MARK, acceptanceLine } from "../node/acceptance_mark.ts";
-import { maintenanceLines } from "../node/maintenance_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
-import { waitSettled } from "../playbook/standard/fence_latch_steps.ts";
 import { refuse, run, type Step, step } from "../playbook/dsl/step.ts";
-import { healthy } from "../playbook/dsl/probe.ts";
 import { restartStep, stopStep } from "../playbook/standard/steps.ts";
 import { node } from "../playbook/dsl/where.ts";
-import { withDamageTests } from "./damage_tests.ts";
+import { withInsertions } from "./additions.ts";
+import { refusesAtOnce } from "./change_to_plan.ts";
 import { provisionSteps } from "./provision_steps.ts";
-import { withRestartPreflights } from "./restart_preflight.ts";
-import { withStopChecks } from "./stop_check.ts";
-import { withStopConfirmation } from "./stop_confirmation.ts";
 
 export function stepsFor(
   service: Service,
@@ -34,10 +29,7 @@ export function stepsFor(
   const steps = change.case === "task" && change.requested !== undefined
     ? requestedSteps(service, change, change.requested, context)
     : service.steps(change, context);
-  const kill = change.case === "repairCrashed" && change.stalled ? [killStep(service, change.node)] : [];
-  const checked = withStopChecks([...kill, ...steps], service, target, change, context.seen);
-  const startable = withRestartPreflights(checked, service, target, change, context.seen);
-  return withDamageTests(startable, service, change, context.seen);
+  return withInsertions(steps, { service, target, change, context });
 }
 
 const TASK_NAMES = {
@@ -51,16 +43,6 @@ const TASK_NAMES = {
 /** Work on a host as a change. */
 export const hostChange = (seen: Observation, on: HostNode, work: HostWork): Change =>
   requestedTask(TASK_NAMES[work.do], memberOrNone(seen, on), on, "requested", work);
-
-/** A leader that does not serve cannot be relied on to transfer its leadership. */
-const killStep = (service: Service, host: HostNode): Step =>
-  step(`kill:${host.name}`, run(sh`quorate_kill ${service.name} ${placedOn(service, host).unit}`), {
-    title: `kill the process on ${host.name}, which does not serve`,
-    on: node(host),
-    effect: { does: "pauses", node: host.name, elects: true },
-    unless: healthy(host),
-    timeoutMs: 90_000,
-  });
 
 const unguardStep = (host: HostNode, units: readonly string[]): Step =>
   step(
@@ -103,14 +85,12 @@ function requestedSteps(
   if (requested.do === "acceptRollback") {
     return requested.nodes.map((host) => acceptanceStep(service.name, host, requested.serial));
   }
-  const settled = waitSettled("wait-all", [task.node], context.seen);
-  const marks = "entries" in requested ? markSteps(service.name, task.node.name, requested) : [];
-  if (requested.do === "mark") return marks;
-  if (requested.do === "await") return [...marks, settled];
-  // No task has this name, so these are the steps of the case alone. The last one waits until all are healthy.
+  // The additions supply the marks of a maintenance.
+  if (requested.do === "mark" || requested.do === "await") return [];
+  // No task has an empty name, so these are the steps of the case `task` alone.
   const { requested: _, ...plain } = task;
   const transfer = service.steps({ ...plain, case: "task", task: "", disturbs: true }, context);
-  if (transfer[0]?.action.do === "refuse") return transfer;
+  if (refusesAtOnce(transfer)) return transfer;
   const transfers = transfer.some(({ effect }) => effect.does === "movesLeaderFrom");
   if (requested.do === "transfer") return transfers ? transfer : [cannotTransfer(service)];
   const own = service.steps({ ...task, case: "task" }, context);
@@ -120,30 +100,7 @@ function requestedSteps(
     unit,
     transfers ? {} : { elects: true },
   );
-  const steps = own.length > 0 ? own : [usual];
-  // The mark comes last. If the run is killed before it, the next run starts the member again.
-  return [
-    ...transfer.slice(0, -1),
-    ...(requested.do === "restart"
-      ? [...steps, settled]
-      : [...withStopConfirmation(steps, service, task.node, context), ...marks]),
-  ];
-}
-
-function markSteps(
-  service: string,
-  about: string,
-  { entries, on }: Extract<RequestedWork, { readonly on: unknown }>,
-): readonly Step[] {
-  const state = entries[about]?.hold === undefined ? "is back in service" : "is in maintenance";
-  return on.map((name) =>
-    step(`mark:${name}`, run(sh`quorate_mark ${service} maintenance ${maintenanceLines(entries)}`), {
-      title: `record on ${name} that ${about} ${state}`,
-      on: { on: "node", node: name },
-      effect: { does: "configures", node: name, join: "unchanged" },
-      idempotent: true,
-    })
-  );
+  return [...transfer, ...own.length > 0 ? own : [usual]];
 }
 
 const acceptanceStep = (service: string, host: HostNode, serial: number): Step =>

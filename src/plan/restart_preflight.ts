@@ -7,7 +7,7 @@
  */
 import type { Change } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, type Observation, type Target } from "../model/observation.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
 import { type Command, sh } from "../playbook/dsl/command.ts";
 import { type Effect, preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf, interrupts } from "../playbook/dsl/effect_traits.ts";
@@ -17,13 +17,11 @@ import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import { testsFor } from "../playbook/contract/node_tests.ts";
+import type { ChangeToPlan } from "./change_to_plan.ts";
 
 export function withRestartPreflights(
   steps: readonly Step[],
-  service: Service,
-  { nodes, policy }: Pick<Target, "nodes" | "policy">,
-  change: Change,
-  seen: Observation,
+  { service, target: { nodes, policy }, change, context: { seen } }: ChangeToPlan,
 ): readonly Step[] {
   if (policy.skipStartCheck || steps.some(({ action }) => action.do === "refuse")) return steps;
   const rebuilt = workingNodeToRebuild(change, seen);

@@ -16,11 +16,10 @@ import { type Probe, probeText } from "../playbook/dsl/probe.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { type Step, titleOf, transferText } from "../playbook/dsl/step.ts";
 import { whereText } from "../playbook/dsl/where.ts";
-import { inRunOrder } from "../rules/s18_snapshot.ts";
 import { stoppedBy } from "../rules/s29_dependents.ts";
+import { arranged } from "./additions.ts";
 import { commandText, inputText, inSubshell, retryLoop, runbookText } from "./command_text.ts";
 import { afterMarks } from "./forecast.ts";
-import { loadSteps } from "./load_steps.ts";
 import { ownerWarnings } from "./other_owner.ts";
 import { stepsFor } from "./requests.ts";
 import { plannedSettings } from "./setting_changes.ts";
@@ -34,13 +33,11 @@ export function planChange(
   change: Change,
   exact: boolean,
 ): { readonly planned: PlannedChange; readonly after: Observation; readonly started: readonly HostNode[] } {
-  const steps = [
-    ...loadSteps(service, change, seen).map(({ step }) => step),
-    ...stepsFor(service, target, change, stepContext(target, seen)),
-  ];
+  const context = stepContext(target, seen);
+  const steps = arranged(stepsFor(service, target, change, context), { service, target, change, context });
   let now = seen;
   const started = new Set<string>();
-  const planned = inRunOrder(steps, change, seen).map((step): PlannedStep => {
+  const planned = steps.map((step): PlannedStep => {
     const skip = isDone(step, now);
     const text = planStep(step, now, service, target);
     const stops = skip ? [] : stoppedBy(step.effect, now);

@@ -4,22 +4,19 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { Observation, Target } from "../model/observation.ts";
-import type { Service } from "../playbook/contract/plugin.ts";
+import type { Observation } from "../model/observation.ts";
 import { preflightOn } from "../playbook/dsl/effect.ts";
 import { hostOf } from "../playbook/dsl/effect_traits.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node as onNode } from "../playbook/dsl/where.ts";
+import type { ChangeToPlan } from "./change_to_plan.ts";
 import { stops } from "./restart_preflight.ts";
 import { numberedId, testsFor } from "../playbook/contract/node_tests.ts";
 
 /** The check comes before all steps. It is repeated before a later stop, because an installation can take minutes. */
 export function withStopChecks(
   steps: readonly Step[],
-  service: Service,
-  { nodes, policy }: Pick<Target, "nodes" | "policy">,
-  change: Change,
-  seen: Observation,
+  { service, target: { nodes, policy }, change, context: { seen } }: ChangeToPlan,
 ): readonly Step[] {
   if (steps.some(({ action }) => action.do === "refuse")) return steps;
   const check = (id: string, name: string): readonly Step[] => {

@@ -4,22 +4,21 @@
  *
  * @module
  */
-import type { HostNode } from "../model/node.ts";
 import { memberOn, voters } from "../model/observation.ts";
 import { ELECTION_GRACE_MS } from "../observe/baseline.ts";
-import type { Service, StepContext } from "../playbook/contract/plugin.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { majorityWorks, not, probeText, running } from "../playbook/dsl/probe.ts";
 import { type Step, step, wait } from "../playbook/dsl/step.ts";
 import { isOutageAccepted } from "../rules/accepted_risks.ts";
+import type { ChangeToPlan } from "./change_to_plan.ts";
 
 /** The wait comes right after the stop, so the operator's own steps and the maintenance begin only after it. */
 export function withStopConfirmation(
   steps: readonly Step[],
-  service: Service,
-  node: HostNode,
-  context: StepContext,
+  { service, change, context }: ChangeToPlan,
 ): readonly Step[] {
+  if (change.case !== "task" || change.requested?.do !== "stop") return steps;
+  const { node } = change;
   const { seen } = context;
   const member = memberOn(seen, node.name);
   const at = steps.findLastIndex(({ effect }) => effect.does === "pauses" && effect.node === node.name);

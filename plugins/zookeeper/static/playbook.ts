@@ -3,16 +3,27 @@
  * list of servers changes by one server at a time, and each new list needs a rolling restart.
  *
  * Quorate itself adds to these lists, in any playbook:
- * - First, before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
- *   `test-empty-start`).
- * - Before a change that interrupts a serving member, it checks that the member could start again
- *   (`can-return`).
  * - Before `repairCrashed`, it kills a process that runs but does not serve (`kill`).
- * - It moves `snapshot` to the end of an `add` to two or more voters that tolerate no failure, unless your
- *   own steps follow it. A dead member's `replace` may reuse a recent snapshot.
- * - After `restartMember` and after a task that interrupts a member, it waits (`wait-all`). After
- *   `stopMember`, it records the maintenance (`mark`).
- * - Reboots, backups, certificates and `forget` have the same steps for every service, and are not listed.
+ * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
+ * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.
+ * - After `stopMember`, it records the maintenance (`mark`).
+ * - If a process has other work, as a Kafka broker does, it checks that this work allows a stop (`may-stop`,
+ *   `may-stop-now`).
+ * - Before it interrupts a serving member, it checks that the member could start again (`can-return`).
+ * - Before a `rebuild` that no operator has requested, it proves the damage (`test-data`,
+ *   `test-empty-start`).
+ * - Before `recover`, it lets the service read a copy of each usable disk (`load`).
+ * - It moves `snapshot` to the end of `repairWiped`, and of an `add` to two or more voters that tolerate no
+ *   failure, unless your own steps follow the snapshot.
+ * - It tests the data and the network of an urgent join in parallel with the steps.
+ * - It skips `snapshot` in the `replace` of a dead member if it has a recent one.
+ * - If your own steps precede a join, it tests the network of the new node after them.
+ * - It also tests the binaries, files and free space of that node after them.
+ * - With `publish:`, it gives clients the new addresses before a healthy member leaves.
+ * - It repeats a preflight that is no longer recent when the member list changes.
+ * - If the quorum is lost during a step, it starts the other stopped members.
+ *
+ * Reboots, backups, certificates and `forget` are the same for every service, and are not listed.
  *
  * @module
  */

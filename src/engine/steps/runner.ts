@@ -7,10 +7,10 @@ import type { Failure } from "../../model/event.ts";
 import type { HostNode } from "../../model/node.ts";
 import { type Observation, stepContext } from "../../model/observation.ts";
 import { ELECTION_GRACE_MS } from "../../observe/baseline.ts";
+import { STEP_CHECKS } from "../../plan/additions.ts";
 import { stepsFor } from "../../plan/requests.ts";
 import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
-import { needsNetwork } from "../../rules/s28_network.ts";
 import { runCommandStep } from "./command_step.ts";
 import { recordHooks } from "./hook_results.ts";
 import { runWaitStep } from "./wait_step.ts";
@@ -87,14 +87,12 @@ class Runner {
   async #runLane(lane: readonly NamedStep[], stage: Stage): Promise<void> {
     const begun: Step[] = [];
     for (const named of lane) {
-      const objection = stage.earlyEnd ?? await this.execution.parallelChecks?.before(named.step);
-      stage.earlyEnd ??= objection;
-      if (stage.earlyEnd !== undefined) return;
-      const why = whyInterrupted(this.execution);
-      if (why !== undefined) {
-        stage.earlyEnd = { kind: "interrupted", why: why + deadlineAdvice(this.execution, this.#downloadMs) };
-        return;
-      }
+      if (this.#hasEnded(stage)) return;
+      const checked = await this.#checkBefore(named);
+      if (checked === "skipped") continue;
+      stage.earlyEnd ??= checked;
+      // The checks may have taken minutes.
+      if (this.#hasEnded(stage)) return;
       begun.push(named.step);
       stage.begun.push(named.step);
       const end = await this.#runAndRecord(named);
@@ -106,6 +104,28 @@ class Runner {
         stage.earlyEnd ??= end;
       }
     }
+  }
+
+  /** Whether another lane, a signal or the deadline has ended the stage. */
+  #hasEnded(stage: Stage): boolean {
+    const why = whyInterrupted(this.execution);
+    if (why !== undefined) {
+      stage.earlyEnd ??= { kind: "interrupted", why: why + deadlineAdvice(this.execution, this.#downloadMs) };
+    }
+    return stage.earlyEnd !== undefined;
+  }
+
+  /** Makes the checks of `src/plan/additions.ts`, until one of them keeps the step from running. */
+  async #checkBefore({ step, name }: NamedStep): Promise<EarlyEnd | "skipped" | undefined> {
+    for (const check of STEP_CHECKS) {
+      const end = await this.execution.stepChecks?.[check]?.(step);
+      if (end === undefined) continue;
+      this.ends.set(step, end);
+      if (end.kind !== "skipped") return end;
+      this.execution.emit({ event: "stepSkipped", step: name, why: end.why });
+      return "skipped";
+    }
+    return undefined;
   }
 
   async #runAndRecord(named: NamedStep): Promise<StepEnd> {
@@ -226,14 +246,6 @@ async function runStep(
   const { clock } = execution.run.outside;
   const startedAt = clock.now();
   const { action } = step;
-  if (execution.skipped?.steps.includes(step)) {
-    execution.emit({ event: "stepSkipped", step: name, why: execution.skipped.why });
-    return { kind: "skipped" };
-  }
-  const blocked = needsNetwork(step.effect) ? await execution.lateNetworkCheck?.() : undefined;
-  const lacking = execution.lateNeeds?.before === step ? await execution.lateNeeds.check() : undefined;
-  const refusal = blocked ?? lacking ?? (execution.beforeStep && await execution.beforeStep(step.effect));
-  if (refusal !== undefined) return { kind: "refused", refusal };
   const end = isActing(action)
     ? await runCommandStep(execution, step, action, name, preflights.renewal(step.effect))
     : await runWaitStep(execution, step, action, name, next);

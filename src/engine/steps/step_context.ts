@@ -11,6 +11,7 @@ import type { Lease } from "../lease.ts";
 import type { Locks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
 import type { View } from "../facts/view.ts";
+import type { StepCheckName } from "../../plan/additions.ts";
 import type { Effect } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
@@ -28,9 +29,13 @@ export interface Monitoring {
 export interface ParallelChecks {
   /** What a check has found so far. It ends a wait. */
   readonly refusal: Refusal | undefined;
-  /** Waits for the checks that protect this step. Returns its end if it must not run. */
-  before(step: Step): Promise<EarlyEnd | undefined>;
 }
+
+/** Why a step does not run. Undefined: it may run. */
+type StepCheckResult = EarlyEnd | { readonly kind: "skipped"; readonly why: string } | undefined;
+export type StepCheck = (step: Step) => StepCheckResult | Promise<StepCheckResult>;
+/** The checks before each step, by their names in `src/plan/additions.ts`. */
+export type StepChecks = { readonly [Name in StepCheckName]?: StepCheck };
 
 export interface Execution {
   readonly run: ServiceRun;
@@ -60,19 +65,12 @@ export interface Execution {
     readonly isTask: boolean;
     onViolation(finding: Omit<UndeclaredEffect, "change">): Promise<void>;
   };
-  /** Steps whose result exists already. */
-  readonly skipped?: { readonly steps: readonly Step[]; readonly why: string } | undefined;
   /** Derived values that belong to this change, such as a signed certificate. Events show only their keys. */
   readonly values?: ReadonlyMap<string, string>;
   /** Signs the request for a certificate file, and adds the result to `values`. Returns a note for the operator, or why it failed. */
   sign?(file: string, request: string): Promise<string | Omit<Failure, "on">>;
   readonly parallelChecks?: ParallelChecks;
-  /** Asked before each step, which does not run after a refusal. */
-  readonly beforeStep?: ((effect: Effect) => Promise<Refusal | undefined>) | undefined;
-  /** Checks the network of the joining nodes, if that was left until the operator's own steps have run (S28). */
-  readonly lateNetworkCheck?: (() => Promise<Refusal | undefined>) | undefined;
-  /** Tests what a joining node needs, if that had to wait for the operator's own steps. */
-  readonly lateNeeds?: { readonly before: Step | undefined; check(): Promise<Refusal | undefined> };
+  readonly stepChecks?: StepChecks;
 }
 
 /** Why a run was asked to stop. A process signal carries no reason. */

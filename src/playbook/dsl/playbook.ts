@@ -17,7 +17,6 @@ import {
 import type { HookCall } from "../../model/failed_hook.ts";
 import type { CaseContext, LeaveFacts } from "./case_context.ts";
 import { interrupts } from "./effect_traits.ts";
-import { waitSettled } from "../standard/fence_latch_steps.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
 import { type BackupStepId, type BackupSubject, standardBackup } from "../standard/backup.ts";
 import { type CertificateStep, type HostCases, hostCases } from "../standard/host_cases.ts";
@@ -234,7 +233,7 @@ function stepsOfTask<O>(cases: Cases<O>, change: Changes["task"], context: CaseC
 }
 
 /**
- * All steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
+ * The steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
  * without that case elects another leader automatically.
  */
 function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
@@ -244,9 +243,5 @@ function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>
     cases.task === undefined && interrupts(step.effect)
       ? { ...step, effect: { ...step.effect, elects: true } }
       : step;
-  return [
-    ...cases.task?.(facts) ?? [],
-    ...own.map(withElection),
-    waitSettled("wait-all", [facts.node], facts.seen),
-  ];
+  return [...cases.task?.(facts) ?? [], ...own.map(withElection)];
 }

@@ -69,7 +69,7 @@ for (const { name, plugin: pluginName, text } of playbookSources) {
           const fits = listsOf(table, kind).some(({ variant, order }) => {
             if (change.case === "replace" && variant.startsWith("dead") !== change.dead) return false;
             const phases = order.flat();
-            const moved = kind === "repairWiped" && header.includes("to the end of `repairWiped`");
+            const moved = kind === "repairWiped" && phases.includes("snapshot");
             return follows(
               own,
               (moved ? [...phases.filter((p) => p !== "snapshot"), "snapshot"] : phases).map((p) =>

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type Command, definePlugin, type NodeTest, type Service, sh } from "../../../mod.ts";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
+import { stepContext } from "../../../src/model/observation.ts";
 import { withStopChecks } from "../../../src/plan/stop_check.ts";
 import { outlookOn, settingsTestsOf, testsFor } from "../../../src/playbook/contract/node_tests.ts";
 import { renderCommand } from "../../../src/playbook/dsl/render.ts";
@@ -98,7 +99,12 @@ Deno.test("added entries run after the inherited ones, and each test of a stop i
   }));
   assert.deepEqual(restartTests(service), [ofEtcd, "own"]);
   const restart = restartStep(node, { service: "service", unit: "etcd.service" });
-  const steps = withStopChecks([restart], service, target, { case: "add", node }, seen);
+  const steps = withStopChecks([restart], {
+    service,
+    target,
+    change: { case: "add", node },
+    context: stepContext(target, seen),
+  });
   assert.deepEqual(steps.map(({ id }) => id), ["may-stop:n1", "may-stop-2:n1", restart.id]);
 });
 

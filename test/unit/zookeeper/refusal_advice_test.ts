@@ -5,7 +5,7 @@ import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { firstSettings, zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import type { Change } from "../../../src/model/change.ts";
-import type { Observation } from "../../../src/model/observation.ts";
+import { type Observation, stepContext } from "../../../src/model/observation.ts";
 import { explainCase } from "../../../src/plan/explain.ts";
 import { withImpacts } from "../../../src/report/impact.ts";
 import { withRestartPreflights } from "../../../src/plan/restart_preflight.ts";
@@ -57,7 +57,12 @@ Deno.test("before a pause, each server that is restarted proves that it could st
   const seen = losing([1, 2, 3], 2);
   const change = replace(seen, 2, "n4", true);
   const service = zookeeper.bind({ name: "kv", options: pausing, nodes });
-  const steps = withRestartPreflights(stepsOf(change, seen, pausing), service, target, change, seen);
+  const steps = withRestartPreflights(stepsOf(change, seen, pausing), {
+    service,
+    target,
+    change,
+    context: stepContext(target, seen),
+  });
   assert.deepEqual(steps.slice(0, 2).map((s) => s.id), ["can-return:n1", "can-return:n3"]);
 });
 

@@ -78,22 +78,27 @@ export function claim(place: Place, as: "owner" | "cleaner"): Claim | undefined 
   }
 }
 
-/** As an owner, once whoever cleans up there is done; throws where the lab is in use or is to stay. */
-export async function own(place: Place): Promise<Claim> {
+/** As an owner, once whoever cleans up there is done. Undefined if the name has a running owner; throws if its lab is to stay. */
+export async function own(place: Place): Promise<Claim | undefined> {
   let held: Claim | undefined;
   await until(`lab "${place.name}" is cleaned up`, () => {
     held = claim(place, "owner");
-    if (held) return true;
-    const owner = exists(place.lock) && Deno.readTextFileSync(place.lock);
-    if (!owner) return false;
-    throw new Error(`Lab "${place.name}" is in use by process ${owner}: end it or take another name`);
+    return held !== undefined || hasOwner(place);
   });
-  if (!held) throw new Error(`Lab "${place.name}" cannot be locked: see ${place.lock}`);
-  if (!exists(place.kept)) return held;
+  if (held === undefined || !exists(place.kept)) return held;
   held.release();
   throw new Error(
     `Lab "${place.name}" is kept up: take it down with \`deno task lab down --name ${place.name}\``,
   );
+}
+
+function hasOwner({ lock }: Place): boolean {
+  try {
+    return Deno.readTextFileSync(lock) !== "";
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return false;
+    throw error;
+  }
 }
 
 /** Names of labs of which there is a trace. */

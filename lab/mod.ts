@@ -30,7 +30,7 @@ import {
 } from "./process.ts";
 import { PROFILES } from "./profiles.ts";
 import { provideSystem, type Release } from "./release.ts";
-import { provide, setup } from "./setup.ts";
+import { pauseInstallations, provide, setup } from "./setup.ts";
 
 export { etcdArchive } from "./build.ts";
 export type { OnOptions } from "./host.ts";
@@ -61,7 +61,7 @@ export { until } from "./process.ts";
 export type { Finished, HostOptions, Running, RunOptions, SpawnOptions };
 
 export interface LabOptions extends HostOptions {
-  /** Labs of different names may be up at once; a lab of this name that a killed process left is taken away first. */
+  /** If another running lab has this name, the new one gets a number after it. The remains of a killed lab are removed first. */
   readonly name: string;
   /** That many hosts named n1, n2, …; or these. */
   readonly hosts: number | readonly string[];
@@ -97,7 +97,6 @@ export async function labUp(options: LabOptions): Promise<Lab> {
   await setup(options.etcd, options.zookeeper, options.kafka);
   const ceph = options.ceph ?? false;
   const system = { folder: await provideSystem(options.base, ceph), ceph };
-  const place = placeOf(options.name);
   const names = typeof options.hosts === "number"
     ? Array.from({ length: options.hosts }, (_, i) => `n${i + 1}`)
     : options.hosts;
@@ -110,7 +109,7 @@ export async function labUp(options: LabOptions): Promise<Lab> {
   }
   watching = true;
   sweep();
-  const held = await own(place);
+  const { place, held } = await ownFreeName(options);
   const lab = new Lab(place, held, options, system);
   live.add(lab);
   try {
@@ -121,6 +120,16 @@ export async function labUp(options: LabOptions): Promise<Lab> {
   } catch (error) {
     await lab.down();
     throw error;
+  }
+}
+
+async function ownFreeName({ name, keep }: LabOptions): Promise<{ place: Place; held: Claim }> {
+  for (let number = 1;; number++) {
+    const place = placeOf(number === 1 ? name : `${name.slice(0, 10)}-${number}`);
+    const held = await own(place);
+    if (held !== undefined) return { place, held };
+    // Later commands find a kept lab by the name that they were given.
+    if (keep) throw new Error(`Lab "${name}" is in use by another process: end it or take another name`);
   }
 }
 
@@ -167,7 +176,10 @@ export class Lab extends Faults implements AsyncDisposable {
       ln -s $1/hosts.txt /etc/netns/$4/hosts`,
       [root, client, subnet, this.place.netns(MGMT)],
     );
-    await allOf([netUp(this.place), buildBase(this.place, `${client}/id_ed25519.pub`, this.#system)]);
+    {
+      using _ = await pauseInstallations();
+      await allOf([netUp(this.place), buildBase(this.place, `${client}/id_ed25519.pub`, this.#system)]);
+    }
     await this.#add(names, this.#defaults);
   }
 

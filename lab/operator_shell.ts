@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { fileURLToPath } from "node:url";
+import { quorateCommand } from "./executable.ts";
 import type { Lab } from "./mod.ts";
-import { must } from "./process.ts";
 
 export interface OperatorShell {
   /** The home and working directory. It is deleted with the lab, and so is Quorate's state directory. */
@@ -15,7 +14,6 @@ export interface OperatorShell {
 }
 
 const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
-const source = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
 
 export async function operatorShell(lab: Lab): Promise<OperatorShell> {
   const home = `${lab.dir}/home`;
@@ -26,15 +24,7 @@ export async function operatorShell(lab: Lab): Promise<OperatorShell> {
     await Deno.copyFile(`${lab.dir}/${name}`, `${keys}/${name}`);
   }
   const programs = {
-    quorate: [
-      Deno.execPath(),
-      "run",
-      "-qA",
-      "--no-check",
-      "--config",
-      source("deno.json"),
-      source("src/main.ts"),
-    ],
+    quorate: quorateCommand(),
     // OpenSSH takes the home directory from passwd, and ignores HOME.
     ssh: [
       "/usr/bin/ssh",
@@ -49,11 +39,9 @@ export async function operatorShell(lab: Lab): Promise<OperatorShell> {
     const text = `#!/bin/sh\nexec ${argv.map(quote).join(" ")} "$@"\n`;
     await Deno.writeTextFile(`${bin}/${name}`, text, { mode: 0o755 });
   }
-  const { denoDir } = JSON.parse(await must([Deno.execPath(), "info", "--json"]));
   const env = [
     `HOME=${home}`,
     `PATH=${bin}:${Deno.env.get("PATH")}`,
-    `DENO_DIR=${denoDir}`,
     `QUORATE_CONFIG=quorate.yaml`,
     `QUORATE_STATE=${home}/state`,
   ];

@@ -82,6 +82,7 @@ export async function provide(wanted: Readonly<Record<string, string>>): Promise
 }
 
 async function missingOf(packages: readonly string[]): Promise<string[]> {
+  using _ = await pauseInstallations();
   const { stdout } = await run(["dpkg-query", "-W", "-f=${Package} ${db:Status-Status}\n", ...packages]);
   const there = new Set(stdout.split("\n"));
   return packages.filter((name) => !there.has(`${name} installed`));
@@ -103,9 +104,21 @@ export async function unpacked(name: string, from: string): Promise<string> {
   return to;
 }
 
+const INSTALLING = "/run/lock/quorate-lab-install";
+
+/**
+ * Waits for a running installation, and delays new ones until the result is disposed. Hosts are made of this machine's files, so a
+ * lab must not copy its users and folders while dpkg changes them.
+ */
+export async function pauseInstallations(): Promise<Disposable> {
+  const file = await Deno.open(INSTALLING, { create: true, write: true });
+  await file.lock(false);
+  return file;
+}
+
 /** `policy-rc.d` that answers 101 forbids a package to start its service on the machine itself. */
 async function install(packages: readonly string[]): Promise<void> {
-  const script = `${ONE_AT_A_TIME}
+  const script = `exec 9>${INSTALLING}; flock 9
     policy=/usr/sbin/policy-rc.d
     if [ -e $policy ]; then mv $policy $policy.quorate-lab; fi
     trap 'rm -f $policy; if [ -e $policy.quorate-lab ]; then mv $policy.quorate-lab $policy; fi' EXIT

@@ -5,12 +5,13 @@
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { parse, stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { type Lab, labUp, until } from "../../lab/mod.ts";
 import { placeOf } from "../../lab/place.ts";
 import { must } from "../../lab/process.ts";
 import { provide } from "../../lab/setup.ts";
 import { shellOf } from "../docs.ts";
-import { build, here, root, scratch } from "./kit.ts";
+import { here, root, scratch } from "./kit.ts";
 
 /**
  * Of the programs of the machine, which hosts see, it keeps those of Debian's required packages, and what the lab needs
@@ -62,7 +63,7 @@ const NODES = ["n1", "n2", "n3"];
 
 Deno.test("the executable installs itself on a bare host, and manages a cluster as docs/install.md says", async (test) => {
   await provide({ nftables: "counts the connections of a management node" });
-  const exe = await build(scratch());
+  const exe = builtExecutable();
   await using lab = await labUp({ name: LAB, hosts: [MGMT, ...NODES, "n4"] });
   const nodes = lab.hosts.filter((h) => h.name !== MGMT);
   await nft(["-f", "-"], COUNT.replace("@NODES@", `{ ${nodes.map((n) => n.address).join(", ")} }`));

@@ -4,10 +4,9 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
 import { fileURLToPath } from "node:url";
-import { bundle } from "../../scripts/compile/bundle.ts";
-import { isHere, type Machine, machines, npmRuntime } from "../../scripts/compile/runtime.ts";
+import { builtBundle } from "../../lab/executable.ts";
+import { isHere, type Machine, machines } from "../../scripts/compile/runtime.ts";
 import { selfExtracting } from "../../scripts/compile/self_extracting.ts";
 
 export const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -31,14 +30,8 @@ export function here(): Machine {
   return machine;
 }
 
-/** A self-extracting file as it is given away, made in `folder`. */
-export async function build(folder: string): Promise<string> {
-  const runtime = await npmRuntime(here(), `${root}node_modules/.cache/quorate`);
-  return await make(folder, runtime, here());
-}
-
 /**
- * The same with little in it, for tests that unpack it often: what stands for the runtime tells only that it was
+ * A self-extracting file with little in it, for tests that unpack it often: what stands for the runtime tells only that it was
  * started, and with what.
  */
 export async function buildLight(folder: string, change: Partial<Machine> = {}): Promise<string> {
@@ -46,51 +39,16 @@ export async function buildLight(folder: string, change: Partial<Machine> = {}):
   Deno.writeTextFileSync(`${folder}/package/deno`, '#!/bin/sh\necho "started: $*"\n', { mode: 0o755 });
   const runtime = `${folder}/runtime.tgz`;
   await run("tar", { args: ["-czf", runtime, "-C", folder, "package/deno"] });
-  return await make(folder, runtime, { ...here(), ...change });
-}
-
-async function make(folder: string, runtime: string, machine: Machine): Promise<string> {
   const path = `${folder}/quorate`;
-  const code = await sharedBundle();
-  await selfExtracting(path, { version: "0.0.0-test", machine, bundle: code, runtime });
+  const machine = { ...here(), ...change };
+  await selfExtracting(path, { version: "0.0.0-test", machine, bundle: builtBundle(), runtime });
   return path;
-}
-
-let bundled: Promise<string> | undefined;
-export const sharedBundle = (): Promise<string> => bundled ??= bundleOnce();
-
-/** The bundle of this source. Test files are processes of their own, and only the first one has to make it. */
-async function bundleOnce(): Promise<string> {
-  const cache = `${root}node_modules/.cache/quorate`;
-  const folder = `${cache}/bundle-${sourceHash()}`;
-  Deno.mkdirSync(cache, { recursive: true });
-  using lock = await Deno.open(`${cache}/bundle.lock`, { create: true, write: true });
-  await lock.lock(true);
-  if (listed(folder) !== undefined) return folder;
-  for (const name of listed(cache) ?? []) {
-    if (name.startsWith("bundle-")) Deno.removeSync(`${cache}/${name}`, { recursive: true });
-  }
-  await bundle(`${folder}.part`, "test");
-  Deno.renameSync(`${folder}.part`, folder);
-  return folder;
 }
 
 /** Runs a command of the bundle. It has the authors' library ready, and does not spend seconds on the types of the whole source. */
 export async function runBundle(cwd: string, ...args: readonly string[]): Promise<Ran> {
-  const start = ["run", "-qA", "--no-config", `${await sharedBundle()}/main.js`];
+  const start = ["run", "-qA", "--no-config", `${builtBundle()}/main.js`];
   return await run(Deno.execPath(), { args: [...start, ...args], cwd, env: { HOME: cwd } });
-}
-
-function sourceHash(): string {
-  const hash = createHash("sha256");
-  const read = (path: string): void => {
-    if (Deno.statSync(path).isFile) hash.update(path).update(Deno.readFileSync(path));
-    else for (const name of listed(path) ?? []) read(`${path}/${name}`);
-  };
-  for (const part of ["src", "plugins", "scripts/compile", "mod.ts", "deno.json", "deno.lock"]) {
-    read(`${root}${part}`);
-  }
-  return hash.digest("hex").slice(0, 16);
 }
 
 /** Runs a program with nothing in its environment but what is given. */

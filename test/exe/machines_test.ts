@@ -4,6 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { labUp, until } from "../../lab/mod.ts";
 import { provide } from "../../lab/setup.ts";
 import { Monitors } from "../lab/ceph_kit.ts";
@@ -12,7 +13,6 @@ import { Site } from "../lab/kit.ts";
 import type { Managed } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";
 import { Ensemble } from "../lab/zookeeper_kit.ts";
-import { build, scratch } from "./kit.ts";
 
 const MANAGER = "n7";
 const CONFIG = "/etc/quorate/quorate.yaml";
@@ -21,7 +21,7 @@ furtherTest(
   "cron repairs and replaces the machines of four services, and no write is lost",
   async (context) => {
     await provide({ cron: "runs Quorate" });
-    const executable = await build(scratch());
+    const executable = builtExecutable();
     await using lab = await labUp({
       name: "machines-exe",
       hosts: 7,

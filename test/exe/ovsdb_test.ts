@@ -4,11 +4,12 @@
  * @module
  */
 import assert from "node:assert/strict";
+import { builtExecutable } from "../../lab/executable.ts";
 import { type Lab, labUp } from "../../lab/mod.ts";
 import { formOvsdbByHand, installOvsdb, OVSDB_UNIT } from "../../lab/ovsdb.ts";
 import { editConfig, mustExit, policy, THREE } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";
-import { build, root, scratch } from "./kit.ts";
+import { root, scratch } from "./kit.ts";
 
 const WIPE = `systemctl stop ${OVSDB_UNIT} && rm /var/lib/ovn/ovnnb_db.db`;
 const STATUS = "ovs-appctl -t /run/ovn/ovnnb_db.ctl cluster/status OVN_Northbound";
@@ -21,7 +22,8 @@ type Quorate = (code: number, line: string, ...more: readonly string[]) => Promi
 
 /** Fills the home of an author, who has only the executable, the example, and SSH access to hosts with OVN. */
 async function authorAt(home: string, lab: Lab): Promise<Quorate> {
-  const [executable] = await Promise.all([build(home), installOvsdb(lab)]);
+  const executable = builtExecutable();
+  await installOvsdb(lab);
   Deno.writeTextFileSync(`${home}/ovsdb.ts`, Deno.readTextFileSync(`${root}examples/ovsdb/ovsdb.ts`));
   Deno.mkdirSync(`${home}/.ssh`);
   for (const name of ["id_ed25519", "known_hosts"]) {

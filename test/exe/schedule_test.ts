@@ -5,12 +5,13 @@
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { type Lab, labUp, until } from "../../lab/mod.ts";
 import { run } from "../../lab/process.ts";
 import { provide, unpacked } from "../../lab/setup.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import { shellOf } from "../docs.ts";
-import { build, root, scratch } from "./kit.ts";
+import { root } from "./kit.ts";
 
 const MGMT = "mg";
 const CRON = "mc";
@@ -22,7 +23,7 @@ const PROM = "/var/lib/node_exporter/quorate.prom";
 
 Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cleanly", async (test) => {
   await provide({ cron: "runs Quorate where systemd does not", logrotate: "rotates its journal" });
-  const exe = await build(scratch());
+  const exe = builtExecutable();
   await using lab = await labUp({ name: "tm-exe", hosts: [MGMT, CRON, ...NODES, "n4"] });
   const told: Message[] = [];
   await using _hook = await webhook(lab, told);

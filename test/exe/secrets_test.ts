@@ -1,12 +1,12 @@
 /** A hook with secrets, run by the executable from a real cron daemon. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { until } from "../../lab/mod.ts";
 import { provide } from "../../lab/setup.ts";
 import { Site } from "../lab/kit.ts";
 import { THREE } from "../lab/managed.ts";
 import { furtherTest } from "../lab/scope.ts";
-import { build, scratch } from "./kit.ts";
 
 const LIMIT_MS = 240_000;
 const TOKEN = `hunter2 'file" $x`;
@@ -26,7 +26,7 @@ export default withHooks(etcdPlaybook, {
 
 furtherTest("a hook gets its secrets under cron, and its failure stays in status", async () => {
   await provide({ cron: "the scheduler" });
-  const executable = await Deno.readFile(await build(scratch()));
+  const executable = await Deno.readFile(builtExecutable());
   await using site = await Site.up("secrets", { hosts: 4 });
   const { lab } = site;
   const manager = async (command: string, code = 0): Promise<string> => {

@@ -2,10 +2,11 @@
  * The self-extracting file as it is given away: first starts, later ones, many at once, damaged ones.
  */
 import assert from "node:assert/strict";
-import { build, builds, listed, mustRefuse, type Ran, root, run, scratch, type Start } from "./kit.ts";
+import { builtExecutable } from "../../lab/executable.ts";
+import { builds, listed, mustRefuse, type Ran, root, run, scratch, type Start } from "./kit.ts";
 
 const folder = scratch();
-const exe = await build(folder);
+const exe = builtExecutable();
 const VERSION = /^quorate \d+\.\d+\.\d+(-dev)? \(commit test, Deno 2\.9\.5, self-extracting\)\n$/;
 
 let count = 0;

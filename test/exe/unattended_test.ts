@@ -1,9 +1,9 @@
 /** From a cluster that was built by hand to unattended operation, as a new operator does it with the executable alone. */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { labUp, until } from "../../lab/mod.ts";
 import { furtherStep } from "../lab/scope.ts";
-import { build, scratch } from "./kit.ts";
 
 const MEMBERS = ["n1", "n2", "n3"];
 const CONFIG = "/root/quorate.yaml";
@@ -12,7 +12,7 @@ const METRICS = "/srv/metrics/quorate.prom";
 const UNIT = "quorate-watch.service";
 
 Deno.test("a cluster that was built by hand runs unattended after a few commands", async (test) => {
-  const exe = await build(scratch());
+  const exe = builtExecutable();
   await using lab = await labUp({ name: "unattended", hosts: ["mg", ...MEMBERS, "n4"] });
   const at = (host: string): string => lab.hosts.find(({ name }) => name === host)?.address ?? "";
   const type = (line: string) => lab.on("mg", `cd /root; ${line}`, { timeoutMs: 240_000 });

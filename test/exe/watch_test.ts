@@ -1,9 +1,9 @@
 /** The executable as the hardened service of `schedule install --with watch`, under real systemd. */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { labUp, until } from "../../lab/mod.ts";
 import { furtherTest } from "../lab/scope.ts";
-import { build, scratch } from "./kit.ts";
 
 const UNIT = "quorate-watch.service";
 const CONFIG = "/etc/quorate/quorate.yaml";
@@ -11,7 +11,7 @@ const CONFIG = "/etc/quorate/quorate.yaml";
 furtherTest(
   "the watch service repairs members, feeds its watchdog, and is restarted if it hangs",
   async () => {
-    const exe = await build(scratch());
+    const exe = builtExecutable();
     const members = ["n1", "n2", "n3"];
     await using lab = await labUp({ name: "watch-exe", hosts: ["mg", ...members] });
     const on = (script: string): Promise<string> => lab.must("mg", script, { timeoutMs: 120_000 });

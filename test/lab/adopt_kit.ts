@@ -7,7 +7,7 @@ import assert from "node:assert/strict";
 import { parse } from "yaml";
 import type { Lab } from "../../lab/mod.ts";
 import { shellOf } from "../docs.ts";
-import { mustExit, type Ran, THREE, Tool, writeSshConfig } from "./managed.ts";
+import { mustExit, type Ran, runTool, THREE, writeSshConfig } from "./managed.ts";
 
 const PAGE = shellOf(await Deno.readTextFile(new URL("../../docs/adopt.md", import.meta.url))).flatMap((s) =>
   s.text.trim().split("\n")
@@ -42,11 +42,8 @@ export abstract class Theirs implements AsyncDisposable {
     return `${this.lab.dir}/quorate.yaml`;
   }
 
-  #tool: Tool | undefined;
-
   quorate(...args: readonly string[]): Promise<Ran> {
-    this.#tool ??= new Tool(this.lab, this.lab.dir);
-    return this.#tool.run(args);
+    return runTool(this.lab, args, this.lab.dir);
   }
 
   /** The same for a command that must exit with this code. `line` is split at its spaces, and `more` is not. */

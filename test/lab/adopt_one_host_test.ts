@@ -1,7 +1,7 @@
 /** Two clusters of etcd on one host share a config, and a member with a damaged database is recovered from its log. */
 import assert from "node:assert/strict";
 import { labUp } from "../../lab/mod.ts";
-import { mustExit, Tool } from "./managed.ts";
+import { mustExit, runTool } from "./managed.ts";
 import { furtherTest } from "./scope.ts";
 
 const startUnit = (name: string, flags: string): string =>
@@ -21,9 +21,8 @@ furtherTest("init --from adopts each etcd of one host", async (test) => {
   for (const file of ["id_ed25519", "known_hosts"]) {
     await Deno.copyFile(`${lab.dir}/${file}`, `${lab.dir}/.ssh/${file}`);
   }
-  const tool = new Tool(lab, lab.dir);
   const quorate = async (code: number, line: string): Promise<string> => {
-    const { out, err } = mustExit(await tool.run(line.split(" ")), code, line);
+    const { out, err } = mustExit(await runTool(lab, line.split(" "), lab.dir), code, line);
     console.log(`$ quorate ${line}\n${out}${err}`);
     return out + err;
   };
@@ -57,7 +56,11 @@ furtherTest("init --from adopts each etcd of one host", async (test) => {
 
   await test.step("the log of a restored cluster does not replace its database, even without .snap files", async () => {
     await lab.must("n1", `${damage("etcd-local")} && rm /srv/etcd-local/member/snap/*.snap`);
-    const { code, err } = await tool.run("recover etcd --yes-lose-writes -c local.yaml".split(" "));
+    const { code, err } = await runTool(
+      lab,
+      "recover etcd --yes-lose-writes -c local.yaml".split(" "),
+      lab.dir,
+    );
     assert.notEqual(code, 0, err);
     assert.match(err, /quorate restore/);
   });

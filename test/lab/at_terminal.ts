@@ -1,10 +1,8 @@
 /** An operator who answers the questions of `--accept`. */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
+import { quorateCommand } from "../../lab/executable.ts";
 import { quote } from "../../src/playbook/dsl/render.ts";
 import type { Managed } from "./managed.ts";
-
-const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
 /** Runs a command at a terminal. Each of `answers` gets the word of one question, and returns what is typed. */
 export async function atTerminal(
@@ -13,7 +11,7 @@ export async function atTerminal(
   line: string,
   ...answers: readonly ((word: string) => string | Promise<string>)[]
 ): Promise<{ readonly code: number; readonly text: string }> {
-  const words = [Deno.execPath(), "run", "-q", "-A", "--no-check", MAIN, "-c", config, "--state", site.state];
+  const words = quorateCommand(["-c", config, "--state", site.state]);
   const keyboard = new TransformStream<Uint8Array<ArrayBuffer>>();
   const keys = keyboard.writable.getWriter();
   const command = `TERM=dumb ${words.map(quote).join(" ")} ${line}`;

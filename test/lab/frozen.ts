@@ -9,10 +9,10 @@
 import assert from "node:assert/strict";
 import { parseArgs } from "node:util";
 import { stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { type Lab, type Running, until } from "../../lab/mod.ts";
 import type { Event } from "../../src/model/event.ts";
 import { Random } from "../../src/sim/random.ts";
-import { build, scratch } from "../exe/kit.ts";
 import { eventsOf } from "./crash.ts";
 import { Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
@@ -59,10 +59,9 @@ interface Freeze {
 export async function frozenManagers(options: FrozenOptions): Promise<void> {
   const { rounds, seed, say } = options;
   const random = new Random(seed);
-  const program = build(scratch());
   await using site = await Site.up(options.name, { hosts: [...MANAGERS, ...FOUR, LOCKS] });
   const { lab } = site;
-  await installManagers(lab, await Deno.readFile(await program));
+  await installManagers(lab, await Deno.readFile(builtExecutable()));
   await lab.must(LOCKS, KEEP_LOCKS);
   const start = (manager: Manager, config: Config): Running =>
     lab.sshSpawn(`root@${manager}`, `quorate apply -o json -c /etc/quorate/${config}.yaml`);

@@ -37,10 +37,11 @@ function owner(name: string, then: string): Running {
   return spawn(["deno", "eval", "--no-check", program], { cwd, env: { NO_COLOR: "1" } });
 }
 
-Deno.test("a lab name that is in use is refused, and a lab with another name starts beside it", async () => {
+Deno.test("a lab whose name is in use gets another one, unless it is to be kept", async () => {
   await using lab = await labUp({ name: "ends-one", hosts: 1 });
-  await assert.rejects(labUp({ name: "ends-one", hosts: 1 }), /in use by process \d+/);
-  await using other = await labUp({ name: "ends-two", hosts: ["one", "two"] });
+  await assert.rejects(labUp({ name: "ends-one", hosts: 1, keep: true }), /in use by another process/);
+  await using other = await labUp({ name: "ends-one", hosts: ["one", "two"] });
+  assert.equal(other.name, "ends-one-2");
   assert.equal(await other.must("two", "hostname"), "two");
   await other.down();
   assert.equal((await lab.ssh("root@n1", "hostname")).stdout, "n1\n");

@@ -7,14 +7,12 @@ import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { parseDocument } from "yaml";
 import { provide } from "../../lab/setup.ts";
-import { type Managed, mustExit, policy, type Ran, THREE, Tool, writeSshConfig } from "./managed.ts";
+import { type Managed, mustExit, policy, type Ran, runTool, THREE, writeSshConfig } from "./managed.ts";
 
 export const provideAnsible = (): Promise<void> =>
   provide({ "ansible-core": "the installer whose cluster Quorate adopts" });
 
 export class Installation {
-  #tool: Tool | undefined;
-
   /** `service` names the playbook, its group and the service. `idVariable`: the role's variable for a member's id. */
   constructor(readonly site: Managed, readonly service: "etcd" | "zookeeper", readonly idVariable: string) {}
 
@@ -77,8 +75,7 @@ export class Installation {
   }
 
   quorate(...args: readonly string[]): Promise<Ran> {
-    this.#tool ??= new Tool(this.site.lab, this.dir);
-    return this.#tool.run(args);
+    return runTool(this.site.lab, args, this.dir);
   }
   async exits(code: number, line: string): Promise<Ran> {
     return mustExit(await this.quorate(...line.split(" ")), code, line);

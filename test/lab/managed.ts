@@ -4,15 +4,13 @@
  * @module
  */
 import assert from "node:assert/strict";
-import { fileURLToPath } from "node:url";
 import { parse, stringify } from "yaml";
+import { quorateCommand } from "../../lab/executable.ts";
 import type { Lab, Running } from "../../lab/mod.ts";
 import { until } from "../../lab/process.ts";
 import type { Reason } from "../../src/model/reason.ts";
 import { type Judge, type Ran, type Serving, THREE } from "../drivers/driver.ts";
 import { mustHaveRefusal } from "./refusals.ts";
-
-const MAIN = fileURLToPath(new URL("../../src/main.ts", import.meta.url));
 
 /**
  * Policy for tests: quick, and without waits that a test does not look at; the conformance suite has one that stabilizes. On a busy
@@ -73,7 +71,6 @@ export interface Client {
 
 /** A rolling reboot of three Ceph monitors takes more than four minutes on a busy machine. */
 const RUN_MS = 600_000;
-const program = (main: string): string[] => [Deno.execPath(), "run", "-q", "-A", "--no-check", main];
 
 /** What precedes a command that runs in this folder, which is also its HOME and has its state. */
 export function environment(home: string): string[] {
@@ -90,47 +87,21 @@ export function writeSshConfig({ dir }: Lab): void {
   );
 }
 
-/** Runs the tool in a process of its own, for a person at home in this folder. */
-export async function runTool(lab: Lab, args: readonly string[], home: string): Promise<Ran> {
-  const { code, stdout, stderr } = await lab.exec([...environment(home), ...program(MAIN), ...args], {
-    timeoutMs: RUN_MS,
-  });
+/** The executable's command line, for an operator whose home is this folder, if there is one. */
+const commandAt = (args: readonly string[], home?: string): string[] => [
+  ...home === undefined ? [] : environment(home),
+  ...quorateCommand(args),
+];
+
+/** Runs the executable on the lab's management side, to its end. */
+export async function runTool(lab: Lab, args: readonly string[], home?: string): Promise<Ran> {
+  const { code, stdout, stderr } = await lab.exec(commandAt(args, home), { timeoutMs: RUN_MS });
   return { code, out: stdout, err: stderr };
 }
 
-/** Starts the same; the pid is the tool's own, so a signal hits it. */
-export const startTool = (lab: Lab, args: readonly string[], home: string): Running =>
-  lab.spawn([...environment(home), ...program(MAIN), ...args]);
-
-/** The tool in one process for many runs, see tool.ts; it ends with the lab. */
-export class Tool {
-  readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();
-  readonly #writer = this.#input.writable.getWriter();
-  readonly #running: Running;
-  #ran = 0;
-  busy = false;
-  /** A lab that is reset ends all that runs beside its hosts. */
-  over = false;
-
-  constructor(lab: Lab, home?: string) {
-    const around = home === undefined ? [] : environment(home);
-    this.#running = lab.spawn([...around, ...program(fileURLToPath(new URL("./tool.ts", import.meta.url)))], {
-      stdin: this.#input.readable,
-    });
-    this.#running.exited.finally(() => this.over = true);
-  }
-
-  async run(line: readonly string[]): Promise<Ran> {
-    this.busy = true;
-    try {
-      await this.#writer.write(new TextEncoder().encode(`${JSON.stringify(line)}\n`));
-      const [, said = ""] = await this.#running.says(new RegExp(`^(?:.*\n){${this.#ran++}}(.*)\n`), RUN_MS);
-      return JSON.parse(said);
-    } finally {
-      this.busy = false;
-    }
-  }
-}
+/** Starts the executable. The pid is its own, so a signal reaches it. */
+export const startTool = (lab: Lab, args: readonly string[], home?: string): Running =>
+  lab.spawn(commandAt(args, home));
 
 /** Hosts with one service on them, whose members the tool keeps. */
 export abstract class Managed implements AsyncDisposable {
@@ -215,24 +186,14 @@ export abstract class Managed implements AsyncDisposable {
     return [command, "-c", config, "--state", this.state, ...args, ...verbose];
   }
 
-  #tool: Tool | undefined;
-
   /** Runs the tool to its end. */
-  async quorate(config: string, command: string, ...args: string[]): Promise<Ran> {
-    const line = this.#line(command, config, args);
-    if (this.#tool?.busy) {
-      const { code, stdout, stderr } = await this.lab.exec([...program(MAIN), ...line], {
-        timeoutMs: RUN_MS,
-      });
-      return { code, out: stdout, err: stderr };
-    }
-    if (this.#tool === undefined || this.#tool.over) this.#tool = new Tool(this.lab);
-    return await this.#tool.run(line);
+  quorate(config: string, command: string, ...args: string[]): Promise<Ran> {
+    return runTool(this.lab, this.#line(command, config, args));
   }
 
   /** Starts the tool; its pid is its own, so a signal hits it. */
   start(config: string, command: string, ...args: string[]): Running {
-    return this.lab.spawn([...program(MAIN), ...this.#line(command, config, args)]);
+    return startTool(this.lab, this.#line(command, config, args));
   }
 
   /** Starts `apply -o json`, and kills it when its output matches. */

@@ -5,6 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
+import { builtExecutable } from "../../lab/executable.ts";
 import { until } from "../../lab/mod.ts";
 import { must } from "../../scripts/compile/process.ts";
 import { here, root, scratch } from "../exe/kit.ts";
@@ -20,8 +21,6 @@ export interface Executables {
   readonly current: string;
 }
 
-let compiled: Promise<string> | undefined;
-
 export async function executables(release: string = LAST_RELEASE.commit): Promise<Executables> {
   await must(["git", "-C", root, "cat-file", "-e", `${release}^{commit}`]).catch(() =>
     assert.fail(
@@ -29,7 +28,7 @@ export async function executables(release: string = LAST_RELEASE.commit): Promis
     )
   );
   const older = `${root}node_modules/.cache/quorate/older-${release}`;
-  const current = await (compiled ??= compile(root));
+  const current = builtExecutable();
   if (!existsSync(older)) {
     const source = scratch();
     await must(["git", "-C", root, "archive", "-o", `${source}/source.tar`, release]);

@@ -1,10 +1,10 @@
 /** A configured protection that stops working is an incident, with an alert, a metric and exit code 3 from `status --check`. */
 import assert from "node:assert/strict";
 import { parse, stringify } from "yaml";
+import { builtExecutable } from "../../lab/executable.ts";
 import { until } from "../../lab/mod.ts";
 import type { Message } from "../../src/alerts/message.ts";
 import type { StatusDocument } from "../../src/features/status/json_and_exit_code.ts";
-import { build, scratch } from "../exe/kit.ts";
 import { tls } from "./certs_etcd_kit.ts";
 import { DATA, Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
@@ -223,7 +223,7 @@ async function installed({ lab }: Site, config: string): Promise<void> {
       timeoutMs: LIMIT_MS,
     });
   const log = "/var/lib/quorate/sent";
-  await copy("/usr/local/bin/quorate", await Deno.readFile(await build(scratch())), "755");
+  await copy("/usr/local/bin/quorate", await Deno.readFile(builtExecutable()), "755");
   for (const name of ["id_ed25519", "known_hosts"]) {
     await copy(`/root/.ssh/${name}`, await Deno.readFile(`${lab.dir}/${name}`));
   }

@@ -6,7 +6,7 @@ import { fileStore } from "../../src/state/store.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { Site } from "./kit.ts";
-import { editConfig, type Managed, mustExit, THREE, Tool } from "./managed.ts";
+import { editConfig, type Managed, mustExit, runTool, THREE } from "./managed.ts";
 import { furtherTest, releaseTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
@@ -60,7 +60,6 @@ const ROLLED_BACK = /data was rolled back/;
 class Scene {
   readonly config: string;
   readonly alerts: string;
-  readonly #tool: Tool;
 
   constructor(readonly site: Managed, { options = {}, hasBackups }: Pick<Subject, "options" | "hasBackups">) {
     const backup = { keep: 1, ...hasBackups && { every: "1d", retain: { last: 1, daily: 0, weekly: 0 } } };
@@ -69,7 +68,6 @@ class Scene {
       site.config(THREE, { options, policy: { deadAfter: "1s", backup } }),
       (_service, all) => all.alerts = { command: ["/bin/sh", "-c", `cat >>${this.alerts}`] },
     );
-    this.#tool = new Tool(site.lab);
   }
 
   stateOf(manager: string): string {
@@ -80,7 +78,7 @@ class Scene {
   async run(manager: string, line: string, code?: number): Promise<string> {
     const [command = "", ...args] = line.split(" ");
     const place = ["-c", this.config, "--state", this.stateOf(manager)];
-    const ran = await this.#tool.run([command, this.site.service, ...args, ...place]);
+    const ran = await runTool(this.site.lab, [command, this.site.service, ...args, ...place]);
     mustExit(ran, code ?? ran.code, `${manager}: ${line}`);
     assert.ok(ran.code < 64, ran.err);
     return ran.out + ran.err;

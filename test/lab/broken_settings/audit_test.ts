@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { type Lab, labUp, until } from "../../../lab/mod.ts";
 import { runSeed } from "../../seed.ts";
-import { Tool } from "../managed.ts";
+import { runTool } from "../managed.ts";
 import { furtherTest } from "../scope.ts";
 import { drawMistakes, type Settings } from "./draw.ts";
 import { type Installation, installations } from "./services.ts";
@@ -88,10 +88,11 @@ function quotes(screen: string, log: string): boolean {
   );
 }
 
-async function checkAudit(site: Site, tool: Tool): Promise<void> {
+async function checkAudit(site: Site, lab: Lab): Promise<void> {
   const before = await site.states();
   if (before.every((state) => state === "serves")) return console.log("the service tolerates this mistake");
-  const { code, out, err } = await tool.run(["audit", "--from", "n1", "--from", "n2", "--from", "n3"]);
+  const args = ["audit", "--from", "n1", "--from", "n2", "--from", "n3"];
+  const { code, out, err } = await runTool(lab, args, lab.dir);
   const after = await site.states();
   const screen = out + err;
   const hasExited = (index: number): boolean => before[index] === "exited";
@@ -117,7 +118,6 @@ for (const [name, service] of Object.entries(installations)) {
       await Deno.copyFile(`${lab.dir}/${file}`, `${lab.dir}/.ssh/${file}`);
     }
     const site = new Site(lab, service);
-    const tool = new Tool(lab, lab.dir);
     const correct = lab.hosts.map((host, index) => service.settings(host, index + 1, lab.hosts));
     await site.install(correct);
     await site.firstStart(correct);
@@ -130,7 +130,7 @@ for (const [name, service] of Object.entries(installations)) {
         ignore: !ONLY.test(title),
         fn: async () => {
           await site.firstStart(settings);
-          await checkAudit(site, tool);
+          await checkAudit(site, lab);
         },
       });
     }

@@ -5,6 +5,7 @@
  */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
+import { quorateCommand } from "../../../lab/executable.ts";
 import type { Lab } from "../../../lab/mod.ts";
 import { mongodbLab } from "../../../lab/mongodb.ts";
 import { editConfig, environment, mustExit, policy, THREE } from "../managed.ts";
@@ -25,9 +26,8 @@ type Quorate = (code: number, line: string, ...more: readonly string[]) => Promi
 function operatorOf(lab: Lab): Quorate {
   Deno.copyFileSync(`${ROOT}examples/mongodb/mongodb.ts`, `${lab.dir}/mongodb.ts`);
   Deno.symlinkSync(lab.dir, `${lab.dir}/.ssh`);
-  const program = [Deno.execPath(), "run", "-A", "--config", `${ROOT}deno.json`, `${ROOT}src/main.ts`];
   return async (expected, line, ...more) => {
-    const words = [...environment(lab.dir), ...program, ...line.split(" "), ...more];
+    const words = [...environment(lab.dir), ...quorateCommand([...line.split(" "), ...more])];
     const { code, stdout, stderr } = await lab.exec(words, { timeoutMs: 3_600_000 });
     if (Deno.args.includes("--verbose")) console.log(`$ quorate ${line}\n${stdout}${stderr}`);
     mustExit({ code, out: stdout, err: stderr }, expected, line);

@@ -1,7 +1,8 @@
 /** What `check` reports about secrets, with the permissions of the executable. */
 import assert from "node:assert/strict";
+import { builtBundle } from "../../../lab/executable.ts";
 import { permissions } from "../../../scripts/compile/permissions.ts";
-import { type Ran, run, sharedBundle } from "../../exe/kit.ts";
+import { type Ran, run } from "../../exe/kit.ts";
 import { Author, configOf } from "../../files/authoring/load/author.ts";
 
 /** Runs Quorate with a playbook that has these commands, from line 4 on. */
@@ -20,7 +21,7 @@ ${commands.map((command) => `sh\`${command}\``).join(",\n")}
     "-q",
     ...permissions,
     "--no-config",
-    `${await sharedBundle()}/main.js`,
+    `${builtBundle()}/main.js`,
     ...line.split(" "),
   ];
   const ran = await run(Deno.execPath(), {

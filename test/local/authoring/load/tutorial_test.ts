@@ -1,6 +1,6 @@
 /** The tutorials: their files are written, their commands run in their order, and what they print is compared. */
 import assert from "node:assert/strict";
-import { sharedBundle } from "../../../exe/kit.ts";
+import { builtBundle } from "../../../../lab/executable.ts";
 
 const root = new URL("../../../../", import.meta.url).pathname;
 
@@ -69,7 +69,7 @@ async function follow(blocks: readonly Block[]): Promise<void> {
   try {
     // The bundle has the library that `types` would have to compile. Only the source can check types.
     const quorate = `#!/bin/sh
-      if [ "$1" = types ]; then main='${await sharedBundle()}/main.js'; else main='${root}src/main.ts'; fi
+      if [ "$1" = types ]; then main='${builtBundle()}/main.js'; else main='${root}src/main.ts'; fi
       exec '${Deno.execPath()}' run -q -A --no-check "$main" "$@"\n`;
     await Deno.writeTextFile(`${bin}/quorate`, quorate, { mode: 0o755 });
     await Deno.symlink(Deno.execPath(), `${bin}/deno`);

@@ -463,9 +463,10 @@ Deno.test("an existing folder of another user is never given to the server's use
   assert.deepEqual(await user(me, "etc"), { code: 0, err: "" });
   assert.deepEqual(await user(me, "etc/new/deep"), { code: 0, err: "" });
   assert.ok(Deno.statSync(host.path("etc/new/deep")).isDirectory);
-  const { code, err } = await user("nobody", "etc");
+  const other = me === "nobody" ? "daemon" : "nobody";
+  const { code, err } = await user(other, "etc");
   assert.equal(code, 1);
-  assert.match(err, /does not belong to nobody, and ZooKeeper has to write there/);
+  assert.match(err, new RegExp(`does not belong to ${other}, and ZooKeeper has to write there`));
 });
 
 Deno.test("a new unit is enabled before its file is written, so a crash cannot leave it disabled", async () => {

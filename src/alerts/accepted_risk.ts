@@ -6,6 +6,8 @@
 import type { Receivers } from "../config/alerts.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { type Risk, riskTexts } from "../model/risk.ts";
+import type { ServiceState } from "../model/service_state.ts";
+import { serviceStateText } from "../report/state_text.ts";
 import { deliver } from "./delivery.ts";
 import { CHANNELS } from "./incident.ts";
 import type { Message } from "./message.ts";
@@ -21,12 +23,14 @@ interface Accepted {
   readonly run: string;
   readonly text: string;
   readonly refusal: Refusal;
+  /** At the check that raised the objection. */
+  readonly state: ServiceState | undefined;
 }
 
 /** Returns a warning for each channel at which the alert has not arrived. */
 export async function alertAccepted(
   receivers: Receivers | undefined,
-  { service, run, text, refusal }: Accepted,
+  { service, run, text, refusal, state }: Accepted,
   dir: string,
 ): Promise<readonly string[]> {
   if (receivers === undefined) return [];
@@ -36,7 +40,8 @@ export async function alertAccepted(
     kind: "change",
     service,
     outcome: "unfinished",
-    text: `${service}: ${text}. (quorate on ${host})`,
+    text: `${service}: ${serviceStateText(state)} ${text}. (quorate on ${host})`,
+    state: serviceStateText(state),
     fingerprint: `accepted-${run}`,
     time: new Date().toISOString(),
     run,

@@ -7,7 +7,9 @@ import { type Diagnosis, summaryOf } from "../model/diagnosis.ts";
 import type { Failure, Outcome } from "../model/event.ts";
 import type { Protection, ProtectionName } from "../model/protection.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { marginOf, rulesOf } from "../report/headline.ts";
+import { rulesOf } from "../report/headline.ts";
+import { sentence } from "../report/sentence.ts";
+import { statesText } from "../report/state_text.ts";
 import type { QuorumLoss, RunSummary } from "./run_summary.ts";
 import {
   changeSentences,
@@ -17,6 +19,7 @@ import {
   recoverySentences,
   refusalSentences,
   type Sentences,
+  stateSentences,
   titlesOf,
 } from "./sentences.ts";
 
@@ -33,6 +36,8 @@ export interface Message {
   readonly outcome: Outcome;
   /** The whole alert in one line; chat programs show a field of this name. */
   readonly text: string;
+  /** The sentences with which `text` begins, after the name of the service. Left out in a test. */
+  readonly state?: string;
   /** Identifies the problem. A recovery has the fingerprint of the newest problem. */
   readonly fingerprint: string;
   /** When the incident began; ISO 8601 in UTC, as `time`. */
@@ -74,13 +79,15 @@ export function messageOf(
     ...(diagnoses ?? []).map((one) => `Evidence on ${one.node}: ${summaryOf(one).join("; ")}.`),
     ...(summary.unplanned ?? []).map((text) => `Warning: ${text}.`),
   ];
+  const state = stateSentences(summary);
   const rules = refusals.length === 0 || kind === "change" ? "" : `, ${rulesOf(refusals)}`;
   return {
     schemaVersion: 1,
     kind,
     service,
     outcome,
-    text: `${service}: ${sentences.join(" ")} (quorate on ${more.host}${rules})`,
+    text: `${service}: ${state} ${sentences.join(" ")} (quorate on ${more.host}${rules})`,
+    state,
     ...more,
     time,
     run,
@@ -95,25 +102,28 @@ export function messageOf(
 /** The start of a protection's incident if it is broken, and otherwise the end. `changes`: those that it reports too. */
 export function protectionMessage(
   { name, state, evidence, problems = [] }: Protection,
-  { service, run, time, end, seen }: RunSummary,
+  summary: RunSummary,
   about: About,
   changes: RunSummary["changes"] = [],
 ): Message {
+  const { service, run, time, end } = summary;
+  const serviceState = stateSentences(summary);
   const sentences = state === "broken"
     ? [
-      `${evidence}.`,
-      ...changes.length === 0 ? [] : [`Changed: ${titlesOf(changes)}.`, marginOf(seen) ?? []].flat(),
+      sentence(evidence),
+      ...changes.length === 0 ? [] : [`Changed: ${titlesOf(changes)}.`],
       ...problems.map((one) => `Cause: ${one.evidence}.`),
       ...new Set(problems.map((one) => `Fix: ${inOneLine(one.unblock)}.`)),
     ]
-    : [`resolved (${name}): ${evidence}.`];
+    : [`Resolved (${name}): ${evidence}.`];
   return {
     schemaVersion: 1,
     kind: state === "broken" ? "refusal" : "recovery",
     service,
     protection: name,
     outcome: end?.outcome ?? "failed",
-    text: `${service}: ${sentences.join(" ")} (quorate on ${about.host})`,
+    text: `${service}: ${serviceState} ${sentences.join(" ")} (quorate on ${about.host})`,
+    state: serviceState,
     ...about,
     time,
     run,
@@ -127,8 +137,8 @@ export function joined(messages: readonly [Message, ...Message[]]): Message {
   const [first, ...others] = messages;
   if (others.length === 0) return first;
   const services = messages.map((m) => m.service);
-  // The text starts with the name of its service.
-  return { ...first, services, text: `${services.join(", ")}${first.text.slice(first.service.length)}` };
+  const states = statesText(messages.map(({ service, state = "" }) => ({ service, state })));
+  return { ...first, services, text: states + first.text.slice(`${first.service}: ${first.state}`.length) };
 }
 
 function sentencesOf(

@@ -16,6 +16,7 @@ import {
 import type { Quorum } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Protection, SpareUse } from "../model/protection.ts";
+import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
 import { isRecovery } from "../report/headline.ts";
 
 /** A lost quorum. Times are ISO 8601 in UTC. */
@@ -56,6 +57,10 @@ export interface RunSummary {
     /** The quorum is lost, and this is no election. */
     readonly outage?: Refusal;
   };
+  /** At the newest check. */
+  readonly state?: ServiceState;
+  /** A step has started since that check. */
+  readonly isStateOutdated?: boolean;
   /** The reports of settings that a change has altered although its plan did not show that. */
   readonly unplanned?: readonly string[];
   /** The newest outage that this run has seen. */
@@ -90,12 +95,17 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
         ...(outage && { outage }),
       };
       const seen = { state, quorum, manageable, troubles, ...optional };
-      if (state !== "held") return { ...outage ? withLoss(summary) : summary, seen, heldSince: undefined };
+      const checked = { seen, state: stateAtCheck(event), isStateOutdated: false };
+      if (state !== "held") {
+        return { ...outage ? withLoss(summary) : summary, ...checked, heldSince: undefined };
+      }
       const ended = summary.outage && { outage: { until: time, ...summary.outage } };
-      return { ...summary, seen, heldSince: summary.heldSince ?? time, ...ended };
+      return { ...summary, ...checked, heldSince: summary.heldSince ?? time, ...ended };
     }
     case "changeStarted":
       return { ...summary, changes: [...summary.changes, nameIn(event)] };
+    case "stepStarted":
+      return { ...summary, isStateOutdated: true };
     case "changeDone":
       return { ...summary, done: [...summary.done, nameIn(event)] };
     case "warned":
@@ -107,11 +117,12 @@ export function add(before: RunSummary | undefined, event: Event): RunSummary {
     case "quorumLost":
       return { ...withLoss(summary), refusals: [event.refusal] };
     case "runEnded": {
-      const { outcome, changed, ms, why, diagnoses, [ASSESSED]: assessed } = event;
+      const { outcome, changed, ms, why, diagnoses, leaves, [ASSESSED]: assessed } = event;
       return {
         ...summary,
         ...diagnoses && { diagnoses },
         ...assessed && { assessed },
+        ...leaves && { state: leaves, isStateOutdated: false },
         end: { outcome, changed, ms, ...(why === undefined ? {} : { why }) },
       };
     }

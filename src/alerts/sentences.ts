@@ -1,5 +1,5 @@
 /**
- * The sentences of an alert: the situation, the margin, what helps, and then the evidence.
+ * The sentences of an alert: the state of the service, what Quorate did or failed to do, what helps, and then the evidence.
  *
  * @module
  */
@@ -9,18 +9,21 @@ import type { Assessed } from "../model/event.ts";
 import { errorOf } from "../model/failure.ts";
 import { isRefusal, keyOf, type Refusal } from "../model/refusal.ts";
 import { sectionsOf } from "../report/first_screen.ts";
-import {
-  headlineOf,
-  isRecovery,
-  isUpgradePause,
-  marginOf,
-  remedyOf,
-  situationOf,
-} from "../report/headline.ts";
+import { headlineOf, isRecovery, isUpgradePause, remedyOf, situationOf } from "../report/headline.ts";
+import { sentence } from "../report/sentence.ts";
+import { serviceStateText } from "../report/state_text.ts";
 import { joinsOfSpares, matchesConfig, type RunSummary, servesAgain, sparesIn } from "./run_summary.ts";
 
 /** A sentence that does not apply is undefined. */
 export type Sentences = readonly (string | undefined)[];
+
+/** The beginning of every alert.  */
+export function stateSentences({ state, isStateOutdated }: RunSummary): string {
+  const text = serviceStateText(state);
+  return isStateOutdated && state !== undefined
+    ? `state not checked since the last step. Before it: ${text}`
+    : text;
+}
 
 export function changeSentences(
   summary: RunSummary,
@@ -30,19 +33,17 @@ export function changeSentences(
   const pause = refusals.find(isUpgradePause);
   if (pause !== undefined) {
     return [
-      `${situationOf(pause)}.`,
-      marginText(summary),
+      sentence(situationOf(pause) ?? pause.evidence),
       `Next: ${inOneLine(pause.unblock)}.`,
       completedText(summary),
     ];
   }
-  const state = matchesConfig(summary) ? "completed" : "in progress";
+  const state = matchesConfig(summary) ? "Completed" : "In progress";
   const start = since === undefined ? "" : ` since ${since}`;
   return [
     `${state}${start}: ${titlesOf(summary.changes)}.`,
     outageText(summary),
     sparesText(summary),
-    marginText(summary),
   ];
 }
 
@@ -53,13 +54,12 @@ export function recoverySentences(
   isOnlyQuorum: boolean,
 ): Sentences {
   const { changes, done, end } = summary;
-  const state = servesAgain(summary) || isOnlyQuorum ? "the cluster serves again" : "resolved";
+  const state = servesAgain(summary) || isOnlyQuorum ? "The cluster serves again" : "Resolved";
   const unfinished = changes.length > done.length ? changes.at(-1) : undefined;
   return [
     done.length === 0 ? `${state}.` : `${state} after ${titlesOf(done)}.`,
     outageText(summary),
     sparesText(summary),
-    marginText(summary),
     stillBroken(summary),
     ...end?.outcome === "failed" ? [`Then ${failureText(summary, unfinished)}`, fixText(summary)] : [],
     ...refusals.map((refusal) =>
@@ -69,28 +69,37 @@ export function recoverySentences(
 }
 
 export const failureSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
-  failureText(summary, summary.changes.at(-1)),
+  capitalized(failureText(summary, summary.changes.at(-1))),
   outageText(summary),
-  marginText(summary),
   fixText(summary),
   ...refusals.map((refusal) => `Also: ${refusal.evidence}. ${adviceText(summary, refusal)}`),
   completedText(summary),
 ];
 
-export const lostQuorumSentences = (
-  summary: RunSummary,
-  refusals: readonly Refusal[],
-): Sentences => ["the quorum is lost.", ...details(summary, refusals)];
+export const lostQuorumSentences = (summary: RunSummary, refusals: readonly Refusal[]): Sentences => [
+  summary.state?.availability === "notServing" && summary.state.quorum.voters > 0
+    ? undefined
+    : "The quorum is lost.",
+  ...details(summary, refusals),
+];
 
 export function refusalSentences(summary: RunSummary, refusals: readonly Refusal[]): Sentences {
   const headline = headlineOf(refusals);
   const [first, ...others] = refusals;
   if (headline !== undefined || first === undefined) {
-    return [`${headline ?? "an operator is needed"}.`, marginText(summary), ...details(summary, refusals)];
+    const news = headlineOf(refusals.filter((refusal) => !isInState(summary, refusal)));
+    return [sentence(news ?? "an operator is needed"), ...details(summary, refusals)];
   }
   const cause = summary.assessed === undefined ? `: ${first.evidence}` : "";
-  return [`a change is blocked${cause}.`, marginText(summary), ...details(summary, refusals, others)];
+  return [`A change is blocked${cause}.`, ...details(summary, refusals, others)];
 }
+
+/** Whether the state, with which the alert begins, has already said that this member is down. */
+const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
+  reason?.kind === "memberSilent" && state?.faults[reason.node ?? ""] !== undefined;
+
+/** For text that begins with an ordinary word. A name must keep its case. */
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** `causes`: the refusals whose evidence the first sentence has not quoted. */
 function details(summary: RunSummary, refusals: readonly Refusal[], causes = refusals): Sentences {
@@ -124,12 +133,6 @@ function screenSentences(assessed: Assessed, refusals: readonly Refusal[]): read
     ),
     ...further.map(({ evidence, unblock }) => `Also: ${evidence}. Fix: ${inOneLine(unblock)}.`),
   ];
-}
-
-/** The margin that was observed before a change does not hold if the change stopped halfway. */
-function marginText(summary: RunSummary): string | undefined {
-  const hasStoppedHalfway = summary.changes.length > summary.done.length && !matchesConfig(summary);
-  return hasStoppedHalfway ? undefined : marginOf(summary.seen);
 }
 
 function failureText(
@@ -176,8 +179,12 @@ function sparesText(summary: RunSummary): string | undefined {
 }
 
 /** The end of a service's incident must not read as if nothing were broken. */
-function stillBroken({ protections = [] }: RunSummary): string | undefined {
-  const open = protections.filter(({ name, state }) => state === "broken" && name !== "alerts");
+function stillBroken(summary: RunSummary): string | undefined {
+  // `sparesText` has counted the spares already.
+  const countsSpares = joinsOfSpares(summary, summary.done).length > 0;
+  const open = (summary.protections ?? []).filter(({ name, state }) =>
+    state === "broken" && name !== "alerts" && !(name === "spares" && countsSpares)
+  );
   return open.length === 0 ? undefined : `Still open: ${open.map(({ evidence }) => evidence).join("; ")}.`;
 }
 

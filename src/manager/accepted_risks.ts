@@ -9,6 +9,7 @@ import { acceptedText, alertAccepted } from "../alerts/accepted_risk.ts";
 import type { Work } from "../features/job.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { Acceptances, type Risk } from "../model/risk.ts";
+import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
 import type { Manager } from "./manager.ts";
 
 type RiskyRefusal = Refusal & { readonly risk: Risk };
@@ -29,6 +30,7 @@ export async function passAccepting(
 ): Promise<number> {
   if (operator === undefined) return await manager.pass(work, pass);
   const byService = new Map<string, { readonly accepted: Acceptances; unrecorded: RiskyRefusal[] }>();
+  const states = new Map<string, ServiceState>();
   let { request } = pass;
   for (;;) {
     const objections = new Map<string, readonly RiskyRefusal[]>();
@@ -38,11 +40,12 @@ export async function passAccepting(
       for (const refusal of unrecorded.splice(0)) {
         const text = acceptedText(operator.name, refusal);
         emit({ event: "warned", text, accepted: refusal.risk });
-        const about = { service: name, run: run.id ?? "", text, refusal };
+        const about = { service: name, run: run.id ?? "", text, refusal, state: states.get(name) };
         const { dir, warn } = manager.settings;
         for (const error of await alertAccepted(run.config?.alerts, about, dir)) warn(error);
       }
       return await work({ ...run, accepted }, (happening) => {
+        if (happening.event === "observed") states.set(name, stateAtCheck(happening));
         if (happening.event === "refused") objections.set(name, happening.refusals.filter(hasRisk));
         // The next pass would set the new data aside again.
         if (

@@ -13,12 +13,14 @@ import type { ConfiguredRun, Job } from "../features/job.ts";
 import { rebootJob } from "../features/maintenance/job.ts";
 import { readinessJob } from "../features/readiness/job.ts";
 import type { Happening } from "../model/event.ts";
+import { checkAfterChangeJob } from "./check_after_change.ts";
 
 /** In the order in which they run. A drill tests the newest backup. */
 export const jobs: readonly Job[] = [
   certificateJob,
   readinessJob,
   diagnosisJob,
+  checkAfterChangeJob,
   backupJob,
   drillJob,
   rebootJob,

@@ -9,6 +9,7 @@ import type { Diagnosis } from "./diagnosis.ts";
 import { eachOf, type Refusal, withPreconditions } from "./refusal.ts";
 import type { Risk } from "./risk.ts";
 import type { Quorum } from "./quorum.ts";
+import type { ServiceState, VoterFaults } from "./service_state.ts";
 import type { SettingChange } from "./settings.ts";
 
 /** One event; `time` is ISO 8601 in UTC, `run` the same for all events of one run, durations in milliseconds. */
@@ -59,6 +60,8 @@ export type Happening =
     readonly manageable?: Readonly<Record<string, boolean>>;
     /** The number of voters that count as unhealthy because they are in maintenance. Left out: none. */
     readonly maintenance?: number;
+    /** The voters that are not healthy. Left out: none. */
+    readonly faults?: VoterFaults;
     /** By node and use: when the first certificate expires, in milliseconds since 1970. Left out: none was read. */
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
     /** What needs a person although nothing has to be changed. */
@@ -124,6 +127,8 @@ export type Happening =
     readonly why?: string;
     /** About the members that the run leaves unhealthy, and the node of a failed step. Left out: none. */
     readonly diagnoses?: readonly Diagnosis[];
+    /** The state after a step that no `observed` has followed. Left out: the config has no alerts, or there was no time to check. */
+    readonly leaves?: ServiceState;
     /** Left out in the journal, and if the run ended before it classified the service. */
     readonly [ASSESSED]?: Assessed;
   };

@@ -6,7 +6,8 @@
 
 /** A message may begin with a name, such as `etcd` or `n3`, whose case must not change. So only these words get a capital. */
 const OPENING_WORDS: ReadonlySet<string> = new Set(
-  ("a add adding all allow an another any bring change check choose compact compare copy correct create delete do each either enable end " +
+  ("a add adding alerts all allow an another any approval backups bring change changes check choose compact compare copy correct " +
+    "create delete do each either enable end new waiting " +
     "every find finish first fix for free give if in inspect install it its keep large leave let list look lower make member " +
     "members mount move never no none nothing on once one only open put raise remove removing renew repair replace restart " +
     "restarting restore run see set start starting stop stopping take the there these this to too two unknown unless unmask update " +

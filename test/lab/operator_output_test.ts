@@ -59,7 +59,8 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
   await test.step("a dead host is named with the margin, and its replacement has a short plan", async () => {
     await lab.kill("n3");
     await site.serving("n1");
-    const down = /metadata: n3 is down\. The cluster has 2 of 3 voters and cannot lose another\. Next: .*n3/;
+    const down =
+      /metadata: serving, with 2 of 3 voters healthy: n3 is down\. It tolerates no failure\. .*Next: .*n3/;
     assert.match(
       await printed(3, three, "apply"),
       /2 of 3 voters healthy\. It tolerates no failure\.\s+Problem +n3 [^]*Next +Bring n3 back/,
@@ -83,7 +84,7 @@ furtherTest("the output guides an operator through a dead host and a lost quorum
     console.log(err);
     assert.equal(code, 5);
     assert.match(err, /\nmetadata: the cluster serves again\..*\n$/);
-    assert.match(await lastAlert(), /^metadata: the cluster serves again after recover n1/);
+    assert.match(await lastAlert(), /^metadata: serving, .* The cluster serves again after recover n1/);
   });
 });
 

@@ -7,6 +7,7 @@ import type { Verdict } from "../../model/change.ts";
 import type { Happening } from "../../model/event.ts";
 import { type Observation, voters } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
+import { voterFaults } from "../../model/service_state.ts";
 import { expiryTimes } from "../../model/certificate_expiry.ts";
 import { lastingProblems, manageable } from "../../rules/reports/refused_writes_and_alarms.ts";
 
@@ -21,6 +22,7 @@ export function observedEvent(
 ): Observed {
   const maintenance = voters(seen).filter((member) => member.maintenance).length;
   const expiries = expiryTimes(seen);
+  const faults = voterFaults(seen);
   return {
     event: "observed",
     case: verdict,
@@ -29,6 +31,7 @@ export function observedEvent(
     ms,
     manageable: manageable(seen),
     troubles: lastingProblems(seen),
+    ...(Object.keys(faults).length > 0 && { faults }),
     ...(expiries && { expiries }),
     ...(maintenance > 0 && { maintenance }),
     ...(outage && { outage }),

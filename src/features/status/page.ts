@@ -9,6 +9,7 @@ import { journalRows } from "../../report/journal_text.ts";
 import type { Span } from "../../report/lines.ts";
 import type { JournalRun } from "../../state/journal_reader.ts";
 import type { History } from "../history/types.ts";
+import { pageHeadline } from "./headline.ts";
 import { anchorOf, isQuiet, type Listed, overviewHtml } from "./html/overview.ts";
 import { serviceHtml } from "./html/service.ts";
 import { STYLE } from "./html/style.ts";
@@ -53,7 +54,8 @@ export function statusPage(
     }</section>\n`;
   const heading = head("TIME", "RUN", "SERVICE", "RESULT", "DURATION", "CHANGES AND CAUSE");
   const body = [
-    `<h1>${lineHtml(summary(services))}</h1>\n`,
+    `<h1>${lineHtml(pageHeadline(services))}</h1>\n`,
+    `<p class="summary">${lineHtml(summary(services))}</p>\n`,
     factsHtml([checkedFact(time, host), ...facts]),
     sorted.length > 1 && open.length > 0 ? `<section>${overviewHtml(open, nowMs)}</section>\n` : "",
     ...open.map(sectionHtml),

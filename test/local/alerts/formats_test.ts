@@ -45,14 +45,14 @@ async function posted(
   return got;
 }
 
-Deno.test("the alert for a dead host gives the situation, the margin and the command, and the rule last", async () => {
+Deno.test("the alert for a dead host gives the state and the command, and the rule last", async () => {
   assert.deepEqual(
     (await posted({ format: "slack" }, hostDown, hostDown, runs.steady)).map((one) => one.text),
     [
-      ":warning: metadata: n3 is down. The cluster has 2 of 3 voters and cannot lose another. " +
+      ":warning: metadata: serving, with 2 of 3 voters healthy: n3 is down. It tolerates no failure. An operator is needed. " +
       "Bring n3 back, or replace it under `members:` with `quorate edit`. " +
       "Cause: n3 cannot be reached over SSH (timed out). (quorate on mg, S4)",
-      ":white_check_mark: metadata: resolved. The cluster has 3 of 3 voters and can lose 1. (quorate on mg)",
+      ":white_check_mark: metadata: serving, with 3 of 3 voters healthy. It tolerates 1 failure. Resolved. (quorate on mg)",
     ],
   );
 });
@@ -62,7 +62,7 @@ Deno.test("a recovery ends the incident, and what is still wrong starts another"
   assert.deepEqual(got.map((one) => one.kind), ["quorumLost", "recovery", "refusal", "quorumLost"]);
   assert.match(
     got[1]?.text ?? "",
-    /^metadata: the cluster serves again after recover n1\. .* Next: n3 is down\. Keep n3 off, and replace it /,
+    /^metadata: serving, .* The cluster serves again after recover n1\. .* Next: n3 is down\. Keep n3 off, and replace it /,
   );
 });
 
@@ -130,7 +130,7 @@ Deno.test("a quorum that returns while a host stays down resolves only its own a
   ]);
   assert.match(
     got[3]?.payload?.summary ?? "",
-    /^metadata: the cluster serves again\. .* n3 is down\. Bring n3 back/,
+    /^metadata: serving, .* The cluster serves again\. .* n3 is down\. Bring n3 back/,
   );
   const time = "2026-01-01T00:00:00.000Z";
   const [request] = requestsOf("alertmanager", "", {
@@ -161,7 +161,10 @@ Deno.test("a requested upgrade pause is one notice, and keeps no incident open",
     { event: "runEnded", outcome: "refused", changed: 0, ms: 1 },
   ];
   assert.deepEqual((await posted({}, paused, paused)).map((one) => [one.kind, one.text]), [
-    ["change", "metadata: the upgrade to 3.6.1 is paused before n3. Next: remove `pause:`. (quorate on mg)"],
+    [
+      "change",
+      "metadata: state unknown, because Quorate has not checked the members. The upgrade to 3.6.1 is paused before n3. Next: remove `pause:`. (quorate on mg)",
+    ],
   ]);
   assert.deepEqual((await posted({}, hostDown, paused)).map((one) => one.kind), ["refusal", "recovery"]);
 });
@@ -218,5 +221,5 @@ Deno.test("the alert for a change that only writes a latch does not say that a m
     changed: 2,
     ms: 1,
   }]);
-  assert.match(alert?.text ?? "", /completed: record the identity of n1, reconfigure n2\./);
+  assert.match(alert?.text ?? "", /Completed: record the identity of n1, reconfigure n2\./);
 });

@@ -62,7 +62,10 @@ Deno.test("a receiver gets one message for an incident and one for its end, and 
   assert.deepEqual(m.kinds(), ["refusal", "recovery"]);
   assert.deepEqual([first?.host, first?.refusals[0]?.rule, first?.since], ["mg", "S9", first?.time]);
   assert.equal(second?.fingerprint, first?.fingerprint);
-  assert.match(first?.text ?? "", /^metadata: a change is blocked: the config .*\(quorate on mg, S9\)$/);
+  assert.match(
+    first?.text ?? "",
+    /^metadata: serving, .* A change is blocked: the config .*\(quorate on mg, S9\)$/,
+  );
   assert.deepEqual([m.warned, m.records()], [[], []]);
 });
 
@@ -113,7 +116,7 @@ Deno.test("changes that a receiver has missed are sent once, in one message, whe
   await m.run("steady", "steady");
   assert.deepEqual([m.kinds(), m.records()], [["change"], []]);
   assert.deepEqual(m.told[0]?.changes.map((c) => `${c.case} ${c.subject}`), ["add n4", "add n4"]);
-  assert.match(m.told[0]?.text ?? "", /: completed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4\. /);
+  assert.match(m.told[0]?.text ?? "", /\. Completed since 2026-01-02T03:04:\d\d\.000Z: add n4, add n4\. /);
 });
 
 Deno.test("a change that takes many runs is reported when it begins and when it is done", async () => {
@@ -250,7 +253,7 @@ Deno.test("a fault of the manager's network is one alert for all services, and o
   const every = { a: cutOff, b: cutOff, c: cutOff };
   const { steady, refused } = runs;
   assert.deepEqual(await run(every), ["refusal a,b,c"]);
-  assert.match(m.told[0]?.text ?? "", /^a, b, c: no host can be reached\. /);
+  assert.match(m.told[0]?.text ?? "", /^a, b, c: state unknown\. [^:]* No host can be reached\. /);
   assert.deepEqual(await run(every), []);
   assert.deepEqual(await run({ a: steady, b: steady, c: refused }), ["recovery a,b", "refusal c"]);
   assert.deepEqual(await run({ a: steady, b: steady, c: steady }), ["recovery c"]);

@@ -108,7 +108,7 @@ Deno.test("a quorum that one run repairs is reported at once, and then with its 
   assert.deepEqual([m.kinds(), m.metric("quorate_quorum_held")], [["quorumLost", "recovery"], "1"]);
   assert.match(
     m.sent[1]?.text ?? "",
-    /resolved after restart n1,n2\. The quorum was lost for at least 12\.0 s, from 1970/,
+    /Resolved after restart n1,n2\. The quorum was lost for at least 12\.0 s, from 1970/,
   );
   assert.equal(m.sent[1]?.fingerprint, m.sent[0]?.fingerprint);
   assert.equal(m.metric('quorate_runs_total{service="db",outcome="converged"}'), "1");

@@ -86,7 +86,7 @@ Deno.test("the incidents of a service and of each protection start and end separ
   assert.deepEqual(await m.sends(2, [bad("spares", "n4"), good("ca")], hostDown), ["recovery ca"]);
   const [ended, ...others] = await m.posts(3, [bad("spares", "n4")]);
   assert.deepEqual([ended?.protection, others], [undefined, []]);
-  assert.match(ended?.text ?? "", /resolved\..*Still open: spares fail\./);
+  assert.match(ended?.text ?? "", /Resolved\..*Still open: spares fail\./);
   assert.deepEqual(await m.sends(4, [good("spares")]), ["recovery spares"]);
   assert.deepEqual(await m.sends(5, [good("spares")]), []);
 });

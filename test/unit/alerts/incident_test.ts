@@ -113,7 +113,7 @@ Deno.test("a change is reported during an open incident, but an attempt that fai
 Deno.test("a change that was started and refused is not reported as completed", () => {
   const begun = { event: "changeStarted", case: "replace", subject: "n2→n5", steps: [] } as const;
   const [one] = serviceAlerts(undefined, summaryOf([begun, ...runs.converged]), all).alerts;
-  assert.match(one?.message.text ?? "", /: completed: add n4\. /);
+  assert.match(one?.message.text ?? "", /\. Completed: add n4\. /);
 });
 
 Deno.test("a change that ended an incident is not lost with the message about the end", () => {
@@ -126,7 +126,7 @@ Deno.test("a change that ended an incident is not lost with the message about th
   const ended = stored({ since: "t", told: { f: ["webhook"] }, ended: [] });
   const [end, ...others] = serviceAlerts(ended, of("steady"), { ...webhook, missed }).alerts;
   assert.deepEqual([end?.message.kind, others], ["recovery", []]);
-  assert.match(end?.message.text ?? "", /resolved after add n4\. /);
+  assert.match(end?.message.text ?? "", /Resolved after add n4\. /);
   const [late] = serviceAlerts(undefined, { ...of("steady"), run: "r2" }, { ...webhook, missed }).alerts;
   assert.deepEqual([late?.message.kind, late?.message.run], ["change", "r1"], "the run that the journal has");
 });
@@ -392,7 +392,7 @@ Deno.test("hosts that are lost one after the other are one message", () => {
   ]);
   assert.match(
     first?.message.text ?? "",
-    /: n2 cannot be reached over SSH; n3 cannot .* n2 serves .* n3 serves /,
+    /\. n2 cannot be reached over SSH; n3 cannot .* n2 serves .* n3 serves /,
   );
 });
 
@@ -408,7 +408,7 @@ Deno.test("a failed change does not hide what else is wrong: its message says bo
   assert.equal(first?.message.kind, "failure");
   assert.match(
     first?.message.text ?? "",
-    /: add n4 failed: it ended with .*Also: etcd refuses .*Fix: ctl alarm disarm\. \(quorate on mg, alarm\)$/,
+    /\. Add n4 failed: it ended with .*Also: etcd refuses .*Fix: ctl alarm disarm\. \(quorate on mg, alarm\)$/,
   );
   assert.deepEqual(first?.message.refusals, [alarm]);
   const refused = at(1, refusedBy(alarm), [alarm]);

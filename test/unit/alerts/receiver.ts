@@ -25,6 +25,7 @@ const twoOfThree = {
   case: "refused",
   state: "held",
   quorum: quorumOf(3, 2),
+  faults: { n3: "down" },
   ms: 1,
 } as const;
 
@@ -38,7 +39,7 @@ export const hostDown: readonly Happening[] = [
 export const recovered: readonly Happening[] = [
   { event: "changeStarted", case: "recover", subject: "n1", steps: [] },
   { event: "changeDone", case: "recover", subject: "n1", ms: 1 },
-  { ...twoOfThree, quorum: quorumOf(2, 2) },
+  { ...twoOfThree, quorum: quorumOf(2, 2), faults: {} },
   { event: "refused", refusals: [down] },
   { event: "runEnded", outcome: "unfinished", changed: 2, ms: 400, why: down.evidence },
 ];

@@ -1,0 +1,65 @@
+/**
+ * What an operator wants to know first: whether clients get service, who is down, and how many more failures the cluster tolerates.
+ *
+ * @module
+ */
+import type { Availability } from "./assessment.ts";
+import type { Member } from "./member.ts";
+import { type Observation, voters } from "./observation.ts";
+import type { Quorum } from "./quorum.ts";
+import type { Refusal } from "./refusal.ts";
+
+/** `unhealthy`: its process runs. `unreachable`: it may be running. */
+export type VoterFault = "down" | "unreachable" | "unhealthy" | "maintenance";
+
+/** By node, or by the member's name if it has no node. */
+export type VoterFaults = Readonly<Record<string, VoterFault>>;
+
+export interface ServiceState {
+  readonly availability: Availability;
+  readonly quorum: Quorum;
+  readonly faults: VoterFaults;
+}
+
+export const voterFaults = (seen: Observation): VoterFaults =>
+  Object.fromEntries(
+    voters(seen).flatMap((member) => {
+      const fault = voterFault(seen, member);
+      return fault === undefined ? [] : [[member.node ?? (member.name || `member ${member.id}`), fault]];
+    }),
+  );
+
+function voterFault({ nodes, state }: Observation, member: Member): VoterFault | undefined {
+  if (member.health === "healthy") return undefined;
+  if (member.maintenance) return "maintenance";
+  const facts = nodes[member.node ?? ""];
+  // Without a quorum, no running member is healthy, so naming them would hide those that are down.
+  if (facts?.process === "yes") return state === "held" ? "unhealthy" : undefined;
+  if (facts?.process === "no") return "down";
+  if (state === "held" && member.health === "unhealthy") return "down";
+  return facts?.reached ? "unhealthy" : "unreachable";
+}
+
+/** The parts of the event `observed` that describe the state. */
+interface Checked {
+  readonly state: string;
+  readonly quorum: Quorum;
+  readonly faults?: VoterFaults;
+  readonly troubles?: readonly Refusal[];
+}
+
+export const stateAtCheck = (checked: Checked): ServiceState => ({
+  availability: availabilityAtCheck(checked),
+  quorum: checked.quorum,
+  faults: checked.faults ?? {},
+});
+
+function availabilityAtCheck({ state, troubles = [] }: Checked): Availability {
+  if (state === "lost" || state === "never-formed") return "notServing";
+  if (state !== "held") return "unknown";
+  if (troubles.some(({ reason }) => reason?.kind === "refusesWrites")) return "refusesWrites";
+  const hasFailedWrites = troubles.some(({ reason }) =>
+    reason?.kind === "unsupported" && reason.what === "writeProbe"
+  );
+  return hasFailedWrites ? "unknown" : "serving";
+}

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
-import type { HostNode } from "./node.ts";
+import type { HostNode, Identity } from "./node.ts";
 
 interface Requests {
   /** Stops the member on `node`, and marks it as in maintenance. `extend`: takes over the mark of an earlier request. */
@@ -116,7 +116,13 @@ export type RequestedWork =
   /** Stores the name with which an empty node joins. */
   | { readonly do: "rename"; readonly name: string }
   | { readonly do: "restart" | "transfer" }
-  | { readonly do: "acceptRollback"; readonly serial: number; readonly nodes: readonly HostNode[] }
+  | {
+    readonly do: "acceptRollback";
+    readonly serial: number;
+    readonly nodes: readonly HostNode[];
+    /** By node: the ids of the data that has a later history. */
+    readonly givenUp?: Readonly<Record<string, Identity>>;
+  }
   | {
     /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */
     readonly do: "stop" | "mark" | "await";

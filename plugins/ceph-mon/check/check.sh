@@ -238,7 +238,10 @@ ceph_disk_id() (
 		[ -n "$ceph_served" ] || blank=' blank'
 		printf '%s\n' "$map" | ceph_lists "$ceph_id" || blank=' blank'
 		[ -z "$blank" ] || ceph_scan || exit
-		[ -z "${ceph_map_to-}" ] || tell "$ceph_map_to" "$map"
+		if [ -n "${ceph_map_to-}" ]; then
+			tell "$ceph_map_to" "$map"
+			tell stored-version "$(ceph_number paxos last_committed 2>/dev/null)"
+		fi
 	}
 	cluster=$(printf '%s\n' "$map" | ceph_cluster)
 	# A cluster id has the 32 digits of the fsid, a T, and the 14 digits of the creation time.

@@ -45,6 +45,9 @@ const PORT_CLOSED = 1;
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
 
+/** The counter of the committed position (S32). */
+const PAXOS_VERSION = "Paxos version";
+
 /** The cluster id (see mon_status.ts) and the monitor's name, followed by `blank` if the store has nothing to serve. */
 const DISK_IDS = /^([0-9a-f]{32}T\d{14}) (\S+)(?: blank)?\n$/;
 /** The first line of JSON that `ceph_record` prints is the monitor map. */
@@ -61,6 +64,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
   const upgrade = upgradeMarksIn(asks);
   const hasOtherStoreThanLatched = asks.other?.code === 0;
   const isUpgraded = upgrade.former !== undefined && version !== undefined && version === installed;
+  const storedVersion = /^\d+$/m.exec(outputOf(asks["stored-version"]) ?? "")?.[0];
   return {
     view: asks.status && {
       ...viewOf(asks, status, version),
@@ -68,6 +72,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       ...(asks.proof && status && proofOf(asks.proof, status, node)),
     },
     disk: diskOf(asks.disk),
+    ...storedVersion !== undefined && { storedPositions: [{ [PAXOS_VERSION]: storedVersion }] },
     damage: damageIn(asks),
     staleAddress: staleAddressOf(own, details),
     // An unfinished bootstrap has acknowledged nothing, so a monitor may start on its unused store.
@@ -139,7 +144,7 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
     role: status?.members.some((m) => m.id === status.name) ? "voter" : undefined,
     term: status?.epoch,
     index: undefined,
-    ...paxosVersion !== undefined && { committed: { "Paxos version": paxosVersion } },
+    ...paxosVersion !== undefined && { committed: { [PAXOS_VERSION]: paxosVersion } },
     version,
     alarms: [],
     pristine: "no",

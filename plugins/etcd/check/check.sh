@@ -251,6 +251,11 @@ etcd_is_first_crl_version() {
 etcd_without_leader() {
 	ask addresses 0 etcd_addresses
 	[ ! -s "$dir/member/snap/db" ] || ask recorded 0 etcd_disk_members "$dir"
+	# A running etcd reuses the pages of its database during a read.
+	if [ -z "$pid" ] && [ -s "$dir/member/snap/db" ]; then
+		ask stored-revision 0 etcd_database_revision "$dir/member/snap/db"
+		ask stored-index 0 etcd_database_bucket "$dir/member/snap/db" meta consistent_index
+	fi
 	case $pid:$etcd_log in :/dev/*) ;; :/*) ask logged 0 etcd_last_line "$etcd_log" ;; esac
 }
 

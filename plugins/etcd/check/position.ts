@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Asks, outputOf, type Position } from "quorate";
+import { type Asked, type Asks, type NodeReading, outputOf, type Position } from "quorate";
 import { idOf, type JsonObject, objectOf, parseJson, wholeOf } from "./json.ts";
 import { identityOf } from "./member_list.ts";
 
@@ -18,6 +18,17 @@ export function committedPosition(asks: Asks, status: JsonObject | undefined): P
     ...index !== undefined && { "Raft index": String(index) },
   };
 }
+
+/** What the database of a stopped member has applied. A member applies only committed entries. */
+export function storedPositions(asks: Asks): Pick<NodeReading, "storedPositions"> {
+  const revision = numberIn(asks["stored-revision"]);
+  const index = numberIn(asks["stored-index"]);
+  if (revision === undefined && index === undefined) return {};
+  return { storedPositions: [{ ...revision && { revision }, ...index && { "Raft index": index } }] };
+}
+
+const numberIn = (asked: Asked | undefined): string | undefined =>
+  /^(\d+)\n$/.exec(outputOf(asked) ?? "")?.[1];
 
 /**
  * The commit index, if this member is the leader and has committed an entry between the two statuses. Any other index

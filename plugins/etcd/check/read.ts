@@ -45,7 +45,7 @@ import { unreadFileNotices } from "./unread_file.ts";
 import { plainClientsNotice } from "../settings/tls_transition.ts";
 import { lacksLogin, toQueryOf } from "./access.ts";
 import { leaderlessOf } from "./leader.ts";
-import { committedPosition } from "./position.ts";
+import { committedPosition, storedPositions } from "./position.ts";
 import { otherScheme, troubleOf } from "./query_errors.ts";
 import { DATA_DAMAGED, NO_DATA, NOT_ALWAYS_ALONE, NOT_LISTENING } from "./exit_codes.ts";
 
@@ -79,6 +79,8 @@ export function readEtcd(
     damage: asks.disk?.code === DATA_DAMAGED && hasKnownFormat(installed) ? asks.disk.err.trim() : undefined,
     lastError: etcdFatalLine(outputOf(asks.logged) ?? "")?.line,
     ...stored && { storedMembers: stored },
+    // After `--force-new-cluster`, a sole member has the ids of the cluster, but its writes are not the cluster's.
+    ...stored !== undefined && stored.length > 1 && storedPositions(asks),
     staleAddress: lastingAddress(stale, settings ?? {}, node, options),
     // No peer has to find a sole member, so the address in its member list does not keep it from serving.
     ...stored?.length === 1 && correctsAtStart(settings ?? {}, node, options) && { startsAtNewAddress: true },

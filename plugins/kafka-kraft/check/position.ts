@@ -16,6 +16,23 @@ export const committedPosition = ({ highWatermark, epoch }: DescribedQuorum): Po
   [EPOCH]: String(epoch),
 });
 
+/**
+ * What the disk of a controller without a leader proves. `logEnds`: the output of `kafka_log_ends`, whose last line may be the
+ * uncommitted end of the log. That proves only its epoch. A snapshot has only committed records.
+ */
+export function storedPositions(logEnds: string): readonly Position[] {
+  const ends = [...logEnds.matchAll(/^(\d+) (\d+)$/gm)]
+    .map(([, epoch = "", offset = ""]) => ({ epoch: String(BigInt(epoch)), offset: String(BigInt(offset)) }));
+  const [last, snapshot] = ends.toReversed();
+  if (last === undefined) return [];
+  // `format` writes a snapshot at offset 0.
+  const hasSnapshot = snapshot !== undefined && snapshot.offset !== "0";
+  return [
+    { [EPOCH]: last.epoch },
+    ...hasSnapshot ? [{ [WATERMARK]: snapshot.offset, [EPOCH]: snapshot.epoch }] : [],
+  ];
+}
+
 export function logSearch(recorded: Position, current: Position): LogSearch | undefined {
   const { [WATERMARK]: watermark, [EPOCH]: epoch } = recorded;
   if (watermark === undefined || epoch === undefined || epoch === current[EPOCH]) return undefined;

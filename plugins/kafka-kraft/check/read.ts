@@ -23,6 +23,7 @@ import { isStaticId } from "../static/ids.ts";
 import { missingList, successionIn } from "../static/voter_list.ts";
 import { featuresIn } from "../upgrade/features.ts";
 import { answersIn } from "./answers.ts";
+import { storedPositions } from "./position.ts";
 import { fetchingObservers } from "./progress.ts";
 import { settingsIn, unsupportedOn } from "./settings.ts";
 import { accessOf } from "./access.ts";
@@ -96,6 +97,7 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
     } satisfies ControllerDetails,
     installed: versionIn(asks.program),
     logEnd: typeof log === "object" ? log : undefined,
+    ...typeof log === "object" && { storedPositions: storedPositions(outputOf(asks["log-end"]) ?? "") },
     storedMembers,
     notices: unsupported === undefined
       ? [...features.notices, ...advice, ...obstacles]

@@ -482,6 +482,7 @@ zk_look() {
 	ask epochs 0 zk_epochs "$dir"
 	ask log-heads 0 zk_log_heads "$dir"
 	ask log-range 0 zk_log_range "$dir"
+	ask sessions 0 zk_last_sessions "$dir"
 	# The host may have lost the address in the server's own line.
 	[ ! -s list.out ] || ask addresses 0 zk_host_addresses
 }

@@ -44,6 +44,7 @@ export const rareFunctions = (options: ZooKeeperOptions): readonly string[] => [
   "zk_file_age",
   "zk_is_loopback_name",
   "zk_is_unwritten",
+  "zk_last_sessions",
   "zk_log_heads",
   "zk_log_range",
   // It is being upgraded.

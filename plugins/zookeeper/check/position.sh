@@ -62,3 +62,17 @@ zk_first_from() (
 		! zk_last_record_after "$file" "$1" >/dev/null
 	fi
 )
+
+# DIR: prints the headers of the last transactions in the newest log that open or close a session, as hexadecimal digits.
+# The space that ZooKeeper allocates ahead is a hole, so the last records are near the end of the used blocks.
+zk_last_sessions() (
+	data_dir=$1 window=262144
+	logs=$(zk_logs_of "$data_dir") && cd -- "$logs/version-2" || exit
+	file=$(zk_newest log | head -n 1)
+	[ -f "$file" ] && blocks=$(stat -L -c %b -- "$file") || exit 1
+	from=$((blocks * 512 > window / 2 ? blocks * 512 - window / 2 : 0))
+	# The checksum and the length; the session and the client's counter; the zxid; a time of this century; the type -10 or -11.
+	header='00000000.{8}0000.{4}.{24}[0-7].{15}00000[1-3].{10}fffffff[56]'
+	quorate_od "$file" "$from" -N "$window" -tx8 --endian=big -w4096 2>/dev/null | tr -d ' *\n' |
+		LC_ALL=C grep -oE "$header" | tail -n 64
+)

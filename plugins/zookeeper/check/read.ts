@@ -25,7 +25,7 @@ import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings
 import { zookeeperFaults } from "../versions/advisories.ts";
 import { type EnsembleName, identityOf, lacksHistory, nameOf, readDisk, writtenDisk } from "./identity.ts";
 import { idNotices } from "./myid.ts";
-import { committedPosition } from "./position.ts";
+import { committedPosition, storedPositions } from "./position.ts";
 import { slowSyncNotices } from "./slow_sync.ts";
 import { isStandalone, standaloneNotices } from "./standalone.ts";
 import { NO_LOGIN } from "./sasl_login.ts";
@@ -81,6 +81,10 @@ export function readZooKeeper(
   );
   // A server that still runs standalone has advice of its own.
   const stored = isStandalone(asks) ? [] : transactionsIn(asks);
+  // The writes of a server that runs alone are not those of the ensemble.
+  const provesCommits = asks.sessions !== undefined && settings !== undefined &&
+    !sessionsAreLocal(settings) &&
+    !isStandalone(asks) && (listed?.length ?? 0) > 1;
   const lacksSuperUser = asks.super?.code === EXIT_NO && (session?.mayReconfigure ?? "no") === "no";
   const highestListedId = listed && String(Math.max(...listed.map((m) => Number(m.id))));
   return {
@@ -88,6 +92,7 @@ export function readZooKeeper(
     disk,
     ...stored.length > 0 && { storedFingerprints: stored },
     ...!isStandalone(asks) && newestLogIn(asks),
+    ...provesCommits && { storedPositions: storedPositions(outputOf(asks.sessions) ?? "") },
     ...failureOf(asks),
     ...stale !== undefined && { staleAddress: stale },
     blank: outputOf(asks.disk)?.endsWith(" blank\n") === true,

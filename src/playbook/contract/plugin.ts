@@ -19,6 +19,7 @@ import type {
   Succession,
 } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
+import type { Position } from "../../model/position.ts";
 import type { Objection } from "../../model/refusal.ts";
 import type { Command } from "../dsl/command.ts";
 import type { Step } from "../dsl/step.ts";
@@ -92,6 +93,11 @@ export interface NodeReading {
   readonly tookOver?: Succession | undefined;
   /** As in `NodeFacts`. It is only needed of a member that is stopped or has no leader. */
   readonly logEnd?: LogEnd | undefined;
+  /**
+   * S32: positions that the disk of a member which does not serve proves, in the counters of `view.committed`. Every later reading
+   * of the cluster must reach each of them, so the uncommitted end of a log does not qualify.
+   */
+  readonly storedPositions?: readonly Position[] | undefined;
   /** As in `NodeFacts`. Leave out whatever is torn or unreadable. */
   readonly storedFingerprints?: readonly Fingerprint[] | undefined;
   /** As in `NodeFacts`. It is only needed if a misconfigured member can accept writes alone. */

@@ -69,6 +69,7 @@ const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefine
   runs: ["foreignData", "the process may serve other clients"],
   answers: ["foreignData", "another program has the port"],
   memberTwice: ["identity", "the quorum may depend on the vote of either node"],
+  possibleCopy: ["identity", "two disks could vote with one id"],
   cannotFence: ["identity", "the config may be truncated, and the member would keep running"],
 
   unreachable: ["hostFault", "no step can run there; a changed host key may be another machine's"],

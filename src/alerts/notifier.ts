@@ -39,6 +39,8 @@ export interface Signals {
 interface SignalOptions {
   /** The state directory. */
   readonly dir: string;
+  /** The state directory of a service's cluster. Left out: `dir`. */
+  readonly dirOf?: (service: string) => string;
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
@@ -62,7 +64,7 @@ export interface Signalled extends Pick<Config, "metrics"> {
 
 /** The alerts and metrics of these configs. Configs that name the same metrics file share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
-  const { dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
+  const { dir, dirOf = () => dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
   const summaries = new Map<string, RunSummary>();
   const hasEnded = new Set<string>();
   const configured = new Map(
@@ -83,7 +85,7 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
     const locks = runs.map(({ summary }) => servicePaths(dir, summary.service).alertsLock);
     return await withLocks(locks, patienceMs, async () => {
       const decided = await Promise.all(runs.map(async (run) => {
-        const file = await openSentRecord(dir, run.summary.service);
+        const file = await openSentRecord(dirOf(run.summary.service), run.summary.service);
         return { ...run, ...dueAlerts(file.record, run, host), file };
       }));
       if (waits(decided.flatMap(({ alerts }) => alerts))) return false;

@@ -34,6 +34,7 @@ import { isStalled, notServing } from "./stalled.ts";
 import { cannotRepair, cannotStartAgain } from "./start_objection.ts";
 import { beforeRejoin } from "./before_rejoin.ts";
 import { reinstallationOf } from "./reinstalled.ts";
+import { mayBeCopy } from "../rules/s03_possible_copy.ts";
 
 export function findRepairs(input: Input): readonly Finding[] {
   return input.seen.members.filter((member) => needsRepair(input, member))
@@ -80,6 +81,10 @@ function repairOf(input: Input, member: Member): Finding {
       ? refused(silent)
       : wait(`${memberText(member)} is not seen`, silent);
   }
+
+  // `findStrandedMembers` gives such a node a new id, where the service has new ids.
+  const copy = toRebuild(input.request) === node.name ? undefined : mayBeCopy(input.seen, facts);
+  if (copy !== undefined) return refused(copy);
 
   const preparation = beforeRejoin(input, member, node, facts);
   if (preparation !== undefined) return preparation;

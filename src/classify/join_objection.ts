@@ -13,6 +13,7 @@ import { foreignJoin } from "./foreign_join.ts";
 import { backoff, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { despiteProvision, provisionFailed, provisionReason } from "./provision.ts";
+import { mayBeCopy } from "../rules/s03_possible_copy.ts";
 
 /** Every reason why this node must not join now. */
 export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
@@ -52,6 +53,8 @@ function toReach({ seen }: Input, node: string, { unblock }: Refusal): string {
 
 function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | undefined {
   const { data } = facts;
+  const copy = mayBeCopy(input.seen, facts);
+  if (copy !== undefined) return copy;
   if (data.state === "present" || data.state === "damaged") return hasData(input, node, facts);
   if (data.state !== "unknown") return hasProcess(facts);
   return {

@@ -4,10 +4,16 @@
  * @module
  */
 import type { HostNode, NodeFacts } from "../model/node.ts";
+import type { Observation, Target } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
+import { unrelatedCluster } from "../rules/s01_bootstrap.ts";
 import { isFrozen } from "../rules/s24_unknown_quorum.ts";
 import { type Electorate, hasNoData, mayHaveJustJoined } from "./electorates.ts";
 import { type Input, isDesired } from "./input.ts";
+
+/** The same question for a cluster that has a quorum. */
+export const servesThisService = (target: Target, seen: Observation): boolean =>
+  seen.conflicts.length === 0 && unrelatedCluster(target, seen).length === 0;
 
 export function isThisService(input: Input, electorate: Electorate): boolean {
   const { target } = input;

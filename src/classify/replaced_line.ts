@@ -8,7 +8,6 @@ import type { HostNode, NodeFacts, RosterEntry } from "../model/node.ts";
 import { type Member, memberOn, type Observation, type Target, voters } from "../model/observation.ts";
 import { departedEntries, isSameMachine } from "../model/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
-import { clusterIdsOn } from "../rules/s03_identity.ts";
 import { isDead } from "../rules/s05_health.ts";
 
 /** The last state in which this manager's config asked for a member. */
@@ -56,7 +55,7 @@ export function whyNotReplaced(situation: Situation, member: Member, last: LastL
   }
 
   if (!target.nodes.some(({ name }) => name === last.name)) return undefined;
-  return whyNameIsTaken(member, last.name);
+  return whyNameIsTaken(seen, member, last.name);
 }
 
 /** The same for what may change during a run. `successor`: the node that joins in the same change. */
@@ -71,12 +70,22 @@ export function whyNotYetReplaced(
   if (successor === undefined && absent !== undefined) {
     return `It stays a member until ${absent.name} can join`;
   }
-  return formerName === member.node ? undefined : whyNameIsTaken(member, formerName);
+  return formerName === member.node ? undefined : whyNameIsTaken(seen, member, formerName);
 }
 
-function whyNameIsTaken(member: Member, name: string): string | undefined {
-  if (isDead(member)) return undefined;
+function whyNameIsTaken(seen: Observation, member: Member, name: string): string | undefined {
+  if (isDead(member) || isCloneOf(seen, member, seen.nodes[name])) return undefined;
   return `The new address of ${name} may be a mistake, so Quorate replaces the old machine only when that is down`;
+}
+
+/** A mistyped address does not lead to a clone of that very member. The data that was set aside proves it until the join. */
+function isCloneOf({ clusterId }: Observation, member: Member, facts: NodeFacts | undefined): boolean {
+  if (facts === undefined || facts.node === member.node) return false;
+  // The name of a directory that was set aside has only the letters and digits of the id.
+  const ids = [member.id, member.id.replaceAll(/[^0-9A-Za-z]/g, "")];
+  return [facts.data.identity, facts.latch, ...facts.aside].some((owner) =>
+    typeof owner === "object" && owner.clusterId === clusterId && ids.includes(owner.memberId)
+  );
 }
 
 function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNode): boolean {
@@ -86,10 +95,6 @@ function isHostOf({ seen, service }: Situation, entry: RosterEntry, node: HostNo
   const hasName = name === node.name || name === aliasOf(node.name);
   return hasName && service.claims({ id, name, role: "voter", peerUrls: [peerUrl], clientUrls: [] }, node);
 }
-
-/** A former host that now serves another cluster would block every change of this one (S3). */
-export const holdsOnlyCluster = (facts: NodeFacts, clusterId: string): boolean =>
-  facts.reached && clusterIdsOn(facts).every((id) => id === clusterId);
 
 /** What a former host is called if the config has given its name to another machine. */
 export const aliasOf = (name: string): string => `${name}-old`;

@@ -1,6 +1,6 @@
 /**
- * Finds dead members that no start brings back, although their machine works: it has another address, or it was rolled back to
- * the time of an earlier member, or it missed its bootstrap. Such a member is removed, and its node then joins as any new node does.
+ * Finds dead members that no start brings back, although their machine works: it has another address, it may be a copy, it was
+ * rolled back to the time of an earlier member, or it missed its bootstrap. Such a member is removed, and its node then joins as any new node does.
  *
  * The rules judge that removal like any other. The other voters hold the quorum, so they have every acknowledged write.
  *
@@ -19,6 +19,7 @@ import { backoff, due, type Finding, hostNode, type Input, isChangeOf, isDesired
 import { policyObjections } from "./objections.ts";
 import { removal } from "./removal.ts";
 import { cannotStartAgain } from "./start_objection.ts";
+import { copyText } from "../rules/s03_possible_copy.ts";
 
 export function findStrandedMembers(input: Input): readonly Finding[] {
   // Only these set-ups can remove a member and add its node again without an operator.
@@ -45,8 +46,8 @@ function removalIfStranded(input: Input, member: Member): Finding | undefined {
   if (refusal !== undefined) return refused(refusal);
 
   const found = removal(input, member, why);
-  // A newer image of a machine that was rolled back could be booted again.
-  const diskMayReturn = whyRolledBack(input, facts) !== undefined;
+  // The original of a copy, or a newer image of a machine that was rolled back, could be booted again.
+  const diskMayReturn = facts.possibleCopy !== undefined || whyRolledBack(input, facts) !== undefined;
   return diskMayReturn && isChangeOf(found, "remove") ? due({ ...found.change, diskMayReturn }) : found;
 }
 
@@ -54,6 +55,8 @@ function whyStranded(input: Input, member: Member, node: HostNode, facts: NodeFa
   if (hasMissedBootstrap(input, member, facts)) {
     return "it was never started, and the members have changed since its bootstrap";
   }
+  const copy = facts.possibleCopy;
+  if (copy !== undefined) return copy.original === "silent" ? copyText(node.name, copy) : undefined;
   if (!isRecordedMachine(input, member, facts)) return undefined;
   return whyRenumbered(input, member, node, facts) ?? whyRolledBack(input, facts);
 }

@@ -40,7 +40,11 @@ export function auditAll(
     const management = managementOf(run, protections, dir, listens(run));
     const snapshot = seen.state === "held" ? undefined : await newestSnapshot(run);
     const audit = auditOf({ run, checked, readiness, hosts, management }, checked.verdict);
-    return withPresentState(audit, await examine(run, checked, { dir, snapshot }), invocation);
+    return withPresentState(
+      audit,
+      await examine(run, checked, { dir: run.stateDir ?? dir, snapshot }),
+      invocation,
+    );
   }));
 }
 

@@ -57,7 +57,9 @@ export async function explainNode(
   return await report(
     cli,
     flags,
-    await Promise.all(chosen.map((one) => explanationOf(one.run, one.seen, one.node, dir))),
+    await Promise.all(
+      chosen.map((one) => explanationOf(one.run, one.seen, one.node, one.run.stateDir ?? dir)),
+    ),
   );
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 import { signals } from "../alerts/notifier.ts";
-import { recoveryRuledOut } from "../classify/recovery.ts";
+import { type chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
 import type { Chosen, Config } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
@@ -22,11 +22,11 @@ import { compose, type Composed, type Composition } from "../manager/compose.ts"
 import { duration } from "../model/duration.ts";
 import type { Event } from "../model/event.ts";
 import { exitCodeOf } from "../model/exit_codes.ts";
-import type { Observation } from "../model/observation.ts";
+import { type Observation, replacedClusters } from "../model/observation.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
 import { isRecovery } from "../report/headline.ts";
 import type { ShownPlan } from "../report/impact.ts";
-import { blank } from "../report/lines.ts";
+import { blank, type Line } from "../report/lines.ts";
 import { planText } from "../report/plan_text.ts";
 import {
   type ChosenSnapshot,
@@ -43,6 +43,9 @@ import { oneNode, output, toggle } from "./flags.ts";
 import { printPlans } from "./plan_output.ts";
 import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
+import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
+import type { Surveyed } from "../playbook/contract/plugin.ts";
+import { successionLines } from "../report/succession_text.ts";
 
 export type RecoveryFlags = GlobalFlags & {
   readonly output: "text" | "json" | "sh";
@@ -56,6 +59,7 @@ export const recoveryFlags = {
   gone: {
     ...oneNode,
     variadic: true,
+    placeholder: "NODE|ADDRESS",
     brief: "This host and its disk are gone for good; the flag can be repeated",
   },
   dryRun: toggle("Only show the plan; -o sh implies this flag"),
@@ -64,8 +68,20 @@ export const recoveryFlags = {
 
 /** How the new cluster is created. For a restore, `snapshot` describes the file. */
 export interface Prepared {
-  readonly how: Pick<RecoveryMethod, "judge" | "change" | "certificates" | "obstacles">;
+  readonly how: Pick<RecoveryMethod, "change" | "obstacles"> & {
+    judge(
+      seen: Observation,
+      surveyed: Readonly<Record<string, Surveyed>>,
+      wishes: Parameters<typeof chooseRecovery>[3],
+    ): ReturnType<RecoveryMethod["judge"]>;
+  };
   readonly snapshot?: ChosenSnapshot;
+}
+
+/** The same, with all that `recover` and `restore` share. */
+interface Method {
+  readonly how: Omit<RecoveryMethod, "watching" | "waiting" | "confirm">;
+  readonly snapshot: ChosenSnapshot | undefined;
 }
 
 /** Runs `recover` or `restore`. `prepare` throws an {@linkcode Exit} if there is no data to start from. */
@@ -84,22 +100,28 @@ export async function confirmAndRun(
   }
   const read = await selectServices(cli, flags, [name], false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [run] = composed.runs();
-  const [one] = read.services;
-  if (run === undefined || one === undefined) throw new TypeError(`${name} was not bound`);
-  const refusal = recoveryRuledOut(run);
+  const [presumed] = composed.runs();
+  if (presumed?.origin === undefined) throw new TypeError(`${name} was not bound`);
+  const { origin } = presumed;
+  const refusal = recoveryRuledOut(presumed);
   if (refusal !== undefined) {
     say(cli, flags, refusalBlock([refusal]));
     return EXIT.refused;
   }
-  const own = await prepare(run, one);
+  const { how, snapshot } = await prepare(presumed, origin.chosen);
+  const { gone: named = [], from } = flags;
+  const succession = new SuccessionOfCluster(presumed, origin, { gone: named, snapshot: snapshot?.members });
+  const run = await succession.inOwnState();
+  const known = await run.outside.store.readMemory();
+  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone = named) =>
+    how.judge(seen, surveyed, { gone, known, ...from !== undefined && { from } });
   const certificates = hasSigner(run)
     ? (await import("../features/certs/upkeep.ts")).issuedFirst(run)
     : undefined;
-  const prepared = { ...own, how: { ...own.how, certificates, snapshot: own.snapshot } };
+  const method = { how: { ...how, judge, succession, certificates, snapshot }, snapshot };
   return dryRun
-    ? await show(cli, flags, run, read.services, prepared)
-    : await runWithPrompts(cli, flags, composed, run, one.config, prepared);
+    ? await show(cli, flags, run, read.services, method)
+    : await runWithPrompts(cli, flags, { ...composed, runs: () => [run] }, run, origin.chosen.config, method);
 }
 
 async function show(
@@ -107,14 +129,14 @@ async function show(
   flags: RecoveryFlags,
   run: ServiceRun,
   services: readonly Chosen[],
-  { how, snapshot }: Prepared,
+  { how, snapshot }: Method,
 ): Promise<number> {
   let judged: ReturnType<RecoveryMethod["judge"]> | undefined;
   let observed: Observation | undefined;
-  const judge: RecoveryMethod["judge"] = (seen, surveyed) => {
+  const judge: RecoveryMethod["judge"] = (seen, surveyed, gone) => {
     // Only the first observation is real. That of a rollback assumes that the cluster was stopped.
     observed ??= seen;
-    judged = how.judge(seen, surveyed);
+    judged = how.judge(seen, surveyed, gone);
     return judged;
   };
   const withoutPrompts: RecoveryMethod = {
@@ -152,10 +174,20 @@ async function show(
     ]);
     return EXIT.refused;
   }
-  say(cli, flags, statement(found.begins, snapshot, found.seen, found.consequences));
+  say(cli, flags, statementOf(run, found, snapshot));
   await printPlans(cli, flags, [planOf(run, found)], services);
   return EXIT.ok;
 }
+
+/** All that the operator confirms. */
+const statementOf = (
+  { target }: ServiceRun,
+  { begins, seen, consequences, succession }: Proposal,
+  snapshot: ChosenSnapshot | undefined,
+): readonly Line[] => [
+  ...statement(begins, snapshot, seen, consequences),
+  ...succession === undefined ? [] : successionLines(target, succession),
+];
 
 function refusedPlan({ service }: ServiceRun, seen: Observation, refusals: readonly Refusal[]): ShownPlan {
   return { name: service.name, plugin: service.plugin, case: "refused", seen, changes: [], refusals };
@@ -178,9 +210,9 @@ async function runWithPrompts(
   cli: Cli,
   flags: RecoveryFlags,
   composed: Composed,
-  run: ServiceRun,
+  run: Composition,
   config: Config,
-  { how, snapshot }: Prepared,
+  { how, snapshot }: Method,
 ): Promise<number> {
   const output = flags.output === "json" ? "json" : "text";
   using session = openSession(cli, { ...flags, output });
@@ -198,7 +230,8 @@ async function runWithPrompts(
     if (!flags.quiet) report.say([[`${run.service.name}: waiting for another run (${other})`]]);
   };
   const confirm = (proposal: Proposal): Promise<boolean> => {
-    const word = proposal.begins.former[0] ?? run.service.name;
+    const isCopy = proposal.succession?.kind === "copy";
+    const word = (isCopy ? undefined : replacedClusters(proposal.begins.former)[0]) ?? run.service.name;
     if (proposal.isRevised) {
       report.say([[[
         "yellow",
@@ -206,20 +239,25 @@ async function runWithPrompts(
       ]]]);
     }
     report.say([
-      [["bold", `${run.service.name}: a new cluster would replace the old one`]],
+      [[
+        "bold",
+        `${run.service.name}: a new cluster would ${isCopy ? "be a copy of" : "replace"} the old one`,
+      ]],
       ...planText(planOf(run, proposal), isVerbose(flags)),
       blank,
-      ...statement(proposal.begins, snapshot, proposal.seen, proposal.consequences),
+      ...statementOf(run, proposal, snapshot),
     ]);
     report.hide();
-    const what = `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;
+    const what = isCopy
+      ? "make this copy"
+      : `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;
     return Promise.resolve(flags.yesLoseWrites || confirmed(cli, what, word));
   };
   const { warn } = report;
   const dir = stateDir(cli, flags);
   // Only a recovery that has worked is news for the receivers: the operator sees a refusal or a failure here.
   const notifier = signals([{ services: config.services, ...(config.alerts && { alerts: config.alerts }) }], {
-    dir,
+    dir: run.stateDir ?? dir,
     host: Deno.hostname(),
     version: VERSION,
     warn,

@@ -15,9 +15,10 @@ import { isFuture } from "../features/backup/retention.ts";
 import type { Rollback } from "../model/position.ts";
 import { snapshotsDir } from "../state/paths.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
-import { listSnapshots, type SnapshotKept } from "../state/snapshots.ts";
+import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
 import { type Cli, EXIT, Exit, say, stateDir } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
+import { findState } from "../manager/own_state/owner.ts";
 
 export type RestoreFlags = RecoveryFlags & {
   readonly snapshot?: string;
@@ -48,10 +49,12 @@ export async function findSnapshots(
   const { name, policy: { backup } } = chosen.service;
   const { snapshot, identity } = flags;
   const nowMs = Date.now();
-  const dir = stateDir(cli, flags);
+  const { dir } = findState(stateDir(cli, flags), chosen);
   const backups = backupsOf(chosen, dir, cli.ssh);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
-  const kept = await listSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  // The snapshot of another cluster with this service name is the default only if this one has none.
+  const kept = snapshot === undefined && own.length > 0 ? own : [...own, ...others];
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
   const local = kept.filter(({ path, unfinished }) =>
     !unfinished && (snapshot === undefined || [snapshot, `${snapshot}.snapshot`].includes(basename(path)))

@@ -31,6 +31,7 @@ export async function checkStatus(
   results: "stored" | "current" = "stored",
   machine?: ManagementNode,
 ): Promise<StatusResult> {
+  const ownDir = run.stateDir ?? dir;
   try {
     const checked = await checkReadOnly(run);
     const [seen, uptimes, readiness, paths, findings, rates, { record: { unsent } }] = await Promise.all([
@@ -38,11 +39,11 @@ export async function checkStatus(
         results === "stored" ? observation : withKeyStoreExpiry(run, observation)
       ),
       uptimesOf(run, checked.seen),
-      results === "stored" ? readReadiness(dir, run.service.name) : checkReadiness(run, checked.seen),
+      results === "stored" ? readReadiness(ownDir, run.service.name) : checkReadiness(run, checked.seen),
       measurePaths(run, checked.seen, checked.testedPaths),
-      diagnosesOf(run, checked.seen, dir),
+      diagnosesOf(run, checked.seen, ownDir),
       ratesOnSymptom(run, checked.seen),
-      openSentRecord(dir, run.service.name),
+      openSentRecord(ownDir, run.service.name),
     ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;

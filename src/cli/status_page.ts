@@ -10,6 +10,7 @@ import { schedulerFacts } from "../features/status/protections.ts";
 import { gistOfRun } from "../report/journal_text.ts";
 import { readJournal } from "../state/journal_reader.ts";
 import { StateError } from "../state/state_error.ts";
+import type { Composition } from "../manager/compose.ts";
 
 const TIMELINE_RUNS = 50;
 /** Covers a long weekend. `quorate journal` has the rest. */
@@ -19,6 +20,7 @@ const HISTORY_MS = 7 * 86_400_000;
 export async function renderStatusPage(
   services: readonly StatusResult[],
   dir: string,
+  runs: readonly Pick<Composition, "service" | "stateDir">[],
   more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
 ): Promise<string> {
   const facts = [...schedulerFacts(services.flatMap((result) => "failed" in result ? [] : [result]))];
@@ -37,12 +39,13 @@ export async function renderStatusPage(
     gist: gistOfRun,
     ...(onlyService === undefined ? {} : { service: onlyService }),
   };
-  const runs = await readJournal(dir, filter)
+  const dirOf = (name: string): string => runs.find(({ service }) => service.name === name)?.stateDir ?? dir;
+  const newestRuns = await readJournal(dir, filter)
     .then((journal) => journal.runs.filter((run) => names.includes(run.service)), showError("journal"));
   const histories = await Promise.all(
     names.map((name) =>
-      readHistory(dir, name, { sinceMs: nowMs - HISTORY_MS, nowMs }).catch(showError("history"))
+      readHistory(dirOf(name), name, { sinceMs: nowMs - HISTORY_MS, nowMs }).catch(showError("history"))
     ),
   );
-  return statusPage({ ...page, facts, runs, histories: histories.flat() });
+  return statusPage({ ...page, facts, runs: newestRuns, histories: histories.flat() });
 }

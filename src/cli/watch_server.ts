@@ -11,7 +11,7 @@ import { VERSION } from "./version.ts";
 import { metricsText, samplesIn } from "../alerts/metrics.ts";
 import { checkStatus } from "./status_facts.ts";
 import { statePaths } from "../state/paths.ts";
-import { withFormerHosts } from "../manager/former_hosts/mod.ts";
+import { asApplyWould } from "../manager/own_cluster.ts";
 
 /** `/metrics` serves the file that each pass writes. */
 export const withMetrics = (config: Config, dir: string): Config => ({
@@ -33,12 +33,12 @@ export function serveStatus(address: Address, state: Served): AsyncDisposable | 
   let page: { readonly at: number; readonly text: Promise<string> } | undefined;
   let auditor: PageAudits | undefined;
   const render = async (): Promise<string> => {
-    const runs = await Promise.all(state.composed?.runs().map(withFormerHosts) ?? []);
+    const runs = await Promise.all(state.composed?.runs().map(asApplyWould) ?? []);
     const results = await Promise.all(runs.map((run) => checkStatus(run, state.dir)));
     auditor ??= new (await import("./auditor.ts")).PageAudits(state.dir, true);
     const audits = await auditor.of(runs, results);
     const { renderStatusPage } = await import("./status_page.ts");
-    return await renderStatusPage(results, state.dir, { audits, refreshSeconds: PAGE_SECONDS });
+    return await renderStatusPage(results, state.dir, runs, { audits, refreshSeconds: PAGE_SECONDS });
   };
   const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
   return serve(address, {

@@ -268,6 +268,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
     policy: {
       ...policyOf(service.policy, sections, folder),
       ...service.existing && { existing: true },
+      ...service.copyOf && { copyOf: service.copyOf },
       ...isMap(raw.policy) && raw.policy.removeUnfenced === false && { onlyListedHosts: true },
     },
   };

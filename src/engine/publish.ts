@@ -9,6 +9,7 @@ import type { Refusal } from "../model/refusal.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
 import type { View } from "./facts/view.ts";
 import type { ServiceRun } from "./outside.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 
 /** Publishes the members, except one that is about to leave. Only a list that a quorum confirms is published. */
 export async function publish(
@@ -17,6 +18,7 @@ export async function publish(
   leaving?: string,
 ): Promise<Refusal | undefined> {
   if (target.policy.paused || seen.state !== "held" || seen.conflicts.length > 0) return undefined;
+  if (isUnconfirmedCopy(target, seen)) return undefined;
   const error = await outside.publish?.(seen.members.filter((member) => member.id !== leaving));
   return error === undefined ? undefined : {
     rule: "config",

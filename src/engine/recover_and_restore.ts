@@ -25,7 +25,7 @@ import { type Locks, nodeLocks } from "./node_locks.ts";
 import { remember } from "./stored_memory.ts";
 import type { ServiceRun } from "./outside.ts";
 import { whyStopped } from "./steps/step_context.ts";
-import { StateError } from "../state/state_error.ts";
+import { reasonOf, StateError } from "../state/state_error.ts";
 import { inTurn, otherRunText, type Patience } from "./lock_wait.ts";
 import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from "./recovery_proposal.ts";
 import { type View, viewOf } from "./facts/view.ts";
@@ -136,6 +136,8 @@ class RecoveryRun {
       const why = `not confirmed, nothing was ${shown.isRevised ? "stopped" : "changed"}`;
       return { outcome: "failed", changed: 0, why };
     }
+    const unrecorded = await this.#recordSuccession(shown);
+    if (unrecorded !== undefined) return unrecorded;
     const nodes = this.#nodesToLock(shown);
     const certificateFailure = shown.certificates.length === 0
       ? undefined
@@ -151,6 +153,18 @@ class RecoveryRun {
       return isRefused(now) ? this.#refused(now) : await this.#carryOut(now, view, locks, recheck);
     } finally {
       await locks.close();
+    }
+  }
+
+  /** Returns the end of the run if the hosts that the operator has given up cannot be stored. */
+  async #recordSuccession({ succession }: Proposal): Promise<End | undefined> {
+    try {
+      if (succession !== undefined) await this.method.succession?.record(succession);
+      return undefined;
+    } catch (error) {
+      return this.#refused([
+        cannotRecord(`the hosts that are given up cannot be recorded: ${reasonOf(error)}`),
+      ]);
     }
   }
 

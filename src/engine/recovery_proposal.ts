@@ -8,7 +8,7 @@ import type { Change } from "../model/change.ts";
 import { strandingText } from "../model/client_text.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
-import type { Observation } from "../model/observation.ts";
+import { copyMark, type Observation } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
@@ -25,6 +25,9 @@ import { type View, viewOf } from "./facts/view.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { behindOf } from "../playbook/survey/lost_writes.ts";
 import { type Loads, withLoads } from "./recovery_loads.ts";
+import { votersOf } from "../model/voters.ts";
+import { withStoredMembers } from "../rules/recovery/s19_stored_member_list.ts";
+import type { Lineage } from "../model/old_cluster.ts";
 
 export { recoveryChange, restoreChange } from "../classify/recovery.ts";
 
@@ -39,6 +42,8 @@ export interface Proposal {
   /** Where the survey estimates that the log of each disk ends, as `NODE=INDEX`. */
   readonly logs: readonly string[];
   readonly consequences: Consequences;
+  /** Left out: the hosts outside the config were not asked, as in an interrupted recovery that has decided already. */
+  readonly succession?: Lineage;
   /** The service has loaded the disks, and its results differ from what the operator has confirmed. */
   readonly isRevised?: true;
   readonly planned: PlannedChange;
@@ -47,13 +52,26 @@ export interface Proposal {
   readonly certificateSteps: readonly PlannedStep[];
 }
 
+/** Knows the hosts of the old cluster that the config does not have. */
+export interface SuccessionJudge {
+  judge(seen: Observation): Promise<Lineage | Refusal>;
+  /** The operator's `--gone` as names of nodes, and of these voters. */
+  goneNames(voters: readonly string[], succession?: Lineage): readonly string[];
+  /** Stores which hosts the operator has given up. Throws the file system's error. */
+  record(succession: Lineage): Promise<void>;
+}
+
 /** What differs between `recover` and `restore`, and how a run talks to the operator. */
 export interface RecoveryMethod {
+  /** `gone` replaces the operator's flags. */
   readonly judge: (
     seen: Observation,
     surveyed: Readonly<Record<string, Surveyed>>,
+    gone?: readonly string[],
   ) => Begins | readonly Refusal[];
   readonly change: (begins: Begins, token: string) => Change;
+  /** Left out: the new cluster is a successor, and no host outside the config is known. */
+  readonly succession?: SuccessionJudge | undefined;
   /** The snapshot of a restore. */
   readonly snapshot?: SnapshotSight | undefined;
   /** Tests the tools, paths and permissions on these nodes. */
@@ -124,7 +142,7 @@ export async function propose(
   const seen = await betweenRestarts(run, view);
   const estimates = await survey(run, seen, !isFirst);
   const surveyed = withLoads(run.service, estimates, loads);
-  const begins = method.judge(seen, surveyed);
+  const { begins, succession } = await judgeWithSuccession(run, method, seen, surveyed);
   if (isRefused(begins)) {
     // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
     const [node] = run.target.desired;
@@ -159,11 +177,44 @@ export async function propose(
     seen,
     logs: logsOf(begins, seen, estimates),
     consequences: isFirst ? await withStrandedClients(run, seen, consequences) : consequences,
+    ...succession && { succession },
     planned,
     certificates,
     certificateSteps,
   };
 }
+
+/** Chooses the source of the new cluster, and marks that cluster if it is only a copy (S33). */
+async function judgeWithSuccession(
+  { target }: ServiceRun,
+  method: RecoveryMethod,
+  seen: Observation,
+  surveyed: Readonly<Record<string, Surveyed>>,
+): Promise<{ readonly begins: Begins | readonly Refusal[]; readonly succession?: Lineage }> {
+  // A cluster that serves on the nodes themselves is refused anyway.
+  if (method.succession === undefined || seen.state === "held") {
+    return { begins: method.judge(seen, surveyed) };
+  }
+  const withMembers = withStoredMembers(target, seen, surveyed, undefined);
+  const succession = await method.succession.judge(withMembers);
+  if (!("kind" in succession)) return { begins: [succession] };
+
+  const judged = method.judge(seen, surveyed, method.succession.goneNames(votersOf(withMembers), succession));
+  if (isRefused(judged) || judged.kind === "decided") return { begins: judged };
+  const gone = judged.gone.filter((name) =>
+    !isAbout(succession, name) || target.nodes.some((node) => node.name === name)
+  );
+  const former = succession.kind === "copy"
+    ? [...new Set([...judged.former, copyMark(succession.original)])]
+    : judged.former;
+  // The text about the succession says what is known about the old cluster's hosts.
+  const { votersUnknown: _, ...source } = { votersUnknown: undefined, ...judged };
+  return { begins: { ...source, gone, former }, succession };
+}
+
+/** The text about the succession says what becomes of this host. */
+const isAbout = (succession: Lineage, name: string): boolean =>
+  succession.kind === "copy" || succession.givenUp.some((host) => host.name === name);
 
 /** Adds what is known about the disks to the change of a recovery. */
 function withDisks(

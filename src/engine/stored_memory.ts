@@ -15,6 +15,7 @@ import {
   type Memory,
   neverStarted,
   type Observation,
+  originalClusters,
 } from "../model/observation.ts";
 
 /**
@@ -32,7 +33,10 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
   const kept = Object.entries(memory.attempts).filter(([key, { count, lastMs }]) =>
     count === 0 ? joining.includes(key) && lastMs <= wallMs : !hasRecovered(seen, key)
   );
-  const former = [...new Set([...(memory.former ?? []), ...formerClusters(seen.nodes)])];
+  // The original of a copy may still serve.
+  const originals = originalClusters(seen.nodes);
+  const replaced = [...formerClusters(seen.nodes)].filter((id) => !originals.includes(id));
+  const former = [...new Set([...(memory.former ?? []), ...replaced])];
   const newJoins = joining.filter((key) => kept.every(([keptKey]) => keptKey !== key));
   const hasSameAttempts = newJoins.length === 0 && kept.length === Object.keys(memory.attempts).length;
   const hasSameClusters = memory.clusterId === seen.clusterId &&

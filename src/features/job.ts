@@ -38,6 +38,8 @@ export interface Job {
 export interface ConfiguredRun extends ServiceRun {
   readonly configPath: string;
   readonly config?: Config;
+  /** The state directory of its cluster. It differs from the manager's for a further cluster with the same service name. */
+  readonly stateDir?: string;
   /** The id in its events, once a manager has started it. */
   readonly id?: string;
 }

@@ -11,6 +11,8 @@ import type { Readiness } from "../model/readiness.ts";
 /** A service, and the config that it is in. */
 export interface ProtectedRun extends ServiceRun {
   readonly configPath: string;
+  /** The state directory of its cluster. It differs from the manager's for a further cluster with the same service name. */
+  readonly stateDir?: string;
   readonly config?: Pick<Config, "metrics" | "alerts" | "services">;
 }
 

@@ -22,7 +22,7 @@ import { backupsOf } from "../features/backup/paths_of_service.ts";
 import { withBackupTask } from "../features/backup/shown_in_plan.ts";
 import { failedHooksIn } from "../features/hooks/record.ts";
 import { placedAt } from "../playbook/contract/placement.ts";
-import { servicePaths, snapshotsDir } from "../state/paths.ts";
+import { servicePaths } from "../state/paths.ts";
 import { copiesSize, dataSize } from "./data_size.ts";
 import { fleetWithSecrets, hereWithSecrets } from "./secrets/delivery.ts";
 import { returnNotes } from "./return_notes.ts";
@@ -30,6 +30,9 @@ import { leasesOf } from "./leases.ts";
 import { bind } from "./registry.ts";
 import { defaultInventory } from "../model/inventory.ts";
 import { publisher } from "./publisher.ts";
+import { snapshotFolders } from "../state/cluster_dirs.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
+import { findState, type OwnedState } from "./own_state/owner.ts";
 
 export interface Composed extends AsyncDisposable {
   /**
@@ -41,13 +44,16 @@ export interface Composed extends AsyncDisposable {
 /** A service with its real environment, its config file and its backups. */
 export type Composition = BackupRun & { readonly origin?: RunIngredients };
 
-/** What a run was composed from, so that it can be composed again with former hosts. */
+/** What a run was composed from, so that `recomposed` can compose it again. */
 export interface RunIngredients {
   readonly chosen: Chosen;
-  readonly stateDir: string;
+  /** The manager's state directory. */
+  readonly root: string;
+  /** The state directory of this service's cluster. */
+  readonly state: OwnedState;
   /** The fleet of one host that the config does not have. */
   connect(node: NodeConfig): Fleet;
-  compose(chosen: Chosen, fleet: Fleet): Composed;
+  compose(chosen: Chosen, fleet: Fleet, state: OwnedState): Composed;
 }
 
 /** What a command takes from its caller. The `fleet` of another command delivers secrets already. */
@@ -55,6 +61,8 @@ interface Inherited {
   readonly ssh?: LocalEnvironment;
   readonly fleet?: Fleet;
   readonly secretsFolder?: string | undefined;
+  /** The state directory of the one service, if it has been chosen already. */
+  readonly ownState?: OwnedState;
 }
 
 /** For a command that only reads, and only once. A host that it cannot reach is not tried again. */
@@ -66,8 +74,8 @@ type OneReading = Pick<Outside, "onSlowHosts">;
  */
 export function compose(
   services: readonly Chosen[],
-  stateDir: string,
-  { ssh, fleet: given, secretsFolder }: Inherited = {},
+  root: string,
+  { ssh, fleet: given, secretsFolder, ownState }: Inherited = {},
   onFallback?: OnFallback,
   reading?: OneReading,
 ): Composed {
@@ -83,9 +91,10 @@ export function compose(
     ? configs.map(() => given)
     : sharedFleets(configs.map(({ nodes }) => nodes), fleetOptions);
   const formerFleets = new Map<string, Fleet>();
-  const originOf = (chosen: Chosen): RunIngredients => ({
+  const originOf = (chosen: Chosen, state: OwnedState): RunIngredients => ({
     chosen,
-    stateDir,
+    root,
+    state,
     connect(node) {
       if (given !== undefined) return given;
       const fleet = formerFleets.getOrInsertComputed(
@@ -94,8 +103,8 @@ export function compose(
       );
       return fleetWithSecrets(fleet, secretsFolder ?? dirname(chosen.config.path));
     },
-    compose: (other, fleet) =>
-      compose([other], stateDir, { ...ssh && { ssh }, fleet, secretsFolder }, onFallback, reading),
+    compose: (other, fleet, ownState) =>
+      compose([other], root, { ...ssh && { ssh }, fleet, secretsFolder, ownState }, onFallback, reading),
   });
   const shared = configs.map((config, index) => {
     const fleet = fleets[index];
@@ -117,17 +126,23 @@ export function compose(
         const around = byConfig.get(config);
         if (around === undefined || only?.has(one.name) === false) return [];
         const { fleet, checks, targetOf } = around;
+        const state = ownState ?? findState(root, { config, service: one });
+        const stateDir = state.dir;
         const provision = one.provision &&
           { ...one.provision, log: servicePaths(stateDir, one.name).provisionLog };
-        const { service, target } = bind(
+        const { service, target: configured } = bind(
           config,
           { ...one, ...provision && { provision } },
           targetOf,
           request,
         );
+        const recordedOriginals = state.owner?.originals ?? [];
+        const target = recordedOriginals.length === 0 ? configured : { ...configured, recordedOriginals };
         const { backup } = target.policy;
-        const backups = backupsOf({ config, service: one }, stateDir, ssh);
-        const backupDir = backup === false ? undefined : backup.dir;
+        const isHeld = isUnconfirmedCopy(target);
+        const backups = backupsOf({ config, service: one }, stateDir, ssh, isHeld);
+        const configuredDir = backup === false ? undefined : backup.dir;
+        const backupDir = isHeld ? undefined : configuredDir;
         const { readSnapshot } = one.plugin;
         const surplus = readSnapshot &&
           (async (paths: readonly string[], keep: number) =>
@@ -139,7 +154,7 @@ export function compose(
         const store = fileStore(stateDir, service.name, backupDir, surplus);
         const existingBackups = async () =>
           (await import("../features/backup/search_before_bootstrap.ts"))
-            .existingBackups(snapshotsDir(stateDir, service.name, backupDir), backups);
+            .existingBackups(snapshotFolders(stateDir, service.name, configuredDir), backups);
         const leases = around.leases?.of(one);
         const dataBytes = (node: string) =>
           dataSize(fleet, node, placedAt(service, target.nodes, node).dataDir);
@@ -163,8 +178,18 @@ export function compose(
           ...(leases && { leases }),
           ...(one.publish && { publish: publisher(one.publish, { service, target, format }, stateDir) }),
         };
-        const origin = originOf({ config, service: one });
-        const run = { origin, service, target, outside, configPath: config.path, config, backups, request };
+        const origin = originOf({ config, service: one }, state);
+        const run = {
+          origin,
+          service,
+          target,
+          outside,
+          configPath: config.path,
+          config,
+          stateDir,
+          backups,
+          request,
+        };
         if (backups?.policy.everyMs === undefined) return [run];
         const backupStatus = () => scheduleOf(backups, clock.wall());
         return [{

@@ -19,7 +19,8 @@ import { shuffled, sideBySide } from "./parallel.ts";
 import { runLog } from "./run_log.ts";
 import { whileRepairing } from "./while_repairing.ts";
 import { withInterimSignals } from "./interim_signals.ts";
-import { recordingHosts, withFormerHosts } from "./former_hosts/mod.ts";
+import { withFormerHosts } from "./former_hosts/mod.ts";
+import { inOwnState, recordingCluster } from "./own_cluster.ts";
 
 interface ManagerSettings extends Omit<JobPass, "clock" | "stop"> {
   onEvent(event: Event): void;
@@ -57,8 +58,11 @@ export class Manager {
     // A pass without configs is an operator's command.
     const isCommand = configs.length === 0;
     const forJobs: JobPass = { ...this.settings, clock, stop };
-    const withJobs = jobs.filter((job) => !isCommand || job.followsCommands)
-      .reduce((all, job) => job.afterRun?.(all, forJobs) ?? all, work);
+    const withJobs: Work = (run, emit) => {
+      const inOwnDir = { ...forJobs, dir: run.stateDir ?? forJobs.dir };
+      return jobs.filter((job) => !isCommand || job.followsCommands)
+        .reduce((all, job) => job.afterRun?.(all, inOwnDir) ?? all, work)(run, emit);
+    };
     const notingHealth: Work = (run, emit) =>
       withJobs(run, (happening) => {
         if (happening.event === "observed") {
@@ -70,7 +74,8 @@ export class Manager {
         }
         emit(happening);
       });
-    const code = await this.#round(runs, notingHealth, pass, configs);
+    const moved = new Map<Composition, Composition>();
+    const code = await this.#round(runs, notingHealth, pass, configs, moved);
     if (isCommand) return code;
     const rounds: Rounds = {
       stop,
@@ -80,7 +85,7 @@ export class Manager {
     };
     const ended: EndedPass = {
       ...forJobs,
-      runs,
+      runs: runs.map((run) => moved.get(run) ?? run),
       serving,
       healthy,
       besideRepairs: (due, work, problems) => besideRepairs(due, work, problems, rounds),
@@ -105,20 +110,23 @@ export class Manager {
     );
   }
 
-  /** `configs`: those whose alerts and metrics are wanted. */
+  /** `configs`: those whose alerts and metrics are wanted. `moved` gets each run in the state directory of its cluster. */
   async #round(
     runs: readonly Composition[],
     work: Work,
     { stop, parallel, onEnded, repairsMeanwhile }: Pass,
     configs: readonly Config[],
+    moved = new Map<Composition, Composition>(),
   ): Promise<number> {
     const { dir, version, torn, onEvent, warn } = this.settings;
     const id = crypto.randomUUID();
-    const options = { dir, host: Deno.hostname(), version, warn, torn };
+    const dirs = new Map<string, string | undefined>();
+    const dirOf = (service: string): string => dirs.get(service) ?? dir;
+    const options = { dir, dirOf, host: Deno.hostname(), version, warn, torn };
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
       : (await import("../alerts/notifier.ts")).signals(configs, options);
-    const recording = recordingHosts(work, dir, clock.wall(), warn);
+    const recording = recordingCluster(work, clock.wall(), warn);
     const fullWork = notifier === undefined
       ? recording
       : (await import("./report_protections.ts")).withProtections(recording, dir, notifier.onProtections);
@@ -131,8 +139,11 @@ export class Manager {
       await this.repair({ stop, parallel, only });
     };
     const runOne = async (listed: Composition): Promise<number> => {
+      const own = stop.aborted ? listed : await inOwnState(listed, true);
+      moved.set(listed, own);
+      dirs.set(own.service.name, own.stateDir);
       // An operator's command, such as `recover`, acts only on the hosts of the config.
-      const run = configs.length === 0 || stop.aborted ? listed : await withFormerHosts(listed);
+      const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own);
       const log = runLog(run, id, this.settings);
       const alerts = notifier && withInterimSignals(notifier, clock);
       const report = (happening: Happening): Event => {

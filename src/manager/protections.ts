@@ -16,8 +16,13 @@ import { sparesState } from "../features/readiness/spare_protection.ts";
 import { hooksState } from "../features/hooks/protection.ts";
 import { defragState } from "../features/defrag/protection.ts";
 import { rebootsInWindowState } from "../features/maintenance/protection.ts";
+import { ownershipState } from "./former_hosts/protection.ts";
 
 type Check = (run: ProtectedRun, sources: Sources) => ProtectionState | Promise<ProtectionState>;
+
+/** This check reads the records of the service's own cluster. The others read those of the management node. */
+const inClusterDir = (check: Check): Check => (run, sources) =>
+  check(run, { ...sources, dir: run.stateDir ?? sources.dir });
 
 const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["spares", sparesState],
@@ -26,12 +31,13 @@ const CHECKS: readonly (readonly [ProtectionName, Check])[] = [
   ["clientCertificates", clientCertificatesState],
   ["backups", backupsState],
   ["copies", copiesState],
-  ["drill", drillState],
+  ["drill", inClusterDir(drillState)],
   ["reboots", rebootsInWindowState],
   ["defrag", defragState],
   ["hooks", hooksState],
+  ["ownership", ownershipState],
   ["metrics", metricsState],
-  ["alerts", alertsState],
+  ["alerts", inClusterDir(alertsState)],
   ["scheduler", schedulerState],
 ];
 

@@ -30,7 +30,7 @@ export function withProtections(
       emit(happening);
     });
     // Only a run that finds its service in sync keeps these results current.
-    const readiness = isInSync ? readReadiness(dir, name) : undefined;
+    const readiness = isInSync ? readReadiness(run.stateDir ?? dir, name) : undefined;
     if (seen !== undefined) report(name, await protectionsOf(run, { dir, seen, readiness, machine }));
     return code;
   };

@@ -30,7 +30,7 @@ export function runLog(
   const history = new HistoryRecorder({
     target: run.target,
     config: run.config,
-    dir,
+    dir: run.stateDir ?? dir,
     id,
     origin: starter,
     wall: clock.wall,

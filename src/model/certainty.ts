@@ -32,6 +32,7 @@ const BY_REASON: Readonly<Record<ReasonKind, Certainty>> = {
   dataDamaged: "probable",
   lastCopy: "probable",
   notThisService: "probable",
+  possibleCopy: "probable",
 
   answers: "proven",
   backupMissing: "proven",

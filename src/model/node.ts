@@ -26,6 +26,24 @@ export interface HostNode {
   readonly formerName?: string;
   /** The id of the member that such a host had. */
   readonly formerId?: string;
+  /** The manager's record of such a host. S33 decides whether a run may change it. */
+  readonly former?: FormerHost;
+}
+
+/** What a manager has recorded about the member on a host. */
+export interface FormerHost extends Identity {
+  readonly machine: string;
+  /** The operator has given the host up in the `recover` or `restore` that replaced its cluster. */
+  readonly isGivenUp: boolean;
+}
+
+/** A member's data that is not at the member's recorded address, and is not proven to be on the member's machine. */
+export interface PossibleCopy extends Identity {
+  readonly recordedAt: string;
+  /** The node's machine, compared with the roster. `shared`: the ids are equal, but another voter has that id too. */
+  readonly machine: "same" | "shared" | "other" | "unknown";
+  /** Whether the member's port answers at the recorded address. */
+  readonly original: "answers" | "silent" | "untested";
 }
 
 /** The location of a member's data (S3). `src/node/mount_proof.ts` compares a recorded one with the present one. */
@@ -132,6 +150,8 @@ export interface DataFacts {
   readonly unreadable?: true;
   /** `state` is damaged only by an error in a log, which a fault of the host can cause too. */
   readonly suspected?: true;
+  /** `state` is unknown because the service uses another directory than the config names. */
+  readonly isElsewhere?: true;
   /** Why `state` is unknown, or the error that points to damage. */
   readonly why?: string;
 }
@@ -224,6 +244,8 @@ export interface NodeFacts {
   };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
+  /** Set by the observation, after tests from several nodes (S3). */
+  readonly possibleCopy?: PossibleCopy;
   /** Despite `staleAddress`, the member serves at the node's address once the playbook has started it. */
   readonly startsAtNewAddress?: true;
   /**

@@ -80,9 +80,21 @@ export interface Target {
   readonly nodes: readonly HostNode[];
   /** S17, by member id: why the deletion of its host from the config does not count as a replacement. */
   readonly notReplaced?: Readonly<Record<string, string>>;
+  /** S33: the recorded hosts outside the config that `apply` may change, now or when they answer. */
+  readonly outsideHosts?: readonly OutsideHost[];
+  /** S33: the clusters of which this one is a copy, according to the manager's record. */
+  readonly recordedOriginals?: readonly string[];
   /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
   readonly version?: string;
   readonly policy: Policy;
+}
+
+/** A host that the config no longer has. */
+export interface OutsideHost {
+  readonly name: string;
+  /** Its name or address for SSH. */
+  readonly host: string;
+  readonly why: "formerMember" | "givenUp";
 }
 
 /** `policy:` of a service. Durations are in milliseconds. */
@@ -111,6 +123,8 @@ export interface Policy {
   readonly moveAll: boolean;
   /** S1: the key `existing` of the service. The cluster may have no latches, and is never bootstrapped. */
   readonly existing?: true;
+  /** S33: the key `copyOf` of the service. The config's targets and hooks are meant for a copy of these clusters. */
+  readonly copyOf?: readonly string[];
   /** S17: a member may be removed although the config lacks its host. */
   readonly removeUnfenced: boolean;
   /** S17: the config itself says `removeUnfenced: false`, so Quorate contacts no former host. */
@@ -237,11 +251,39 @@ export function latchHolds(latch: Latch, member: Member, seen: Observation): boo
     latch.voters.length <= all.length &&
     named.every((name) => latch.voters.includes(name));
 }
-/** The clusters that a recovery has replaced, according to the latches (S19). */
-export const formerClusters = (nodes: Observation["nodes"]): ReadonlySet<string> =>
-  new Set(
-    Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.former ?? []),
+
+const COPY_OF = "copy-of:";
+/** The entry among a latch's former clusters which says that this cluster is only a copy of `original` (docs/design/copies.md). */
+export const copyMark = (original: string): string => COPY_OF + original;
+/** The ids that the copy marks in a list of former clusters name. */
+const originalsIn = (former: readonly string[]): readonly string[] => [
+  ...new Set(former.filter((id) => id.startsWith(COPY_OF)).map((id) => id.slice(COPY_OF.length))),
+];
+/** The ids in such a list that were really given up. */
+export const replacedClusters = (former: readonly string[]): readonly string[] =>
+  former.filter((id) => !id.startsWith(COPY_OF) && !former.includes(copyMark(id)));
+const latchedFormer = (nodes: Observation["nodes"]): readonly string[] =>
+  Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.former ?? []);
+/** The clusters of which this one is a copy, according to the latches. */
+export const originalClusters = (nodes: Observation["nodes"]): readonly string[] =>
+  originalsIn(latchedFormer(nodes));
+
+/**
+ * The clusters that a recovery has replaced, according to the latches (S19), and the copy marks. A copy replaces its original only
+ * on the hosts that its recovery has fenced. If any other host has the original, the two count as separate clusters.
+ */
+export function formerClusters(nodes: Observation["nodes"]): ReadonlySet<string> {
+  const former = latchedFormer(nodes);
+  const unfenced = originalsIn(former).filter((original) =>
+    Object.values(nodes).some(({ decider, view, data }) =>
+      decider === undefined &&
+      [view?.identity, data.identity].some((owner) =>
+        typeof owner === "object" && owner.clusterId === original
+      )
+    )
   );
+  return new Set(former.filter((id) => !unfenced.includes(id)));
+}
 /** The name of a member in messages: its node, or else its name and id. */
 export const memberText = (member: Member): string =>
   member.node ?? (member.name === "" ? `member ${member.id}` : `${member.name} (${member.id})`);

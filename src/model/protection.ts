@@ -17,6 +17,7 @@ export type ProtectionName =
   | "reboots"
   | "defrag"
   | "hooks"
+  | "ownership"
   | "metrics"
   | "alerts"
   | "scheduler";

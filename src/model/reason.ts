@@ -76,6 +76,8 @@ export interface Reasons {
   readonly twoClusters: { readonly clusters: readonly string[]; readonly nodes: readonly string[] };
   /** One member id on several nodes. */
   readonly memberTwice: { readonly member: string; readonly nodes: readonly string[] };
+  /** The node has this member's data at another address, and may not be the member's machine. */
+  readonly possibleCopy: { readonly node: string; readonly member: string };
   /** What runs on a node, its data and its latch name different members. */
   readonly contradicts: {
     readonly node: string;

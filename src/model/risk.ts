@@ -98,6 +98,7 @@ export const ruleKinds: Readonly<Record<RuleName, RuleKind>> = {
   S30: { protects: ["availability"], risks: ["instability"] },
   S31: { protects: ["availability"], risks: ["strandedClient"] },
   S32: { protects: ["data"] },
+  S33: { protects: ["data", "identity"] },
   masked: { protects: ["decision"] },
   node: { protects: ["data", "prerequisite"] },
   alarm: { protects: ["prerequisite"] },

@@ -62,11 +62,15 @@ export function isSameMachine(seen: Observation, entry: RosterEntry, facts: Node
   );
 }
 
-function measuredEntry(seen: Observation, { id, node = "", peerUrls }: Member): RosterEntry | undefined {
-  const { machine, data } = seen.nodes[node] ?? {};
+/** Undefined unless the member's own data is seen on its node now. */
+export function measuredEntry(
+  seen: Observation,
+  { id, node = "", peerUrls }: Member,
+): RosterEntry | undefined {
+  const { machine, data, possibleCopy } = seen.nodes[node] ?? {};
   const hasOwnData = data?.state === "present" && typeof data.identity === "object" &&
     data.identity.memberId === id;
-  if (machine === undefined || !hasOwnData) return undefined;
+  if (machine === undefined || !hasOwnData || possibleCopy !== undefined) return undefined;
   const { disks, otherDisks } = machine;
   // Its disk may be unmounted, and the roster must not record the file system below.
   if (otherDisks?.some(({ isUnused }) => isUnused)) return undefined;

@@ -36,6 +36,7 @@ export const ruleNames = [
   "S30",
   "S31",
   "S32",
+  "S33",
   "masked",
   "node",
   "alarm",

@@ -54,7 +54,7 @@ export function dataOf(
   }
   const mismatch = pathMismatch("the service uses", reading.dataPath, service.dataDir, place) ??
     pathMismatch("the service keeps its transaction log in", reading.logPath, service.logDir, log);
-  if (mismatch !== undefined) return unknown(mismatch);
+  if (mismatch !== undefined) return { ...unknown(mismatch), isElsewhere: true };
   return judgeContent({ asks, reading, service, marks, place, bootedMs });
 }
 

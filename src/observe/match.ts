@@ -33,8 +33,10 @@ export function matchMembers(
 
   matchRemaining((member, node) => hasIdentity(member, unlessPristine(node)?.view?.identity));
   members.forEach(reportRunningCopies);
-  matchRemaining((member, node) => hasIdentity(member, unlessPristine(node)?.data.identity));
-  matchRemaining((member, node) => hasIdentity(member, facts[node.name]?.latch));
+  matchRemaining((member, node) =>
+    !isClone(node) && hasIdentity(member, unlessPristine(node)?.data.identity)
+  );
+  matchRemaining((member, node) => !isClone(node) && hasIdentity(member, facts[node.name]?.latch));
   members.forEach(reportDiskOnOtherNode);
   matchRemaining(claims);
   return { nodeOf, conflicts };
@@ -73,7 +75,13 @@ export function matchMembers(
     const matched = nodeOf.get(member.id);
     if (matched === undefined || hasIdentity(member, facts[matched]?.view?.identity)) return;
     const listed = nodes.find((node) => node.name !== matched && claims(member, node));
-    if (listed !== undefined) conflicts.push(twoNodesOneMember(member, [matched, listed.name]));
+    if (listed === undefined || isVacant(facts[listed.name])) return;
+    conflicts.push(twoNodesOneMember(member, [matched, listed.name]));
+  }
+
+  /** The member still answers at its recorded address, so it is not on this node. */
+  function isClone({ name }: HostNode): boolean {
+    return clusterId !== undefined && facts[name]?.possibleCopy?.original === "answers";
   }
 
   function hasIdentity(member: RecordedMember, identity: Identity | "none" | "unknown" | undefined): boolean {
@@ -91,3 +99,8 @@ export function matchMembers(
     return nodes.filter(isWanted).map(({ name }) => name);
   }
 }
+
+/** The node has never had a member. It has only been given the former address of one. */
+const isVacant = (facts: NodeFacts | undefined): boolean =>
+  facts?.reached === true && facts.latch === "none" && facts.started === "none" &&
+  (facts.data.state === "pristine" || (facts.data.state === "empty" && facts.process === "no"));

@@ -5,19 +5,14 @@
  * @module
  */
 import { quorumOver } from "../model/network.ts";
-import type { HostNode, NodeFacts, RecordedMember, ServiceView } from "../model/node.ts";
+import type { HostNode, NodeFacts, PossibleCopy, RecordedMember, ServiceView } from "../model/node.ts";
 import { formerClusters, type Member, neverStarted, type Observation } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Tri } from "../model/tri.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { hasTrustedList } from "../model/member_lists.ts";
-import {
-  foreignData,
-  latchedClusters,
-  likeliestCluster,
-  selfContradiction,
-  withIdsCompared,
-} from "../rules/s03_identity.ts";
+import { foreignData, selfContradiction, withIdsCompared } from "../rules/s03_identity.ts";
+import { latchedClusters, likeliestCluster } from "../model/cluster_ids.ts";
 import { leaderGroups } from "../rules/s03_leaders.ts";
 import { amongMembers, divergenceOf, type Fingerprints } from "../model/divergence.ts";
 import { matchMembers } from "./match.ts";
@@ -26,6 +21,8 @@ import { withCompleteIds } from "./partial_ids.ts";
 import { judgeMembers } from "./member_health.ts";
 import { currentViews, newestView, sortViews } from "./views.ts";
 import { withoutQuorum } from "./without_quorum.ts";
+import { withPossibleCopies } from "./moved_data.ts";
+import { runningCopies } from "../rules/s03_possible_copy.ts";
 
 /** The part of a service that an observation needs. */
 export type ObservedService = Pick<
@@ -43,6 +40,8 @@ interface Answers {
   readonly inspection?: Inspection;
   /** The keys of the groups that have followed different leaders in several checks in a row (S3). */
   readonly lastingLeaders?: readonly string[];
+  /** By node: the data that tests have not proven to be on its member's machine (S3). */
+  readonly copies?: Readonly<Record<string, PossibleCopy>>;
 }
 
 /** The results of checks that are too expensive for every run: the network between the members, and hashes of their data. */
@@ -50,7 +49,7 @@ export type Inspection = Pick<Observation, "divergence" | "blocked" | "notices">
 
 /** Pure. */
 export function observe(reader: ObservedService, nodes: readonly HostNode[], answers: Answers): Observation {
-  const facts = withCompleteIds(answers.facts, reader.completeId);
+  const facts = withPossibleCopies(withCompleteIds(answers.facts, reader.completeId), answers.copies ?? {});
   const views = sortViews(facts, answers.lastingLeaders ?? []);
   const servingId = views.trusted[0]?.identity?.clusterId;
   const hasQuorum = servingId !== undefined;
@@ -82,6 +81,7 @@ export function observe(reader: ObservedService, nodes: readonly HostNode[], ans
   const ownId = servingId ?? likeliestOwnCluster(clusterId, facts);
   const startedVoters = voters.filter((voter) => !neverStarted(voter)).flatMap(({ node }) => node ?? []);
   const conflicts = [
+    ...runningCopies(Object.values(facts)),
     ...views.conflicts,
     ...matchConflicts,
     ...Object.values(facts).flatMap(selfContradiction),

@@ -6,15 +6,17 @@
 import { hasTrustedList, listsDiffer } from "../model/member_lists.ts";
 import type { ServiceView } from "../model/node.ts";
 import { formerClusters, type Observation } from "../model/observation.ts";
-import { latchedClusters, sameIdsOtherData, twoClusters } from "../rules/s03_identity.ts";
+import { sameIdsOtherData, twoClusters } from "../rules/s03_identity.ts";
 import { leaderGroups, twoLeaders } from "../rules/s03_leaders.ts";
+import { isRunningCopy } from "../rules/s03_possible_copy.ts";
+import { latchedClusters } from "../model/cluster_ids.ts";
 
 type NodeView = readonly [node: string, view: ServiceView];
 
 export interface SortedViews {
   /** The views of the cluster that have a trusted member list. Without a quorum there is none. */
   readonly trusted: readonly ServiceView[];
-  /** The views of members that serve another cluster, or follow another leader. */
+  /** The views of members that serve another cluster, follow another leader, or may be copies. */
   readonly rivals: ReadonlySet<ServiceView>;
   /** All views except those of rivals. */
   readonly accepted: readonly ServiceView[];
@@ -33,7 +35,11 @@ export function currentViews(facts: Observation["nodes"]): readonly NodeView[] {
 export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly string[]): SortedViews {
   const nodes = Object.values(facts);
   const current = currentViews(facts);
-  const serving = likeliestFirst(current.filter(([, view]) => hasTrustedList(view)), latchedClusters(nodes));
+  const copies = nodes.filter(isRunningCopy).flatMap(({ view }) => view ?? []);
+  const serving = likeliestFirst(
+    current.filter(([, view]) => hasTrustedList(view) && !copies.includes(view)),
+    latchedClusters(nodes),
+  );
   const clusterId = serving[0]?.[1].identity?.clusterId;
 
   const idConflicts = [...twoClusters(serving, nodes), ...sameIdsOtherData(serving, nodes)];
@@ -43,7 +49,7 @@ export function sortViews(facts: Observation["nodes"], lastingLeaders: readonly 
   const withOtherLeader = groups.slice(1).flatMap((group) => group.nodes);
   const isRival = ([node, view]: NodeView): boolean =>
     view.identity?.clusterId !== clusterId || withOtherLeader.includes(node);
-  const rivals = new Set(serving.filter(isRival).map(([, view]) => view));
+  const rivals = new Set([...serving.filter(isRival).map(([, view]) => view), ...copies]);
   const withoutRivals = (views: readonly NodeView[]): readonly ServiceView[] =>
     views.map(([, view]) => view).filter((view) => !rivals.has(view));
   return {

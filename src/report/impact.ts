@@ -40,6 +40,8 @@ export interface ShownPlan extends ServicePlan {
   readonly isRequest?: boolean;
   /** `policy.paused` is set. */
   readonly paused?: boolean;
+  /** The hosts outside the config that `apply` may change (S33). */
+  readonly outsideHosts?: Target["outsideHosts"];
   /** The certificate files that `apply` writes before the changes, one line each. */
   readonly certificates?: readonly string[];
   readonly certificateSteps?: readonly PlannedStep[];
@@ -52,7 +54,7 @@ export function withImpacts(plan: ServicePlan, service: Service, target: Target)
   const impacts = plan.changes.map((planned) =>
     impactOf(planned, planned.before ?? plan.seen, service, target)
   );
-  return { ...plan, impacts, paused: target.policy.paused };
+  return { ...plan, impacts, paused: target.policy.paused, outsideHosts: target.outsideHosts };
 }
 
 function impactOf(

@@ -14,6 +14,7 @@ import { count, quorumLine } from "./format.ts";
 import type { ShownPlan } from "./impact.ts";
 import { blank, type Line, type Span } from "./lines.ts";
 import { PAUSED, warningLines } from "./warning_text.ts";
+import { outsideHostLines } from "./succession_text.ts";
 
 const PARTIAL = "More changes and restarts may follow. They can be planned only after those above.";
 
@@ -25,6 +26,7 @@ export function planText(plan: ShownPlan, verbose = false, options: ScreenOption
     [["bold", `${plan.name} (${plan.plugin}): `], headline(plan, assessment?.standing ?? [])],
     [["dim", "  state   "], quorumLine(plan.seen.state, plan.seen.quorum)],
     ...(plan.paused ? [[["dim", "  paused  "], ["yellow", PAUSED]] as const] : []),
+    ...outsideHostLines(plan.outsideHosts),
     ...assessment && showsFirstScreen(plan)
       ? screenBody({ ...plan, assessment }, { ...options, verbose })
       : [],

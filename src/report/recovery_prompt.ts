@@ -6,7 +6,7 @@
 import type { Begins } from "../engine/recovery_proposal.ts";
 import { causesIn } from "../model/causes.ts";
 import { duration } from "../model/duration.ts";
-import type { Observation } from "../model/observation.ts";
+import { type Observation, replacedClusters } from "../model/observation.ts";
 import type { Consequences } from "../playbook/contract/plugin.ts";
 import type { SnapshotSight } from "../playbook/contract/snapshot.ts";
 import { droppedData, nodesAhead } from "../playbook/survey/lost_writes.ts";
@@ -77,7 +77,8 @@ export function statement(
     if (gap !== undefined) add("damaged", `the log on ${node.name}: ${gap}`, "yellow");
   }
   if (begins.kind === "snapshot" && begins.votersUnknown) add("unconfirmed", VOTERS_UNKNOWN, "yellow");
-  const { former, others, gone } = begins;
+  const { others, gone } = begins;
+  const former = replacedClusters(begins.former);
   if (former.length > 0) add("replaced", `cluster ${former.join(", ")}: ${REPLACED}`);
   if (others.length > 0) add("fenced", `${names(others)}: ${FENCED}`);
   if (gone.length > 0) add("gone", `${gone.join(", ")}, as you specified. ${KEEP_OFF}`, "yellow");
@@ -90,7 +91,7 @@ const REPLACED =
   "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted";
 const FENCED = "those under `members:` join the new cluster with empty disks";
 const KEEP_OFF = "Keep these hosts powered off. If enough of them come back, they run the old cluster. " +
-  "After the recovery, list them under `nodes:`, so that apply fences them when they return";
+  "Keep them under `nodes:`, or list them there, so that apply fences them when they return";
 
 const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): Survivor | undefined =>
   survivors.find((survivor) => survivor.node === node);

@@ -27,11 +27,14 @@ import { forbidsPrune } from "./s14_prune.ts";
 import { forbidsRebuild, forbidsSetAside } from "./s15_set_aside.ts";
 import { copiesData, copiesDiverged, diverged } from "./s27_diverged.ts";
 import { testsOnlyTestService } from "./test_hosts.ts";
+import { startsPossibleCopy } from "./s03_possible_copy.ts";
 
 /** The objections to an effect, or undefined. */
 export function forbidsEffect(seen: Observation, effect: Effect): Objection | undefined {
   const noQuorum = forbidsWithoutQuorum(seen, effect);
   if (noQuorum !== undefined) return noQuorum;
+  const copy = startsPossibleCopy(seen, effect);
+  if (copy !== undefined) return copy;
   const divergence = copiesData(effect) ? copiesDiverged(seen) : undefined;
   if (divergence !== undefined) return divergence;
   switch (effect.does) {

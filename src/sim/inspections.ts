@@ -9,6 +9,7 @@ import type { Observation } from "../model/observation.ts";
 import type { Host } from "./host.ts";
 import type { Disk, SimulatedPeer } from "./peer.ts";
 import type { World } from "./world.ts";
+import type { Path } from "../model/network.ts";
 
 /** A counter like etcd's revision. It does not reflect the missing writes that only a hash reveals. */
 export const countOf = ({ commit, gaps = [] }: Disk): number =>
@@ -36,8 +37,16 @@ export function hashOf(world: World, host: Host, seen: Observation): readonly Fi
 export function pathsIn(world: World, { paths }: PathQuery, asked: readonly string[]): PathResult {
   const tested = paths.filter((p) => asked.includes(p.from));
   return {
-    blocked: tested.filter((p) => !world.connects(p.from, p.to)).map((p) => ({ ...p, why: "timed out" })),
+    blocked: tested.filter((path) => !isOpen(world, path)).map((path) => ({ ...path, why: "timed out" })),
     untested: [...new Set(paths.filter((p) => !tested.includes(p)).map((p) => p.from))],
     outside: [],
   };
+}
+
+/** An address from the member list answers only if a member runs on the host that has it. */
+export function isOpen(world: World, { from, to, address, configured }: Path): boolean {
+  if (configured === undefined) return world.connects(from, to);
+  const host = [...world.hosts.values()].find(({ node }) => node.address === address);
+  return host !== undefined && world.connects(from, host.name) &&
+    (host.name === to || host.peer !== undefined);
 }

@@ -18,7 +18,7 @@ import { EMPTY_SHA256 } from "./commands.ts";
 import { factsOf, peersOf, surveyOf } from "./facts.ts";
 import { judgeSnapshot } from "./checks/hazards.ts";
 import type { Host } from "./host.ts";
-import { hashOf, pathsIn } from "./inspections.ts";
+import { hashOf, isOpen, pathsIn } from "./inspections.ts";
 import { begins, completes, RunHistory } from "./checks/invariants.ts";
 import type { Random } from "./random.ts";
 import { exited, SimSession, unreachable } from "./session.ts";
@@ -272,7 +272,7 @@ export class Run {
     const first = pathsIn(world, query, asked);
     if (first.blocked.length === 0) return first;
     await world.time.sleep(6_000);
-    return { ...first, blocked: first.blocked.filter((peer) => !world.connects(peer.from, peer.to)) };
+    return { ...first, blocked: first.blocked.filter((path) => !isOpen(world, path)) };
   }
 
   async #survey(node: HostNode, silent: readonly HostNode[]): Promise<Surveyed | undefined> {

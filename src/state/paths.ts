@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 
 /** A name for a service's own file: none begins with a dot. */
 export const fileNameOf = (service: string): string => encodeURIComponent(service).replace(/^\./, "%2E");
@@ -15,6 +15,8 @@ export const statePaths = (dir: string) => ({
   /** Rotated files have a suffix, such as `.1`. */
   journal: join(dir, "journal.jsonl"),
   histories: join(dir, "history"),
+  /** A complete state directory, `SERVICE@KEY`, for each further cluster with the name of a service. */
+  clusters: join(dir, "clusters"),
   /** The progress of `quorate reboot`, and of `policy.reboot`. */
   reboot: join(dir, "reboot.json"),
   rebootByPolicy: join(dir, "reboot-by-policy.json"),
@@ -41,6 +43,8 @@ export function servicePaths(dir: string, service: string) {
   return {
     /** What forbids or delays a change. It is the only record that safety depends on. */
     memory: join(dir, "memory", `${name}.json`),
+    /** The cluster that these files belong to. */
+    owner: join(dir, "owners", `${name}.json`),
     /** How to reach the members, also after their lines were deleted from the config. */
     hosts: join(dir, "hosts", `${name}.json`),
     /** Exists for a moment, to test that the disk has room. */
@@ -76,6 +80,13 @@ export function servicePaths(dir: string, service: string) {
   } as const;
 }
 
-/** Where the snapshots of a service are. */
-export const snapshotsDir = (dir: string, service: string, backupDir?: string): string =>
-  backupDir === undefined ? servicePaths(dir, service).snapshots : join(backupDir, fileNameOf(service));
+/** Whether `dir` is the state directory of a further cluster of this service. */
+export const isClusterDir = (dir: string, service: string): boolean =>
+  basename(dirname(dir)) === "clusters" &&
+  /^(.*)@[0-9a-f]{8}$/.exec(basename(dir))?.[1] === fileNameOf(service);
+
+/** Where the snapshots of a service are. Clusters with the same name may share `backupDir`, so each has its own folder there. */
+export function snapshotsDir(dir: string, service: string, backupDir?: string): string {
+  if (backupDir === undefined) return servicePaths(dir, service).snapshots;
+  return join(backupDir, isClusterDir(dir, service) ? basename(dir) : fileNameOf(service));
+}

@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { snapshotsDir } from "./paths.ts";
 import { reasonOf, StateError } from "./state_error.ts";
+import { snapshotFolders } from "./cluster_dirs.ts";
 
 export interface SnapshotKept {
   readonly path: string;
@@ -41,4 +42,20 @@ export async function snapshotsIn(folder: string): Promise<readonly SnapshotKept
     throw new StateError(`Cannot read the snapshots in ${folder}: ${reasonOf(error, "read")}`);
   }
   return found.sort((a, b) => b.takenMs - a.takenMs);
+}
+
+/** The snapshots of the cluster in `dir`, and then those of the other clusters with this service name. Each list has the newest first. */
+export async function allSnapshots(
+  dir: string,
+  service: string,
+  backupDir?: string,
+): Promise<{ readonly own: readonly SnapshotKept[]; readonly others: readonly SnapshotKept[] }> {
+  const ownFolders = [snapshotsDir(dir, service, backupDir), snapshotsDir(dir, service)];
+  const read = async (isOwn: boolean): Promise<readonly SnapshotKept[]> => {
+    const folders = snapshotFolders(dir, service, backupDir).filter((one) =>
+      ownFolders.includes(one) === isOwn
+    );
+    return (await Promise.all(folders.map(snapshotsIn))).flat().sort((a, b) => b.takenMs - a.takenMs);
+  };
+  return { own: await read(true), others: await read(false) };
 }

@@ -454,8 +454,8 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/unit/machines"],
     edit(
       "src/classify/replaced_line.ts",
-      "if (isDead(member)) return",
-      'if (member.role === "voter") return',
+      "if (isDead(member) ||",
+      'if (member.role === "voter" ||',
     ),
   ),
   beyond(

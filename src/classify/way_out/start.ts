@@ -88,8 +88,10 @@ function urlsOutsideConfig(
     .flatMap((id) => listed.find((member) => member.id === id)?.peerUrls[0] ?? []);
 }
 
-/** Whether the node is proven to lack the data of its member. */
-function hasLostData({ seen }: Input, { reached, data, latch }: NodeFacts): boolean {
+/** Whether the node is proven to lack the data of its member, or to have only a copy of it. */
+function hasLostData({ seen }: Input, { reached, data, latch, possibleCopy }: NodeFacts): boolean {
+  // A clone must not get the address of its original.
+  if (possibleCopy?.machine === "other" || possibleCopy?.original === "answers") return true;
   if (!reached || data.state === "unknown") return false;
   if (data.state !== "present") return true;
   if (typeof data.identity !== "object") return false;

@@ -27,7 +27,7 @@ import { firstAnswers } from "../first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
 import { examineRefused, refusedJson, refusedScreen } from "../refused_adoption.ts";
 import { defaultFile } from "./init.ts";
-import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import { asApplyWould } from "../../manager/own_cluster.ts";
 
 type AuditFlags = FromFlags & { readonly output: "text" | "json" | "yaml" | "html" };
 
@@ -73,7 +73,7 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
     onSlowHosts: firstAnswers(cli, flags),
   });
   const invocation = screenOptions(flags, cli.out);
-  const audits = await auditAll(await Promise.all(composed.runs().map(withFormerHosts)), dir, invocation);
+  const audits = await auditAll(await Promise.all(composed.runs().map(asApplyWould)), dir, invocation);
   await report(cli, flags, audits, invocation);
   return withBroken(read, auditExitCode(audits));
 }

@@ -146,7 +146,7 @@ async function runDrills(
     drills.splice(-1, 1, fullDrill);
     // What was changed is recorded even after a signal.
     const storeCode = await manager.pass(
-      (_, emit) => concludeDrill(manager.settings, fullDrill, emit),
+      ({ stateDir = dir }, emit) => concludeDrill({ ...manager.settings, dir: stateDir }, fullDrill, emit),
       { ...pass, stop: new AbortController().signal },
     );
     code ||= storeCode;

@@ -11,6 +11,7 @@ import {
   type Cli,
   errorLine,
   EXIT,
+  Exit,
   type GlobalFlags,
   print,
   say,
@@ -20,11 +21,12 @@ import {
   warningLine,
 } from "../cli.ts";
 import { confirmed } from "../confirm.ts";
-import { clock, compose } from "../../manager/compose.ts";
+import { clock, compose, type Composition } from "../../manager/compose.ts";
 import { managerOf } from "../session.ts";
 import { selectServices } from "../config.ts";
 import { theService, toggle } from "../flags.ts";
 import { command } from "../command.ts";
+import { configOfCluster, forgetHosts, hostsOfReplaced } from "../forget_hosts.ts";
 
 type ForgetFlags = GlobalFlags & { readonly clusterId: string; readonly yes: boolean };
 
@@ -45,7 +47,7 @@ const POLL_MS = 100;
 
 async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<number> {
   const { clusterId } = flags;
-  if (!/^[0-9A-Za-z]{1,64}$/.test(clusterId)) {
+  if (!/^[\w.-]{1,128}$/.test(clusterId)) {
     throw new UsageError(
       `${clusterId} is not a cluster id: copy the id from a refusal, \`quorate status\` or a latch`,
     );
@@ -57,6 +59,18 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
   const read = await selectServices(cli, flags, [name], false);
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
+  const [presumed] = composed.runs();
+  const otherConfig = presumed && configOfCluster(presumed, clusterId);
+  if (otherConfig !== undefined) {
+    throw new Exit(
+      EXIT.refused,
+      `cluster ${clusterId} is that of ${otherConfig}. To forget it, run this command with that config. ` +
+        "For a second cluster beside it, give the service another name, or use another --state",
+    );
+  }
+  if (presumed !== undefined && hostsOfReplaced(presumed, clusterId).length > 0) {
+    return await forgetReplaced(cli, flags, presumed);
+  }
   let asked = false;
   const confirm = (remains: Remains): Promise<boolean> => {
     asked = true;
@@ -72,6 +86,7 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
       const ms = clock.now() - began;
       if (end.kind === "busy" && !asked && ms <= CHECK_MS) continue;
       if (end.kind === "forgotten") {
+        await forgetHosts(run, clusterId);
         emit({ event: "runEnded", outcome: "converged", changed: end.remains.nodes.length, ms });
       }
       if (end.kind === "failed") {
@@ -80,6 +95,21 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
       return report(cli, flags, name, end);
     }
   }, { stop });
+}
+
+/** The members of the present cluster keep their record of the replaced one, so its hosts are still fenced under `nodes:`. */
+async function forgetReplaced(cli: Cli, flags: ForgetFlags, run: Composition): Promise<number> {
+  const { clusterId } = flags;
+  const hosts = hostsOfReplaced(run, clusterId).map(({ name, host }) => `${name} (${host})`).join(", ");
+  say(cli, flags, [[
+    `to delete: this manager's record of ${hosts}. Quorate will then not fence those hosts`,
+  ]]);
+  if (!flags.yes && !confirmed(cli, "forget those hosts", clusterId)) {
+    return report(cli, flags, run.service.name, { kind: "declined" });
+  }
+  await forgetHosts(run, clusterId);
+  if (!flags.quiet) print(cli, flags, [[["green", `the hosts of cluster ${clusterId} are forgotten`]]]);
+  return EXIT.ok;
 }
 
 const remainsText = (service: string, { nodes, memory }: Remains): string =>

@@ -23,7 +23,7 @@ import { type AllowFlag, allowFlag, withApproved } from "../allow_flag.ts";
 import { allows } from "../../model/allowed_work.ts";
 import { command } from "../command.ts";
 import type { Chosen } from "../../config/config.ts";
-import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import { asApplyWould } from "../../manager/own_cluster.ts";
 
 type PlanFlags = PrintedPlan & AllowFlag & { readonly detailedExitcode?: boolean };
 
@@ -54,7 +54,7 @@ export async function showPlans(
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   await using composed = compose(services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const runs = await Promise.all(composed.runs(request).map(withFormerHosts));
+  const runs = await Promise.all(composed.runs(request).map(asApplyWould));
   return await showRuns(cli, flags, services, runs, beforeSummary);
 }
 
@@ -70,7 +70,10 @@ export async function showRuns(
     const one = await planOf(run);
     // A dry run is about its request, and only text shows the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
-    return { ...one, diagnoses: await findingsWithRates(run, one.seen, stateDir(cli, flags)) };
+    return {
+      ...one,
+      diagnoses: await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags)),
+    };
   }));
   const plans = found.filter((one): one is ShownPlan => "changes" in one);
   const failed = found.flatMap((one) => "failed" in one ? [one] : []);

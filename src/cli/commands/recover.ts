@@ -4,14 +4,14 @@
  * @module
  */
 import { chooseRecovery } from "../../classify/recovery.ts";
-import { recoveryChange, type RecoveryMethod } from "../../engine/recovery_proposal.ts";
+import { recoveryChange } from "../../engine/recovery_proposal.ts";
 import { newestSnapshot } from "../../features/backup/newest_snapshot.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import { type Cli, EXIT, Exit } from "../cli.ts";
 import { missingFor } from "../../playbook/contract/missing_functions.ts";
 import { command } from "../command.ts";
 import { oneNode, theService } from "../flags.ts";
-import { confirmAndRun, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
+import { confirmAndRun, type Prepared, type RecoveryFlags, recoveryFlags } from "../recovery_confirmation.ts";
 
 export default command("recover", recover, {
   flags: {
@@ -27,15 +27,11 @@ function recover(cli: Cli, flags: RecoveryFlags, name: string): Promise<number> 
     if (missing !== undefined) {
       throw new Exit(EXIT.failed, `the plugin ${service.plugin} cannot recover a service: ${missing}`);
     }
-    const choices = {
-      gone: flags.gone ?? [],
-      known: await outside.store.readMemory(),
-      ...(flags.from === undefined ? {} : { from: flags.from }),
-    };
     const snapshot = await newestSnapshot({ backups });
-    const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
+    const how: Prepared["how"] = {
       obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "recover", seen, on),
-      judge: (seen, surveyed) => chooseRecovery({ target, service }, seen, surveyed, choices, snapshot),
+      judge: (seen, surveyed, wishes) =>
+        chooseRecovery({ target, service }, seen, surveyed, wishes, snapshot),
       change: (begins, token) => {
         if (begins.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
         return recoveryChange(begins, token);

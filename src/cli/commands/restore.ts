@@ -7,7 +7,7 @@ import { basename, resolve } from "node:path";
 import { chooseRestore, onlyDatabase } from "../../classify/recovery.ts";
 import type { Chosen } from "../../config/config.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { findDatabases, type RecoveryMethod, restoreChange } from "../../engine/recovery_proposal.ts";
+import { findDatabases, restoreChange } from "../../engine/recovery_proposal.ts";
 import type { SnapshotReader } from "../../features/backup/restore_points.ts";
 import { recoveryObstacles } from "../../features/readiness/before_recovery.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
@@ -110,17 +110,13 @@ async function prepare(
   const takenMs = candidates[0]?.takenMs ?? (await Deno.stat(resolve(cli.cwd, path))).mtime?.getTime();
   const ageMs = (): number => Date.now() - (takenMs ?? Date.now());
   const isFileTime = remote !== undefined || candidates[0]?.takenMs === undefined;
-  const choices = {
-    gone: flags.gone ?? [],
-    known: await outside.store.readMemory(),
-    ...(flags.from === undefined ? {} : { from: flags.from }),
-  };
   const byDefault = snapshot !== undefined || sight.revision === undefined
     ? undefined
     : { name: candidates[0]?.url ?? basename(path), revision: sight.revision };
-  const how: Pick<RecoveryMethod, "judge" | "change" | "obstacles"> = {
+  const how: Prepared["how"] = {
     obstacles: (seen, on) => recoveryObstacles({ service, target, outside }, "restore", seen, on),
-    judge: (seen, surveyed) => chooseRestore({ target, service }, seen, surveyed, choices, sight, byDefault),
+    judge: (seen, surveyed, wishes) =>
+      chooseRestore({ target, service }, seen, surveyed, wishes, sight, byDefault),
     change: (source, token) => {
       if (source.kind !== "snapshot") throw new TypeError("Cannot restore without a snapshot");
       const highest = [...revisions, ...source.revisions ?? []]

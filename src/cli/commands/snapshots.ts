@@ -5,7 +5,7 @@
  */
 import type { ServiceConfig } from "../../config/config.ts";
 import { openSnapshot } from "../../state/snapshot_file.ts";
-import { listSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
+import { allSnapshots, type SnapshotKept } from "../../state/snapshots.ts";
 import {
   type ListedSnapshot,
   type ServiceSnapshots,
@@ -20,16 +20,18 @@ import { type Cli, errorLine, EXIT, printDocument, say, stateDir } from "../cli.
 import { selectServices, withBroken } from "../config.ts";
 import { type DocumentFlags, documentFlags, services } from "../flags.ts";
 import { command } from "../command.ts";
+import { findState } from "../../manager/own_state/owner.ts";
 
 export default command("snapshots", snapshots, { flags: documentFlags, positional: services });
 
 async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Promise<number> {
   const read = await selectServices(cli, flags, names, false);
-  const dir = stateDir(cli, flags);
+  const root = stateDir(cli, flags);
   const listed: ServiceSnapshots[] = [];
   const errors: string[] = [];
   for (const chosen of read.services) {
     const { service } = chosen;
+    const { dir } = findState(root, chosen);
     const backups = backupsOf(chosen, dir, cli.ssh);
     const verified = new Map(
       backups && localBackups(backups).map((one) => [snapshotPath(backups, one.name), one.verified]),
@@ -39,10 +41,10 @@ async function snapshots(cli: Cli, flags: DocumentFlags, ...names: string[]): Pr
     errors.push(...listing?.errors.map((text) => `${service.name}: ${text}`) ?? []);
     const copies = listing?.copies.map(listedCopy).toSorted((a, b) => b.takenMs - a.takenMs);
     const { backup } = service.policy;
-    const stored = await listSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
+    const { own, others } = await allSnapshots(dir, service.name, backup === false ? undefined : backup.dir);
     const all: ListedSnapshot[] = [];
     // One after the other: each is read to its end.
-    for (const one of stored) {
+    for (const one of [...own, ...others]) {
       all.push({ ...await describeSnapshot(service, one), verified: verified.get(one.path) });
     }
     listed.push({ name: service.name, plugin: service.plugin.name, snapshots: all, copies });

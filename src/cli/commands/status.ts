@@ -29,7 +29,7 @@ import { firstAnswers } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
 import { screenOptions } from "../screen_options.ts";
 import { checkStatus } from "../status_facts.ts";
-import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import { asApplyWould } from "../../manager/own_cluster.ts";
 
 type StatusFlags = GlobalFlags & {
   readonly output: "text" | "json" | "yaml" | "html";
@@ -51,7 +51,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
     onSlowHosts: firstAnswers(cli, flags),
   });
   const machine = localMachine(here);
-  const runs = await Promise.all(composed.runs().map(withFormerHosts));
+  const runs = await Promise.all(composed.runs().map(asApplyWould));
   const results = await Promise.all(runs.map((run) => checkStatus(run, dir, "current", machine)));
   const checked = results.filter((one): one is CheckedService => "assessment" in one);
   const failed = results.flatMap((one) => "failed" in one ? [one] : []);
@@ -64,7 +64,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
     const { PageAudits } = await import("../auditor.ts");
     const audits = await new PageAudits(dir, false).of(runs, results);
     const { renderStatusPage } = await import("../status_page.ts");
-    cli.out.write(await renderStatusPage(results, dir, { audits }));
+    cli.out.write(await renderStatusPage(results, dir, runs, { audits }));
   } else {
     await printDocument(cli, flags, statusDocument(checked), () => []);
     say(cli, flags, failed.map((one) => errorLine(`${one.service}: ${one.failed}`)));

@@ -14,7 +14,7 @@ import { type Cli, errorLine, EXIT, type GlobalFlags, say, stateDir, viaSsh } fr
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
 import { services, time } from "../flags.ts";
-import { withFormerHosts } from "../../manager/former_hosts/mod.ts";
+import { asApplyWould } from "../../manager/own_cluster.ts";
 import type { CheckResult } from "../../model/plan.ts";
 
 type WaitFlags = GlobalFlags & { readonly timeout?: number };
@@ -33,7 +33,7 @@ async function wait(cli: Cli, flags: WaitFlags, ...names: string[]): Promise<num
   const { timeout = DEFAULT_MS } = flags;
   const printed = new Set<string>();
   for (const until = clock.now() + timeout;; await clock.sleep(POLL_MS)) {
-    const runs = await Promise.all(composed.runs().map(withFormerHosts));
+    const runs = await Promise.all(composed.runs().map(asApplyWould));
     const reasons = (await Promise.all(runs.map(whyNotReady))).flat();
     if (reasons.length === 0) return withBroken(read, EXIT.ok);
     if (clock.now() + POLL_MS > until) {

@@ -12,6 +12,7 @@ import { conflictsWithRestoreAdvice, withoutReplacedLatches } from "../../observ
 import { type Inspection, observe } from "../../observe/observe.ts";
 import { type CachedCheck, FactCache } from "./fact_cache.ts";
 import type { ServiceRun } from "../outside.ts";
+import type { PossibleCopy } from "../../model/node.ts";
 
 type Peers = Readonly<Record<string, Tri>>;
 
@@ -34,6 +35,7 @@ export class CurrentObservation {
   #stability: Stability | undefined;
   #rollback: Observation["rollback"];
   #lastingLeaders: readonly string[] = [];
+  #copies: Readonly<Record<string, PossibleCopy>> = {};
   /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
   #last: CachedObservation | undefined;
   #newest: CachedObservation | undefined;
@@ -62,6 +64,12 @@ export class CurrentObservation {
 
   set lastingLeaders(keys: readonly string[]) {
     this.#lastingLeaders = keys;
+    this.#last = this.#newest = undefined;
+  }
+
+  set copies(copies: Readonly<Record<string, PossibleCopy>>) {
+    if (JSON.stringify(copies) === JSON.stringify(this.#copies)) return;
+    this.#copies = copies;
     this.#last = this.#newest = undefined;
   }
 
@@ -113,6 +121,7 @@ export class CurrentObservation {
       peers,
       inspection: this.#inspection,
       lastingLeaders: this.#lastingLeaders,
+      copies: this.#copies,
       at: Math.min(...known.map((entry) => entry.at)),
     });
     const { unprovenPaths } = this.#inspection;

@@ -108,6 +108,17 @@ export class Refresher {
     this.current.peers = Object.fromEntries([...others, ...question.answers]);
   }
 
+  /** Asks the healthy voters about the members that are on no node of the config. */
+  async askAboutStrangers(maxAgeMs: number): Promise<void> {
+    const question: PeerQuestion = {
+      concerns: ({ node }) => node === undefined,
+      maxAgeMs,
+      answers: new Map(),
+    };
+    await this.#askPeers(question, new Set());
+    this.current.peers = { ...this.current.peers, ...Object.fromEntries(question.answers) };
+  }
+
   #needsPeers({ concerns }: PeerQuestion): boolean {
     const seen = this.current.without(new Set(), {});
     return seen.state !== "held" || toAskPeers(seen).some(concerns);

@@ -24,6 +24,7 @@ import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "../steps/command_text.ts";
 import { CurrentObservation, type Included } from "./current_observation.ts";
 import { type Scope, scopeOfProbe, unsettledNodes } from "./refresh_scope.ts";
+import { CopyFinder } from "./possible_copies.ts";
 
 /** Facts that are older than this are read again before a decision. */
 const FRESH_MS = 5_000;
@@ -54,6 +55,7 @@ export class View {
   readonly #current: CurrentObservation;
   readonly #cache: FactCache;
   readonly #refresher: Refresher;
+  readonly #copyFinder: CopyFinder;
   #concerned: readonly string[] = [];
   #hasChecked = false;
   readonly #listeners = new Set<(seen: Observation, ms: number) => void>();
@@ -62,6 +64,7 @@ export class View {
     this.#current = new CurrentObservation(run);
     this.#cache = this.#current.cache;
     this.#refresher = new Refresher(run, this.#current);
+    this.#copyFinder = new CopyFinder(run);
   }
 
   /**
@@ -104,7 +107,17 @@ export class View {
       await this.#refresher.refresh(stale, { maxAgeMs: JUST_NOW_MS, skipDeadHosts });
       stale.forEach(({ name }) => asked.add(name));
     }
-    return (skipDeadHosts ? undefined : await this.awaited()) ?? this.#current.now;
+    return (skipDeadHosts ? undefined : await this.awaited()) ?? await this.#withCopies();
+  }
+
+  /** Tests the data that is not at its member's recorded address (S3). Returns the observation with the results. */
+  async #withCopies(): Promise<Observation> {
+    const before = this.#current.now;
+    if (!this.#copyFinder.hasWork(before)) return before;
+    this.#current.copies = await this.#copyFinder.find(before);
+    // A member that has turned out to be on none of the nodes has no health yet.
+    await this.#refresher.askAboutStrangers(JUST_NOW_MS);
+    return this.#current.now;
   }
 
   /** Resolves when each host that was not waited for has answered or timed out. Undefined if there is none. */
@@ -130,7 +143,7 @@ export class View {
         this.#cache.reached(node) === false ? fullTimeout : !this.#cache.knowsService(node, JUST_NOW_MS)
       );
       await this.#refresher.refresh(this.#refresher.hosts(stale), { maxAgeMs: JUST_NOW_MS, fullTimeout });
-      return this.#current.now;
+      return await this.#withCopies();
     });
   }
 

@@ -26,6 +26,7 @@ import { JUST_NOW_MS } from "../facts/view.ts";
 import { scopeOfEffect } from "../facts/refresh_scope.ts";
 import { filledIn } from "./command_text.ts";
 import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
+import { foreignHost } from "../../rules/s33_own_hosts.ts";
 
 export const VERIFY_MS = 10_000;
 /** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
@@ -144,6 +145,8 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
     const commands = commandsOf(execution, action, seen);
     const source = sourceOf(action, seen, run);
     if (doubt === undefined && on !== undefined && commands !== undefined && source !== undefined) {
+      const refusal = foreignHost(run.target, seen, [on, ...commands.alongside.map((other) => other.on)]);
+      if (refusal !== undefined) return { kind: "refused", refusal };
       return { kind: "ready", on, ...commands, source, seen };
     }
     // An election, or a member list that has just changed, settles within a few checks.

@@ -16,6 +16,7 @@ import { type Execution, leaseForbids, sessionOn } from "./step_context.ts";
 import { JUST_NOW_MS } from "../facts/view.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 import { checkEffect, type SentCommand } from "./effect_check.ts";
+import { foreignHost } from "../../rules/s33_own_hosts.ts";
 
 /** An undo may have to reinstall a binary, and first wait for another installation. */
 const UNDO_MS = 900_000;
@@ -126,7 +127,8 @@ async function prepareUndo(
   if (on === undefined || text === undefined) {
     return { ok: false, detail: "there is no node to run the step on" };
   }
-  return { on, text, before: seen };
+  const foreign = foreignHost(execution.run.target, seen, [on]);
+  return foreign === undefined ? { on, text, before: seen } : { ok: false, detail: foreign.evidence };
 }
 
 /**

@@ -12,14 +12,14 @@ import type { Management } from "./situation.ts";
 
 /** `dir` is the state directory. `servesMetrics`: a `watch` serves them over HTTP. */
 export function managementOf(
-  { config, service: { name } }: BackupRun,
+  { config, stateDir, service: { name } }: BackupRun,
   protections: readonly Protection[],
   dir: string,
   servesMetrics: boolean,
 ): Management {
   const stateOf = (wanted: ProtectionName) => protections.find((one) => one.name === wanted);
   const problem = (wanted: ProtectionName): Problem | undefined => stateOf(wanted)?.problems?.[0];
-  const { last: drill } = readDrillRecord(dir, name);
+  const { last: drill } = readDrillRecord(stateDir ?? dir, name);
   const drillFailure = (part: string): Problem | undefined =>
     drill?.checks.filter((check) => check.part === part && check.result === "failed").map((
       { evidence, unblock },

@@ -8,11 +8,12 @@ import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
 import { servicePaths, snapshotsDir } from "../../state/paths.ts";
 import type { Backups } from "./records.ts";
 
-/** Undefined if its plugin has no backups. */
+/** Undefined if its plugin has no backups. `isHeld`: the cluster is an unconfirmed copy (S33). */
 export function backupsOf(
   { config, service }: Chosen,
   stateDir: string,
   surroundings?: LocalEnvironment,
+  isHeld = false,
 ): Backups | undefined {
   const { name, plugin } = service;
   const { backup, readSnapshot } = plugin;
@@ -21,7 +22,8 @@ export function backupsOf(
   return {
     service: name,
     policy,
-    folder: snapshotsDir(stateDir, name, policy.dir),
+    folder: snapshotsDir(stateDir, name, isHeld ? undefined : policy.dir),
+    ...isHeld && { isHeld },
     recordFile: servicePaths(stateDir, name).backups,
     lockFile: servicePaths(stateDir, name).backupLock,
     ssh: config.ssh,

@@ -6,7 +6,7 @@
 import type { ConfiguredRun } from "../job.ts";
 import { join } from "node:path";
 import * as v from "valibot";
-import type { BackupPolicy } from "../../model/backup_policy.ts";
+import type { BackupPolicy, CopyTarget } from "../../model/backup_policy.ts";
 import type { SnapshotSight } from "../../playbook/contract/snapshot.ts";
 import type { SnapshotBytes } from "../../model/store.ts";
 import type { LocalEnvironment } from "../../ssh/config/endpoint.ts";
@@ -24,6 +24,8 @@ export interface Backups {
   readonly recordFile: string;
   /** The lock that allows only one backup at a time. */
   readonly lockFile: string;
+  /** The targets may be another cluster's, so they are only read (S33). */
+  readonly isHeld?: true;
   /** For `ssh://` targets. */
   readonly ssh: SshSettings;
   readonly surroundings?: LocalEnvironment | undefined;
@@ -80,3 +82,7 @@ export function localBackups(backups: Backups): readonly Manifest[] {
 export interface BackupRun extends ConfiguredRun {
   readonly backups?: Backups | undefined;
 }
+
+/** The targets to which backups are copied. */
+export const writableTargets = ({ policy, isHeld }: Backups): readonly CopyTarget[] =>
+  isHeld ? [] : policy.copyTo ?? [];

@@ -21,6 +21,7 @@ import {
   manifestPath,
   readRecord,
   snapshotPath,
+  writableTargets,
   writeRecord,
 } from "./records.ts";
 import { expired, newestFirst } from "./retention.ts";
@@ -97,7 +98,7 @@ async function* work(job: Job): AsyncGenerator<Unsuccessful | undefined> {
       : { ...progress, failure: { count: (progress.failure?.count ?? 0) + 1, lastMs: clock.wall(), why } };
 
   await using copies = new RunningCopies(backups, clock, stop);
-  const { copyTo = [] } = backups.policy;
+  const copyTo = writableTargets(backups);
   let taken: Manifest | undefined;
   // These targets receive the backup while it is still being downloaded.
   let streamedTargets: readonly CopyTarget[] = [];

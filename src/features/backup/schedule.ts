@@ -7,7 +7,7 @@ import { backoffMs } from "../../model/backoff.ts";
 import type { BackupStatus, CopyTarget } from "../../model/backup_policy.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { type Manifest, takenMs } from "./manifest.ts";
-import { type BackupProgress, type Backups, localBackups, readRecord } from "./records.ts";
+import { type BackupProgress, type Backups, localBackups, readRecord, writableTargets } from "./records.ts";
 import { newestFirst } from "./retention.ts";
 
 interface Schedule extends BackupStatus {
@@ -30,7 +30,7 @@ const EARLY_MS = 60_000;
 
 /** Reads the schedule from the files. Without `policy.backup.every`, nothing is due. */
 export function scheduleOf(backups: Backups, nowMs: number): Schedule {
-  const { service, policy: { everyMs = Infinity, copyTo = [] } } = backups;
+  const { service, policy: { everyMs = Infinity } } = backups;
   const record = readRecord(backups);
   const all = newestFirst(localBackups(backups), nowMs);
   const [newest] = all;
@@ -65,7 +65,10 @@ export function scheduleOf(backups: Backups, nowMs: number): Schedule {
       reason: { kind: "backupMissing", target },
     }];
   };
-  const copies = copyTo.map((target) => ({ target, progress: record.copies[target.url] ?? {} }));
+  const copies = writableTargets(backups).map((target) => ({
+    target,
+    progress: record.copies[target.url] ?? {},
+  }));
   const behind = copies.filter(({ progress }) => newest !== undefined && progress.name !== newest.name);
   return {
     newest,

@@ -17,7 +17,7 @@ import { assertMounted } from "./unmounted_share.ts";
  * if the plugin does not support backups.
  */
 export async function existingBackups(
-  folder: string,
+  folders: readonly string[],
   backups: Backups | undefined,
 ): Promise<ExistingBackups> {
   const unlisted: ExistingBackups["unlisted"][number][] = [];
@@ -30,11 +30,13 @@ export async function existingBackups(
     }
   };
   const found = await Promise.all([
-    search(folder, async () => {
-      await assertMounted(folder);
-      return (await snapshotsIn(folder)).filter((snapshot) => !snapshot.unfinished)
-        .map(({ path, takenMs }) => ({ name: basename(path, ".snapshot"), takenMs }));
-    }),
+    ...folders.map((folder) =>
+      search(folder, async () => {
+        await assertMounted(folder);
+        return (await snapshotsIn(folder)).filter((snapshot) => !snapshot.unfinished)
+          .map(({ path, takenMs }) => ({ name: basename(path, ".snapshot"), takenMs }));
+      })
+    ),
     ...backups?.policy.copyTo?.map((target) =>
       search(target.url, async () => {
         await using destination = await openDestination(backups, target);

@@ -4,10 +4,16 @@
  * @module
  */
 import type { Job } from "../job.ts";
+import { worstExit } from "../../model/exit_codes.ts";
 
 export const drillJob: Job = {
-  afterPass: async (pass) =>
-    pass.runs.some(({ target }) => target.policy.drill?.everyMs !== undefined)
-      ? await (await import("./schedule.ts")).dueDrills(pass)
-      : 0,
+  async afterPass(pass) {
+    const scheduled = pass.runs.filter(({ target }) => target.policy.drill?.everyMs !== undefined);
+    let code = 0;
+    for (const [dir, runs] of Map.groupBy(scheduled, ({ stateDir }) => stateDir ?? pass.dir)) {
+      const { dueDrills } = await import("./schedule.ts");
+      code = worstExit([code, await dueDrills({ ...pass, dir, runs })]);
+    }
+    return code;
+  },
 };

@@ -46,7 +46,7 @@ export const drillWork = (place: Place, job: DrillOrder): Work => async (run, em
   }
   const drill = { service: name, plugin, startedAt, endedAt: new Date().toISOString(), checks };
   job.onDrill?.(drill);
-  return await concludeDrill(place, drill, emit);
+  return await concludeDrill({ ...place, dir: run.stateDir ?? place.dir }, drill, emit);
 };
 
 /** Stores the result, and emits the end of the run. Returns 1 if the drill has failed or cannot be stored, and otherwise 0. */

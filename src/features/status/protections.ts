@@ -21,6 +21,7 @@ const LABELS: Readonly<Partial<Record<ProtectionName, string>>> = {
   reboots: "reboots",
   defrag: "defrag",
   hooks: "hooks",
+  ownership: "owner",
   metrics: "metrics",
 };
 
@@ -34,6 +35,7 @@ const lineOf = ({ evidence, unblock }: ProtectionProblem): string => `${evidence
 export const protectionFacts = ({ protections = [] }: CheckedService): readonly Fact[] =>
   protections.flatMap((protection) => {
     if (protection.name === "hooks" && protection.state === "working") return [];
+    if (protection.name === "ownership" && protection.state !== "broken") return [];
     const label = LABELS[protection.name];
     return label === undefined || protection.state === "notConfigured"
       ? []

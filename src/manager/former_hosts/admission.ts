@@ -1,21 +1,32 @@
 /**
- * Adds former hosts to a run, as if they were still under `nodes:`. These are the hosts of members that the config replaces, and
- * of removed members that have returned.
+ * Adds former hosts to a run, as if they were still under `nodes:`. These are the hosts of members that the config replaces, of
+ * removed members that have returned, and of a replaced cluster if the operator has given them up (S33).
  *
  * @module
  */
+import { aliasOf, whyNotReplaced } from "../../classify/replaced_line.ts";
 import type { NodeConfig } from "../../config/config.ts";
 import { viewOf } from "../../engine/facts/view.ts";
+import type { FormerHost, HostNode, NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { differsByNode, optionsOn } from "../../playbook/contract/node_options.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
-import { aliasOf, holdsOnlyCluster, whyNotReplaced } from "../../classify/replaced_line.ts";
+import { whyInOtherUse, whyNotPermitted } from "../../model/former_host.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
+import { recomposed } from "../recompose.ts";
 import { withFormerHost } from "./fleet.ts";
-import { isOwnCluster, type KnownHost, memberOf } from "./record.ts";
+import { type KnownHost, memberOf } from "./record.ts";
 
-/** The run waits this long for a removed host, which has probably been destroyed. */
+/** The run waits this long for a host that has probably been destroyed. */
 const RETURN_TIMEOUT_MS = 3_000;
+
+/** A host, and how a run may use it. */
+interface Admitted {
+  readonly known: KnownHost;
+  /** Set if the host gets no connection, and counts as unreachable. */
+  readonly whyClosed?: string | undefined;
+  readonly isProbablyGone?: boolean;
+}
 
 /** Checks the nodes of the config, and decides on each of these hosts, which the config no longer has. */
 export async function admit(
@@ -29,71 +40,96 @@ export async function admit(
   }
 
   const notReplaced: Record<string, string> = {};
-  const isAdmitted = async (host: KnownHost): Promise<boolean> => {
-    const member = memberOf(seen, host);
-    if (!isOwnCluster(seen, host.clusterId) || member?.node !== undefined) return false;
-    const alone = extended(run, origin, [host]);
-    if (member === undefined) return await hasReturned(alone, host, seen);
-    const why = whyNotReplaced({ ...run, seen }, member, host) ?? whyMisplaced(alone, host);
-    if (why !== undefined) notReplaced[member.id] = why;
-    return why === undefined;
+  const decide = async (known: KnownHost): Promise<readonly Admitted[]> => {
+    const member = memberOf(seen, known);
+    if (member?.node !== undefined) return [];
+    if (whyNotPermitted(run.target.nodes, seen, formerHostOf(known)) !== undefined) return [];
+    const alone = extended(run, origin, [{ known, isProbablyGone: member?.health !== "healthy" }]);
+    if (member === undefined) return await hasReturned(alone, known, seen) ? [{ known }] : [];
+
+    const why = whyNotReplaced({ ...run, seen }, member, known) ?? whyMisplaced(alone, known);
+    if (why !== undefined) {
+      notReplaced[member.id] = why;
+      return [];
+    }
+    return [{ known, whyClosed: whyInOtherUse(seen, formerHostOf(known), await check(alone, known)) }];
   };
-  const answers = await Promise.all(hosts.map(isAdmitted));
-  const admitted = hosts.filter((_, at) => answers[at]);
+  const admitted = (await Promise.all(hosts.map(decide))).flat();
   const whole = admitted.length === 0 ? run : extended(run, origin, admitted);
   return { ...whole, target: { ...whole.target, notReplaced } };
 }
 
+/** Checks a recorded host, and changes nothing. It counts as unreachable unless it has the recorded machine id and latch. */
+export const checkRecordedHost = (
+  run: Composition,
+  origin: RunIngredients,
+  known: KnownHost,
+): Promise<NodeFacts> => check(extended(run, origin, [{ known, isProbablyGone: true }]), known);
+
+const formerHostOf = ({ clusterId, memberId, machine, givenUp }: KnownHost): FormerHost => ({
+  clusterId,
+  memberId,
+  machine,
+  isGivenUp: givenUp === true,
+});
+
+function nodeOf({ target }: Composition, { memberId }: KnownHost): HostNode {
+  const node = target.nodes.find(({ former }) => former?.memberId === memberId);
+  if (node === undefined) throw new TypeError(`The host of member ${memberId} is not in this run`);
+  return node;
+}
+
+const check = (run: Composition, known: KnownHost): Promise<NodeFacts> =>
+  run.outside.checks.check(run.service, nodeOf(run, known));
+
 /** With other options than the member had, a fence could stop another unit. */
-function whyMisplaced({ service, target }: Composition, host: KnownHost): string | undefined {
-  const { unit, dataDir } = placedOn(service, target.nodes.find(({ address }) => address === host.address));
+function whyMisplaced(run: Composition, host: KnownHost): string | undefined {
+  const { unit, dataDir } = placedOn(run.service, nodeOf(run, host));
   if (unit === host.unit && dataDir === host.dataDir) return undefined;
   return `The options no longer name its unit ${host.unit} and its directory ${host.dataDir}`;
 }
 
 async function hasReturned(run: Composition, host: KnownHost, seen: Observation): Promise<boolean> {
-  const node = run.target.nodes.find(({ address }) => address === host.address);
   const isListed = Object.values(seen.nodes).some(({ latch }) =>
     typeof latch === "object" && latch.clusterId === host.clusterId && latch.memberId === host.memberId
   );
   // A removed member has no vote, so a repair is more urgent than its fence. A replaced cluster could serve, though.
   const needsRepair = host.clusterId === seen.clusterId && seen.quorum.healthy < seen.quorum.voters;
-  if (node === undefined || isListed || needsRepair || whyMisplaced(run, host) !== undefined) return false;
-  const facts = await run.outside.checks.check(run.service, node);
-  return holdsOnlyCluster(facts, host.clusterId);
+  if (isListed || needsRepair || whyMisplaced(run, host) !== undefined) return false;
+  const facts = await check(run, host);
+  return facts.reached && whyInOtherUse(seen, formerHostOf(host), facts) === undefined;
 }
 
-function extended(run: Composition, origin: RunIngredients, hosts: readonly KnownHost[]): Composition {
+function extended(run: Composition, origin: RunIngredients, hosts: readonly Admitted[]): Composition {
   let { config, service } = origin.chosen;
   let { fleet } = run.outside;
-  for (const known of hosts) {
+  for (const { known, whyClosed, isProbablyGone } of hosts) {
     let { name } = known;
     while (config.nodes.some((node) => node.name === name)) name = aliasOf(name);
     const { host, address, labels } = known;
-    const ssh = { ...config.ssh, ...known.ssh, ...known.removed && { connectTimeoutMs: RETURN_TIMEOUT_MS } };
+    const ssh = { ...config.ssh, ...known.ssh, ...isProbablyGone && { connectTimeoutMs: RETURN_TIMEOUT_MS } };
     const node: NodeConfig = {
       name,
       formerName: known.name,
       formerId: known.memberId,
+      former: formerHostOf(known),
       host,
       address,
       labels,
       ssh,
     };
     config = { ...config, nodes: [...config.nodes, node] };
-    fleet = withFormerHost(fleet, { name, service: service.name, known, fleet: origin.connect(node) });
+    fleet = withFormerHost(fleet, {
+      name,
+      service: service.name,
+      known,
+      fleet: origin.connect(node),
+      whyClosed,
+    });
     if (differsByNode(service.plugin.options, service)) {
       const options = optionsOn(service.plugin.options, service, known.name);
       service = { ...service, nodeOptions: { ...service.nodeOptions, [name]: options } };
     }
   }
-  // The run keeps its own lease.
-  const { lock: _, ...unlocked } = config;
-  const [composed = run] = origin.compose({ config: unlocked, service }, fleet).runs(run.request);
-  return {
-    ...run,
-    service: composed.service,
-    target: composed.target,
-    outside: { ...run.outside, ...composed.outside },
-  };
+  return recomposed(run, origin, { chosen: { config, service }, fleet });
 }

@@ -18,6 +18,8 @@ interface FormerHost {
   readonly service: string;
   readonly known: Pick<KnownHost, "host" | "machine" | "clusterId" | "memberId">;
   readonly fleet: Fleet;
+  /** Why the host is in other use, as a clause (S33). It then gets no connection at all. */
+  readonly whyClosed?: string | undefined;
 }
 
 /** The proof holds for the life of the result, which is one run: a retirement deletes the latch. */
@@ -45,7 +47,8 @@ export function withFormerHost(others: Fleet, former: FormerHost): Fleet {
 }
 
 /** Returns why the host counts as unreachable, or undefined if it is the member's machine. */
-async function identify({ name, service, known, fleet }: FormerHost): Promise<Reply | undefined> {
+async function identify({ name, service, known, fleet, whyClosed }: FormerHost): Promise<Reply | undefined> {
+  if (whyClosed !== undefined) return unreachable(`Quorate leaves ${known.host} alone, because ${whyClosed}`);
   const script = `${machineShell}\nlook_machine_id\ncat ${quote(`/var/lib/quorate/${service}/latch`)}\n`;
   const reply = await fleet.run(name, script, { timeoutMs: TIMEOUT_MS, isRepeatable: true });
   if (reply.kind !== "exited") return reply;
@@ -54,7 +57,10 @@ async function identify({ name, service, known, fleet }: FormerHost): Promise<Re
   const hasLatch = lines.includes(`clusterId=${known.clusterId}`) &&
     lines.includes(`memberId=${known.memberId}`);
   if (hasLatch && machineIdIn(answer) === known.machine) return undefined;
-  const detail = `the machine at ${known.host} is not proven to be that of member ${known.memberId}`;
+  return unreachable(`the machine at ${known.host} is not proven to be that of member ${known.memberId}`);
+}
+
+function unreachable(detail: string): Reply {
   const unblock = "if the member's machine still exists, add it under `nodes:`";
   return { kind: "unreachable", trouble: { code: "unreachable", detail, unblock } };
 }

@@ -1,45 +1,54 @@
 /**
- * Lets a manager replace a member whose line is no longer in the config (docs/design/machines.md).
+ * Lets a manager replace a member whose line is no longer in the config (docs/design/machines.md), and fence the hosts that an
+ * operator has given up (docs/design/copies.md).
  *
  * @module
  */
-import type { Work } from "../../features/job.ts";
-import type { Observation } from "../../model/observation.ts";
-import { reasonOf } from "../../state/state_error.ts";
+import type { Observation, OutsideHost } from "../../model/observation.ts";
 import type { Composition } from "../compose.ts";
-import { hostsRecord, isDue, updatedHosts } from "./record.ts";
+import { hostsRecord, isDue, type KnownHost, updatedHosts } from "./record.ts";
 
 /** The run with the former hosts that `apply` may retire. If there is none, this only reads one file. */
 export async function withFormerHosts(run: Composition): Promise<Composition> {
-  const { origin, request, service, outside, target: { policy } } = run;
+  const { origin, request, outside } = run;
+  const unlisted = unlistedHosts(run);
+  if (origin === undefined || unlisted.length === 0) return run;
   const isOrdinary = request === undefined || request.do === "retry";
-  if (origin === undefined || !isOrdinary || policy.removeUnfenced || policy.onlyListedHosts) return run;
-  const unlisted = (hostsRecord(origin.stateDir, service.name).read().value ?? []).filter((known) =>
-    isDue(known, outside.clock.wall()) &&
-    !origin.chosen.config.nodes.some(({ address }) => address === known.address)
-  );
-  if (unlisted.length === 0) return run;
-  return await (await import("./admission.ts")).admit(run, origin, unlisted);
+  const due = unlisted.filter((known) => isOrdinary && isDue(known, outside.clock.wall()));
+  const admitted = due.length === 0 ? run : await (await import("./admission.ts")).admit(run, origin, due);
+  const clusterId = origin.state.owner?.clusterId;
+  const outsideHosts = unlisted.flatMap((known) => asOutsideHost(known, clusterId) ?? []);
+  return { ...admitted, target: { ...admitted.target, outsideHosts } };
 }
 
-/** The same work, which then records the members' hosts. `wallMs`: a time before `withFormerHosts` was called. */
-export function recordingHosts(work: Work, dir: string, wallMs: number, warn: (text: string) => void): Work {
-  return async (run, emit) => {
-    let lastHeld: Observation | undefined;
-    const onObserved = (seen: Observation): void => {
-      if (seen.state === "held") lastHeld = seen;
-      run.outside.onObserved?.(seen);
-    };
-    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, emit);
-    const { config } = run;
-    if (lastHeld === undefined || config === undefined) return code;
-    const record = hostsRecord(dir, run.service.name);
-    const known = record.read().value ?? [];
-    const hosts = updatedHosts(known, { ...run, config }, lastHeld, wallMs);
-    if (JSON.stringify(hosts) === JSON.stringify(known)) return code;
-    await record.write(hosts).catch((error) =>
-      warn(`the hosts of ${run.service.name} could not be recorded in ${dir}: ${reasonOf(error)}`)
-    );
-    return code;
-  };
+/** The recorded hosts that the config does not have. Empty if the config forbids all contact with them. */
+export function unlistedHosts(
+  { origin, service, target: { policy } }: Pick<Composition, "origin" | "service" | "target">,
+): readonly KnownHost[] {
+  if (origin === undefined || policy.removeUnfenced || policy.onlyListedHosts) return [];
+  return (hostsRecord(origin.state.dir, service.name).read().value ?? []).filter((known) =>
+    !origin.chosen.config.nodes.some(({ address }) => address === known.address)
+  );
+}
+
+/** Undefined for a host that no run may change. `clusterId`: that of the cluster which served last. */
+function asOutsideHost(known: KnownHost, clusterId: string | undefined): OutsideHost | undefined {
+  const { name, host, givenUp } = known;
+  if (known.clusterId === clusterId) return { name, host, why: "formerMember" };
+  return givenUp ? { name, host, why: "givenUp" } : undefined;
+}
+
+/** Updates the record after a run that began at `wallMs`, and last saw the quorum in `seen`. Throws the file system's error. */
+export async function recordHosts(
+  run: Composition,
+  dir: string,
+  seen: Observation,
+  wallMs: number,
+): Promise<void> {
+  const { config } = run;
+  if (config === undefined) return;
+  const record = hostsRecord(dir, run.service.name);
+  const known = record.read().value ?? [];
+  const hosts = updatedHosts(known, { ...run, config }, seen, wallMs);
+  if (JSON.stringify(hosts) !== JSON.stringify(known)) await record.write(hosts);
 }

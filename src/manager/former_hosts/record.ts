@@ -7,8 +7,14 @@
 import * as v from "valibot";
 import type { Config, NodeConfig } from "../../config/config.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
-import { formerClusters, type Member, memberById, type Observation } from "../../model/observation.ts";
-import { currentEntries } from "../../model/roster.ts";
+import {
+  formerClusters,
+  type Member,
+  memberById,
+  type Observation,
+  originalClusters,
+} from "../../model/observation.ts";
+import { currentEntries, measuredEntry } from "../../model/roster.ts";
 import { placedOn } from "../../playbook/contract/placement.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
@@ -39,6 +45,8 @@ const hostSchema = v.object({
   isSpare: v.exactOptional(v.literal(true)),
   desired: strings,
   members: strings,
+  /** Set by a `recover` or `restore` that replaces its cluster: whether the operator has given this host up (S33). */
+  givenUp: v.exactOptional(v.boolean()),
   /** Its member was removed, but not fenced: since when, and when the host was last tried. */
   removed: v.exactOptional(v.object({ sinceMs: v.number(), triedMs: v.number() })),
 });
@@ -65,9 +73,13 @@ export function isDue({ removed }: KnownHost, wallMs: number): boolean {
   return Math.abs(wallMs - removed.triedMs) >= pauseMs;
 }
 
-/** The cluster is the present one, or one that a recovery has replaced with it. */
-export const isOwnCluster = (seen: Observation, clusterId: string): boolean =>
-  clusterId === seen.clusterId || formerClusters(seen.nodes).has(clusterId);
+/** The host is of the present cluster, or of its predecessor unless the operator has chosen to leave it alone. */
+function mayBeFenced(seen: Observation, { clusterId, givenUp }: KnownHost): boolean {
+  if (clusterId === seen.clusterId) return true;
+  const isReplaced = formerClusters(seen.nodes).has(clusterId) &&
+    !originalClusters(seen.nodes).includes(clusterId);
+  return isReplaced && givenUp !== false;
+}
 
 /** The host's member, unless that has been removed. */
 export const memberOf = (seen: Observation, { clusterId, memberId }: KnownHost): Member | undefined =>
@@ -83,14 +95,32 @@ export function updatedHosts(
   wallMs: number,
 ): readonly KnownHost[] {
   if (seen.state !== "held" || seen.conflicts.length > 0) return known;
-  const listed = listedHosts(run, seen);
-  const others = known.filter(({ clusterId, memberId, address }) =>
-    isOwnCluster(seen, clusterId) &&
-    !listed.some((host) =>
+  const listed = listedHosts(run, seen).filter((host) => isOnItsMachine(host, known, seen));
+  const isListed = ({ clusterId, memberId, address }: KnownHost): boolean =>
+    listed.some((host) =>
       (host.clusterId === clusterId && host.memberId === memberId) || host.address === address
-    )
-  );
+    );
+  const others = known.filter((host) => mayBeFenced(seen, host) && !isListed(host))
+    .map((host) => host.clusterId === seen.clusterId ? withoutDecision(host) : host);
   return [...listed, ...others.flatMap((host) => unlessRetired(host, run, seen, wallMs) ?? [])];
+}
+
+/** The cluster serves again, so the recovery that gave this host up has not happened. */
+const withoutDecision = ({ givenUp: _, ...host }: KnownHost): KnownHost => host;
+
+/**
+ * A member's node may be a copy, or a new machine with another node name at the member's address. The record then keeps the
+ * original, which has to be fenced.
+ */
+function isOnItsMachine(host: KnownHost, known: readonly KnownHost[], seen: Observation): boolean {
+  const member = memberOf(seen, host);
+  if (member !== undefined && measuredEntry(seen, member) !== undefined) return true;
+  if (seen.nodes[host.name]?.possibleCopy !== undefined) return false;
+  const earlier = known.find(({ clusterId, memberId }) =>
+    clusterId === host.clusterId && memberId === host.memberId
+  );
+  const name = currentEntries(seen).find((entry) => entry.member === host.memberId)?.node;
+  return name === host.name && (earlier?.address ?? host.address) === host.address;
 }
 
 function listedHosts({ config, service, target }: Run, seen: Observation): readonly KnownHost[] {

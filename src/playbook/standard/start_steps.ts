@@ -12,6 +12,7 @@ import { run, step, wait } from "../dsl/step.ts";
 import { node as onNode } from "../dsl/where.ts";
 import type { ServiceLayout } from "../contract/service_layout.ts";
 import { calledBy, fenceCommand } from "./fence_latch_steps.ts";
+import { replacedClusters } from "../../model/observation.ts";
 
 /** Writes the bootstrap intent. It replaces the intent of an attempt with other members, none of which ever started. */
 export const writeIntent = (
@@ -113,7 +114,8 @@ export function activateNewCluster(
   const { service, unit, process, dataDir, diskId } = layout;
   const words = [service, unit, process, dataDir, diskId, whose, node.name];
   if (former.length > 0) words.push(former.join(","));
-  const replaces = former.length === 0 ? "" : `, which replaces ${former.join(", ")}`;
+  const replaced = replacedClusters(former);
+  const replaces = replaced.length === 0 ? "" : `, which replaces ${replaced.join(", ")}`;
   return step(`succeed:${node.name}`, run(sh`quorate_succeed ${words}`), {
     title: `make ${node.name} the only voter of a new cluster${replaces}`,
     on: onNode(node),

@@ -7,12 +7,14 @@
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import { heldByPerson, unfit } from "../node_fit.ts";
+import { copyText } from "../s03_possible_copy.ts";
 
 /** Why the member on this node neither runs nor may be started; undefined if it runs, or `apply` would start it. */
 export function cannotRun(seen: Observation, node: Pick<HostNode, "name">): string | undefined {
   const facts = seen.nodes[node.name];
   const refusal = unfit(node, facts);
   if (refusal !== undefined || facts === undefined) return refusal?.evidence;
+  if (facts.possibleCopy !== undefined) return copyText(node.name, facts.possibleCopy);
   // A running service reports its member id, even if its disk cannot be read.
   const runningId = facts.process === "yes" ? facts.view?.identity?.memberId : undefined;
   const isLatchedAs = (id: string): boolean => typeof facts.latch === "string" || facts.latch.memberId === id;

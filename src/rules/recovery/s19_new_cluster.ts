@@ -8,7 +8,7 @@ import { formerClusters, type Observation, type Target } from "../../model/obser
 import { distinct, type Refusal } from "../../model/refusal.ts";
 import type { RememberedCluster } from "../../playbook/survey/survivors.ts";
 import { full, heldByPerson, noRoomForMarks, unfit } from "../node_fit.ts";
-import { clusterIdsOn } from "../s03_identity.ts";
+import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import { namesake } from "../s03_namesake.ts";
 import { holdsSomething } from "./s19_split_brain.ts";
 

@@ -8,7 +8,7 @@
 import { formerClusters, type Memory, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
-import { clusterIdsOn } from "../s03_identity.ts";
+import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import { stoppedOn } from "./s19_split_brain.ts";
 
 /** This manager knows that the visible cluster was replaced, and no host of its successor can be reached. */

@@ -38,7 +38,7 @@ Deno.test("a damaged record differs from an unreadable one, and a further field 
 
 Deno.test("the state directory has the paths that earlier releases use", () => {
   assert.deepEqual(Object.values({ ...statePaths(""), ...servicePaths("", "kv") }).toSorted(), [
-    ...["alerts/kv.json", "backups/kv.json", "clients/kv"],
+    ...["alerts/kv.json", "backups/kv.json", "clients/kv", "clusters", "configs"],
     ...["drills/kv.lock", "drills/last/kv.json", "drills/reports/kv"],
     ...[
       "healthy/kv",
@@ -49,9 +49,23 @@ Deno.test("the state directory has the paths that earlier releases use", () => {
       "hosts/kv.json",
       "journal.jsonl",
     ],
-    ...["locks", "locks/.alerts-kv", "locks/.backup-kv", "locks/.metrics", "locks/.schedule"],
+    ...[
+      "locks",
+      "locks/.alerts-kv",
+      "locks/.backup-kv",
+      "locks/.configs",
+      "locks/.metrics",
+      "locks/.schedule",
+    ],
     ...["locks/.watch-kv", "locks/_reboot", "locks/kv", "memory/.probe-kv", "memory/kv.json"],
-    ...["metrics-errors", "provision/kv.log", "published", "quorate.prom", "readiness/kv.json"],
+    ...[
+      "metrics-errors",
+      "owners/kv.json",
+      "provision/kv.log",
+      "published",
+      "quorate.prom",
+      "readiness/kv.json",
+    ],
     ...["reboot-by-policy.json", "reboot.json", "snapshots/kv"],
   ]);
 });

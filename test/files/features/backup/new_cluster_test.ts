@@ -129,7 +129,7 @@ Deno.test("the snapshots of a rebuilt cluster's changes do not replace those of 
 
 Deno.test("a bootstrap is confirmed by the name of the newest backup, and only until there is a newer one", async () => {
   using m = manager();
-  const search = () => existingBackups(m.backups.folder, m.backups);
+  const search = () => existingBackups([m.backups.folder], m.backups);
   assert.equal(bootstrapDespiteBackups("metadata", await search()), undefined);
   await m.run();
   Deno.removeSync(m.backups.folder, { recursive: true });

@@ -1,0 +1,34 @@
+/**
+ * The part of `quorate forget` that concerns the manager's records of hosts.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { existsSync } from "node:fs";
+import type { Composition } from "../manager/compose.ts";
+import { hostsRecord, type KnownHost } from "../manager/former_hosts/record.ts";
+import { ownerRecord } from "../manager/own_state/owner.ts";
+
+/** The recorded hosts of this cluster, if a recovery has replaced it. */
+export function hostsOfReplaced({ origin, service }: Composition, clusterId: string): readonly KnownHost[] {
+  const current = origin?.state.owner?.clusterId;
+  if (origin === undefined || current === undefined || current === clusterId) return [];
+  const known = hostsRecord(origin.state.dir, service.name).read().value ?? [];
+  return known.filter((host) => host.clusterId === clusterId);
+}
+
+/** The other config whose cluster this is, if that file still exists, and this config has none of the cluster's hosts. */
+export function configOfCluster({ origin, configPath }: Composition, clusterId: string): string | undefined {
+  const { owner, isProven } = origin?.state ?? {};
+  if (isProven || owner?.clusterId !== clusterId || owner.config === undefined) return undefined;
+  return owner.config !== resolve(configPath) && existsSync(owner.config) ? owner.config : undefined;
+}
+
+/** Deletes what this manager has recorded about the hosts of this cluster. Throws the file system's error. */
+export async function forgetHosts({ origin, service }: Composition, clusterId: string): Promise<void> {
+  if (origin === undefined) return;
+  const hosts = hostsRecord(origin.state.dir, service.name);
+  await hosts.write((hosts.read().value ?? []).filter((host) => host.clusterId !== clusterId));
+  const owner = ownerRecord(origin.state.dir, service.name);
+  if (owner.read().value?.clusterId === clusterId) await owner.write(undefined);
+}

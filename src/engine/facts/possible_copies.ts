@@ -1,0 +1,89 @@
+/**
+ * Tests whether a member's data at a new address may be a copy (docs/design/copies.md). While every member is at its recorded
+ * address, this contacts no node.
+ *
+ * @module
+ */
+import { hostAndPort } from "../../model/endpoint.ts";
+import type { PossibleCopy } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import { readHostAddresses } from "../../node/host_addresses.ts";
+import { asPossibleCopy, isOnOwnHost, type MovedData, movedData } from "../../observe/moved_data.ts";
+import type { ServiceRun } from "../outside.ts";
+import { testRecordedAddress } from "./recorded_address.ts";
+
+/** A test of a silent address waits for two timeouts, so its result is reused for this long. */
+const RESULT_MS = 30_000;
+const ADDRESSES_TIMEOUT_MS = 5_000;
+
+/** `ownHost`: the recorded address belongs to the node itself. */
+type Result = PossibleCopy["original"] | "ownHost";
+
+export class CopyFinder {
+  readonly #results = new Map<string, { readonly at: number; readonly result: Result }>();
+
+  constructor(readonly run: ServiceRun) {}
+
+  /** Whether any data has moved, or an earlier finding may have ended. */
+  hasWork(seen: Observation): boolean {
+    const { service, target } = this.run;
+    return this.#results.size > 0 || movedData(service, target.nodes, seen).length > 0;
+  }
+
+  /** The possible copies in this observation, by node. */
+  async find(seen: Observation): Promise<Readonly<Record<string, PossibleCopy>>> {
+    const { service, target: { nodes } } = this.run;
+    const found = await Promise.all(
+      movedData(service, nodes, seen).map(async (moved) => {
+        const result = await this.#recentResult(seen, moved);
+        const copy = result === "ownHost" ? undefined : asPossibleCopy(service, nodes, seen, moved, result);
+        return copy === undefined ? [] : [[moved.node.name, copy] as const];
+      }),
+    );
+    return Object.fromEntries(found.flat());
+  }
+
+  async #recentResult(seen: Observation, moved: MovedData): Promise<Result> {
+    const { clock } = this.run.outside;
+    const key = `${moved.node.name} ${moved.identity.memberId} ${seen.state === "held"}`;
+    const last = this.#results.get(key);
+    if (last !== undefined && clock.now() - last.at < RESULT_MS) return last.result;
+    const result = await this.#test(seen, moved);
+    this.#results.set(key, { at: clock.now(), result });
+    return result;
+  }
+
+  async #test(seen: Observation, moved: MovedData): Promise<Result> {
+    if (isOnOwnHost(moved) || isOnOwnHost(moved, await this.#addressesOf(seen, moved))) return "ownHost";
+    // Without a quorum, another machine is not started whatever the test shows, and an outage must not wait for it.
+    if (seen.state !== "held" && moved.machine === "other") return "untested";
+    if (this.#isTakenByOtherNode(seen, moved)) return "silent";
+    return await testRecordedAddress(this.run, seen, moved.node, this.#endpointsOf(moved));
+  }
+
+  /** The check of a serving member leaves its host's addresses out. */
+  async #addressesOf(seen: Observation, { node }: MovedData): Promise<readonly string[] | undefined> {
+    const known = seen.nodes[node.name]?.addresses;
+    if (known !== undefined) return known.all;
+    const { service, outside } = this.run;
+    const question = "ask host-addresses 0 look_host_addresses";
+    const asks = await outside.ask?.(service, node, question, ADDRESSES_TIMEOUT_MS);
+    return asks && readHostAddresses(asks).addresses?.all;
+  }
+
+  /** Another node of the config has the recorded address now, and its check shows that it is not this member. */
+  #isTakenByOtherNode(seen: Observation, { recordedHosts, identity }: MovedData): boolean {
+    return this.run.target.nodes.some(({ name, address }) => {
+      const facts = seen.nodes[name];
+      if (!recordedHosts.includes(address) || !facts?.reached) return false;
+      const owner = facts.view?.identity ?? facts.data.identity;
+      return typeof owner === "object" ? owner.memberId !== identity.memberId : owner === "none";
+    });
+  }
+
+  #endpointsOf({ node, peerUrls, recordedHosts }: MovedData): readonly string[] {
+    if (peerUrls.length > 0) return peerUrls;
+    const ports = this.run.service.ports?.(node).filter(({ use }) => use === "peer") ?? [];
+    return recordedHosts.flatMap((host) => ports.map(({ port }) => hostAndPort(host, port)));
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * Finds the voters of the old cluster before a `recover` or `restore`, and asks those outside the config, read-only
+ * (docs/design/copies.md).
+ *
+ * @module
+ */
+import { testRecordedAddress } from "../../engine/facts/recorded_address.ts";
+import { endpointIn, hostAndPort } from "../../model/endpoint.ts";
+import { serves } from "../../model/member_lists.ts";
+import type { NodeConfig } from "../../config/config.ts";
+import type { NodeFacts, RecordedMember } from "../../model/node.ts";
+import { formerClusters, type Observation } from "../../model/observation.ts";
+import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
+import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
+import type { Composition, RunIngredients } from "../compose.ts";
+import { endpointOf, type OwnedState, statesOf } from "../own_state/owner.ts";
+import { checkRecordedHost } from "./admission.ts";
+import { hostsRecord, type KnownHost } from "./record.ts";
+
+/** A voter, from all records that have it. */
+interface OldVoter {
+  readonly name: string;
+  readonly address: string;
+  readonly peerUrls: readonly string[];
+  readonly id?: string | undefined;
+  readonly endpoint?: string | undefined;
+  readonly machine?: string | undefined;
+}
+
+interface Evidence {
+  readonly seen: Observation;
+  /** The member list in the snapshot of a restore. */
+  readonly snapshot: readonly RecordedMember[] | undefined;
+  /** The values of `--gone`. */
+  readonly gone: readonly string[];
+}
+
+export interface FoundCluster extends OldCluster {
+  /** The state directory that belongs to the old cluster, if this manager has one. */
+  readonly state: OwnedState | undefined;
+}
+
+export async function findOldCluster(
+  run: Composition,
+  origin: RunIngredients,
+  evidence: Evidence,
+): Promise<FoundCluster> {
+  const { seen } = evidence;
+  const shownId = clusterOnNodes(seen);
+  const state = recordOf(origin, shownId, evidence);
+  const clusterId = shownId ?? state?.owner?.clusterId;
+  const known = (state && hostsRecord(state.dir, run.service.name).read().value || [])
+    .filter((host) => host.clusterId === clusterId);
+  const nodes = origin.chosen.config.nodes.filter(({ name }) => name in seen.nodes);
+
+  const voters = votersOf(shownId, state, evidence);
+  const ownHosts = nodes.filter((node) => isOwnHost(run, seen, node, voters, shownId));
+  const elsewhere = voters.filter((voter) => !ownHosts.some((node) => isAt(run, seen, voter, node)));
+  const asked = await Promise.all(elsewhere.map(async (voter) => {
+    const host = known.find(({ address }) => address === voter.address);
+    return { voter, host: await ask(run, origin, seen, voter, host) };
+  }));
+
+  const machineOf = ({ voter, host }: typeof asked[number]): NodeConfig | undefined =>
+    host.state === "silent"
+      ? nodes.find(({ name }) => isMachineOf(voter, voters, seen.nodes[name]))
+      : undefined;
+  const removed = known.filter(({ address }) =>
+    [...voters, ...nodes].every((other) => other.address !== address)
+  );
+  return {
+    clusterId,
+    state,
+    ownHosts: ownHosts.map(({ name }) => name),
+    renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
+    hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
+    outside: [
+      ...asked.filter((one) => machineOf(one) === undefined).map(({ host }) => host),
+      ...removed.map((host): OldHost => ({
+        ...namesOf(host),
+        state: "silent",
+        isVoter: false,
+        isRecorded: true,
+      })),
+    ],
+  };
+}
+
+/** The cluster whose data or latches the nodes have, unless that was replaced already. */
+function clusterOnNodes({ nodes }: Observation): string | undefined {
+  const replaced = formerClusters(nodes);
+  const all = Object.values(nodes).filter(({ data }) => data.state !== "pristine");
+  return likeliestCluster(all, all.flatMap(clusterIdsOn).filter((id) => !replaced.has(id)));
+}
+
+/** If the nodes show no cluster, the config, `--gone` or the snapshot shows which recorded cluster is meant. */
+function recordOf(
+  { root, chosen, state: presumed }: RunIngredients,
+  shownId: string | undefined,
+  { snapshot, gone }: Evidence,
+): OwnedState | undefined {
+  const states = [presumed, ...statesOf(root, chosen)].filter(({ owner }) => owner?.clusterId !== undefined);
+  if (shownId !== undefined) return states.find(({ owner }) => owner?.clusterId === shownId);
+  const withHost = (words: readonly string[]): OwnedState | undefined =>
+    states.find(({ owner }) =>
+      owner?.hosts.some(({ name, address, endpoint }) =>
+        [name, address, endpoint].some((word) => words.includes(word))
+      )
+    );
+  const inSnapshot = (snapshot ?? []).flatMap(({ peerUrls }) => hostIn(peerUrls) ?? []);
+  return states.find(({ isProven }) => isProven) ?? withHost(gone) ?? withHost(inSnapshot) ??
+    (snapshot === undefined ? states[0] : undefined);
+}
+
+function votersOf(
+  shownId: string | undefined,
+  state: OwnedState | undefined,
+  { seen, snapshot }: Evidence,
+): readonly OldVoter[] {
+  const recorded: readonly OldVoter[] = state?.owner?.hosts ?? [];
+  const listed = shownId === undefined ? [] : votersOnNodes(seen, shownId);
+  if (listed.length === 0) {
+    return recorded.length > 0 || shownId !== undefined ? recorded : (snapshot ?? []).flatMap(asVoter);
+  }
+  // The nodes may be older than the record, or newer. A voter that only one of them has may still serve.
+  const addresses = new Set([...listed, ...recorded].map(({ address }) => address));
+  return [...addresses].flatMap((address) => {
+    const own = recorded.find((voter) => voter.address === address);
+    const voter = listed.find((one) => one.address === address);
+    return voter === undefined
+      ? own ?? []
+      : { ...voter, endpoint: own?.endpoint, machine: voter.machine ?? own?.machine };
+  });
+}
+
+/** The voters in the rosters of this cluster, and in the member lists that its nodes have. */
+function votersOnNodes({ nodes, members }: Observation, clusterId: string): readonly OldVoter[] {
+  const holders = Object.values(nodes).filter((facts) => clusterIdsOn(facts).includes(clusterId));
+  const latched = holders.flatMap(({ latch }) =>
+    typeof latch === "string" ? [] : (latch.roster ?? []).filter(({ node }) => latch.voters.includes(node))
+  ).flatMap(({ member, node, peerUrl, machine }): readonly OldVoter[] => {
+    const address = hostIn([peerUrl]);
+    return address === undefined ? [] : [{ name: node, id: member, address, peerUrls: [peerUrl], machine }];
+  });
+  return [
+    ...latched,
+    ...[...members, ...holders.flatMap(({ storedMembers = [] }) => storedMembers)].flatMap(asVoter),
+  ];
+}
+
+function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVoter[] {
+  const address = hostIn(peerUrls);
+  return role === "voter" && address !== undefined ? [{ name: name || id, id, address, peerUrls }] : [];
+}
+
+const hostIn = (peerUrls: readonly string[]): string | undefined =>
+  peerUrls.flatMap((url) => endpointIn(url)?.host ?? [])[0];
+
+function isOwnHost(
+  run: Composition,
+  seen: Observation,
+  node: NodeConfig,
+  voters: readonly OldVoter[],
+  shownId: string | undefined,
+): boolean {
+  if (voters.some((voter) => isAt(run, seen, voter, node))) return true;
+  // No record lists the voters, but this node has the cluster's data where it always was.
+  const facts = seen.nodes[node.name];
+  return voters.length === 0 && facts !== undefined && facts.possibleCopy === undefined &&
+    clusterIdsOn(facts).some((id) => id === shownId);
+}
+
+/** Whether the node is this voter's host at its usual address. */
+function isAt({ service }: Composition, seen: Observation, voter: OldVoter, node: NodeConfig): boolean {
+  const facts = seen.nodes[node.name];
+  if (facts?.possibleCopy !== undefined) return false;
+  if (voter.endpoint === endpointOf(node)) return true;
+  const { name, peerUrls } = voter;
+  const hasAddress = node.address === voter.address ||
+    service.claims({ id: "", name, role: "voter", peerUrls, clientUrls: [] }, node);
+  // A host in a separate network may have the same address. Then SSH reaches another machine, and by another way.
+  if (hasAddress) return voter.endpoint === undefined || voter.machine === facts?.machine?.id;
+  // Behind NAT, or on a second network, the member's data has not moved although the addresses differ.
+  const hasData = typeof facts?.data.identity === "object" && facts.data.identity.memberId === voter.id;
+  return hasData && facts?.staleAddress === undefined && voter.endpoint === undefined;
+}
+
+function isMachineOf(voter: OldVoter, voters: readonly OldVoter[], facts: NodeFacts | undefined): boolean {
+  if (voter.machine === undefined || voter.machine !== facts?.machine?.id) return false;
+  return facts.possibleCopy === undefined &&
+    voters.every((other) => other.name === voter.name || other.machine !== voter.machine);
+}
+
+/** Asks the host itself if this manager can identify it, and otherwise tests its member's port from the nodes. */
+async function ask(
+  run: Composition,
+  origin: RunIngredients,
+  seen: Observation,
+  voter: OldVoter,
+  known: KnownHost | undefined,
+): Promise<OldHost> {
+  const names = known === undefined ? { name: voter.name, addresses: [voter.address] } : namesOf(known);
+  const host = { ...names, isVoter: true, isRecorded: known !== undefined };
+  const facts = known && await checkRecordedHost(run, origin, known);
+  if (facts?.reached) return { ...host, state: stateOf(facts) };
+
+  const [near] = run.target.desired;
+  const isTaken = run.target.nodes.some(({ address }) => address === voter.address);
+  if (near === undefined || isTaken) return { ...host, state: "silent" };
+  const ports = run.service.ports?.(near).filter(({ use }) => use === "peer") ?? [];
+  const urls = voter.peerUrls.length > 0
+    ? voter.peerUrls
+    : ports.map(({ port }) => hostAndPort(voter.address, port));
+  return {
+    ...host,
+    state: await testRecordedAddress(run, seen, near, urls) === "answers" ? "answers" : "silent",
+  };
+}
+
+function stateOf({ view, process }: NodeFacts): OldHost["state"] {
+  if (serves(view)) return "serves";
+  return process === "no" ? "silent" : "answers";
+}
+
+const namesOf = ({ name, address, host }: KnownHost): Pick<OldHost, "name" | "addresses"> => ({
+  name,
+  addresses: [...new Set([address, host])],
+});

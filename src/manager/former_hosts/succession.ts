@@ -1,0 +1,109 @@
+/**
+ * Prepares a `recover` or `restore`: decides whether it makes a successor or a copy, chooses its state directory, and records the
+ * hosts that the operator gives up (docs/design/copies.md).
+ *
+ * @module
+ */
+import { viewOf } from "../../engine/facts/view.ts";
+import type { SuccessionJudge } from "../../engine/recovery_proposal.ts";
+import { withoutElectionWait } from "../../node/check.ts";
+import type { RecordedMember } from "../../model/node.ts";
+import type { Observation } from "../../model/observation.ts";
+import { judgeSuccession } from "../../classify/lineage.ts";
+import type { Lineage } from "../../model/old_cluster.ts";
+import type { Composition, RunIngredients } from "../compose.ts";
+import { type OwnedState, statesOf } from "../own_state/owner.ts";
+import { newState, unrecordedState } from "../own_state/separation.ts";
+import { recomposed } from "../recompose.ts";
+import { findOldCluster, type FoundCluster } from "./old_cluster.ts";
+import { hostsRecord } from "./record.ts";
+
+/** The old hosts are asked again if their answers are older than this, as after a prompt. */
+const ANSWERS_MS = 60_000;
+
+interface Wishes {
+  /** The values of `--gone`. */
+  readonly gone: readonly string[];
+  /** The member list in the snapshot of a restore. */
+  readonly snapshot: readonly RecordedMember[] | undefined;
+}
+
+export class SuccessionOfCluster implements SuccessionJudge {
+  readonly #token: string;
+  #last: { readonly at: number; readonly old: FoundCluster } | undefined;
+
+  constructor(readonly run: Composition, readonly origin: RunIngredients, readonly wishes: Wishes) {
+    this.#token = run.outside.token().slice(0, 8);
+  }
+
+  /** `--gone` as the rules for the config's hosts take it: names of nodes, and of voters outside the config. */
+  goneNames(voters: readonly string[], succession?: Lineage): readonly string[] {
+    const { run: { target, service }, origin } = this;
+    const recorded = statesOf(origin.root, origin.chosen).flatMap(({ dir }) =>
+      hostsRecord(dir, service.name).read().value ?? []
+    ).map(({ name, host, address }) => ({ name, addresses: [address, host] }));
+    const outside = [...this.#last?.old.outside ?? [], ...recorded];
+    const isNode = (name: string): boolean => target.nodes.some((node) => node.name === name);
+    const named = this.wishes.gone.flatMap((word) => {
+      const node = target.nodes.find(({ name, host, address }) => [name, host, address].includes(word));
+      if (node !== undefined) return [node.name];
+      const host = outside.find(({ name, addresses }) => name === word || addresses.includes(word));
+      if (host === undefined) return [word];
+      return voters.includes(host.name) && !isNode(host.name) ? [host.name] : [];
+    });
+    // A copy leaves the voters outside the config alone, so nobody has to give them up.
+    const ofOriginal = succession?.kind === "copy" ? voters.filter((name) => !isNode(name)) : [];
+    return [...new Set([...named, ...ofOriginal])];
+  }
+
+  async judge(seen: Observation): ReturnType<SuccessionJudge["judge"]> {
+    const { run, origin, wishes } = this;
+    const { clock } = run.outside;
+    if (this.#last === undefined || clock.now() - this.#last.at > ANSWERS_MS) {
+      const old = await findOldCluster(run, origin, { seen, ...wishes });
+      this.#last = { at: clock.now(), old };
+    }
+    const gone = wishes.gone.filter((word) => run.target.nodes.every(({ name }) => name !== word));
+    return judgeSuccession(this.#last.old, { gone, token: this.#token });
+  }
+
+  /** The run in the state directory of its new cluster. */
+  async inOwnState(): Promise<Composition> {
+    const { run, origin } = this;
+    if (origin.state.isProven) return run;
+    const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
+    const succession = await this.judge(seen);
+    const state = "kind" in succession ? await this.#stateFor(succession) : origin.state;
+    return recomposed(run, origin, { state: { ...state, isProven: true } });
+  }
+
+  async #stateFor(succession: Lineage): Promise<OwnedState> {
+    const { run, origin } = this;
+    const isTaken = origin.state.owner !== undefined;
+    // Releases before 0.6.0 have recorded no hosts. A successor presumes that their memory is its predecessor's.
+    if (succession.kind === "successor") {
+      return this.#last?.old.state ?? (isTaken ? newState(origin, []) : origin.state);
+    }
+    const originals = [succession.original];
+    const hasMemory = await run.outside.store.readMemory().then(
+      ({ clusterId }) => clusterId !== undefined,
+      () => true,
+    );
+    return isTaken || hasMemory ? newState(origin, originals) : unrecordedState(origin.state.dir, originals);
+  }
+
+  /** Stores which hosts may be fenced. The permission takes effect only when a latch names their cluster as replaced. */
+  async record(succession: Lineage): Promise<void> {
+    const { clusterId, state } = this.#last?.old ?? {};
+    if (succession.kind === "copy" || state === undefined) return;
+    const record = hostsRecord(state.dir, this.run.service.name);
+    const permitted = [
+      ...succession.givenUp.flatMap(({ addresses }) => addresses),
+      ...this.run.target.nodes.map(({ address }) => address),
+    ];
+    const hosts = (record.read().value ?? []).map((host) =>
+      host.clusterId === clusterId ? { ...host, givenUp: permitted.includes(host.address) } : host
+    );
+    await record.write(hosts);
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Binds a run to its own cluster before it begins, and records that cluster afterwards (docs/design/copies.md).
+ *
+ * @module
+ */
+import type { Happening } from "../model/event.ts";
+import type { Work } from "../features/job.ts";
+import type { Observation } from "../model/observation.ts";
+import { servesThisService } from "../classify/ownership.ts";
+import { reasonOf } from "../state/state_error.ts";
+import type { Composition } from "./compose.ts";
+import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";
+import { ownerRecord, updatedOwner } from "./own_state/owner.ts";
+
+/**
+ * The run in the state directory of its cluster. If the config has the recorded hosts, that is the run itself. `storesSnapshots`
+ * is false for a command that only reads.
+ */
+export async function inOwnState(run: Composition, storesSnapshots: boolean): Promise<Composition> {
+  const { origin, target: { policy: { backup } } } = run;
+  if (origin === undefined || origin.state.isProven) return run;
+  // Without a record there is nothing to keep apart. But a copy must be recognized before it writes to a backup target.
+  const hasTargets = backup !== false && (backup.dir !== undefined || backup.copyTo !== undefined);
+  if (origin.state.owner === undefined && !(storesSnapshots && hasTargets)) return run;
+  return await (await import("./own_state/separation.ts")).withOwnState(run, origin);
+}
+
+/** The run as `apply` would have it, for a command that only reads. */
+export const asApplyWould = async (run: Composition): Promise<Composition> =>
+  await withFormerHosts(await inOwnState(run, false));
+
+/** The same work, which then records the cluster and its hosts. `wallMs`: a time before `withFormerHosts` was called. */
+export function recordingCluster(work: Work, wallMs: number, warn: (text: string) => void): Work {
+  return async (run: Composition, emit: (happening: Happening) => void) => {
+    let lastHeld: Observation | undefined;
+    const onObserved = (seen: Observation): void => {
+      if (seen.state === "held") lastHeld = seen;
+      run.outside.onObserved?.(seen);
+    };
+    const code = await work({ ...run, outside: { ...run.outside, onObserved } }, emit);
+    const { origin, service: { name } } = run;
+    if (lastHeld === undefined || origin === undefined) return code;
+    const { dir } = origin.state;
+    try {
+      await recordOwner(run, lastHeld);
+      await recordHosts(run, dir, lastHeld, wallMs);
+    } catch (error) {
+      warn(`the hosts of ${name} could not be recorded in ${dir}: ${reasonOf(error)}`);
+    }
+    return code;
+  };
+}
+
+async function recordOwner({ origin, service, target }: Composition, seen: Observation): Promise<void> {
+  if (origin === undefined || !servesThisService(target, seen)) return;
+  const record = ownerRecord(origin.state.dir, service.name);
+  const owner = updatedOwner(origin.state.owner, origin.chosen, seen);
+  if (!record.holds(owner)) await record.write(owner);
+}

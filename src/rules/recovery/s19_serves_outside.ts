@@ -1,0 +1,18 @@
+/**
+ * S19: a new cluster never takes a member from an old cluster that may serve on hosts outside the config.
+ *
+ * @module
+ */
+import { type OldCluster, type OldHost, oldHostText } from "../../model/old_cluster.ts";
+import type { Refusal } from "../../model/refusal.ts";
+
+export function servesOutside({ clusterId, ownHosts }: OldCluster, answering: readonly OldHost[]): Refusal {
+  return {
+    rule: "S19",
+    evidence: `the old cluster may still serve on ${answering.map(oldHostText).join(", ")}, ` +
+      `and the config has its member ${ownHosts.join(", ")}`,
+    unblock: "to replace that cluster, list all its hosts under `nodes:`. " +
+      `To make a copy of it, remove ${ownHosts.join(", ")} from the config`,
+    reason: { kind: "notInConfig", node: answering[0]?.name ?? "", cluster: clusterId },
+  };
+}

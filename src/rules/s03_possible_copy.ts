@@ -1,0 +1,123 @@
+/**
+ * S3: a member is a disk on a machine. Two disks with one id can each cast that member's vote, so two majorities could acknowledge
+ * writes. Data that may be a copy is therefore never started, and never gets the member's address (docs/design/copies.md).
+ *
+ * @module
+ */
+import type { Change } from "../model/change.ts";
+import { serves } from "../model/member_lists.ts";
+import type { NodeFacts, PossibleCopy } from "../model/node.ts";
+import { memberById, type Observation } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { quorate } from "../model/remedy.ts";
+import type { Effect } from "../playbook/dsl/effect.ts";
+import type { RuleInput } from "./rule.ts";
+
+const MACHINE_TEXTS: Readonly<Record<PossibleCopy["machine"], string>> = {
+  other: "it is on another machine",
+  shared: "several members have the id of this machine",
+  unknown: "Quorate has no record of its machine",
+  same: "Quorate could not test that address",
+};
+
+/** Says why the data on a node may be a copy, as a sentence without a full stop. */
+export function copyText(node: string, { memberId, recordedAt, machine, original }: PossibleCopy): string {
+  const why = original === "answers" ? "that address still answers" : MACHINE_TEXTS[machine];
+  return `the data on ${node} may be a copy: member ${memberId} is recorded at ${recordedAt}, and ${why}`;
+}
+
+/** The refusal for a node whose data may be a copy; undefined for any other node. */
+export function mayBeCopy(
+  { service, state }: Observation,
+  facts: NodeFacts | undefined,
+): Refusal | undefined {
+  if (facts?.possibleCopy === undefined) return undefined;
+  const { node, possibleCopy } = facts;
+  const { memberId, recordedAt, original } = possibleCopy;
+  const problem = {
+    rule: "S3",
+    evidence: copyText(node, possibleCopy),
+    reason: { kind: "possibleCopy", node, member: memberId },
+  } as const;
+  const correction = `if the address of ${node} in the config is wrong, correct it`;
+  if (state !== "held") {
+    return {
+      ...problem,
+      unblock: `${correction}. To make a cluster of this data, see \`quorate recover ${service} --dry-run\``,
+      remedies: [quorate("recover", service, "--dry-run")],
+    };
+  }
+  if (original === "answers") {
+    return {
+      ...problem,
+      unblock:
+        `${correction}. If ${node} is to replace that member, stop and disable the service at ${recordedAt}`,
+      preconditions: [{ kind: "configured", key: `nodes.${node}` }],
+    };
+  }
+  return {
+    ...problem,
+    unblock:
+      `${correction}. If the machine at ${recordedAt} is gone for good, run \`quorate rebuild ${service} ${node}\``,
+    remedies: [quorate("rebuild", service, node)],
+  };
+}
+
+/** Forbids a change that would treat a possible copy as the member. */
+export function usesPossibleCopy({ seen }: RuleInput, change: Change): Refusal | undefined {
+  const refusalOn = ({ name }: { readonly name: string }): Refusal | undefined =>
+    mayBeCopy(seen, seen.nodes[name]);
+  switch (change.case) {
+    case "restart":
+      return change.nodes.flatMap((node) => refusalOn(node) ?? [])[0];
+    case "repairCrashed":
+    case "repairConfig":
+    case "upgrade":
+    case "downgrade":
+      return refusalOn(change.node);
+    case "rebuild":
+    case "repairWiped":
+      // These changes count the member as down, and some services give its id to the node again.
+      return seen.nodes[change.node.name]?.possibleCopy?.original === "answers"
+        ? refusalOn(change.node)
+        : undefined;
+    default:
+      return undefined;
+  }
+}
+
+/** The same for one step of any playbook. */
+export function startsPossibleCopy(seen: Observation, effect: Effect): Refusal | undefined {
+  if (effect.does === "updatesPeerUrl") {
+    return mayBeCopy(seen, seen.nodes[memberById(seen, effect.member)?.node ?? ""]);
+  }
+  const starts = effect.does === "restarts" || (effect.does === "starts" && effect.as === "itself");
+  return starts ? mayBeCopy(seen, seen.nodes[effect.node]) : undefined;
+}
+
+/**
+ * A copy that runs can connect to the original's cluster, and report that cluster's quorum. Its report must not permit a change of
+ * that cluster. Behind NAT, a member's own machine may answer at the recorded address, so it stays a member.
+ */
+export const isRunningCopy = ({ possibleCopy, view }: NodeFacts): boolean =>
+  possibleCopy !== undefined && view?.identity !== undefined &&
+  (possibleCopy.machine === "other" || possibleCopy.original === "silent");
+
+/** The conflicts of copies that run beside their originals, or that are the only nodes which serve. */
+export function runningCopies(nodes: readonly NodeFacts[]): readonly Refusal[] {
+  const serving = nodes.filter(({ view }) => serves(view));
+  const onlyCopiesServe = serving.every(({ possibleCopy }) => possibleCopy !== undefined);
+  return nodes.flatMap((facts): readonly Refusal[] => {
+    const { node, possibleCopy } = facts;
+    if (possibleCopy === undefined) return [];
+    const runsTwice = isRunningCopy(facts) && possibleCopy.original === "answers";
+    if (!runsTwice && !(onlyCopiesServe && serving.includes(facts))) return [];
+    return [{
+      rule: "S3",
+      evidence: `${copyText(node, possibleCopy)}. It runs with that member's id`,
+      unblock: `stop and disable the service on ${node}, and run \`quorate status\` again`,
+      reason: { kind: "possibleCopy", node, member: possibleCopy.memberId },
+      remedies: [{ do: "unit", node, verb: "stop" }],
+    }];
+  });
+}

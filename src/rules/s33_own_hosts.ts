@@ -1,0 +1,35 @@
+/**
+ * S33: a run changes only the hosts of its own cluster. A host is under `nodes:`, or it is a former member of the cluster that
+ * serves this config, or the operator has given it up in a recovery. The argument is in docs/design/copies.md.
+ *
+ * @module
+ */
+import { whyInOtherUse, whyNotPermitted } from "../model/former_host.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Observation, Target } from "../model/observation.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The step runner asks this before it sends any command. `places`: names of nodes, or `management`. */
+export const foreignHost = (
+  target: Target,
+  seen: Observation,
+  places: readonly string[],
+): Refusal | undefined =>
+  places.flatMap((name) => name === "management" ? [] : forbidsHost(target, seen, name) ?? [])[0];
+
+function forbidsHost({ nodes }: Target, seen: Observation, name: string): Refusal | undefined {
+  const node = nodes.find((other) => other.name === name);
+  const why = node === undefined ? "Quorate has no record of it" : whyNotOwn(nodes, seen, node);
+  return why === undefined ? undefined : {
+    rule: "S33",
+    evidence: `${node?.host ?? name} is not under \`nodes:\`, and ${why}`,
+    unblock: "if Quorate is to change that host, list it under `nodes:`",
+    reason: { kind: "notInConfig", node: name },
+  };
+}
+
+function whyNotOwn(nodes: readonly HostNode[], seen: Observation, node: HostNode): string | undefined {
+  if (node.former === undefined) return undefined;
+  const facts = seen.nodes[node.name];
+  return whyNotPermitted(nodes, seen, node.former) ?? (facts && whyInOtherUse(seen, node.former, facts));
+}

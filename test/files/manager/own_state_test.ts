@@ -1,0 +1,126 @@
+/** Two configs with one service name use one state directory. */
+import assert from "node:assert/strict";
+import type { Chosen } from "../../../src/config/config.ts";
+import { parseConfig } from "../../../src/config/read.ts";
+import { hostsRecord } from "../../../src/manager/former_hosts/record.ts";
+import { findState, ownerRecord, statesOf, updatedOwner } from "../../../src/manager/own_state/owner.ts";
+import { stateFor } from "../../../src/manager/own_state/separation.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
+import { copyMark, type Observation } from "../../../src/model/observation.ts";
+import { snapshotFolders } from "../../../src/state/cluster_dirs.ts";
+import { snapshotsDir } from "../../../src/state/paths.ts";
+import { cluster, clusterId, holds, latch, target } from "../../unit/core_samples.ts";
+import { machine } from "../../unit/machines/samples.ts";
+
+const NAMES = ["n1", "n2", "n3"];
+
+/** `hosts`: one letter for the host of each member. */
+function configOf(path: string, hosts: string): Chosen {
+  const nodes = NAMES.map((name, at) => `${name}: { host: ${hosts[at]}.invalid }`).join(", ");
+  const text = `{ version: 1, nodes: { ${nodes} }, services: { kv: { plugin: etcd, members: [${NAMES}] } } }`;
+  const config = parseConfig(text, path, configFormat).config ?? assert.fail();
+  return { config, service: config.services[0] ?? assert.fail() };
+}
+
+/** A serving cluster. `machines`: one letter for each. */
+function serving(id: string, machines: string, former: readonly string[] = []): Observation {
+  const nodes = NAMES.map((name, at) => {
+    const identity = { clusterId: id, memberId: name };
+    const marks = { latch: Object.assign({}, latch(identity).latch, { former }) };
+    return [name, { ...holds(identity), ...marks, machine: machine(machines[at] ?? "") }];
+  });
+  return { ...cluster(target("n1 n2 n3"), "n1 n2 n3", { nodes: Object.fromEntries(nodes) }), clusterId: id };
+}
+
+/** Chooses the directory as a run does, and records the cluster there. */
+async function applied(root: string, chosen: Chosen, seen: Observation) {
+  const presumed = findState(root, chosen);
+  const state = presumed.isProven
+    ? presumed
+    : stateFor({ root, chosen, state: presumed }, statesOf(root, chosen), seen);
+  const owner = updatedOwner(state.owner, chosen, seen);
+  if (seen.state === "held") await ownerRecord(state.dir, "kv").write(owner);
+  return { dir: state.dir, originals: owner.originals };
+}
+
+function withProduction(title: string, test: (root: string) => void | Promise<void>): void {
+  Deno.test(title, async () => {
+    const root = await Deno.makeTempDir();
+    try {
+      await applied(root, configOf("/production.yaml", "abc"), serving(clusterId, "abc"));
+      await test(root);
+    } finally {
+      await Deno.remove(root, { recursive: true });
+    }
+  });
+}
+
+const sameState = [
+  {
+    config: "that was moved, with a replaced host",
+    path: "/moved.yaml",
+    hosts: "abx",
+    seen: serving(clusterId, "abx"),
+  },
+  {
+    config: "with other names for its hosts",
+    path: "/production.yaml",
+    hosts: "xyz",
+    seen: serving(clusterId, "abc"),
+  },
+  { config: "of a successor", path: "/new.yaml", hosts: "xyz", seen: serving("new", "xyz", [clusterId]) },
+  { config: "with empty hosts", path: "/new.yaml", hosts: "xyz", seen: cluster(target("n1 n2 n3"), "") },
+];
+
+for (const { config, path, hosts, seen } of sameState) {
+  withProduction(
+    `a config ${config} keeps the state`,
+    async (root) => assert.equal((await applied(root, configOf(path, hosts), seen)).dir, root),
+  );
+}
+
+const ownState = [
+  { cluster: "another cluster", seen: serving("other", "xyz"), originals: [] },
+  { cluster: "another cluster on a former host", hosts: "ayz", seen: serving("other", "ayz"), originals: [] },
+  {
+    cluster: "a copy",
+    seen: serving("new", "xyz", [clusterId, copyMark(clusterId)]),
+    originals: [clusterId],
+  },
+  { cluster: "a clone with the same id", seen: serving(clusterId, "xyz"), originals: [clusterId] },
+];
+
+for (const { cluster, hosts = "xyz", seen, originals } of ownState) {
+  withProduction(`${cluster} gets its own state, even if its config has production's path`, async (root) => {
+    const staging = configOf("/production.yaml", hosts);
+    const first = await applied(root, staging, seen);
+    assert.notEqual(first.dir, root);
+    assert.deepEqual(first.originals, originals);
+    assert.deepEqual(await applied(root, staging, seen), first);
+    assert.equal(findState(root, configOf("/renamed.yaml", hosts)).dir, first.dir);
+    assert.equal(findState(root, configOf("/production.yaml", "abc")).dir, root);
+
+    const folders = [root, first.dir].map((dir) => snapshotsDir(dir, "kv", "/backups"));
+    assert.notEqual(folders[0], folders[1]);
+    for (const dir of [root, first.dir]) {
+      assert.ok(folders.every((folder) => snapshotFolders(dir, "kv", "/backups").includes(folder)));
+    }
+  });
+}
+
+withProduction("findState() takes the owner from the hosts that 0.6.0 has recorded", async (root) => {
+  await ownerRecord(root, "kv").write(undefined);
+  const known = { labels: {}, ssh: {}, unit: "etcd", dataDir: "/data", clusterId, desired: [], members: [] };
+  await hostsRecord(root, "kv").write(
+    [..."abc"].map((id) => ({
+      ...known,
+      name: id,
+      host: `${id}.invalid`,
+      address: id,
+      machine: id,
+      memberId: id,
+    })),
+  );
+  assert.equal(findState(root, configOf("/production.yaml", "abc")).isProven, true);
+  assert.notEqual((await applied(root, configOf("/staging.yaml", "xyz"), serving("other", "xyz"))).dir, root);
+});

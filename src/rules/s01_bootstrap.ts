@@ -65,7 +65,8 @@ export function bootstrapObjections(
       { kind: "vanished", cluster: memory.clusterId },
       `${target.service} existed before (cluster ${memory.clusterId}), but now no host has any trace of it`,
       `find out where the data went${orRestore}. If the cluster was ` +
-        `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\``,
+        `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\`. ` +
+        "For a second cluster beside it, choose another service name",
     ),
     remedies: [hasRestore ? restore : quorate("forget", target.service, "--cluster-id", memory.clusterId)],
   }];

@@ -118,7 +118,8 @@ export function unaccounted(
   ): Refusal => ({
     rule: "S19",
     evidence: `${name} is not under \`nodes:\`, and was not a voter of the lost cluster`,
-    unblock: "check the name: --gone takes a node from the config, or a voter of the lost cluster",
+    unblock:
+      "check the name: --gone takes a node from the config, or the name or address of a voter of the lost cluster",
     reason: { kind: "noSuchHost", node: name },
   }));
   const unlistedVoters = voters.filter((name) => !configured.has(name) && !gone.includes(name)).map(

@@ -52,6 +52,8 @@ zk_unit_words() (
 		case $words in *QuorumPeerMain*) ;; *)
 			# A start script runs Java. Its default heap is 1000 MB; the sed below turns this variable into -Xmx1000m.
 			echo ZK_SERVER_HEAP=1000
+			# Variables that cannot be read may allow any heap, so only the available memory limits it.
+			case $shown in *'[unprintable]'*) echo "-Xmx$(quorate_meminfo MemTotal)k" ;; esac
 			for file in java.env zookeeper-env.sh environment; do quorate_read "$2/$file"; done
 			;;
 		esac

@@ -16,7 +16,7 @@ zk_first_start() {
 # UNIT FOLDER: the unit starts Java itself or by ZooKeeper's script, and neither it nor that script's files in FOLDER use the variable.
 zk_passes_variables() (
 	shown=$(start_properties 10 "$1") || exit
-	! printf '%s\n' "$shown" | grep -qw _JAVA_OPTIONS || exit
+	! printf '%s\n' "$shown" | grep -qwF -e _JAVA_OPTIONS -e '[unprintable]' || exit
 	printf '%s\n' "$shown" | grep -qE '^ExecStart=\{ path=[^ ]*/(java|zkServer\.sh|zookeeper-server-start(\.sh)?) ;' || exit
 	# Search the unit's environment files, except Quorate's own, and files such as java.env in FOLDER.
 	printf '%s\n' "$shown" | start_environment_files | grep -v zz-quorate-first | {

@@ -7,6 +7,7 @@
 # depends on anything else is left out, because a wrong data directory would look like a wiped one. With MARKED it is
 # printed, with the byte 1 in place of the unknown part. Inside a script, a command that matches MENTION counts too.
 # Standard input has the properties of the unit. The parts of the awk program:
+#   literal     marks each $ that systemd does not expand, in a command without a shell
 #   expand      fills in variables; the result of a command substitution is UNKNOWN
 #   linesOf     reads a text file without its comments, and joins continued lines
 #   assign      records NAME=VALUE, and returns whether the line was an assignment
@@ -17,6 +18,22 @@
 systemd_read_start() (
 	export COMMAND="$1" MARKED="${2-}" MENTION="${3-}"
 	start_awk "$(cat)" '
+	# systemd expands ${NAME} anywhere, and $NAME only as a whole word. It drops any other word that begins with one $.
+	function literal(text,   words, count, i, word, done) {
+		count = split(text, words, " ")
+		for (i = 1; i <= count; i++) {
+			word = words[i]
+			done = done " "
+			if (word ~ /^\$[A-Za-z_][A-Za-z0-9_]*$/) done = done word
+			if (word ~ /^\$[^{$]/) continue
+			while (match(word, /\$(\$|\{[A-Za-z0-9_]+\})?/)) {
+				done = done substr(word, 1, RSTART - 1) (RLENGTH > 2 ? substr(word, RSTART, RLENGTH) : DOLLAR)
+				word = substr(word, RSTART + RLENGTH)
+			}
+			done = done word
+		}
+		return done
+	}
 	function expand(text,   done, name, value) {
 		if (depth > 0) gsub(/\$\(dirname "?\$0"?\)|\$\{0%\/\*\}/, folders[depth], text)
 		gsub(/\$\([^)]*\)+|`[^`]*`/, UNKNOWN, text)
@@ -25,11 +42,12 @@ systemd_read_start() (
 			name = substr(text, RSTART + 1, RLENGTH - 1)
 			text = substr(text, RSTART + RLENGTH)
 			gsub(/[{}]/, "", name)
-			value = depth == 0 && name !~ /^(HOME|USER|HOSTNAME|[A-Z]+_DIRECTORY)$/ ? "" : UNKNOWN
+			value = depth == 0 && !isPartial && name !~ /^(HOME|USER|HOSTNAME|[A-Z]+_DIRECTORY)$/ ? "" : UNKNOWN
 			if (match(name, /:?[-=]/)) {
 				value = substr(name, RSTART + RLENGTH)
 				name = substr(name, 1, RSTART - 1)
-				value = variables[name] != "" ? variables[name] : expand(value)
+				if (isPartial && !(name in variables)) value = UNKNOWN
+				else value = variables[name] != "" ? variables[name] : expand(value)
 			} else if (name ~ /^[@*]$/) value = arguments
 			else if (name in variables) value = variables[name]
 			done = done value
@@ -66,6 +84,7 @@ systemd_read_start() (
 	function script(path, words, isSourced,   lines, count, i, outer) {
 		if (depth >= 4 || followed[path]++) return
 		depth++
+		hasShell = 1
 		folders[depth] = path
 		sub(/\/[^\/]*$/, "", folders[depth])
 		if (isSourced) folders[depth] = folders[depth - 1]
@@ -108,11 +127,18 @@ systemd_read_start() (
 		PREFIX = "^(.*/)?(exec|then|else|do|nohup|env|nice|chrt|taskset|setsid|sh|bash|python[0-9.]*|perl)$|^[-0-9]"
 		where = "host"
 		marked = ENVIRON["MARKED"]
-		commands(start)
+		DOLLAR = "\002"
+		inherit()
+		hasShell = start ~ /(^|[ \/])([a-z]*sh|su|sudo|runuser|flock|env) (.* )?(-[a-z]*[cisS]|--command|--login|--shell)[ =]/
+		commands(hasShell ? start : literal(start))
 		if (found == "") exit 1
+		# A shell may expand a $ that is left. Without a shell, the service gets it as it is.
+		if (hasShell) gsub("[$" DOLLAR "]", UNKNOWN, found)
+		gsub(DOLLAR, "$", found)
+		for (key in variables) gsub(DOLLAR, hasShell ? UNKNOWN : "$", variables[key])
 		print where
 		print cwd
-		if (marked && hasUnknownVariables) print UNKNOWN
+		if (marked && (hasUnknownVariables || isPartial)) print UNKNOWN
 		for (key in variables) if (marked || !index(variables[key], UNKNOWN)) print key "=" variables[key]
 		print "--"
 		total = split(found, all, " ")
@@ -127,11 +153,12 @@ start_read() {
 	start_text=$(printf '%s\n' "$start_text" | systemd_read_start "$2" marked "${3-}")
 }
 
-# UNIT: succeeds if start_text is certain: the unit runs the command itself, without a wrapper, patterns of files or remapped paths.
+# UNIT: succeeds if start_text is certain: the unit runs the command itself, without a wrapper, patterns of files, remapped paths
+# or unreadable variables.
 start_is_exact() (
 	shown=$(start_show 10 "$1" -p BindPaths -p RootDirectory -p RootImage -p PassEnvironment -p UnsetEnvironment) || exit
 	case $shown in *"argv[]=$(start_words | head -n 1) "*) ;; *) exit 1 ;; esac
-	! printf '%s\n' "$shown" | grep -qE '^(BindPaths|Root[A-Za-z]+|[A-Za-z]+Environment)=.|^EnvironmentFiles=.*[*?[\\]'
+	! printf '%s\n' "$shown" | grep -qE '^(BindPaths|Root[A-Za-z]+|[A-Za-z]+Environment)=.|^EnvironmentFiles=.*[*?[\\]|\[unprintable]'
 )
 
 # Prints the words of the command, one a line.
@@ -158,8 +185,10 @@ start_flags() {
 # A relative path begins at the working directory, which is the second line of start_text.
 # Reads: start_text (from zk_as_java or start_read).
 start_path() {
+	# The service may expand a $ in its own settings. One in its command line is a part of the name.
+	case $1 in *\$*) start_words | grep -qF -- "\$${1#*\$}" || return ;; esac
 	case $1 in '' | [\>\|\&\*\!~]*) return 1 ;; /*) ;; *) set -- "$(printf '%s\n' "$start_text" | sed -n '2{s,/$,,;p;}')/$1" ;; esac
-	case $1 in *[[:cntrl:]\$\\]*) return 1 ;; esac
+	case $1 in *[[:cntrl:]\\]*) return 1 ;; esac
 	printf '%s\n' "$1"
 }
 

@@ -2,7 +2,8 @@
 
 # SECONDS UNIT [PROPERTY…]: as start_show, but through the supervisor, so a container's unit shows what its service gets.
 start_properties() {
-	sv_show "$@" ExecStart Environment EnvironmentFile EnvironmentFiles WorkingDirectory
+	start_shown=$(sv_show "$@" ExecStart Environment EnvironmentFile EnvironmentFiles WorkingDirectory) || return
+	start_print_properties "$2" "$start_shown"
 }
 
 # UNIT: prints its environment files. Fails if the supervisor does not answer.

@@ -6,7 +6,45 @@
 start_show() {
 	start_seconds=$1 start_unit=$2
 	shift 2
-	timeout "$start_seconds" systemctl show "$@" -p ExecStart -p Environment -p EnvironmentFile -p EnvironmentFiles -p WorkingDirectory -- "$start_unit"
+	start_shown=$(timeout "$start_seconds" systemctl show "$@" -p ExecStart -p Environment -p EnvironmentFile -p EnvironmentFiles \
+		-p WorkingDirectory -- "$start_unit") || return
+	start_print_properties "$start_unit" "$start_shown"
+}
+
+# UNIT PROPERTIES: prints the properties. Before version 246, systemctl prints `[unprintable]` for a variable whose value has a space.
+# The variables are then read from D-Bus. If that fails too, `[unprintable]` stays, and stands for unknown variables.
+start_print_properties() {
+	case $2 in
+	*'[unprintable]'*)
+		if start_from_bus=$(start_bus_environment "$1"); then
+			printf '%s\n' "$2" "Environment=$start_from_bus" | grep -vE '^Environment=(.* )?\[unprintable\]( |$)'
+			return
+		fi
+		;;
+	esac
+	printf '%s\n' "$2"
+}
+
+# UNIT: prints the unit's variables from D-Bus, quoted as a newer systemctl prints them. Fails without an answer.
+# The unit's object path has _XX in place of each special character. busctl answers `as 2 "A=b c" "D=e"`, with the escapes of C.
+start_bus_environment() {
+	UNIT=$1 LC_ALL=C awk 'BEGIN {
+		for (code = 33; code < 127; code++) codes[sprintf("%c", code)] = code
+		unit = ENVIRON["UNIT"]
+		if (unit !~ /\.service$/) unit = unit ".service"
+		for (at = 1; (letter = substr(unit, at, 1)) != ""; at++) path = path (letter ~ /[A-Za-z]/ ? letter : sprintf("_%02x", codes[letter]))
+		bus = "org.freedesktop.systemd1"
+		("timeout 3 busctl get-property " bus " /org/freedesktop/systemd1/unit/" path " " bus ".Service Environment 2>/dev/null") | getline rest
+		if (!sub(/^as [0-9]+ /, "", rest)) exit 1
+		while (match(rest, /\\([0-7][0-7][0-7]|.)/)) {
+			escape = substr(rest, RSTART + 1, RLENGTH - 1)
+			done = done substr(rest, 1, RSTART - 1)
+			rest = substr(rest, RSTART + RLENGTH)
+			if (escape ~ /[0-7]/) done = done sprintf("%c", substr(escape, 1, 1) * 64 + substr(escape, 2, 1) * 8 + substr(escape, 3))
+			else done = done (escape ~ /[a-z]/ ? " " : escape == "\047" ? escape : "\\" escape)
+		}
+		print done rest
+	}'
 }
 
 # LINE: succeeds if this property names an environment file, which may be a pattern. Sets: start_file.
@@ -27,6 +65,7 @@ start_environment_files() {
 #   start        the command, as the unit has it
 #   cwd          the working directory
 #   variables    the values by name; `names` has their order
+#   isPartial    true if the unit has further variables, which could not be read
 #   property     all properties by name
 #   ARGV         the environment files
 # The properties may have secrets, so they are passed in the environment, which `ps` does not show.
@@ -54,14 +93,28 @@ start_awk() (
 	function printVariables(   i) {
 		for (i = 1; i <= nameCount; i++) print names[i] "=" variables[names[i]]
 	}
-	# Fills in $NAME and ${NAME}. A name that matches `kept` stays, unless its value is a flag.
+	# Adds the variables that systemd gives to every unit, as with DefaultEnvironment=. An answer without PATH is no answer.
+	function inherit(   line, name, value, hasPath) {
+		if (isPartial || hasInherited++) return
+		while (("timeout 3 systemctl show-environment 2>/dev/null" | getline line) > 0) {
+			name = substr(line, 1, index(line, "=") - 1)
+			value = substr(line, length(name) + 2)
+			if (gsub(/^[$]\047|\047$/, "", value)) value = unescaped(value, ".")
+			if (name == "PATH") hasPath = 1
+			if (!(name in variables)) inherited[name] = value
+		}
+		isPartial = !hasPath
+		if (hasPath) for (name in inherited) variables[name] = inherited[name]
+	}
+	# Fills in $NAME and ${NAME}. A name that matches `kept` stays, unless its value is a flag. So does one whose value is unknown.
 	function substitute(text, kept,   done, name, value) {
 		while (match(text, /[$]+([{][A-Za-z0-9_]+[}]?|[A-Za-z_][A-Za-z0-9_]*)/)) {
 			name = substr(text, RSTART, RLENGTH)
 			done = done substr(text, 1, RSTART - 1)
 			text = substr(text, RSTART + RLENGTH)
 			gsub(/[${}]/, "", name)
-			value = name in variables ? variables[name] : ""
+			if (!(name in variables)) inherit()
+			value = name in variables ? variables[name] : isPartial ? "${" name "}" : ""
 			done = done (kept != "" && name ~ kept && value !~ /^-/ ? "${" name "}" : value)
 		}
 		return done text
@@ -115,7 +168,10 @@ start_awk() (
 		total = split(ENVIRON["PROPERTIES"], all, "\n")
 		for (at = 1; at <= total; at++) if (match(all[at], /=/)) property[substr(all[at], 1, RSTART - 1)] = substr(all[at], RSTART + 1)
 		unread = property["Environment"]
-		while (takeQuoted() || take("[^ ]+")) if (match(taken, /^[A-Za-z0-9_]+=/)) define(substr(taken, 1, RLENGTH - 1), substr(taken, RLENGTH + 1))
+		while (takeQuoted() || take("[^ ]+")) {
+			if (match(taken, /^[A-Za-z0-9_]+=/)) define(substr(taken, 1, RLENGTH - 1), substr(taken, RLENGTH + 1))
+			else if (taken == "[unprintable]") isPartial = 1
+		}
 		for (at = 1; at < ARGC; at++) readFile(ARGV[at])
 		start = property["ExecStart"]
 		sub(/^.* argv\[\]=/, "", start)

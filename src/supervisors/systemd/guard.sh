@@ -14,7 +14,9 @@ sv_guard() (
 	# The script keeps what it has learned about the unit for as long as the guarded directories stay the same.
 	heading="# Quorate guards $1${3:+ and $3}"
 	if ! systemd_has_proven_guard "$quorate_name" || [ "$systemd_heading" != "$heading" ] || [ ! -s "$script" ]; then
-		systemd_write_guard_script "$script" "$quorate_name" "$@" || exit
+		systemd_write_guard_script calibrate "$script" "$quorate_name" "$@" || exit
+	elif ! systemd_read_guard_script "$quorate_name"; then
+		systemd_write_guard_script upgrade "$script" "$quorate_name" "$@" || exit
 	fi
 	# Since 231, `+` runs the command as root and outside the unit's sandbox.
 	version=$(systemctl --version) && version=${version#systemd } && version=${version%%[!0-9]*}
@@ -42,11 +44,15 @@ ExecStartPre=$as_root/bin/sh -c '/usr/bin/env -i PATH=/usr/bin:/bin timeout 30 s
 	fi && systemd_end_first_start "$quorate_name"
 )
 
-# FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
+# calibrate|upgrade FILE UNIT DIR PATTERN [DIR PATTERN]: writes the script that finds and judges the directories of each start.
+# With `upgrade`, it replaces the script of an earlier release.
 # Reads: quorate_launch_command, quorate_launch_directories (from src/playbook/contract/launch.ts).
 systemd_write_guard_script() (
 	umask 022
+	mode=$1
+	shift
 	text=$(
+		echo '# Format 2'
 		echo "# A part of Quorate's start guard. See zz-quorate-guard.conf."
 		for pair in "unit=$2" "command=${quorate_launch_command:-^$}" "dir=$3" "files=$4" "log_dir=${5-}" "log_files=${6-}"; do
 			printf 'guard_%s=%s\n' "${pair%%=*}" "$(quorate_script_word "${pair#*=}")"
@@ -54,7 +60,14 @@ systemd_write_guard_script() (
 		printf '%b\n' "${quorate_launch_directories-}"
 		systemd_print_guard_functions
 	) || exit
-	calibration=$(printf '%s\n' "$text" guard_calibrate | timeout 30 sh) || { quorate_fail "cannot read what $2 starts"; exit; }
+	if [ "$mode" = upgrade ] && systemd_guard_script_refuses "$1"; then
+		# A new calibration would permit the settings that the former script refuses. So print that script's calibration, in
+		# place of its last line.
+		# shellcheck disable=SC2016 # The script expands the variable.
+		calibration=$(sed '$c printf %s "$guard_calibration"' "$1" | sh)
+	else
+		calibration=$(printf '%s\n' "$text" guard_calibrate | timeout 30 sh)
+	fi || { quorate_fail "cannot read what $2 starts"; exit; }
 	read_as=$(printf '%s\n' "$calibration" | head -n 1)
 	# The node check reads the first line.
 	if [ "$read_as" = "$3" ] || [ "$read_as" -ef "$3" ]; then read_as=''; else read_as=${read_as:-unknown}; fi
@@ -66,11 +79,24 @@ guard_calibration=$(quorate_script_word "$calibration")
 guard_judge"
 )
 
+# UNIT: succeeds if its guard has a script of the present format. Sets systemd_reading to the directory that the unit seemed to use
+# when the script was written, if that is not the guarded one.
+systemd_read_guard_script() {
+	{ read -r _ systemd_reading && read -r systemd_text; } 2>/dev/null <"/var/lib/quorate/.guard/$1" && [ "$systemd_text" = '# Format 2' ]
+}
+
+# FILE: succeeds if this script of a guard would prevent the next start. Sets systemd_refusal to its message.
+systemd_guard_script_refuses() {
+	systemd_refusal=$(timeout 30 sh "$1" 2>&1)
+	[ $? = 3 ]
+}
+
 # UNIT: before a planned stop, refuses with quorate_stays if the guard's script would prevent the next start.
+# Reads: systemd_refusal (from systemd_guard_script_refuses).
 systemd_passes_guard() {
-	systemd_has_proven_guard "$1" || return 0
-	systemd_text=$(timeout 30 sh "/var/lib/quorate/.guard/$1" 2>&1)
-	[ $? != 3 ] || quorate_stays "its start guard says: ${systemd_text#error: }" "correct the directory in the service's settings"
+	if systemd_has_proven_guard "$1" && systemd_guard_script_refuses "/var/lib/quorate/.guard/$1"; then
+		quorate_stays "its start guard says: ${systemd_refusal#error: }" "correct the directory in the service's settings"
+	fi
 }
 
 # UNIT: it has a guard of the format that is only written after systemd_require_own. Sets systemd_heading, the guard's first line.
@@ -138,7 +164,7 @@ sv_unguard() {
 # DIR [LOGDIR]: after sv_check, answers `guard` with `missing` or `outdated` if sv_guard would help, or with the reason why it would not.
 # Reads: systemd_heading (from systemd_has_proven_guard); unit (from the caller).
 sv_check_guard() {
-	guard_unit='' guard_runs=''
+	guard_unit='' guard_runs='' systemd_reading=''
 	while IFS='=' read -r key value; do
 		case $key=$value in
 		LoadState=loaded) ;;
@@ -149,11 +175,11 @@ sv_check_guard() {
 		esac
 	done <unit.out
 	[ -n "$guard_unit" ] && [ ! -s foreign-unit.out ] || return 0
-	if [ "$guard_runs" = yes ] && [ ! -s "/var/lib/quorate/.guard/$guard_unit" ] && [ -w /etc/systemd/system ]; then
+	if [ "$guard_runs" = yes ] && ! systemd_read_guard_script "$guard_unit" && [ -w /etc/systemd/system ]; then
 		tell guard outdated
 	elif systemd_has_proven_guard "$guard_unit" && [ "$systemd_heading" = "# Quorate guards $1${2:+ and $2}" ] && [ -n "$guard_runs" ]; then
 		[ "$guard_runs" = yes ] || tell guard "a later drop-in of $unit resets ExecStartPre="
-		if read -r _ line <"/var/lib/quorate/.guard/$guard_unit" && [ -n "$line" ]; then tell guard-reading "$line"; fi
+		[ -z "$systemd_reading" ] || tell guard-reading "$systemd_reading"
 	elif [ -w /etc/systemd/system ] || [ ! -O /proc/1 ]; then
 		tell guard missing
 	else

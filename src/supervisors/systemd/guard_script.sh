@@ -56,8 +56,9 @@ guard_find_directories() {
 	else
 		start_data=$(guard_follow_sources)
 	fi
+	# An unknown path, which has the byte 1, is not judged at all. So it is no guess.
 	for path in "$start_data" "${start_log:-/}"; do
-		case $path in [!/]* | *[!A-Za-z0-9/._@-]*) start_is_guess=yes ;; esac
+		case $path in *[[:cntrl:]]*) ;; [!/]* | *[!A-Za-z0-9/._@-]*) start_is_guess=yes ;; esac
 	done
 	start_data=$(start_path "$start_data")
 	start_log=$(start_path "$start_log")

@@ -30,10 +30,10 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, of each later one, and of one with all functions. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_000, later: 93_000, full: 98_500 },
-  { plugin: "zookeeper", example: "both", first: 41_500, later: 81_500, full: 90_000 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 67_000, full: 72_000 },
-  { plugin: "kafka-kraft", example: "kafka", first: 88_000, later: 88_000, full: 96_000 },
+  { plugin: "etcd", example: "both", first: 45_000, later: 95_500, full: 101_500 },
+  { plugin: "zookeeper", example: "both", first: 41_750, later: 83_000, full: 93_000 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 69_250, full: 75_250 },
+  { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_000 },
 ] as const;
 
 for (const { plugin, example, first, later, full } of BUDGETS) {

@@ -176,6 +176,161 @@ Deno.test("the guard prevents a start with settings that were already wrong when
   assert.match(await objection(host), /has no data/);
 });
 
+/** `environment` is the property as systemctl prints it. `onBus` is the answer of busctl, which otherwise fails. */
+interface Variables {
+  readonly command: string;
+  readonly environment?: string;
+  readonly onBus?: string;
+  /** What `systemctl show-environment` does. */
+  readonly inherited?: string;
+}
+
+function setVariables(host: Host, { command, environment = "", onBus, inherited = "" }: Variables): void {
+  const filled = (text: string): string => text.replaceAll("~", host.root);
+  host.unit({
+    Id: "etcd.service",
+    ExecStart: `{ path=x ; argv[]=${filled(command)} ; ignore_errors=no }`,
+    Environment: filled(environment),
+  });
+  host.onSystemctl({ "show-environment": filled(inherited) });
+  host.program("busctl", onBus === undefined ? "exit 1" : `cat ${host.write("bus", filled(onBus))}`);
+}
+
+const HIDDEN_FLAGS = { command: "etcd $OPTS", environment: "[unprintable]" };
+const flagsOnBus = (dir: string): string => `as 1 "OPTS=--name n1 --data-dir ~/${dir}"\n`;
+const PERMITTED = /^$/;
+const VARIABLE_EDITS = [
+  {
+    edit: "its flags in Environment=",
+    command: "etcd $OPTS",
+    environment: '"OPTS=--name n1 --data-dir ~/data"',
+    expected: PERMITTED,
+  },
+  {
+    edit: "an empty directory in Environment=",
+    command: "etcd $OPTS",
+    environment: '"OPTS=--name n1 --data-dir ~/other"',
+    expected: /would use \S+\/other,/,
+  },
+  {
+    edit: "its flags in an unprintable variable",
+    ...HIDDEN_FLAGS,
+    onBus: flagsOnBus("data"),
+    expected: PERMITTED,
+  },
+  {
+    edit: "an empty directory in an unprintable variable",
+    ...HIDDEN_FLAGS,
+    onBus: flagsOnBus("other"),
+    expected: /would use \S+\/other,/,
+  },
+  { edit: "flags that neither systemctl nor busctl prints", ...HIDDEN_FLAGS, expected: PERMITTED },
+  {
+    edit: "a variable that nothing prints",
+    command: "etcd",
+    environment: "[unprintable]",
+    expected: PERMITTED,
+  },
+  {
+    edit: "an empty directory in a flag, beside a variable that nothing prints",
+    command: "etcd --data-dir ~/other",
+    environment: "[unprintable]",
+    expected: /would use \S+\/other,/,
+  },
+  {
+    edit: "$DIR inside a word, which systemd does not expand",
+    command: "etcd --data-dir=$DIR",
+    environment: "DIR=~/data",
+    expected: /would use \/\$DIR,/,
+  },
+  {
+    edit: "$DIR inside a word, which a shell expands",
+    command: "/bin/sh -c exec etcd --data-dir=$DIR",
+    environment: "DIR=~/data",
+    expected: PERMITTED,
+  },
+  {
+    edit: "its directory in DefaultEnvironment=",
+    command: "etcd --data-dir=${DIR}",
+    inherited: "echo DIR=~/data",
+    expected: PERMITTED,
+  },
+  {
+    edit: "an empty directory in DefaultEnvironment=",
+    command: "etcd $OPTS",
+    inherited: `echo "OPTS=\\$'--data-dir ~/other'"`,
+    expected: /would use \S+\/other,/,
+  },
+  {
+    edit: "a variable that DefaultEnvironment= may set",
+    command: "etcd --data-dir=${DIR}",
+    inherited: "exit 1",
+    expected: PERMITTED,
+  },
+  {
+    edit: "an empty directory, and an unset variable as in Debian's unit",
+    command: "etcd $DAEMON_ARGS",
+    environment: "ETCD_DATA_DIR=~/other",
+    expected: /would use \S+\/other,/,
+  },
+];
+
+for (const { edit, expected, ...variables } of VARIABLE_EDITS) {
+  Deno.test(`the guard ${expected.test("") ? "permits" : "prevents"} a start with ${edit}`, async () => {
+    await using host = await guarded(etcd, VARIABLE);
+    setVariables(host, variables);
+    assert.match(await objection(host), expected);
+  });
+}
+
+for (const onBus of [flagsOnBus("data"), undefined]) {
+  Deno.test(`the guard is installed beside an unprintable variable, ${onBus ? "with" : "without"} busctl`, async () => {
+    await using host = new Host();
+    host.write("data/member/wal/0.wal", "log");
+    setVariables(host, { ...HIDDEN_FLAGS, ...onBus && { onBus } });
+    await install(host, etcd);
+    assert.equal(host.read("state/.guard/etcd.service").split("\n")[0], onBus ? "#" : "# unknown");
+    assert.equal(await objection(host), "");
+    setVariables(host, { ...HIDDEN_FLAGS, onBus: flagsOnBus("other") });
+    assert.match(await objection(host), /has no data/);
+  });
+}
+
+Deno.test("the guard prevents a start with an unprintable variable that was wrong when it was installed", async () => {
+  await using host = new Host();
+  host.write("data/member/wal/0.wal", "log");
+  setVariables(host, { ...HIDDEN_FLAGS, onBus: flagsOnBus("other"), inherited: "exit 1" });
+  await install(host, etcd);
+  assert.match(await objection(host), /has no data/);
+});
+
+/** Gives the guard's script the first lines of release 0.6.0. */
+function makeScriptOld(host: Host): void {
+  host.write("state/.guard/etcd.service", host.read("state/.guard/etcd.service").replace("# Format 2\n", ""));
+}
+
+Deno.test("the check reports the guard's script of 0.6.0 as outdated, until it is replaced", async () => {
+  await using host = await guarded(etcd, VARIABLE);
+  host.write("unit.out", "Id=etcd.service\nExecStartPre=zz-quorate-guard.conf\n");
+  const call = `sv_check_guard ${host.path("data")}`;
+  const answers = async () =>
+    (await host.sh(`${preambleFor(call, service(host))}tell() { echo "$@"; }\n${call}`)).out;
+  makeScriptOld(host);
+  assert.equal(await answers(), "guard outdated\n");
+  await install(host, etcd);
+  assert.equal(await answers(), "");
+});
+
+Deno.test("replacing the guard's script of 0.6.0 does not permit a start that it prevents", async () => {
+  const wrapper = { command: "~/start", file: "exec etcd --data-dir @" };
+  await using host = await guarded(etcd, wrapper);
+  makeScriptOld(host);
+  configure(host, wrapper, "other");
+  await install(host, etcd);
+  assert.match(host.read("state/.guard/etcd.service"), /^#\n# Format 2\n/);
+  assert.match(await objection(host), /has no data/);
+});
+
 Deno.test("a planned stop is refused if the guard would prevent the next start", async () => {
   await using host = await guarded(etcd, VARIABLE);
   const call = "systemd_passes_guard etcd.service";

@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import etcdProbe from "../../../plugins/etcd/adopt/probe.sh" with { type: "text" };
 import { readEnvFile } from "../../../plugins/etcd/settings/envfile.ts";
+import etcdSources from "../../../plugins/etcd/settings/sources.sh" with { type: "text" };
+import zookeeperCopyNeeds from "../../../plugins/zookeeper/recovery/copy_needs.sh" with { type: "text" };
 import { shellFor } from "../../../src/node/shell.ts";
 import { parseMemberStart } from "../../../src/playbook/checks/start.ts";
 import { Host } from "../../unit/node/host.ts";
@@ -34,6 +36,49 @@ Deno.test("start_read reads the files that a pattern matches in order, and skips
     EnvironmentFiles: `${host.path("etc/*")} (ignore_errors=no)`,
   });
   assert.equal(await output(host, "start_read kv ^kv && start_words"), "kv\nn1\n/last\n");
+});
+
+/** A unit of systemd 245 or older. busctl answers only for the unit `kv@a-1`. */
+function withUnprintable(host: Host, command: string, onBus: string): void {
+  host.unit({
+    LoadState: "loaded",
+    ExecStart: `{ path=x ; argv[]=${command} ; ignore_errors=no }`,
+    Environment: "A=1 [unprintable]",
+  });
+  const path = "/org/freedesktop/systemd1/unit/kv_40a_2d_31_2eservice";
+  host.program("busctl", `[ "$3" = ${path} ] && cat ${host.write("bus", `as 2 "A=1" ${onBus}\n`)}`);
+}
+
+Deno.test("start_properties reads an unprintable variable with busctl, and decodes its escapes", async () => {
+  await using host = new Host();
+  withUnprintable(host, "kv", String.raw`"B=a \"b\" \'c\' \\n\t\303\251"`);
+  const call = `start_awk "$(start_properties 5 kv@a-1)" 'BEGIN { printVariables() }'`;
+  assert.equal(await output(host, call), `A=1\nB=a "b" 'c' \\n é\n`);
+});
+
+Deno.test("etcd_forced finds --force-new-cluster in an unprintable variable", async () => {
+  await using host = new Host();
+  withUnprintable(host, "etcd $OPTS", '"OPTS=--name n1 --force-new-cluster"');
+  assert.equal(await output(host, "etcd_forced kv@a-1.service", etcdSources), "--force-new-cluster\n");
+});
+
+Deno.test("etcd_forced finds --force-new-cluster in DefaultEnvironment=", async () => {
+  await using host = new Host();
+  host.unit({ ExecStart: "{ path=x ; argv[]=etcd $OPTS ; ignore_errors=no }" });
+  host.onSystemctl({ "show-environment": "echo OPTS=--force-new-cluster" });
+  assert.equal(await output(host, "etcd_forced etcd.service", etcdSources), "--force-new-cluster\n");
+});
+
+Deno.test("zk_unit_words has the heap of an unprintable variable, and no low limit if that is unknown", async () => {
+  await using host = new Host();
+  withUnprintable(host, "/opt/zkServer.sh start", '"JVMFLAGS=-Xmx8g -Djute.maxbuffer=9999999"');
+  const heapBytes = async (unit: string): Promise<number> => {
+    const words = `$(zk_unit_words ${unit} /none 2>/dev/null)`;
+    const call = `quorate_meminfo() { echo 4000000; }\nquorate_java_largest -Xmx "${words}"`;
+    return Number(await output(host, call, zookeeperCopyNeeds));
+  };
+  assert.equal(await heapBytes("kv@a-1"), 8 * 2 ** 30);
+  assert.equal(await heapBytes("other"), 4_000_000 * 1024);
 });
 
 Deno.test("quorate_process_start prints only the chosen variables, and keeps each word on one line", async () => {

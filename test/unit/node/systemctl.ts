@@ -6,11 +6,12 @@ export const systemctlIn = (root: string): string => `
 root=${root}
 value() { sed -n "s/^$1=//p" "$root/unit"; }
 put() { sed -i "/^$1=/d" "$root/unit" && echo "$1=$2" >>"$root/unit"; }
-case $1 in show | is-active | is-enabled | cat | --version) ;; *) echo "$*" >>"$root/calls" ;; esac
+case $1 in show | show-environment | is-active | is-enabled | cat | --version) ;; *) echo "$*" >>"$root/calls" ;; esac
 [ ! -e "$root/bin/systemctl.$1" ] || . "$root/bin/systemctl.$1"
 case $1 in
 --version) echo 'systemd 252 (stub)' ;;
 show) if [ "$4" = --value ]; then value "$3"; else cat "$root/unit"; fi ;;
+show-environment) echo PATH=/usr/bin ;;
 is-active) value ActiveState ;;
 is-enabled) value UnitFileState ;;
 stop)

@@ -19,8 +19,14 @@ export function accessOf(asks: Asks, id: string): Pick<ServiceView, "leaderless"
   return { leaderless: leaderlessIn(status?.state ?? ""), ...toQuery !== undefined && { toQuery } };
 }
 
+/**
+ * Ceph has no name for a monitor's first state (STATE_INIT in Monitor.h), which lasts until it has bound its address. A monitor
+ * whose host has lost that address tries for many seconds, exits, and is restarted by systemd.
+ */
+export const INITIALIZING = "???";
+
 function leaderlessIn(state: string): Tri {
-  if (["probing", "electing", "synchronizing"].includes(state)) return "yes";
+  if ([INITIALIZING, "probing", "electing", "synchronizing"].includes(state)) return "yes";
   return ["leader", "peon"].includes(state) ? "no" : "unknown";
 }
 

@@ -36,7 +36,7 @@ import { proofOf } from "./proof.ts";
 import { storeNotices } from "../tasks/backup.ts";
 import { versionNotices } from "../upgrade/interrupted.ts";
 import type { MonitorDetails } from "../details.ts";
-import { accessOf } from "./access.ts";
+import { accessOf, INITIALIZING } from "./access.ts";
 
 /** The exit code of `ceph_disk_id` for a directory without a store. */
 const NO_STORE = 1;
@@ -178,6 +178,7 @@ function troubleOf(asks: Asks, status: MonitorStatus | undefined, linearizable: 
   if (status.state === "probing") {
     return probingProblems(asks, status)[0]?.evidence ?? "the monitor is searching for the other monitors";
   }
+  if (status.state === INITIALIZING) return "the monitor is starting, and does not listen yet";
   if (status.state === "synchronizing") return "the monitor is copying the data from the other monitors";
   if (status.state === "electing") return "the monitor is taking part in an election";
   if (isTimedOut(asks.record)) return "a query to the cluster through this monitor timed out";

@@ -339,9 +339,10 @@ Deno.test("only a monitor that has seen no election counts as never joined", () 
 });
 
 Deno.test("only the monitor's own state shows that it has no leader", () => {
-  const answers = [...["probing", "electing", "peon"].map((state) => status("n1", state)), asked("", 142)];
+  const states = ["???", "probing", "electing", "peon"];
+  const answers = [...states.map((state) => status("n1", state)), asked("", 142)];
   assert.deepEqual(
     answers.map((status) => service.read({ status }, n1).view?.leaderless),
-    ["yes", "yes", "no", "unknown"],
+    ["yes", "yes", "yes", "no", "unknown"],
   );
 });

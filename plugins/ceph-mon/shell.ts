@@ -5,6 +5,7 @@
  */
 import recovery from "./recovery/recovery.sh" with { type: "text" };
 import isolatedMonitor from "./preflight/isolated_monitor.sh" with { type: "text" };
+import monitorCopy from "./monitor_copy.sh" with { type: "text" };
 import bootstrap from "./bootstrap.sh" with { type: "text" };
 import check from "./check/check.sh" with { type: "text" };
 import comparison from "./check/comparison.sh" with { type: "text" };
@@ -34,6 +35,7 @@ export const cephMonShell: string = [
   steps,
   newName,
   isolatedMonitor,
+  monitorCopy,
   preflight,
   restartPreflight,
   recovery,

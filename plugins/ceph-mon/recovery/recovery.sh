@@ -26,15 +26,14 @@ ceph_log_end() (
 # Reads: quorate_next (from quorate_next).
 ceph_ready() (
 	umask 077
-	# own and other will be the process ids of two temporary monitors: one on the new store, and its helper.
-	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 own='' other='' ceph_guard=''
+	id=$1 at=$2 dir=/var/lib/ceph/mon/ceph-$1 replay_unit=quorate-replay-ceph-mon-$1
 	[ -d "$dir" ] || quorate_make_dir "$dir" 750 ceph:ceph || exit
 	quorate_stopped "ceph-mon@$id.service" ceph-mon "$dir" && quorate_next "$dir" || exit
 	# A later run activates any directory with the final name, so only a complete store gets that name.
 	next=${quorate_next%next}half from=$dir
-	ceph_end "$next" "$next.helper" || exit
-	trap 'kill -9 $ceph_guard $own $other 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
-	rm -rf -- "$quorate_next" "$next" "$next".* && quorate_make_dir "$next.helper" 750 ceph:ceph || exit
+	ceph_stop_copy "$replay_unit" || exit
+	trap 'ceph_stop_copy "$replay_unit"; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
+	rm -rf -- "$quorate_next" "$next" "$next".* || exit
 	if [ $# -gt 2 ]; then
 		from=$next.from/store
 		quorate_private_dir "$next.from" && why=$({ tar -C /proc/self/fd/6/ -xzf "$3" store && quorate_reclaim /proc/self/fd/6/store; } 2>&1) ||
@@ -86,40 +85,41 @@ ceph_force_full_sync() {
 
 # Commits the last write that the new store has accepted.
 # A single monitor drops a write that it has accepted but not seen committed, although the lost monitors may have
-# acknowledged it. Two monitors commit that write. So the store first forms a quorum with a helper, at addresses that no
-# other host can reach.
-# Reads: before, fsid (from ceph_can_begin); id, next (from ceph_ready).
+# acknowledged it. Two monitors commit that write. So the store first forms a quorum with a helper, in a private network.
+# Reads: before, fsid (from ceph_can_begin); id, next, replay_unit (from ceph_ready).
 ceph_agree() {
-	! quorate_listening 13300 13301 || { quorate_fail "ports 13300 and 13301 of localhost are in use"; return; }
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13300]' quorate-helper '[v2:127.0.0.1:13301]' &&
-		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 &&
-		(ceph_program quorate-helper "$next.helper" --mkfs --monmap "$next.map" --keyring "$next/keyring") >/dev/null 2>&1 ||
+		(ceph_program "$id" "$next" --inject-monmap "$next.map") >/dev/null 2>&1 && ceph_as_user mkdir -- "$next/helper" &&
+		(ceph_program quorate-helper "$next/helper" --mkfs --monmap "$next.map" --keyring "$next/keyring" --log-file "$next.log") >/dev/null 2>&1 ||
 		{ quorate_fail "the copy of the store takes no other map: $(ceph_last_line "$next.log")"; return; }
-	# After a rotation the valid key is in the store, and the helper has only the one in the file.
-	flag=$(ceph-mon --help 2>&1 | grep -o -m 1 -e --use-mon-keyring)
-	ceph_program "$id" "$next" -f ${flag:+"$flag"} --public-addrv '[v2:127.0.0.1:13300]' --admin-socket "$next.asok" >/dev/null 2>&1 &
-	own=$!
-	ceph_program quorate-helper "$next.helper" -f --public-addrv '[v2:127.0.0.1:13301]' --admin-socket "" >/dev/null 2>&1 &
-	other=$! tries=0 size=''
-	ceph_guard "$own" "$other"
-	# A large store takes long to copy, so the wait continues while the copy grows.
-	# The condition counts the entries of the list "quorum" in the monitor's status.
-	until [ "$(ceph_socket "$next.asok" mon_status 2>/dev/null | sed -n '/"quorum": \[/,/\]/p' | grep -c '^ *[0-9]')" = 2 ]; do
-		now=$(du -s -- "$next.helper" 2>/dev/null)
-		[ "$now" = "$size" ] || size=$now tries=0
-		tries=$((tries + 1))
-		[ "$tries" -le 600 ] && kill -0 "$own" "$other" 2>/dev/null ||
-			{ quorate_fail "a copy of the store does not serve: $(ceph_last_line "$next.log")"; return; }
-		sleep 0.5
-	done
+	quorate_recovers=yes ceph_helper_size='' ceph_helper_grew=''
+	ceph_start_copy "$replay_unit" "$next" "$id" 13300 86400 13301 || return
+	quorate_runner_wait ceph_helper_has_finished
+	case $? in 124 | 125) return 1 ;; esac
+	ceph_copy_has_quorum || { quorate_fail "a copy of the store does not serve: $(quorate_runner_last_lines 1)"; return; }
 	# What was accepted is committed before anything else is.
-	kill -9 "$ceph_guard"
-	kill "$own" "$other" && wait "$own" "$other"
-	own='' other='' ceph_guard=''
+	ceph_stop_copy "$replay_unit" && ceph_as_user rm -rf -- "$next/helper" "$next/asok" || return
 	# $before is `LAST 0` or `LAST 1 PROPOSAL`. So the last commit must now be at least the sum of its first two numbers.
 	accepted=${before#* }
 	after=$(ceph_log_end "$next") && [ "${after%% *}" -ge "$((${before%% *} + ${accepted% *}))" ] ||
 		quorate_fail "the last write was not committed: $before became $after"
+}
+
+# Succeeds if the copy and its helper have formed a quorum. It counts the entries of the list "quorum" in the monitor's status.
+ceph_copy_has_quorum() {
+	[ "$(ceph_copy_status | sed -n '/"quorum": \[/,/\]/p' | grep -c '^ *[0-9]')" = 2 ]
+}
+
+# Succeeds if there is nothing more to wait for: the helper is in the quorum, or its store has not changed for five minutes.
+# A large store takes long to copy, so the total time is not limited here.
+ceph_helper_has_finished() {
+	if ceph_copy_has_quorum; then return 0; fi
+	ceph_size_now=$(du -s /proc/self/fd/6/helper)
+	if [ -z "$ceph_helper_grew" ] || [ "$ceph_size_now" != "$ceph_helper_size" ]; then
+		ceph_helper_size=$ceph_size_now
+		ceph_helper_grew=$(quorate_uptime_seconds)
+	fi
+	[ "$(quorate_uptime_seconds)" -gt $((ceph_helper_grew + 300)) ]
 }
 
 # Gives the new store its final monmap, with this monitor alone at its real addresses.

@@ -24,14 +24,14 @@ ceph_upgraded() {
 	quorate_clear_upgrade "$1" Ceph
 }
 
-# ID: the installed version serves a copy of the monitor's store, alone and on localhost. 1: it cannot; 2: that could not be tried.
+# ID: the installed version serves a copy of the monitor's store, alone in a private network. 1: it cannot; 2: that could not be tried.
 # Reads: ceph_free, ceph_need (from ceph_has_room).
 ceph_serves_copy() (
 	umask 077
-	# next is the directory of the copy, and own the process id of the monitor that runs on it.
-	id=$1 dir=/var/lib/ceph/mon/ceph-$1 next=/var/lib/ceph/mon/ceph-$1.quorate-trial own='' ceph_guard=''
-	ceph_end "$next" || exit 2
-	trap 'kill -9 $ceph_guard $own 2>/dev/null; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
+	# next is the directory of the copy.
+	id=$1 dir=/var/lib/ceph/mon/ceph-$1 next=/var/lib/ceph/mon/ceph-$1.quorate-trial copy_unit=quorate-test-ceph-mon-$1
+	ceph_stop_copy "$copy_unit" || exit 2
+	trap 'ceph_stop_copy "$copy_unit"; rm -rf -- "$next" "$next".*' EXIT && trap 'exit 143' HUP INT TERM
 	ceph_has_room "$dir" "${dir%/*}" 1 || {
 		quorate_fail "a copy of the store needs $ceph_need MB in ${dir%/*}, and $ceph_free MB are free: free some space there"
 		exit 2
@@ -44,18 +44,19 @@ ceph_serves_copy() (
 	# The copy gets a monitor map in which it is alone, so it cannot contact the real monitors.
 	printf %s "$fsid" | ceph_first_map "$next.map" "$id" '[v2:127.0.0.1:13302]' || exit 2
 	why=$( (ceph_program "$id" "$next" --inject-monmap "$next.map") 2>&1) || { ceph_cannot_serve "$why"; exit 1; }
-	ceph_says_to=$next.said
-	ceph_program "$id" "$next" -f --public-addrv '[v2:127.0.0.1:13302]' --admin-socket "$next.asok" >/dev/null 2>&1 &
-	own=$! tries=0
-	ceph_guard "$own"
-	# Waits about five minutes for the copy to elect itself.
-	until ceph_socket "$next.asok" mon_status 2>/dev/null | grep -q '"state": *"leader"'; do
-		kill -0 "$own" 2>/dev/null || { ceph_cannot_serve "$(ceph_as_user cat "$next.said")"; exit 1; }
-		tries=$((tries + 1))
-		[ "$tries" -le 600 ] || { quorate_fail "Ceph $(ceph_installed) does not serve a copy of the store in time"; exit 2; }
-		sleep 0.5
-	done
+	ceph_start_copy "$copy_unit" "$next" "$id" 13302 300 || exit 2
+	quorate_runner_wait ceph_copy_leads
+	case $? in
+	0) ;;
+	1) ceph_cannot_serve "$(quorate_runner_last_lines 1)" ;;
+	*) exit 2 ;;
+	esac
 )
+
+# Succeeds if the monitor on the copy has elected itself.
+ceph_copy_leads() {
+	ceph_copy_status | grep -q '"state": *"leader"'
+}
 
 # Copies the store of a running monitor to $next. It tries again if the list of the store's files has changed meanwhile.
 # Reads: dir, next (from ceph_serves_copy).

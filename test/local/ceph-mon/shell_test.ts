@@ -166,7 +166,7 @@ ceph_ready n1 '[v2:10.0.0.11:3300]'`,
   assert.deepEqual(host.list("ceph/mon"), ["ceph-n1", "ceph-n1.quorate-next"]);
 });
 
-Deno.test("monitors of a recovery end with its shell, also if that is killed", async () => {
+Deno.test("the monitor of a preflight exits with its shell, also if that is killed", async () => {
   await using host = new Host();
   const { code } = await run(
     host,

@@ -66,7 +66,7 @@ Deno.test("a copy of the store is tested only if it leaves enough disk space for
   store(host, "ceph/mon/ceph-n1", {});
   const { code, err } = await run(
     host,
-    "ceph_end() { :; }\nceph_has_room() { ceph_need=90 ceph_free=80; return 1; }\nceph_serves_copy n1",
+    "ceph_has_room() { ceph_need=90 ceph_free=80; return 1; }\nceph_serves_copy n1",
   );
   assert.equal(code, 2);
   assert.match(err, /needs 90 MB in .*, and 80 MB are free: free some space there/);

@@ -16,7 +16,10 @@ import { configureAgain, restoreLostFiles, writeSettings } from "./settings/step
 import { latch, restart, snapshot, startOwn } from "./shared_steps.ts";
 import { mustBeSpare, restartLeaderless } from "./static/rolling_restart.ts";
 import { FORMER } from "./upgrade/interrupted.ts";
+import { testPeerCertificates } from "./upgrade/reverse_lookup.ts";
 import { endInterruptedUpgrade, serverUpgrade, startOrRollBack } from "./upgrade/steps.ts";
+
+const upgradePhases = q.upgradePhases(serverUpgrade);
 
 export const operations = {
   context: contextOf,
@@ -55,7 +58,11 @@ const standard = q.standardPhases(operations);
 /** The phases of a dynamic ensemble. */
 export const zookeeperPhases = {
   ...standard,
-  ...q.upgradePhases(serverUpgrade),
+  ...upgradePhases,
+  prepareUpgrade: (change: ChangeOf<"upgrade" | "downgrade">, context: Context) => [
+    ...testPeerCertificates(change, context),
+    ...upgradePhases.prepareUpgrade(change, context),
+  ],
   ...q.recoveryPhases(layout, newEnsemble),
   replaceWildcards: (_: unknown, context: Context) => replaceWildcards(context),
   recordIds: (_: ChangeOf<JoinCase | "repairConfig">, context: Context) => recordIds(context),

@@ -31,7 +31,7 @@ import { ownWords, settingWords } from "../settings/first_start.ts";
 const PEER_ADDRESS = /^\[?(.*?)\]?:\d+(:\d+)$/;
 
 /** `HOST:ELECTIONPORT` of each other healthy voter. The quorum port is of no use here: only the leader listens on it. */
-function electionAddresses(seen: Observation, { name }: HostNode): readonly string[] {
+export function electionAddresses(seen: Observation, { name }: HostNode): readonly string[] {
   const others = voters(seen).filter((member) => member.health === "healthy" && member.node !== name);
   return others.flatMap((member) => member.peerUrls).map((url) => url.replace(PEER_ADDRESS, "$1$2"));
 }

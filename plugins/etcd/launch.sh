@@ -14,7 +14,7 @@ etcd_start_setting() {
 # start_log_inside and guard_log_files for a log that was in the data directory so far.
 start_directories() {
 	# Unknown variables make every setting unknown that has no flag. They are not assumed to name a config file.
-	etcd_start_file=$(start_flags | start_value config-file || start_variables | grep = | start_value ETCD_CONFIG_FILE)
+	etcd_start_file=$(start_flags | start_value config-file || start_variables | grep '=' | start_value ETCD_CONFIG_FILE)
 	[ -z "$etcd_start_file" ] || start_settings "$etcd_start_file" >/dev/null || return
 	start_data=$(etcd_start_setting data-dir ETCD_DATA_DIR) ||
 		start_is_guess=yes start_data=$(etcd_start_setting name ETCD_NAME || echo default).etcd

@@ -15,6 +15,7 @@ import { defineTable } from "../standard/table.ts";
 import { firstStartOperations, founderOf, waitForFounder } from "./first_start.ts";
 import { layoutOf } from "./identity.ts";
 import { latchBeforeStop, membershipOperations } from "./membership.ts";
+import { withPeerSettings } from "./peer_settings.ts";
 import { missingFunctions, newCluster, recordIdsBeforeFence, snapshotOperation } from "./recovery.ts";
 import type { BaseOptions, RaftFacts, Spec } from "./spec.ts";
 
@@ -96,7 +97,7 @@ function recoveryRows(spec: Spec, { layout }: Operations<RaftFacts, Context>) {
 
 export function playbookOf(spec: Spec): Cases<RaftFacts> {
   const operations = operationsOf(spec);
-  const phases = standardPhases<RaftFacts, Context, unknown>(operations);
+  const phases = withPeerSettings(spec, standardPhases<RaftFacts, Context, unknown>(operations));
   const growsFromOne = spec.promote && !spec.createsTogether;
   const ownPhases: Phases = growsFromOne
     ? forFounderOnly(phases)

@@ -110,7 +110,7 @@ function sampleArgument(node: OnNode<BaseOptions>): AnyArgument {
 
 /** The paths that `env` and `files` write on this node. */
 export const writtenFiles = (spec: Spec, node: OnNode<BaseOptions>): readonly string[] =>
-  FIRST_STARTS.flatMap((name) => {
+  [...FIRST_STARTS, "peerSettings" as const].flatMap((name) => {
     const result = spec[name]?.(sampleArgument(node)) ?? {};
     return isCommand(result) ? [] : Object.keys(result.files ?? {});
   }).concat(spec.envFile ?? []);

@@ -185,6 +185,11 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   /** Starts a new cluster. A plain command is `beforeStart`. `token` is unique to this cluster. */
   create(on: OnNewNode<O> & { readonly token: string }): Command | FirstStart;
   join(on: OnJoiningNode<O>): Command | FirstStart;
+  /**
+   * The settings of a member that list its peers. Quorate writes them on every member after each change of the member list,
+   * without a restart. Left out: a member keeps the settings of its `join`.
+   */
+  peerSettings?(on: OnNewNode<O>): Pick<FirstStart, "env" | "files">;
   remove(on: OnVoter<O>): Command;
   /** Makes the healthy member on this node remove itself. `remove` is then used only for other members. */
   leave?(on: OnNode<O>): Command;

@@ -19,7 +19,7 @@ const SERVICE: Fields<Spec> = {
   join: "function", remove: "function", leave: "function?", register: "function?", promote: "function?",
   transfer: "function?", backup: "function?", backupOffline: "function?", restore: "function?",
   restoreServer: "function?", restoredClusterId: "function?", writeProbe: "function?", login: "object?",
-  timeouts: "object?", override: "object?",
+  timeouts: "object?", override: "object?", peerSettings: "function?",
 };
 // deno-fmt-ignore
 const DATA: Fields<RaftData> = {
@@ -141,4 +141,10 @@ export function validateFirstStart(spec: Spec, name: string, start: FirstStart):
     name !== "restore" || (start.beforeStart && !start.afterStart),
     "`restore` must create the data in `beforeStart`, and cannot have `afterStart`",
   );
+}
+
+export function validatePeerSettings(spec: Spec, settings: FirstStart): void {
+  const message = "`peerSettings` must return { env } or { files }, and cannot run a command";
+  demand(kindOf(settings) === "object" && !settings.beforeStart && !settings.afterStart, message);
+  validateFirstStart(spec, "peerSettings", settings);
 }

@@ -58,6 +58,7 @@ export const plainEtcd: RaftService = {
   createsTogether: true,
   create: (node) => ({ env: { ...settings(node, "new"), ETCD_INITIAL_CLUSTER_TOKEN: node.token } }),
   join: (node) => ({ env: settings(node, "existing") }),
+  peerSettings: (node) => ({ env: settings(node, "existing") }),
   register: ({ address, member }) =>
     sh`${etcdctl(address)} member add ${member.name} --learner --peer-urls ${member.url}`,
   promote: ({ address, member }) => sh`${etcdctl(address)} member promote ${member.id}`,

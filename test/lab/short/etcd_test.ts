@@ -38,6 +38,8 @@ async function survivesChanges(site: Site): Promise<readonly string[]> {
 furtherTest("the short form manages a service with learners, whose files show no id", async () => {
   await using site = await siteWith("etcd_plugin.ts");
   const members = await survivesChanges(site);
+  const lists = await site.lab.each(members, "grep ^ETCD_INITIAL_CLUSTER= /etc/default/etcd");
+  for (const list of lists) assert.deepEqual(list.match(/n\d(?==http)/g)?.toSorted(), members);
   const config = site.config(members);
   assert.doesNotMatch(await site.prints(config, 0, "backup metadata -v"), /restore the snapshot/);
   assert.match(

@@ -37,6 +37,7 @@ export default raftService({
     files: fileOf(settings(node, "existing")),
     afterStart: sh`${etcdctl(node.address)} endpoint status`,
   }),
+  peerSettings: (node) => ({ files: fileOf(settings(node, "existing")) }),
   promote: ({ address, member }) => sh`${etcdctl(address)} member promote ${idAt(address, member.url)}`,
   remove: ({ address, member }) => sh`${etcdctl(address)} member remove ${idAt(address, member.url)}`,
   transfer: ({ leaderAddress, member }) =>

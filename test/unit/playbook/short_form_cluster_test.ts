@@ -246,3 +246,43 @@ Deno.test("status may use a secret, and a confined command may not", () => {
   assert.match(checked({ spec: { status: command } }).service.check(host("n1")), /\$\{QUORATE_SECRET_\w+:/);
   assert.throws(() => checked({ spec: { backupOffline: command } }), /`backupOffline` runs confined/);
 });
+
+const listingPeers: Partial<RaftService> = {
+  envFile: "/etc/default/minimal",
+  peerSettings: ({ members }) => ({ env: { PEERS: members.map(({ url }) => url).join() } }),
+};
+
+/** Each write of the peers in the first change, as `NODE=LIST`, with the id of the step after it. */
+const peerWrites = ({ changes: [first] }: ServicePlan): readonly string[] =>
+  (first?.steps ?? []).flatMap(({ id, on, command = "" }, index) =>
+    id.startsWith("peer-settings")
+      ? [`${on}=${command.split("PEERS=")[1]} ${first?.steps[index + 1]?.id}`]
+      : []
+  );
+
+Deno.test("peerSettings are written on each member that stays, before its latch", () => {
+  const removal = { recorded: "n1 n2 n3 n4", desired: "n1 n2 n3" };
+  const writes = (list: string, ...names: readonly string[]) =>
+    names.map((name) => `${name}=${list} latch:${name}`);
+  assert.deepEqual(
+    peerWrites(checked({ ...removal, spec: listingPeers }).plan),
+    writes("n1:7000,n2:7000,n3:7000", "n1", "n2", "n3"),
+  );
+  assert.deepEqual(
+    peerWrites(checked({ desired: "n1 n2 n4", spec: listingPeers }).plan),
+    writes("n1:7000,n2:7000,n4:7000", "n1", "n2", "n4"),
+  );
+  assert.deepEqual(peerWrites(checked(removal).plan), []);
+});
+
+Deno.test("a member that has missed a change gets its peerSettings later, and before Quorate starts it", () => {
+  const { latch } = checked({}).seen.nodes["n3"] ?? {};
+  assert.ok(typeof latch === "object");
+  const missed = { latch: { ...latch, voters: ["n2", "n3", "n9"] } };
+  const planWith = (facts: Partial<NodeFacts>) =>
+    checked({ spec: listingPeers, nodes: { n3: { facts } } }).plan;
+  assert.deepEqual(peerWrites(planWith(missed)), ["n3=n1:7000,n2:7000,n3:7000 latch:n3"]);
+  assert.deepEqual(peerWrites(planWith({ ...missed, process: "no" })), [
+    "n3=n1:7000,n2:7000,n3:7000 start:n3",
+  ]);
+});

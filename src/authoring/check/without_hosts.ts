@@ -15,6 +15,7 @@ import { variantsOf } from "../load/samples.ts";
 import { spotOfRow } from "../load/validate_with_samples.ts";
 import type { AuthoringFinding, ServiceUnderCheck } from "./finding.ts";
 import { goalFindings, isRefused, sampleSteps } from "./goals.ts";
+import { missingValues } from "./missing_values.ts";
 import { quotingFindings } from "./quoted_values.ts";
 import { readerFindings } from "./readers.ts";
 import { collectScripts } from "./scripts.ts";
@@ -55,6 +56,7 @@ export async function checkWithoutHosts(
       quotingFindings,
     ),
     ...serializedSecrets(scripts),
+    ...missingValues(scripts, files.map((path) => modules.textOf(path))),
     ...await missingSecrets(scripts, configFolder),
   ].map((finding) => located(finding, modules, files));
 

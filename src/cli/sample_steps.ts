@@ -6,9 +6,15 @@
 import type { Chosen } from "../config/config.ts";
 import { targetIn } from "../config/targets.ts";
 import { placeOfStep } from "../authoring/load/call_sites.ts";
+import { variantsOf } from "../authoring/load/samples.ts";
 import { type Case, caseNames, subjectOf } from "../model/change.ts";
-import { sampleCase } from "../plan/sample.ts";
+import { stepContext, type Target } from "../model/observation.ts";
+import type { PlannedStep } from "../model/plan.ts";
+import { stepsFor } from "../plan/requests.ts";
+import { type Sample, sampleCase } from "../plan/sample.ts";
 import { planChange } from "../plan/steps.ts";
+import type { Service } from "../playbook/contract/plugin.ts";
+import type { Step } from "../playbook/dsl/step.ts";
 import type { Line } from "../report/lines.ts";
 import { type Cli, type GlobalFlags, print, say } from "./cli.ts";
 import { serviceOf } from "../manager/registry.ts";
@@ -16,7 +22,44 @@ import { serviceOf } from "../manager/registry.ts";
 /** The cases in which a node joins a running cluster. */
 const JOINS: readonly Case[] = ["add", "replace", "repairWiped"];
 
-/** The steps of each case; those of the author's own file are marked. */
+/** An operator's requests that interrupt a member. */
+const REQUESTS = ["restartMember", "stopMember"];
+
+/** The changes to show, each with its heading as `about`. */
+function samplesToShow(service: Service, target: Target): readonly Sample[] {
+  const spare = target.nodes.find((node) => !target.desired.includes(node))?.name;
+  return caseNames.flatMap((kind) => {
+    const { seen, change } = sampleCase(target, kind, kind === "add" ? spare : undefined);
+    const about = `${kind} ${subjectOf(change)}`;
+    const usual = { about, seen, change };
+    if (change.case === "replace") {
+      return [usual, { about: `${about}, dead`, seen, change: { ...change, dead: true } }];
+    }
+    if (change.case !== "task") return [usual];
+    const requests = variantsOf(service, target, kind).filter((sample) => REQUESTS.includes(sample.about));
+    return [
+      usual,
+      ...requests.map((sample) => ({ ...sample, about: `${sample.about} ${change.node.name}` })),
+    ];
+  });
+}
+
+/** The planned steps, with those of the built-in plan that they lack, each after the step that preceded it there. */
+function withRemoved(
+  planned: readonly PlannedStep[],
+  builtIn: readonly PlannedStep[],
+): readonly PlannedStep[] {
+  const all = [...planned];
+  let position = 0;
+  for (const step of builtIn) {
+    const index = all.findIndex(({ id }) => id === step.id);
+    if (index < 0) all.splice(position, 0, step);
+    position = (index < 0 ? position : index) + 1;
+  }
+  return all;
+}
+
+/** The steps of each case. `+` marks those of the author's playbook, and `-` those that only the plugin's own playbook has. */
 export function printSampleSteps(
   cli: Cli,
   flags: GlobalFlags,
@@ -24,33 +67,24 @@ export function printSampleSteps(
   { config, service }: Chosen,
 ): void {
   const bound = serviceOf(config, service, service.playbook?.cases);
+  const original = service.playbook && serviceOf(config, service, undefined);
   const target = targetIn(config)(service);
-  const spare = target.nodes.find((n) => !target.desired.includes(n))?.name;
+  const isCustom = (step: Step): boolean => service.own === undefined && placeOfStep(step) !== undefined;
   const extended = new Set<Case>();
-  const samples = caseNames.flatMap((kind) => {
-    const { seen, change } = sampleCase(target, kind, kind === "add" ? spare : undefined);
-    const changes = change.case === "replace" ? [change, { ...change, dead: true }] : [change];
-    return changes.map((variant) => ({ kind, seen, change: variant }));
-  });
-  const lines = samples.flatMap(({ kind, seen, change }): readonly Line[] => {
-    const { desired, policy } = target;
-    const backup = policy.backup !== false;
-    const steps = bound.steps(change, { seen, desired, backup, joinTimeoutMs: policy.joinTimeoutMs });
-    if (service.own === undefined && steps.some((step) => placeOfStep(step) !== undefined)) {
-      extended.add(kind);
-    }
-    const { planned } = planChange(bound, target, seen, change, false);
+  const lines = samplesToShow(bound, target).flatMap(({ about, seen, change }): readonly Line[] => {
+    const context = stepContext(target, seen);
+    if (bound.steps(change, context).some(isCustom)) extended.add(change.case);
+    const addedIds = stepsFor(bound, target, change, context).filter(isCustom).map(({ id }) => id);
+    const plan = (of: Service) => planChange(of, target, seen, change, false).planned.steps;
+    const planned = plan(bound);
     return [
-      [["bold", `${kind} ${subjectOf(change)}${"dead" in change && change.dead ? ", dead" : ""}`]],
-      ...planned.steps.map((step): Line => {
-        // A plan has the steps in the order in which they run.
-        const original = steps.find(({ id }) => id === step.id);
-        const isCustom = original !== undefined && placeOfStep(original) !== undefined;
+      [["bold", about]],
+      ...withRemoved(planned, original ? plan(original) : []).map((step): Line => {
         const where = ` on ${step.on === "management" ? "this host" : step.on}`;
-        const line = step.command === undefined ? "" : `  $ ${step.command}`;
-        return isCustom && service.own === undefined
-          ? [["green", `  + ${step.id}`], where, ["cyan", line]]
-          : [`    ${step.id}`, ["dim", where]];
+        if (!planned.includes(step)) return [["red", `  - ${step.id}`], where];
+        if (!addedIds.includes(step.id)) return [`    ${step.id}`, ["dim", where]];
+        const command = step.command === undefined ? "" : `  $ ${step.command}`;
+        return [["green", `  + ${step.id}`], where, ["cyan", command]];
       }),
     ];
   });

@@ -173,7 +173,7 @@ export {
   playbook,
   stepsOf,
 } from "./src/playbook/dsl/playbook.ts";
-export { type Hooks, withHooks } from "./src/playbook/dsl/join_leave_hooks.ts";
+export { type Hooks, withHooks } from "./src/playbook/dsl/hooks.ts";
 export type { JoinFacts, LeaveFacts } from "./src/playbook/dsl/case_context.ts";
 export {
   all,

@@ -6,6 +6,7 @@
  * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
  * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.
  * - After `stopMember`, it records the maintenance (`mark`).
+ * - It inserts your hooks `beforeStop`, `afterStart` and `afterChange`.
  * - If a process has other work, as a Kafka broker does, it checks that this work allows a stop (`may-stop`,
  *   `may-stop-now`).
  * - Before it interrupts a serving member, it checks that the member could start again (`can-return`).
@@ -19,6 +20,7 @@
  * - If your own steps precede a join, it tests the network of the new node after them.
  * - It also tests the binaries, files and free space of that node after them.
  * - With `publish:`, it gives clients the new addresses before a healthy member leaves.
+ * - It drains one healthy member at a time, and postpones `afterStart` until its member is healthy.
  * - It repeats a preflight that is no longer recent when the member list changes.
  * - If the quorum is lost during a step, it starts the other stopped members.
  *

@@ -11,6 +11,7 @@ import type { HostNode } from "../model/node.ts";
 import { type Observation, takesPart } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { isExclusive } from "../model/request.ts";
+import { DrainedMembers } from "./drained_members.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
 import { dismissHooks, retryHooks } from "./failed_hooks.ts";
@@ -52,10 +53,12 @@ export async function runLoop(
   const state = new RunState(run, held, emit, stop, preparation);
   const spares = new Spares(state);
   const observer = new Observer(state, spares);
+  const drained = new DrainedMembers(state);
   try {
     if (run.dismissesHooks) await dismissHooks(state);
-    let ending = await new Loop(state, observer, spares).run();
+    let ending = await new Loop(state, observer, spares, drained).run();
     if (run.request?.do === "retry") ending = await retryHooks(state, ending);
+    await drained.finish(ending);
     await observer.finish();
     const assessed = observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
@@ -85,7 +88,12 @@ class Loop {
   /** How often this run has completed each change. */
   readonly #completions = new Map<string, number>();
 
-  constructor(readonly state: RunState, readonly observer: Observer, readonly spares: Spares) {
+  constructor(
+    readonly state: RunState,
+    readonly observer: Observer,
+    readonly spares: Spares,
+    readonly drained: DrainedMembers,
+  ) {
     this.#shortWaits = new ShortWaits(state);
   }
 
@@ -161,6 +169,7 @@ class Loop {
   }
 
   async #change(change: Change, seen: Observation): Promise<Next> {
+    if (await this.drained.enableBefore(change, seen)) return "checkAgain";
     const result = await makeChange(this.state, change, seen);
     if (result === "checkAgain") return result;
     if (result === "done") return await this.#afterSuccess(change);

@@ -3,9 +3,11 @@
  *
  * @module
  */
-import { type HookCall, hookText, isObsolete } from "../model/failed_hook.ts";
+import { hookText, isBackInService, isObsolete } from "../model/failed_hook.ts";
+import type { HookCall } from "../model/hook_call.ts";
 import { stepContext } from "../model/observation.ts";
-import { hostChange, stepsFor } from "../plan/requests.ts";
+import { hookChange } from "../plan/hook_steps.ts";
+import { stepsFor } from "../plan/requests.ts";
 import { declaredEffects } from "./one_change.ts";
 import type { Ending } from "./run_end.ts";
 import type { RunState } from "./run_state.ts";
@@ -48,12 +50,14 @@ async function retryHook(state: RunState, call: HookCall): Promise<Ending | unde
   const seen = await state.view.see("all");
   if (seen.state !== "held") return { outcome: "unfinished", why: `the hook ${name} needs a quorum` };
 
-  // A member that has left may have no node in the config.
-  const node = target.nodes.find((one) => one.name === call.node) ?? target.desired[0];
-  const change = node && hostChange(seen, node, { do: "hook", hook: call.hook, name: call.node });
+  // Its entry stays, so that a later run enables the member.
+  if (call.hook === "afterStart" && !isBackInService(call.node, seen)) return undefined;
+
+  const context = stepContext(target, seen);
+  const change = hookChange({ service, target, context }, call);
   const steps = change === undefined || isObsolete(call, seen)
     ? []
-    : stepsFor(service, target, change, stepContext(target, seen));
+    : stepsFor(service, target, change, context);
   if (change === undefined || steps.length === 0) {
     state.emit({ event: "warned", text: `the hook ${name} no longer applies, so it is not repeated` });
     await storeHook(state, call, undefined);
@@ -66,9 +70,13 @@ async function retryHook(state: RunState, call: HookCall): Promise<Ending | unde
     steps,
   );
   switch (end.kind) {
-    case "done":
+    case "done": {
+      // An optional step may have failed again.
+      const remaining = storedHooks(state).find((hook) => hookText(hook) === name);
+      if (remaining !== undefined) return { outcome: "failed", why: `the hook ${name}: ${remaining.why}` };
       state.changed++;
       return undefined;
+    }
     case "failed":
       return { outcome: "failed", why: failureText(end.failure) };
     case "refused":

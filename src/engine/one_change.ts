@@ -127,6 +127,11 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
       }
       return { outcome: "unfinished", why: end.why };
     case "failed":
+      // Otherwise the next run would repeat a task, and interrupt its member again.
+      if (end.onlyHookFailed) {
+        await recordSuccess(state, change, seen, steps);
+        return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
+      }
       if (!await recordFailure(state, change, end.failure)) {
         return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
       }

@@ -18,7 +18,7 @@ export async function stepChecksOf(
   state: RunState,
   candidate: NextChange,
   joinChecks: JoinChecks,
-): Promise<Required<StepChecks>> {
+): Promise<Required<Omit<StepChecks, "drainRecord">>> {
   const { run, view } = state;
   const { change, steps } = candidate;
   const reused = await reusedSnapshot(state, change, steps);

@@ -80,7 +80,13 @@ export type Happening =
     readonly cures?: string;
   }
   | { readonly event: "stepStarted"; readonly step: StepName; readonly on: string; readonly command?: string }
-  | { readonly event: "stepSkipped"; readonly step: StepName; readonly why: string }
+  | {
+    readonly event: "stepSkipped";
+    readonly step: StepName;
+    readonly why: string;
+    /** Its work is not done: it is optional and has failed, or it is a hook that runs later. */
+    readonly unfinished?: true;
+  }
   | { readonly event: "stepWaiting"; readonly step: StepName; readonly why: string }
   /** A step copies data. It is reported at most once a second, and is not written to the journal. */
   | {
@@ -105,7 +111,7 @@ export type Happening =
   | {
     readonly event: "warned";
     readonly text: string;
-    /** A change has altered a member's settings, so its alert says so. */
+    /** The plan did not show this, as with altered settings or a failed optional step. So the run's alert includes it. */
     readonly unplanned?: true;
     /** The operator has accepted this risk. */
     readonly accepted?: Risk;

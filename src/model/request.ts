@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { HookCall } from "./hook_call.ts";
 import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { HostNode, Identity } from "./node.ts";
 
@@ -62,8 +63,8 @@ interface HostWorks {
   readonly rebootHost: { readonly boot: string; readonly forUpdate?: boolean };
   /** `command`: a line for the shell. */
   readonly runOnHost: { readonly command: string; readonly timeoutMs: number };
-  /** Repeats a failed hook for the node or former member `name`. */
-  readonly hook: { readonly hook: "afterJoin" | "afterLeave"; readonly name: string };
+  /** Runs one hook alone, for the node or former member `name`. */
+  readonly hook: Omit<HookCall, "node"> & { readonly name: string };
   /** Deletes the latch of a destroyed cluster. The other fields say what must not be running. */
   readonly forget: {
     readonly cluster: string;

@@ -9,6 +9,7 @@ import { inOrderAfterRecovery, inRunOrder } from "../rules/s18_snapshot.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
 import { withDamageTests } from "./damage_tests.ts";
 import { withFinalWait } from "./final_wait.ts";
+import { withHookSteps } from "./hook_steps.ts";
 import { withKill } from "./kill_step.ts";
 import { loadSteps } from "./load_steps.ts";
 import { withMaintenanceMarks } from "./maintenance_steps.ts";
@@ -18,8 +19,17 @@ import { withStopConfirmation } from "./stop_confirmation.ts";
 
 type Rewrite = (steps: readonly Step[], subject: ChangeToPlan) => readonly Step[];
 
-/** The checks that the step runner makes before each step. `src/engine/step_checks.ts` implements them. */
-export type StepCheckName = "joinChecks" | "snapshotReuse" | "lateNetwork" | "lateNeeds" | "publication";
+/**
+ * The checks that the step runner makes before each step. `src/engine/step_checks.ts` implements them, except
+ * for `src/engine/steps/drain_record.ts`.
+ */
+export type StepCheckName =
+  | "joinChecks"
+  | "snapshotReuse"
+  | "lateNetwork"
+  | "lateNeeds"
+  | "publication"
+  | "drainRecord";
 
 type Addition =
   & { readonly text: string }
@@ -49,6 +59,10 @@ export const ADDITIONS: readonly Addition[] = [
   {
     insert: withMaintenanceMarks,
     text: "After `stopMember`, it records the maintenance (`mark`).",
+  },
+  {
+    insert: withHookSteps,
+    text: "It inserts your hooks `beforeStop`, `afterStart` and `afterChange`.",
   },
   {
     insert: withStopChecks,
@@ -97,6 +111,10 @@ export const ADDITIONS: readonly Addition[] = [
   {
     beforeStep: "publication",
     text: "With `publish:`, it gives clients the new addresses before a healthy member leaves.",
+  },
+  {
+    beforeStep: "drainRecord",
+    text: "It drains one healthy member at a time, and postpones `afterStart` until its member is healthy.",
   },
   {
     reactsIn: "src/engine/steps/preflight_renewal.ts",

@@ -44,7 +44,7 @@ export function withRestartPreflights(
  * Only a member that is known not to serve needs no check. A node that has missed one check may answer again by the time of its stop.
  * A learner that does not answer has no vote to lose, and may have no data yet.
  */
-function mayServe(seen: Observation, name: string): boolean {
+export function mayServe(seen: Observation, name: string): boolean {
   if (seen.nodes[name]?.process === "no") return false;
   const { health, role } = memberOn(seen, name) ?? {};
   if (health === "healthy") return true;

@@ -80,7 +80,10 @@ export function liveList(options: { readonly verbose: boolean; readonly unicode:
           updateRow(event.step.id, { why: progressText(event) });
           return [];
         case "stepSkipped":
-          updateRow(event.step.id, { mark: "skipped", why: options.verbose ? event.why : "not needed" });
+          updateRow(event.step.id, {
+            mark: "skipped",
+            why: options.verbose || event.unfinished ? event.why : "not needed",
+          });
           return [];
         case "stepDone":
           updateRow(event.step.id, { mark: "done", ms: event.ms, why: "" });

@@ -124,7 +124,9 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
         );
       case "stepSkipped":
         return normal([
-          `${step(event.step)} … ${ids ? `skipped: ${event.why}` : "not needed"}${progress(event.step)}`,
+          `${step(event.step)} … ${ids || event.unfinished ? `skipped: ${event.why}` : "not needed"}${
+            progress(event.step)
+          }`,
         ]);
       case "stepProgress":
         if (Date.parse(event.time) - (now.reportedAt.get(event.step.id) ?? 0) < PROGRESS_MS) return [];

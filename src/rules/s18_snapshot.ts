@@ -61,9 +61,11 @@ export function inOrderAfterRecovery(
     : postponed(steps, snapshot);
 }
 
+/** The hook `afterChange` stays last, so that its failure cannot prevent the snapshot. */
 const postponed = (steps: readonly Step[], snapshot: readonly Step[]): readonly Step[] => [
-  ...steps.filter((step) => !snapshot.includes(step)),
+  ...steps.filter((step) => !snapshot.includes(step) && step.hook?.hook !== "afterChange"),
   ...snapshot.map(({ lane: _, ...step }) => step),
+  ...steps.filter((step) => step.hook?.hook === "afterChange"),
 ];
 
 /** Without these steps, the lanes before and after them would run in parallel. */

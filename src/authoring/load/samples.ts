@@ -5,8 +5,8 @@
  */
 import type { Case, Change } from "../../model/change.ts";
 import type { Target } from "../../model/observation.ts";
-import { CERTIFICATE_STEPS, type RequestedWork } from "../../model/request.ts";
-import { ofTasks, type Sample, samplesOf } from "../../plan/sample.ts";
+import { CERTIFICATE_STEPS, type HostWork, type RequestedWork } from "../../model/request.ts";
+import { ofTasks, type Sample, sampleCase, samplesOf } from "../../plan/sample.ts";
 import type { Service } from "../../playbook/contract/plugin.ts";
 import { step, wait } from "../../playbook/dsl/step.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
@@ -35,7 +35,7 @@ export const contextOf = (target: Target, backup: boolean) => ({
 export const replacesItself = (change: Change): boolean =>
   change.case === "replace" && change.oldNode?.name === change.node.name;
 
-/** Every variant of a case, named by `about`. `task` also has the service's tasks, its backup, and the requests. */
+/** Every variant of a case, named by `about`. `task` also has the service's tasks, its backup, the requests and the hooks. */
 export const variantsOf = (service: Service, target: Target, kind: Case): readonly Sample[] =>
   samplesOf(target, kind)
     .flatMap((one) => [...ofTasks(one, service), ...ofBackup(one, service), ...ofRequests(one)])
@@ -43,7 +43,26 @@ export const variantsOf = (service: Service, target: Target, kind: Case): readon
     .map(({ about, ...sample }) => ({
       ...sample,
       about: about === BACKUP || REQUEST_CASES.has(about) ? about : `${kind} ${about}`.trim(),
-    }));
+    })).concat(kind === "task" ? ofHooks(service, target) : []);
+
+/** The hooks that no case contains. A member that is removed may have no node in the config. */
+function ofHooks({ hooks = [] }: Service, target: Target): readonly Sample[] {
+  const { seen, change } = sampleCase(target, "task");
+  if (change.case !== "task") return [];
+  const { name } = change.node;
+  const calls: readonly (readonly [string, HostWork<"hook">])[] = [
+    ["beforeStop", { do: "hook", hook: "beforeStop", name }],
+    ["beforeStop of a member without a node", { do: "hook", hook: "beforeStop", name: "a1" }],
+    ["afterStart", { do: "hook", hook: "afterStart", name }],
+    ["afterChange", { do: "hook", hook: "afterChange", name, change: { case: "add", title: `add ${name}` } }],
+    [
+      "afterChange of a member without a node",
+      { do: "hook", hook: "afterChange", name: "a1", change: { case: "remove", title: "remove a1" } },
+    ],
+  ];
+  return calls.filter(([, { hook }]) => hooks.includes(hook))
+    .map(([about, requested]) => ({ about, seen, change: { ...change, requested } }));
+}
 
 const ofBackup = ({ seen, change }: Sample, { backupData }: Service): readonly Sample[] =>
   change.case === "task" && backupData ? [{ about: BACKUP, seen, change: { ...change, task: BACKUP } }] : [];

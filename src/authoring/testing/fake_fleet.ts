@@ -8,6 +8,7 @@
 import { applyService } from "../../engine/apply.ts";
 import type { Outside } from "../../engine/outside.ts";
 import type { Happening, Outcome } from "../../model/event.ts";
+import type { FailedHook } from "../../model/failed_hook.ts";
 import type { About, Reply, SessionReply } from "../../model/fleet.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
 import type { Memory, Target } from "../../model/observation.ts";
@@ -70,6 +71,7 @@ export class FakeFleet {
   readonly #former = new Set<string>();
   #leader: string | undefined;
   #memory: Memory = { attempts: {} };
+  #failedHooks: readonly FailedHook[] = [];
   #now = 0;
   #ids = 0;
 
@@ -381,6 +383,13 @@ export class FakeFleet {
             keep: () => Promise.resolve(),
             drop: () => Promise.resolve(),
           }),
+      },
+      failedHooks: {
+        read: () => this.#failedHooks,
+        write: (hooks) => {
+          this.#failedHooks = hooks;
+          return Promise.resolve();
+        },
       },
       token: () => "token",
       holder: "test",

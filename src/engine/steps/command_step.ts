@@ -123,7 +123,7 @@ class CommandStep {
     // An earlier attempt has done it, although its reply did not say so.
     if (this.#sent !== undefined) return this.#done();
     this.execution.emit({ event: "stepSkipped", step: this.name, why });
-    return { kind: "skipped" };
+    return { kind: "skipped", why };
   }
 
   /** S24: facts are unknown during an election. A step that expects one waits for its end. */

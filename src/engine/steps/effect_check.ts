@@ -29,7 +29,7 @@ export async function checkEffect(
   const { clusterId } = before;
   const scope = effectTraits(effect.does)?.scope;
   if (declared === undefined || before.state !== "held" || clusterId === undefined) return undefined;
-  const mayDoAnything = step.custom ||
+  const mayDoAnything = step.custom || step.hook !== undefined ||
     (declared.isTask && effect.does === "nothing" && effect.tries === undefined);
   if (!mayDoAnything && scope !== "members" && scope !== "leader") return undefined;
   // The cache assumes that a step has only its declared effect, so it would hide any other.

@@ -3,29 +3,41 @@
  *
  * @module
  */
-import { type FailedHook, type HookCall, hookText, memberOfHook } from "../../model/failed_hook.ts";
-import { errorOf } from "../../model/failure.ts";
+import { type FailedHook, hookText, memberOfHook } from "../../model/failed_hook.ts";
+import type { HookCall } from "../../model/hook_call.ts";
 import type { Observation } from "../../model/observation.ts";
-import { shortened } from "../../node/last_error.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { messageOf } from "../../state/state_error.ts";
+import { shortError } from "./optional_step.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
-/** `ends` has the steps that have begun. `before` is the observation at the start of the change. */
+export const hasSucceeded = (end: StepEnd | undefined): boolean =>
+  end?.kind === "done" || (end?.kind === "skipped" && !end.unfinished);
+
+/** Whether only hooks that follow the change itself remain. `ends` has the steps that have begun. */
+export const isChangeComplete = (steps: readonly Step[], ends: ReadonlyMap<Step, StepEnd>): boolean =>
+  steps.every((step) => followsChange(step) || ["done", "skipped"].includes(ends.get(step)?.kind ?? ""));
+
+export const followsChange = ({ hook }: Step): boolean => hook !== undefined && hook.hook !== "beforeStop";
+
+/** `before` is the observation at the start of the change. drain_record.ts records `afterStart`. */
 export async function recordHooks(
   execution: Execution,
   steps: readonly Step[],
   ends: ReadonlyMap<Step, StepEnd>,
   before: Observation,
 ): Promise<void> {
-  const open = steps.filter((step) => !["done", "skipped"].includes(ends.get(step)?.kind ?? ""));
-  const isChangeComplete = open.every((step) => step.hook !== undefined);
-  const calls = new Map(steps.flatMap(({ hook }) => hook === undefined ? [] : [[hookText(hook), hook]]));
+  const open = steps.filter((step) => !hasSucceeded(ends.get(step)));
+  const calls = new Map(
+    steps.flatMap(({ hook, afterChange }) =>
+      hook !== undefined && afterChange ? [[hookText(hook), hook]] : []
+    ),
+  );
   for (const [name, call] of calls) {
     const step = open.find(({ hook }) => hook !== undefined && hookText(hook) === name);
     if (step === undefined) {
       await storeHook(execution, call, undefined);
-    } else if (isChangeComplete || hasHappened(call, before, execution.view.newest)) {
+    } else if (isChangeComplete(steps, ends) || hasHappened(call, before, execution.view.newest)) {
       await storeHook(execution, call, `its step ${step.id} ${resultText(ends.get(step))}`);
     }
   }
@@ -33,7 +45,7 @@ export async function recordHooks(
 
 /** A replacement may end between its join and its removal. The change that completes it has only the other hook. */
 function hasHappened(call: HookCall, before: Observation, now: Observation): boolean {
-  if (now.state !== "held") return false;
+  if (now.state !== "held" || call.hook === "afterChange") return false;
   const former = memberOfHook(call, before);
   const member = memberOfHook(call, now);
   if (call.hook === "afterLeave") return former !== undefined && member === undefined;
@@ -41,9 +53,10 @@ function hasHappened(call: HookCall, before: Observation, now: Observation): boo
   return isActiveVoter && (former?.role !== "voter" || former.id !== member.id);
 }
 
-function resultText(end: StepEnd | undefined): string {
+export function resultText(end: StepEnd | undefined): string {
   if (end === undefined) return "did not run, because the change ended before it";
-  if (end.kind === "failed") return `failed: ${shortened(errorOf(end.failure) ?? end.failure.what)}`;
+  if (end.kind === "failed") return `failed: ${shortError(end.failure)}`;
+  if (end.kind === "skipped") return `${end.isPostponed ? "was postponed" : "failed"}: ${end.why}`;
   return end.kind === "refused" ? `was refused: ${end.refusal.evidence}` : "was interrupted";
 }
 
@@ -59,15 +72,15 @@ export function storedHooks({ run, emit }: Reporting): readonly FailedHook[] {
   }
 }
 
-/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. */
+/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. Returns whether that is stored. */
 export async function storeHook(
   reporting: Reporting,
   call: HookCall,
   why: string | undefined,
-): Promise<void> {
+): Promise<boolean> {
   const others = storedHooks(reporting).filter((hook) => hookText(hook) !== hookText(call));
   const own = why === undefined ? [] : [{ ...call, why, atMs: reporting.run.outside.clock.wall() }];
-  await storeHooks(reporting, [...others, ...own]);
+  return await storeHooks(reporting, [...others, ...own]);
 }
 
 /** Replaces the whole record, and returns whether that has succeeded. */

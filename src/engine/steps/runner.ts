@@ -12,10 +12,19 @@ import { stepsFor } from "../../plan/requests.ts";
 import { viewOf } from "../facts/view.ts";
 import { isActing, type Step } from "../../playbook/dsl/step.ts";
 import { runCommandStep } from "./command_step.ts";
-import { recordHooks } from "./hook_results.ts";
+import { DrainRecord } from "./drain_record.ts";
+import { followsChange, isChangeComplete, recordHooks } from "./hook_results.ts";
+import { excused, reportSkipped } from "./optional_step.ts";
 import { runWaitStep } from "./wait_step.ts";
 import { lanesOf, type NamedStep, stagesOf } from "./parallel_lanes.ts";
-import { type EarlyEnd, type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
+import {
+  type EarlyEnd,
+  type Execution,
+  outdated,
+  type StepChecks,
+  type StepEnd,
+  whyInterrupted,
+} from "./step_context.ts";
 import { Monitor } from "./monitor.ts";
 import { rollsBack, stallLimitMs } from "./waiting.ts";
 import { PreflightRenewal } from "./preflight_renewal.ts";
@@ -35,6 +44,8 @@ export type ChangeEnd =
     readonly acted: boolean;
     /** The ids of the members that were removed from the member list. */
     readonly removed: readonly string[];
+    /** The change itself is complete, but a hook after it has failed. */
+    readonly onlyHookFailed?: true;
   }
   & ({ readonly kind: "done" } | EarlyEnd);
 
@@ -61,6 +72,7 @@ interface Stage {
 class Runner {
   readonly ends = new Map<Step, StepEnd>();
   readonly #preflights: PreflightRenewal;
+  readonly #drains: DrainRecord;
   /** The steps of the stages that are complete. */
   readonly #completed: Step[] = [];
   readonly #removed: string[] = [];
@@ -71,6 +83,7 @@ class Runner {
 
   constructor(readonly execution: Execution, readonly steps: readonly Step[]) {
     this.#preflights = new PreflightRenewal(execution);
+    this.#drains = new DrainRecord(execution, steps);
   }
 
   async run(): Promise<ChangeEnd> {
@@ -117,12 +130,14 @@ class Runner {
 
   /** Makes the checks of `src/plan/additions.ts`, until one of them keeps the step from running. */
   async #checkBefore({ step, name }: NamedStep): Promise<EarlyEnd | "skipped" | undefined> {
+    const checks: StepChecks = { ...this.execution.stepChecks, drainRecord: () => this.#drains.before(step) };
     for (const check of STEP_CHECKS) {
-      const end = await this.execution.stepChecks?.[check]?.(step);
+      const end = await checks[check]?.(step);
       if (end === undefined) continue;
       this.ends.set(step, end);
+      await this.#drains.after(step, end);
       if (end.kind !== "skipped") return end;
-      this.execution.emit({ event: "stepSkipped", step: name, why: end.why });
+      reportSkipped(this.execution, step, name, end);
       return "skipped";
     }
     return undefined;
@@ -145,6 +160,7 @@ class Runner {
     const end = await runStep(execution, named, steps[position + 1], this.#preflights);
 
     this.ends.set(named.step, end);
+    await this.#drains.after(named.step, end);
     if (action.do === "fetch") this.#downloadMs += clock.now() - startedAt;
     if (end.kind === "done" || end.kind === "failed") this.#acted ||= effect.does !== "nothing";
     if (end.kind === "refused" && end.sent) this.#acted = true;
@@ -164,7 +180,9 @@ class Runner {
       const missedHooks = this.steps.filter((step) => step.afterChange && !begun.includes(step));
       this.execution.emit({ event: "warned", text: interruptionText(end.why, missedHooks) });
     }
-    return { ...end, acted: this.#acted, removed: this.#removed };
+    const onlyHookFailed = end.kind === "failed" && end.failure.cause !== "undeclaredEffect" &&
+      isChangeComplete(this.steps, this.ends);
+    return { ...end, acted: this.#acted, removed: this.#removed, ...onlyHookFailed && { onlyHookFailed } };
   }
 
   /** A failure undoes all steps. An interruption undoes only those that still await the step that confirms them (`undo.until`). */
@@ -182,6 +200,11 @@ class Runner {
       // The undo of a join may use the command that has just hit the wrong member.
       if (end.failure.cause === "undeclaredEffect") {
         undoable = undoable.filter(({ effect }) => !changesMembership(effect));
+      }
+      // The member has returned, or the change is complete. A failure of these hooks is no reason to roll that back.
+      const failedHook = stage.inFailedLanes.at(-1)?.hook?.hook;
+      if (failedHook === "afterStart" || failedHook === "afterChange") {
+        undoable = undoable.filter(({ hook }) => hook?.hook === failedHook);
       }
       // A stalled learner may still catch up, so only a new binary is rolled back.
       if (end.failure.stalled) undoable = undoable.filter(rollsBack);
@@ -215,7 +238,9 @@ async function startBeside(
 ): Promise<void> {
   const { run, locks, lease, emit, stop, deadlineAt } = execution;
   const { service, target } = run;
-  const steps = stepsFor(service, target, { case: "restart", nodes }, stepContext(target, seen));
+  // This start is part of the running change, which has its own hooks.
+  const steps = stepsFor(service, target, { case: "restart", nodes }, stepContext(target, seen))
+    .filter(({ hook }) => hook === undefined);
   const names = nodes.map((node) => node.name);
   const isHarmless = ({ effect }: Step): boolean =>
     effect.does === "nothing" ||
@@ -249,13 +274,20 @@ async function runStep(
   const end = isActing(action)
     ? await runCommandStep(execution, step, action, name, preflights.renewal(step.effect))
     : await runWaitStep(execution, step, action, name, next);
+  const skipped = excused(step, end);
+  if (skipped !== undefined) {
+    reportSkipped(execution, step, name, skipped);
+    return skipped;
+  }
   if (end.kind !== "failed") return end;
-  const failure = step.afterChange && end.failure.cause !== "undeclaredEffect"
-    ? { ...end.failure, next: NOT_REPEATED }
+  const failure = followsChange(step) && end.failure.cause !== "undeclaredEffect"
+    ? { ...end.failure, next: step.afterChange ? NOT_REPEATED : REPEATED }
     : end.failure;
   execution.emit({ event: "stepFailed", step: name, ms: clock.now() - startedAt, failure });
   return { ...end, failure };
 }
+
+const REPEATED = "fix the error; each run repeats the hook afterStart until it succeeds";
 
 const NOT_REPEATED =
   "the change itself is complete, so Quorate does not repeat this step automatically, and skips the steps after it. " +

@@ -32,7 +32,7 @@ export interface ParallelChecks {
 }
 
 /** Why a step does not run. Undefined: it may run. */
-type StepCheckResult = EarlyEnd | { readonly kind: "skipped"; readonly why: string } | undefined;
+export type StepCheckResult = EarlyEnd | Skipped | undefined;
 export type StepCheck = (step: Step) => StepCheckResult | Promise<StepCheckResult>;
 /** The checks before each step, by their names in `src/plan/additions.ts`. */
 export type StepChecks = { readonly [Name in StepCheckName]?: StepCheck };
@@ -93,10 +93,19 @@ export function earlyEnd(execution: Execution): StepEnd | undefined {
   return why === undefined ? outdated(execution) : { kind: "interrupted", why };
 }
 
+/** The change continues without this step. */
+export interface Skipped {
+  readonly kind: "skipped";
+  readonly why: string;
+  /** Its work is not done: the step is optional and has failed, or it is postponed. */
+  readonly unfinished?: true;
+  readonly isPostponed?: true;
+}
+
 /** How a step ended. */
 export type StepEnd =
   | { readonly kind: "done" }
-  | { readonly kind: "skipped" }
+  | Skipped
   /** The reason for the change no longer holds, or the service has become worse (`why`). The next check names the next change. */
   | { readonly kind: "outdated"; readonly why?: string }
   /** `sent`: an earlier try has asked for a change of the members, which may take effect although it failed. */

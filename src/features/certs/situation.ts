@@ -9,6 +9,7 @@ import { memberText, type Observation } from "../../model/observation.ts";
 import type { Certificates, Issue } from "../../playbook/contract/capabilities/certificates.ts";
 import { CERTIFICATES, listFiles, withFiles } from "../../playbook/certificates.ts";
 import type { CertificateStep } from "../../playbook/standard/host_cases.ts";
+import { withHookSteps } from "../../plan/hook_steps.ts";
 import { hostChange } from "../../plan/requests.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Command } from "../../playbook/dsl/command.ts";
@@ -37,7 +38,7 @@ export function filesOn({ service }: ManagedRun, node: HostNode): { own: Certifi
   return { own, files: withFiles(own, name, unit) };
 }
 
-/** These steps, as the playbook's case `certificates` amends them. */
+/** These steps, as the playbook's case `certificates` amends them, and the hook `afterChange`. */
 export function amended(
   { service, target }: ManagedRun,
   seen: Observation,
@@ -51,9 +52,9 @@ export function amended(
     backup: false,
     joinTimeoutMs: target.policy.joinTimeoutMs,
   };
-  return first === undefined || steps.length === 0
-    ? []
-    : service.steps(hostChange(seen, first, { do: "certificates", nodes, steps }), context);
+  if (first === undefined || steps.length === 0) return [];
+  const change = hostChange(seen, first, { do: "certificates", nodes, steps });
+  return withHookSteps(service.steps(change, context), { service, target, change, context });
 }
 
 /** Throws CertificateError if the signer's certificates cannot be read. Without `seen`, no member counts as unread. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hookText, isObsolete } from "../../model/failed_hook.ts";
+import { drainedText, type FailedHook, hookText, isOverdue } from "../../model/failed_hook.ts";
 import {
   broken,
   notConfigured,
@@ -18,27 +18,39 @@ export function hooksState(
   { service, outside, config }: Omit<ProtectedRun, "configPath">,
   { seen }: Pick<Sources, "seen">,
 ): ProtectionState {
-  const failed = outside.failedHooks?.read().filter((hook) => !isObsolete(hook, seen)) ?? [];
+  const failed = outside.failedHooks?.read().filter((hook) => isOverdue(hook, seen)) ?? [];
   if (failed.length === 0) {
     const isCustom = config?.services.some(({ name, playbook, own }) =>
       name === service.name && (playbook ?? own)
     );
     return isCustom ? working("no hook is outstanding") : notConfigured("the service has no custom playbook");
   }
-  const apply = `quorate apply ${service.name}`;
   const problems = failed.map((hook): ProtectionProblem => ({
     rule: "playbook",
     subject: hookText(hook),
-    evidence: `the hook ${hookText(hook)} did not succeed ${
-      spanText(outside.clock.wall() - hook.atMs)
-    } ago: ${hook.why}`,
-    unblock: `run it again with \`${apply} --retry\`, or dismiss it with \`${apply} --dismiss-hooks\``,
+    ...describe(hook, service.name, outside.clock.wall()),
     remedies: [{ do: "quorate", args: ["apply", service.name, "--retry"] }],
-    // The run in which it failed has sent an alert already.
+    // The run in which it failed has sent an alert already, and the next run may repeat `afterStart` successfully.
     mayPass: true,
   }));
   return broken(
     failed.length === 1 ? "a hook has not succeeded" : `${failed.length} hooks have not succeeded`,
     problems,
   );
+}
+
+function describe(hook: FailedHook, service: string, nowMs: number): { evidence: string; unblock: string } {
+  const apply = `quorate apply ${service}`;
+  const dismiss = `dismiss it with \`${apply} --dismiss-hooks\``;
+  if (hook.hook === "afterStart") {
+    return {
+      evidence: drainedText(hook),
+      unblock:
+        `\`${apply}\` repeats the hook when ${hook.node} is healthy. If you have enabled ${hook.node} by hand, ${dismiss}`,
+    };
+  }
+  return {
+    evidence: `the hook ${hookText(hook)} did not succeed ${spanText(nowMs - hook.atMs)} ago: ${hook.why}`,
+    unblock: `run it again with \`${apply} --retry\`, or ${dismiss}`,
+  };
 }

@@ -10,8 +10,9 @@ import { storedRecord } from "../../state/record.ts";
 import { StateError } from "../../state/state_error.ts";
 
 const schema = v.array(v.object({
-  hook: v.picklist(["afterJoin", "afterLeave"]),
+  hook: v.picklist(["afterJoin", "afterLeave", "afterStart", "afterChange"]),
   node: v.string(),
+  change: v.optional(v.object({ case: v.string(), title: v.string() })),
   why: v.string(),
   atMs: v.number(),
 }));

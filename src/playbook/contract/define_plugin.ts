@@ -190,6 +190,7 @@ function bind<S extends OptionsSpec, B>(
     plugin: plugin.name,
     name,
     hosts: namesOf(nodes),
+    ...playbook.hookNames && { hooks: playbook.hookNames },
     derived,
     lateShell: (late, seen, desired) =>
       own.lateShell?.(late, seen, desired) ??

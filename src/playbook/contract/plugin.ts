@@ -234,6 +234,8 @@ export interface ServiceCore {
   derived(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined;
   /** The tasks of its playbook. */
   readonly tasks?: readonly ServiceTask[];
+  /** The names of the hooks that its playbook has. Left out: it has none. */
+  readonly hooks?: readonly string[];
   /** The steps of a change. */
   steps(change: Change, context: StepContext): readonly Step[];
 }

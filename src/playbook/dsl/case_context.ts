@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { CompletedChange } from "../../model/hook_call.ts";
 import type { HostNode } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 
@@ -26,3 +27,12 @@ export type JoinFacts<O> = CaseContext<O> & { readonly node: HostNode };
 
 /** The member that leaves. `node` is undefined if its host is not in the config; the host may also be dead. */
 export type LeaveFacts<O> = CaseContext<O> & { readonly name: string; readonly node: HostNode | undefined };
+
+/** The member that is about to stop or to leave. `isHealthy` is false if a dead member is removed. */
+export type StopFacts<O> = LeaveFacts<O> & { readonly isHealthy: boolean };
+
+/** The member that serves again. */
+export type StartFacts<O> = JoinFacts<O> & { readonly name: string };
+
+/** The change that is complete. `node` is the node that it is about, if the config has it. `seen` is the state before the change. */
+export type ChangeFacts<O> = CaseContext<O> & CompletedChange & { readonly node: HostNode | undefined };

@@ -14,7 +14,7 @@ import {
   type LaterCase,
   neededCases,
 } from "../../model/change.ts";
-import type { HookCall } from "../../model/failed_hook.ts";
+import type { HookCall } from "../../model/hook_call.ts";
 import type { CaseContext, LeaveFacts } from "./case_context.ts";
 import { interrupts } from "./effect_traits.ts";
 import { made, noList, NoSteps } from "./malformed.ts";
@@ -57,8 +57,10 @@ export type Cases<O> =
   & { readonly [K in OptionalEntry]?: CaseSteps<K, O> }
   & {
     readonly tasks?: readonly Task<O>[];
-    /** The steps of one hook alone, to repeat it. Set by `withHooks`. */
-    readonly hookSteps?: (hook: HookCall["hook"], facts: LeaveFacts<O>) => readonly Step[];
+    /** The steps of one hook alone. Set by `withHooks`. */
+    readonly hookSteps?: (call: HookCall, facts: LeaveFacts<O>) => readonly Step[];
+    /** The hooks that the playbook has. Set by `withHooks`. */
+    readonly hookNames?: readonly string[];
   };
 
 /** Whether a value has a function for every required case. Only the compiler checks their signatures. */
@@ -221,7 +223,8 @@ function stepsOfTask<O>(cases: Cases<O>, change: Changes["task"], context: CaseC
       return (cases.forget ?? hostCases.forget)({ ...work, ...onHost });
     case "hook": {
       const node = change.node.name === work.name ? change.node : undefined;
-      return cases.hookSteps?.(work.hook, { ...context, name: work.name, node }) ?? [];
+      const call = { hook: work.hook, node: work.name, ...work.change && { change: work.change } };
+      return cases.hookSteps?.(call, { ...context, name: work.name, node }) ?? [];
     }
     case "certificates": {
       const steps = work.steps as readonly CertificateStep[];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { HookCall } from "../../model/failed_hook.ts";
+import type { HookCall } from "../../model/hook_call.ts";
 import type { Refusal, RuleName } from "../../model/refusal.ts";
 import type { Command } from "./command.ts";
 import { type Effect, nothing } from "./effect.ts";
@@ -106,6 +106,8 @@ export interface Common {
    * earlier steps.
    */
   readonly lane?: string;
+  /** If the step fails, Quorate reports that and continues. Only for a wait, or a command with the effect `nothing`. */
+  readonly optional?: boolean;
 }
 
 /** A step that changes something says what it does, and why doing it twice is safe. */
@@ -134,6 +136,7 @@ export interface Step<Id extends string = string> {
   readonly timeoutMs: number;
   readonly title?: string;
   readonly lane?: string;
+  readonly optional?: boolean;
   readonly unless?: Probe;
   readonly onlyIf?: Probe;
   readonly idempotent?: true;
@@ -150,7 +153,7 @@ export interface Step<Id extends string = string> {
   readonly custom?: true;
   /** The step follows a change that is complete, so no later run repeats it. Set by `withHooks`. */
   readonly afterChange?: true;
-  /** The hook of such a step. */
+  /** The hook that the step belongs to. Set by `withHooks`, except for `beforeJoin` and `beforeLeave`. */
   readonly hook?: HookCall;
 }
 

@@ -71,6 +71,8 @@ export function flawOf(step: unknown): string | undefined {
   if (absent !== undefined) return `its action ${actionFields.do}(…) has no ${absent}`;
   // 0: the time to join is over, or a plan does not wait.
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) return "timeoutMs must be a number of milliseconds";
+  const misuse = wrongOptional(fields) ?? wrongHookEffect(fields);
+  if (misuse !== undefined) return misuse;
   if (actionFields.do === "wait") return wrongProbe("wait(…)", actionFields.until);
   if (actionFields.do === "must") return wrongProbe("must(…)", actionFields.hold);
   if (actionFields.do === "refuse") return undefined;
@@ -84,6 +86,28 @@ export function flawOf(step: unknown): string | undefined {
   }
   return lacks(fields) ?? wrongPlace(on) ?? wrongEffect(effect) ?? wrongGuard(fields) ??
     (actionFields.do === "run" ? wrongCommand(actionFields.command) : undefined);
+}
+
+/** A preflight is a test on which a rule relies, so it counts as an effect here. An unknown effect has its own message. */
+function hasEffect(step: Fields): boolean {
+  const effect = fieldsOf(step.effect);
+  return effect !== undefined && (effect.does !== "nothing" || effect.tries !== undefined);
+}
+
+/** Later steps and the rules rely on every effect, download and required condition. */
+function wrongOptional(step: Fields): string | undefined {
+  if (step.optional === undefined || step.optional === false) return undefined;
+  if (step.optional !== true) return `optional is ${describe(step.optional)}: use true or false`;
+  const action = fieldsOf(step.action)?.do;
+  const mayBeSkipped = (action === "run" || action === "wait") && !hasEffect(step);
+  return mayBeSkipped ? undefined : "only wait(…), and run(…) with the effect nothing, can be optional";
+}
+
+/** These hooks are inserted into every kind of change, and may run alone, so no order of effects could be checked for them. */
+function wrongHookEffect(step: Fields): string | undefined {
+  const hook = fieldsOf(step.hook)?.hook;
+  if (hook !== "beforeStop" && hook !== "afterStart" && hook !== "afterChange") return undefined;
+  return hasEffect(step) ? `a step of the hook ${hook} needs the effect nothing` : undefined;
 }
 
 function wrongPlace(on: unknown): string | undefined {

@@ -93,6 +93,10 @@ const inCopy: Readonly<Record<string, readonly [plugin: string, ...Edit]>> = {
   "a phase that returns no list": ["etcd", ...withPhase("() => {}", /^error: .*the phase without a name: .* @ add:/)],
   "a phase in the wrong case": ["etcd", ...withPhase("writeIntent", /^error: .*writeIntent may not belong in add.* @ add:/)],
   "a shell function on the management node": ["etcd", ...withPhase(calling("quorate_fail no", "q.management"), /^error: the step own calls quorate_fail, which is not defined there/)],
+  "an interpolated undefined": ["etcd", ...withPhase(calling("curl ${`/lb/enable/${f.node.nam}`}"), /^error: the step own contains `\/lb\/enable\/undefined`.* @ add:.*$/)],
+  "an undefined word": ["etcd", ...withPhase(calling("lb enable ${String(f.node.nam)} now"), /^error: the step own contains `undefined`/)],
+  "an interpolated object": ["etcd", ...withPhase(calling("curl ${`/lb/${f.node}`}"), /^error: the step own contains \[object Object\]/)],
+  "the word undefined, which is no mistake": ["etcd", ...withPhase(calling("grep -c 'is undefined' ${f.node.name}"), /^$/)],
   "a function that was removed": ["kafka-kraft", /^ {2}prune: \[/m, `$&${calling("kafka_check_replicas")}, `, /^error: the step own calls kafka_check_replicas, which Quorate 0.4.0 has removed.*$/],
   "former names, which are no mistake": ["zookeeper", /^ {2}prune: \[/m, `$&${calling("zk_trial_files; zk_trial; zk_await_expiry")}, `, /^$/],
 };
@@ -121,3 +125,18 @@ for (const [name, [from, to, expected]] of Object.entries(inShortForm)) {
     assert.match(textOf(await checked(`${author.dir}/ovsdb.ts`)), expected);
   });
 }
+
+Deno.test("a hook with an interpolated undefined fails check, but still loads for a repair", async () => {
+  const example = Deno.readTextFileSync(new URL("../../../../examples/haproxy.ts", import.meta.url));
+  using author = new Author({
+    "good.ts": example,
+    "typo.ts": edited(example, "({ name }) => [setState(name", "(f) => [setState(`${f.nam}`"),
+    "hostless.ts": edited(example, "({ name }) => [setState(name", "(f) => [setState(f.node.name"),
+  });
+  assert.equal(textOf(await checked(`${author.dir}/good.ts`)), "");
+  const typo = await checked(`${author.dir}/typo.ts`);
+  assert.ok(typo.isLoaded);
+  assert.match(textOf(typo), /^error: the step lb-drain contains `etcd\/undefined`/);
+  const hostless = await checked(`${author.dir}/hostless.ts`);
+  assert.match(hostless.problems[0]?.hint ?? "", /beforeStop of a member without a node/);
+});

@@ -48,6 +48,10 @@ const author = new Author({
   "hook.ts": `${head.replace("extend", "withHooks")}export default withHooks(etcdPlaybook, {
     afterJoin: () => [step("tell", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })],
   });`,
+  "removed.ts": `${head.replace("extend", "extend, withHooks")}
+export default withHooks(extend(etcdPlaybook, { add: { replace: { try: () => [] } } }), {
+  beforeStop: () => [step("drain", run(sh\`true\`), { on: management, effect: nothing, idempotent: true })],
+});`,
   "example.ts": Deno.readTextFileSync(new URL("../../../../examples/playbook.ts", import.meta.url)),
   "q.yaml": configOf("./playbook.ts"),
   "r.yaml": configOf("./other.ts"),
@@ -65,6 +69,14 @@ Deno.test("check runs every case, shows the steps and marks the author's own", a
   assert.match(err, / whether these binaries exist: logger\n/);
   assert.match(out, /\nadd n4\n(?: {4}.*\n)+ {2}\+ tell on this host {2}\$ logger n4\n/);
   assert.equal(out.match(/^ {2}\+/gm)?.length, 1, "nothing else is the author's");
+});
+
+Deno.test("check marks a removed step, and the steps of a stop hook", async () => {
+  const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "removed.ts"));
+  assert.equal(code, 0, err);
+  assert.deepEqual(out.match(/^.*\n {2}- .*/gm), ["add n4\n  - try:n4 on n4"]);
+  assert.match(out, /\nrestartMember n3\n {4}can-return.*\n {2}\+ drain:n3 on this host/);
+  assert.doesNotMatch(err, /warning/);
 });
 
 furtherTest("a built-in step that runs later than it is listed is not marked as the author's", async () => {

@@ -42,6 +42,11 @@ Deno.test("all files, commands and outputs of the playbook tutorial work as show
   await follow(blocks);
 });
 
+Deno.test("the playbook tutorial begins with the HAProxy example, which is tested on hosts", () => {
+  const [first] = blocksOf(pageOf("playbooks.md"));
+  assert.deepEqual(first, { kind: "file", name: "haproxy.ts", text: exampleOf("haproxy.ts") });
+});
+
 const bare = (text: string): string => text.replaceAll(/\s/g, "");
 const quotedIn = (page: string): readonly string[] =>
   [...pageOf(page).matchAll(/^```(?:ts|sh)\n([^]*?)^```$/gm)].map(([, text = ""]) => bare(text));

@@ -1,17 +1,33 @@
 /**
- * Hooks add steps to every case in which a node joins or leaves, whatever the plugin calls its steps.
+ * Hooks add steps to every change of one kind, whatever the plugin calls its steps. This file inserts the hooks of a join and of
+ * a leave. `src/plan/hook_steps.ts` inserts the others.
  *
  * @module
  */
 import type { Case } from "../../model/change.ts";
+import { memberOfHook } from "../../model/failed_hook.ts";
+import type { HookCall } from "../../model/hook_call.ts";
 import type { HostNode } from "../../model/node.ts";
 import { noList } from "./malformed.ts";
-import type { CaseContext, JoinFacts, LeaveFacts } from "./case_context.ts";
+import type {
+  CaseContext,
+  ChangeFacts,
+  JoinFacts,
+  LeaveFacts,
+  StartFacts,
+  StopFacts,
+} from "./case_context.ts";
 import type { Cases, Facts } from "./playbook.ts";
 import type { Step } from "./step.ts";
 
 /** Each hook returns steps for one node. A step id without a colon gets `:NODE` appended. */
 export interface Hooks<O> {
+  /** Before each planned interruption of a serving member, and before each removal. Its steps need the effect `nothing`. */
+  readonly beforeStop?: (facts: StopFacts<O>) => readonly Step[];
+  /** When that member is healthy again. Each run repeats it until it succeeds. Its steps need the effect `nothing`. */
+  readonly afterStart?: (facts: StartFacts<O>) => readonly Step[];
+  /** After every change. If it fails, only `apply --retry` repeats it. Its steps need the effect `nothing`. */
+  readonly afterChange?: (facts: ChangeFacts<O>) => readonly Step[];
   /** Before all other steps of the change, so before the preflight and the test of the network. */
   readonly beforeJoin?: (facts: JoinFacts<O>) => readonly Step[];
   /** After all other steps. If it fails, `status` reports that, and only `apply --retry` repeats it. */
@@ -22,7 +38,15 @@ export interface Hooks<O> {
   readonly afterLeave?: (facts: LeaveFacts<O>) => readonly Step[];
 }
 
-const NAMES: readonly string[] = ["beforeJoin", "afterJoin", "beforeLeave", "afterLeave"];
+const NAMES: readonly string[] = [
+  "beforeStop",
+  "afterStart",
+  "afterChange",
+  "beforeJoin",
+  "afterJoin",
+  "beforeLeave",
+  "afterLeave",
+];
 
 type OptionsOf<C> = C extends Cases<infer O> ? O : never;
 type Leaver = Pick<LeaveFacts<unknown>, "name" | "node">;
@@ -36,8 +60,9 @@ interface Movement {
 }
 
 /**
- * Adds steps to every join (`bootstrap`, `add`, `replace`, `repairWiped`, `recover`, `restore`) and to every leave (`remove`,
- * `replace`, and `afterLeave` of `retire`). Throws TypeError for an unknown hook.
+ * Adds steps around every planned stop of a member, after every change, to every join (`bootstrap`, `add`, `replace`,
+ * `repairWiped`, `recover`, `restore`), and to every leave (`remove`, `replace`, and `afterLeave` of `retire`). Throws TypeError
+ * for an unknown hook.
  *
  * @example
  * ```ts
@@ -64,16 +89,15 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
       insertHooks(original(facts), hooks, facts, movementOf(facts));
   }
   const oneJoins = ({ node }: { readonly node: HostNode }): Movement => ({ joiners: [node] });
-  const hookSteps: Cases<unknown>["hookSteps"] = (name, facts) => {
-    const { node } = facts;
-    const own = name === "afterLeave"
-      ? stepsOf(name, hooks.afterLeave, facts, facts.name)
-      : node && stepsOf(name, hooks.afterJoin, { ...facts, node }, node.name);
-    return [...base.hookSteps?.(name, facts) ?? [], ...own ?? []];
-  };
+  const hookSteps: Cases<unknown>["hookSteps"] = (call, facts) => [
+    ...base.hookSteps?.(call, facts) ?? [],
+    ...stepsOfCall(hooks, call, facts),
+  ];
+  const ownNames = Object.entries(hooks).flatMap(([name, hook]) => hook === undefined ? [] : [name]);
   return Object.freeze({
     ...base,
     hookSteps,
+    hookNames: [...base.hookNames ?? [], ...ownNames],
     bootstrap: hooked<"bootstrap">(base.bootstrap, ({ nodes }) => ({ joiners: nodes })),
     add: hooked<"add">(base.add, oneJoins),
     repairWiped: hooked<"repairWiped">(base.repairWiped, oneJoins),
@@ -90,6 +114,28 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
       ({ node }) => ({ leaver: { name: node.name, node }, isRemoved: true }),
     ),
   });
+}
+
+/** The steps of one hook alone. The hooks of a member that serves are not called without its node. */
+function stepsOfCall(hooks: Hooks<unknown>, call: HookCall, facts: LeaveFacts<unknown>): readonly Step[] {
+  const { name, node } = facts;
+  switch (call.hook) {
+    case "beforeStop": {
+      const isHealthy = memberOfHook(call, facts.seen)?.health === "healthy";
+      return stepsOf(call.hook, hooks.beforeStop, { ...facts, isHealthy }, name);
+    }
+    case "afterStart":
+    case "afterJoin":
+      return node === undefined ? [] : stepsOf(call.hook, hooks[call.hook], { ...facts, node }, name);
+    case "afterLeave":
+      return stepsOf(call.hook, hooks.afterLeave, facts, name);
+    case "afterChange": {
+      const { change } = call;
+      if (change === undefined) return [];
+      const steps = stepsOf(call.hook, hooks.afterChange, { ...facts, ...change }, name);
+      return steps.map((step) => ({ ...step, hook: call }));
+    }
+  }
 }
 
 function leaverOf(
@@ -136,11 +182,15 @@ function stepsOf<F>(
   }
   const steps: readonly Step[] = hook(facts);
   if (!Array.isArray(steps)) throw new TypeError(`the hook ${name}: ${noList(steps)}`);
-  const after = (name === "afterJoin" || name === "afterLeave") &&
-    { afterChange: true, hook: { hook: name, node } } as const;
+  const isRecorded = name !== "beforeJoin" && name !== "beforeLeave";
+  const isLast = name === "afterJoin" || name === "afterLeave" || name === "afterChange";
+  const marks = {
+    ...isRecorded && { hook: { hook: name, node } },
+    ...isLast && { afterChange: true } as const,
+  };
   return steps.map((step: Step) => {
     // The validation of the playbook reports a step without an id.
     if (typeof step?.id !== "string") return step;
-    return { ...step, ...after, id: step.id.includes(":") ? step.id : `${step.id}:${node}` };
+    return { ...step, ...marks, id: step.id.includes(":") ? step.id : `${step.id}:${node}` };
   });
 }

@@ -25,6 +25,7 @@ import {
 import { findStrandedMembers } from "./stranded_members.ts";
 import { findTasks } from "./tasks.ts";
 import { findUnfinishedJoins } from "./unfinished_joins.ts";
+import { findUnfinishedStarts } from "./unfinished_starts.ts";
 import { findUpgrades } from "./upgrades.ts";
 
 type Finder = (input: Input) => readonly Finding[];
@@ -47,13 +48,21 @@ const FINDERS: readonly Finder[] = [
   findSurplusOfFailedJoins,
   // The rest is what the config asks for.
   findLatchesAndSettings,
+  // The last start has to finish before the next change of the members begins.
+  findUnfinishedStarts,
   findMembership,
   findDriftOfLeavingMembers,
   findUpgrades,
 ];
 
 /** A read-only service has no latches and keeps its settings, so only its members count. */
-const READ_ONLY_FINDERS: readonly Finder[] = [findRepairs, findUnfinishedJoins, findMembership, findUpgrades];
+const READ_ONLY_FINDERS: readonly Finder[] = [
+  findRepairs,
+  findUnfinishedJoins,
+  findUnfinishedStarts,
+  findMembership,
+  findUpgrades,
+];
 
 /** Everything that differs from the config or is due, the most urgent first. */
 export function findAll(input: Input): readonly Finding[] {

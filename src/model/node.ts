@@ -66,6 +66,8 @@ export type MountedDisk = Omit<DataPlace, "log"> & { readonly mount: string };
 export interface Machine {
   /** Undefined if the host has no usable id. */
   readonly id: string | undefined;
+  /** Set if the firmware has only a placeholder for its UUID. Records of release 0.6.0 have this value, or none, in place of `id`. */
+  readonly placeholderId?: string;
   /** The place of the data, and then that of a separate log. */
   readonly disks: readonly MountedDisk[];
   /** The places of other data of the member's process, such as a Kafka broker's topics. */
@@ -125,6 +127,8 @@ export interface UnitFacts {
   readonly dependents?: readonly string[];
   /** Why it does not start at boot, and what enables it. Under systemd, only for an enabled unit whose target is disabled. */
   readonly disabled?: { readonly what: string; readonly now: string };
+  /** The file with which Quorate has overridden the member's settings for one start only. Left out: there is none. */
+  readonly temporaryOverride?: string;
   /** The command with which an operator stops the member and keeps it stopped. Left out: that of systemd. */
   readonly stopCommand?: string;
 }

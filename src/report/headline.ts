@@ -22,6 +22,8 @@ export const isPause = ({ reason }: Refusal): boolean =>
 const SETUP_FAULTS: ReadonlyMap<string, string> = new Map([
   ["foreignUnit", "a member has no unit of its own"],
   ["strayGuard", "the start guard is on another service's unit"],
+  ["startNeverEnds", "the start of a member does not finish"],
+  ["temporaryOverride", "a member runs with temporary settings"],
   ["misplacedData", "a member's data is not where its latch says"],
 ]);
 

@@ -8,9 +8,12 @@ import { causesIn } from "../../model/causes.ts";
 import { findCause } from "../../model/diagnosis.ts";
 import { progressMark } from "../../classify/progress.ts";
 import { diagnosisOf } from "../../classify/stalled.ts";
+import { startNeverEnds } from "../../classify/unfinished_starts.ts";
 import type { Failure, StepName } from "../../model/event.ts";
+import { isStarting } from "../../model/member_process.ts";
 import { memberOn, type Observation, type Policy } from "../../model/observation.ts";
 import type { Stall } from "../../model/proof.ts";
+import type { Refusal } from "../../model/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
@@ -29,6 +32,13 @@ export const rollsBack = ({ undo }: Step): boolean =>
 export function stallLimitMs({ restartAfterMs }: Policy, steps: readonly Step[]): number {
   if (restartAfterMs !== undefined) return Math.max(restartAfterMs, LEAST_STALL_MS);
   return steps.some(rollsBack) ? Infinity : DEFAULT_STALL_MS;
+}
+
+/** The problem of a member that serves, while its unit is still starting. */
+function unfinishedStartOn(seen: Observation, node: string): Refusal | undefined {
+  const facts = seen.nodes[node];
+  const isHealthy = memberOn(seen, node)?.health === "healthy";
+  return facts !== undefined && isHealthy && isStarting(facts) ? startNeverEnds(facts) : undefined;
 }
 
 export class Waiting {
@@ -83,7 +93,7 @@ export class Waiting {
       stalled: true,
       what: `the member has made no progress for ${limitMs / 1000} s`,
       output: this.#stateOf(seen, stalled) ?? this.lastSeen,
-      next: knownCure ?? `${findCause(stalled)}. ${moreTime}`,
+      next: knownCure ?? unfinishedStartOn(seen, stalled)?.unblock ?? `${findCause(stalled)}. ${moreTime}`,
     };
     return { kind: "failed", failure };
   }
@@ -125,7 +135,7 @@ export class Waiting {
     }
     const member = memberOn(seen, name);
     if (member?.health !== "healthy") return diagnosisOf(node, facts, member ?? {}).evidence;
-    if (member.role !== "learner") return `${name} is healthy`;
+    if (member.role !== "learner") return unfinishedStartOn(seen, name)?.evidence ?? `${name} is healthy`;
     const leader = seen.nodes[seen.members.find((member) => member.leader)?.node ?? ""]?.view;
     const error = facts.view?.trouble ?? facts.activity?.error;
     const positions = `position ${facts.view?.index ?? "unknown"}, and the leader is at ${

@@ -52,6 +52,11 @@ export const systemd: Supervisor = {
 
 /** The exit code of `systemd_at_boot` if nothing pulls the unit in. */
 const NOT_STARTED_AT_BOOT = 1;
+/**
+ * The drop-in that gives one start other settings, and forbids restarts. The drop-in that extends a start's timeout is not
+ * included: it matters only while the unit is "activating", and systemd still lists it for a while afterwards.
+ */
+const ONE_START_DROP_IN = /\/run\/systemd\/system\/\S+\/zz-quorate-join\.conf/;
 const LOAD_STATES = ["loaded", "masked", "not-found"] as const;
 const ACTIVE_STATES = ["active", "activating", "deactivating", "inactive", "failed"] as const;
 const oneOf = <T extends string>(known: readonly T[], value: string | undefined): T | "unknown" =>
@@ -63,6 +68,7 @@ function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): 
   const numberOf = (key: string) => (/^\d+$/.test(property(key) ?? "") ? Number(property(key)) : undefined);
   const dependents = dependentsAnswer?.out.split("\n").filter((name) => name !== "").sort() ?? [];
   const name = property("Id");
+  const temporaryOverride = ONE_START_DROP_IN.exec(property("DropInPaths") ?? "")?.[0];
   const disabledTarget = atBoot?.code === NOT_STARTED_AT_BOOT ? atBoot.out.trim() : "";
   // A unit that waits for its automatic restart is "activating".
   const mayHaveExited = ["failed", "activating"].includes(property("ActiveState") ?? "");
@@ -81,6 +87,7 @@ function read({ unit, dependents: dependentsAnswer, "at-boot": atBoot }: Asks): 
       restarts: numberOf("NRestarts"),
       result: property("Result") ?? "",
       mainPid: numberOf("MainPID") || undefined,
+      ...temporaryOverride && { temporaryOverride },
       ...dependents.length > 0 && { dependents },
       ...disabledTarget !== "" && {
         disabled: {

@@ -10,6 +10,8 @@ interface MonitorFacts {
   readonly stretched: true;
   /** The path of a file of some storage cluster on the node; empty if there is none. */
   readonly trace: string;
+  /** The host runs Proxmox VE. Only read while its monitor is stopped. */
+  readonly isProxmox: true;
   /** The host has the directory of an OSD. */
   readonly hasOsds: true;
   /** The monitors have rejected the key of this node. */

@@ -18,6 +18,7 @@ import { tooOld, unverified } from "./versions/rules.ts";
 import { mayNotStartSecond } from "./second_monitor.ts";
 import { detailsOf } from "./details.ts";
 import { noSuchNode } from "./settings/monitor_names.ts";
+import { cannotRenameOnProxmox } from "./settings/proxmox.ts";
 import { besideOsds } from "./recovery/osds.ts";
 import { hasMoved } from "./settings/address_change.ts";
 import { hasBadConfig, hasNoLocation, holdsStrangers, noRoom } from "./preflight/known_obstacles.ts";
@@ -63,6 +64,14 @@ export function monitorForbids(
       return change.latchOnly ? undefined : noRoom(change.node, seen);
     case "restart":
       return mayNotStartSecond(change, seen);
+    case "remove":
+      // The monitor would return under a new name.
+      return change.diskMayReturn && cannotRenameOnProxmox(change.member.node ?? "", seen);
+    case "task": {
+      const { node, requested } = change;
+      const getsNewName = requested?.do === "rename" && seen.members.every(({ id }) => id !== requested.name);
+      return getsNewName ? cannotRenameOnProxmox(node.name, seen) : undefined;
+    }
     case "retire":
       return joinsNow(seen.nodes[change.node.name]);
     default:

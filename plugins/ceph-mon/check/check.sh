@@ -165,6 +165,8 @@ ceph_look_stopped() {
 	# The tool needs a map to list the features that this release has.
 	ask features 4 monmaptool --create --feature-list parseable .map &
 	ask addresses 0 ceph_addresses
+	# /etc/pve is a cluster file system, which may hang.
+	ask proxmox 2 test -d /etc/pve
 	if [ ! -e "$dir/store.db/CURRENT" ]; then
 		ask strangers 0 ceph_strangers "$dir"
 	elif [ -z "$pid" ] && { ! grep -qx Result=success unit.out || [ -e "/var/lib/quorate/$service/fenced" ]; }; then

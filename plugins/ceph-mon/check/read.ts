@@ -90,6 +90,7 @@ export function readMonitor(asks: Asks, id: string, node: string): NodeReading {
       stretched: status?.stretched || undefined,
       trace: outputOf(asks.trace)?.trim(),
       keyRejected: isLoginRefused(asks.record) || undefined,
+      isProxmox: asks.proxmox?.code === 0 || isTimedOut(asks.proxmox) || undefined,
       hasOsds: asks.osds?.code === 0 || undefined,
       leveldb: asks.leveldb?.code === 0 || undefined,
     } satisfies MonitorDetails,

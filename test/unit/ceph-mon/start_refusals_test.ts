@@ -4,6 +4,7 @@ import { monitorForbids } from "../../../plugins/ceph-mon/forbids.ts";
 import { nameTwice } from "../../../plugins/ceph-mon/settings/monitor_names.ts";
 import { AUTH, settingsIn } from "../../../plugins/ceph-mon/settings/effective.ts";
 import type { Change, NodeFacts } from "../../../mod.ts";
+import { requestedTask } from "../../../src/classify/requests.ts";
 import { cluster, holds, host, target } from "../core_samples.ts";
 import { view } from "../node/host.ts";
 
@@ -203,4 +204,21 @@ Deno.test("restore is refused if any node has OSDs, unless the config accepts th
   assert.equal(said({ case: "recover", ...begins }, n4, n1), undefined);
   const seen = cluster(t, "n1 n2 n3", { nodes: { n4, n1 } });
   assert.equal(monitorForbids(restore, seen, { ...options, restoreBesideOsds: true }, t.nodes), undefined);
+});
+
+Deno.test("a monitor on Proxmox gets no new name, but may get its own name back", () => {
+  const proxmox = { details: { isProxmox: true } };
+  const seen = cluster(t, "n1 n2 n3", { nodes: { n3: proxmox, n4: proxmox } });
+  const member = seen.members.find(({ node }) => node === "n3") ?? assert.fail();
+  const advice = (change: Change, state = seen) => monitorForbids(change, state, options, t.nodes)?.unblock;
+  const rename = (on: string, name: string) =>
+    requestedTask("rename", member, host(on), "", { do: "rename", name });
+  const removal = { case: "remove", member, node: host("n3") } as const;
+
+  assert.match(advice({ ...removal, diskMayReturn: true }) ?? "", /quorate rebuild/);
+  assert.match(advice(rename("n3", "n3_gen2")) ?? "", /quorate rebuild/);
+  assert.match(advice(rename("n4", "n4_gen2")) ?? "", /options\.ids/);
+  assert.equal(advice(removal), undefined);
+  assert.equal(advice(rename("n3", member.id)), undefined);
+  assert.equal(advice(rename("n3", "n3_gen2"), cluster(t, "n1 n2 n3")), undefined);
 });

@@ -7,7 +7,7 @@ import { tryKey } from "../model/change_key.ts";
 import { firstName, generationOf, nextName } from "../model/member_name.ts";
 import type { HostNode, RosterEntry } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
-import { departedEntries, recordedEntries } from "../model/roster.ts";
+import { departedEntries, hasPlaceholder, recordedEntries } from "../model/roster.ts";
 import { isDead } from "../rules/s05_health.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
@@ -52,7 +52,8 @@ export function findNewNameToJoin(input: Input, node: HostNode): Finding | undef
 /** `provision` also leaves a fence, and may set a store aside. So these traces prove nothing on another machine than the member's. */
 function wasRetiredOn(input: Input, node: HostNode, { machine }: RosterEntry): boolean {
   const facts = input.seen.nodes[node.name];
-  if (facts === undefined || machine !== facts.machine?.id) return false;
+  if (facts === undefined) return false;
+  if (machine !== facts.machine?.id && !hasPlaceholder(facts.machine, machine)) return false;
   return facts.aside.length > 0 || (facts.fenced === "yes" && !wasProvisioned(input, node));
 }
 

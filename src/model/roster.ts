@@ -5,7 +5,7 @@
  * @module
  */
 import { generationOf } from "./member_name.ts";
-import type { Latch, NodeFacts, RosterEntry } from "./node.ts";
+import type { Latch, Machine, NodeFacts, RosterEntry } from "./node.ts";
 import { type Member, type Observation, voters } from "./observation.ts";
 
 /** The roster keeps this many members that have left. */
@@ -61,6 +61,13 @@ export function isSameMachine(seen: Observation, entry: RosterEntry, facts: Node
     member === entry.member || machine !== entry.machine
   );
 }
+
+/**
+ * Whether release 0.6.0 may have recorded this machine as `recordedId`, because its firmware has only a placeholder for a UUID.
+ * Other machines have the same placeholder, so this shows neither that it is the recorded machine, nor that it is another.
+ */
+export const hasPlaceholder = (machine: Machine | undefined, recordedId: string | undefined): boolean =>
+  machine?.placeholderId !== undefined && (recordedId === undefined || recordedId === machine.placeholderId);
 
 /** Undefined unless the member's own data is seen on its node now. */
 export function measuredEntry(

@@ -1,10 +1,12 @@
 # The part of the node check that identifies the machine and its disks (machine.ts). For a latched member it starts no process.
 
-# Prints the firmware's UUID, which survives a reinstallation. A container sees that of its host, and some machines have none.
+# Prints the firmware's UUID, which survives a reinstallation, and the id of the installed system. A container would see the UUID
+# of its host, and some machines have none.
 look_machine_id() {
-	{ [ ! -e /run/systemd/container ] && read -r machine_id </sys/class/dmi/id/product_uuid; } 2>/dev/null ||
-		read -r machine_id </etc/machine-id
-	echo "machine=$machine_id"
+	machine_uuid='' machine_id=''
+	[ -e /run/systemd/container ] || read -r machine_uuid 2>/dev/null </sys/class/dmi/id/product_uuid
+	read -r machine_id </etc/machine-id
+	printf '%s\n' "firmware=$machine_uuid" "machine=$machine_id"
 }
 
 # MOUNT LOG_MOUNT DIR: the numbers of the mounts that `look` has found, and the data directory. LOG_MOUNT may be empty.

@@ -9,8 +9,8 @@ import type { Asked, Asks, Service } from "../playbook/contract/plugin.ts";
 
 /** The UUID in each `/dev/disk/by-uuid/UUID`. A glob without a match leaves `*` there. */
 const DISK_UUIDS = /(?<=by-uuid\/)[^\s*]+/g;
-/** Firmware without an id reports only zeros or only `f`. */
-const PLACEHOLDER_ID = /^(0+|f+)$/;
+/** Firmware without an id reports only zeros, only `f`, or the example from its vendor's template, in either byte order. */
+const PLACEHOLDER_ID = /^(0+|f+|03000200040005000006000700080009|00020003000400050006000700080009)$/;
 
 /** The line of the node check. A service that does not use the roster has none. */
 export const askMachine = ({ newIds }: Service): string =>
@@ -31,8 +31,10 @@ export function readMachine(
   const attached = valueOf(answer, "attached")?.match(DISK_UUIDS) ?? [];
   const otherDisks = readOtherDisks(asks["other-disks"]);
   if (otherDisks === undefined) return undefined;
+  const placeholderId = placeholderIdIn(answer);
   return {
     id: machineIdIn(answer),
+    ...placeholderId && { placeholderId },
     disks,
     ...otherDisks.length > 0 && { otherDisks },
     ...valueOf(answer, "link") && { hasLinkedData: true },
@@ -54,10 +56,26 @@ function readOtherDisks(asked: Asked | undefined): Machine["otherDisks"] {
 const FNV_OFFSET_BASIS = 0xcbf29ce484222325n;
 const FNV_PRIME = 0x100000001b3n;
 
-/** The id in the output of `look_machine_id`. It is hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */
+/** The id in the output of `look_machine_id`: the firmware's UUID, or else the id of the installed system. */
 export function machineIdIn(answer: string): string | undefined {
-  const digits = valueOf(answer, "machine")?.replaceAll("-", "").toLowerCase() ?? "";
-  if (!/^[0-9a-f]{32}$/.test(digits) || PLACEHOLDER_ID.test(digits)) return undefined;
+  const usable = [digitsOf(answer, "firmware"), digitsOf(answer, "machine")]
+    .find((digits) => digits !== undefined && !PLACEHOLDER_ID.test(digits));
+  return usable && hashOf(usable);
+}
+
+/** What release 0.6.0 recorded as the id of a machine whose firmware has a placeholder. Other machines may have it too. */
+export function placeholderIdIn(answer: string): string | undefined {
+  const digits = digitsOf(answer, "firmware");
+  return digits !== undefined && PLACEHOLDER_ID.test(digits) ? hashOf(digits) : undefined;
+}
+
+function digitsOf(answer: string, key: string): string | undefined {
+  const digits = valueOf(answer, key)?.replaceAll("-", "").toLowerCase() ?? "";
+  return /^[0-9a-f]{32}$/.test(digits) ? digits : undefined;
+}
+
+/** Ids are hashed (FNV-1a), because machine-id(5) asks not to publish the id itself. */
+function hashOf(digits: string): string {
   let hash = FNV_OFFSET_BASIS;
   for (const byte of Uint8Array.fromHex(digits)) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * FNV_PRIME);

@@ -7,6 +7,7 @@
 import { endpointIn } from "../model/endpoint.ts";
 import type { HostNode, Identity, NodeFacts, PossibleCopy, RosterEntry } from "../model/node.ts";
 import { formerClusters, memberById, type Observation, voters } from "../model/observation.ts";
+import { hasPlaceholder } from "../model/roster.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 import { canonicalIp, isLoopbackAddress } from "../playbook/formats/ip_address.ts";
 
@@ -129,8 +130,10 @@ function compareMachine(seen: Observation, facts: NodeFacts, identity: Identity)
   const found = facts.machine?.id;
   const entries = rostersOf(seen, identity);
   const own = entries.filter(({ member }) => member === identity.memberId);
-  if (found === undefined || own.every(({ machine }) => machine === undefined)) return "unknown";
-  if (own.some(({ machine }) => machine !== undefined && machine !== found)) return "other";
+  const recorded = own.map(({ machine }) => machine)
+    .filter((id) => id !== undefined && !hasPlaceholder(facts.machine, id));
+  if (found === undefined || recorded.length === 0) return "unknown";
+  if (recorded.some((id) => id !== found)) return "other";
   const isOnOtherNode = ({ node }: RosterEntry): boolean => own.every((entry) => entry.node !== node);
   return entries.some((entry) => isOnOtherNode(entry) && entry.machine === found) ? "shared" : "same";
 }

@@ -6,7 +6,7 @@
  */
 import type { Fleet, Reply } from "../../model/fleet.ts";
 import machineShell from "../../node/machine.sh" with { type: "text" };
-import { machineIdIn } from "../../node/machine.ts";
+import { machineIdIn, placeholderIdIn } from "../../node/machine.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 import type { KnownHost } from "./record.ts";
 
@@ -56,7 +56,9 @@ async function identify({ name, service, known, fleet, whyClosed }: FormerHost):
   const lines = answer.split("\n");
   const hasLatch = lines.includes(`clusterId=${known.clusterId}`) &&
     lines.includes(`memberId=${known.memberId}`);
-  if (hasLatch && machineIdIn(answer) === known.machine) return undefined;
+  // A record of release 0.6.0 may have the firmware's placeholder, and can no longer be updated once the host has left the config.
+  const hasMachineId = [machineIdIn(answer), placeholderIdIn(answer)].includes(known.machine);
+  if (hasLatch && hasMachineId) return undefined;
   return unreachable(`the machine at ${known.host} is not proven to be that of member ${known.memberId}`);
 }
 

@@ -11,6 +11,7 @@ import type { NodeConfig } from "../../config/config.ts";
 import type { NodeFacts, RecordedMember } from "../../model/node.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
+import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
 import { endpointOf, type OwnedState, statesOf } from "../own_state/owner.ts";
@@ -179,7 +180,8 @@ function isAt({ service }: Composition, seen: Observation, voter: OldVoter, node
   const hasAddress = node.address === voter.address ||
     service.claims({ id: "", name, role: "voter", peerUrls, clientUrls: [] }, node);
   // A host in a separate network may have the same address. Then SSH reaches another machine, and by another way.
-  if (hasAddress) return voter.endpoint === undefined || voter.machine === facts?.machine?.id;
+  const mayBeMachine = voter.machine === facts?.machine?.id || hasPlaceholder(facts?.machine, voter.machine);
+  if (hasAddress) return voter.endpoint === undefined || mayBeMachine;
   // Behind NAT, or on a second network, the member's data has not moved although the addresses differ.
   const hasData = typeof facts?.data.identity === "object" && facts.data.identity.memberId === voter.id;
   return hasData && facts?.staleAddress === undefined && voter.endpoint === undefined;

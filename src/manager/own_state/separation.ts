@@ -72,7 +72,8 @@ function relationTo(owner: StateOwner, chosen: Chosen, seen: Observation): Relat
   if (seen.state !== "held" || shareOfHosts(owner, chosen) > 0) return "same";
 
   const recorded = owner.hosts.flatMap(({ machine }) => machine ?? []);
-  const found = usedNodes(seen).flatMap(({ machine }) => machine?.id ?? []);
+  const found = usedNodes(seen).flatMap(({ machine }) => [machine?.id, machine?.placeholderId])
+    .filter((id) => id !== undefined);
   if (recorded.length > 0 && found.length > 0 && !found.some((id) => recorded.includes(id))) return "clone";
   // Clones may keep their machine ids. With new hosts in the same file, only the way to the members has changed.
   return owner.config === undefined || owner.config === resolve(chosen.config.path) ? "same" : "other";

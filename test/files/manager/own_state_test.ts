@@ -55,7 +55,22 @@ function withProduction(title: string, test: (root: string) => void | Promise<vo
   });
 }
 
+/** The same machines after the upgrade from 0.6.0, which has recorded their firmware's placeholders as their ids. */
+function withNewMachineIds(seen: Observation): Observation {
+  const nodes = Object.values(seen.nodes).map((facts) => {
+    const placeholderId = facts.machine?.id ?? "";
+    return [facts.node, { ...facts, machine: { ...machine(`system-${facts.node}`), placeholderId } }];
+  });
+  return { ...seen, nodes: Object.fromEntries(nodes) };
+}
+
 const sameState = [
+  {
+    config: "with other names for hosts that were recorded by placeholders",
+    path: "/production.yaml",
+    hosts: "xyz",
+    seen: withNewMachineIds(serving(clusterId, "abc")),
+  },
   {
     config: "that was moved, with a replaced host",
     path: "/moved.yaml",

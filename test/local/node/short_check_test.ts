@@ -32,7 +32,7 @@ const short = (services: readonly Service[], node = n1): string =>
 const BUDGETS = [
   { plugin: "etcd", example: "both", first: 45_000, later: 95_500, full: 101_500 },
   { plugin: "zookeeper", example: "both", first: 41_750, later: 83_000, full: 93_000 },
-  { plugin: "ceph-mon", example: "ceph", first: 36_000, later: 69_250, full: 75_250 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_250, later: 69_250, full: 75_250 },
   { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_000 },
 ] as const;
 
@@ -92,8 +92,12 @@ onHost.test("a node gets the full check if one of its plugins names no rare func
 /** Checks the host as each pass of one manager does, and records the exit code of each script. */
 function manager(host: Host, one: Service, node: HostNode, prefix = "") {
   const codes: number[] = [];
+  Deno.mkdirSync(host.path("tmp"));
   const run: Fleet["run"] = async (_, script) => {
-    const { code, bytes } = await host.sh(prefix + script);
+    // A real check runs as root, and may write to /run.
+    const asRoot = script.replace("[ -O /proc/1 ]", "true")
+      .replaceAll("/run/quorate.", `${host.path("tmp")}/quorate.`);
+    const { code, bytes } = await host.sh(prefix + asRoot);
     codes.push(code);
     return { kind: "exited", code, stdout: bytes, stderr: new Uint8Array() };
   };

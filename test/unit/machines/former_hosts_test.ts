@@ -8,14 +8,36 @@ const MACHINE = `machine=${"12".repeat(16)}\n`;
 const LATCH = "clusterId=c\nmemberId=m\n";
 const known = { host: "10.0.0.3", machine: machineIdIn(MACHINE) ?? "", clusterId: "c", memberId: "m" };
 
+const PLACEHOLDER = "firmware=03000200-0400-0500-0006-000700080009\n";
+/** What release 0.6.0 recorded for that firmware. */
+const PLACEHOLDER_ID = "d49686084866735d";
+
 const hosts = [
+  {
+    host: "the member's machine, recorded by its firmware's placeholder",
+    answer: PLACEHOLDER + MACHINE + LATCH,
+    machine: PLACEHOLDER_ID,
+    gets: ["fence", "lock"],
+  },
+  {
+    host: "another machine with that placeholder",
+    answer: PLACEHOLDER + MACHINE,
+    machine: PLACEHOLDER_ID,
+    gets: [],
+  },
+  {
+    host: "a clone on a machine without that placeholder",
+    answer: MACHINE + LATCH,
+    machine: PLACEHOLDER_ID,
+    gets: [],
+  },
   { host: "the member's machine", answer: MACHINE + LATCH, gets: ["fence", "lock"] },
   { host: "a clone of it", answer: `machine=${"34".repeat(16)}\n${LATCH}`, gets: [] },
   { host: "a machine with the same id and no latch", answer: MACHINE, gets: [] },
   { host: "a member of another cluster", answer: `${MACHINE}clusterId=other\nmemberId=m\n`, gets: [] },
 ];
 
-for (const { host, answer, gets } of hosts) {
+for (const { host, answer, gets, machine = known.machine } of hosts) {
   Deno.test(`withFormerHost() ${gets.length > 0 ? "locks and changes" : "only identifies"} ${host}`, async () => {
     const received: string[] = [];
     const fleet: Fleet = {
@@ -35,7 +57,7 @@ for (const { host, answer, gets } of hosts) {
       fetch: () => assert.fail(),
       close: () => assert.fail(),
     };
-    const guarded = withFormerHost(fleet, { name: "n3", service: "kv", known, fleet });
+    const guarded = withFormerHost(fleet, { name: "n3", service: "kv", known: { ...known, machine }, fleet });
     await guarded.run("n3", "fence", { timeoutMs: 1 });
     await guarded.lock("n3", "/lock");
     assert.deepEqual(received, gets);
@@ -45,6 +67,21 @@ for (const { host, answer, gets } of hosts) {
 Deno.test("machineIdIn() rejects placeholders", () => {
   for (const id of ["", "uninitialized", "0".repeat(32), "F".repeat(32)]) {
     assert.equal(machineIdIn(`machine=${id}\n`), undefined);
+  }
+});
+
+Deno.test("machineIdIn() prefers the firmware's UUID to the system's id, unless that UUID is a placeholder", () => {
+  const withFirmware = (uuid: string) => machineIdIn(`firmware=${uuid}\n${MACHINE}`);
+  assert.equal(withFirmware("34".repeat(16)), machineIdIn(`machine=${"34".repeat(16)}\n`));
+  for (
+    const uuid of [
+      "",
+      "0".repeat(32),
+      "03000200-0400-0500-0006-000700080009",
+      "00020003-0004-0005-0006-000700080009",
+    ]
+  ) {
+    assert.equal(withFirmware(uuid), known.machine, uuid);
   }
 });
 

@@ -68,6 +68,13 @@ for (const { node, seen, original, isCopy, ...rest } of cases) {
   });
 }
 
+Deno.test("movedData() does not take a machine that 0.6.0 recorded by its placeholder for another one", () => {
+  const seen = stopped({ machine: { ...machine("system"), placeholderId: "n3" } });
+  assert.deepEqual(movedData(judge, configWithMoved("n3").nodes, seen).map(({ machine }) => machine), [
+    "unknown",
+  ]);
+});
+
 const copy = (original: PossibleCopy["original"]): PossibleCopy => ({
   clusterId: healthy.clusterId ?? "",
   memberId: member.id,

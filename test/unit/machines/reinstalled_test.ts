@@ -223,6 +223,24 @@ Deno.test("classify() renames an untouched host before it joins with the name of
   assert.notEqual(verdictOf(changed(removed, "n3", { fenced: "unknown" }), "byName", named), "add n3");
 });
 
+Deno.test("classify() knows the host on which a member was retired by the placeholder that 0.6.0 recorded", () => {
+  const id = idOf(formed, "n3");
+  const named = { renaming: { ...renaming, nameOn: () => id } };
+  const removed = latched(project(reinstalled(formed), { does: "removes", member: id }));
+  const upgraded = changed(removed, "n3", {
+    fenced: "yes",
+    machine: { ...machine("system"), placeholderId: "n3" },
+  });
+  assert.equal(verdictOf(upgraded, "byName", named), "add n3");
+});
+
+Deno.test("apply records the new id of a machine that 0.6.0 recorded by its placeholder, and changes nothing else", () => {
+  const upgraded = changed(formed, "n3", { machine: { ...machine("system"), placeholderId: "n3" } });
+  const verdict = classify(input(target(THREE), upgraded));
+  assert.ok(verdict.kind === "change" && verdict.change.case === "repairConfig" && verdict.change.latchOnly);
+  assert.equal(verdictOf(latched(upgraded), "always"), "steady");
+});
+
 Deno.test("classify() renames a new machine although provision has fenced it", () => {
   const id = idOf(formed, "n3");
   const named = { renaming: { ...renaming, nameOn: () => id } };

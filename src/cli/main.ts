@@ -10,12 +10,14 @@ import { type Around, aroundProcess, catchEscaped } from "./process/process_env.
 import { type Cli, EXIT } from "./cli.ts";
 import { crash } from "./process/uncaught_errors.ts";
 import { distrustOfUnpacked } from "./process/unpacked.ts";
+import { reportDenials } from "./process/denials.ts";
 import { dropLoaderVariables } from "./process/loader_variables.ts";
 
 /** Runs the command line of this process. Never throws. */
 export function main(args: readonly string[]): Promise<number> {
   dropLoaderVariables();
   const around = aroundProcess();
+  reportDenials(around.err);
   catchEscaped(around.err, isLoud(args));
   return runLine(args, around);
 }

@@ -193,7 +193,9 @@ async function remove(cli: Cli, flags: ScheduleFlags): Promise<number> {
         await Deno.remove(path).catch(() => {});
       }
     }
-    return ["the timer is removed; a run that is already in progress will finish"];
+    return [
+      "the timer is removed, and its last run has ended; `quorate plan` shows whether any work is left",
+    ];
   });
 }
 
@@ -261,7 +263,9 @@ async function changeFiles(
   if (Deno.uid() !== 0) return failed(cli, flags, "only root can do this: use sudo");
   try {
     await before();
-    await put(machine, found);
+    await put(machine, found, () => {
+      if (!flags.quiet) say(cli, flags, [["quorate: waiting for the end of the run that is in progress"]]);
+    });
   } catch (error) {
     const known = error instanceof ScheduleError ||
       Object.values(Deno.errors).some((one) => error instanceof one);

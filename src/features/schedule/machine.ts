@@ -6,9 +6,9 @@
 import type { ManagementNode } from "../protection_sources.ts";
 import { dirname } from "node:path";
 import { writeAside } from "../../state/atomic_write.ts";
-import { CRON_FILE } from "./cron.ts";
+import { CRON_FILE, lastRun } from "./cron.ts";
 import { LOGROTATE_FILE } from "./logrotate.ts";
-import { type DesiredFile, isOurs, type SchedulerKind } from "./schedule.ts";
+import { askedIn, type DesiredFile, isOurs, type SchedulerKind } from "./schedule.ts";
 import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 
 /** A file on the machine, and its desired state. */
@@ -79,15 +79,41 @@ export const kindOf = (found: readonly FoundFile[]): SchedulerKind | undefined =
   return has(CRON_FILE) ? "cron" : undefined;
 };
 
-/** A run that fails after its unit file is removed would stay listed as failed. A run that takes longer is left running. */
-const AWAIT_END = `n=0; while [ "$(systemctl is-active ${SERVICE})" = activating ] && [ $n -lt 50 ]; do ` +
-  "n=$((n + 1)); sleep 1; done";
+const POLL_MS = 1_000;
+
+/** Waits while a run is in progress, and calls `onWait` once if one is. */
+async function awaitEnd(isRunning: () => Promise<boolean>, onWait: () => void): Promise<void> {
+  if (!await isRunning()) return;
+  onWait();
+  do await new Promise((resolve) => setTimeout(resolve, POLL_MS)); while (await isRunning());
+}
+
+const isUnitRunning = async (machine: ManagementNode, unit: string): Promise<boolean> =>
+  ["active", "activating", "deactivating"].includes(
+    (await machine.sh(`systemctl is-active ${unit} || :`)).trim(),
+  );
+
+/** The cron job holds its lock from before its random delay until its run has exited. */
+async function isCronJobRunning({ root }: ManagementNode, state: string): Promise<boolean> {
+  try {
+    using lock = await Deno.open(`${root}${lastRun(state)}`);
+    return !await lock.tryLock(true);
+  } catch (error) {
+    if (error instanceof Deno.errors.NotFound) return false;
+    throw error;
+  }
+}
 
 /**
  * Brings the files to their desired state, and starts the systemd timer or `watch`. Files that Quorate has not written
- * are not touched. The previous schedule is removed last, so it keeps running if a step fails.
+ * are not touched. The previous schedule is removed last, so it keeps running if a step fails. Returns when its last run has
+ * ended, because the operator may delete the executable next.
  */
-export async function put(machine: ManagementNode, found: readonly FoundFile[]): Promise<void> {
+export async function put(
+  machine: ManagementNode,
+  found: readonly FoundFile[],
+  onWait: () => void = () => {},
+): Promise<void> {
   const changes = found.filter(differs);
   for (const { path, wanted } of changes) {
     if (wanted !== undefined) await writeAside(`${machine.root}${path}`, wanted.text, wanted.mode);
@@ -104,11 +130,14 @@ export async function put(machine: ManagementNode, found: readonly FoundFile[]):
     await machine.sh(`systemctl restart ${unit === WATCH ? "--no-block " : ""}${unit}`);
   }
   for (const { unit } of starters.filter(({ wanted, ours }) => wanted === undefined && ours)) {
-    await machine.sh(`systemctl disable --quiet --now ${unit}`);
-    await machine.sh(AWAIT_END);
+    // `watch` first finishes its step. A unit whose file is gone would lose the time that it has for that.
+    await machine.sh(`systemctl disable --quiet --now ${unit === WATCH ? "--no-block " : ""}${unit}`);
+    await awaitEnd(() => isUnitRunning(machine, unit === WATCH ? WATCH : SERVICE), onWait);
   }
   const gone = changes.filter((one) => one.wanted === undefined);
   for (const { path } of gone) await Deno.remove(`${machine.root}${path}`);
+  const cronState = askedIn(gone.find(({ path }) => path === CRON_FILE)?.text ?? "")?.state;
+  if (cronState !== undefined) await awaitEnd(() => isCronJobRunning(machine, cronState), onWait);
   if (gone.some((one) => one.path.startsWith("/etc/systemd/"))) {
     await machine.sh("systemctl daemon-reload");
     // systemd lists a failed unit even after its file is removed.

@@ -79,6 +79,39 @@ Deno.test("removing the schedule deletes all of its files, and no others", () =>
     assert.equal(told[2], "systemctl daemon-reload");
   }));
 
+Deno.test("put() removes the cron file, and returns only when the job has released its lock", () =>
+  onMachine(async (machine) => {
+    await put(machine, find(machine, cron));
+    await Deno.mkdir(`${machine.root}/var/lib/quorate/locks`, { recursive: true });
+    using lock = await Deno.open(`${machine.root}/var/lib/quorate/locks/.schedule`, {
+      write: true,
+      create: true,
+    });
+    await lock.lock(true);
+    const order: string[] = [];
+    await put(machine, find(machine, []), () => {
+      order.push(`waits, with the scheduler ${kindOf(find(machine, []))}`);
+      setTimeout(() => {
+        order.push("the job ends");
+        lock.unlockSync();
+      }, 50);
+    });
+    assert.deepEqual(order, ["waits, with the scheduler undefined", "the job ends"]);
+  }));
+
+Deno.test("put() keeps the units until the timer's run has ended", () =>
+  onMachine(async (machine) => {
+    await put(machine, find(machine, timer));
+    const states = ["activating", "deactivating", "inactive"];
+    const sh = (line: string): Promise<string> => {
+      if (!line.includes("is-active")) return Promise.resolve("");
+      assert.equal(kindOf(find(machine, [])), "systemd");
+      return Promise.resolve(`${states.shift()}\n`);
+    };
+    await put({ ...machine, sh }, find(machine, []));
+    assert.deepEqual([states, kindOf(find(machine, []))], [[], undefined]);
+  }));
+
 Deno.test("a file of the same name that somebody else wrote is neither ours nor removed", () =>
   onMachine(async (machine, told) => {
     const path = `${machine.root}/etc/cron.d/quorate`;

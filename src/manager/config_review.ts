@@ -19,7 +19,7 @@ import { serviceOf } from "./registry.ts";
 
 const DAY_MS = 86_400_000;
 
-const certificatesOf = (config: Config, service: ServiceConfig): Certificates | undefined =>
+export const certificatesOf = (config: Config, service: ServiceConfig): Certificates | undefined =>
   service.options.tls === undefined ? undefined : serviceOf(config, service).certificates;
 
 const tlsOf = ({ name }: ServiceConfig): ConfigFinding["place"] => ["services", name, "options", "tls"];

@@ -44,6 +44,10 @@ export const unattendedFlags = {
     "WINDOW",
     "Reboot hosts after updates in a window such as 'Sun 02:00-05:00 Europe/Berlin' [default: never]",
   ),
+  ca: textFlag(
+    "FOLDER",
+    "Renew the members' certificates with the CA and its key in FOLDER [default: never]",
+  ),
   zone: listFlag("NODE=ZONE", "The zone of a node; give it for all nodes or for none"),
   metrics: textFlag(
     "FILE",

@@ -13,6 +13,7 @@ import type { Chosen } from "../../config/config.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { isFolder } from "../../features/schedule/machine.ts";
 import { isOnShare } from "../../features/schedule/missing_folders.ts";
+import { certificatesOf, unreadableCas } from "../../manager/config_review.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { type Cli, EXIT, stateDir, UsageError } from "../cli.ts";
 import { firstGiven, type FlagName, formatOf, isBucket, NONE } from "./flags.ts";
@@ -54,6 +55,7 @@ export async function askAll(
       read: ([rebootWindow]) => ({ rebootWindow }),
     });
   }
+  await settleCa(interview);
   await askZones(interview);
   await interview.settle({
     flag: "drillEvery",
@@ -201,6 +203,26 @@ function askAlerts(interview: Interview): Promise<void> {
       return {
         alerts: { webhook, format, routingKeyFile, command: programs.length > 0 ? programs : undefined },
       };
+    },
+  });
+}
+
+function settleCa(interview: Interview): Promise<void> {
+  const { cli } = interview;
+  return interview.settle({
+    flag: "ca",
+    read([folder]) {
+      const { config, service } = interview.config();
+      if (certificatesOf(config, service) === undefined) {
+        throw new BadAnswer(`${service.name} has no certificates that Quorate can renew`);
+      }
+      return { ca: pathOf(cli, folder) };
+    },
+    test({ config }) {
+      const [unreadable] = unreadableCas(config, cli.cwd);
+      return unreadable === undefined
+        ? Promise.resolve()
+        : Promise.reject(new BadAnswer(unreadable.said.message));
     },
   });
 }

@@ -64,5 +64,6 @@ export function nextCommands({ cli, file, choices }: Interview, key: NewKey | un
   return [
     [`review the config and \`quorate plan${configFlag(cli, file)}\`, then run:`],
     ...commands.map((command) => [`  quorate ${command}${configFlag(cli, file)}`]),
+    ["`watch` reacts within seconds. Without --with and --listen, a timer checks once a minute, and sends the same alerts"],
   ];
 }

@@ -17,6 +17,8 @@ export interface Choices {
   readonly copyTo?: readonly (string | CopyTarget)[];
   readonly encryptTo?: readonly string[];
   readonly defrag?: boolean;
+  /** The folder of the CA that renews the certificates. */
+  readonly ca?: string;
   readonly rebootWindow?: string;
   readonly drill?: { readonly every: string; readonly identity?: string | undefined };
   readonly alerts?: {
@@ -48,9 +50,9 @@ export function withChoices(text: string, service: string, choices: Choices): st
     [...own, "policy", "backup"],
     backupEvery === undefined ? undefined : { every: backupEvery, copyTo, encryptTo },
   );
-  set([...own, "policy", "defrag"], defrag ? { compact: true } : undefined, {
+  set([...own, "policy", "defrag"], defrag || undefined);
+  set([...own, "options", "tls", "issue"], choices.ca === undefined ? undefined : { ca: choices.ca }, {
     flow: true,
-    comment: "compact: discard old revisions when the database is full",
   });
   set([...own, "policy", "reboot"], rebootWindow === undefined ? undefined : { window: rebootWindow });
   set([...own, "policy", "drill"], drill);

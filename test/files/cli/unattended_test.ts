@@ -61,9 +61,9 @@ emptyFolder.test("each plugin gets the protections that it supports, and keeps i
       ],
       [[21_600_000, 1], { window: "Sat 02:00-05:00" }, `${dir}/quorate-${plugin.name}.key`],
     );
-    assert.equal(policy.defrag?.compact, cluster === "package" ? true : undefined);
+    assert.equal(policy.defrag?.compact, cluster === "package" ? false : undefined);
     assert.match(text, /^ {2}format: alertmanager$/m);
-    assert.deepEqual(text.match(/# (?!compact).*/g), adopted(cluster).match(/# .*/g));
+    assert.deepEqual(text.match(/# .*/g), adopted(cluster).match(/# .*/g));
   }
 });
 

@@ -43,11 +43,12 @@ export function cannotJoin(input: Input, node: HostNode): Refusal | undefined {
 }
 
 /** Hosts that a recovery has given up still have the old cluster's data. If a majority of them returns, that cluster serves again. */
-function toReach({ seen }: Input, node: string, { unblock }: Refusal): string {
+function toReach({ seen, target }: Input, node: string, { unblock }: Refusal): string {
+  const list = target.spares?.some(({ name }) => name === node) ? "`spares:`" : "`members:`";
   if (formerClusters(seen.nodes).size === 0) {
-    return `${unblock}; if ${node} is gone for good, remove it from \`members:\``;
+    return `${unblock}; if ${node} is gone for good, remove it from ${list}`;
   }
-  return `if ${node} is gone for good, remove it from \`members:\` or replace it there. If a recovery has given it up, keep it off. ` +
+  return `if ${node} is gone for good, remove it from ${list} or replace it there. If a recovery has given it up, keep it off. ` +
     `Otherwise ${unblock}`;
 }
 

@@ -94,10 +94,10 @@ const rebootText = ({ reboots }: ShownPlan): readonly Line[] =>
     ]),
   ];
 
-/** The warnings that bear on changes: those about versions, and those about the whole service. */
+/** The warnings that bear on changes: those about versions, options that have no effect, and the whole service. */
 function warningText({ assessment }: ServicePlan): readonly Line[] {
-  const warnings = (assessment?.warnings ?? []).filter(({ code, nodes }) =>
-    code === "version" || nodes.length === 0
+  const warnings = (assessment?.warnings ?? []).filter(({ code, nodes, about }) =>
+    code === "version" || about === "options" || nodes.length === 0
   );
   return warnings.length === 0 ? [] : [blank, ...warningLines(warnings)];
 }

@@ -25,8 +25,10 @@ export function unreadFileNotices(
   const keys = missingKeys(new Map(assignmentsIn(asks.told)), node, options);
   return keys.length === 0 ? [] : [{
     code: "unit",
+    about: "options",
     certainty: "probable",
     text: `${options.unit} does not read ${options.envFile}, so Quorate cannot set ${keys.join(", ")}. ` +
+      `A new node without a unit gets these settings, so the members would then differ. ` +
       `Add EnvironmentFile=-${options.envFile} to the unit, or pass these settings in the unit`,
   }];
 }

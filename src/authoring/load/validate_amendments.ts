@@ -47,7 +47,11 @@ export function unknownIds(
       if (known === undefined) {
         return unknownKey(kind, [...caseNames, ...REQUEST_CASES.keys(), BACKUP], `there is no case ${kind}`);
       }
-      return known.has(id) ? [] : unknownKey(id, [...known], `no step of ${kind} has the id ${id}`);
+      if (known.has(id)) return [];
+      const hint =
+        `\`extend\` takes the ids of steps, not the names of phases. \`quorate playbook\` prints both: ` +
+        "the ids are in parentheses after each phase";
+      return { ...unknownKey(id, [...known], `no step of ${kind} has the id ${id}`), hint };
     });
     return [...wrongPlaces, ...wrongIds];
   });

@@ -50,7 +50,7 @@ export function withSpares(configured: Input): WithSpares {
   const decisions = decideSpares(input, [...spares, ...current.map(({ member }) => member)]);
   return {
     input: { ...input, target: { ...target, desired: substituted(members, dueNow(input, decisions)) } },
-    notices: noticesOf(target.service, current, decisions),
+    notices: noticesOf(input, current, decisions),
     explained(verdict) {
       if (verdict.kind !== "refused") return verdict;
       return {
@@ -83,7 +83,7 @@ function dueNow({ seen, request }: Input, decisions: readonly SpareDecision[]): 
 }
 
 const noticesOf = (
-  service: string,
+  { target: { service }, seen }: Input,
   current: readonly Substitution[],
   decisions: readonly SpareDecision[],
 ): readonly Notice[] => [
@@ -93,11 +93,15 @@ const noticesOf = (
     about: member.name,
     text: `the spare ${spare.name} stands in for ${member.name}; to switch back: quorate failback ${service}`,
   })),
-  ...decisions.map(({ node, text }): Notice => ({
+  ...decisions.map(({ node, text, spare, isDue }): Notice => ({
     code: "spare",
     certainty: "proven",
     about: node.name,
-    text: `${node.name} is down; ${text}`,
+    text: `${node.name} is down; ${text}${
+      spare !== undefined && !isDue && seen.nodes[node.name]?.reached
+        ? ", unless a repair brings it back first"
+        : ""
+    }`,
   })),
 ];
 

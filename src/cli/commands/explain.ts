@@ -3,6 +3,12 @@
  *
  * @module
  */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { Chosen } from "../../config/config.ts";
+import { candidates } from "../../config/find_file.ts";
+import { sampleConfig } from "../../config/init_template.ts";
+import { parseConfig } from "../../config/read.ts";
 import { isCase, subjectOf } from "../../model/change.ts";
 import { explainCase } from "../../plan/explain.ts";
 import { blank } from "../../report/lines.ts";
@@ -12,7 +18,7 @@ import { cases } from "../help/explain_cases.ts";
 import { type Cli, EXIT, print, UsageError } from "../cli.ts";
 import { loadFiles, noSuch, selectService } from "../config.ts";
 import { type PrintedPlan, printPlans } from "../plan_output.ts";
-import { bind } from "../../manager/registry.ts";
+import { bind, configFormat, plugins } from "../../manager/registry.ts";
 import { keyText, noTopic, ruleText, termText } from "../help/explain_topics.ts";
 import { anyText, oneNode, oneService, output } from "../flags.ts";
 import type { FromFlags } from "../from_hosts.ts";
@@ -51,7 +57,11 @@ export default command<ExplainFlags, [string, string | undefined]>("explain", ex
         brief: "A node, a safety rule, a key of the config, a kind of change, a term, or `glossary`",
         proposeCompletions: async () => (await import("../help/explain_topics.ts")).topics(),
       },
-      { ...oneService, brief: "A service of the config [default: all for a node, otherwise the first]" },
+      {
+        ...oneService,
+        brief:
+          "A service of the config, or without a config a plugin [default: all for a node, otherwise the first]",
+      },
     ],
   },
 });
@@ -72,7 +82,7 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     print(cli, flags, topicLines);
     return EXIT.ok;
   }
-  const first = await selectService(cli, flags, name);
+  const first = await sampleService(cli, flags, name) ?? await selectService(cli, flags, name);
   const { config } = first;
   const { service, target } = bind(config, first.service);
   const nodes = target.nodes.map((n) => n.name);
@@ -102,6 +112,24 @@ export async function explain(cli: Cli, flags: ExplainFlags, kind: string, name?
     ...refusalBlock(plan.refusals),
   ]);
   return EXIT.ok;
+}
+
+/** Without a config, a case is explained for the sample config of `init`. `plugin` may then name a built-in plugin. */
+async function sampleService(cli: Cli, flags: ExplainFlags, plugin?: string): Promise<Chosen | undefined> {
+  const places = candidates({ env: cli.env, ...flags.config !== undefined && { path: flags.config } });
+  if (places.some(({ path, named }) => named !== undefined || existsSync(resolve(cli.cwd, path)))) {
+    return undefined;
+  }
+  const chosen = plugins.find(({ name }) => plugin === undefined || name === plugin);
+  if (chosen === undefined) {
+    throw new UsageError(
+      `there is no config, so name one of the plugins ${plugins.map(({ name }) => name).join(", ")}`,
+    );
+  }
+  await chosen.load?.();
+  const { config } = parseConfig(sampleConfig([chosen]), "the sample config", configFormat);
+  const [service] = config?.services ?? [];
+  return config && service && { config, service };
 }
 
 function forNodes({ output }: ExplainFlags): Promise<typeof import("../explain_node.ts")> {

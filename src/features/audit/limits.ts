@@ -34,7 +34,11 @@ export function databaseFull(situation: AuditInput): readonly AuditFinding[] {
     } free) is full before the quota of ${bytes(Math.min(...quotas))}`;
   const tasks = situation.run.service.tasks?.filter(({ cures }) => cures !== undefined) ?? [];
   if (tasks.length === 0) {
-    return [...needsOperator(situation, otherwise, "policy.defrag: { compact: true }"), ...warnings];
+    // Compaction starts only at the quota, which a full disk never reaches.
+    const fix = shortOfSpace === undefined
+      ? "policy.defrag: { compact: true }"
+      : `free disk space on ${shortOfSpace.node}, or lower the quota`;
+    return [...needsOperator(situation, otherwise, fix), ...warnings];
   }
   const factsAtQuota = voters.map(({ facts, outlook }) =>
     [facts.node, { ...facts, disk: diskAtQuota(facts), ...outlook.whenFull }] as const

@@ -55,7 +55,8 @@ export async function installation(
       pathOn(on, leaf.key)
     } ${identity.keyType} ${subject} ${identity.names.join()}`;
     const action = { do: "run", command, signs: leaf.cert } as const;
-    return certificateStep(`sign-${leaf.use}:${node.name}`, node, `issue ${leaf.cert}: ${why}`, action);
+    const title = `issue ${pathOn(on, leaf.cert)}: ${why}`;
+    return certificateStep(`sign-${leaf.use}:${node.name}`, node, title, action);
   }));
   const files = [...bundles.map(({ path }) => path), ...renewals.map(({ leaf }) => leaf.cert)];
   const command = sh`${filesOn(run, node).files} && ${installCommand(situation, work)}${
@@ -82,7 +83,7 @@ export async function installation(
       return { what: evidence, next: unblock };
     }
   };
-  const title = `install ${files.join(", ")} on ${node.name}`;
+  const title = `install ${files.map((path) => pathOn(on, path)).join(", ")} on ${node.name}`;
   return {
     steps: [...requests, certificateStep(`install:${node.name}`, node, title, { do: "run", command })],
     values,

@@ -126,6 +126,14 @@ async function preflight(drill: DrillRun, seen: Observation, spare: HostNode): P
       evidence: "the playbook has no test start before a replacement in this set-up",
     };
   }
+  // A drill installs nothing, and the test start needs the unit.
+  if (seen.nodes[name]?.unit.load === "not-found" && steps.some(({ id }) => id === `unit:${name}`)) {
+    return {
+      result: "unsupported",
+      evidence:
+        `${name} has no unit for a test start; a replacement writes the unit, and then makes that test`,
+    };
+  }
   // A real preflight uses the same temporary files, so this one takes the service's lock on the spare. No other repair needs that lock.
   // The run that held it before may have made the spare a member.
   const isFree = (now: Observation): boolean => now.state === "held" && memberOn(now, name) === undefined;

@@ -7,6 +7,7 @@ import { count } from "../../report/format.ts";
 import { blank, type Line, type Style } from "../../report/lines.ts";
 import { wrap } from "../../report/wrap.ts";
 import { lengthText, timeText, UNCHECKED } from "./entries.ts";
+import { incidentLength } from "./incident_length.ts";
 import type { History, Incident, Period, TimelineEntry } from "./types.ts";
 
 /** In a list, a longer incident is shown with its first and its last entries. */
@@ -40,7 +41,9 @@ function factsOf(incident: Incident): readonly (readonly [string, string])[] {
     ["Began", `${timeText(fromMs)} UTC (first seen${before})`],
     [
       "Ended",
-      ongoing ? "not by the last check" : `${laterTime(fromMs, toMs)}, after ${lengthText(toMs - fromMs)}`,
+      ongoing
+        ? "not by the last check"
+        : `${laterTime(fromMs, toMs)}, after ${incidentLength(incident, lengthText)}`,
     ],
     ["Cause", cause],
     ["Impact", impact.join(", ")],

@@ -5,6 +5,7 @@
  * @module
  */
 import { duration } from "../../../model/duration.ts";
+import { incidentLength } from "../../history/incident_length.ts";
 import { count } from "../../../report/format.ts";
 import { escaped, spanHtml, withCode } from "../../../report/html.ts";
 import type { History, Incident, Period, TimelineEntry } from "../../history/types.ts";
@@ -30,8 +31,8 @@ function shownOf(history: History): { readonly incidents: readonly Incident[]; r
 }
 
 const anchorOf = ({ service, id }: Incident): string => `incident-${service}-${id}`;
-const lasted = ({ fromMs, toMs, ongoing }: Incident): string =>
-  `${duration(toMs - fromMs)}${ongoing ? " so far" : ""}`;
+const lasted = (incident: Incident): string =>
+  `${incidentLength(incident, duration)}${incident.ongoing ? " so far" : ""}`;
 
 function impactHtml({ lostMs, reducedMs, unknownMs, unstable }: Incident): string {
   const parts = [

@@ -1,0 +1,19 @@
+/**
+ * Says how long an incident has lasted. It began at some time between two checks.
+ *
+ * @module
+ */
+import type { Incident } from "./types.ts";
+
+/** The usual time between two scheduled checks, with their random delay. */
+const USUAL_GAP_MS = 90_000;
+
+/** "4.1 s", or "4.1 s to 3 min" if the fault may have been unnoticed for longer than it was seen. */
+export function incidentLength(
+  { fromMs, toMs, lastHealthyMs = fromMs, planned }: Incident,
+  format: (ms: number) => string,
+): string {
+  const seenMs = toMs - fromMs;
+  const isUncertain = !planned && fromMs - lastHealthyMs > Math.max(seenMs, USUAL_GAP_MS);
+  return isUncertain ? `${format(seenMs)} to ${format(toMs - lastHealthyMs)}` : format(seenMs);
+}

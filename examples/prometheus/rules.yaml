@@ -74,6 +74,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A protection of {{ $labels.service }} does not work: {{ $labels.protection }}. Run `quorate status`."
+      - alert: QuorateConfigBroken
+        expr: quorate_config_broken == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.config }}, its playbook or its plugin does not load. Run `quorate validate`."
       - alert: QuorateNotRunning
         # Longer than `policy.deadline`: the file is written when a run ends.
         expr: time() - quorate_run_timestamp_seconds > 15 * 60

@@ -70,18 +70,23 @@ async function post({ url, body }: PostRequest, timeoutMs: number): Promise<stri
       : "";
     return `${to} answered ${response.status}${moved}`;
   } catch (error) {
-    if (error instanceof DOMException && error.name === "TimeoutError") {
-      return `${to} did not answer within ${timeoutMs / 1000} s`;
-    }
-    // The runtime's message is "… for url (URL): why". Only the last part is shown, because the URL may hold a secret.
-    const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : "";
-    const why = cause.startsWith(SENDING) ? cause.split("): ").slice(1).join("): ") : "";
-    return `${to} was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}`;
+    return `${to} ${unreachedText(error, url, timeoutMs)}`;
   }
+}
+
+/** Why `fetch` has thrown, as the rest of a sentence about the receiver. */
+export function unreachedText(error: unknown, url: string, timeoutMs: number): string {
+  if (error instanceof DOMException && error.name === "TimeoutError") {
+    return `did not answer within ${timeoutMs / 1000} s`;
+  }
+  // The runtime's message is "… for url (URL): why". Only the last part is shown, because the URL may hold a secret.
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause.message : "";
+  const why = cause.startsWith(SENDING) ? cause.split("): ").slice(1).join("): ") : "";
+  return `was not reached${why === "" || why.includes(url) ? "" : `: ${why}`}`;
 }
 
 /** Where a message goes, as far as that may be shown. */
 export const placeOf = (channel: AlertChannel, { webhook = "", command = [] }: Receivers): string =>
   channel === "webhook" ? `the webhook at ${hostOf(webhook)}` : `the command ${command[0]}`;
 
-const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";
+export const hostOf = (url: string): string => URL.parse(url)?.host ?? "an invalid URL";

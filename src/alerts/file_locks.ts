@@ -7,6 +7,9 @@ import { dirname } from "node:path";
 
 const RETRY_MS = 100;
 
+/** After this time the alerts are sent without the lock, so that a frozen process cannot suppress them. */
+export const PATIENCE_MS = 5_000;
+
 /** If a lock is not available within `patienceMs`, the work runs without it: a duplicate alert is better than none. */
 export async function withLocks<Result>(
   paths: readonly string[],

@@ -59,6 +59,8 @@ export interface Message {
   readonly outage?: QuorumLoss;
   /** Only in a `refusal` or `recovery` that starts or ends the incident of this protection, and no other incident. */
   readonly protection?: ProtectionName;
+  /** Only in a `refusal` or `recovery` that starts or ends the incident of this config file, which does not load. */
+  readonly config?: string;
 }
 
 type About = Pick<Message, "host" | "fingerprint" | "since" | "remaining">;

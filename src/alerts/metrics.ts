@@ -12,6 +12,10 @@ import { preconditionsOf } from "../model/refusal.ts";
 /** Each with its type and its help, in the order of the file. */
 const families = {
   quorate_build_info: ["gauge", "The version that wrote this file."],
+  quorate_config_broken: [
+    "gauge",
+    "1 while a config file, or its playbook or plugin, does not load. Otherwise it is absent.",
+  ],
   quorate_run_timestamp_seconds: ["gauge", "When the latest run for a service ended, in seconds since 1970."],
   quorate_run_success_timestamp_seconds: [
     "gauge",
@@ -75,13 +79,13 @@ export type Samples = ReadonlyMap<string, number>;
 /** Parses a metrics file of Quorate. Other lines are left out. */
 export function samplesIn(text: string): Samples {
   const lines = text.split("\n").flatMap((line): readonly (readonly [string, number])[] => {
-    const [, key, value] = /^(quorate_\w+\{[^}]*\}) (\S+)$/.exec(line) ?? [];
+    const [, key, value] = /^(quorate_\w+\{.*\}) (\S+)$/.exec(line) ?? [];
     return key === undefined || !Number.isFinite(Number(value)) ? [] : [[key, Number(value)]];
   });
   return new Map(lines);
 }
 
-/** The samples after these runs. Services that are no longer in the config are removed. */
+/** The samples after these runs. Services that are no longer in the config are removed. `services` is undefined while a file has errors. */
 export function updated(
   before: Samples,
   summaries: readonly RunSummary[],
@@ -92,12 +96,20 @@ export function updated(
   const keysOf = new Map<string, string[]>();
   for (const [key, value] of before) {
     const service = /\{service="([^"]*)"/.exec(key)?.[1];
+    if (known === undefined && key.startsWith("quorate_config_broken{")) samples.set(key, value);
     if (service === undefined || known?.has(service) === false) continue;
     samples.set(key, value);
     keysOf.getOrInsert(service, []).push(key);
   }
   for (const summary of summaries) addRun(samples, keysOf.get(summary.service) ?? [], summary);
   return samples;
+}
+
+/** The samples with the state of one config file. */
+export function withBrokenConfig(before: Samples, path: string, isBroken: boolean): Samples {
+  const key = keyOf("quorate_config_broken", { config: escaped(path) });
+  const others = [...before].filter(([other]) => other !== key);
+  return new Map(isBroken ? [...others, [key, 1]] : others);
 }
 
 /** The samples with the current state of these services' backups. */

@@ -5,20 +5,19 @@
  */
 import type { Receivers } from "../config/alerts.ts";
 import type { Config } from "../config/config.ts";
-import { writeAside } from "../state/atomic_write.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Event } from "../model/event.ts";
 import type { Policy } from "../model/observation.ts";
 import { add, interimOf, type RunSummary } from "./run_summary.ts";
 import { type AlertedRun, dueAlerts } from "./due_alerts.ts";
 import { sendInBatches, waitsForOthers } from "./batches.ts";
-import { withLocks } from "./file_locks.ts";
+import { PATIENCE_MS, withLocks } from "./file_locks.ts";
 import type { Alert } from "./incident.ts";
-import { metricsText, samplesIn, updated } from "./metrics.ts";
+import { updated } from "./metrics.ts";
+import { updateMetricsFile } from "./metrics_file.ts";
 import { openSentRecord } from "./sent_record.ts";
-import { recordMetricsWrite } from "./metrics_failure.ts";
 import type { Protection } from "../model/protection.ts";
-import { servicePaths, statePaths } from "../state/paths.ts";
+import { servicePaths } from "../state/paths.ts";
 
 export interface Signals {
   onEvent(event: Event): void;
@@ -50,9 +49,6 @@ interface SignalOptions {
   readonly patienceMs?: number;
 }
 
-/** After this time the alerts are sent without the lock, so that a frozen process cannot suppress them. */
-const PATIENCE_MS = 5_000;
-
 /** The parts of a config that concern alerts and metrics. */
 export interface Signalled extends Pick<Config, "metrics"> {
   readonly alerts?: Receivers;
@@ -64,7 +60,7 @@ export interface Signalled extends Pick<Config, "metrics"> {
 
 /** The alerts and metrics of these configs. Configs that name the same metrics file share it. */
 export function signals(configs: readonly Signalled[], options: SignalOptions): Signals {
-  const { dir, dirOf = () => dir, host, version, warn, torn, patienceMs = PATIENCE_MS } = options;
+  const { dir, dirOf = () => dir, host, warn, torn, patienceMs = PATIENCE_MS } = options;
   const summaries = new Map<string, RunSummary>();
   const hasEnded = new Set<string>();
   const configured = new Map(
@@ -107,28 +103,14 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
 
   /** Updates one file with those of these runs that belong to it. */
   async function writeMetrics(textfile: string, runs: readonly RunSummary[]): Promise<void> {
-    const names = configs.filter((config) => config.metrics?.textfile === textfile).flatMap((config) =>
-      config.services.map((one) => one.name)
+    const sharing = configs.filter(({ metrics }) => metrics?.textfile === textfile);
+    const names = new Set(sharing.flatMap(({ services }) => services.map(({ name }) => name)));
+    const ownRuns = runs.filter(({ service }) => names.has(service));
+    await updateMetricsFile(
+      textfile,
+      (samples) => updated(samples, ownRuns, torn ? undefined : [...names]),
+      options,
     );
-    await withLocks([statePaths(dir).metricsLock], patienceMs, async () => {
-      try {
-        const text = await Deno.readTextFile(textfile).catch((error) => {
-          if (error instanceof Deno.errors.NotFound) return "";
-          throw error;
-        });
-        const named = new Set(names);
-        const ownRuns = runs.filter((summary) => named.has(summary.service));
-        const before = samplesIn(text);
-        const samples = updated(before, ownRuns, torn ? undefined : names);
-        // The exporter reads the file as another user.
-        await writeAside(textfile, metricsText(samples, version, textfile), 0o644);
-        await recordMetricsWrite(dir, textfile, undefined);
-      } catch (error) {
-        warnUnwritten(`the metrics ${textfile}`, error);
-        const isMissing = error instanceof Deno.errors.NotFound;
-        await recordMetricsWrite(dir, textfile, isMissing ? "its folder did not exist" : reasonOf(error));
-      }
-    });
   }
 
   async function finish(services: readonly string[]): Promise<void> {

@@ -99,7 +99,7 @@ const isInState = ({ state }: RunSummary, { reason }: Refusal): boolean =>
   reason?.kind === "memberSilent" && state?.faults[reason.node ?? ""] !== undefined;
 
 /** For text that begins with an ordinary word. A name must keep its case. */
-export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** `causes`: the refusals whose evidence the first sentence has not quoted. */
 function details(summary: RunSummary, refusals: readonly Refusal[], causes = refusals): Sentences {

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { warnIfDenied } from "../state/denied.ts";
 
 const TIMEOUT_S = 10;
 /** All services of a pass share one reading, so that a pass does not start a process for each. */
@@ -48,7 +47,7 @@ async function outputOf(script: string, name = "", input?: string): Promise<stri
     const written = input !== undefined && new Blob([input]).stream().pipeTo(child.stdin).catch(() => {});
     const [{ success, stdout }] = await Promise.all([child.output(), written]);
     return success ? new TextDecoder().decode(stdout) : undefined;
-  } catch (error) {
-    return warnIfDenied(error);
+  } catch {
+    return undefined;
   }
 }

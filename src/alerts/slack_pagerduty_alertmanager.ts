@@ -3,7 +3,8 @@
  *
  * Pagers keep two alerts for each service and management node: one for a lost quorum, and one for all other problems. So a lost
  * quorum pages even if someone has acknowledged a dead host. The end of an incident resolves both, whichever was sent.
- * A quorum that returns during an incident resolves only its own alert. Each broken protection has a further alert.
+ * A quorum that returns during an incident resolves only its own alert. Each broken protection has a further alert, and so has a
+ * config file that does not load.
  *
  * @module
  */
@@ -67,9 +68,9 @@ const NAMES: Readonly<Partial<Record<Message["kind"], string>>> = {
 };
 
 /** The alerts that a message resolves. */
-function resolvedBy({ kind, remaining, protection }: Message): readonly string[] {
+function resolvedBy({ kind, remaining, protection, config }: Message): readonly string[] {
   if (kind !== "recovery") return [];
-  if (protection !== undefined) return ["QuorateProblem"];
+  if (protection !== undefined || config !== undefined) return ["QuorateProblem"];
   return remaining === undefined ? ALERTS : ["QuorateQuorumLost"];
 }
 
@@ -86,11 +87,12 @@ function severityOf(name: string): string {
 const LONGEST_SUMMARY = 1024;
 
 function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly PostRequest[] {
-  const { kind, host, service, text, time, run, protection } = message;
+  const { kind, host, service, text, time, run, protection, config } = message;
+  const subject = protection ?? config;
   const event = (action: string, name: string) => ({
     routing_key: routingKey,
     event_action: action,
-    dedup_key: `${host}/${service}/${name}${protection === undefined ? "" : `/${protection}`}`,
+    dedup_key: `${host}/${service}/${name}${subject === undefined ? "" : `/${subject}`}`,
   });
   const payload = {
     summary: text.length <= LONGEST_SUMMARY
@@ -98,7 +100,7 @@ function pagerDutyEvents(url: string, message: Message, routingKey: string): rea
       : `${text.slice(0, LONGEST_SUMMARY - 3).toWellFormed()}...`,
     source: host,
     timestamp: time,
-    custom_details: { text, journal: `quorate journal ${run}` },
+    custom_details: { text, ...config === undefined && { journal: `quorate journal ${run}` } },
   };
   // A change event appears beside incidents, and pages nobody.
   if (kind === "change") {
@@ -121,7 +123,7 @@ const FIRING_MS = 48 * 3_600_000;
 const NOTICE_MS = 5 * 60_000;
 
 function alertmanagerAlerts(message: Message): readonly unknown[] {
-  const { kind, host, service, text, time, since, run, protection } = message;
+  const { kind, host, service, text, time, since, run, protection, config } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
   // Alertmanager rejects an alert that ends before it starts, as after a clock was set back.
@@ -135,6 +137,7 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
       severity: severityOf(alertname),
       ...(isNotice && { run }),
       ...(protection && { protection }),
+      ...(config && { config }),
     },
     annotations: { summary: text },
     startsAt,

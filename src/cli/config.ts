@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Chosen, Config, ConfigProblem, OwnFiles } from "../config/config.ts";
+import type { Chosen, Config, ConfigProblem, OwnFiles, ServiceConfig } from "../config/config.ts";
 import { loadConfigs } from "../config/folder.ts";
 import type { Loaded } from "../config/find_file.ts";
 import { nearest } from "../model/did_you_mean.ts";
@@ -16,9 +16,9 @@ import { configFormat } from "../manager/registry.ts";
 export interface Configs {
   /** The file or the folder, as it was found. */
   readonly path: string;
-  /** The files without an error. There is at least one. */
+  /** The usable files. There is at least one. */
   readonly configs: readonly Config[];
-  /** The number of files in a folder that have errors. Their services are left out. */
+  /** The number of files in a folder that have errors. */
   readonly broken: number;
 }
 
@@ -45,27 +45,78 @@ export async function reviewed(
   ).sort((a, b) => a.line - b.line || a.column - b.column);
 }
 
-/**
- * The config, or undefined when it is missing or all of it is broken; it prints the errors, and the warnings only with `warn`.
- */
-export async function readConfigs(
+/** A file of the config. It has `config` only if it has no error, and `checkable` if only its playbooks have errors. */
+export interface ReadFile extends Pick<Loaded, "path" | "text"> {
+  readonly config?: Config | undefined;
+  readonly checkable?: Config | undefined;
+  readonly errors: readonly ConfigProblem[];
+}
+
+export interface ReadFiles {
+  /** The file or the folder, as it was found. */
+  readonly path: string;
+  readonly files: readonly ReadFile[];
+}
+
+/** Reads the config. It prints the errors, and the warnings only with `warn`. */
+export async function readFiles(
   cli: Cli,
   flags: GlobalFlags,
   warn = !flags.quiet,
   review?: Review,
-): Promise<Configs & { readonly files: readonly Loaded[] } | undefined> {
-  const { path, files } = await loadFiles(cli, flags);
+): Promise<ReadFiles> {
+  const { path, files: loaded } = await loadFiles(cli, flags);
   const colour = coloured(cli, cli.err, flags);
-  const configs: Config[] = [];
-  for (const file of files) {
-    const more = [...await rehearsed(file), ...await reviewed(file, review)];
-    const problems = [...file.problems, ...more].filter(({ severity }) => warn || severity === "error");
+  const files: ReadFile[] = [];
+  for (const file of loaded) {
+    const all = [...file.problems, ...await rehearsed(file), ...await reviewed(file, review)];
+    const errors = all.filter(isError);
+    const problems = warn ? all : errors;
     if (problems.length > 0) cli.err.write(renderProblems(problems, file.text, { colour }) + "\n");
-    if (file.config !== undefined && more.every(({ severity }) => severity !== "error")) {
-      configs.push(file.config);
-    }
+    const usable = errors.length === 0
+      ? { config: file.config }
+      : { checkable: await withoutBrokenPlaybooks(file) };
+    files.push({ path: file.path, text: file.text, errors, ...usable });
   }
-  return configs.length === 0 ? undefined : { path, configs, files, broken: files.length - configs.length };
+  return { path, files };
+}
+
+const isError = ({ severity }: ConfigProblem): boolean => severity === "error";
+
+/** The config of a file whose playbooks do not load, or fail on sample facts. Undefined if it has any other error. */
+async function withoutBrokenPlaybooks(file: Loaded): Promise<Config | undefined> {
+  const config = file.config ?? file.checkable;
+  if (config === undefined) return undefined;
+  const services: ServiceConfig[] = [];
+  for (const service of config.services) {
+    const error = (await rehearsed({ config: { ...config, services: [service] } })).find(isError);
+    const { playbook, ...rest } = service;
+    if (error === undefined) services.push(service);
+    else if (playbook === undefined) return undefined;
+    else services.push({ ...rest, brokenPlaybook: error });
+  }
+  return services.some(({ brokenPlaybook }) => brokenPlaybook) ? { ...config, services } : undefined;
+}
+
+function configsIn(
+  { path, files }: ReadFiles,
+  usable: (file: ReadFile) => Config | undefined,
+): Configs | undefined {
+  const configs = files.flatMap((file) => usable(file) ?? []);
+  const broken = files.filter(({ config }) => config === undefined).length;
+  return configs.length === 0 ? undefined : { path, configs, broken };
+}
+
+/** The config, or undefined when it is missing or all of it is broken. It prints what `readFiles` prints. */
+export async function readConfigs(
+  cli: Cli,
+  flags: GlobalFlags,
+  warn?: boolean,
+  review?: Review,
+): Promise<Configs & ReadFiles | undefined> {
+  const read = await readFiles(cli, flags, warn, review);
+  const configs = configsIn(read, ({ config }) => config);
+  return configs && { ...configs, ...read };
 }
 
 /** The files of the config, with or without errors. */
@@ -73,7 +124,7 @@ export const loadFiles = ({ env, cwd }: Cli, { config }: GlobalFlags): ReturnTyp
   loadConfigs({ env, cwd, ...(config === undefined ? {} : { path: config }) }, configFormat, ownFiles);
 
 /** What is wrong with the steps of a file's own playbooks, tried on sample facts. */
-export const rehearsed = async ({ config }: Loaded): Promise<readonly ConfigProblem[]> =>
+export const rehearsed = async ({ config }: Pick<Loaded, "config">): Promise<readonly ConfigProblem[]> =>
   config?.services.some((s) => s.own ?? s.playbook)
     ? (await import("../authoring/extensions.ts")).rehearsed(config)
     : [];
@@ -94,7 +145,21 @@ export async function selectServices(
   warn?: boolean,
   review?: Review,
 ): Promise<Selection> {
-  const read = await readConfigs(cli, flags, warn, review);
+  return selectValid(await readFiles(cli, flags, warn, review), names);
+}
+
+/** The same for files that were read already. */
+export const selectValid = (read: ReadFiles, names: readonly string[]): Selection =>
+  selectIn(configsIn(read, ({ config }) => config), names);
+
+/**
+ * The same, including the files whose only errors are in playbooks. Only for commands that change nothing, and for runs through
+ * `applyWithJobs`, which only checks a service with a broken playbook.
+ */
+export const selectCheckable = (read: ReadFiles, names: readonly string[]): Selection =>
+  selectIn(configsIn(read, ({ config, checkable }) => config ?? checkable), names);
+
+function selectIn(read: Configs | undefined, names: readonly string[]): Selection {
   if (read === undefined) throw new Exit(EXIT.config);
   const all = servicesIn(read.configs);
   const known = all.map(({ service }) => service.name);

@@ -16,9 +16,11 @@ const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as con
 /** The request bodies that a webhook can get. */
 const FORMATS = ["json", "slack", "mattermost", "pagerduty", "alertmanager"] as const;
 
+const url = text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/);
+
 export const alertsSchema = v.strictObject({
   webhook: setting(
-    text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/),
+    url,
     "A URL that gets each alert as JSON by POST. Quorate prints only its host.",
   ),
   format: setting(
@@ -30,6 +32,10 @@ export const alertsSchema = v.strictObject({
     commandWords,
     "A program, by its absolute path, and its arguments. It gets each alert as JSON on its standard input.",
   ),
+  heartbeat: setting(
+    url,
+    "A URL that each completed run requests with GET, for a monitor such as Healthchecks.io or Uptime Kuma. Quorate prints only its host.",
+  ),
   on: setting(
     v.array(v.picklist(ALERTS, `one of ${ALERTS.join(", ")}`), `a list of ${ALERTS.join(", ")}`),
     "Which events send an alert. Default: all.",
@@ -37,10 +43,10 @@ export const alertsSchema = v.strictObject({
   ),
   tasks: setting(flag, "Send a change alert for completed routine tasks, such as backups. Default: false."),
   timeout: optional(
-    duration("How long the webhook and the command may take; at most 60s.", 1, 60_000),
+    duration("How long the webhook, the command and the heartbeat may take; at most 60s.", 1, 60_000),
     "10s",
   ),
-}, "a map with the keys webhook, format, routingKeyFile, command, on, tasks, timeout");
+}, "a map with the keys webhook, format, routingKeyFile, command, heartbeat, on, tasks, timeout");
 
 export type WrittenAlerts = v.InferOutput<typeof alertsSchema>;
 
@@ -50,13 +56,15 @@ export type Receivers = Alerts & Readonly<Pick<WrittenAlerts, "format" | "routin
 /** Reports alerts without a receiver, and incomplete settings of a receiver. */
 export function* alertProblems(
   alerts:
-    | Pick<WrittenAlerts, "webhook" | "command" | "routingKeyFile"> & { readonly format?: string }
+    | Pick<WrittenAlerts, "webhook" | "command" | "heartbeat" | "routingKeyFile"> & {
+      readonly format?: string;
+    }
     | undefined,
 ): Generator<ConfigFinding> {
   if (alerts === undefined) return;
-  const { webhook, command } = alerts;
-  if (webhook === undefined && command === undefined) {
-    yield badKey(["alerts"], "alerts has no receiver", "webhook, command, or both");
+  const { webhook, command, heartbeat } = alerts;
+  if (webhook === undefined && command === undefined && heartbeat === undefined) {
+    yield badKey(["alerts"], "alerts has no receiver", "at least one of webhook, command and heartbeat");
   }
   if (alerts.format !== undefined && webhook === undefined) {
     yield badKey(["alerts", "format"], "format applies only to a webhook", "webhook");

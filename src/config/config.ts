@@ -39,6 +39,8 @@ export interface Chosen {
 export interface Alerts {
   readonly webhook?: string;
   readonly command?: readonly string[];
+  /** The URL that each completed pass requests. */
+  readonly heartbeat?: string;
   readonly on: readonly ("change" | "refusal" | "failure" | "quorumLost" | "recovery")[];
   readonly timeoutMs: number;
 }
@@ -82,6 +84,8 @@ export interface ServiceConfig {
   readonly policy: Policy;
   /** The operator's own playbook instead of the plugin's. */
   readonly playbook?: OwnPlaybook;
+  /** Why the operator's playbook does not load. The service is still checked and backed up, but no member may be changed. */
+  readonly brokenPlaybook?: ConfigProblem;
 }
 
 /** A custom plugin or playbook. */

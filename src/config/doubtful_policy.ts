@@ -27,6 +27,13 @@ export function* policyWarnings(
       "to have dead members replaced, list spare nodes under spares:, beside members:",
     );
   }
+  if (policy.onlyListedHosts) {
+    yield warn(
+      [...place, "removeUnfenced"],
+      "with this key, even as false, a machine cannot be replaced by editing its line: Quorate does not contact the old host",
+      "remove the key to allow such replacements; members that cannot be fenced are still not removed",
+    );
+  }
   if (policy.deadlineMs < 10_000) {
     yield warn(
       [...place, "deadline"],

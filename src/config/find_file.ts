@@ -89,7 +89,8 @@ export async function loadFile(
     ? await loadOwn(text, path, cwd, ownFiles)
     : undefined;
   const reading = parseConfig(text, path, format, own, cwd);
-  for (const plugin of new Set(reading.config?.services.map((s) => s.plugin))) await plugin.load?.();
+  const { services = [] } = reading.config ?? reading.checkable ?? {};
+  for (const plugin of new Set(services.map((s) => s.plugin))) await plugin.load?.();
   return { path, text, ...reading };
 }
 

@@ -4,6 +4,7 @@
  * @module
  */
 import * as v from "valibot";
+import { isSecretUrl } from "./secrets.ts";
 import { A_DURATION, durationHint } from "../model/duration.ts";
 import type { ConfigFinding, Place, Source } from "./source_positions.ts";
 import { keyProblems, labelOf } from "./unknown_keys.ts";
@@ -42,8 +43,7 @@ function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place
   const inside = (issue.issues ?? []).filter((one) => one.path !== undefined);
   if (inside.length > 0) return inside.flatMap((one) => valueFindings(one, source, place));
   const here = source.written(place);
-  // A webhook's URL is a secret, so it is not quoted.
-  const written = here !== "nothing" && place.at(-1) === "webhook" ? "that" : here;
+  const written = here !== "nothing" && isSecretUrl(place.at(-1)) ? "that" : here;
   return [{
     place,
     said: {

@@ -158,7 +158,7 @@ function* hostsOfUnreadableFiles(files: readonly Loaded[]): Generator<FileConfli
   const pathNaming = (host: string): string | undefined =>
     pathsByHost.get(host.toLowerCase().replace(/%.*/, ""));
   for (const file of files) {
-    for (const { name, members } of file.config?.services ?? []) {
+    for (const { name, members } of (file.config ?? file.checkable)?.services ?? []) {
       const host = members.find((member) => pathNaming(member.host) !== undefined)?.host;
       if (host === undefined) continue;
       const path = pathNaming(host);

@@ -58,6 +58,8 @@ export interface ConfigReading {
    * of a folder.
    */
   readonly claims?: Config;
+  /** The config of a file whose only errors are playbooks that do not load. Their services have `brokenPlaybook`. */
+  readonly checkable?: Config;
   /** In the order of the file. */
   readonly problems: readonly ConfigProblem[];
   /** Creates an error at a place in this file, for a conflict with another file. */
@@ -117,10 +119,15 @@ export function parseConfig(
   ];
   const sorted = [...new Map(all.map((p) => [JSON.stringify(p), p])).values()]
     .sort((a, b) => a.line - b.line || a.column - b.column);
-  if (sorted.some((p) => p.severity === "error")) {
-    return { problems: sorted, ...(isComplete ? { claims: config } : {}) };
-  }
-  return { problems: sorted, config, problemAt: (...at) => source.problem("error", ...at) };
+  const errors = sorted.filter(({ severity }) => severity === "error");
+  const problemAt: ConfigReading["problemAt"] = (...at) => source.problem("error", ...at);
+  if (errors.length === 0) return { problems: sorted, config, problemAt };
+  if (!isComplete) return { problems: sorted };
+  const ofPlaybooks = new Set(
+    [...own.playbooks.values()].filter(isProblem).map((one) => JSON.stringify(one)),
+  );
+  const isCheckable = errors.every((error) => ofPlaybooks.has(JSON.stringify(error)));
+  return { problems: sorted, claims: config, ...isCheckable && { checkable: config, problemAt } };
 }
 const NOT_LOADED = { message: "the file was not loaded" };
 const EMPTY = { message: "the file is empty", hint: "`quorate init` writes one to start with" };
@@ -214,7 +221,7 @@ interface ServiceContext {
   readonly schemas: Map<unknown, ReturnType<typeof serviceSchema>>;
 }
 
-/** Undefined if the service, its plugin or its playbook is invalid. */
+/** Undefined if the service or its plugin is invalid. */
 function readService(name: string, value: unknown, context: ServiceContext): ServiceConfig | undefined {
   const { named, findings, folder, cwd, byName, nodeNames, unknownNode, schemas } = context;
   const { plugins, sections } = context.format;
@@ -247,9 +254,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
   if (service?.playbook !== undefined && playbook === undefined) {
     findings.add([{ place: [...place, "playbook"], said: NOT_LOADED }]);
   }
-  if (service === undefined || plugin === undefined || (playbook !== undefined && isProblem(playbook))) {
-    return undefined;
-  }
+  if (service === undefined || plugin === undefined) return undefined;
   const absoluteFolder = isAbsolute(folder) ? folder : join(cwd, folder);
   const nodesNamed = (names: readonly string[]): readonly NodeConfig[] =>
     [...new Set(names)].flatMap((node) => byName.get(node) ?? []);
@@ -257,7 +262,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
     name,
     plugin,
     ...(own === undefined ? {} : { own }),
-    ...(playbook === undefined ? {} : { playbook }),
+    ...playbook && (isProblem(playbook) ? { brokenPlaybook: playbook } : { playbook }),
     members: nodesNamed(service.members),
     ...(service.spares?.length ? { spares: nodesNamed(service.spares) } : {}),
     ...(service.publish?.length ? { publish: service.publish } : {}),

@@ -1,5 +1,5 @@
 /**
- * Hides the secrets of a config in output. A webhook's URL is a secret, because it is all that is needed to post there.
+ * Hides the secrets of a config in output. The URL of a webhook or a heartbeat is a secret, because it is all that is needed to use it.
  *
  * @module
  */
@@ -7,12 +7,12 @@ import { INNER_KEY, isSecretName, isUsualPath } from "../model/secret.ts";
 import { isMap } from "./unknown_keys.ts";
 
 /**
- * Masks each URL except for its scheme, host and port, and masks a webhook that is not a URL. The stars keep the length,
+ * Masks each URL except for its scheme, host and port, and masks a webhook or a heartbeat that is not a URL. The stars keep the length,
  * so that error positions stay correct.
  */
 export const withoutSecrets = (text: string): string =>
   text.replaceAll(
-    /(\bwebhook["']?\s*:\s*)(?!["']?https?:\/\/)([^\s,}][^,}]*)/g,
+    /(\b(?:webhook|heartbeat)["']?\s*:\s*)(?!["']?https?:\/\/)([^\s,}][^,}]*)/g,
     (_, key: string, value: string) => key + "*".repeat(value.length),
   ).replaceAll(
     /(https?:\/\/)([^\s/?#"'@]*@)?([^\s/?#"']*)([^\s"']*)/gi,
@@ -21,6 +21,8 @@ export const withoutSecrets = (text: string): string =>
         "*".repeat(Math.max(0, rest.length - 1))
       }`,
   );
+
+export const isSecretUrl = (key: unknown): boolean => key === "webhook" || key === "heartbeat";
 
 const HIDDEN = "HIDDEN";
 /** Outside `settings`, these keys of the config name files. */
@@ -41,7 +43,7 @@ export function hideSecrets(value: unknown, key = "", parent = ""): unknown {
     );
   }
   if (typeof value !== "string") return value;
-  if (key === "webhook") return `${URL.parse(value)?.origin ?? "https://invalid"}/${HIDDEN}`;
+  if (isSecretUrl(key)) return `${URL.parse(value)?.origin ?? "https://invalid"}/${HIDDEN}`;
   const isFile = isUsualPath(value) || (FILE_KEYS.includes(key) && parent !== "settings");
   if (isSecretName(key) && !isFile) return HIDDEN;
   return value.replaceAll(ASSIGNMENT, `$1${HIDDEN}`)

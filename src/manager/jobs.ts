@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { playbookRefusal } from "../config/load_error.ts";
 import { applyService } from "../engine/apply.ts";
 import type { ApplyResult } from "../engine/run_lock.ts";
 import { backupJob } from "../features/backup/job.ts";
@@ -32,6 +33,10 @@ export function applyWithJobs(
   emit: (happening: Happening) => void,
   stop: AbortSignal,
 ): Promise<ApplyResult> {
+  const brokenPlaybook = playbookRefusal(run.config, run.service.name);
+  if (brokenPlaybook !== undefined) {
+    return import("./check_only.ts").then(({ checkOnly }) => checkOnly(run, brokenPlaybook, emit));
+  }
   const [apply] = jobs.flatMap((job) => job.beforeChanges?.(run) ?? []);
   return apply === undefined ? applyService(run, emit, stop) : apply(emit, stop);
 }

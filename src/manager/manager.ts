@@ -196,7 +196,9 @@ const withOwnChecks = (run: Composition): Composition => ({
 /** The configs and the files of their services. */
 function filesOf(configs: readonly Config[]): readonly string[] {
   const services = configs.flatMap((one) => one.services);
-  return [...configs, ...services.flatMap((s) => [s.own, s.playbook])].flatMap((file) => file?.path ?? []);
+  return [...configs, ...services.flatMap((s) => [s.own, s.playbook, s.brokenPlaybook])].flatMap((file) =>
+    file?.path ?? []
+  );
 }
 
 function withoutPlannedJobs(run: Composition): Composition {

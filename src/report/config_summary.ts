@@ -60,7 +60,8 @@ function featuresOf({ spares, policy, plugin, options }: ServiceConfig): readonl
   if (options.tls !== undefined) features.push(["certificate renewal", renewalText(options.tls)]);
   if (plugin.defragments) {
     const window = defrag?.window ? `, ${windowText(defrag.window)}` : "";
-    features.push(["defrag", defrag && `at ${defrag.unusedPercent}% unused space${window}`]);
+    const compaction = defrag?.compact ? "; discards all key history when the database is full" : "";
+    features.push(["defrag", defrag && `at ${defrag.unusedPercent}% unused space${window}${compaction}`]);
   }
   features.push(["reboots", reboot && `after updates, ${windowText(reboot.window)}`]);
   return features;
@@ -87,4 +88,5 @@ const alertsText = ({ alerts }: Config): string =>
   alerts === undefined ? "off" : [
     ...alerts.webhook === undefined ? [] : ["to the webhook"],
     ...alerts.command === undefined ? [] : [`to ${alerts.command[0]}`],
+    ...alerts.heartbeat === undefined ? [] : ["with a heartbeat"],
   ].join(", ");

@@ -160,6 +160,11 @@ furtherTest("each Prometheus rule fires for its problem and for no other", async
     const series = { series: 'quorate_backup_problems{service="metadata"}', values: `${problems}+0x40` };
     tests.push(testOf([...seriesOf(runs.steady, false), series], problems === 0 ? [] : [BACKUP]));
   }
+  const brokenConfig = {
+    series: 'quorate_config_broken{config="/etc/quorate/quorate.yaml"}',
+    values: "1+0x40",
+  };
+  tests.push(testOf([...seriesOf(runs.steady, false), brokenConfig], ["QuorateConfigBroken"]));
   await Deno.writeTextFile(`${files.dir}/tests.yml`, stringify({ rule_files: [RULES], tests }));
   await sh('"$1/usr/bin/promtool" check rules "$2" && "$1/usr/bin/promtool" test rules "$1/tests.yml"', [
     files.dir,

@@ -189,13 +189,13 @@ Deno.test("a protection that stops working is an incident of its own", async (te
     }, LIMIT_MS);
     assert.match(await status(5), /Problem +n2 [^]*waiting; no operator is needed/);
     const page = await site.prints(config, 0, "status -o html");
-    assert.match(page, /<h1>.*1 waiting/);
+    assert.match(page, /<h1>.*n2 is down.*\n.*1 waiting/);
     assert.equal(page.match(/class="problem.*n2/g)?.length, 1, page);
 
     editConfig(config, (service) => service.policy.replaceAfter = "2s");
     const sent = await nextAlerts();
     assert.deepEqual(gist(sent), ["refusal spares"]);
-    assert.match(sent[0]?.text ?? "", /no spare is left\. Changed: replace n2→n4\..* n2, which is down/);
+    assert.match(sent[0]?.text ?? "", /No spare is left\. Changed: replace n2→n4\..* n2, which is down/);
     assert.equal(metric("quorate_spares_ready"), "0");
     await status(3);
     const { services }: StatusDocument = JSON.parse((await site.exits(config, 0, "status -o json")).out);

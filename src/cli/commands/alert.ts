@@ -4,7 +4,8 @@
  * @module
  */
 import { resolve } from "node:path";
-import { type CommandWrapper, deliver, placeOf } from "../../alerts/delivery.ts";
+import { type CommandWrapper, deliver, hostOf, placeOf } from "../../alerts/delivery.ts";
+import { sendHeartbeat } from "../../alerts/heartbeat.ts";
 import { CHANNELS } from "../../alerts/incident.ts";
 import { testMessage } from "../../alerts/message.ts";
 import { type Cli, EXIT, type GlobalFlags, print, say, stateDir, UsageError, warningLine } from "../cli.ts";
@@ -17,7 +18,9 @@ type AlertFlags = GlobalFlags & { readonly test: boolean };
 
 export default command("alert", alert, {
   flags: {
-    test: toggle("Send a test alert to the webhook and the alert command in the config"),
+    test: toggle(
+      "Send a test alert to the webhook and the alert command in the config, and request the heartbeat",
+    ),
   },
 });
 
@@ -33,7 +36,12 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
   );
   // Configs of a folder often name the same receiver.
   const receivers = Map.groupBy(named, ({ alerts, channel }) => JSON.stringify([channel, alerts[channel]]));
-  if (receivers.size === 0) {
+  const heartbeats = new Map(
+    read.configs.flatMap(({ alerts }) =>
+      alerts?.heartbeat === undefined ? [] : [[alerts.heartbeat, alerts.timeoutMs]]
+    ),
+  );
+  if (receivers.size + heartbeats.size === 0) {
     say(cli, flags, [warningLine(`${read.path} has no alerts: add a webhook or a command under alerts`)]);
     return EXIT.config;
   }
@@ -52,6 +60,12 @@ async function alert(cli: Cli, flags: AlertFlags): Promise<number> {
       };
     });
   }));
+  for (const [url, timeoutMs] of heartbeats) {
+    sent.push({
+      place: `the heartbeat monitor at ${hostOf(url)}`,
+      trouble: await sendHeartbeat(url, timeoutMs),
+    });
+  }
   for (const { place, trouble } of sent) {
     print(cli, flags, [
       trouble === undefined ? [["green", "sent    "], place] : [["red", "failed  "], trouble],

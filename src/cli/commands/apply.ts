@@ -11,7 +11,15 @@ import { exitCodeOf, worstExit } from "../../model/exit_codes.ts";
 import { duration } from "../../model/duration.ts";
 import { type Cli, EXIT, isVerbose, stateDir, viaSshLine } from "../cli.ts";
 import { clock, compose, type Composition } from "../../manager/compose.ts";
-import { requireNode, selectServices, withBroken } from "../config.ts";
+import {
+  readFiles,
+  requireNode,
+  selectCheckable,
+  type Selection,
+  selectValid,
+  withBroken,
+} from "../config.ts";
+import { ConfigSignals, withSignals } from "../config_signals.ts";
 import { type ApplyWait, applyWaits, whyBusy } from "../wait_for_other_run.ts";
 import type { Reporter, RunFlags } from "../reporter.ts";
 import { screenOptions } from "../screen_options.ts";
@@ -93,15 +101,28 @@ export async function applyTo(
   // Nothing has started yet, so an interruption is no failure.
   if (stop.signal.aborted) return EXIT.ok;
   if (flags.deadline !== undefined) stop.deadline(flags.deadline);
-  const read = await selectServices(cli, flags, names, false);
+  const dir = stateDir(cli, flags);
+  const files = await readFiles(cli, flags, false);
+  const isPlain = request === undefined;
+  // An operator at a terminal has just seen the errors, and may be trying a draft that no later run would resolve.
+  const reportsConfig = isApply && !(cli.err.terminal && files.files.some(({ errors }) => errors.length > 0));
+  const signalsFor = (services: readonly string[]): ConfigSignals =>
+    new ConfigSignals(files, services, { cwd: cli.cwd, dir, warn: report.warn });
+  let read: Selection;
+  try {
+    read = isApply ? selectCheckable(files, names) : selectValid(files, names);
+  } catch (error) {
+    if (reportsConfig) await signalsFor([]).report();
+    throw error;
+  }
   const rebuild = toRebuild(request);
   if (rebuild !== undefined) read.services.forEach((one) => requireNode(one, rebuild));
 
-  const dir = stateDir(cli, flags);
   const composed = compose(withApproved(read.services, flags), dir, cli, (host, why) => {
     if (isVerbose(flags)) report.say([viaSshLine(host, why)]);
   });
-  const manager = managerOf(connections.use(composed), dir, report, read);
+  const signals = signalsFor(read.services.map(({ service }) => service.name));
+  const manager = managerOf(connections.use(composed), dir, withSignals(report, signals), read);
 
   const { wait, clientsUpdated } = flags;
   const host = flags.state === undefined && !cli.env["QUORATE_STATE"] ? Deno.hostname() : undefined;
@@ -123,12 +144,17 @@ export async function applyTo(
       reportsWaiting,
     );
   const pass = { stop: stop.signal, parallel: flags.parallel };
-  const isPlain = request === undefined;
   const operator = operatorFor(cli, flags, report, read.services);
-  const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator);
+  const ended = new AbortController();
+  const reported = reportsConfig ? signals.report(ended.signal) : undefined;
+  const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator)
+    .finally(() => ended.abort());
+  const isComplete = isPlain && reportsConfig && !stop.signal.aborted;
+  const heartbeat = isComplete && signals.heartbeat(read.services.map(({ config }) => config));
   const hostJobs = isPlain ? hostJobsFor(read) : undefined;
-  const onHosts = hostJobs &&
-    await whileRepairing(hostJobs(manager, stop.signal), () => manager.repair(pass), stop.signal);
+  const afterPass = Promise.all([hostJobs?.(manager, stop.signal), heartbeat, reported]);
+  const [onHosts] =
+    await (isPlain ? whileRepairing(afterPass, () => manager.repair(pass), stop.signal) : afterPass);
   return withBroken(read, worstExit([code, onHosts || 0]));
 }
 

@@ -15,9 +15,11 @@ import { stampOf } from "../../state/file_stamp.ts";
 import { type Address, addressOf } from "../../manager/watch/http.ts";
 import { runPasses } from "../../manager/watch/passes.ts";
 import { watchdog } from "../../manager/watch/watchdog.ts";
-import { type Cli, EXIT, Exit, stateDir, viaSsh } from "../cli.ts";
+import { statePaths } from "../../state/paths.ts";
+import { type Cli, errorLine, EXIT, Exit, say, stateDir, viaSsh, warningLine } from "../cli.ts";
 import { command, orExitCode } from "../command.ts";
-import { selectServices } from "../config.ts";
+import { type ReadFiles, readFiles, selectCheckable } from "../config.ts";
+import { ConfigSignals, refusalOfFile, withSignals } from "../config_signals.ts";
 import { output, services, time } from "../flags.ts";
 import type { RunFlags } from "../reporter.ts";
 import { hostJobsFor, managerOf, openSession } from "../session.ts";
@@ -40,9 +42,22 @@ export default command("watch", watch, {
   positional: services,
 });
 
+/** Monitors limit the rate of heartbeats, and passes may follow each other within seconds. */
+const HEARTBEAT_GAP_MS = 15_000;
+
 async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<number> {
-  let read = await selectServices(cli, flags, names);
   const dir = stateDir(cli, flags);
+  const textfile = flags.listen && statePaths(dir).metrics;
+  let files = await readFiles(cli, flags);
+  const first = await orExitCode(cli, flags, () => Promise.resolve(selectCheckable(files, names)));
+  if (typeof first === "number") {
+    const warn = (text: string): void => say(cli, flags, [warningLine(text)]);
+    await new ConfigSignals(files, [], { cwd: cli.cwd, dir, textfile, warn }).report();
+    return first;
+  }
+  let read = first;
+  /** Why the config has no usable service. `read` is then the last usable one. */
+  let refusal: Refusal | undefined;
   const state: Served = { isValid: true, configs: read.configs, dir };
   const server = flags.listen && serveStatus(flags.listen, state);
   if (server instanceof Error) {
@@ -58,35 +73,90 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
     report.say([[`quorate: watching the services in ${read.path}; only changes and problems are printed`]]);
   }
   for (;;) {
-    const { path, broken } = read;
+    const { path } = read;
+    state.isValid = refusal === undefined && read.broken === 0;
     const configs = state.configs = flags.listen
       ? read.configs.map((one) => withMetrics(one, dir))
       : read.configs;
-    const files = await filesOf(cli, path, configs);
-    const stamp = stampOf(files);
-    // The error may be in a file that only the new config names, so its correction changes none of `files`.
+    const watched = await filesOf(cli, files, configs);
+    const stamp = stampOf(watched);
+    // The correction may be in a file that is not known yet, such as a missing import.
     const rereadAt = state.isValid ? Infinity : clock.now() + intervalMs;
-    const work = state.isValid ? apply : refuse(path);
+    const checked = refusal === undefined ? read.services : [];
+    const signals = new ConfigSignals(files, checked.map(({ service }) => service.name), {
+      cwd: cli.cwd,
+      dir,
+      textfile,
+      warn: report.warn,
+    });
     await using composed = compose(read.services, dir, cli, viaSsh(cli, flags));
     state.composed = composed;
-    await runPasses(managerOf(composed, dir, report, { configs, broken }), work, {
+    // The config has an incident of its own, so the services do not open another one each.
+    const signalled = refusal === undefined
+      ? { configs, broken: read.broken }
+      : { configs: configs.map(withoutAlerts), broken: 1 };
+    const manager = managerOf(composed, dir, withSignals(report, signals), signalled);
+    const ended = new AbortController();
+    const reporting = repeatedly(() => signals.report(ended.signal), intervalMs, ended.signal);
+    await runPasses(manager, refusal === undefined ? apply : refuse(refusal), {
       intervalMs,
       stop: stop.signal,
-      goesOn: () => !hasChangedSinceRead && stampOf(files) === stamp && clock.now() < rereadAt,
+      goesOn: (isIdle) =>
+        !hasChangedSinceRead && stampOf(watched) === stamp && !(isIdle && clock.now() >= rereadAt),
+      onCompleted: throttled(
+        () => signals.heartbeat(checked.map(({ config }) => config)),
+        Math.min(HEARTBEAT_GAP_MS, intervalMs / 2),
+      ),
       regularly: state.isValid ? hostJobsFor(read) : undefined,
-    });
+    }).finally(() => ended.abort());
+    await reporting;
     if (stop.signal.aborted) return EXIT.ok;
     // An editor may still be writing.
     await clock.sleep(200);
     const { modules } = (await import("../../authoring/extensions.ts")).own;
-    const before = stampOf(files);
+    const before = stampOf(watched);
     if (hasChangedSinceRead || before !== stamp || modules.isOutdated()) modules.reload();
-    const next = await orExitCode(cli, flags, () => selectServices(cli, flags, names));
-    hasChangedSinceRead = stampOf(files) !== before;
-    state.isValid = typeof next !== "number" && next.broken <= broken;
-    if (typeof next !== "number" && state.isValid) read = next;
-    if (!flags.quiet && state.isValid) report.say([[`quorate: read ${path} again`]]);
+    files = await readFiles(cli, flags);
+    hasChangedSinceRead = stampOf(watched) !== before;
+    try {
+      read = selectCheckable(files, names);
+      refusal = undefined;
+      if (!flags.quiet && read.broken === 0) report.say([[`quorate: read ${path} again`]]);
+    } catch (error) {
+      if (!(error instanceof Exit)) throw error;
+      if (error.message !== "") report.say([errorLine(error.message)]);
+      files = withError(files, error.message);
+      refusal = files.files.map(refusalOfFile).find((one) => one !== undefined);
+    }
   }
+}
+
+const withoutAlerts = ({ alerts: _alerts, ...config }: Config): Config => config;
+
+/** A config without errors is still unusable if it has lost a service that the command line names. */
+function withError(read: ReadFiles, message: string): ReadFiles {
+  const [first, ...others] = read.files;
+  if (first === undefined || read.files.some(({ errors }) => errors.length > 0)) return read;
+  const error = { severity: "error", path: read.path, line: 0, column: 0, message } as const;
+  return { ...read, files: [{ ...first, errors: [error] }, ...others] };
+}
+
+/** Does the work now, and after each interval until `ended`, so that an undelivered alert is sent again. */
+async function repeatedly(work: () => Promise<void>, intervalMs: number, ended: AbortSignal): Promise<void> {
+  do {
+    await work();
+    await clock.sleep(intervalMs, ended);
+  } while (!ended.aborted);
+}
+
+/** Returns a function that starts the work without waiting for it, unless the work has started within `gapMs`. */
+function throttled(work: () => Promise<void>, gapMs: number): () => void {
+  let startedAt = -Infinity;
+  return () => {
+    if (clock.now() - startedAt < gapMs) return;
+    startedAt = clock.now();
+    void work();
+  };
 }
 
 /** A pass never waits for another run: it comes again soon. */
@@ -96,14 +166,8 @@ const apply = (stop: AbortSignal): Work => async (run, emit) => {
   return exitCodeOf[outcome === "yielded" ? "unfinished" : outcome];
 };
 
-/** While the config has errors, the last valid one is only used to send the alert. */
-const refuse = (path: string) => (): Work => (_run, emit) => {
-  const refusal: Refusal = {
-    rule: "config",
-    evidence: `${path} has errors, so Quorate changes and repairs nothing`,
-    unblock: "run `quorate validate`, and correct the file; `watch` reloads the file automatically",
-    remedies: [{ do: "quorate", args: ["validate"] }],
-  };
+/** While the config is unusable, the journal and the metrics of the last usable one show that. */
+const refuse = (refusal: Refusal) => (): Work => (_run, emit) => {
   emit({ event: "refused", refusals: [refusal] });
   emit({ event: "runEnded", outcome: "refused", changed: 0, ms: 0, why: refusal.evidence });
   return Promise.resolve(exitCodeOf.refused);
@@ -112,7 +176,7 @@ const refuse = (path: string) => (): Work => (_run, emit) => {
 /** The files whose change makes `watch` reload. known_hosts is read again in every pass. */
 async function filesOf(
   { cwd, env }: Cli,
-  path: string,
+  { path, files }: ReadFiles,
   configs: readonly Config[],
 ): Promise<readonly string[]> {
   const home = env["HOME"] ?? "";
@@ -125,7 +189,16 @@ async function filesOf(
     one.endsWith(".ts")
   );
   const defaults = ["config", "id_ed25519", "id_ecdsa", "id_rsa"].map((name) => join(home, ".ssh", name));
-  return [...new Set([path, ...imported, ...keys.map((key) => key.replace(/^~/, home)), ...defaults])].map((
+  const withErrors = files.flatMap(({ errors }) => errors.map((error) => error.path));
+  return [
+    ...new Set([
+      path,
+      ...imported,
+      ...withErrors,
+      ...keys.map((key) => key.replace(/^~/, home)),
+      ...defaults,
+    ]),
+  ].map((
     one,
   ) => resolve(cwd, one));
 }

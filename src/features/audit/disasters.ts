@@ -120,7 +120,7 @@ export function managerLoss(
   ];
 }
 
-function reactionToManagerLoss({ hasLeases, hasMetrics, broken }: Management): AuditFinding {
+function reactionToManagerLoss({ hasLeases, hasHeartbeat, hasMetrics, broken }: Management): AuditFinding {
   if (hasLeases) {
     return {
       outcome: "unknown",
@@ -128,11 +128,18 @@ function reactionToManagerLoss({ hasLeases, hasMetrics, broken }: Management): A
       unblock: "run `quorate audit` there too",
     };
   }
+  if (hasHeartbeat) {
+    return {
+      outcome: "unknown",
+      evidence: "the heartbeat stops, which only its monitor can report",
+      unblock: "check that the monitor notifies someone",
+    };
+  }
   if (!hasMetrics) {
     return {
       outcome: "unprotected",
       evidence: "repairs and alerts stop unnoticed",
-      unblock: "metrics: { textfile: FILE }, and the shipped Prometheus rules",
+      unblock: "alerts: { heartbeat: URL }, or metrics: { textfile: FILE } and the shipped Prometheus rules",
     };
   }
   if (broken.metrics !== undefined) {

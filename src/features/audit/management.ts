@@ -4,6 +4,7 @@
  * @module
  */
 import type { Config } from "../../config/config.ts";
+import { playbookRefusal } from "../../config/load_error.ts";
 import { readDrillRecord } from "../drill/record.ts";
 import type { BackupRun } from "../backup/records.ts";
 import type { Problem } from "../../model/problem.ts";
@@ -31,9 +32,10 @@ export function managementOf(
     [...members, ...spares].map((n) => n.name);
   const ownHosts = config?.services.filter((one) => one.name === name).flatMap(hostsOf) ?? [];
   return {
-    scheduler: schedulerProblem(stateOf("scheduler")),
+    scheduler: playbookRefusal(config, name) ?? schedulerProblem(stateOf("scheduler")),
     alertsOn: stateOf("alerts")?.state === "notConfigured" ? undefined : config?.alerts?.on,
     hasMetrics: servesMetrics || config?.metrics !== undefined,
+    hasHeartbeat: config?.alerts?.heartbeat !== undefined,
     hasLeases: config?.lock !== undefined,
     withoutReboots: config?.services.find((one) =>
       one.name !== name && one.policy.reboot === undefined &&

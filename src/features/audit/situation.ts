@@ -24,6 +24,7 @@ export interface Management {
   /** Undefined: the config has no `alerts:`. */
   readonly alertsOn: Alerts["on"] | undefined;
   readonly hasMetrics: boolean;
+  readonly hasHeartbeat?: boolean;
   readonly hasLeases: boolean;
   /** Another service on the members' hosts that has no `policy.reboot`. */
   readonly withoutReboots: string | undefined;

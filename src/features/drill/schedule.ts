@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { playbookRefusal } from "../../config/load_error.ts";
 import { drillProblems, isDrillDue, readDrillRecord, writeDrillRecord } from "./record.ts";
 import { lockFile } from "../../state/lock_file.ts";
 import { reasonOf } from "../../state/state_error.ts";
@@ -20,6 +21,8 @@ export async function dueDrills(pass: EndedPass): Promise<number> {
     const nowMs = clock.wall();
     const record = readDrillRecord(dir, name);
     if (everyMs === undefined || pass.stop.aborted || !isDrillDue(record, everyMs, nowMs)) continue;
+    // A drill tests the playbook's steps.
+    if (playbookRefusal(run.config, name) !== undefined) continue;
     try {
       if (record.dueMs === undefined) await writeDrillRecord(dir, name, { ...record, dueMs: nowMs });
       // The lock prevents a second drill, because the passes of `watch` may overlap.

@@ -19,8 +19,10 @@ const TICK_MS = 1_000;
 interface Watched {
   readonly intervalMs: number;
   readonly stop: AbortSignal;
-  /** Called about once a second, also while passes run. False ends the passes after their current step. */
-  goesOn(): boolean;
+  /** Called about once a second, also while passes run. False ends the passes after their current step. `isIdle`: none runs. */
+  goesOn(isIdle: boolean): boolean;
+  /** A pass has run to its end. */
+  onCompleted?(): void;
   /** Work on all services, which runs once in each interval beside the passes. */
   readonly regularly?: ((manager: Manager, stop: AbortSignal) => Promise<unknown>) | undefined;
 }
@@ -29,7 +31,7 @@ interface Watched {
 export async function runPasses(
   manager: Manager,
   work: (stop: AbortSignal) => Work,
-  { intervalMs, stop: stopRequested, goesOn, regularly }: Watched,
+  { intervalMs, stop: stopRequested, goesOn, onCompleted, regularly }: Watched,
 ): Promise<void> {
   const end = new AbortController();
   const stop = AbortSignal.any([stopRequested, end.signal]);
@@ -72,7 +74,7 @@ export async function runPasses(
     }
   })().catch(onDefect);
   while (!stop.aborted) {
-    if (!goesOn()) end.abort("the config has changed");
+    if (!goesOn(passes.size === 0)) end.abort("the config has changed");
     const due = new Set(
       [...paces].filter(([name, pace]) => !busy.has(name) && pace.dueIn(clock.now()) <= 0).map(([name]) =>
         name
@@ -93,7 +95,7 @@ export async function runPasses(
         wakeUp.abort();
       };
       const pass = manager.pass(pacedWork, { stop, only: due, apart: urgent, onEnded }).then(
-        () => {},
+        () => stop.aborted ? undefined : onCompleted?.(),
         onDefect,
       ).finally(
         () => passes.delete(pass),

@@ -32,13 +32,34 @@ emptyFolder.test("init makes the folder that it writes to, or says why it cannot
   assert.deepEqual([wrong.code, wrong.err.includes("cannot write file/new.yaml: ")], [1, true], wrong.err);
 });
 
-for (const command of ["validate", "plan", "apply", "status", "explain add"]) {
+for (const command of ["validate", "plan", "apply", "status"]) {
   emptyFolder.test(`"quorate ${command}" without a config ends with 78 and says where it looked`, async ({ run }) => {
     const { code, out, err } = await run(...command.split(" "));
     assert.deepEqual([code, out], [78, ""]);
     assert.match(err, /no config was found[\s\S]*quorate init/);
   });
 }
+
+emptyFolder.test("explain CASE needs no config, and takes a plugin in place of a service", async ({ run }) => {
+  assert.match((await run("explain", "replace")).out, /^replace of \S+ \(etcd\), with sample data/);
+  assert.match((await run("explain", "replace", "zookeeper")).out, /^replace of \S+ \(zookeeper\)/);
+  assert.equal((await run("explain", "replace", "metadata")).code, 64);
+  assert.equal((await run("explain", "replace", "-c", "missing.yaml")).code, 78);
+});
+
+emptyFolder.test("validate warns about removeUnfenced: false, and says what defrag.compact discards", async ({ run, write }) => {
+  await write(
+    "quorate.yaml",
+    unreachable.replace("stabilize: 100ms", "removeUnfenced: false, defrag: { compact: true }"),
+  );
+  const { code, out, err } = await run("validate");
+  assert.equal(code, 0);
+  assert.match(
+    err,
+    /warning: with this key, even as false, a machine cannot be replaced by editing its line/,
+  );
+  assert.match(out, /defrag .*discards all key history/);
+});
 
 emptyFolder.test("a broken config ends with 78, and each problem has its place and a frame", async ({ run, write }) => {
   await write("quorate.yaml", unreachable.replace("members: [n1, n2, n3]", "member: [n1, n2, n5]"));

@@ -1,0 +1,46 @@
+/**
+ * Requests the URL of `alerts.heartbeat`. The monitor behind it raises an alarm when these requests stop.
+ *
+ * Healthchecks.io and Uptime Kuma both take a GET of the URL as it is. Their ways to signal a failure differ, so a config that does
+ * not load withholds the request instead.
+ *
+ * @module
+ */
+import { hostOf, unreachedText } from "./delivery.ts";
+
+/** Healthchecks.io answers a request that it ignores with status 200, and one of these bodies. */
+const IGNORED = /^OK \((not found|rate limited)\)/;
+
+/** Healthchecks.io advises retries, so that one lost request raises no alarm. */
+const ATTEMPTS = 3;
+const PAUSE_MS = 500;
+
+/** Returns why the request has failed, without the secret path of the URL. All attempts share `timeoutMs`. Never throws. */
+export async function sendHeartbeat(url: string, timeoutMs: number): Promise<string | undefined> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const monitor = `the heartbeat monitor at ${hostOf(url)}`;
+  for (let attempt = 1;; attempt++) {
+    const failure = await request(url, signal).catch((error): Failure => ({
+      text: unreachedText(error, url, timeoutMs),
+      mayPass: true,
+    }));
+    if (failure === undefined) return undefined;
+    if (!failure.mayPass || attempt === ATTEMPTS || signal.aborted) return `${monitor} ${failure.text}`;
+    await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
+  }
+}
+
+interface Failure {
+  readonly text: string;
+  readonly mayPass: boolean;
+}
+
+async function request(url: string, signal: AbortSignal): Promise<Failure | undefined> {
+  // A redirect may lead to a login page, whose status 200 would pass for a heartbeat.
+  const response = await fetch(url, { headers: { "user-agent": "quorate" }, redirect: "manual", signal });
+  const body = response.body?.getReader();
+  const [, ignored] = IGNORED.exec(new TextDecoder().decode((await body?.read())?.value)) ?? [];
+  await body?.cancel();
+  if (!response.ok) return { text: `answered ${response.status}`, mayPass: response.status >= 500 };
+  return ignored === undefined ? undefined : { text: `ignored the request: ${ignored}`, mayPass: false };
+}

@@ -1,0 +1,119 @@
+/**
+ * What `apply` and `watch` report about the config itself: the files that do not load, and the heartbeats of the others.
+ *
+ * @module
+ */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import type { LoadedFile } from "../alerts/config_incidents.ts";
+import type { Config } from "../config/config.ts";
+import { loadRefusal } from "../config/load_error.ts";
+import { readableParts } from "../config/readable_parts.ts";
+import { clock } from "../manager/compose.ts";
+import type { Event } from "../model/event.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { type ServiceState, stateAtCheck } from "../model/service_state.ts";
+import { statePaths } from "../state/paths.ts";
+import type { ReadFile, ReadFiles } from "./config.ts";
+import type { Reporter } from "./reporter.ts";
+import { VERSION } from "./version.ts";
+
+/** An alert begins with the state of the services, so it waits this long at most for their first check. */
+const CHECK_MS = 15_000;
+
+interface Options {
+  readonly cwd: string;
+  /** The state directory. */
+  readonly dir: string;
+  /** The metrics file of a config that names none. */
+  readonly textfile?: string | undefined;
+  warn(text: string): void;
+}
+
+export class ConfigSignals {
+  readonly #states = new Map<string, ServiceState>();
+  readonly #unchecked: Set<string>;
+  readonly #allChecked = new AbortController();
+  /** The heartbeat URLs of the files that do not load. */
+  #withheld: Promise<readonly string[]> = Promise.resolve([]);
+
+  /** `services`: those that are going to be checked. */
+  constructor(readonly read: ReadFiles, services: readonly string[], readonly options: Options) {
+    this.#unchecked = new Set(services);
+    if (services.length === 0) this.#allChecked.abort();
+  }
+
+  onEvent(event: Event): void {
+    if (event.event === "observed") this.#states.set(event.service, stateAtCheck(event));
+    if (event.event === "observed" || event.event === "runEnded") this.#unchecked.delete(event.service);
+    if (this.#unchecked.size === 0) this.#allChecked.abort();
+  }
+
+  /** Opens and resolves the incidents of the files. Call it beside the runs: it waits for their checks, or for `ended`. */
+  async report(ended?: AbortSignal): Promise<void> {
+    await (this.#withheld = this.#report(ended));
+  }
+
+  async #report(ended: AbortSignal | undefined): Promise<readonly string[]> {
+    const { cwd, dir, textfile, warn } = this.options;
+    const files = this.read.files.map((file) => loadedFile(file, cwd, textfile));
+    const hasDestination = files.some(({ alerts, metrics }) => (alerts ?? metrics) !== undefined);
+    if (!hasDestination && !existsSync(statePaths(dir).configs)) return [];
+    await clock.sleep(CHECK_MS, AbortSignal.any([this.#allChecked.signal, ...ended ? [ended] : []]));
+    const { reportConfig } = await import("../alerts/config_notifier.ts");
+    const occasion = {
+      time: new Date().toISOString(),
+      run: crypto.randomUUID(),
+      host: Deno.hostname(),
+      states: this.#states,
+    };
+    return await reportConfig(resolve(cwd, this.read.path), files, occasion, { dir, version: VERSION, warn });
+  }
+
+  /** Requests the heartbeat of each config once, unless a file that does not load has the same URL. A failure is a warning. */
+  async heartbeat(configs: readonly Config[]): Promise<void> {
+    const timeouts = new Map(
+      configs.filter((config) => config.services.every(({ brokenPlaybook }) => brokenPlaybook === undefined))
+        .flatMap(({ alerts }) =>
+          alerts?.heartbeat === undefined ? [] : [[alerts.heartbeat, alerts.timeoutMs]]
+        ),
+    );
+    if (timeouts.size === 0) return;
+    for (const url of await this.#withheld) timeouts.delete(url);
+    const { sendHeartbeat } = await import("../alerts/heartbeat.ts");
+    const errors = await Promise.all([...timeouts].map(([url, timeoutMs]) => sendHeartbeat(url, timeoutMs)));
+    for (const error of errors) if (error !== undefined) this.options.warn(error);
+  }
+}
+
+/** A reporter whose events also go to `signals`. */
+export const withSignals = (
+  report: Reporter,
+  signals: ConfigSignals,
+): Pick<Reporter, "onEvent" | "warn"> => ({
+  warn: report.warn,
+  onEvent(event) {
+    report.onEvent(event);
+    signals.onEvent(event);
+  },
+});
+
+/** Undefined if the file has loaded. */
+export function refusalOfFile({ errors: [error], checkable }: ReadFile): Refusal | undefined {
+  return error && loadRefusal(checkable === undefined ? "the config" : "the playbook", error);
+}
+
+function loadedFile(file: ReadFile, cwd: string, textfile: string | undefined): LoadedFile {
+  const config = file.config ?? file.checkable;
+  const parts = config === undefined
+    ? readableParts(file.text, file.path)
+    : { services: config.services.map(({ name }) => name), alerts: config.alerts, metrics: config.metrics };
+  const errors = file.errors.map((error) => ({ ...error, path: resolve(cwd, error.path) }));
+  return {
+    ...parts,
+    metrics: parts.metrics ?? (textfile === undefined ? undefined : { textfile }),
+    path: resolve(cwd, file.path),
+    refusal: refusalOfFile({ ...file, errors }),
+    isCheckable: file.checkable !== undefined,
+  };
+}

@@ -1,0 +1,38 @@
+/**
+ * Reads the parts of a config with errors that say how to report those errors.
+ *
+ * @module
+ */
+import * as v from "valibot";
+import { alertProblems, alertsSchema, type Receivers } from "./alerts.ts";
+import type { Config } from "./config.ts";
+import { fileSchema } from "./schema.ts";
+import { readSource } from "./source_positions.ts";
+import { isMap } from "./unknown_keys.ts";
+
+/** A part that is missing, or has an error, is undefined. */
+export interface ReadableParts {
+  readonly services: readonly string[] | undefined;
+  readonly alerts: Receivers | undefined;
+  readonly metrics: Config["metrics"] | undefined;
+}
+
+export function readableParts(text: string, path: string): ReadableParts {
+  const value = readSource(text, path).source?.value;
+  const written = isMap(value) ? value : {};
+  const { entries } = fileSchema(v.unknown(), v.unknown());
+  const services = v.safeParse(entries.services, written.services);
+  const metrics = v.safeParse(entries.metrics, written.metrics);
+  return {
+    services: services.success ? Object.keys(services.output) : undefined,
+    alerts: validAlerts(written.alerts),
+    metrics: metrics.success ? metrics.output : undefined,
+  };
+}
+
+function validAlerts(written: unknown): Receivers | undefined {
+  const { success, output } = v.safeParse(alertsSchema, written);
+  if (!success || [...alertProblems(output)].length > 0) return undefined;
+  const { timeout, ...same } = output;
+  return { ...same, timeoutMs: timeout };
+}

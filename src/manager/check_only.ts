@@ -1,0 +1,48 @@
+/**
+ * The run of a service whose playbook does not load. It checks the nodes, so that alerts and metrics stay true, and runs no step:
+ * the plugin's own playbook would leave out what the operator has added, such as draining a load balancer.
+ *
+ * @module
+ */
+import { observedEvent } from "../engine/facts/observed_event.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { checkReadOnly } from "../engine/read_only_check.ts";
+import { type ApplyResult, begin, type End } from "../engine/run_lock.ts";
+import type { Happening } from "../model/event.ts";
+import type { Refusal } from "../model/refusal.ts";
+import { withObstacles } from "./obstacles.ts";
+
+export const checkOnly = (
+  run: ServiceRun,
+  obstacle: Refusal,
+  emit: (happening: Happening) => void,
+): Promise<ApplyResult> =>
+  begin(run, emit, async (): Promise<End> => {
+    const { outside } = run;
+    const startedAt = outside.clock.now();
+    const checked = await checkReadOnly(run);
+    const { seen, verdict, target = run.target } = checked;
+    const { outage, standing = [] } = checked.assessment ?? {};
+    outside.onObserved?.(seen);
+    outside.onChecked?.(seen, outage);
+    const kind = verdict.kind === "change" || verdict.kind === "wait" ? "refused" : verdict.kind;
+    emit({ ...observedEvent(seen, kind, outside.clock.now() - startedAt, outage), troubles: standing });
+
+    const assessed = { seen, target, assessment: withObstacles(run, checked, [obstacle]).assessment };
+    const end = { changed: 0, why: obstacle.evidence, assessed };
+    if (outage !== undefined) {
+      emit({ event: "quorumLost", refusal: outage });
+      return { ...end, outcome: "quorumLost" };
+    }
+    if (verdict.kind === "steady") return { outcome: "steady", changed: 0 };
+    if (verdict.kind === "refused") {
+      emit({ event: "refused", refusals: verdict.refusals });
+      return { ...end, outcome: "refused" };
+    }
+    // The playbook has its own incident. Only a member that stays unrepaired is a further problem.
+    if (verdict.kind !== "change" || seen.quorum.healthy === seen.quorum.voters) {
+      return { changed: 0, why: obstacle.evidence, outcome: "unfinished" };
+    }
+    emit({ event: "refused", refusals: [obstacle] });
+    return { ...end, outcome: "refused" };
+  });

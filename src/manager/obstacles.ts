@@ -1,0 +1,39 @@
+/**
+ * What keeps the next run from changing a service, although the nodes do not show it. `status` and `plan` add it to their check.
+ *
+ * @module
+ */
+import { assessVerdict } from "../classify/assess.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { inputOf } from "../engine/read_only_check.ts";
+import type { Assessment } from "../model/assessment.ts";
+import type { Verdict } from "../model/change.ts";
+import type { CheckResult } from "../model/plan.ts";
+import type { Refusal } from "../model/refusal.ts";
+
+/** The check as a run would end it: an obstacle refuses a pending change, and is a problem in any case. */
+export function withObstacles(
+  run: ServiceRun,
+  checked: CheckResult,
+  obstacles: readonly Refusal[],
+): CheckResult & { readonly assessment: Assessment } {
+  const { seen, memory, verdict, target = run.target } = checked;
+  const input = inputOf({ ...run, target }, seen, memory, false);
+  const present = checked.assessment ?? assessVerdict(input, verdict);
+  if (obstacles.length === 0) return { ...checked, assessment: present };
+  const standing = [...present.standing, ...obstacles];
+  // The way out of a lost quorum matters more than an obstacle.
+  if (verdict.kind === "quorumLost") {
+    return {
+      ...checked,
+      assessment: { ...present, problems: [...present.problems, ...obstacles], standing },
+    };
+  }
+  const refused: Verdict = {
+    kind: "refused",
+    refusals: [...obstacles, ...verdict.kind === "refused" ? verdict.refusals : []],
+  };
+  const assessment = { ...assessVerdict(input, refused), standing };
+  const kept = verdict.kind === "steady" ? verdict : refused;
+  return { ...checked, verdict: kept, assessment: { ...assessment, verdict: kept } };
+}

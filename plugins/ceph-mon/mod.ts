@@ -102,7 +102,11 @@ export const cephMon = definePlugin({
         comparison: storeComparison,
         fatalLine,
         // The epoch is odd during an election, and even after it.
-        elections: { termStep: 2, wonLine: "log_channel.* is new leader" },
+        elections: {
+          termStep: 2,
+          wonLine: "log_channel.* is new leader",
+          lostLine: "calling (new|fresh|monitor) election|starting mon[.]",
+        },
       },
       upgrade: { upgrades: upgradesOf(name, options, nodes) },
       nodeTests: [

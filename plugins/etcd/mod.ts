@@ -161,7 +161,11 @@ export const etcd = definePlugin({
         newClient: () => etcdNewClient(options),
         comparison: etcdComparison(options),
         fatalLine: etcdFatalLine,
-        elections: { lacksPreVote },
+        elections: {
+          lacksPreVote,
+          lostLine: " lost leader |newRaft ",
+          searchLine: "is starting a new election",
+        },
       },
       upgrade: {
         exchanged: (facts) => detailsOf(facts).age !== undefined,

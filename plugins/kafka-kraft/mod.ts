@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { definePlugin, type Observation, sh, voters } from "quorate";
+import { definePlugin, type Observation, quote, sh, voters } from "quorate";
 import { listedEndpoints } from "./advertised.ts";
 import { adoptControllers } from "./adopt/adopt.ts";
 import installationShell from "./adopt/installation.sh" with { type: "text" };
@@ -37,7 +37,7 @@ import knownKeysShell from "./settings/known_keys.sh" with { type: "text" };
 import { shareableCheck, withShareable } from "./settings/like_peers.ts";
 import { controllerWrites } from "./settings/steps.ts";
 import settingsShell from "./settings/settings.sh" with { type: "text" };
-import { securityShell } from "./security/security.ts";
+import { protocolIn, securityShell } from "./security/security.ts";
 import { completeId, isStatic } from "./static/ids.ts";
 import stepsShell from "./steps.sh" with { type: "text" };
 import featuresShell from "./upgrade/features.sh" with { type: "text" };
@@ -140,11 +140,16 @@ export const kafkaKraft = definePlugin({
       logSearch,
       // Pre-vote came with 4.0 (KIP-996).
       elections: {
+        lostLine:
+          "Completed transition to (Candidate|Prospective|Resigned|Unattached).* from (Follower|Leader|null)",
+        searchLine: "Completed transition to (Candidate|Prospective|Unattached)",
         wonLine: "Completed transition to Leader",
         lacksPreVote: (version) => version.startsWith("3."),
       },
       ports: () => [{ port: options.port, use: "peer" }],
       listedAt: listedEndpoints,
+      peerHandshake: ({ settings }, endpoint) =>
+        protocolIn(settings, options) === "PLAINTEXT" ? undefined : `kafka_handshake ${quote(endpoint)}`,
       judge: judgeReplicas,
     },
     configuration: {

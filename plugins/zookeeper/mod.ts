@@ -187,7 +187,7 @@ export const zookeeper = definePlugin({
     inspection: {
       // Only the leader listens on the quorum port.
       ports: () => [
-        { port: options.quorumPort, use: "peer" },
+        { port: options.quorumPort, use: "peer", onlyLeader: true },
         { port: options.electionPort, use: "peer" },
         { port: options.clientPort, use: "client" },
       ],
@@ -196,7 +196,12 @@ export const zookeeper = definePlugin({
       fatalLine,
       logSearch,
       // Only an elected leader raises the epoch.
-      elections: { wonLine: "LEADING - LEADER ELECTION TOOK", lacksPreVote: () => false },
+      elections: {
+        wonLine: "LEADING - LEADER ELECTION TOOK",
+        lostLine: "PeerState set to LOOKING|New election[.] My id",
+        searchLine: "Notification time ?out|Cannot open channel to",
+        lacksPreVote: () => false,
+      },
     },
     upgrade: {
       exchanged: (facts) => detailsOf(facts).age !== undefined,

@@ -5,6 +5,7 @@
  * @module
  */
 import type { Assessment, Availability } from "../model/assessment.ts";
+import { causesIn } from "../model/causes.ts";
 import type { Change, Verdict } from "../model/change.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
@@ -24,6 +25,7 @@ import { classify } from "./classify.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { afterFailedRestart, afterLatches } from "./future.ts";
 import type { Input } from "./input.ts";
+import { neverHadQuorum } from "./never_formed.ts";
 import { objectionsTo } from "./objections.ts";
 import { outageOf } from "./outage.ts";
 import { isRoutine, problemBehind } from "./pending.ts";
@@ -63,6 +65,7 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
     availability: availabilityOf(input),
     verdict,
     problems: [...problems, ...slowProblems(seen.slow ?? [], problems)],
+    ...knownCauses(input, problems),
     warnings: warnings.map((warning) => judgeAdvice(input, warning)),
     ways: withFirstWay(input, problems, ways, background),
     outage: outageOf(seen, verdict),
@@ -70,6 +73,18 @@ export function assessVerdict(input: Input, verdict: Verdict, background: Backgr
     lastFailure: lastFailureOf(input, verdict),
   };
   return { ...assessment, severity: severityOf(assessment) };
+}
+
+/** What the plugin knows about the members that have the first problem. */
+export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pick<Assessment, "causes"> {
+  if (problem === undefined) return {};
+  const concerned = Object.entries(seen.nodes).filter(([node]) =>
+    seen.state !== "held" || nodesOf(problem).includes(node)
+  );
+  const known = causesIn({ nodes: Object.fromEntries(concerned) });
+  return known === undefined
+    ? {}
+    : { causes: [{ evidence: known.evidence, certainty: "probable", unblock: known.cure }] };
 }
 
 /** The part of the assessment that no verdict changes. A run reports it after each check, for the alerts. */
@@ -89,13 +104,14 @@ function decisiveState(
   return { input: present, verdict: afterLatches(present, pending) };
 }
 
-function availabilityOf({ seen, target, memory }: Input): Availability {
+function availabilityOf(input: Input): Availability {
+  const { seen, target, memory } = input;
   switch (seen.state) {
     case "held":
       if (refusesWrites(seen).length > 0) return "refusesWrites";
       return failedWriteProbes(seen).length > 0 ? "unknown" : "serving";
     case "lost":
-      return "notServing";
+      return neverHadQuorum(input) ? "notCreated" : "notServing";
     case "never-formed":
       return target.policy.existing || memory.clusterId !== undefined ? "notServing" : "notCreated";
     case "unknown":

@@ -12,7 +12,7 @@ import { memberOn, type Observation } from "../model/observation.ts";
 import type { Problem } from "../model/problem.ts";
 import { eachOf } from "../model/refusal.ts";
 import type { SetupProblem } from "../playbook/contract/adopt.ts";
-import { assess, assessAdvice } from "./assess.ts";
+import { assess, assessAdvice, knownCauses } from "./assess.ts";
 import type { Input } from "./input.ts";
 
 /** The remark, with its restart judged by the rules. */
@@ -31,7 +31,7 @@ export function assessRemark(input: Input, remark: SetupProblem): SetupProblem {
 }
 
 /** A cluster for which no config can be written. No command of Quorate can repair it, so it has no ways out. */
-export interface Unmanaged extends Pick<Assessment, "availability" | "problems"> {
+export interface Unmanaged extends Pick<Assessment, "availability" | "problems" | "causes"> {
   /** The problem whose advice is the next action. */
   readonly next: Problem | undefined;
   /** The obstacles that can wait. */
@@ -40,12 +40,14 @@ export interface Unmanaged extends Pick<Assessment, "availability" | "problems">
 
 /**
  * Ranks the members that are down before the obstacles. `input` has a provisional config, whose paths may be wrong, so nothing is
- * concluded about data. The check has not found the running members of the nodes in `missed`.
+ * concluded about data. The check has not found the running members of the nodes in `missed`. `unmet`: the requirements
+ * that have failed their tests.
  */
 export function assessUnmanaged(
   obstacles: readonly SetupProblem[],
   input?: Input,
   missed: readonly string[] = [],
+  unmet: readonly Problem[] = [],
 ): Unmanaged {
   const isComplete = input !== undefined && missed.length === 0;
   const availability = isComplete ? assess(input).availability : "unknown";
@@ -54,13 +56,18 @@ export function assessUnmanaged(
   );
   const down = input === undefined ? [] : membersDown(input.seen, missed);
   const urgent = judged.find(({ comesFirst }) => comesFirst) ?? (down.length === 0 ? judged[0] : undefined);
+  const causes = input === undefined || down.length === 0 ? [] : causesOf(input, down, unmet);
   return {
     availability,
+    ...causes.length > 0 && { causes },
     problems: urgent === undefined ? down : [...down, urgent],
-    next: urgent ?? down[0],
+    next: urgent ?? causes[0] ?? down[0],
     later: judged.filter((obstacle) => obstacle !== urgent),
   };
 }
+
+const causesOf = (input: Input, down: readonly Problem[], unmet: readonly Problem[]): readonly Problem[] =>
+  [...knownCauses(input, down).causes ?? [], ...unmet].map((cause) => assessAdvice(input, cause));
 
 const STATES = {
   failed: "has failed",

@@ -11,7 +11,7 @@ import type { Verdict } from "../model/change.ts";
 import { failedChanges, namedBy } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { serves } from "../model/member_lists.ts";
-import { hasMoved, isMute, movedText } from "../model/member_process.ts";
+import { hasMoved, isMute, logsDamage, movedText } from "../model/member_process.ts";
 import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
@@ -23,6 +23,7 @@ import { divergedOnDisk } from "../rules/s27_stored_histories.ts";
 import { signsOfEarlierCluster } from "./bootstrap.ts";
 import { electorates } from "./electorates.ts";
 import type { Input } from "./input.ts";
+import { neverHadQuorum, notFormed } from "./never_formed.ts";
 import { hasLatch, isRemembered, isThisService } from "./ownership.ts";
 import { secondOrLost } from "./second_voter.ts";
 import { countVoters, type VoterCount } from "./voter_count.ts";
@@ -30,6 +31,9 @@ import { countVoters, type VoterCount } from "./voter_count.ts";
 export function restartOrLost(input: Input): Verdict {
   const verdict = restartOwnMembers(input);
   const { unseen, nodes } = input.seen;
+  if (verdict.kind === "quorumLost" && neverHadQuorum(input)) {
+    return { kind: "refused", refusals: [notFormed(input)] };
+  }
   if (unseen === undefined || verdict.kind === "change") return verdict;
   // S1 has found traces of a cluster whose members the config does not name. That cluster may not be this service at all.
   if (verdict.kind === "refused" && unseen.every((node) => nodes[node] === undefined)) return verdict;
@@ -123,13 +127,20 @@ function lostQuorumRefusal(
   const { able } = count;
   const running = count.running.flatMap(({ name }) => seen.nodes[name] ?? []);
   const needed = reason.needed === 1 ? "1 is needed" : `${reason.needed} are needed`;
+  // A voter outside the config may well run.
+  const hasUnlisted = count.further.some(({ name }) => seen.nodes[name] === undefined);
+  const ableText = hasUnlisted
+    ? `Quorate has found ${able} of ${reason.voters} members that can run`
+    : `${able} of ${reason.voters} members can run`;
   const evidence = [
     able < reason.needed
-      ? `${able} of ${reason.voters} members can run, but ${needed}`
+      ? `${ableText}, but ${needed}`
       : `the members have formed no quorum, although ${able} of ${reason.voters} members can run`,
     ...[...count.unable, ...count.further].map(({ why }) => why),
     ...running.filter(hasMoved).map(movedText),
   ];
+  const damaged = running.filter(logsDamage).map(({ node }) => node);
+  if (damaged.length > 0) evidence.push(`the log on ${damaged.join(", ")} reports damaged data`);
   const mute = running.filter(isMute).map(({ node }) => node);
   if (mute.length === 1) evidence.push(`${mute[0]} runs but does not answer`);
   if (mute.length > 1) evidence.push(`${mute.join(", ")} run but do not answer`);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasMoved, keepsFailingToStart, movedText } from "../model/member_process.ts";
+import { hasMoved, isBetweenCrashes, movedText, ownErrorOf } from "../model/member_process.ts";
 import type { HostNode } from "../model/node.ts";
 import { quorumOf } from "../model/quorum.ts";
 import { furtherVoters } from "../rules/recovery/s19_further_voters.ts";
@@ -47,8 +47,8 @@ export function countVoters(input: Input): VoterCount {
   const states = isSettled ? statesOf(input, nodes, (node) => notAVoter(seen, node, size)) : found;
   const able = states.running.length + states.startable.length;
   const { needed } = quorumOf(size, 0);
-  // If enough members run and find no leader, the cluster may be larger than the latches say.
-  const further = isSettled && able >= needed
+  // The cluster may be larger than the latches say. That matters once the latched members are known to form no quorum.
+  const further = isSettled || able < needed
     ? furtherVoters(target, seen, nodes.map(({ name }) => name), size)
     : [];
   return {
@@ -114,15 +114,17 @@ function stateOf(input: Input, node: HostNode): "running" | "startable" | { read
   if (facts.data.state === "unknown" || facts.hold !== undefined) return "running";
 
   if (wasStarted) {
-    if (facts.process !== "no" && !keepsFailingToStart(facts)) return "running";
+    if (facts.process !== "no" && !isBetweenCrashes(facts)) return "running";
     if (hasMoved(facts)) return { whyUnable: movedText(facts) };
-    const error = facts.lastError === undefined ? "" : `: ${facts.lastError}`;
-    return { whyUnable: `${name} was started and has exited again${error}` };
+    const error = facts.lastError ?? ownErrorOf(facts);
+    return {
+      whyUnable: `${name} was started and has exited again${error === undefined ? "" : `: ${error}`}`,
+    };
   }
   // A member that may be serving is never restarted. Counting it as running only lets others start on their own data.
   if (seen.unseen?.includes(name) || facts.process === "unknown") return "running";
   if (facts.process === "no") return "startable";
   // This member does not serve, so a restart costs nothing, and it may find a leader with its newest settings.
-  const needsRestart = judge.outdated?.(facts) || (keepsFailingToStart(facts) && !input.mayWait);
+  const needsRestart = judge.outdated?.(facts) || (isBetweenCrashes(facts) && !input.mayWait);
   return needsRestart ? "startable" : "running";
 }

@@ -9,7 +9,7 @@ import { testHosts } from "../features/audit/host_tests.ts";
 import { managementOf } from "../features/audit/management.ts";
 import { examine } from "../features/audit/examine.ts";
 import type { Invocation } from "../report/next_action.ts";
-import { checkReadOnly } from "../engine/read_only_check.ts";
+import { checkForReport } from "../engine/report_check.ts";
 import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
 import type { Audit } from "../model/audit.ts";
@@ -30,10 +30,11 @@ export function auditAll(
   runs: readonly Composition[],
   dir: string,
   invocation: Invocation,
+  listsCopies: boolean,
 ): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const checked = await checkReadOnly(run);
+    const checked = await checkForReport(run);
     const { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
@@ -42,7 +43,7 @@ export function auditAll(
     const audit = auditOf({ run, checked, readiness, hosts, management }, checked.verdict);
     return withPresentState(
       audit,
-      await examine(run, checked, { dir: run.stateDir ?? dir, snapshot }),
+      await examine(run, checked, { dir: run.stateDir ?? dir, snapshot, listsCopies }),
       invocation,
     );
   }));

@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { measurePaths } from "../engine/facts/path_matrix.ts";
 import { viewOf } from "../engine/facts/view.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { adopt } from "../features/adopt/adopt.ts";
 import { withoutCache } from "../features/audit/tool_cache.ts";
+import { testRequirements, withRequirements } from "../features/diagnosis/requirements/mod.ts";
 import { ratesOf, withRates } from "../features/diagnosis/slow.ts";
 import { EXPLAIN_LIMIT_MS } from "../features/diagnosis/time_limit.ts";
-import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
+import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
 import { compose } from "../manager/compose.ts";
 import type { HostNode } from "../model/node.ts";
 import { memberOn, type Observation } from "../model/observation.ts";
@@ -91,16 +91,17 @@ export async function explainFrom(cli: Cli, flags: NodeFlags, name: string): Pro
 }
 
 async function explanationOf(run: ServiceRun, seen: Observation, node: HostNode, dir: string | undefined) {
-  const [diagnoses, paths, rates] = await Promise.all([
+  const [diagnoses, requirements, rates] = await Promise.all([
     diagnosesOf(run, seen, dir, [node], EXPLAIN_LIMIT_MS),
-    measurePaths(run, seen),
+    testRequirements(run, seen, { allPaths: true }),
     seen.nodes[node.name]?.process === "yes" ? ratesOf(run, seen) : new Map(),
   ]);
   const [diagnosis = { node: node.name, findings: [], peers: [], gaps: [] }] = withRates(
-    withPaths(diagnoses, paths, seen),
+    withRequirements(diagnoses, requirements, seen),
     rates,
     seen,
   );
+  const { paths } = requirements;
   const { name, plugin } = run.service;
   const health = memberOn(seen, node.name)?.health ?? null;
   return {

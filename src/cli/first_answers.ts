@@ -1,15 +1,19 @@
 /**
- * Prints what a majority of the hosts has answered while a command still waits for the others. It goes to standard error, so the
+ * Prints what is known while a command still waits for a slow host or for an election. It goes to standard error, so the
  * result on standard output is always that of the complete check.
  *
  * @module
  */
 import type { Outside } from "../engine/outside.ts";
 import type { Adopting } from "../features/adopt/adopt.ts";
+import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
 import type { Observation } from "../model/observation.ts";
+import { sectionLines } from "../report/first_screen.ts";
 import { stateText } from "../report/format.ts";
-import type { Line } from "../report/lines.ts";
+import { blank, type Line } from "../report/lines.ts";
+import { quotationsOf } from "../report/log_section.ts";
 import { type Cli, type GlobalFlags, say } from "./cli.ts";
+import { screenOptions } from "./screen_options.ts";
 
 type Listener = NonNullable<Outside["onSlowHosts"]>;
 
@@ -41,6 +45,25 @@ export function firstAnswers(cli: Cli, flags: GlobalFlags & { readonly output?: 
     if ((flags.output ?? "text") !== "text" || flags.quiet || printed.has(seen.service)) return;
     printed.add(seen.service);
     say(cli, flags, [firstAnswer(seen, slow)]);
+  };
+}
+
+/** Prints the errors of members that have no leader, once for each service. */
+export function provisionalScreen(
+  cli: Cli,
+  flags: GlobalFlags & { readonly output?: string },
+): NonNullable<Outside["onElectionWait"]> {
+  const printed = new Set<string>();
+  return async (run, seen, limitMs) => {
+    if ((flags.output ?? "text") !== "text" || flags.quiet || printed.has(seen.service)) return;
+    printed.add(seen.service);
+    const running = run.target.nodes.filter(({ name }) => seen.nodes[name]?.process === "yes");
+    const state = `no leader on ${running.map(({ name }) => name).join(", ")}`;
+    const wait = `Waiting up to ${Math.ceil(limitMs / 1000)} s for an election.`;
+    say(cli, flags, [[["bold", `${seen.service}: `], ["yellow", "provisional"], `: ${state}. ${wait}`]]);
+    const quotations = quotationsOf(await diagnosesOf(run, seen, undefined, running), []);
+    const log = sectionLines({ label: "Log", paragraphs: [], quotations }, screenOptions(flags, cli.err));
+    say(cli, flags, [...log, blank]);
   };
 }
 

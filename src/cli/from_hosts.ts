@@ -5,12 +5,15 @@
  */
 import { dirname } from "node:path";
 import { isIPv6 } from "node:net";
+import { isDeepStrictEqual } from "node:util";
 import type { Adopter, Adopting, From, Refused } from "../features/adopt/adopt.ts";
 import { connections, type HostConnections } from "../features/adopt/connections.ts";
+import { readYaml } from "../features/adopt/yaml.ts";
 import { type LoadedFiles, parseConfig } from "../config/read.ts";
 import { loadPluginFile } from "./plugin_file.ts";
 import { askOn, nodeChecks } from "../engine/facts/node_checks.ts";
-import { checkReadOnly, checkWithoutWaiting, inputOf } from "../engine/read_only_check.ts";
+import { inputOf } from "../engine/read_only_check.ts";
+import { checkForReport } from "../engine/report_check.ts";
 import { clock, compose, type Composition } from "../manager/compose.ts";
 import { fleetWithSecrets } from "../manager/secrets/delivery.ts";
 import { configFormat, plugins } from "../manager/registry.ts";
@@ -25,7 +28,7 @@ import type { Input } from "../classify/input.ts";
 import { parseHop } from "../ssh/config/endpoint.ts";
 import { sshFleet } from "../ssh/fleet.ts";
 import { type Cli, EXIT, type GlobalFlags, stateDir, UsageError, viaSsh } from "./cli.ts";
-import { firstAnswers, reportingSlowHosts } from "./first_answers.ts";
+import { firstAnswers, provisionalScreen, reportingSlowHosts } from "./first_answers.ts";
 
 export type FromFlags = GlobalFlags & {
   readonly from?: readonly string[];
@@ -39,6 +42,15 @@ interface Checked {
   readonly checked: CheckResult;
   readonly input: Input;
   readonly readiness?: Readiness | undefined;
+}
+
+/** The last check of a search, if it has found the quorum lost. */
+interface OutageCheck {
+  readonly text: string;
+  readonly checked: CheckResult;
+  readonly isPartial: boolean;
+  /** When the first of the checks in a row without a quorum was made, by the monotonic clock. */
+  readonly sinceMs: number;
 }
 
 export const connectionsOf = (cli: Cli, flags: GlobalFlags): HostConnections =>
@@ -93,12 +105,14 @@ export async function searchOf(
     );
   }
   const checks = new Map<CheckResult["seen"], Checked>();
+  let outage: OutageCheck | undefined;
   const onSlowHosts = firstAnswers(cli, flags);
+  const onElectionWait = provisionalScreen(cli, flags);
   const fleet = reportingSlowHosts((targets) => fleetWithSecrets(fleetOf(targets), dirname(file)), (host) => {
     const seen = [...checks.keys()].at(-1);
     if (seen !== undefined) onSlowHosts(seen, [host]);
   });
-  const plan: Adopting["plan"] = async (text) => {
+  const plan: Adopting["plan"] = async (text, isPartial = false) => {
     const { config, problems } = parseConfig(text, file, configFormat, custom?.named);
     if (config === undefined) return invalid(problems);
     await using composed = compose(
@@ -115,13 +129,31 @@ export async function searchOf(
     const ask = askOn.bind(undefined, shared);
     const run = {
       ...own,
-      outside: { ...own.outside, store, fleet: shared, ask, checks: nodeChecks(shared, clock), onSlowHosts },
+      outside: {
+        ...own.outside,
+        store,
+        fleet: shared,
+        ask,
+        checks: nodeChecks(shared, clock),
+        onSlowHosts,
+        onElectionWait,
+      },
     };
-    // An earlier check of as many nodes has already waited for an election.
-    const hasWaited = checks.keys().some(({ state, nodes }) =>
-      state === "lost" && Object.keys(nodes).length === config.nodes.length
+    const previous = outage;
+    // A caller that wants a new check passes the same text again.
+    const isRepeat = previous?.isPartial === false && previous.text !== text &&
+      isSameConfig(previous.text, text);
+    // The short check is only enough for healthy members.
+    const { rareFunctions: _rare, ...service } = run.service;
+    const hasWaited = previous?.isPartial === false &&
+      Object.keys(previous.checked.seen.nodes).length === config.nodes.length;
+    const lostMs = hasWaited ? Infinity : clock.now() - (previous?.sinceMs ?? clock.now());
+    const checked = isRepeat ? previous.checked : await checkForReport(
+      previous === undefined ? run : { ...run, service },
+      isPartial ? Infinity : lostMs,
     );
-    const checked = await (hasWaited ? checkWithoutWaiting(run) : checkReadOnly(run));
+    const sinceMs = previous?.sinceMs ?? checked.seen.at;
+    outage = checked.seen.state === "lost" ? { text, checked, isPartial, sinceMs } : undefined;
     checks.set(checked.seen, { run, checked, input: inputOf(run, checked.seen, checked.memory, false) });
     return planService(run.service, run.target, checked);
   };
@@ -151,6 +183,13 @@ export async function searchOf(
     checked,
     named: custom?.named,
   };
+}
+
+/** Comments and the order of the hosts do not count. */
+function isSameConfig(first: string, second: string): boolean {
+  const withSortedMembers = (text: string): unknown =>
+    readYaml(text.replace(/(?<=^ +members: \[).*(?=\])/m, (names) => names.split(", ").sort().join(", ")));
+  return isDeepStrictEqual(withSortedMembers(first), withSortedMembers(second));
 }
 
 const invalid = (problems: ReturnType<typeof parseConfig>["problems"]): Refused => ({

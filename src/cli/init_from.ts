@@ -71,6 +71,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   const { areMembersGuessed = false } = adopted;
   const assessed = await examine(run, result, {
     areMembersGuessed,
+    listsCopies: isVerbose(flags),
     snapshot,
     hasSnapshot: snapshot !== undefined,
   });
@@ -86,7 +87,7 @@ export default async function adoptFrom(cli: Cli, flags: InitFlags, file: string
   };
   const hidden = adopted.remarks.filter((note) => !isShown(note)).length;
   say(cli, flags, [
-    ...firstScreen({ ...assessed, assessment: { availability, problems, ways } }, {
+    ...firstScreen({ ...assessed, assessment: { ...assessed.assessment, ways } }, {
       ...screenOptions({ ...flags, ...configOf(cli, flags, file) }, cli.err),
       widerSearch: areMembersGuessed ? initAgain(flags, file) : undefined,
     }),

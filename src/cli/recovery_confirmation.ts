@@ -35,6 +35,7 @@ import {
   sourceLines,
   statement,
 } from "../report/recovery_prompt.ts";
+import type { CommandFlags } from "../model/command_line.ts";
 import { refusalBlock } from "../report/refusal_text.ts";
 import { type Cli, EXIT, type GlobalFlags, isVerbose, say, stateDir, UsageError, viaSsh } from "./cli.ts";
 import { selectServices } from "./config.ts";
@@ -47,11 +48,8 @@ import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { successionLines } from "../report/succession_text.ts";
 
-export type RecoveryFlags = GlobalFlags & {
+export type RecoveryFlags = GlobalFlags & CommandFlags["recover"] & {
   readonly output: "text" | "json" | "sh";
-  readonly gone?: readonly string[];
-  readonly from?: string;
-  readonly dryRun: boolean;
   readonly yesLoseWrites: boolean;
 };
 export const recoveryFlags = {
@@ -251,7 +249,7 @@ async function runWithPrompts(
     const what = isCopy
       ? "make this copy"
       : `replace the old cluster and risk losing ${lossInShort(proposal.begins, snapshot)}`;
-    return Promise.resolve(flags.yesLoseWrites || confirmed(cli, what, word));
+    return Promise.resolve(flags.yesLoseWrites || stop.whilePrompting(() => confirmed(cli, what, word)));
   };
   const { warn } = report;
   const dir = stateDir(cli, flags);

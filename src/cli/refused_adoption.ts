@@ -25,12 +25,12 @@ export const refusedScreen = (
 
 /** The same content for `audit -o json`. */
 export const refusedJson = (
-  { service, availability, problems, later, diagnoses = [] }: UnmanagedCluster,
+  { service, availability, problems, causes = [], later, diagnoses = [] }: UnmanagedCluster,
   invocation: Invocation,
 ): object => ({
   name: service ?? null,
   availability,
-  problems: [...problems, ...later].map(({ nodes = [], evidence, unblock }) => ({
+  problems: [...problems, ...causes, ...later].map(({ nodes = [], evidence, unblock }) => ({
     nodes,
     evidence,
     unblock: unblock && withSearch(unblock, invocation),
@@ -50,6 +50,16 @@ export async function examineRefused(
     nodes: remark.nodes?.map((host) => nodeOf.get(host) ?? host) ?? [],
   }));
   const assessed = assessUnmanaged(obstacles, input, missed);
-  const diagnoses = await diagnoseUnhealthy(run, plan.seen, undefined, assessed.problems.flatMap(nodesOf));
-  return { service, ...assessed, quorum: plan.seen.quorum, diagnoses };
+  const { diagnoses, unmet } = await diagnoseUnhealthy(
+    run,
+    plan.seen,
+    undefined,
+    assessed.problems.flatMap(nodesOf),
+  );
+  return {
+    service,
+    ...assessUnmanaged(obstacles, input, missed, unmet),
+    quorum: plan.seen.quorum,
+    diagnoses,
+  };
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { CommandFlags } from "../model/command_line.ts";
 import { basename, resolve } from "node:path";
 import type { Chosen } from "../config/config.ts";
 import type { ServiceRun } from "../engine/outside.ts";
@@ -20,8 +21,7 @@ import { type Cli, EXIT, Exit, say, stateDir } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
 import { findState } from "../manager/own_state/owner.ts";
 
-export type RestoreFlags = RecoveryFlags & {
-  readonly snapshot?: string;
+export type RestoreFlags = RecoveryFlags & CommandFlags["restore"] & {
   readonly identity?: string;
   readonly foreign: boolean;
 };

@@ -4,7 +4,7 @@
  * @module
  */
 import { openSentRecord } from "../alerts/sent_record.ts";
-import { checkReadOnly } from "../engine/read_only_check.ts";
+import { checkForReport } from "../engine/report_check.ts";
 import { reassess } from "../features/audit/examine.ts";
 import type { ReadinessRun } from "../features/readiness/node_tests.ts";
 import { checkReadiness } from "../features/readiness/readiness.ts";
@@ -18,8 +18,8 @@ import { StateError } from "../state/state_error.ts";
 import { withDiagnostics } from "../engine/facts/diagnostics.ts";
 import { withKeyStoreExpiry } from "../features/diagnosis/key_stores.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../features/diagnosis/slow.ts";
-import { diagnosesOf, withPaths } from "../features/diagnosis/unhealthy.ts";
-import { measurePaths } from "../engine/facts/path_matrix.ts";
+import { diagnosesOf } from "../features/diagnosis/unhealthy.ts";
+import { testRequirements, withRequirements } from "../features/diagnosis/requirements/mod.ts";
 
 /**
  * Checks one service without locks. `dir` is the state directory; if it cannot be read, only this service has failed. A page that
@@ -33,22 +33,24 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   const ownDir = run.stateDir ?? dir;
   try {
-    const checked = await checkReadOnly(run);
-    const [seen, uptimes, readiness, paths, findings, rates, { record: { unsent } }] = await Promise.all([
-      withDiagnostics(run, checked.seen).then((observation) =>
-        results === "stored" ? observation : withKeyStoreExpiry(run, observation)
-      ),
-      uptimesOf(run, checked.seen),
-      results === "stored" ? readReadiness(ownDir, run.service.name) : checkReadiness(run, checked.seen),
-      measurePaths(run, checked.seen, checked.testedPaths),
-      diagnosesOf(run, checked.seen, ownDir),
-      ratesOnSymptom(run, checked.seen),
-      openSentRecord(ownDir, run.service.name),
-    ]);
+    const checked = await checkForReport(run);
+    const [seen, uptimes, readiness, requirements, findings, rates, { record: { unsent } }] = await Promise
+      .all([
+        withDiagnostics(run, checked.seen).then((observation) =>
+          results === "stored" ? observation : withKeyStoreExpiry(run, observation)
+        ),
+        uptimesOf(run, checked.seen),
+        results === "stored" ? readReadiness(ownDir, run.service.name) : checkReadiness(run, checked.seen),
+        testRequirements(run, checked.seen, { known: checked.testedPaths, allPaths: true }),
+        diagnosesOf(run, checked.seen, ownDir),
+        ratesOnSymptom(run, checked.seen),
+        openSentRecord(ownDir, run.service.name),
+      ]);
     const protections = await protectionsOf(run, { dir, seen, readiness, ...machine && { machine } });
     const { service: { plugin }, target } = run;
-    const diagnoses = withRates(withPaths(findings, paths, seen), rates, seen);
-    const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) });
+    const { paths, unmet } = requirements;
+    const diagnoses = withRates(withRequirements(findings, requirements, seen), rates, seen);
+    const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) }, { unmet });
     return {
       plugin,
       target,

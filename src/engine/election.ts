@@ -47,7 +47,8 @@ export async function afterElection(view: View, input: Input, stop?: AbortSignal
   return seen;
 }
 
-function mayBeElecting(input: Input): boolean {
+/** Whether enough members run that an election in progress would explain the missing leader. */
+export function mayBeElecting(input: Input): boolean {
   const { seen, startedWithoutQuorum = recentFailedStarts(input) } = input;
   if (seen.state === "held" || seen.state === "never-formed") return false;
   const isKnownToLast = causesIn(seen) !== undefined || startedWithoutQuorum.length > 0;
@@ -56,7 +57,7 @@ function mayBeElecting(input: Input): boolean {
   return running.filter(({ name }) => canVote(seen.nodes[name])).length >= needed;
 }
 
-function canVote(facts: NodeFacts | undefined): boolean {
+export function canVote(facts: NodeFacts | undefined): boolean {
   if (facts?.process !== "yes" || isFrozen(facts)) return false;
-  return !hasFailed(facts) && facts.activity?.crashLoop === undefined;
+  return !hasFailed(facts);
 }

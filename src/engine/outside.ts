@@ -61,6 +61,8 @@ export interface Outside {
   onLateDisturbances?(added: readonly Disturbance[]): void;
   /** Gets what the other hosts have answered while a check waits for the `slow` ones. No decision may use it. */
   onSlowHosts?(seen: Observation, slow: readonly string[]): void;
+  /** Shows the state of a cluster without a leader, while a report waits up to `limitMs` for an election. It must not reject. */
+  onElectionWait?(run: ServiceRun, seen: Observation, limitMs: number): Promise<void>;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
   /** "host:pid", written into locks. */

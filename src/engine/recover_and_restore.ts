@@ -11,10 +11,13 @@
 import { approving, workKinds } from "../model/allowed_work.ts";
 import { subjectOf } from "../model/change.ts";
 import type { Happening, StepName } from "../model/event.ts";
+import { hasFailed } from "../model/member_process.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { withoutElectionWait } from "../node/check.ts";
 import { badOrder } from "../rules/order.ts";
+import { overtakenDisk } from "../rules/recovery/s19_after_fence.ts";
 import { servesNow } from "../rules/recovery/s19_split_brain.ts";
 import { runLoop } from "./apply.ts";
 import { cannotRecord } from "./run_memory.ts";
@@ -31,6 +34,7 @@ import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from 
 import { type View, viewOf } from "./facts/view.ts";
 import { loadSteps } from "../plan/load_steps.ts";
 import type { Step } from "../playbook/dsl/step.ts";
+import type { FromDisk } from "../playbook/survey/source.ts";
 import { nodesAhead } from "../playbook/survey/lost_writes.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
 
@@ -301,11 +305,31 @@ class RecoveryRun {
     if (end.kind === "done") {
       const now = firstFence === 0 ? undefined : await recheck();
       if (now !== undefined && isRefused(now)) return this.#refused(now);
-      end = await runSteps(execution, steps.slice(firstFence));
+      const afterFences = steps.findLastIndex((step) => step.effect.does === "fences") + 1;
+      const crashing = target.nodes.filter(({ name }) => mayHaveServed(seen.nodes[name]));
+      if (begins.kind === "disk" && crashing.length > 0) {
+        end = await runSteps(execution, steps.slice(firstFence, afterFences));
+        const refusal = end.kind === "done" ? await this.#confirmChoice(begins, crashing) : undefined;
+        if (refusal !== undefined) end = { ...end, kind: "refused", refusal };
+        if (end.kind === "done") end = await runSteps(execution, steps.slice(afterFences));
+      } else {
+        end = await runSteps(execution, steps.slice(firstFence));
+      }
     }
     await this.#remember(view.newest);
     if (end.kind === "done") reportDone();
     return this.#endOf(end);
+  }
+
+  /** Reads the disks of members that were crashing, now that they are fenced. */
+  async #confirmChoice(begins: FromDisk, fenced: readonly HostNode[]): Promise<Refusal | undefined> {
+    const { service, outside } = this.run;
+    const refusals = await Promise.all(
+      fenced.map(async (node) =>
+        overtakenDisk(begins, node.name, await outside.checks.survey(service, node, []))
+      ),
+    );
+    return refusals.find((refusal) => refusal !== undefined);
   }
 
   /** `advice` follows the text of a failure. */
@@ -348,6 +372,10 @@ class RecoveryRun {
     return { outcome: "refused", changed: 0, why: refusals[0]?.evidence ?? "" };
   }
 }
+
+/** A check may find a crashing member with or without a process. */
+const mayHaveServed = (facts: NodeFacts | undefined): boolean =>
+  facts !== undefined && hasFailed(facts) && facts.unit.active !== "failed";
 
 /** The steps run in several parts, but are reported as one list. */
 function numbered(event: Happening, steps: readonly Step[]): Happening {

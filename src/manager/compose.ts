@@ -66,7 +66,7 @@ interface Inherited {
 }
 
 /** For a command that only reads, and only once. A host that it cannot reach is not tried again. */
-type OneReading = Pick<Outside, "onSlowHosts">;
+type OneReading = Pick<Outside, "onSlowHosts" | "onElectionWait">;
 
 /**
  * Gives the services their real environment. They share one connection to each node. `onFallback` gets the reason why a

@@ -23,6 +23,8 @@ export interface Assessment {
   readonly verdict: Verdict;
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */
   readonly problems: readonly Problem[];
+  /** Why members do not serve, as far as a test or the plugin has found that. Left out: no cause is known. */
+  readonly causes?: readonly Problem[];
   /** What could go wrong later, or deserves attention. */
   readonly warnings: readonly Warning[];
   /** The ways out for the whole cluster. The first is the one next action. Empty if there is nothing to do. */

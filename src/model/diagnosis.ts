@@ -17,6 +17,21 @@ export interface DiagnosisFinding {
   readonly time?: string;
 }
 
+/**
+ * How much an error says, the most first. `fatal`: the process has exited with it. `specific`: it names a file or a certificate.
+ * `connection`: it names an address that does not answer. `vague`: a mere timeout, or a single warning.
+ */
+export const ERROR_KINDS = ["fatal", "specific", "other", "connection", "vague"] as const;
+
+/** An error in the service's own words. It stands for all entries that differ only in numbers. */
+export interface LoggedError {
+  readonly writer: "member" | "supervisor" | "kernel";
+  readonly kind: typeof ERROR_KINDS[number];
+  readonly text: string;
+  /** How often the last process has logged it in the last ten minutes of its log. */
+  readonly count: number;
+}
+
 /** The strongest evidence about a member, in short phrases. */
 export interface Lead {
   /** The probable cause. */
@@ -74,6 +89,8 @@ export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
   readonly findings: readonly DiagnosisFinding[];
+  /** The distinct errors of the present fault, the most telling first. Left out: there are none. */
+  readonly errors?: readonly LoggedError[];
   /** Left out: no finding points to a cause. */
   readonly lead?: Lead;
   /** Left out: there was no symptom, or the member does not run. */

@@ -16,10 +16,18 @@ export const isStarting = (facts: NodeFacts): boolean =>
 export const keepsFailingToStart = (facts: NodeFacts): boolean =>
   isStarting(facts) && (facts.unit.restarts ?? 0) > 0;
 
-/** The unit has failed, or systemd keeps restarting it. */
+/** The member says that it has a leader. */
+export const reportsLeader = ({ view }: NodeFacts): boolean =>
+  view?.local === "yes" || view?.leaderless === "no";
+
+/** The check has found a process between two crashes. */
+export const isBetweenCrashes = (facts: NodeFacts): boolean =>
+  keepsFailingToStart(facts) || (facts.activity?.crashLoop !== undefined && !reportsLeader(facts));
+
+/** The unit has failed, or its supervisor keeps restarting it. It does not matter whether a process runs at this moment. */
 export const hasFailed = (facts: NodeFacts): boolean =>
   facts.unit.active === "failed" || (facts.process === "no" && facts.unit.active === "activating") ||
-  keepsFailingToStart(facts);
+  isBetweenCrashes(facts);
 
 /** The last error of a process that was stopped or killed. A JVM then exits with 128 plus the signal's number. */
 const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|137|143))\)?$/;
@@ -47,3 +55,8 @@ export const damageError = (facts: NodeFacts | undefined): string | undefined =>
   facts?.data.state === "damaged"
     ? facts.data.why
     : facts?.activity?.damage ?? facts?.activity?.crashLoop?.line;
+
+/** The member runs, and logs that its data is damaged. */
+export const logsDamage = (facts: NodeFacts | undefined): boolean =>
+  facts?.process === "yes" &&
+  (facts.activity?.damage !== undefined || facts.notices.some(({ isDamage }) => isDamage));

@@ -43,6 +43,8 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly cure?: string;
   /** The acknowledged writes that `cure` may discard, as a noun phrase. Left out: unknown. */
   readonly loses?: string;
+  /** A running member logs an error that points to damaged data. That proves nothing, so it only affects the advice. */
+  readonly isDamage?: true;
   /** The certificate that the notice is about. */
   readonly expiry?: Expiry;
   /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */

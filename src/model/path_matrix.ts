@@ -9,10 +9,12 @@ import type { Path } from "./network.ts";
 interface PortResult {
   readonly port: number;
   readonly use: "peer" | "client";
-  /** `closed`: the host answers, but no process listens. That is no fault of the network. */
+  /** `closed`: the host answers, but no process listens there. */
   readonly state: "open" | "closed" | "blocked" | "unknown";
   /** How a blocked attempt ended, such as `timed out`. */
   readonly why?: string;
+  /** The port is closed although the member should have it open. These are the sockets on which its process listens. */
+  readonly listensOn?: readonly string[];
 }
 
 export type TestedPath = Path & PortResult;
@@ -48,7 +50,7 @@ export interface PathMatrix {
 }
 
 /** The possible faults of a path. Each one can cause those after it. */
-export const PATH_FAULTS = ["name", "route", "blocked", "size"] as const;
+export const PATH_FAULTS = ["name", "route", "blocked", "closed", "size"] as const;
 export type PathFault = typeof PATH_FAULTS[number];
 
 /**
@@ -62,6 +64,7 @@ export function faultOf(
   if (resolved === null || expected !== undefined) return "name";
   if (noRoute !== undefined) return "route";
   if (ports.some(({ state }) => state === "blocked")) return "blocked";
+  if (ports.some(({ listensOn }) => listensOn !== undefined)) return "closed";
   return fullSize.state === "lost" ? "size" : undefined;
 }
 

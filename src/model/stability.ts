@@ -37,6 +37,13 @@ export interface ElectionTraits {
   readonly termStep?: number;
   /** An extended regular expression for the line that the winner logs. The default matches common Raft libraries. */
   readonly wonLine?: string;
+  /**
+   * An extended regular expression for the lines that a member logs when it starts, and each time that it loses its leader. They
+   * show how long an outage has lasted. Left out: `status` and `audit` wait for the time of an election.
+   */
+  readonly lostLine?: string;
+  /** The same for the lines that it repeats while it has no leader. They may have pushed a `lostLine` out of the log. */
+  readonly searchLine?: string;
   /** Whether a member with this version and these settings keeps raising its term while it is cut off. */
   lacksPreVote?(version: string, settings?: Readonly<Record<string, string>>): boolean;
 }

@@ -24,6 +24,8 @@ export interface Way {
   readonly loses: string | null;
   /** The copy that a new cluster starts from. `awaited`: an operator has to bring it back first. */
   readonly source?: "disk" | "database" | "snapshot" | "awaited";
+  /** A majority of the members has its data, so a new cluster is unlikely to help. Only verbose output has this way. */
+  readonly isLastResort?: true;
   /** The way only lets Quorate see the cluster, so the next command is another check. */
   readonly restoresView?: true;
   /** The next command repeats the search for the cluster with more hosts. */
@@ -39,6 +41,9 @@ export interface Way {
   /** What `command` does, as a sentence without a full stop. */
   readonly effect?: string | undefined;
 }
+
+export const startsNewCluster = ({ rung }: Pick<Way, "rung">): boolean =>
+  rung === "recover" || rung === "restore";
 
 /** A rung that the rules do not permit, with all their objections. */
 export interface ClosedWay {

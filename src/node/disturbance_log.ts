@@ -1,5 +1,5 @@
 /**
- * Asks a node when its member has won an election, and when and how it has exited.
+ * Asks a node when its member has won an election or lost its leader, and when and how it has exited.
  *
  * @module
  */
@@ -7,6 +7,7 @@ import type { NodeFacts } from "../model/node.ts";
 import type { ElectionTraits, Logged } from "../model/stability.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import { CLD_EXITED, CLD_KILLED, exitText } from "../supervisors/systemd/exit.ts";
+import leaderlessShell from "./leaderless_log.sh" with { type: "text" };
 import shell from "./disturbance_log.sh" with { type: "text" };
 
 /** The line that a new leader logs in the Raft libraries of etcd, HashiCorp and Open vSwitch. */
@@ -24,6 +25,18 @@ export function disturbanceQuestion(
   return `${shell}\nask disturbances 0 disturbance_log ${seconds} ${
     quote(traits?.wonLine ?? WON_LINE)
   } ${name} ${quote(pid)}`;
+}
+
+/** The lines for `askScript`, whose answer `leaderless` is the number of seconds. Undefined if the plugin knows no such log line. */
+export function leaderlessQuestion(
+  { unit, activity }: Pick<NodeFacts, "unit" | "activity">,
+  { lostLine, searchLine = lostLine }: ElectionTraits = {},
+): string | undefined {
+  if (lostLine === undefined || searchLine === undefined || activity === undefined) return undefined;
+  const name = unit.name === undefined ? '"$unit"' : quote(unit.name);
+  const patterns = [lostLine, searchLine].map(quote).join(" ");
+  const pid = Number.parseInt(activity.run);
+  return `${shell}\n${leaderlessShell}\nask leaderless 0 leaderless_seconds ${patterns} ${name} ${pid}`;
 }
 
 /** Combines the answers, by node. Each time is converted by its age, so the nodes' clocks need not agree with `wallMs`. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { wholeSentences } from "../model/log_text.ts";
 import { scrubbed } from "../model/scrub.ts";
 import type { Asks, FatalLine, Service } from "../playbook/contract/plugin.ts";
 
@@ -15,15 +16,11 @@ export function withoutExitLogs(asks: Asks): Asks {
   return others;
 }
 
-const LONGEST = 240;
+const LONGEST = 320;
 
-/** One line of at most 240 characters, without control characters and secrets. The end stays, because it usually names the cause. */
-export function shortened(text: string): string {
-  const line = scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
-  return line.length <= LONGEST
-    ? line
-    : `${line.slice(0, LONGEST / 2 - 2)} … ${line.slice(-(LONGEST / 2 - 1))}`;
-}
+/** One short line of whole sentences, without control characters and secrets. */
+export const shortened = (text: string): string =>
+  wholeSentences(scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim(), LONGEST);
 
 /** The plugin's choice from the end of a log, or else its last message; undefined for an empty log. */
 export function fatalLineOf(service: Pick<Service, "fatalLine">, log: string): FatalLine | undefined {

@@ -19,6 +19,8 @@ interface ProblemJson extends Pick<Problem, "evidence" | "reason" | "unblock"> {
 export interface AssessmentJson {
   readonly availability: Availability;
   readonly problems: readonly ProblemJson[];
+  /** Left out: no cause is known. */
+  readonly causes?: readonly ProblemJson[];
   readonly warnings: readonly ProblemJson[];
   readonly ways: readonly Pick<Way, "rung" | "text" | "preconditions" | "remedies" | "command" | "loses">[];
 }
@@ -33,11 +35,12 @@ const problemJson = (problem: Problem, invocation: Invocation): ProblemJson => (
 });
 
 export const assessmentJson = (
-  { availability, problems, warnings, ways }: Assessment,
+  { availability, problems, causes, warnings, ways }: Assessment,
   invocation: Invocation = {},
 ): AssessmentJson => ({
   availability,
   problems: problems.map((problem) => problemJson(problem, invocation)),
+  ...causes && { causes: causes.map((cause) => problemJson(cause, invocation)) },
   warnings: warnings.filter(({ actionable }) => actionable !== false).map((warning) =>
     problemJson(warning, invocation)
   ),

@@ -11,19 +11,20 @@ import type { Observation } from "../model/observation.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import type { Quorum } from "../model/quorum.ts";
 import { isRefusal } from "../model/refusal.ts";
-import type { Rung, Way } from "../model/way.ts";
-import { causeOf } from "./cause.ts";
+import { type Rung, startsNewCluster, type Way } from "../model/way.ts";
+import { NO_CAUSE, probableCause } from "./cause.ts";
 import { diagnosisSummary } from "./diagnosis_text.ts";
 import { failures } from "./format.ts";
 import { blank, type Line } from "./lines.ts";
+import { type Quotation, quotationsOf } from "./log_section.ts";
 import { actionOf, type Invocation } from "./next_action.ts";
 import { sentence } from "./sentence.ts";
-import { wrapAroundCommands } from "./wrap.ts";
+import { wrap, wrapAroundCommands } from "./wrap.ts";
 
 /** What a command has found out about one service. */
 export interface ScreenInput {
   readonly seen: Pick<Observation, "service" | "quorum"> & { readonly state?: Observation["state"] };
-  readonly assessment: Pick<Assessment, "availability" | "problems" | "ways">;
+  readonly assessment: Pick<Assessment, "availability" | "problems" | "ways" | "causes">;
   readonly diagnoses?: readonly Diagnosis[] | undefined;
 }
 
@@ -36,8 +37,9 @@ export interface ScreenOptions extends Invocation {
 
 /** One labelled part of the screen. */
 export interface Section {
-  readonly label: "Problem" | "Cause" | "Next" | "Other" | "Loses";
+  readonly label: "Problem" | "Log" | "Cause" | "Next" | "Other" | "Loses";
   readonly paragraphs: readonly string[];
+  readonly quotations?: readonly Quotation[];
   readonly commands?: readonly string[];
   /** What the commands do. */
   readonly effect?: string | undefined;
@@ -88,14 +90,8 @@ export function sectionsOf(
   { seen, assessment, diagnoses = [] }: ScreenInput,
   options: ScreenOptions = {},
 ): readonly Section[] {
-  const { availability, problems } = assessment;
-  const sections: Section[] = [];
-  if (problems[0] !== undefined) {
-    sections.push({ label: "Problem", paragraphs: [...new Set(problems.map(problemText))] });
-    const cause = causeOf(diagnoses, nodesOf(problems[0]));
-    if (cause !== undefined) sections.push({ label: "Cause", paragraphs: [cause.evidence] });
-  }
-  const { ways } = assessment;
+  const { availability, ways } = assessment;
+  const sections = [...evidenceSections(assessment, diagnoses)];
   for (const way of options.verbose ? ways : ways.slice(0, 1)) {
     sections.push({
       label: way === ways[0] ? "Next" : "Other",
@@ -107,6 +103,22 @@ export function sectionsOf(
   return options.verbose ? sections : [...sections, ...otherAnswers(seen.service, ways, options)];
 }
 
+/** What is wrong, what the members say, and why. A tested cause replaces every guess. */
+function evidenceSections(
+  { problems, causes = [] }: ScreenInput["assessment"],
+  diagnoses: readonly Diagnosis[],
+): readonly Section[] {
+  if (problems[0] === undefined) return [];
+  const paragraphs = new Set(problems.map((problem) => problemText(problem, causes)));
+  const quotations = quotationsOf(diagnoses, nodesOf(problems[0]));
+  const guess = probableCause(diagnoses, nodesOf(problems[0])) ?? (quotations.length > 0 ? NO_CAUSE : []);
+  const why = causes.length > 0 ? causes.map(({ evidence }) => sentence(evidence)) : [guess].flat();
+  const sections: Section[] = [{ label: "Problem", paragraphs: [...paragraphs] }];
+  if (quotations.length > 0) sections.push({ label: "Log", paragraphs: [], quotations });
+  if (why.length > 0) sections.push({ label: "Cause", paragraphs: why });
+  return sections;
+}
+
 /** Only the operator knows whether a disk or a host is gone for good, so the screen has the action for each answer. */
 function otherAnswers(service: string, ways: readonly Way[], options: ScreenOptions): readonly Section[] {
   const [first, ...others] = ways;
@@ -114,7 +126,7 @@ function otherAnswers(service: string, ways: readonly Way[], options: ScreenOpti
   // While members may serve on hosts that were not checked, a new cluster is no answer.
   const cheapestNewCluster = first?.widensSearch
     ? undefined
-    : others.find(({ rung }) => NEW_CLUSTER.includes(rung));
+    : others.find((way) => startsNewCluster(way) && !way.isLastResort);
   return [
     ...repairs.map((way) => repairAnswer(service, way, options)),
     ...cheapestNewCluster ? newClusterAnswer(service, cheapestNewCluster, options) : [],
@@ -126,8 +138,6 @@ function repairAnswer(service: string, way: Way, options: ScreenOptions): Sectio
   if (way.condition === undefined) return { label: "Other", paragraphs, commands };
   return { label: "Other", paragraphs: [sentence(way.condition).replace(/\.$/, ":")], commands };
 }
-
-const NEW_CLUSTER: readonly Rung[] = ["recover", "restore"];
 
 /** A command that gives up writes is never shown without its condition and its cost. */
 function newClusterAnswer(service: string, way: Way, options: ScreenOptions): readonly Section[] {
@@ -147,9 +157,11 @@ const lossSection = ({ loses }: Way): Section => ({
   paragraphs: [sentence(loses ?? "no acknowledged write")],
 });
 
-/** A numbered rule is named, because `quorate explain` and `--accept` take it. */
-function problemText(problem: Problem): string {
-  const text = sentence(problem.evidence);
+/** A numbered rule is named, because `quorate explain` and `--accept` take it. A refusal repeats the causes for the alerts. */
+function problemText(problem: Problem, causes: readonly Problem[]): string {
+  const text = sentence(
+    causes.reduce((rest, { evidence }) => rest.replace(`; ${evidence}`, ""), problem.evidence),
+  );
   return isRefusal(problem) && problem.rule.startsWith("S") ? `${text} (${problem.rule})` : text;
 }
 
@@ -163,20 +175,34 @@ function concernsData({ rung, loses }: Way, availability: Availability): boolean
 }
 
 const LABEL_WIDTH = 9;
+/** Marks each line that a service has written, so that nobody takes it for advice of Quorate. */
+const QUOTE_MARK = "| ";
 
 /** Commands are never wrapped, so that they can be pasted. That includes the further lines of a paragraph. */
 export function sectionLines(
-  { label, paragraphs, commands = [], effect }: Section,
+  { label, paragraphs, quotations = [], commands = [], effect }: Section,
   { columns }: ScreenOptions = {},
 ): readonly Line[] {
   const prose = (paragraph: string): readonly string[] => {
     const [first = "", ...rest] = paragraph.split("\n");
     return [...columns === undefined ? [first] : wrapAroundCommands(first, columns - LABEL_WIDTH), ...rest];
   };
+  const quoted = ({ heading, text }: Quotation): readonly string[] => {
+    const width = (columns ?? Infinity) - LABEL_WIDTH - QUOTE_MARK.length;
+    return [
+      ...prose(heading),
+      ...wrap(text, width).flatMap((line) => pieces(line, width)).map((line) => QUOTE_MARK + line),
+    ];
+  };
   return [
     ...paragraphs.flatMap(prose),
+    ...quotations.flatMap(quoted),
     ...commands.map((command) => ["cyan", command] as const),
     ...effect ? prose(effect) : [],
   ]
     .map((span, index) => [["bold", (index === 0 ? label : "").padEnd(LABEL_WIDTH)], span]);
 }
+
+/** A terminal would continue a long word on a line without the mark. */
+const pieces = (line: string, width: number): readonly string[] =>
+  line.length <= width ? [line] : [line.slice(0, width), ...pieces(line.slice(width), width)];

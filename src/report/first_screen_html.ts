@@ -7,9 +7,10 @@ import { availabilityLine, type ScreenInput, type Section, sectionsOf } from "./
 import { escaped, lineHtml, withCode } from "./html.ts";
 import type { Invocation } from "./next_action.ts";
 
-function sectionHtml({ label, paragraphs, commands = [], effect }: Section): string {
+function sectionHtml({ label, paragraphs, quotations = [], commands = [], effect }: Section): string {
   const lines = [
     ...paragraphs.flatMap((paragraph) => paragraph.split("\n")).map(withCode),
+    ...quotations.map(({ heading, text }) => `${escaped(heading)} <q><samp>${escaped(text)}</samp></q>`),
     ...commands.map((command) => `<code>${escaped(command)}</code>`),
     ...effect === undefined ? [] : [withCode(effect)],
   ];

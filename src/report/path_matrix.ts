@@ -42,6 +42,8 @@ export function pathCellText(cell: PathCell): Span {
       return ["red", at("no route")];
     case "blocked":
       return ["red", at(blockedPorts(cell))];
+    case "closed":
+      return ["red", at(`${closedPorts(cell)} refused`)];
     case "size":
       return ["red", at(`loses ${fullSize.bytes} B`)];
   }
@@ -63,6 +65,9 @@ const blockedPorts = ({ ports }: PathCell): string =>
     .map(([why, same]) => `${same.map(({ port }) => port).join(", ")} ${PREDICATES[why ?? ""] ?? why}`).join(
       "; ",
     );
+
+const closedPorts = ({ ports }: PathCell): string =>
+  ports.filter(({ listensOn }) => listensOn !== undefined).map(({ port }) => port).join(", ");
 
 /** The matrix as a table. The first row is the heading, and each further row shows the paths from one node. */
 const pathRows = (matrix: PathMatrix): readonly (readonly Span[])[] => [
@@ -103,14 +108,26 @@ const each = (cells: readonly PathCell[], of: (cell: PathCell) => string | undef
   [...new Set(cells.map(of))].join(", ");
 const sources = (cells: readonly PathCell[]): string => each(cells, ({ from }) => from);
 const targets = (cells: readonly PathCell[]): string =>
-  each(cells, ({ to, resolved, address }) => `${to} (${resolved ?? address})`);
+  isBetweenAll(cells)
+    ? "each other"
+    : each(cells, ({ to, resolved, address }) => `${to} (${resolved ?? address})`);
 
-/** Makes one sentence of the paths that have the same `detail`, and either the same source or the same target. */
+/** Whether these are all paths between their nodes, in both directions. */
+function isBetweenAll(cells: readonly PathCell[]): boolean {
+  const { size } = new Set(cells.flatMap(({ from, to }) => [from, to]));
+  return cells.length === size * (size - 1);
+}
+
+/** Makes one sentence of the paths that have the same `detail`, and the same source, the same target, or the same nodes at both ends. */
 function grouped(
   cells: readonly PathCell[],
   detail: (cell: PathCell) => string,
   sentence: (same: readonly PathCell[], detail: string) => Statement,
 ): readonly Statement[] {
+  const [first] = cells;
+  if (first !== undefined && isBetweenAll(cells) && cells.every((cell) => detail(cell) === detail(first))) {
+    return [sentence(cells, detail(first))];
+  }
   const count = (cell: PathCell, end: "from" | "to"): number =>
     cells.filter((other) => other[end] === cell[end] && detail(other) === detail(cell)).length;
   const groups = Map.groupBy(cells, (cell) => {
@@ -134,8 +151,8 @@ const statements: Readonly<
       cells,
       (cell) => resolution(cell) + otherResolution(cell),
       (same) => ({
-        measured: `${each(same, resolution)} on ${sources(same)}${each(same, otherResolution)}; ` +
-          "check /etc/hosts and DNS there",
+        measured: `${each(same, resolution)} on ${sources(same)}${each(same, otherResolution)}`,
+        guess: "check /etc/hosts and DNS there",
       }),
     ),
   route: (cells) =>
@@ -155,6 +172,16 @@ const statements: Readonly<
       const measured = `${sources(same)} cannot connect to ${targets(same)}: port ${ports}`;
       if (isOneWay) return { measured, guess: ONE_WAY };
       return isBothWays ? { measured, guess: BOTH_WAYS } : { measured };
+    }),
+  closed: (cells) =>
+    [...Map.groupBy(cells, ({ to }) => to)].map(([to, same]) => {
+      const sockets = same[0]?.ports.find(({ listensOn }) => listensOn)?.listensOn ?? [];
+      const listens = sockets.length === 0 ? "on no port" : `on ${sockets.join(", ")}`;
+      return {
+        measured:
+          `${targets(same)} refuses connections to port ${each(same, closedPorts)} from ${sources(same)}; ` +
+          `the process on ${to} listens ${listens}`,
+      };
     }),
   size: (cells) =>
     grouped(

@@ -7,7 +7,7 @@
 import { causesIn } from "../model/causes.ts";
 import { toRenew } from "../model/certificate_expiry.ts";
 import { findCause } from "../model/diagnosis.ts";
-import { isStarting } from "../model/member_process.ts";
+import { isStarting, reportsLeader } from "../model/member_process.ts";
 import type { NodeFacts, ServiceView } from "../model/node.ts";
 import type { Observation } from "../model/observation.ts";
 import type { Precondition } from "../model/precondition.ts";
@@ -21,9 +21,17 @@ function reportsNoLeader(view: ServiceView | undefined): boolean {
   return view.local === "no" && view.identity !== undefined && view.leaderId === undefined;
 }
 
+/**
+ * The supervisor has just restarted the process repeatedly, and it gives no answer at all. One that rejects Quorate's query may serve
+ * its clients between two crashes.
+ */
+const onlyCrashes = (facts: NodeFacts): boolean =>
+  facts.activity?.crashLoop !== undefined && !reportsLeader(facts) && facts.view?.toQuery === undefined;
+
 /** The service runs on this node, or may, and has not reported that it has no leader. A package's unused default is no member. */
-export function isUnqueried({ reached, process, view, data, unit }: NodeFacts): boolean {
-  if (!reached || view?.pristine === "yes" || data.state === "pristine") return false;
+export function isUnqueried(facts: NodeFacts): boolean {
+  const { reached, process, view, data, unit } = facts;
+  if (!reached || view?.pristine === "yes" || data.state === "pristine" || onlyCrashes(facts)) return false;
   // The service may run under another unit or process name than the config says.
   const holdsPort = view !== undefined && unit.active === "active" && data.state === "present";
   if (process === "no") return view?.local === "yes" || (holdsPort && !reportsNoLeader(view));
@@ -135,7 +143,7 @@ export function toQueryText(seen: Observation, running: readonly NodeFacts[]): s
   if (cure !== undefined) return [...known, cure].join("; ");
   const steps = known.length > 0 ? known.join("; ") : findCause(running[0]?.node ?? "NODE") +
     ", and check the address and the credentials that Quorate uses";
-  if (running.some(({ view }) => view?.local === "yes" || view?.leaderless === "no")) return steps;
+  if (running.some(reportsLeader)) return steps;
   return `${steps}. If a member does not answer its own clients either, it may hang: restart it with ${restart}. ` +
     "It may still vote, so do that only if all other members serve clients, or none does";
 }

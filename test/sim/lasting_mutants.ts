@@ -65,7 +65,7 @@ const etcdOnly: readonly Mutant[] = [
     invariant: "an intact newest disk leads back to a cluster",
     edits: [edit(
       "src/classify/way_out/way_out.ts",
-      "if (start === undefined) return newClusters(input, copies, false);",
+      "if (start === undefined) return attempts;",
       "return start === undefined ? [] : [start];",
     )],
   },

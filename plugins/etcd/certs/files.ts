@@ -19,7 +19,7 @@ export function etcdCertificates(options: EtcdOptions): Certificates | undefined
   const isInUse = ({ use }: Leaf): boolean => use === "peer" ? forPeers : forClients;
   const ports = [
     { port: options.clientPort, presents: server, accepts: client, http: true },
-    { port: options.peerPort, presents: peer, accepts: peer, http: true },
+    { port: options.peerPort, presents: peer, accepts: peer, http: true, verifies: "address" },
   ] as const;
   return {
     issue,

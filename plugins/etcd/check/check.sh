@@ -125,12 +125,12 @@ etcd_look() {
 	tell used "$used"
 	etcd_check_crl "$etcd_peer_crl" "$etcd_client_crl"
 	ask disk 0 etcd_disk_id "$dir" "$wal"
-	answered='' etcd_led='' etcd_serves=yes
+	answered='' etcd_led='' etcd_serves=yes etcd_is_unasked=''
 	# If etcd is stopped, check its ports. Another listener would block its start, and may be an earlier instance of it (S1).
 	if [ -n "$pid" ]; then etcd_answers "$@"; else ask taken 0 quorate_listening "$2" "$6"; fi
 	[ -n "$etcd_led" ] || etcd_without_leader
-	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || look_errors
-	[ -z "$pid" ] || [ -n "$answered" ] || ask election 0 etcd_election_age
+	[ -z "$pid" ] || [ "$etcd_led$etcd_serves" = yesyes ] || [ -n "$etcd_is_unasked" ] || look_errors
+	[ -z "$pid" ] || [ -n "$answered$etcd_is_unasked" ] || ask election 0 etcd_election_age
 	etcd_count_listed "$1"
 	[ "$etcd_listed" != one ] || etcd_check_alone
 	# A flag or a variable of the process may be gone from the unit by now. That matters before an upgrade or a repair.
@@ -306,6 +306,7 @@ etcd_answers() {
 	[ "${etcd_endpoint#*:}" = "${3#*:}" ] || etcd_report_mismatch "$@"
 	cluster='' member=''
 	read -r cluster member _ <disk.out
+	if etcd_awaits_first_leader; then return; fi
 	ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
 	if [ "$asked" != 0 ] && etcd_listens_elsewhere; then
 		ask gateway 0 etcd_gateway "$etcd_endpoint" "$cluster $member" '' "$2"
@@ -316,6 +317,19 @@ etcd_answers() {
 	fi
 	if [ "$asked" = 0 ]; then answered=yes etcd_led=yes; else etcd_asked "$@"; fi
 	[ -n "$answered" ] || ask metrics 0 etcd_leader_metrics
+}
+
+# Succeeds if a check that does not wait for elections has nothing to ask: etcd answers no client until it has had a leader, so each
+# query would only time out. systemd still waits for that, and the log shows a recent election, and no leader after it.
+# Reads: look_awaits_election (from src/node/check.ts); asked (from ask).
+etcd_awaits_first_leader() {
+	[ "${look_awaits_election-}" = no ] || return
+	grep -qx ActiveState=activating unit.out || return
+	look_errors
+	ask election 0 etcd_election_age
+	[ "$asked" = 0 ] && read -r line <election.out && [ "$line" -le 6 ] || return
+	tell port ''
+	etcd_is_unasked=yes
 }
 
 # ADDRESS PORT URL: reports that the member's settings lack this address or this port. It may serve clients in another network

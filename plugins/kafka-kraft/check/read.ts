@@ -9,6 +9,7 @@ import {
   type HostNode,
   lastErrorOf,
   type NodeReading,
+  type Notice,
   outputOf,
   upgradeMarksIn,
 } from "quorate";
@@ -16,7 +17,7 @@ import { formatIn, overridesIn } from "../adopt/start.ts";
 import { advertisingAdvice } from "../advertised.ts";
 import { isBroker, metadataDirIn } from "../broker/broker.ts";
 import type { ControllerDetails } from "../details.ts";
-import { endpointOf, type KafkaKraftOptions } from "../options.ts";
+import { endpointOf, type KafkaKraftOptions, nodeIdIn } from "../options.ts";
 import { logOf, votersOf } from "../recovery/survey.ts";
 import { coldStartNotices } from "../security/cold_start.ts";
 import { isStaticId } from "../static/ids.ts";
@@ -100,9 +101,30 @@ export function readController(asks: Asks, node: HostNode, options: KafkaKraftOp
     ...typeof log === "object" && { storedPositions: storedPositions(outputOf(asks["log-end"]) ?? "") },
     storedMembers,
     notices: unsupported === undefined
-      ? [...features.notices, ...advice, ...obstacles]
+      ? [...features.notices, ...advice, ...obstacles, ...otherNodeId(asks, disk, settings, options)]
       : [{ code: "unit", certainty: "proven", text: unsupported.evidence }, ...obstacles],
   };
+}
+
+/** Kafka exits if its properties have another id than its data. `apply` corrects that for a latched member. */
+function otherNodeId(
+  asks: Asks,
+  disk: NodeReading["disk"],
+  settings: NodeReading["settings"],
+  { config }: KafkaKraftOptions,
+): readonly Notice[] {
+  const configured = settings?.["node.id"];
+  if (typeof disk !== "object" || configured === undefined || asks.latch?.code === 0) return [];
+  const stored = nodeIdIn(disk.memberId);
+  const isRunning = typeof answersIn(asks.quorum).last === "object";
+  if (stored === configured || isRunning || overridesIn(asks).has("node.id")) return [];
+  return [{
+    code: "identity",
+    certainty: "proven",
+    text: `${config} has node.id=${configured}, but the data belongs to node ${stored}`,
+    cure: `if that is this node's own data, set node.id=${stored} in ${config}, ` +
+      "and in any list of voters that was changed with it. Do not format anything",
+  }];
 }
 
 /** The directory has ids, but no log. That is normal for a founder, which starts on the snapshot that `format` wrote. */

@@ -34,3 +34,16 @@ kafka_tool() (
 	kafka_bash 7 '! secured "${1^^}" || python client "${1^^}"' "$listener" >"$work/properties" && cd -- "$work" || exit
 	kafka_run_tool "$work" timeout 150 "$tool" --command-config "$work/properties" "$@"
 )
+
+# ENDPOINT: connects and logs in as this controller would. Exits with 1 if that is rejected, and with 2 if the peer gives no answer.
+kafka_handshake() (
+	endpoint=$1
+	# With TLS 1.3, a client learns only from the first answer that its certificate was rejected.
+	why=$(kafka_bash 4 'connect "$1"; call "$apiVersions"' "$endpoint" 2>&1) && exit
+	printf '%s\n' "${why#cannot authenticate: }" >&2
+	case $why in
+	*python3* | *Quorate*) exit 2 ;;
+	'cannot authenticate: '*) exit 1 ;;
+	*) exit 2 ;;
+	esac
+)

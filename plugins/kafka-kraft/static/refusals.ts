@@ -102,7 +102,7 @@ export function staticForbids(
     `delete the controller's entry from its \`listeners\`, and format it with the cluster id ${seen.clusterId}`;
   const refusal = staticRefusal(
     "the quorum is static, so Kafka cannot change its voters",
-    conversionAdvice(seen, options) + (change.case === "add" ? forCapacity : ""),
+    conversionAdvice(seen, options) + (change.case === "add" ? forCapacity : asLostHost(change, seen)),
   );
   const onlyLacksOption = !options.convertStaticQuorum && tooOldToConvert(seen, options) === undefined;
   if (!onlyLacksOption) return refusal;
@@ -111,6 +111,13 @@ export function staticForbids(
     preconditions: [],
     remedies: [{ do: "set", key: "options.convertStaticQuorum", value: true }],
   };
+}
+
+/** A new node can take over the id of a lost voter. The others must hold the quorum meanwhile. */
+function asLostHost(change: ChangeOf<"remove" | "replace">, seen: Observation): string {
+  if (change.case !== "replace" || seen.quorum.margin < 1) return "";
+  return `. Or, while all other voters are healthy, power off ${memberText(change.member)} for good. ` +
+    `\`quorate apply\` then says how ${change.node.name} takes over its node.id`;
 }
 
 const unhealthyOthers = ({ member }: Repair, seen: Observation): readonly Member[] =>

@@ -23,7 +23,10 @@ export function zookeeperCertificates(service: string, options: ZooKeeperOptions
     leaves.map((leaf) => ({ port, presents: leaf, accepts: leaf }));
   const clientPorts = options.clientTls ? onPort(options.clientPort, server) : [];
   // Every server listens on the election port, but only the leader on the quorum port.
-  const peerPorts = usesTls(options.settings) ? onPort(options.electionPort, peer) : [];
+  const verifiesHost = !/^false$/i.test(options.settings["ssl.quorum.hostnameVerification"] ?? "");
+  const peerPorts = (usesTls(options.settings) ? onPort(options.electionPort, peer) : []).map((port) =>
+    verifiesHost ? { ...port, verifies: "addressOrItsName" } as const : port
+  );
   return {
     issue,
     leaves: [...server, ...peer],

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Asks, type FatalLine, type NodeReading, outputOf } from "quorate";
+import { type Asks, type FatalLine, type NodeReading, type Notice, outputOf } from "quorate";
 
 /** The line with which a server gives up (QuorumPeerMain, QuorumCnxManager, ZooKeeperCriticalThread), or Java does. */
 const FATAL =
@@ -99,10 +99,34 @@ export function failureOf(asks: Asks): Pick<NodeReading, "damage" | "lastError">
   const inFile = fatalLine(outputOf(asks["log-file"]) ?? "");
   const fatal = inFile ?? fatalLine(asks["last-log"]?.out ?? "");
   if (fatal === undefined) return {};
-  // The check runs as root, so permissions do not matter to it.
-  const isConfirmed = NO_SNAPSHOT.test(fatal.line) && /^(torn|none)\n$/.test(outputOf(asks.snapshots) ?? "");
+  // The check runs as root, so permissions do not matter to it. ZooKeeper 3.4 writes no snapshot at first, but no latched server runs it.
+  const lostSnapshots = asks.latch?.code === 0 ? /^(torn|none)\n$/ : /^torn\n$/;
+  const isConfirmed = NO_SNAPSHOT.test(fatal.line) && lostSnapshots.test(outputOf(asks.snapshots) ?? "");
   return {
     ...inFile !== undefined && { lastError: inFile.line },
     ...(fatal.damaged || isConfirmed) && { damage: fatal.line },
   };
+}
+
+/** The error with which the server has exited, unless that points to damage. */
+export function errorWithoutDamage(asks: Asks): string | undefined {
+  const { damage, lastError } = failureOf(asks);
+  const fatal = fatalLine(asks["last-log"]?.out ?? asks["crash-log"]?.out ?? "");
+  return damage !== undefined || fatal?.damaged ? undefined : lastError ?? fatal?.line;
+}
+
+/**
+ * A server that has lost its leader loads its data again. If that fails, it keeps running, and tries again for ever. An incomplete last
+ * record has another error, "Last transaction was partial", and the server just ignores that record.
+ */
+export function loggedDamage(asks: Asks): readonly Notice[] {
+  const lines = [asks["running-files"], asks["running-log"]].flatMap((log) =>
+    lastStart((log?.out ?? "").split("\n"))
+  );
+  const error = lines.map((line) => EXCEPTION.exec(line.trimEnd())?.[2] ?? "").findLast((text) =>
+    DAMAGE.test(text)
+  );
+  if (error === undefined) return [];
+  const text = `the server logs that its data is damaged: ${printable(error)}`;
+  return [{ code: "disk", certainty: "probable", text, isDamage: true }];
 }

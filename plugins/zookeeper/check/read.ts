@@ -19,7 +19,8 @@ import {
 } from "quorate";
 import { hostIn } from "../address.ts";
 import { fingerprintsOf, newestLogIn, transactionsIn } from "./comparison.ts";
-import { failureOf } from "./damage.ts";
+import { failureOf, loggedDamage } from "./damage.ts";
+import { knownErrorNotices } from "./known_errors.ts";
 import { staleAddress } from "../settings/address_change.ts";
 import { addressing, hostOf, listedIn, ownId, ownLineDetails } from "../settings/wildcard_address.ts";
 import { zookeeperFaults } from "../versions/advisories.ts";
@@ -122,6 +123,8 @@ export function readZooKeeper(
       ...standaloneNotices(asks, options),
       ...idNotices(asks, options, node, modeOf(asks.srvr) !== undefined || isStandalone(asks)),
       ...isNotServing(asks.srvr) ? slowSyncNotices(asks, settings) : [],
+      ...knownErrorNotices(asks, options.config),
+      ...loggedDamage(asks),
       ...loginNotices(asks),
       ...logElsewhere(asks, options),
     ],

@@ -146,6 +146,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     judge: () => ({ is: "failed", why: "the plugin threw" }),
     forbids: () => undefined,
     listedAt: () => undefined,
+    peerHandshake: () => undefined,
     derived: () => undefined,
     admitsOlder: () => "unknown",
     caughtUp: () => "unknown",

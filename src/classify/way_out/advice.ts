@@ -37,7 +37,7 @@ export function advised(input: Input, unjudged: Refusal): Refusal {
   const advice = adviceOf(remediesOf([first, ...others]), preconditions);
   if (advice === undefined) return refusal;
 
-  const ways = [first, ...alternativesToName(others)] as const;
+  const ways = [first, ...alternativesToName(others.filter(({ isLastResort }) => !isLastResort))] as const;
   const hasNoUsableData = closed.some(({ objections }) =>
     objections.some(({ reason }) => reason?.kind === "noData")
   );

@@ -4,6 +4,7 @@
  * @module
  */
 import { causesIn } from "../../model/causes.ts";
+import { memberOn, neverStarted } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import type { Refusal } from "../../model/refusal.ts";
@@ -102,7 +103,7 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   const voters = recovery.voters.length > 0 ? recovery.voters : input.target.desired.map(({ name }) => name);
   const mayHaveMore = voters.filter((voter) => {
     const disk = diskOf(voter);
-    if (disk === undefined) return true;
+    if (disk === undefined) return !hasNeverRun(input, voter);
     return copies.surveyed !== undefined && chosen !== undefined && isAhead(disk.log, chosen.log);
   });
   const losses: string[] = [];
@@ -113,6 +114,13 @@ export function lossOfRecovery(input: Input, copies: Copies, recovery: Recovery)
   if (chosen?.gap) losses.push(`the damaged end of the log (${chosen.gap})`);
   // The ends of the logs are estimates until the service has loaded the data, so a loss is never ruled out.
   return losses.length === 0 ? NOT_ON_DISK : losses.join(", and ");
+}
+
+/** The member was registered and never started, and its host has no data. */
+function hasNeverRun({ seen }: Input, node: string): boolean {
+  const member = memberOn(seen, node);
+  const { data, latch } = seen.nodes[node] ?? {};
+  return member !== undefined && neverStarted(member) && latch === "none" && data?.state === "empty";
 }
 
 export const lossOfDatabase = (input: Input, copies: Copies, { node, revision }: MemberDatabase): string =>

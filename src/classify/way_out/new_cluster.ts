@@ -3,17 +3,20 @@
  *
  * @module
  */
+import { hasMoved, logsDamage } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import { preconditionsOf, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
+import { survivorsOf } from "../../playbook/survey/survivors.ts";
+import { recoveryNotNeeded } from "../../rules/recovery/s19_recover_not_needed.ts";
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
 import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
-import type { Copies } from "./copies.ts";
+import { type Copies, surveyOf } from "./copies.ts";
 import { lossOfCommands, UNKNOWN_LOSS } from "./loss.ts";
-import { awaitedDisks, isRecoveryRefusedFor, recoveries } from "./recover.ts";
+import { awaitedDisks, recoveries } from "./recover.ts";
 import { restores } from "./restore.ts";
 
 /** `mayStart`: there is also a way on which the existing members start again. */
@@ -28,9 +31,19 @@ export function newClusters(input: Input, copies: Copies, mayStart: boolean): re
   );
 }
 
-/** Whether `recover` would be refused because enough members have their data. */
-export const isRecoveryNeedless = (input: Input, copies: Copies): boolean =>
-  isRecoveryRefusedFor("enoughData", afterStops(input), copies, []);
+/**
+ * Whether enough members for a quorum can be reached, are at their addresses, and have data against which nothing is known. What keeps
+ * them apart would also hit a new cluster. The disks are not read for this, because a disk that could not be read is not lost.
+ */
+export function hasMajorityWithData(input: Input): boolean {
+  const { seen } = afterStops(input);
+  const isExcluded = (node: string): boolean =>
+    logsDamage(input.seen.nodes[node]) || hasMoved(seen.nodes[node]);
+  const presumed = Object.entries(surveyOf(input, {})).filter(([node]) => !isExcluded(node));
+  const { current } = survivorsOf(input.target, seen, Object.fromEntries(presumed), input.memory);
+  return recoveryNotNeeded(seen, current, { gone: [], known: input.memory }, false)?.reason?.kind ===
+    "enoughData";
+}
 
 /** A running member that Quorate cannot query might serve beside a new cluster, so the operator has to stop it first. */
 const unqueriedMembers = ({ seen }: Input): readonly NodeFacts[] =>

@@ -68,7 +68,8 @@ export function sharedAdvice(input: Input, refusal: Refusal, all: readonly Refus
 function obstacleIn(refusal: Refusal): Obstacle | undefined {
   const { reason, remedies: [remedy] = [] } = refusal;
   if (!needsOperator(refusal)) return undefined;
-  if (reason?.kind === "memberSilent" && reason.node !== undefined) {
+  // Other rules also say what helps if the host is gone for good.
+  if (reason?.kind === "memberSilent" && reason.node !== undefined && refusal.rule === "S4") {
     return { kind: "hostDown", node: reason.node };
   }
   if (reason?.kind === "heldByPerson" && remedy?.do === "unit") {

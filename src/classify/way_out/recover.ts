@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { logsDamage } from "../../model/member_process.ts";
 import type { ReasonKind } from "../../model/reason.ts";
 import { preconditionsOf } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -27,7 +28,10 @@ export function recoveries(input: Input, copies: Copies): readonly Attempt[] {
   const byDefault = tryRecovery(input, copies, undefined);
   const { current, replaced } = survivorsOf(input.target, input.seen, surveyOf(input, copies), input.memory);
   const others = (current.length > 0 ? current : replaced).filter(({ node }) => node.name !== byDefault.node);
-  const attempts = [byDefault, ...others.map(({ node }) => tryRecovery(input, copies, node.name))];
+  const all = [byDefault, ...others.map(({ node }) => tryRecovery(input, copies, node.name))];
+  // A disk whose member logs damage is advised only if there is no other.
+  const intact = all.filter((way) => !logsDamage(input.seen.nodes[way.node ?? ""]));
+  const attempts = intact.some(isOpen) ? intact : all;
   // Without a survey the disks cannot be ranked, so there is one way, and the command chooses the disk.
   return copies.surveyed === undefined ? [attempts.find(isOpen) ?? byDefault] : attempts;
 }
@@ -66,14 +70,14 @@ function tryRecovery(input: Input, copies: Copies, from: string | undefined): At
     loses: withDroppedData(lossOfRecovery(input, copies, recovery), consequences),
     preconditions,
     remedies: [...toLift.flatMap(({ remedies }) => remedies ?? []), quorate(...args)],
-    command: lacksChoice ? args : withoutDryRun(args),
+    command: lacksChoice ? ["audit", target.service] : withoutDryRun(args),
   } as const;
   const node = recovery.node.name;
   if (decided) return { ...way, node, action: { kind: "finishRecovery", args, toLift, isSurveyed } };
   return { ...way, ...isSurveyed && { node }, source: "disk", action: { kind: "newCluster", args, toLift } };
 }
 
-export function isRecoveryRefusedFor(
+function isRecoveryRefusedFor(
   kind: ReasonKind,
   input: Input,
   copies: Copies,

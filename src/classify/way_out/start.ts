@@ -46,7 +46,7 @@ export function startAgain(
   if (votesToGain > 0) {
     const nodes = hindered.map(({ node }) => node);
     const objection = objectionToStart(input);
-    const unlistedUrls = urlsOutsideConfig(input, members, missing);
+    const unlistedUrls = urlsOutsideConfig(input, missing);
     return {
       ...way,
       action: { kind: "bringBack", count: votesToGain, nodes, obstacles, unlistedUrls, objection },
@@ -78,14 +78,29 @@ const objectionToStart = (input: Input): Refusal | undefined =>
   );
 
 /** The peer URLs of the missing voters that have no node in the config. `missing` has their member ids. */
-function urlsOutsideConfig(
-  { seen }: Input,
-  members: readonly NodeFacts[],
-  missing: readonly string[],
-): readonly string[] {
-  const listed = members.flatMap((facts) => facts.view?.members ?? facts.storedMembers ?? []);
+function urlsOutsideConfig({ seen }: Input, missing: readonly string[]): readonly string[] {
+  const listed = Object.values(seen.nodes).flatMap((facts) =>
+    facts.view?.members ?? facts.storedMembers ?? []
+  );
   return missing.filter((id) => seen.nodes[id] === undefined)
     .flatMap((id) => listed.find((member) => member.id === id)?.peerUrls[0] ?? []);
+}
+
+/** The way that lets Quorate check those voters, if there are any. */
+export function addUnlistedVoters(input: Input, missing: readonly string[]): CandidateWay | undefined {
+  const urls = urlsOutsideConfig(input, missing);
+  if (urls.length === 0) return undefined;
+  const advice = `add the host of ${
+    urls.join(" and that of ")
+  } under \`nodes:\`, so that Quorate can check it`;
+  return {
+    rung: "start",
+    action: { kind: "follow", advice },
+    preconditions: [{ kind: "configured", key: "nodes" }],
+    remedies: [],
+    loses: null,
+    restoresView: true,
+  };
 }
 
 /** Whether the node is proven to lack the data of its member, or to have only a copy of it. */

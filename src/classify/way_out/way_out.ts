@@ -7,7 +7,7 @@
 import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import type { Case, Change, Verdict } from "../../model/change.ts";
-import { hasFailed, hasMoved } from "../../model/member_process.ts";
+import { hasFailed, hasMoved, logsDamage } from "../../model/member_process.ts";
 import type { Reason } from "../../model/reason.ts";
 import { needsOperator, type Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -19,12 +19,12 @@ import type { Copies } from "./copies.ts";
 import { FORMER_CLUSTER, lossInSameCluster, UNKNOWN_LOSS } from "./loss.ts";
 import { judgeAdvice } from "./manual_advice.ts";
 import { memberWays } from "./member.ts";
-import { isRecoveryNeedless, newClusters } from "./new_cluster.ts";
+import { hasMajorityWithData, newClusters } from "./new_cluster.ts";
 import { ownAdvice, sharedAdvice } from "./own_advice.ts";
 import { claimData, isAboutOwnData } from "./own_data.ts";
 import { failedAmong, startedBy, toWork } from "./own_errors.ts";
 import { restores } from "./restore.ts";
-import { startAgain } from "./start.ts";
+import { addUnlistedVoters, startAgain } from "./start.ts";
 import { startByHand } from "./start_by_hand.ts";
 import { isUseless } from "./useless_advice.ts";
 import { worded } from "./wording.ts";
@@ -186,11 +186,29 @@ function forLostQuorum(
   if (renewal !== undefined) {
     return [{ rung: "correct", loses: lossInSameCluster(input), remedies: [], ...renewal }];
   }
-  if (start === undefined) return newClusters(input, copies, false);
-  // The plugin knows the cause, and a new cluster would have the same fault.
-  if (causesIn(input.seen) !== undefined && isRecoveryNeedless(input, copies)) return [start];
-  return [start, ...newClusters(input, copies, true)];
+  const attempts = newClusters(input, copies, start !== undefined);
+  // A voter outside the config may run, so nothing is concluded from its absence.
+  const addition = addUnlistedVoters(input, missing);
+  if (addition !== undefined) {
+    return [start?.action.kind === "bringBack" ? start : addition, ...attempts.map(asLastResort)];
+  }
+  if (start === undefined) return attempts;
+  if (hasMajorityWithData(input)) {
+    // The plugin knows the cause, and a new cluster would have the same fault.
+    return causesIn(input.seen) === undefined ? [start, ...attempts.map(asLastResort)] : [start];
+  }
+  // No wait and no restart gives a member intact data.
+  const { nodes } = input.seen;
+  const isUnexplained = start.action.kind === "enableElection" && !start.action.isExplained;
+  const isDamageTheCause = isUnexplained && Object.values(nodes).some(logsDamage);
+  const hasIntactDisk = attempts.filter(isOpen).some(({ source, node = "" }) =>
+    source === "disk" && !logsDamage(nodes[node])
+  );
+  return isDamageTheCause && hasIntactDisk ? attempts : [start, ...attempts];
 }
+
+const asLastResort = (attempt: Attempt): Attempt =>
+  isOpen(attempt) ? { ...attempt, isLastResort: true } : attempt;
 
 /** While the quorum is unknown, the cluster may be serving. So the only way is to let Quorate see these nodes. */
 function restoreView({ seen }: Input, own: CandidateWay, nodes: readonly string[]): CandidateWay {

@@ -64,7 +64,12 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       return { text: action.advice, instruction: errorWords(seen, [action.node]).instruction };
     case "liftObjections":
       if (way.rung === "correct") return byHand(objectionsText(action.objections));
-      return byHand(`a new cluster is needed, but ${objectionsText(action.objections)}`);
+      // The advice of these objections is about the flags of that command.
+      return byHand(
+        `a new cluster is needed, but ${quoted([way.rung, service])} would be refused: ${
+          objectionsText(action.objections)
+        }`,
+      );
     case "removeObstacles":
       return byHand(obstacleSteps(seen, action.obstacles).join("; "));
     case "fixErrors":
@@ -101,7 +106,12 @@ function wordsOf(input: Input, way: CandidateWay): Words {
       return afterLifting(action.toLift, {
         text: `start a new cluster from ${sourceText(way)}: ${quoted(action.args)}`,
         ...way.source === "snapshot" && { instruction: findSnapshot(service) },
-        effect: `This waits ${outageWait(input)}, and then starts a new cluster from ${sourceText(way)}`,
+        effect: way.command?.[0] === "audit"
+          ? "This reads the disks, and names the one from which a new cluster can start"
+          : `This waits ${
+            outageWait(input)
+          }, tests whether the service can load the data, which is still unchecked, ` +
+            `and starts a new cluster from ${sourceText(way)}`,
       });
     case "finishRecovery":
       return afterLifting(action.toLift, {

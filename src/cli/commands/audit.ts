@@ -8,6 +8,9 @@ import { auditOf, withPresentState } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { assessRemark } from "../../classify/before_adoption.ts";
 import { remarkLinesFor } from "../../features/adopt/report.ts";
+import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
+import type { SetupProblem } from "../../playbook/contract/adopt.ts";
+import { COLUMNS } from "../../report/wrap.ts";
 import { examine } from "../../features/audit/examine.ts";
 import { withoutCache } from "../../features/audit/tool_cache.ts";
 import { compose } from "../../manager/compose.ts";
@@ -23,7 +26,7 @@ import { type Cli, isVerbose, printDocument, say, stateDir, UsageError, viaSsh }
 import { command } from "../command.ts";
 import { loadFiles, selectServices, withBroken } from "../config.ts";
 import { anyText, output, services } from "../flags.ts";
-import { firstAnswers } from "../first_answers.ts";
+import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
 import { examineRefused, refusedJson, refusedScreen } from "../refused_adoption.ts";
 import { defaultFile } from "./init.ts";
@@ -71,12 +74,20 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),
+    onElectionWait: provisionalScreen(cli, flags),
   });
   const invocation = screenOptions(flags, cli.out);
-  const audits = await auditAll(await Promise.all(composed.runs().map(asApplyWould)), dir, invocation);
+  const audits = await auditAll(
+    await Promise.all(composed.runs().map(asApplyWould)),
+    dir,
+    invocation,
+    listsCopies(flags),
+  );
   await report(cli, flags, audits, invocation);
   return withBroken(read, auditExitCode(audits));
 }
+
+const listsCopies = (flags: AuditFlags): boolean => flags.output !== "text" || isVerbose(flags);
 
 async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[]): Promise<number> {
   if (name !== undefined) {
@@ -130,20 +141,23 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
   const audits = [
     withPresentState(
       predicted,
-      await examine(run, checked, { hasSnapshot: false, areMembersGuessed }),
+      await examine(run, checked, { hasSnapshot: false, areMembersGuessed, listsCopies: listsCopies(flags) }),
       invocation,
     ),
   ];
   await report(cli, flags, audits, invocation);
-  // A guess about a member's data bears on the way back.
-  const remarks = isVerbose(flags)
-    ? found.remarks
-    : found.remarks.filter((remark) => found.doubts.includes(remark));
+  // A guess about a member's data bears on the way back. Further members do not matter to a way that loses nothing.
+  const keepsData = audits[0]?.assessment.ways[0]?.loses === null;
+  const bearsOnAdvice = (remark: SetupProblem): boolean =>
+    found.doubts.includes(remark) && !(remark === ONLY_SETTINGS && keepsData);
+  const remarks = isVerbose(flags) ? found.remarks : found.remarks.filter(bearsOnAdvice);
   if (remarks.length > 0) {
     say(
       cli,
       flags,
-      remarks.flatMap((remark) => remarkLinesFor(assessRemark(input, remark), invocation)),
+      remarks.flatMap((remark) =>
+        remarkLinesFor(assessRemark(input, remark), { ...invocation, columns: COLUMNS })
+      ),
     );
   }
   return auditExitCode(audits);

@@ -4,6 +4,7 @@
  * @module
  */
 import { withCertificates } from "../../features/certs/job.ts";
+import { explained } from "../../features/diagnosis/requirements/explained.ts";
 import { findingsWithRates } from "../../features/diagnosis/slow.ts";
 import { checkReadOnly } from "../../engine/read_only_check.ts";
 import type { Request } from "../../model/request.ts";
@@ -70,9 +71,11 @@ export async function showRuns(
     const one = await planOf(run);
     // A dry run is about its request, and only text shows the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
+    const { diagnoses, unmet } = await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags));
     return {
       ...one,
-      diagnoses: await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags)),
+      diagnoses,
+      assessment: one.assessment && await explained(run, one.seen, one.assessment, unmet),
     };
   }));
   const plans = found.filter((one): one is ShownPlan => "changes" in one);

@@ -25,7 +25,7 @@ import {
 } from "../cli.ts";
 import { command } from "../command.ts";
 import { selectServices, withBroken } from "../config.ts";
-import { firstAnswers } from "../first_answers.ts";
+import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
 import { screenOptions } from "../screen_options.ts";
 import { checkStatus } from "../status_facts.ts";
@@ -49,6 +49,7 @@ async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),
+    onElectionWait: provisionalScreen(cli, flags),
   });
   const machine = localMachine(here);
   const runs = await Promise.all(composed.runs().map(asApplyWould));

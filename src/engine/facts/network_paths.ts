@@ -49,7 +49,7 @@ function portsOf(
   // A plugin may also accept the node's SSH name as its recorded address.
   const isAtSshName = node.host !== node.address && recorded.some(({ host }) => host === node.host);
   const isOwn = member === undefined || (service.claims(member, node) && !isAtSshName);
-  if (isOwn) return own.map((port) => ({ address: node.address, ...port }));
+  if (isOwn) return own.map(({ port, use }) => ({ address: node.address, port, use }));
   return recorded.flatMap(({ host, ports }) =>
     ports.map((port) => ({
       address: host,

@@ -8,6 +8,7 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { PathCell, PathMatrix, TestedPath } from "../../model/path_matrix.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
+import { withRequiredPorts } from "./closed_ports.ts";
 import { atListedAddresses, declaredOrRecordedPaths, isSamePath, resultsOf } from "./network_paths.ts";
 import { type ProbedPair, testPackets } from "./packet_probe.ts";
 
@@ -20,11 +21,7 @@ export async function measurePaths(
   seen: Observation,
   known: readonly TestedPath[] = [],
 ): Promise<PathMatrix | undefined> {
-  const ends = target.nodes.flatMap((node) => {
-    const member = memberOn(seen, node.name);
-    if (member !== undefined) return [{ node, member }];
-    return target.desired.some(({ name }) => name === node.name) ? [{ node }] : [];
-  });
+  const ends = endsOf(target, seen);
   if (ends.length < 2) return undefined;
   const paths = atListedAddresses(service, seen, declaredOrRecordedPaths(service, ends));
   const pairs = ends.flatMap(({ node: from }) =>
@@ -53,8 +50,22 @@ export async function measurePaths(
     });
     return { ...own, ...(expected !== undefined && { expected }), ports };
   });
-  return { nodes: ends.map(({ node }) => node.name), cells };
+  const nodes = ends.map(({ node }) => node.name);
+  return { nodes, cells: await withRequiredPorts({ service, target, outside }, seen, cells) };
 }
+
+/** The nodes of the members, and the desired nodes that have none. */
+const endsOf = (target: ServiceRun["target"], seen: Observation) =>
+  target.nodes.flatMap((node) => {
+    const member = memberOn(seen, node.name);
+    if (member !== undefined) return [{ node, member }];
+    return target.desired.some(({ name }) => name === node.name) ? [{ node }] : [];
+  });
+
+/** The connections that the members open to each other. */
+export const peerPathsOf = ({ service, target }: ServiceRun, seen: Observation): readonly Path[] =>
+  atListedAddresses(service, seen, declaredOrRecordedPaths(service, endsOf(target, seen)))
+    .filter(({ use }) => use === "peer");
 
 /** Of a member's recorded hosts, the first one that is known to be reached, or else the first. */
 function addressOf(

@@ -1,6 +1,7 @@
 /**
  * Repeats a node check that finds the data in doubt. A check is not atomic: one that overlaps with a deletion sees a part of the
- * files, or loses the directory between two questions. That looks like damage, or like a disk that is not mounted.
+ * files, or loses the directory between two questions. That looks like damage, or like a disk that is not mounted. A check
+ * during which the process exits has neither its answers nor its last error.
  *
  * @module
  */
@@ -27,7 +28,7 @@ export class StableReadings {
   async read(key: string, check: () => Promise<Reading>): Promise<NodeFacts> {
     for (let repeats = 0, last = this.#last.get(key);; repeats++) {
       const reading = await check();
-      const doubt = doubtIn(reading);
+      const doubt = hasMissedExit(reading) ? "exited" : doubtIn(reading);
       if (doubt === undefined || doubt === last || repeats === MOST_REPEATS) {
         this.#last.set(key, doubt);
         return reading.facts;
@@ -37,6 +38,10 @@ export class StableReadings {
     }
   }
 }
+
+/** Only a member that does not serve needs its answers decoded again. */
+const hasMissedExit = ({ facts, asks }: Reading): boolean =>
+  facts.process === "yes" && facts.view?.local !== "yes" && asks()?.exited !== undefined;
 
 /**
  * The parts of a doubtful reading on which two checks must agree. Undefined if the data is not in doubt, or if the

@@ -83,7 +83,7 @@ export async function chooseConfig(
       ...entries.flatMap(({ node, host }) => host.trouble ? uncheckedNote(node, host.trouble) : []),
       ...members.doubts ?? [],
       ...entries.flatMap(({ node, host }) => host.newAddress ? movedNote(node, host.newAddress) : []),
-      ...guesses.map(({ node }) => stoppedNote(node)),
+      ...guesses.length === 0 ? [] : [stoppedNote(guesses.map(({ node }) => node).join(", "))],
     ],
     notes: [
       ...ownerProblems(seen).map(asNote),

@@ -16,9 +16,24 @@ import type { Adopting, Refused } from "./types.ts";
 import { candidateConfigs } from "./candidate_configs.ts";
 import { latchedPeers } from "./latched_peers.ts";
 import { onlyFollowersAsked, readRecord, servesOnlyOthers, unreadList, whyUnread } from "./member_list.ts";
-import { addressOf, hostsOfMembers, isAt, refusedLogins, type Search, withPeers } from "./peers.ts";
+import {
+  addressOf,
+  hostsOfMembers,
+  isAt,
+  newAddresses,
+  refusedLogins,
+  type Search,
+  withPeers,
+} from "./peers.ts";
 import type { ProbedHost } from "./probe.ts";
-import { newestList, ONLY_SETTINGS, storedLists, unconfirmedNotes } from "./unconfirmed.ts";
+import {
+  haveOneList,
+  newestList,
+  ONLY_SETTINGS,
+  type StoredList,
+  storedLists,
+  unconfirmedNotes,
+} from "./unconfirmed.ts";
 import { unsupportedReleases } from "./which_service.ts";
 
 /** The hosts of the members. */
@@ -67,21 +82,30 @@ export async function findMembers(
     const nodeOf = (host: ProbedHost): string =>
       configs.names[reached.findIndex(({ place }) => place === host.place)] ?? "";
     const progress: Progress = { search, hosts, namedCount: named.length, nodeOf };
-    const record = await readRecord(outside, plugin, configs.texts);
+    const isPartial = newAddresses(search, hosts).length > 0;
+    const record = await readRecord({ plan: (text) => outside.plan(text, isPartial) }, plugin, configs.texts);
     if (!("kind" in record)) return await fromQuorum(progress, record, firstWithoutQuorum);
     if (record.kind !== "memberOut") return { ...record, hosts };
 
     const { seen } = record;
     firstWithoutQuorum ??= seen;
-    const lists = storedLists(seen, plugin.adopt.needsAnswer ? {} : await outside.survey(seen));
-    const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
     // A damaged member may have no list, and the settings of a sealed one name no peer.
     const latched = reached.flatMap((host) =>
       latchedPeers(host.asks, seen.nodes[nodeOf(host)]?.data.place?.dataPath)
     );
-    hosts = await withPeers(search, hosts, lists.length > 0 ? listed : latched);
-    const hasReachedNewHost = hosts.slice(progress.hosts.length).some(isReached);
-    if (!hasReachedNewHost) return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
+    const findsNewHost = async (lists: readonly StoredList[]): Promise<boolean> => {
+      const listed = lists.flatMap(({ members }) => members.map((member) => addressOf(search, member)));
+      hosts = await withPeers(search, hosts, lists.length > 0 ? listed : latched);
+      return hosts.slice(progress.hosts.length).some(isReached);
+    };
+    let lists = storedLists(seen, {});
+    if (await findsNewHost(lists)) continue;
+    // Reading the disks may take minutes. It is only needed to find a list, or to rank different ones.
+    if (!plugin.adopt.needsAnswer && !haveOneList(seen, lists)) {
+      lists = storedLists(seen, await outside.survey(seen));
+      if (await findsNewHost(lists)) continue;
+    }
+    return await withoutQuorum({ ...progress, hosts }, seen, newestList(lists));
   }
 }
 

@@ -48,16 +48,25 @@ export const isAt = (search: Search, host: ProbedHost, address: string | undefin
   address !== undefined &&
   [host.place.host, ...host.aliases ?? [], settingsOf(search, host).addresses[0]].includes(address);
 
+/** The `listed` addresses, and the peers in the settings of the known hosts, that belong to none of those hosts. */
+export function newAddresses(
+  search: Search,
+  known: readonly ProbedHost[],
+  listed: readonly (string | undefined)[] = [],
+): readonly string[] {
+  const addresses = new Set([...listed, ...known.flatMap((host) => settingsOf(search, host).peers ?? [])]);
+  const isNew = (address: string): boolean =>
+    !isNowhere(address) && !known.some((host) => isAt(search, host, address));
+  return [...addresses].filter((address) => address !== undefined).filter(isNew);
+}
+
 /** The known hosts, followed by the new ones at the `listed` addresses and at the peers in their settings. */
 export async function withPeers(
   search: Search,
   known: readonly ProbedHost[],
   listed: readonly (string | undefined)[] = [],
 ): Promise<readonly ProbedHost[]> {
-  const addresses = new Set([...listed, ...known.flatMap((host) => settingsOf(search, host).peers ?? [])]);
-  const isNew = (address: string): boolean =>
-    !isNowhere(address) && !known.some((host) => isAt(search, host, address));
-  const others = [...addresses].filter((address) => address !== undefined).filter(isNew);
+  const others = newAddresses(search, known, listed);
   const hosts = [...known];
   for (const host of await probe(search, others.map((address) => ({ name: address, address })))) {
     const at = hosts.findIndex((other) => isSame(host, other));

@@ -8,11 +8,12 @@ import { quote } from "../../playbook/dsl/render.ts";
 import { firstScreen, type ScreenOptions, type Section, sectionLines } from "../../report/first_screen.ts";
 import { blank, hang, type Line } from "../../report/lines.ts";
 import { sentence } from "../../report/sentence.ts";
+import { wrapAroundCommands } from "../../report/wrap.ts";
 import type { Unmanaged } from "../../classify/before_adoption.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { Problem } from "../../model/problem.ts";
 import { type Quorum, quorumOf } from "../../model/quorum.ts";
-import { type Invocation, withSearch } from "../../report/next_action.ts";
+import { withSearch } from "../../report/next_action.ts";
 
 export interface UnmanagedCluster extends Unmanaged {
   readonly service?: string | undefined;
@@ -25,10 +26,11 @@ type Options = ScreenOptions & { readonly command?: string };
 
 /** The first screen of a cluster that no config describes. */
 export function unmanagedScreen(found: UnmanagedCluster, options: Options = {}): readonly Line[] {
-  const { service = "cluster", quorum = quorumOf(0, 0), availability, problems, next, later } = found;
+  const { service = "cluster", quorum = quorumOf(0, 0), availability, problems, causes = [], next, later } =
+    found;
   const assessed = {
     seen: { service, quorum },
-    assessment: { availability, problems, ways: [] },
+    assessment: { availability, problems, causes, ways: [] },
     diagnoses: found.diagnoses?.map(withOwnErrorOnly),
   };
   const obstacles = later.flatMap((remark) => remarkLinesFor(remark, options));
@@ -63,13 +65,22 @@ function adviceOf(
 
 const LABELS = { stop: "  error   ", readOnly: "  limit   ", note: "  note    " } as const;
 
-/** One problem below the first screen. */
-export function remarkLines({ kind, evidence, unblock, actionable }: SetupProblem): readonly Line[] {
-  const lines = hang(LABELS[kind], evidence, "yellow");
+/** One problem below the first screen. Without `columns`, no line is wrapped. */
+function wrappedRemark(
+  { kind, evidence, unblock, actionable }: SetupProblem,
+  columns?: number,
+): readonly Line[] {
+  const wrapped = (text: string): string =>
+    columns === undefined
+      ? text
+      : text.replace(/^.*/, (line) => wrapAroundCommands(line, columns - LABELS[kind].length).join("\n"));
+  const lines = hang(LABELS[kind], wrapped(evidence), "yellow");
   if (unblock === "") return lines;
-  return [...lines, ...hang(actionable === false ? "  hint    " : "  fix     ", unblock, "bold")];
+  return [...lines, ...hang(actionable === false ? "  hint    " : "  fix     ", wrapped(unblock), "bold")];
 }
 
+export const remarkLines = (remark: SetupProblem): readonly Line[] => wrappedRemark(remark);
+
 /** The same, with commands that work without a config. */
-export const remarkLinesFor = (remark: SetupProblem, invocation: Invocation): readonly Line[] =>
-  remarkLines({ ...remark, unblock: withSearch(remark.unblock, invocation) });
+export const remarkLinesFor = (remark: SetupProblem, options: ScreenOptions): readonly Line[] =>
+  wrappedRemark({ ...remark, unblock: withSearch(remark.unblock, options) }, options.columns);

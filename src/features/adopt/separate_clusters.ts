@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { movingDataAside } from "../../model/manual_work.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 
@@ -15,9 +14,8 @@ export const separateClusters = (nodes: readonly string[]): SetupProblem => ({
   evidence: `${
     nodes.join(", ")
   } are not one cluster. Each is set up to serve clients alone, with separate data that cannot be merged`,
-  unblock: "to make them one cluster, stop the clients, and choose one host whose data you keep. Then " +
-    movingDataAside("each other host") +
-    ". Run `quorate init --from HOST` with only the chosen host. After the first apply, add the others to the config",
+  unblock: "choose the host whose data you keep, and point all clients at it. " +
+    "`quorate audit --from HOST` with only that host then shows its state",
   loses: "all data of the other hosts, unless you first copy it with the service's own client",
 });
 

@@ -24,8 +24,11 @@ export interface Adopter {
 export interface Adopting {
   readonly plugins: readonly Adopter[];
   fleet(targets: readonly SshTarget[]): Fleet;
-  /** Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config. */
-  plan(config: string): Promise<ServicePlan | Refused>;
+  /**
+   * Loads a config and checks its service, as `plan` does. Returns the plan, or what is wrong with the config. `isPartial`: further
+   * hosts are checked next unless this finds a quorum, so it need not wait for an election.
+   */
+  plan(config: string, isPartial?: boolean): Promise<ServicePlan | Refused>;
   /** Reads the disks of the nodes that a plan has reached, as `recover` does. */
   survey(seen: Observation): Promise<Readonly<Record<string, Surveyed>>>;
   /** Checks what emergencies would need with a config that `plan` has accepted. */

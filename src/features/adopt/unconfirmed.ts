@@ -12,7 +12,7 @@ import { isAhead } from "../../playbook/survey/survivors.ts";
 import { hasExpired, isOut, toRead, whyUnread } from "./member_list.ts";
 
 /** The member list that one node has. */
-interface StoredList {
+export interface StoredList {
   readonly node: string;
   readonly members: readonly RecordedMember[];
   readonly log: LogEnd | undefined;
@@ -27,12 +27,25 @@ export function storedLists(
   const clusterOn = ({ data: { identity, state } }: (typeof all)[number]) =>
     typeof identity === "object" && state !== "blank" ? identity.clusterId : undefined;
   const cluster = all.map(clusterOn).find((id) => id !== undefined);
-  return all.filter((f) => (clusterOn(f) ?? cluster) === cluster).flatMap(({ node, view, data }) => {
-    const { log, members = view?.members } = surveyed[node] ?? {};
-    const voters = members?.filter(({ role }) => role !== "observer") ?? [];
-    const end = typeof log === "object" && data.state !== "blank" ? log : undefined;
-    return voters.length === 0 ? [] : [{ node, members: voters, log: end }];
-  });
+  return all.filter((f) => (clusterOn(f) ?? cluster) === cluster).flatMap(
+    ({ node, view, data, storedMembers }) => {
+      const { log, members = view?.members ?? storedMembers } = surveyed[node] ?? {};
+      const voters = members?.filter(({ role }) => role !== "observer") ?? [];
+      const end = typeof log === "object" && data.state !== "blank" ? log : undefined;
+      return voters.length === 0 ? [] : [{ node, members: voters, log: end }];
+    },
+  );
+}
+
+/** Whether each node that has data also has a list, and all of them are equal. */
+export function haveOneList({ nodes }: Observation, lists: readonly StoredList[]): boolean {
+  const texts = lists.map(({ members }) =>
+    members.map(({ id, peerUrls }) => `${id} ${peerUrls}`).sort().join()
+  );
+  const withData = Object.values(nodes).filter(({ data }) =>
+    data.state === "present" || data.state === "damaged"
+  );
+  return new Set(texts).size === 1 && withData.every(({ node }) => lists.some((list) => list.node === node));
 }
 
 /** The members in all lists that no other list is known to be newer than, and the nodes that have those lists. */

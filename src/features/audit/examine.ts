@@ -6,59 +6,82 @@
  */
 import { assessVerdict, type Background } from "../../classify/assess.ts";
 import { copiesOf } from "../../classify/data_copies.ts";
-import { measurePaths } from "../../engine/facts/path_matrix.ts";
+import { withTestedCauses } from "../../classify/tested_causes.ts";
 import type { ServiceRun } from "../../engine/outside.ts";
 import { inputOf } from "../../engine/read_only_check.ts";
 import { survey } from "../../engine/recovery_proposal.ts";
 import type { Assessment } from "../../model/assessment.ts";
 import type { DataCopy } from "../../model/audit.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
+import { hasFailed } from "../../model/member_process.ts";
 import type { Observation } from "../../model/observation.ts";
 import type { CheckResult } from "../../model/plan.ts";
+import type { Problem } from "../../model/problem.ts";
+import { startsNewCluster } from "../../model/way.ts";
+import { testRequirements, withRequirements } from "../diagnosis/requirements/mod.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../diagnosis/slow.ts";
-import { diagnosesOf, withPaths } from "../diagnosis/unhealthy.ts";
+import { diagnosesOf } from "../diagnosis/unhealthy.ts";
 
 export interface Examined {
   readonly seen: Observation;
   readonly assessment: Assessment;
   readonly diagnoses: readonly Diagnosis[];
-  /** Left out: the service accepts writes, or has never existed. */
+  /** Left out: the service accepts writes or has never existed, or the disks were not read. */
   readonly copies?: readonly DataCopy[];
 }
 
-/** Assesses a check again, with facts that were gathered after it. */
-export const reassess = (
+/** Assesses a check again, with facts that were gathered after it. `unmet`: the requirements that have failed their tests. */
+export function reassess(
   run: ServiceRun,
   { seen, memory, verdict, target = run.target }: Omit<CheckResult, "assessment">,
-  background?: Background,
-): Assessment => assessVerdict(inputOf({ ...run, target }, seen, memory, false), verdict, background);
+  { unmet = [], ...background }: Background & { readonly unmet?: readonly Problem[] } = {},
+): Assessment {
+  const input = inputOf({ ...run, target }, seen, memory, false);
+  return withTestedCauses(input, assessVerdict(input, verdict, background), unmet);
+}
 
-/** `dir` is the state directory, if there is one. */
+interface ExamineOptions extends Background {
+  /** The state directory, if there is one. */
+  readonly dir?: string;
+  /** The output lists the copies of the data, even if the advice does not depend on them. */
+  readonly listsCopies?: boolean;
+}
+
 export async function examine(
   run: ServiceRun,
   checked: CheckResult,
-  { dir, ...background }: { readonly dir?: string } & Background,
+  { dir, listsCopies = false, ...background }: ExamineOptions,
 ): Promise<Examined> {
   const { seen, assessment = reassess(run, checked) } = checked;
-  if (assessment.availability === "notCreated") return { seen, assessment, diagnoses: [] };
+  if (assessment.availability === "notCreated" && seen.state === "never-formed") {
+    return { seen, assessment, diagnoses: [] };
+  }
   const isDown = assessment.availability !== "serving" ||
     assessment.standing.some(({ reason }) => reason?.kind === "diverged");
   const [found, rates, surveyed] = await Promise.all([
     diagnoseUnhealthy(run, seen, dir),
     ratesOnSymptom(run, seen),
-    isDown ? survey(run, seen) : undefined,
+    isDown && (listsCopies || dependsOnDisks(assessment, seen)) ? survey(run, seen) : undefined,
   ]);
-  const diagnoses = withRates(found, rates, seen);
+  const { unmet } = found;
+  const diagnoses = withRates(found.diagnoses, rates, seen);
   const measured = { ...checked, seen: withSlowMembers(seen, rates) };
-  if (surveyed === undefined) {
-    return { seen, assessment: measured.seen.slow ? reassess(run, measured) : assessment, diagnoses };
+  if (!isDown) {
+    const hasNews = measured.seen.slow !== undefined || unmet.length > 0;
+    return { seen, assessment: hasNews ? reassess(run, measured, { unmet }) : assessment, diagnoses };
   }
   return {
     seen,
-    assessment: reassess(run, measured, { ...background, surveyed }),
+    assessment: reassess(run, measured, { ...background, unmet, ...surveyed && { surveyed } }),
     diagnoses,
-    copies: copiesOf(run, seen, surveyed, background.snapshot),
+    ...surveyed && { copies: copiesOf(run, seen, surveyed, background.snapshot) },
   };
+}
+
+/** Reading the disks may take minutes. It ranks them for a new cluster, and shows whether the data of a failed member is usable. */
+function dependsOnDisks({ ways }: Assessment, seen: Observation): boolean {
+  if (seen.state === "held" || Object.values(seen.nodes).some(hasFailed)) return true;
+  return ways.some((way) => startsNewCluster(way) && !way.isLastResort);
 }
 
 /** While a quorum holds, `names` replaces the unhealthy members: a node with a broken set-up may match no member. */
@@ -67,14 +90,15 @@ export async function diagnoseUnhealthy(
   seen: Observation,
   dir?: string,
   names?: readonly string[],
-): Promise<readonly Diagnosis[]> {
-  if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) return [];
+): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly Problem[] }> {
+  if (seen.state === "held" && seen.members.every(({ health }) => health === "healthy")) {
+    return { diagnoses: [], unmet: [] };
+  }
   const reached = run.target.desired.filter(({ name }) => seen.nodes[name]?.reached);
   const named = names && reached.filter(({ name }) => names.includes(name));
-  const running = reached.filter(({ name }) => seen.nodes[name]?.process === "yes");
-  const [diagnoses, paths] = await Promise.all([
+  const [diagnoses, requirements] = await Promise.all([
     diagnosesOf(run, seen, dir, seen.state === "held" ? named : reached),
-    running.length > 1 ? measurePaths(run, seen) : undefined,
+    testRequirements(run, seen),
   ]);
-  return withPaths(diagnoses, paths, seen);
+  return { diagnoses: withRequirements(diagnoses, requirements, seen), unmet: requirements.unmet };
 }

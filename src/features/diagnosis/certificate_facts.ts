@@ -73,7 +73,7 @@ function usageOf({ lacks }: Fields): Value {
 function subjectOf({ hosts }: Fields, { node, others }: Gathered): Value {
   const covers = (address: string): boolean => hosts.includes(address.toLowerCase());
   if (covers(node.address)) return { value: "this host" };
-  const belongsToPeer = others?.addresses.some(covers);
+  const belongsToPeer = others?.some(covers);
   return {
     value: "not this host",
     ...belongsToPeer && { isAbnormal: true },

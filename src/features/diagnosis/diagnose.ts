@@ -12,7 +12,7 @@ import { changesOf, laterEditsOf, processStateOf, stateOf } from "./events.ts";
 import { type HostState, isoTime, MISSING } from "./fact.ts";
 import { ALL_PARTS, gather, type Gathered, STATE_PARTS } from "./gather.ts";
 import { hostStateOf, ownNamesOf } from "./host_state.ts";
-import { quotesOf } from "./logs.ts";
+import { loggedErrorsIn, quotesOf } from "./logs.ts";
 import { withNamedFiles } from "./named_files.ts";
 import { errorsIn, expiredLead, inOrder, leadOf, type Ranked } from "./ranking.ts";
 import { healthyRecord, type HealthyState, storedFact, varyingFacts } from "./record.ts";
@@ -129,13 +129,11 @@ function diagnosisOf(
   const isExpected = ({ about }: Ranked): boolean =>
     seen.nodes[node]?.latch === "none" && about?.value === MISSING && about.name.startsWith(host.dataDir);
   const members = run.target.desired.map(({ name }) => name);
-  const runningOthers = members.filter((name) => name !== node && seen.nodes[name]?.process === "yes");
   const ofHost = [
     ...differencesOf({
       own,
       peers: states,
-      isOutage: unhealthyPeers.length > 0,
-      isMajorityRunning: 2 * runningOthers.length > members.length,
+      isOutage: peers.length === 0,
       healthy,
       errors: errors.join("\n"),
       nowMs: host.nowMs,
@@ -148,9 +146,11 @@ function diagnosisOf(
   const lead = changedSinceExit === undefined
     ? leadOf(differs, says, processStateOf(host))
     : expiredLead(says, changedSinceExit);
+  const logged = loggedErrorsIn(says);
   return {
     node,
     findings: inOrder(differs, says),
+    ...logged.length > 0 && { errors: logged },
     ...lead && { lead },
     peers: peers.map((peer) => peer.node.name),
     ...healthy && { healthyAt: isoTime(healthy.atMs) },

@@ -190,8 +190,6 @@ diagnosis_network() {
 	{ ip -o route show table all; ip -o -6 route; } | grep -vE '^(local|broadcast|multicast|anycast|fe80)' | head -n 200
 	echo '@@ qdisc'
 	tc qdisc | head -n 50
-	echo '@@ listeners'
-	for table in /proc/net/tcp /proc/net/tcp6; do sed -n '1d;/:0000 0A /!q;p' "$table"; done | awk '{ print $2 }' | head -n 2000
 	echo '@@ resolver'
 	grep -hE '^(nameserver|search|hosts:)' /etc/resolv.conf /etc/nsswitch.conf
 }
@@ -317,7 +315,8 @@ diagnosis_services() {
 }
 
 # Reads a journal from its end, and prints it in order. Of each entry that a process repeats, with its exception, the first and the last
-# four stay. Otherwise a flood of one error would push out the error that began it.
+# four stay. Otherwise a flood of one error would push out the error that began it. The file .omitted gets the time of the last
+# entry of each kind, and the number of those from the last ten minutes that were left out.
 diagnosis_without_repeats() {
 	awk '{ entry = $0 "\n" entry }
 		$4 ~ /^[A-Za-z0-9_.$]+(Exception|Error):?$/ || $4 $5 == "Causedby:" { next }
@@ -325,11 +324,20 @@ diagnosis_without_repeats() {
 			shape = entry
 			gsub(/[0-9a-f]/, "", shape)
 			shape = $3 shape
-			if (++seen[shape] > 5 && $3 !~ /^systemd/) delete kept[oldest[shape]]
+			if (!count) ended = $1
+			if (!seen[shape]) newest[shape] = $1
+			if (++seen[shape] > 5 && $3 !~ /^systemd/) {
+				delete kept[oldest[shape]]
+				if ($1 > ended - 600) omitted[newest[shape]]++
+			}
 			kept[oldest[shape] = ++count] = entry
 			entry = ""
 		}
-		END { printf "%s", entry; for (; count > 0; count--) printf "%s", kept[count] }'
+		END {
+			for (time in omitted) print time, omitted[time] >".omitted"
+			printf "%s", entry
+			for (; count > 0; count--) printf "%s", kept[count]
+		}'
 }
 
 # The logs, and the files that they name, the latest first. These may be on a disk that hangs.
@@ -350,9 +358,13 @@ diagnosis_log_lines() {
 		# A few stack traces would fill the whole answer.
 		timeout 3 journalctl -q -r -n 5000 --no-pager -o short-unix -u "$unit" | grep -vE '\]:[[:space:]]+(at [^ ]+\(|[.]{3} [0-9])' |
 			cut -c 1-2500 | diagnosis_without_repeats | tail -n 300 | tail -c 120000
+		printf '\n@@ omitted\n'
+		head -n 300 .omitted
 	else
 		echo '@@ output'
 		if [ -s last-log.out ]; then cat last-log.out; else sv_logs "$unit"; fi
+		printf '\n@@ supervisor\n'
+		[ -n "$own_pid" ] || sv_errors "$unit"
 	fi
 	for file in $({
 		[ -z "$own_pid" ] || find "/proc/$own_pid/fd" \( -lname '/var/log/*' -o -lname '*[!0-9].log' -o -lname '*.out' \) -printf '%l\n'

@@ -43,8 +43,8 @@ export interface Gathered {
   readonly unit: string;
   readonly dataDir: string;
   readonly pid: string | undefined;
-  /** The addresses of the other members, and the ports of this host that they connect to. */
-  readonly others?: { readonly addresses: readonly string[]; readonly ports: readonly number[] };
+  /** The addresses of the other members. */
+  readonly others?: readonly string[];
   /** The host's own clock, in milliseconds since 1970. */
   readonly nowMs: number;
 }
@@ -94,10 +94,7 @@ diagnosis_publish ${parts.join(" ")}
   const asks = await inTime(askOn(outside.fleet, service, node, text, limitMs), limitMs);
   const nowMs = Number(asks?.now?.out) * 1000;
   if (asks === undefined || !(nowMs > 0)) return undefined;
-  const others = {
-    addresses: target.desired.map(({ address }) => address).filter((address) => address !== node.address),
-    ports: ports.filter(({ use }) => use === "peer").map(({ port }) => port),
-  };
+  const others = target.desired.map(({ address }) => address).filter((address) => address !== node.address);
   return { node, facts, asks, unit, dataDir, pid, others, nowMs };
 }
 

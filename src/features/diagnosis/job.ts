@@ -6,16 +6,20 @@
  */
 import { viewOf } from "../../engine/facts/view.ts";
 import { type Diagnosis, SUMMARY_LINES } from "../../model/diagnosis.ts";
-import type { Failure, Happening } from "../../model/event.ts";
+import { ASSESSED, type Failure, type Happening } from "../../model/event.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
 import type { ConfiguredRun, Job, JobPass, Work } from "../job.ts";
 import { healthyIndex } from "./record.ts";
+import { explained } from "./requirements/explained.ts";
 import { findingsWithRates, isUnstable } from "./slow.ts";
 import { inTime, LIMIT_MS } from "./time_limit.ts";
 import { unhealthyNodes } from "./unhealthy.ts";
 
 /** The nodes may have to be checked again first. */
 const CHECK_MS = 2_000;
+
+type Findings = Awaited<ReturnType<typeof findingsWithRates>>;
+const NOTHING: Findings = { diagnoses: [], unmet: [] };
 
 /** Delays the event `runEnded`, so that it can carry the diagnoses. */
 const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => async (run, emit) => {
@@ -40,19 +44,21 @@ const withDiagnoses = (work: Work, { dir, stop, configs }: JobPass): Work => asy
   });
   if (end === undefined) return code;
   const isInSync = end.outcome === "steady" || end.outcome === "converged";
-  const recordOrDiagnose = async (last: Observation): Promise<readonly Diagnosis[]> => {
+  const recordOrDiagnose = async (last: Observation): Promise<Findings> => {
     if (isInSync && unhealthyNodes(run, last).length === 0 && !isUnstable(last)) {
       await recordIfDue(run, last, dir);
-      return [];
+      return NOTHING;
     }
     const { stability } = last;
     const current = isStale ? await viewOf(run).observe() : last;
     return await diagnoseUnhealthy(run, { ...current, ...stability && { stability } }, dir, failure);
   };
-  const diagnoses = seen === undefined || stop.aborted || run.outside.ask === undefined
-    ? []
-    : await inTime(recordOrDiagnose(seen).catch(() => []), LIMIT_MS + CHECK_MS, stop) ?? [];
-  emit(diagnoses.length === 0 ? end : { ...end, diagnoses });
+  const { diagnoses, unmet } = seen === undefined || stop.aborted || run.outside.ask === undefined
+    ? NOTHING
+    : await inTime(recordOrDiagnose(seen).catch(() => NOTHING), LIMIT_MS + CHECK_MS, stop) ?? NOTHING;
+  const last = end[ASSESSED];
+  const assessed = last && { ...last, assessment: await explained(run, last.seen, last.assessment, unmet) };
+  emit(diagnoses.length === 0 ? end : { ...end, diagnoses, ...assessed && { [ASSESSED]: assessed } });
   return code;
 };
 
@@ -62,7 +68,7 @@ export const diagnosisJob: Job = { afterRun: withDiagnoses, followsCommands: tru
 const REUSE_MS = 60_000;
 const recent = new Map<
   string,
-  { readonly stamp: string; readonly atMs: number; readonly diagnoses: readonly Diagnosis[] }
+  { readonly stamp: string; readonly atMs: number; readonly findings: Findings }
 >();
 
 async function diagnoseUnhealthy(
@@ -70,7 +76,7 @@ async function diagnoseUnhealthy(
   seen: Observation,
   dir: string,
   failure: Failure | undefined,
-): Promise<readonly Diagnosis[]> {
+): Promise<Findings> {
   const unhealthy = unhealthyNodes(run, seen);
   // A node whose service failed to join is no member. Other failures of a step say nothing about the service on its node.
   const joiner = failure?.cause === "serviceEnded" && memberOn(seen, failure.on) === undefined
@@ -83,16 +89,18 @@ async function diagnoseUnhealthy(
   const key = `${dir} ${run.service.name}`;
   const last = recent.get(key);
   const atMs = run.outside.clock.now();
-  if (failure === undefined && last?.stamp === stamp && atMs - last.atMs < REUSE_MS) return last.diagnoses;
-  const diagnoses = (await findingsWithRates(run, seen, dir, nodes)).map(summarized);
-  recent.set(key, { stamp, atMs, diagnoses });
-  return diagnoses;
+  if (failure === undefined && last?.stamp === stamp && atMs - last.atMs < REUSE_MS) return last.findings;
+  const { diagnoses, unmet } = await findingsWithRates(run, seen, dir, nodes);
+  const findings = { diagnoses: diagnoses.map(summarized), unmet };
+  recent.set(key, { stamp, atMs, findings });
+  return findings;
 }
 
 /** The journal and the alerts keep only what stands out. */
 const summarized = ({ rates, ...diagnosis }: Diagnosis): Diagnosis => ({
   ...diagnosis,
   findings: diagnosis.findings.slice(0, SUMMARY_LINES),
+  ...diagnosis.errors && { errors: diagnosis.errors.slice(0, SUMMARY_LINES) },
   ...rates !== undefined && rates.bottlenecks.length > 0 && { rates: { ...rates, values: [] } },
 });
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { wholeSentences } from "../../model/log_text.ts";
 import { scrubbed } from "../../model/scrub.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 
@@ -13,8 +14,12 @@ export interface LogEntry {
   readonly thrown?: readonly string[];
   /** Only the journal's times have a known zone. */
   readonly timeMs?: number;
+  /** For a line of a file: how much older it is than the last line there. */
+  readonly ageMs?: number;
   /** The journal has it as an error. A service that writes to the journal directly puts no level into its text. */
   readonly isUrgent?: boolean;
+  /** How many entries of the same form the host has left out. */
+  readonly omitted?: number;
 }
 
 const EXCEPTION = /^(Caused by: )?[\w.$]+(Exception|Error)(:|$)/;
@@ -43,7 +48,7 @@ function continues(entry: LogEntry, line: LogEntry): boolean {
 
 /** A line of this length is quoted as it is. */
 const SHORT = 240;
-/** Words are cut only beyond this length. */
+/** Sentences are left out only beyond this length. */
 const LONGEST = 500;
 
 /** A field of a printed object, as in `Request(id=7, user=ann)`, whose value has this form. */
@@ -57,7 +62,7 @@ const DETAILS: readonly RegExp[] = [
   field(String.raw`\[?\w*[([{][^()[\]{}]*[)\]}]\]?`),
 ];
 
-/** One line without control characters and secrets. The end of a line that has to be cut stays, because it often names the cause. */
+/** One line without control characters and secrets. */
 export function condensed(text: string): string {
   let line = scrubbed(text).replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
   for (const detail of DETAILS) {
@@ -67,9 +72,7 @@ export function condensed(text: string): string {
     }
   }
   const shown = line.replaceAll(/(?<=\w)\(\)/g, (empty) => text.includes(empty) ? empty : "(…)");
-  return shown.length <= LONGEST
-    ? shown
-    : `${shown.slice(0, LONGEST / 2 - 2)} … ${shown.slice(1 - LONGEST / 2)}`;
+  return wholeSentences(shown, LONGEST);
 }
 
 /** An exception and its cause, without the names of their packages. */
@@ -81,8 +84,19 @@ const thrownText = (thrown: readonly string[]): string =>
 export const withoutWriter = (line: string): string =>
   line.replace(/^\[\S+\] ([A-Z]{4,5}) +[\w.$]+ - /, "$1 ").replace(/^[\da-f]{12} +-?\d+ /, "");
 
+/** A field of a JSON entry that names a file or an address, such as `"data-dir":"/srv/db"`. */
+const PLACE_FIELD = /"((?:[\w-]+-)?(?:dir|file|path|urls?|addr|address))":\[?"((?!\/\d)[^"]+)"/g;
+
+/** A JSON entry may name its file or address only in a field of its own. */
+function withPlaces(message: string, entry: string): string {
+  if (!entry.startsWith("{")) return message;
+  const places = [...entry.matchAll(PLACE_FIELD)].filter(([, , value = ""]) => !message.includes(value));
+  if (places.length === 0) return message;
+  return `${message} (${places.map(([, name, value]) => `${name} ${value}`).join(", ")})`;
+}
+
 export function lineOf({ text, thrown }: LogEntry): string {
-  const heading = condensed(withoutWriter(withoutPrefix(text).replaceAll('\\"', '"')));
+  const heading = condensed(withPlaces(withoutWriter(withoutPrefix(text).replaceAll('\\"', '"')), text));
   return thrown === undefined ? heading : `${condensed(thrownText(thrown))} (${heading})`;
 }
 

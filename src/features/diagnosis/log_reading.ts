@@ -28,16 +28,24 @@ function readLogs(
   selectFromJournal: (journal: readonly LogEntry[]) => readonly LogEntry[],
 ): readonly LogEntry[] {
   const sections = sectionsOf(asks, "logs");
-  const urgentTimes = new Set(sections.get("urgent"));
+  const marks: JournalMarks = {
+    urgent: new Set(sections.get("urgent")),
+    omitted: new Map(
+      sections.get("omitted")?.map((line) => [line.split(" ")[0], Number(line.split(" ")[1])]),
+    ),
+  };
   return [...sections].flatMap(([source, lines]): readonly LogEntry[] => {
     switch (source) {
       case "urgent":
+      case "omitted":
       case "paths":
         return [];
+      case "supervisor":
+        return lines.map((text) => ({ from: "supervisor", text, isUrgent: true }));
       case "journal":
-        return selectFromJournal(readJournal(lines, urgentTimes, windowMs));
+        return selectFromJournal(readJournal(lines, marks, windowMs));
       case "kernel":
-        return readJournal(lines, urgentTimes, windowMs).map((entry) => ({ ...entry, from: "kernel" }));
+        return readJournal(lines, marks, windowMs).map((entry) => ({ ...entry, from: "kernel" }));
       default:
         return readLogFile(lines, windowMs);
     }
@@ -49,16 +57,23 @@ const JOURNAL_LINE = /^(\d+\.\d+) \S+ (\S+): (.*)/;
 /** A process that systemd has forked has its name in parentheses until it executes the service. */
 const SYSTEMD_WRITER = /^(systemd\[|\()/;
 
+/** What the host has sent about the entries of a journal, by their times. */
+interface JournalMarks {
+  readonly urgent: ReadonlySet<string>;
+  readonly omitted: ReadonlyMap<string | undefined, number>;
+}
+
 function readJournal(
   lines: readonly string[],
-  urgentTimes: ReadonlySet<string>,
+  { urgent, omitted }: JournalMarks,
   windowMs: number,
 ): readonly LogEntry[] {
   const entries = lines.flatMap((line) => {
     const [, seconds, writer = "", text = ""] = JOURNAL_LINE.exec(line) ?? [];
     if (seconds === undefined) return [];
     const from = SYSTEMD_WRITER.test(writer) ? "supervisor" : "log";
-    return { from, text, timeMs: Number(seconds) * 1000, isUrgent: urgentTimes.has(seconds) } as const;
+    const timeMs = Number(seconds) * 1000;
+    return { from, text, timeMs, isUrgent: urgent.has(seconds), omitted: omitted.get(seconds) ?? 0 } as const;
   });
   const endMs = entries.at(-1)?.timeMs ?? 0;
   return entries.filter(({ timeMs }) => timeMs > endMs - windowMs);
@@ -70,7 +85,12 @@ function readLogFile(lines: readonly string[], windowMs: number): readonly LogEn
   const times = lines.map((line) => Date.parse(LEADING_TIME.exec(line)?.[1] ?? ""));
   const endMs = times.findLast((ms) => ms > 0) ?? 0;
   const firstRecent = times.findIndex((ms) => ms > endMs - windowMs);
-  return lines.slice(Math.max(0, firstRecent)).map((text) => ({ from: "log", text }));
+  const entries = lines.map((text, index): LogEntry => ({
+    from: "log",
+    text,
+    ageMs: endMs - (times[index] || endMs),
+  }));
+  return entries.slice(Math.max(0, firstRecent));
 }
 
 /** For a unit of the type `simple`, systemd may log only "Started". */

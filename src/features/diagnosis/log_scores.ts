@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { LoggedError } from "../../model/diagnosis.ts";
 import { LEVELS } from "../../node/activity.ts";
 import type { LogEntry } from "./log_entries.ts";
 
@@ -26,7 +27,7 @@ export function scoreOf(entry: LogEntry, process: string): number {
       return TROUBLE.test(text) ? 45 : 0;
     case "supervisor":
       if (UNIT_FAILED.test(text)) return 0;
-      if (TROUBLE.test(text)) return 75;
+      if (entry.isUrgent || TROUBLE.test(text)) return 75;
       return text.includes("status=") ? 55 : 0;
     case "log":
       return scoreOfMemberEntry(entry);
@@ -52,3 +53,36 @@ export function emphasisOf({ from, text, thrown }: LogEntry): number {
   if (text.startsWith("Caused by")) return 3;
   return FATAL.test(text) ? 4 : 0;
 }
+
+const NO_ANSWER =
+  /timed? ?out|deadline exceeded|connection (refused|reset|closed)|no route to host|unreachable|broken pipe|\bEOF|could not be established|disconnected|socket closed/i;
+/** What a member logs about its requests and threads while it has no leader, whatever the cause is. */
+const SIDE_EFFECT = /slow ops|took too long|not running|closed the socket|interrupted|assign global_id/i;
+const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
+const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;
+const FILE = /(?<![\w/:.])\/[A-Za-z][\w.@+-]*\/[\w.@+-]/;
+const CERTIFICATE = /certificate|\bx509\b|\btls: |SSL\w*Exception|key ?store|trust ?store/i;
+/** ZooKeeper repeats an attempt after a minute at the latest. */
+const REPEATED_WITHIN_MS = 90_000;
+
+/** `error`: the entry as it is quoted, and how often it was logged. `nowMs`: by the host's clock. */
+export function kindOf(
+  entry: LogEntry,
+  { text, count }: Pick<LoggedError, "text" | "count">,
+  nowMs: number,
+): LoggedError["kind"] {
+  if (entry.from !== "log") return FILE.test(text) ? "specific" : "other";
+  const isRecent = (entry.ageMs ?? nowMs - (entry.timeMs ?? nowMs)) <= REPEATED_WITHIN_MS;
+  // A start logs some warnings whether or not it works, and the loss of a connection logs others once.
+  const objects = entry.thrown !== undefined ||
+    (count > 1 && (TROUBLE.test(entry.text) || OBJECTION.test(entry.text)));
+  if (!isError(entry) && !(isRecent && objects)) return "vague";
+  if (CERTIFICATE.test(text)) return "specific";
+  if (SIDE_EFFECT.test(text)) return "vague";
+  if (NO_ANSWER.test(text)) return ADDRESS.test(text) ? "connection" : "vague";
+  if (FILE.test(text)) return "specific";
+  return isRecent || entry.thrown !== undefined ? "other" : "vague";
+}
+
+const isError = ({ text, isUrgent }: LogEntry): boolean =>
+  isUrgent === true || ERROR_LEVEL?.test(text) === true;

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { ERROR_KINDS, type LoggedError } from "../../model/diagnosis.ts";
+import { shapeOf } from "../../model/log_text.ts";
 import { withoutPrefix } from "../../node/activity.ts";
 import type { FatalLine, Service } from "../../playbook/contract/plugin.ts";
 import { isoTime } from "./fact.ts";
@@ -10,19 +12,22 @@ import { type Gathered, linesOf, propertiesOf } from "./gather.ts";
 import { ownNamesOf } from "./host_state.ts";
 import { condensed, gistOf, lineOf, type LogEntry, withExceptions, withoutWriter } from "./log_entries.ts";
 import { allLines, recentLines } from "./log_reading.ts";
-import { emphasisOf, ERROR_SCORE, FATAL, ROUTINE, scoreOf, STACK_FRAME } from "./log_scores.ts";
+import { emphasisOf, ERROR_SCORE, FATAL, kindOf, ROUTINE, scoreOf, STACK_FRAME } from "./log_scores.ts";
 import type { Ranked } from "./ranking.ts";
 import type { HealthyState } from "./record.ts";
 import type { Secrets } from "./secrets.ts";
 
 /** The score of the line that the plugin takes for the reason of an exit. */
 const EXIT_LINE_SCORE = 79;
+/** A mere warning is not taken for the reason of an exit. */
+const LEAST_FATAL_SCORE = 60;
 const USUAL_PENALTY = 35;
 /** A member that was stopped complains about its lost connections. */
 const STOPPED_PENALTY = 30;
 const MOST_POINTS_FOR_REPEATS = 4;
 const MOST_QUOTES = { log: 4, supervisor: 2, kernel: 2 } as const;
-const LABELS = { log: "it logs", supervisor: "systemd logs", kernel: "the kernel logs" } as const;
+const WRITERS = { log: "member", supervisor: "supervisor", kernel: "kernel" } as const;
+const LABELS = { log: "it logs", supervisor: "its supervisor logs", kernel: "the kernel logs" } as const;
 
 type HealthyPeriod = Pick<HealthyState, "startedMs" | "atMs">;
 
@@ -46,14 +51,13 @@ export function quotesOf(
   const usual = usualLines(own, peers, secrets, healthy);
   const lines = recentLines(own).map((line) => ({ ...line, text: secrets.scrub(line.text) }));
   const entries = withExceptions(lines.filter(({ from, text }) => from !== "log" || !STACK_FRAME.test(text)));
-  const groups = groupsOf(entries, usual, service.process);
+  const groups = groupsOf(entries, usual, service.process, own.nowMs);
   const quotes = groups.map(({ quote }) => quote);
 
-  const { ActiveState, Result } = propertiesOf(linesOf(own.asks.state?.out));
-  if (ActiveState === "inactive" && Result === "success") {
+  if (wasStopped(own, lines)) {
     return bestOf(
       quotes.map((quote) =>
-        quote.topic === "log" ? { ...quote, score: quote.score - STOPPED_PENALTY } : quote
+        quote.topic === "log" ? { ...quote, score: quote.score - STOPPED_PENALTY, error: undefined } : quote
       ),
     );
   }
@@ -61,10 +65,39 @@ export function quotesOf(
   const memberLines = lines.filter(({ from }) => from === "log");
   const exit = exitLineOf(own, service, memberLines);
   const hasMemberQuote = quotes.some(({ topic }) => topic === "log");
-  if (exit === undefined || usual.has({ text: exit.line }) || !hasMemberQuote) return bestOf(quotes);
+  if (exit === undefined || usual.has({ text: exit.line }) || !hasMemberQuote) {
+    return bestOf(hasExited(own) ? withFatalError(quotes) : quotes);
+  }
   const exitText = condensed(withoutWriter(exit.line));
   const exitQuote = quoteOf(memberLines.at(-1) ?? { from: "log" }, exitText, EXIT_LINE_SCORE);
-  return bestOf([{ ...exitQuote, showsDamage: exit.damaged }, ...besideExitLine(exitText, groups, entries)]);
+  const error = { writer: "member", kind: "fatal", text: exitText, count: 1 } as const;
+  return bestOf([
+    { ...exitQuote, showsDamage: exit.damaged, error },
+    ...besideExitLine(exitText, groups, entries),
+  ]);
+}
+
+/** Only the journal tells: a member may give up with the exit code 0, and a JVM that is stopped exits with 143. */
+function wasStopped({ asks }: Gathered, lines: readonly LogEntry[]): boolean {
+  const { ActiveState, Result } = propertiesOf(linesOf(asks.state?.out));
+  if (ActiveState !== "inactive" && ActiveState !== "failed") return false;
+  const hasEvent = (event: RegExp): boolean =>
+    lines.some(({ from, text }) => from === "supervisor" && event.test(text));
+  return hasEvent(/^Stopping /) ||
+    (ActiveState === "inactive" && Result === "success" && !hasEvent(/^Start/));
+}
+
+const hasExited = ({ pid, facts }: Gathered): boolean =>
+  pid === undefined || facts.activity?.crashLoop !== undefined;
+
+/** If the plugin does not recognize the reason for an exit, the strongest error counts as that. */
+function withFatalError(quotes: readonly Ranked[]): readonly Ranked[] {
+  const [strongest] = quotes.filter(({ error, topic, score }) =>
+    error !== undefined && error.kind !== "connection" && topic !== "kernel" && score >= LEAST_FATAL_SCORE
+  ).toSorted((a, b) => b.score - a.score);
+  return quotes.map((quote) =>
+    quote === strongest && quote.error ? { ...quote, error: { ...quote.error, kind: "fatal" } } : quote
+  );
 }
 
 /** The lines that healthy members log. */
@@ -80,28 +113,31 @@ function usualLines(
   secrets: Secrets,
   healthy: HealthyPeriod | undefined,
 ): UsualLines {
-  const longestFirst = [own, ...peers].flatMap(ownNamesOf).sort((a, b) => b.length - a.length);
-  const anyHost = new RegExp(`\\b(${longestFirst.map((name) => RegExp.escape(name)).join("|")})\\b`, "g");
-  const shapeOf = (text: string): string =>
-    withoutPrefix(text).replaceAll(anyHost, "0").replaceAll(/[0-9a-f]*\d[0-9a-f]*/g, "0").slice(0, 160);
+  const hostNames = [own, ...peers].flatMap(ownNamesOf);
+  const shapeOfLine = (text: string): string => shapeOf(withoutPrefix(text), hostNames).slice(0, 160);
   const whileHealthy = allLines(own).filter(({ from, timeMs = NaN }) =>
     from === "log" && healthy !== undefined && timeMs >= healthy.startedMs - 1000 && timeMs <= healthy.atMs
   );
   const lines = [...whileHealthy, ...peers.flatMap(allLines)];
-  const shapes = new Set(lines.map(({ text }) => shapeOf(secrets.scrub(text))));
+  const shapes = new Set(lines.map(({ text }) => shapeOfLine(secrets.scrub(text))));
   return {
-    shapeOf,
+    shapeOf: shapeOfLine,
     has({ text, thrown = [] }) {
       const exceptions = thrown.map((exception, index) =>
         index === 0 ? exception : `Caused by: ${exception}`
       );
-      return [text, ...exceptions].every((line) => shapes.has(shapeOf(line)));
+      return [text, ...exceptions].every((line) => shapes.has(shapeOfLine(line)));
     },
   };
 }
 
 /** The groups that are worth quoting. */
-function groupsOf(entries: readonly LogEntry[], usual: UsualLines, process: string): readonly Group[] {
+function groupsOf(
+  entries: readonly LogEntry[],
+  usual: UsualLines,
+  process: string,
+  nowMs: number,
+): readonly Group[] {
   const hasOwnError = entries.some((entry) =>
     entry.from === "log" && scoreOf(entry, process) >= ERROR_SCORE && !usual.has(entry)
   );
@@ -119,17 +155,21 @@ function groupsOf(entries: readonly LogEntry[], usual: UsualLines, process: stri
     const recency = entries.lastIndexOf(best) / entries.length;
     const repeats = Math.min(variants.length, MOST_POINTS_FOR_REPEATS);
     const score = baseScore + emphasisOf(best) + recency + repeats - (isUsual ? USUAL_PENALTY : 0);
-    return { variants, quote: quoteOf(best, lineOf(best), score, isUsual) };
+    const text = lineOf(best);
+    const count = variants.reduce((sum, { omitted = 0 }) => sum + 1 + omitted, 0);
+    const error = isUsual
+      ? undefined
+      : { writer: WRITERS[best.from], kind: kindOf(best, { text, count }, nowMs), text, count };
+    return { variants, quote: { ...quoteOf(best, text, score, isUsual), error } };
   });
 }
 
 function exitLineOf(
-  { pid, facts }: Gathered,
+  own: Gathered,
   service: Pick<Service, "fatalLine">,
   lines: readonly LogEntry[],
 ): FatalLine | undefined {
-  const hasExited = pid === undefined || facts.activity?.crashLoop !== undefined;
-  const exit = hasExited ? service.fatalLine?.(lines.map(({ text }) => text).join("\n")) : undefined;
+  const exit = hasExited(own) ? service.fatalLine?.(lines.map(({ text }) => text).join("\n")) : undefined;
   if (exit === undefined) return undefined;
   // A plugin falls back on the last line, which may be routine.
   const isRoutine = lines.some(({ text }) => ROUTINE.test(text) && text.includes(exit.line.slice(0, 40)));
@@ -168,9 +208,17 @@ const quoteOf = (
   score,
 });
 
-function bestOf(quotes: readonly Ranked[]): readonly Ranked[] {
-  const sorted = quotes.toSorted((a, b) => b.score - a.score);
-  return Object.entries(MOST_QUOTES).flatMap(([from, most]) =>
-    sorted.filter(({ topic }) => topic === from).slice(0, most)
+const rankOf = ({ error }: Ranked): number => error ? ERROR_KINDS.indexOf(error.kind) : ERROR_KINDS.length;
+
+const mostTellingFirst = (quotes: readonly Ranked[]): readonly Ranked[] =>
+  quotes.toSorted((a, b) => rankOf(a) - rankOf(b) || b.score - a.score);
+
+const bestOf = (quotes: readonly Ranked[]): readonly Ranked[] =>
+  Object.entries(MOST_QUOTES).flatMap(([from, most]) =>
+    mostTellingFirst(quotes).filter(({ topic }) => topic === from).slice(0, most)
   );
-}
+
+/** The kernel's log is about the whole host, so it counts only if it names the service. */
+export const loggedErrorsIn = (quotes: readonly Ranked[]): readonly LoggedError[] =>
+  mostTellingFirst(quotes).filter(({ topic, score }) => topic !== "kernel" || score >= ERROR_SCORE)
+    .flatMap(({ error }) => error ?? []);

@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { isLoopbackAddress, readKernelAddress } from "../../playbook/formats/ip_address.ts";
 import type { Fact, Topic } from "./fact.ts";
 import { type Gathered, linesOf, sectionsOf } from "./gather.ts";
 
@@ -11,22 +10,6 @@ const present = (topic: Topic, name: string): Fact => ({ topic, name, value: "" 
 const tidy = (line: string): string => line.replaceAll(/[\s\\]+/g, " ").trim();
 /** Each container and pod has its own interface. */
 const PER_CONTAINER = /\b(veth|cali|lxc|docker|br-|cni|flannel|podman|tunl|kube-)/;
-
-/** Whether other hosts can connect to each peer port that is open. `sockets`: as /proc/net/tcp has them. */
-function listenerFacts({ others }: Gathered, sockets: readonly string[]): readonly Fact[] {
-  if (others === undefined || others.addresses.every(isLoopbackAddress)) return [];
-  return others.ports.flatMap((port): readonly Fact[] => {
-    const addresses = sockets.map((one) => one.split(":"))
-      .flatMap(([hex = "", digits = ""]) =>
-        parseInt(digits, 16) === port ? readKernelAddress(hex) ?? [] : []
-      );
-    if (addresses.length === 0) return [];
-    const about = { topic: "link", name: `peer port ${port}`, isOptional: true } as const;
-    return addresses.every(isLoopbackAddress)
-      ? [{ ...about, value: `open only on the loopback address ${addresses.join(", ")}`, isAbnormal: true }]
-      : [{ ...about, value: "open to other hosts" }];
-  });
-}
 
 /** How the host resolves and routes the address of a member. */
 interface Lookup {
@@ -59,7 +42,6 @@ export function networkFacts(gathered: Gathered): readonly Fact[] {
   return [
     ...ownAddressFacts(own, section("addr")),
     ...section("link").flatMap(linkFacts),
-    ...listenerFacts(gathered, section("listeners")),
     ...queues.map((line) => present("link", line.replaceAll(QUEUE_DETAILS, ""))),
     ...section("route").map((line) => present("route", line.replaceAll(ROUTE_DETAILS, ""))),
     ...section("rule").map((line) => present("route", `rule ${line}`)),

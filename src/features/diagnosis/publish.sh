@@ -37,7 +37,7 @@ diagnosis_without_secrets() {
 			next
 		}
 		/^@@ / { section = $2; print; next }
-		section == "urgent" { print; next }
+		section == "urgent" || section == "omitted" { print; next }
 		{
 			size = match($0, /^[0-9]+[.][0-9]+ [^ ]+ [^ ]+: /) ? RLENGTH : 0
 			text = substr($0, size + 1)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DiagnosisFinding, Lead } from "../../model/diagnosis.ts";
+import type { DiagnosisFinding, Lead, LoggedError } from "../../model/diagnosis.ts";
 import type { Fact } from "./fact.ts";
 import { mayExplain } from "./relevance.ts";
 
@@ -12,6 +12,8 @@ export interface Ranked extends DiagnosisFinding {
   readonly score: number;
   /** A shorter form of `text`. For a log line, it is the line alone. */
   readonly brief?: string;
+  /** Set for a log line that belongs to the present fault. */
+  readonly error?: LoggedError | undefined;
   /** The fact that differs. */
   readonly about?: Fact;
   /** The plugin knows this log line as a sign of damaged data. */

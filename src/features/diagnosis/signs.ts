@@ -7,14 +7,13 @@ import { HIDDEN } from "../../model/scrub.ts";
 import { isSame, type Side, type Sides } from "./counterparts.ts";
 import { type Fact, factKey, type HostState, MISSING, WEIGHTS, withoutSecret } from "./fact.ts";
 import type { HealthyState } from "./record.ts";
+import { mayExplain } from "./relevance.ts";
 
 export interface ComparedHosts {
   readonly own: HostState;
   readonly peers: readonly HostState[];
-  /** The peers are not healthy either, so what they have in common with this host proves nothing. */
+  /** No peer is healthy, so what they have in common with this host proves nothing. */
   readonly isOutage?: boolean;
-  /** Enough other members run to form a quorum without this host. */
-  readonly isMajorityRunning?: boolean;
   readonly healthy?: HealthyState | undefined;
   /** The member's own errors. A difference that they name ranks higher. */
   readonly errors: string;
@@ -112,22 +111,26 @@ export function isWorthReporting(
   return signs.isAbnormal || (hasNoReference && signs.isNamed && own.fact?.value === MISSING);
 }
 
-/** Whether healthy members have such a difference too, or members are unhealthy without it. */
+/** Members differ in these by design, such as in the list of peers with which each one has joined. */
+const SETTINGS: readonly string[] = ["setting", "process"];
+
+/** Whether nothing shows that this difference separates healthy members from unhealthy ones. */
 export function isInconclusive(
-  { healthy, isOutage, isMajorityRunning = false }: ComparedHosts,
+  { healthy, isOutage, errors }: ComparedHosts,
   { about, own, peers }: Sides,
   signs: Signs,
 ): boolean {
   if (signs.isAbnormal) return false;
+  // Without a healthy peer, the difference may even be the correction.
+  if (isOutage && !signs.isChanged) return true;
   if (!isOutage && peers.some((peer) => isSame(peer, own) && hasStartedWith(peer))) return true;
   if (signs.isNamed) return false;
   if (healthy?.varying?.includes(factKey(about))) return true;
   // Each member writes its own data files, so two peers agree on their content only by chance.
   if (about.topic === "content" && about.isIndividual) return true;
-  if (!isOutage || !signs.isOnlyOutlier) return false;
-  // The peers fail without this difference, which may even be the correction. But a running minority may only lack this host's vote.
-  const runs = ({ host }: Side): boolean => host.startedMs !== undefined;
-  return runs(own) ? isMajorityRunning : !peers.some(runs);
+  const isUnrelatedSetting = SETTINGS.includes(about.topic) && errors !== "" &&
+    !mayExplain(about.topic, own.fact ?? about, errors);
+  return signs.isOnlyOutlier && isUnrelatedSetting;
 }
 
 /** An edit that a process has not read yet proves nothing. */

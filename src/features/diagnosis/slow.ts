@@ -7,6 +7,7 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import type { Diagnosis, DiagnosisFinding, Rates } from "../../model/diagnosis.ts";
 import type { HostNode } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
+import type { Problem } from "../../model/problem.ts";
 import { RATE_SECONDS } from "./time_limit.ts";
 import { diagnosesOf, unhealthyNodes } from "./unhealthy.ts";
 
@@ -22,6 +23,9 @@ const hasSymptom = (run: ServiceRun, seen: Observation): boolean =>
     return activity !== undefined && !activity.stopped;
   });
 
+/** Without a healthy member to compare with, a load is no cause. Members that search for a leader also cause load. */
+const canCompare = ({ members }: Observation): boolean => members.some(({ health }) => health === "healthy");
+
 export async function ratesOf(
   run: ServiceRun,
   seen: Observation,
@@ -33,23 +37,29 @@ export async function ratesOf(
 
 /** For `status` and `audit`. If the node check shows no symptom, they ask the hosts for one. */
 export async function ratesOnSymptom(run: ServiceRun, seen: Observation): Promise<MemberRates> {
-  if (run.outside.ask === undefined) return new Map();
+  if (run.outside.ask === undefined || !canCompare(seen)) return new Map();
   const { hostsShowSymptom } = await import("./rates/measure.ts");
   return hasSymptom(run, seen) || await hostsShowSymptom(run, seen) ? await ratesOf(run, seen) : new Map();
 }
 
-/** For a run and its plan, which ask the hosts nothing without a symptom: the diagnoses that have a finding. */
+/** For a run and its plan, which ask the hosts nothing without a symptom: the diagnoses that have a finding, and the tested causes. */
 export async function findingsWithRates(
   run: ServiceRun,
   seen: Observation,
   dir: string,
-  nodes?: readonly HostNode[],
-): Promise<readonly Diagnosis[]> {
-  const [diagnoses, rates] = await Promise.all([
+  nodes: readonly HostNode[] = unhealthyNodes(run, seen),
+): Promise<{ readonly diagnoses: readonly Diagnosis[]; readonly unmet: readonly Problem[] }> {
+  const [found, rates, requirements] = await Promise.all([
     diagnosesOf(run, seen, dir, nodes),
-    hasSymptom(run, seen) ? ratesOf(run, seen) : new Map(),
+    hasSymptom(run, seen) && canCompare(seen) ? ratesOf(run, seen) : new Map(),
+    nodes.length === 0
+      ? { unmet: [] }
+      : import("./requirements/mod.ts").then((mod) => mod.testRequirements(run, seen)),
   ]);
-  return withRates(diagnoses, rates, seen).filter(({ findings }) => findings.length > 0);
+  const diagnoses = withRates(found, rates, seen).filter(({ findings, errors }) =>
+    findings.length > 0 || errors
+  );
+  return { diagnoses, unmet: requirements.unmet };
 }
 
 const isSlow = ({ bottlenecks }: Rates): boolean => bottlenecks.some(({ isIndirect }) => !isIndirect);

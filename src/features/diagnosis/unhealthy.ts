@@ -7,10 +7,8 @@ import type { ServiceRun } from "../../engine/outside.ts";
 import type { Diagnosis } from "../../model/diagnosis.ts";
 import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { memberOn, type Observation } from "../../model/observation.ts";
-import type { PathCell, PathMatrix } from "../../model/path_matrix.ts";
 import { recordedEntries } from "../../model/roster.ts";
-import { pathFindings } from "../../report/path_matrix.ts";
-import { hasMoved, movedText } from "../../model/member_process.ts";
+import { ownErrorOf } from "../../model/member_process.ts";
 import { messageOf } from "../../state/state_error.ts";
 import { LIMIT_MS } from "./time_limit.ts";
 
@@ -52,54 +50,18 @@ export async function diagnosesOf(
   if (nodes.length === 0) return [];
   try {
     const { diagnose } = await import("./diagnose.ts");
-    return await diagnose(run, seen, nodes, dir, limitMs);
+    const diagnoses = await diagnose(run, seen, nodes, dir, limitMs);
+    return diagnoses.map((diagnosis) => withCheckedError(diagnosis, seen.nodes[diagnosis.node]));
   } catch (error) {
     const gaps = [`the diagnosis has failed: ${messageOf(error)}`];
     return nodes.map(({ name }) => ({ node: name, findings: [], peers: [], gaps }));
   }
 }
 
-/** If a healthy member's peer port is open for one host and closed for another, the refusal comes from the path, not from the member. */
-function withRefusals(cell: PathCell, { cells }: PathMatrix, seen: Observation): PathCell {
-  const ports = cell.ports.map((one) => {
-    if (one.state !== "closed" || one.use !== "peer") return one;
-    const witness = cells.find(({ from, to, ports }) =>
-      to === cell.to && from !== to && ports.some(({ port, state }) => port === one.port && state === "open")
-    );
-    return witness !== undefined && memberOn(seen, cell.to)?.health === "healthy"
-      ? { ...one, state: "blocked", why: "is refused, but is open for other members" } as const
-      : one;
-  });
-  return { ...cell, ports };
+/** A host whose member floods its log may be too busy for a diagnosis. The node check has read one error before. */
+function withCheckedError(diagnosis: Diagnosis, facts: NodeFacts | undefined): Diagnosis {
+  const fatal = ownErrorOf(facts);
+  const text = fatal ?? facts?.activity?.error;
+  if (diagnosis.errors !== undefined || diagnosis.gaps.length === 0 || text === undefined) return diagnosis;
+  return { ...diagnosis, errors: [{ writer: "member", kind: fatal ? "fatal" : "other", text, count: 1 }] };
 }
-
-/** Puts the measured faults of each node's network paths first, or after a first line that may name their cause. */
-export const withPaths = (
-  diagnoses: readonly Diagnosis[],
-  paths: PathMatrix | undefined,
-  seen: Observation,
-): readonly Diagnosis[] =>
-  diagnoses.map((one) => {
-    if (paths === undefined || !seen.nodes[one.node]?.reached) return one;
-    const facts = seen.nodes[one.node];
-    // No path leads to an address that no host has, whatever the network does.
-    const cells = paths.cells.filter(({ to }) => !hasMoved(seen.nodes[to]))
-      .map((cell) => withRefusals(cell, paths, seen));
-    const moved = facts !== undefined && hasMoved(facts)
-      ? [{ kind: "differs", topic: "path", text: movedText(facts) } as const]
-      : [];
-    const isExplained = ["route", "filter", "name", "link"].includes(one.findings[0]?.topic ?? "");
-    const measuredFaults = pathFindings({ ...paths, cells }, one.node);
-    const faults = measuredFaults.map(({ text, measured }) =>
-      ({ kind: "differs", topic: "path", text: isExplained ? measured : text }) as const
-    );
-    const findings = [...moved, ...one.findings.toSpliced(isExplained ? 1 : 0, 0, ...faults)];
-    // A blocked path does not explain why a process is not running, but a lost address does.
-    const isCutOff = facts?.process === "yes" && !(isExplained && one.lead?.suspect !== undefined);
-    const suspect = moved[0]?.text ?? (isCutOff ? measuredFaults[0]?.measured : undefined);
-    return {
-      ...one,
-      findings,
-      ...suspect !== undefined && { lead: { ...one.lead?.isFatal && one.lead, suspect, namesNodes: true } },
-    };
-  });

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { hasFailed } from "../../model/member_process.ts";
+import { hasFailed, logsDamage } from "../../model/member_process.ts";
 import type { HostNode, LogEnd, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Memory, type Observation, type Target } from "../../model/observation.ts";
 import type { Surveyed } from "../contract/capabilities/recovery.ts";
@@ -18,6 +18,8 @@ export interface Survivor {
   readonly gap?: string;
   /** What an operator has to know before a recovery from this disk. */
   readonly caveat?: string;
+  /** The member cannot start on this disk, but a recovery can replay its log. */
+  readonly replayable?: true;
 }
 
 /** A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. */
@@ -63,7 +65,14 @@ function survivorOn(
   const { state, identity } = facts.data;
   const isUsable = holdsLog(facts, disk) || (replayable && state === "damaged");
   if (!isUsable || typeof identity === "string" || typeof log !== "object") return undefined;
-  return { node, ...identity, log, ...(gap && { gap }), ...(caveat && { caveat }) };
+  return {
+    node,
+    ...identity,
+    log,
+    ...(gap && { gap }),
+    ...(caveat && { caveat }),
+    ...replayable && { replayable },
+  };
 }
 
 /** The surviving logs of a lost cluster whose ends the node checks have read, the most advanced first. */
@@ -91,10 +100,10 @@ const replacements = (seen: Observation, clusterId: string): number =>
     ),
   );
 
-/** The service has exited with an error on this disk, so its data may be damaged although no error proves that. */
+/** The service has exited with an error on this disk, or logs damage. So its data may be damaged although no error proves that. */
 export function isSuspect(seen: Observation, { node }: Survivor): boolean {
   const facts = seen.nodes[node.name];
-  return facts?.process === "no" && hasFailed(facts);
+  return facts !== undefined && (hasFailed(facts) || logsDamage(facts));
 }
 
 /** Whether the log `first` is more advanced than `second`. */

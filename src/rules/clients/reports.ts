@@ -122,7 +122,10 @@ function failedConnections(state: State, { clients, voters }: ClientRecord): rea
     if (config?.result?.connects !== "no" || config.isIgnored) return [];
     const listed = listedMembers({ ...client, followsPublished: false }, voters).members.join(", ") ||
       "no member";
-    return { node, cause: `${list.files?.join(", ")}, which lists ${listed}: ${config.result.why}` };
+    const file = list.files?.join(", ");
+    const setting = client.name.slice(0, -` on ${node}`.length);
+    const which = setting === file ? "which" : `whose ${setting}`;
+    return { node, cause: `${file}, ${which} lists ${listed}: ${config.result.why}` };
   });
   if (failures.length === 0) return [];
   const clauses = [...Map.groupBy(failures, ({ cause }) => cause)].map(([cause, group]) =>

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { commandWords } from "../../model/command_line.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 import { quorate } from "../../model/remedy.ts";
@@ -39,13 +40,8 @@ export function memberDatabases(
 }
 
 /** The arguments that show a restore. They keep the hosts that the operator has declared gone. */
-export const restoreArgs = (service: string, gone: readonly string[], file?: string): readonly string[] => [
-  "restore",
-  service,
-  ...file === undefined ? [] : ["--snapshot", file],
-  ...gone.flatMap((host) => ["--gone", host]),
-  "--dry-run",
-];
+export const restoreArgs = (service: string, gone: readonly string[], file?: string): readonly string[] =>
+  commandWords("restore", service, { snapshot: file, gone, dryRun: true });
 
 /** Refuses a recovery that would lose writes which a database has. `best`: the most advanced disk that a member can start from. */
 export function behindDatabase(

@@ -8,8 +8,9 @@
 import { causesIn } from "../../model/causes.ts";
 import { toRenew } from "../../model/certificate_expiry.ts";
 import { failedChanges } from "../../model/change_key.ts";
+import { commandWords } from "../../model/command_line.ts";
 import { findCause } from "../../model/diagnosis.ts";
-import { hasFailed, hasMoved, ownErrorOf } from "../../model/member_process.ts";
+import { hasFailed, hasMoved, logsDamage, ownErrorOf } from "../../model/member_process.ts";
 import type { NodeFacts } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
@@ -27,13 +28,7 @@ export const recoverFrom = (
   service: string,
   node: string | undefined,
   gone: readonly string[],
-): readonly string[] => [
-  "recover",
-  service,
-  ...node === undefined ? [] : ["--from", node],
-  ...gone.flatMap((host) => ["--gone", host]),
-  "--dry-run",
-];
+): readonly string[] => commandWords("recover", service, { from: node, gone, dryRun: true });
 
 /**
  * Refuses a recovery while enough members for a quorum have usable data. `survivors`: the most advanced first. `from` is
@@ -53,7 +48,8 @@ export function recoveryNotNeeded(
     change.case === "restart" ? change.nodes : []
   );
   const majority = majorityWithData(seen, usableDisks(seen, survivors, failedStarts), isStored);
-  const newest = survivors[0]?.node.name;
+  const newest = (survivors.find(({ node }) => !logsDamage(seen.nodes[node.name])) ?? survivors[0])?.node
+    .name;
   if (majority === undefined || newest === undefined) return undefined;
 
   const able = majority.holders.filter(({ node }) => cannotRun(seen, { name: node }) === undefined);
@@ -95,8 +91,11 @@ function usableDisks(
   survivors: readonly Survivor[],
   failedStarts: readonly string[],
 ): readonly NodeFacts[] {
+  const damaged = survivors.filter(({ replayable }) => replayable).map(({ node }) => node.name);
   return survivors.flatMap(({ node }) => seen.nodes[node.name] ?? []).filter((facts) => {
     if (facts.data.state !== "present") return false;
+    // The survey has tested the data, whether or not the check has caught the member's error.
+    if (damaged.includes(facts.node) && hasFailed(facts)) return false;
     // The host has lost the member's address, and the member has already failed to return without it.
     if (hasMoved(facts) && (facts.process !== "no" || hasFailed(facts))) return false;
     // Only a latch still names this member, and it has exited again after a start: an operator has removed it.

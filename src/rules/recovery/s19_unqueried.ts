@@ -1,6 +1,6 @@
 /**
- * S19: a new cluster needs proof that each member of the old one does not serve. Either its process is not running, or it reports
- * that it has no leader. No flag replaces that proof, because the recovery would stop a cluster that may be healthy.
+ * S19: a new cluster needs proof that each member of the old one does not serve. Its process is not running, only crashes, or
+ * reports that it has no leader. No flag replaces that proof, because the recovery would stop a cluster that may be healthy.
  *
  * @module
  */

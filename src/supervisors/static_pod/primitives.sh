@@ -132,3 +132,16 @@ sv_can_start() {
 sv_recent_log() {
 	sv_logs "$1"
 }
+
+# Prints the errors that the kubelet has lately logged about the pod or its manifest, without klog's prefix. Optional, and only for a
+# supervisor that writes to no journal of the service.
+# Reads: pod_live, pod_name (from src/supervisors/static_pod/mod.ts).
+sv_errors() {
+	pod_settings
+	if ! pod_has_kubelet; then
+		timeout 2 journalctl -q -n 20 --no-pager -o cat -u kubelet | grep -E '^[EF][0-9]{4} ' | tail -n 1
+	else
+		timeout 2 journalctl -q -n 3000 --since -10min --no-pager -o cat -u kubelet | grep -E '^E[0-9]{4} ' |
+			grep -F -e "pod=\"kube-system/$pod_name-" -e "$pod_live" | grep -v -e CrashLoopBackOff -e 'mirror pod' | tail -n 40
+	fi | sed -E 's/^[^]]*\] //' | cut -c 1-2000
+}

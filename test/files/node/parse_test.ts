@@ -243,8 +243,7 @@ Deno.test("data is damaged only by the service's own error, and only while no pr
     });
   const crc = { "last-log": answered("crc\n") };
   assert.equal(facts(crc).data.state, "damaged");
-  assert.match(facts(crc).lastError ?? "", /^wal: x+ … x+ crc mismatch$/);
-  assert.ok((facts(crc).lastError ?? "").length <= 240);
+  assert.match(facts(crc).lastError ?? "", /^wal: x{345} \[…\] x{337} crc mismatch$/);
   assert.equal(facts({ ...crc, pids: answered("7\n") }).data.state, "present");
   assert.equal(facts(crc, { disk: "none" }).data.state, "empty");
   const edited = facts({ ...crc, "changed-since-exit": answered("/etc/kv.conf\n") });

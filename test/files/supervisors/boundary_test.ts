@@ -42,6 +42,7 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
     "src/node/client_units.sh: systemctl list-units",
     // Log lines with their times. Without a journal, only the counters are used.
     "src/node/disturbance_log.sh: journalctl -q",
+    "src/node/leaderless_log.sh: journalctl -q",
     // The expiry timer of a backup, and the reboot of the host. Neither is the service's process.
     "src/node/shell/backup_scratch.sh: systemctl stop",
     "src/node/shell/backup_scratch.sh: systemd-run -q",

@@ -6,7 +6,6 @@ import { addressing, ownLineDetails } from "../../../plugins/zookeeper/settings/
 import { readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readServers } from "../../../plugins/zookeeper/check/member_list.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
-import { findingsAlone } from "../../unit/features/diagnosis/answers.ts";
 import { answered, Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 import {
@@ -151,17 +150,6 @@ Deno.test("an address in the own line is stale if the host does not have it, and
   }
   assert.equal(stale("10.90.132.12", "quorumListenOnAllIPs=true"), undefined);
   assert.equal(stale("10.90.132.13", "quorumListenOnAllIPs=true"), "10.90.132.13");
-});
-
-// https://github.com/confluentinc/cp-ansible/issues/263
-Deno.test("a server that listens only on its loopback name is named as the cause, also if all servers do", () => {
-  const findings = (...sockets: readonly string[]) =>
-    findingsAlone("10.0.0.1", { network: ["@@ listeners", ...sockets].join("\n") });
-  const cause = ["network: peer port 3888 is open only on the loopback address 127.0.1.1"];
-  assert.deepEqual(findings("0101007F:0F30"), cause);
-  assert.deepEqual(findings("0000000000000000FFFF00000101007F:0F30"), cause, "as Java binds it");
-  assert.deepEqual(findings("00000000:0F30", "0101007F:0885"), [], "with quorumListenOnAllIPs");
-  assert.deepEqual(findings("0101007F:0F30", "0100000A:0F30"), []);
 });
 
 Deno.test("a server is not stopped if it would come back on a loopback address", async () => {

@@ -10,7 +10,8 @@ import type { Judge } from "../../../src/classify/input.ts";
 import { countStalls } from "../../../src/classify/stalled.ts";
 import { wayOut } from "../../../src/classify/way_out/way_out.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
-import { unhealthyNodes, withPaths } from "../../../src/features/diagnosis/unhealthy.ts";
+import { withRequirements } from "../../../src/features/diagnosis/requirements/mod.ts";
+import { unhealthyNodes } from "../../../src/features/diagnosis/unhealthy.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Memory, Observation } from "../../../src/model/observation.ts";
 import { observe, type ObservedService } from "../../../src/observe/observe.ts";
@@ -172,9 +173,9 @@ Deno.test("monitors that all fail on their former addresses get those addresses,
     ports,
     fullSize: { state: "unknown" },
   }] as const;
-  const [n1] = withPaths(
+  const [n1] = withRequirements(
     [{ node: "n1", findings: [], peers: [], gaps: [] }],
-    { nodes: ["n1", "n2"], cells },
+    { paths: { nodes: ["n1", "n2"], cells }, unmet: [] },
     seen,
   );
   assert.deepEqual(n1?.findings.map(({ text }) => text), [

@@ -170,7 +170,7 @@ Deno.test("a voter that was added since the latches counts for the quorum, and i
   const { status, fix } = statusWith(list);
   assert.match(
     status,
-    /2 of 4 members can run, but 3 are needed; n3 .*further voter, a4 at http:..10.0.0.4:2380/,
+    /found 2 of 4 members that can run, but 3 are needed; n3 .*further voter, a4 at http:..10.0.0.4:2380/,
   );
   assert.match(fix, /^bring n3 back: .*\. Also add the host of http:..10.0.0.4:2380 under `nodes:`/);
   assert.match(statusWith(list.slice(0, 3)).status, /2 of 3 members can run/, "one of the lists may be old");

@@ -67,7 +67,7 @@ Deno.test("a member that hangs is named first: its data is there, and a restart 
   const look = "find out why the service on n2 does not answer (`quorate explain n2`), and restart it";
   assert.match(lost(unreachable).evidence, /; n2 runs but does not answer$/);
   assert.ok(lost(unreachable).unblock.startsWith(`bring n2 or n3 back (${look}): `));
-  assert.ok(lost(says("n3", "no")).unblock.startsWith(`${look}. `));
+  assert.equal(lost(says("n3", "no")).unblock, look);
   assert.deepEqual(lost(says("n3", "no")).remedies?.[0], { do: "unit", node: "n2", verb: "restart" });
 });
 
@@ -106,7 +106,7 @@ Deno.test("the advice for a member that an operator has stopped is to let its un
   );
 });
 
-Deno.test("while enough members run, the advice is to find the cause, and recover only as the last resort", () => {
+Deno.test("while enough members run, the advice is to find the cause, and names no new cluster", () => {
   const nodes = (voters: string) => {
     const cut = view("a1", { linearizable: "no", local: "no" });
     const runs = (node: string) => ({ ...stopped(node, voters), process: "yes" as const, view: cut });
@@ -114,6 +114,6 @@ Deno.test("while enough members run, the advice is to find the cause, and recove
   };
   assert.match(
     told("n1 n2 n3", nodes),
-    /^the members run.* network .* If that is impossible for good, .*`quorate recover/,
+    /^the members run.* network between them$/,
   );
 });

@@ -48,6 +48,8 @@ export interface TlsPort {
   readonly port: number;
   readonly presents: Leaf;
   readonly accepts: Leaf;
+  /** The members that connect to it require their peer's address in the certificate, or else the name of that address. */
+  readonly verifies?: "address" | "addressOrItsName";
   /** It answers HTTP requests. */
   readonly http?: true;
 }

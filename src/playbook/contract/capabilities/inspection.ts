@@ -13,6 +13,11 @@ export interface InspectionCapability {
   ports?(node: HostNode): readonly ServicePort[];
   /** Where the settings of `source` list the member on `target`, as `HOST:PORT`. Asked if `source` has no member list. */
   listedAt?(source: NodeFacts, target: NodeFacts): readonly string[] | undefined;
+  /**
+   * Shell text that connects from a member's node to a peer's `HOST:PORT`, with the member's own credentials, within 4 s. It exits with
+   * 1 if the handshake or the login fails, and says why on standard error. Left out: the PEM files of `certificates` are tested.
+   */
+  peerHandshake?(from: NodeFacts, endpoint: string): string | undefined;
   /** Makes the count of elections more exact (S30). */
   readonly elections?: ElectionTraits;
   /**
@@ -95,6 +100,8 @@ export type Judgement =
 export interface ServicePort {
   readonly port: number;
   readonly use: "peer" | "client";
+  /** The other members keep this port closed. */
+  readonly onlyLeader?: true;
 }
 
 /** The line of a log that says why the service exited. */

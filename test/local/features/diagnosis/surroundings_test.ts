@@ -1,13 +1,10 @@
-/** Causes outside the unit and its settings: systemd's environment, other units, called scripts, mounts and refused connections. */
+/** Causes outside the unit and its settings: systemd's environment, other units, called scripts and mounts. */
 import assert from "node:assert/strict";
 import { differencesOf } from "../../../../src/features/diagnosis/differences.ts";
 import { withoutSecret } from "../../../../src/features/diagnosis/fact.ts";
 import functions from "../../../../src/features/diagnosis/gather.sh" with { type: "text" };
 import { hostStateOf } from "../../../../src/features/diagnosis/host_state.ts";
 import { Secrets } from "../../../../src/features/diagnosis/secrets.ts";
-import { withPaths } from "../../../../src/features/diagnosis/unhealthy.ts";
-import type { Observation } from "../../../../src/model/observation.ts";
-import type { PathCell } from "../../../../src/model/path_matrix.ts";
 import { differences, host, NOW_MS } from "../../../unit/features/diagnosis/answers.ts";
 import { shellFor } from "../../../../src/node/shell.ts";
 
@@ -81,30 +78,6 @@ Deno.test("the mount of a path that an error names ranks above the files that it
     nowMs: NOW_MS,
   }).toSorted((a, b) => b.score - a.score);
   assert.equal(first?.text, "mount of /srv/kv is xfs on /srv (n1, n2: ext4 on /)");
-});
-
-Deno.test("a refused port is a fault of the path only if its healthy member accepts another host", () => {
-  const cell = (from: string, state: "open" | "closed"): PathCell => ({
-    from,
-    to: "n1",
-    address: "10.0.0.1",
-    ports: [{ port: 9093, use: "peer", state }],
-    fullSize: { state: "ok" },
-  });
-  const found = (other: "open" | "closed", health: string) =>
-    withPaths(
-      [{ node: "n3", findings: [], peers: [], gaps: [] }],
-      { nodes: ["n1", "n2", "n3"], cells: [cell("n3", "closed"), cell("n2", other)] },
-      {
-        nodes: { n3: { ...host(3, {}).facts, reached: true } },
-        members: [{ node: "n1", health }],
-      } as unknown as Observation,
-    )[0]?.findings.map(({ text }) => text);
-  assert.deepEqual(found("open", "healthy"), [
-    "n3 cannot connect to n1 (10.0.0.1): port 9093 is refused, but is open for other members",
-  ]);
-  assert.deepEqual(found("closed", "healthy"), []);
-  assert.deepEqual(found("open", "unhealthy"), []);
 });
 
 Deno.test("a recorded checksum that is now masked is not reported as a change", () => {

@@ -52,7 +52,7 @@ export const journal = (...lines: readonly string[]): Answers => ({
 
 const ADDRESSES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
-/** What stands out on the host at `address`, without a healthy peer or a record. Its peer port is 3888. */
+/** What stands out on the host at `address`, without a healthy peer or a record. */
 export function findingsAlone(address: string, answers: Readonly<Record<string, string>>): readonly string[] {
   const node = { name: "own", host: address, address, labels: {} };
   const own = hostStateOf({
@@ -62,7 +62,7 @@ export function findingsAlone(address: string, answers: Readonly<Record<string, 
     unit: "kv.service",
     dataDir: "/srv/kv",
     pid: undefined,
-    others: { addresses: ADDRESSES.filter((other) => other !== address), ports: [3888] },
+    others: ADDRESSES.filter((other) => other !== address),
     nowMs: NOW_MS,
   }, new Secrets([]));
   return differencesOf({ own, peers: [], errors: "", nowMs: NOW_MS }).map(({ text }) => text);

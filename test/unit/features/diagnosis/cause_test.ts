@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
-import { causeOf } from "../../../../src/report/cause.ts";
+import { probableCause } from "../../../../src/report/cause.ts";
 import { type Answers, documentOf, journal, nodes, runOf, settings } from "./answers.ts";
 
 interface Host {
@@ -28,7 +28,13 @@ function diagnosed(...hosts: readonly Host[]) {
     state: hosts.some(({ state }) => state === "healthy") ? "held" : "lost",
     nodes: Object.fromEntries(named.map(({ node, installed, state }) => [
       node.name,
-      { reached: true, installed, process: state ? "yes" : "no", activity: state && { run: "7@1" } },
+      {
+        reached: true,
+        unit: {},
+        installed,
+        process: state ? "yes" : "no",
+        activity: state && { run: "7@1" },
+      },
     ])),
     members: named.map(({ node, state }) => ({
       node: node.name,
@@ -51,16 +57,16 @@ const binary = (sum: number): Answers => ({
   checksums: `${sum} 20 /usr/bin/kv`,
 });
 
-Deno.test("mixed versions are named once for the cluster, and before a checksum", async () => {
+Deno.test("mixed versions come before a checksum, but are no cause without a healthy member", async () => {
   const old = { installed: "3.4.2", answers: { ...binary(1), ...logging("panic: not implemented") } };
   const diagnoses = await diagnosed({ installed: "3.6.1", answers: binary(2) }, old, old);
   assert.deepEqual(diagnoses.map(({ findings }) => findings[0]?.topic), ["version", "version", "version"]);
-  assert.deepEqual(causeOf(diagnoses), {
-    nodes: ["n1", "n2", "n3"],
-    certainty: "probable",
-    evidence:
-      'Probably: the installed versions differ (n1: 3.6.1; n2, n3: 3.4.2). Error: "panic: not implemented".',
-  });
+  assert.equal(probableCause(diagnoses, ["n2", "n3"]), undefined);
+  const healthy: Host = { installed: "3.6.1", state: "healthy" };
+  assert.equal(
+    probableCause(await diagnosed(healthy, healthy, old)),
+    "Probably: the installed versions differ (n1, n2: 3.6.1; n3: 3.4.2).",
+  );
 });
 
 Deno.test("the diagnosis does not suspect a version that a healthy member also runs", async () => {
@@ -69,7 +75,7 @@ Deno.test("the diagnosis does not suspect a version that a healthy member also r
     { installed: "3.4.2", state: "healthy" },
     { installed: "3.4.2", answers: logging("ERROR out of luck") },
   );
-  assert.equal(causeOf(diagnoses)?.evidence, 'Error on n3: "ERROR out of luck".');
+  assert.equal(probableCause(diagnoses), undefined);
 });
 
 Deno.test("the owner and mode of a file in an error are the suspect only if they bar the service", async () => {
@@ -98,10 +104,10 @@ Deno.test("a difference is the cause only if the member's fatal error points to 
   const peer: Host = { state: "healthy", answers: settings("KV_CACHE_SIZE=1000") };
   const cause = async (error: string): Promise<string> => {
     const answers = { ...settings("KV_CACHE_SIZE=2000"), ...logging(error) };
-    return causeOf(await diagnosed(peer, peer, { answers }))?.evidence ?? "";
+    return probableCause(await diagnosed(peer, peer, { answers })) ?? "";
   };
   const diskFull = "7fdb88244640 -1 error: monitor data filesystem reached concerning levels";
-  assert.match(await cause(diskFull), /^Error on n3: .*concerning levels/);
+  assert.equal(await cause(diskFull), "");
   assert.match(await cause("FATAL --cache-size is too large"), /^Probably on n3: .*KV_CACHE_SIZE/);
   assert.match(await cause("FATAL cannot allocate 2000 pages"), /^Probably on n3: .*KV_CACHE_SIZE/);
 });
@@ -110,15 +116,7 @@ Deno.test("a setting does not explain why a member was stopped", async () => {
   const peer: Host = { state: "healthy", answers: settings("size=1") };
   const answers = { ...settings("size=2"), state: "ActiveState=inactive\nResult=success" };
   assert.equal(
-    causeOf(await diagnosed(peer, peer, { answers }))?.evidence,
+    probableCause(await diagnosed(peer, peer, { answers })),
     undefined,
   );
-});
-
-Deno.test("the diagnosis does not take a running member's logged complaint for the cause", async () => {
-  const failed = { answers: logging("FATAL bad flag") };
-  const diagnoses = await diagnosed({ state: "running", answers: logging("ERROR no peer") }, failed, failed);
-  assert.equal(causeOf(diagnoses)?.evidence, 'Error on n2, n3: "FATAL bad flag".');
-  assert.equal(causeOf(diagnoses, ["n1"])?.certainty, "unknown");
-  assert.equal(causeOf(diagnoses, ["n4"]), undefined);
 });

@@ -4,7 +4,7 @@ import { differencesOf } from "../../../../src/features/diagnosis/differences.ts
 import type { Fact } from "../../../../src/features/diagnosis/fact.ts";
 import { expiredLead, leadOf } from "../../../../src/features/diagnosis/ranking.ts";
 import { type HealthyState, varyingFacts } from "../../../../src/features/diagnosis/record.ts";
-import { causeOf } from "../../../../src/report/cause.ts";
+import { probableCause } from "../../../../src/report/cause.ts";
 
 const state = (fact: Fact, startedMs = 100): HealthyState => ({
   node: "n1",
@@ -56,14 +56,18 @@ Deno.test("a changed setting is no suspect once a healthy peer has started with 
   assert.equal(isSuspect(setting("2"), { healthy, peers: two(setting("2"), 100) }), true);
 });
 
-Deno.test("a difference from peers that fail in the same way is no suspect", () => {
-  const outage = { isOutage: true, isMajorityRunning: true, peers: two(setting("1")) };
+Deno.test("without a healthy peer, a difference is a suspect only if the healthy state lacked it", () => {
+  const outage = { isOutage: true, peers: two(setting("1")) };
   assert.equal(isSuspect(setting("2"), outage), false);
-  assert.equal(isSuspect(setting("2"), { ...outage, isMajorityRunning: false }), true);
-  assert.equal(
-    isSuspect(setting("2"), { ...outage, own: { ...state(setting("2")), startedMs: undefined } }),
-    true,
-  );
+  assert.equal(isSuspect(setting("2"), { ...outage, errors: "tick is wrong" }), false);
+  assert.equal(isSuspect(setting("2"), { ...outage, healthy: state(setting("1")) }), true);
+});
+
+Deno.test("a setting that merely differs is no suspect beside an error that does not point to it", () => {
+  const peers = two(setting("1"));
+  assert.equal(isSuspect(setting("2"), { peers }), true);
+  assert.equal(isSuspect(setting("2"), { peers, errors: "cluster ID mismatch" }), false);
+  assert.equal(isSuspect(setting("2"), { peers, errors: "the tick is too short" }), true);
 });
 
 Deno.test("a value that has varied between healthy starts is no suspect, unless an operator sets it", () => {
@@ -76,12 +80,13 @@ Deno.test("a value that has varied between healthy starts is no suspect, unless 
   assert.equal(afterTwoStarts("/etc/kv.conf"), true);
 });
 
-Deno.test("causeOf() quotes an expired error, but does not call it the cause", () => {
+Deno.test("probableCause() says that an error has expired", () => {
   const lead = expiredLead(
     [{ kind: "says", topic: "log", text: "", brief: "bad flag", score: 80 }],
     "/etc/kv.conf",
   );
-  const cause = causeOf([{ node: "n1", findings: [], peers: [], gaps: [], lead }]);
-  assert.equal(cause?.certainty, "unknown");
-  assert.match(cause?.evidence ?? "", /kv.conf has changed .*"bad flag"/);
+  assert.equal(
+    probableCause([{ node: "n1", findings: [], peers: [], gaps: [], lead }]),
+    "On n1, /etc/kv.conf has changed since the service failed, so the cause may be gone.",
+  );
 });

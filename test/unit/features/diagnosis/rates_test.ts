@@ -5,7 +5,7 @@ import { readingOf } from "../../../../src/features/diagnosis/rates/reading.ts";
 import { ratesOnSymptom, withRates, withSlowMembers } from "../../../../src/features/diagnosis/slow.ts";
 import type { Diagnosis } from "../../../../src/model/diagnosis.ts";
 import type { Observation } from "../../../../src/model/observation.ts";
-import { causeOf } from "../../../../src/report/cause.ts";
+import { probableCause } from "../../../../src/report/cause.ts";
 import { ink } from "../../../../src/report/lines.ts";
 import { ratesText } from "../../../../src/report/rates_text.ts";
 import { documentOf, nodes, runOf } from "./answers.ts";
@@ -55,12 +55,12 @@ async function screenOf(hosts: Hosts, unhealthy?: Diagnosis) {
   } as unknown as Observation;
   const rates = await ratesOnSymptom(run, seen);
   const diagnoses = withRates(unhealthy ? [unhealthy] : [], rates, seen);
-  const cause = causeOf(diagnoses, unhealthy && [unhealthy.node])?.evidence ?? "";
+  const cause = probableCause(diagnoses, unhealthy && [unhealthy.node]) ?? "";
   return { cause, slow: withSlowMembers(seen, rates).slow ?? [], requests };
 }
 
 const N3: Diagnosis = { node: "n3", findings: [], peers: [], gaps: [] };
-const NOTHING = "Unknown. In 5 s, no member's disk, CPU, memory or network stood out.";
+const NOTHING = "Quorate cannot tell the cause. In 5 s, no member's disk, CPU, memory or network stood out.";
 
 Deno.test("each rate names the member and the resource, although all members are healthy", async () => {
   const cases: readonly (readonly [Sections, RegExp])[] = [
@@ -116,7 +116,7 @@ Deno.test("the diagnosis does not report an unread rate as normal", async () => 
   const { cause } = await screenOf({ n1: { pressure: "" }, n3: "silent" }, N3);
   assert.equal(
     cause,
-    "Unknown. In 5 s, no member's disk, CPU or network stood out. Not compared: memory, n3.",
+    "Quorate cannot tell the cause. In 5 s, no member's disk, CPU or network stood out. Not compared: memory, n3.",
   );
   assert.match((await screenOf({ n2: "silent", n3: "silent" }, N3)).cause, /could not be compared/);
 });
@@ -130,7 +130,7 @@ Deno.test("two slow members are both named, and a rate that is high on all is re
 Deno.test("pressure on a host is no problem, and displaces no other cause", async () => {
   const hosts = { n2: { pressure: pressure("host-io", "0>4000000") } };
   const { cause, slow } = await screenOf(hosts, N3);
-  assert.match(cause, /^Unknown. Possibly the disk of n2/);
+  assert.match(cause, /^Quorate cannot tell the cause. Possibly the disk of n2/);
   assert.deepEqual(slow, []);
   const explained = { ...N3, lead: { suspect: "a route is missing" } };
   assert.equal((await screenOf(hosts, explained)).cause, "Probably on n3: a route is missing.");

@@ -17,7 +17,7 @@ async function diagnosed(silent: string) {
       }),
     });
   const seen = {
-    nodes: Object.fromEntries(nodes.map(({ name }) => [name, { reached: true, process: "no" }])),
+    nodes: Object.fromEntries(nodes.map(({ name }) => [name, { reached: true, process: "no", unit: {} }])),
     members: nodes.map(({ name }) => ({ node: name, health: name === "n3" ? "unhealthy" : "healthy" })),
   } as unknown as Observation;
   const [diagnosis] = await diagnosesOf(runOf(answer), seen, undefined, nodes.slice(2), 500);
@@ -57,7 +57,9 @@ async function outage(...running: readonly string[]) {
   const seen = {
     state: "lost",
     nodes: Object.fromEntries(
-      nodes.map(({ name }) => [name, { reached: true, process: running.includes(name) ? "yes" : "no" }]),
+      nodes.map((
+        { name },
+      ) => [name, { reached: true, process: running.includes(name) ? "yes" : "no", unit: {} }]),
     ),
     members: [],
   } as unknown as Observation;

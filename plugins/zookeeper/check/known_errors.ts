@@ -1,0 +1,45 @@
+/**
+ * The errors of a start that ZooKeeper documents, with the settings that cure them.
+ *
+ * @module
+ */
+import type { Asks, Notice } from "quorate";
+import { errorWithoutDamage } from "./damage.ts";
+
+interface KnownError {
+  readonly error: RegExp;
+  readonly cause: string;
+  cure(config: string): string;
+}
+
+const KNOWN_ERRORS: readonly KnownError[] = [
+  {
+    // ZOOKEEPER-3056, and `snapshot.trust.empty` in the Administrator's Guide.
+    error: /^No snapshot found, but there are log entries/,
+    cause:
+      "the data has no snapshot, which is normal for data from ZooKeeper 3.4, but later versions require one",
+    cure: (config) =>
+      `if this data is from ZooKeeper 3.4, and no snapshot was deleted, add snapshot.trust.empty=true to ${config}. ` +
+      "Remove that line once the server has a snapshot",
+  },
+  {
+    // `jute.maxbuffer` in the Administrator's Guide.
+    error: /^Unreasonable length = \d/,
+    cause: "a record in the data is larger than jute.maxbuffer",
+    cure: () => "start Java with -Djute.maxbuffer=BYTES, above the length in that error",
+  },
+  {
+    // ZOOKEEPER-2967.
+    error: /^(Snapshot directory has log files|Log directory has snapshot files)/,
+    cause: "dataDir and dataLogDir do not match the files in those directories",
+    cure: (config) =>
+      `in ${config}, let dataDir name the directory with the snapshots, and dataLogDir the one with the logs`,
+  },
+];
+
+/** `config`: the path of zoo.cfg. */
+export function knownErrorNotices(asks: Asks, config: string): readonly Notice[] {
+  const line = errorWithoutDamage(asks) ?? "";
+  return KNOWN_ERRORS.filter(({ error }) => error.test(line))
+    .map(({ cause, cure }) => ({ code: "unit", certainty: "probable", text: cause, cure: cure(config) }));
+}

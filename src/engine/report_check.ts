@@ -1,0 +1,66 @@
+/**
+ * The check behind `status`, `audit` and `init`. It waits for an election only as long as the members' logs leave one possible. No
+ * change depends on this check, so `apply` and `recover` keep their own waits.
+ *
+ * @module
+ */
+import { isStarting } from "../model/member_process.ts";
+import type { HostNode } from "../model/node.ts";
+import type { Observation } from "../model/observation.ts";
+import type { CheckResult } from "../model/plan.ts";
+import { withoutElectionWait } from "../node/check.ts";
+import { leaderlessQuestion } from "../node/disturbance_log.ts";
+import { outputOf } from "../playbook/checks/answers.ts";
+import { canVote, electionLimitMs, mayBeElecting } from "./election.ts";
+import { pollPause } from "./facts/poll_pause.ts";
+import type { ServiceRun } from "./outside.ts";
+import { checkReadOnly, checkWithoutWaiting, inputOf } from "./read_only_check.ts";
+
+const POLL_MS = 500;
+
+/** `lostMs`: for how long earlier checks of this command have found no quorum. With `Infinity`, it never waits. */
+export async function checkForReport(run: ServiceRun, lostMs = 0): Promise<CheckResult> {
+  const quick = { ...run, service: withoutElectionWait(run.service) };
+  const mayChange = ({ seen, memory }: CheckResult): boolean =>
+    mayBeElecting(inputOf(run, seen, memory, true));
+  let checked = await checkWithoutWaiting(quick);
+  if (checked.seen.state === "lost" && lostMs < electionLimitMs(run, checked.seen) && mayChange(checked)) {
+    const { clock, onElectionWait } = run.outside;
+    const startedAt = clock.now();
+    const limitMs = electionLimitMs(run, checked.seen) - Math.max(lostMs, await outageMs(run, checked.seen));
+    const shown = limitMs > 0 ? onElectionWait?.(run, checked.seen, limitMs) : undefined;
+    for (let waitedMs = 0; waitedMs < limitMs && mayChange(checked);) {
+      await clock.sleep(pollPause(waitedMs, POLL_MS));
+      // Only a check that begins after the limit shows that the election has outlasted it.
+      waitedMs = clock.now() - startedAt;
+      checked = await checkWithoutWaiting(quick);
+    }
+    await shown;
+  }
+  // The quick check may have caught a member just before it learned of the leader.
+  const lacksLeader = Object.values(checked.seen.nodes).some(({ view }) =>
+    view?.leaderless === "yes" && view.identity
+  );
+  return checked.seen.state === "held" && lacksLeader ? await checkReadOnly(run) : checked;
+}
+
+/** For how long all running members are known to have had no leader. A member that has just started may still end the outage. */
+async function outageMs(run: ServiceRun, seen: Observation): Promise<number> {
+  const voting = run.target.nodes.filter(({ name }) => canVote(seen.nodes[name]));
+  return Math.min(...await Promise.all(voting.map((node) => leaderlessMs(run, seen, node))));
+}
+
+async function leaderlessMs(
+  { service, outside }: ServiceRun,
+  seen: Observation,
+  node: HostNode,
+): Promise<number> {
+  const facts = seen.nodes[node.name];
+  const ageMs = facts?.activity?.ageMs;
+  if (facts === undefined || ageMs === undefined) return 0;
+  // Such a member reports to its supervisor once it has had a leader.
+  if (isStarting(facts)) return ageMs;
+  const question = leaderlessQuestion(facts, service.elections);
+  const asks = question === undefined ? undefined : await outside.checks.logs?.(service, node, question);
+  return Math.min(ageMs, Math.max(0, Number(outputOf(asks?.leaderless)) || 0) * 1000);
+}

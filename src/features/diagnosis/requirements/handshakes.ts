@@ -1,0 +1,84 @@
+/**
+ * Tests whether the running members accept each other's certificates and logins. Each one connects from its own host, so no key leaves it.
+ *
+ * @module
+ */
+import { peerPathsOf } from "../../../engine/facts/path_matrix.ts";
+import { askerOf } from "../../../engine/facts/port_probe.ts";
+import type { ServiceRun } from "../../../engine/outside.ts";
+import { hostAndPort } from "../../../model/endpoint.ts";
+import type { Path } from "../../../model/network.ts";
+import type { Observation } from "../../../model/observation.ts";
+import type { Problem } from "../../../model/problem.ts";
+import { shortened } from "../../../node/last_error.ts";
+import { lastErrorOf } from "../../../playbook/checks/answers.ts";
+import { placedOn } from "../../../playbook/contract/placement.ts";
+import type { TlsPort } from "../../../playbook/contract/plugin.ts";
+import { quote } from "../../../playbook/dsl/render.ts";
+import shell from "./handshake.sh" with { type: "text" };
+
+/** The exit code of a handshake that was rejected. Any other failure leaves the result unknown. */
+const REJECTED = 1;
+
+interface FailedHandshake extends Pick<Path, "from" | "to"> {
+  readonly why: string;
+}
+
+/** `isTested` selects the pairs of nodes. */
+export async function testHandshakes(
+  run: ServiceRun,
+  seen: Observation,
+  isTested: (pair: Pick<Path, "from" | "to">) => boolean,
+): Promise<readonly FailedHandshake[]> {
+  const { service, outside } = run;
+  const tests = peerPathsOf(run, seen).filter(isTested).flatMap((path) => {
+    const command = commandFor(run, seen, path);
+    return command === undefined ? [] : [{ ...path, command }];
+  });
+  const ask = askerOf(outside.fleet, { ...service, shell: `${service.shell}\n${shell}` });
+  const results = [...Map.groupBy(tests, ({ from }) => from)].map(async ([from, own]) => {
+    const asks = await ask(from, [
+      ...own.map(({ command }, index) => `ask tls.${index} 0 ${command} &`),
+      "wait",
+    ]);
+    return own.flatMap(({ to }, index): readonly FailedHandshake[] => {
+      const asked = asks[`tls.${index}`];
+      return asked?.code === REJECTED ? [{ from, to, why: shortened(lastErrorOf(asked) ?? "") }] : [];
+    });
+  });
+  return (await Promise.all(results)).flat();
+}
+
+function commandFor(run: ServiceRun, seen: Observation, { from, address, port }: Path): string | undefined {
+  const facts = seen.nodes[from];
+  if (facts === undefined) return undefined;
+  if (run.service.peerHandshake) return run.service.peerHandshake(facts, hostAndPort(address, port));
+  const tls = tlsPortsOn(run, from).find((candidate) => candidate.port === port);
+  if (tls === undefined) return undefined;
+  const { ca, cert, key } = tls.accepts;
+  return ["peer_handshake", address, String(port), ca, cert, key, tls.verifies ?? ""].map(quote).join(" ");
+}
+
+function tlsPortsOn({ service, target }: ServiceRun, name: string): readonly TlsPort[] {
+  const node = target.nodes.find((candidate) => candidate.name === name);
+  return (node && placedOn(service, node).certificates?.ports) ?? [];
+}
+
+/** The failures as one cause. The first one stands for the others. */
+export function handshakeProblems(failures: readonly FailedHandshake[]): readonly Problem[] {
+  const [first, ...others] = failures;
+  if (first === undefined) return [];
+  const nodes = [...new Set(failures.flatMap(({ from, to }) => [from, to]))].sort();
+  const alike = others.length === 1 ? ", as does one other" : `, as do ${others.length} others`;
+  return [{
+    nodes,
+    certainty: "proven",
+    evidence: `the TLS handshake or the login from ${first.from} to ${first.to} fails${
+      others.length === 0 ? "" : alike
+    }: ${first.why}`,
+    unblock: `give ${nodes.join(", ")} valid credentials that the others accept, and restart there. ` +
+      "A certificate needs its member's address, and a CA that all members trust",
+    preconditions: nodes.map((node) => ({ kind: "certificateValid", node })),
+    effect: { does: "restarts", nodes },
+  }];
+}

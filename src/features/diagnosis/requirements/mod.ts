@@ -1,0 +1,84 @@
+/**
+ * Tests what members need in order to form a cluster. A comparison cannot find a fault that all members share, but a test can.
+ *
+ * @module
+ */
+import { measurePaths } from "../../../engine/facts/path_matrix.ts";
+import type { ServiceRun } from "../../../engine/outside.ts";
+import type { Diagnosis, DiagnosisFinding } from "../../../model/diagnosis.ts";
+import { hasMoved, movedText } from "../../../model/member_process.ts";
+import type { Path } from "../../../model/network.ts";
+import { memberOn, type Observation } from "../../../model/observation.ts";
+import type { PathMatrix, TestedPath } from "../../../model/path_matrix.ts";
+import { nodesOf, type Problem } from "../../../model/problem.ts";
+import { pathFindings } from "../../../report/path_matrix.ts";
+import { handshakeProblems, testHandshakes } from "./handshakes.ts";
+import { pathProblems } from "./paths.ts";
+
+interface Requirements {
+  /** Left out: there are fewer than two members, or the paths were not tested. */
+  readonly paths?: PathMatrix | undefined;
+  /** The requirements that have failed their tests, each with its advice. */
+  readonly unmet: readonly Problem[];
+}
+
+/**
+ * Only a fault between two running members, of which one does not serve, is a cause. `known`: connections that have just been tested.
+ * With `allPaths`, the paths are measured even if there is no such pair.
+ */
+export async function testRequirements(
+  run: ServiceRun,
+  seen: Observation,
+  { known, allPaths = false }: {
+    readonly known?: readonly TestedPath[] | undefined;
+    readonly allPaths?: boolean;
+  } = {},
+): Promise<Requirements> {
+  // No path leads to an address that no host has, whatever the network does.
+  const runs = (node: string): boolean => seen.nodes[node]?.process === "yes" && !hasMoved(seen.nodes[node]);
+  const isOut = (node: string): boolean => memberOn(seen, node)?.health !== "healthy";
+  const mayBeCause = ({ from, to }: Pick<Path, "from" | "to">): boolean =>
+    from !== to && runs(from) && runs(to) && (isOut(from) || isOut(to));
+  const names = run.target.desired.map(({ name }) => name);
+  const hasPair = names.some((from) => names.some((to) => mayBeCause({ from, to })));
+  if (!hasPair && !allPaths) return { unmet: [] };
+
+  const [paths, handshakes] = await Promise.all([
+    measurePaths(run, seen, known),
+    testHandshakes(run, seen, mayBeCause),
+  ]);
+  const ofPaths = paths === undefined
+    ? []
+    : pathProblems({ ...paths, cells: paths.cells.filter(mayBeCause) }, seen);
+  return { paths, unmet: [...ofPaths, ...handshakeProblems(handshakes)] };
+}
+
+/** Adds the results to the diagnosis of each node. What was measured comes first, or after a first line that may name its cause. */
+export const withRequirements = (
+  diagnoses: readonly Diagnosis[],
+  { paths, unmet }: Requirements,
+  seen: Observation,
+): readonly Diagnosis[] =>
+  diagnoses.map((diagnosis) => {
+    const facts = seen.nodes[diagnosis.node];
+    if (!facts?.reached) return diagnosis;
+    const own = unmet.filter((problem) => nodesOf(problem).includes(diagnosis.node));
+    const cells = paths?.cells.filter(({ to }) => !hasMoved(seen.nodes[to])) ?? [];
+    const isExplained = ["route", "filter", "name", "link"].includes(diagnosis.findings[0]?.topic ?? "");
+    const measured = [
+      ...pathFindings({ nodes: paths?.nodes ?? [], cells }, diagnosis.node)
+        .map(({ text, measured }) => findingOf("path", isExplained ? measured : text)),
+      ...own.filter(({ preconditions }) => preconditions?.[0]?.kind === "certificateValid")
+        .map(({ evidence }) => findingOf("certificate", evidence)),
+    ];
+    const moved = hasMoved(facts) ? [findingOf("path", movedText(facts))] : [];
+    const suspect = moved[0]?.text ?? (isExplained && diagnosis.lead?.suspect ? undefined : own[0]?.evidence);
+    return {
+      ...diagnosis,
+      findings: [...moved, ...diagnosis.findings.toSpliced(isExplained ? 1 : 0, 0, ...measured)],
+      ...suspect !== undefined &&
+        { lead: { ...diagnosis.lead?.isFatal && diagnosis.lead, suspect, namesNodes: true } },
+    };
+  });
+
+const findingOf = (topic: string, text: string): DiagnosisFinding => ({ kind: "differs", topic, text });

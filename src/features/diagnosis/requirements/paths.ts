@@ -1,0 +1,84 @@
+/**
+ * Turns the faults of the paths between running members into causes, each with its advice.
+ *
+ * @module
+ */
+import type { Observation } from "../../../model/observation.ts";
+import {
+  faultOf,
+  PATH_FAULTS,
+  type PathCell,
+  type PathFault,
+  type PathMatrix,
+} from "../../../model/path_matrix.ts";
+import type { Problem } from "../../../model/problem.ts";
+import { pathFindings } from "../../../report/path_matrix.ts";
+
+const listOf = <Item>(items: readonly Item[], text: (item: Item) => string | number): string =>
+  [...new Set(items.map(text))].sort().join(", ");
+
+const endsOf = (cells: readonly PathCell[]): readonly string[] =>
+  [...new Set(cells.flatMap(({ from, to }) => [from, to]))].sort();
+
+const failedPorts = ({ ports }: PathCell): readonly number[] =>
+  ports.filter(({ state, listensOn }) => state === "blocked" || listensOn !== undefined).map(({ port }) =>
+    port
+  );
+
+const portsOf = (cells: readonly PathCell[]): string => listOf(cells.flatMap(failedPorts), (port) => port);
+
+const ADVICE: Readonly<Record<PathFault, (cells: readonly PathCell[]) => string>> = {
+  name: (cells) =>
+    `correct ${listOf(cells, ({ address }) => address)} in /etc/hosts or DNS for ${
+      listOf(cells, ({ from }) => from)
+    }`,
+  route: (cells) => `give ${listOf(cells, ({ from }) => from)} a route to ${listOf(cells, ({ to }) => to)}`,
+  blocked: (cells) => `open TCP port ${portsOf(cells)} between ${endsOf(cells).join(", ")}`,
+  closed: (cells) =>
+    `let ${listOf(cells, ({ to }) => to)} listen on port ${
+      portsOf(cells)
+    } at the address that the others use, and restart there`,
+  size: (cells) => `correct the MTU or the packet filter between ${endsOf(cells).join(", ")}`,
+};
+
+/** The first kind of fault, because it may cause the others. A member that is blocked for clients still votes. */
+export function pathProblems(matrix: PathMatrix, seen: Observation): readonly Problem[] {
+  const cells = matrix.cells.map((cell) => ({
+    ...cell,
+    ports: cell.ports.filter(({ use }) => use === "peer"),
+  }));
+  const fault = PATH_FAULTS.find((kind) => cells.some((cell) => faultOf(cell) === kind));
+  if (fault === undefined) return [];
+  const faulty = cells.filter((cell) => faultOf(cell) === fault);
+  const findings = pathFindings({ ...matrix, cells }).filter((finding) => finding.fault === fault);
+  const misdirected = fault === "name" ? [] : faulty.filter((cell) => leadsElsewhere(cell, seen));
+  const toRestart = misdirected.length > 0 ? misdirected.map(({ from }) => from) : faulty.map(({ to }) => to);
+  return [{
+    nodes: endsOf(faulty),
+    certainty: "proven",
+    evidence: [
+      ...findings.slice(0, MOST_FINDINGS).map(({ measured }) => measured),
+      ...findings.length > MOST_FINDINGS ? ["further paths fail likewise"] : [],
+    ].join("; "),
+    unblock: misdirected.length > 0 ? addressAdvice(misdirected) : ADVICE[fault](faulty),
+    preconditions: faulty.flatMap((cell) =>
+      failedPorts(cell).map((port) => ({ kind: "portOpen", node: cell.to, from: cell.from, port } as const))
+    ),
+    ...(misdirected.length > 0 || fault === "closed") &&
+      { effect: { does: "restarts", nodes: [...new Set(toRestart)] } },
+  }];
+}
+
+const MOST_FINDINGS = 2;
+
+/** The member uses an address that its peer's host does not have. Behind NAT that is correct, so the advice names both cures. */
+function leadsElsewhere({ to, resolved }: PathCell, { nodes }: Observation): boolean {
+  const addresses = nodes[to]?.addresses?.all;
+  return Boolean(resolved) && addresses !== undefined && !addresses.includes(resolved ?? "");
+}
+
+const addressAdvice = (cells: readonly PathCell[]): string =>
+  `make ${
+    listOf(cells, ({ address, to }) => `${address} lead to ${to}`)
+  }, whose host does not have that address; ` +
+  `or correct it in the member list on ${listOf(cells, ({ from }) => from)}, and restart there`;

@@ -1,0 +1,35 @@
+/**
+ * The flags of the commands whose arguments the advice computes. Each command declares its flags with these types, so the compiler
+ * rejects advice with a flag that the command lacks.
+ *
+ * @module
+ */
+
+type RecoverFlags = {
+  readonly from?: string;
+  readonly gone?: readonly string[];
+  readonly dryRun: boolean;
+};
+
+export interface CommandFlags {
+  readonly recover: RecoverFlags;
+  readonly restore: RecoverFlags & { readonly snapshot?: string };
+}
+
+type FlagValue = string | boolean | readonly string[] | undefined;
+
+/** The words after `quorate`. */
+export function commandWords<Name extends keyof CommandFlags>(
+  name: Name,
+  service: string,
+  flags: {
+    readonly [Flag in keyof CommandFlags[Name]]?: Extract<CommandFlags[Name][Flag], FlagValue> | undefined;
+  },
+): readonly string[] {
+  const words = Object.entries(flags as Readonly<Record<string, FlagValue>>).flatMap(([key, value]) => {
+    const flag = `--${key.replaceAll(/[A-Z]/g, (capital) => `-${capital.toLowerCase()}`)}`;
+    if (typeof value === "boolean") return value ? [flag] : [];
+    return [value ?? []].flat().flatMap((one) => [flag, one]);
+  });
+  return [name, service, ...words];
+}

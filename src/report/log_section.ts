@@ -1,0 +1,80 @@
+/**
+ * Chooses the errors that a first screen quotes from the logs of the members.
+ *
+ * @module
+ */
+import { type Diagnosis, ERROR_KINDS, type LoggedError } from "../model/diagnosis.ts";
+import { shapeOf } from "../model/log_text.ts";
+
+/** A text that a service has written, and who has written it how often. */
+export interface Quotation {
+  readonly heading: string;
+  readonly text: string;
+}
+
+interface ErrorOnNode extends LoggedError {
+  readonly node: string;
+}
+
+/** One error, with the equal ones of other members. */
+type SharedError = readonly [ErrorOnNode, ...ErrorOnNode[]];
+
+const MOST_ERRORS = 3;
+/** The errors after the first one share so many characters with it, which leaves a third of the screen to the log. */
+const ROOM = 520;
+
+const rankOf = ({ kind }: LoggedError): number => ERROR_KINDS.indexOf(kind);
+const isSymptom = ({ kind }: LoggedError): boolean => kind === "connection" || kind === "vague";
+const isTelling = ({ kind }: LoggedError): boolean => kind === "fatal" || kind === "specific";
+
+/** `faulty`: the nodes that have the problem; empty if all do. The others mostly complain about those nodes. */
+export function quotationsOf(
+  diagnoses: readonly Diagnosis[],
+  faulty: readonly string[],
+): readonly Quotation[] {
+  const errors = diagnoses.flatMap(({ node, errors = [] }) => {
+    const isBystander = faulty.length > 0 && !faulty.includes(node);
+    const hasFatalError = errors.some(({ kind }) => kind === "fatal");
+    return errors.filter((error) => isBystander ? isTelling(error) : !(hasFatalError && isSymptom(error)))
+      .map((error) => ({ ...error, node }));
+  });
+  const names = diagnoses.map(({ node }) => node);
+  const byShape = Map.groupBy(
+    errors.toSorted((a, b) => rankOf(a) - rankOf(b)),
+    ({ text }) => shapeOf(text, names),
+  );
+
+  const shown: SharedError[] = [];
+  for (const [first, ...others] of byShape.values()) {
+    if (first !== undefined && addsTo(shown.map(([error]) => error), first)) shown.push([first, ...others]);
+  }
+  return shown.map((same) => ({ heading: headingOf(same), text: same[0].text }));
+}
+
+function addsTo(shown: readonly LoggedError[], error: LoggedError): boolean {
+  if (shown.length === 0) return true;
+  if (shown.length === MOST_ERRORS || error.kind === "vague") return false;
+  if (isSymptom(error) && shown.some(isSymptom)) return false;
+  const length = [...shown, error].reduce((sum, { text }) => sum + text.length, 0);
+  return length <= ROOM && !shown.some(({ text }) => isRepetition(text, error.text));
+}
+
+/** A service often logs one error at several levels, each time with another beginning. */
+function isRepetition(first: string, second: string): boolean {
+  const innermost = (text: string): string =>
+    shapeOf(text.split(": ").findLast((part) => part.length > 24) ?? text);
+  return shapeOf(first).includes(innermost(second)) || shapeOf(second).includes(innermost(first));
+}
+
+const WRITERS = { member: "", supervisor: "the supervisor on ", kernel: "the kernel on " } as const;
+
+/** Such as "n1, and similarly n2, n3 (28 times):". */
+function headingOf(same: SharedError): string {
+  const [{ text, writer }] = same;
+  const exact = new Set(same.filter((error) => error.text === text).map(({ node }) => node));
+  const similar = new Set(same.map(({ node }) => node)).difference(exact);
+  const count = same.reduce((sum, error) => sum + error.count, 0);
+  const others = similar.size === 0 ? "" : `, and similarly ${[...similar].join(", ")}`;
+  const times = count > same.length ? ` (${count} times)` : "";
+  return `From ${WRITERS[writer]}${[...exact].join(", ")}${others}${times}:`;
+}

@@ -1,0 +1,34 @@
+/**
+ * S19: a member that keeps crashing has not reported that it has no leader, so it may have stored writes until it was fenced. The
+ * choice of the disk counts only if it is still right afterwards.
+ *
+ * @module
+ */
+import type { Refusal } from "../../model/refusal.ts";
+import type { Surveyed } from "../../playbook/contract/plugin.ts";
+import type { FromDisk } from "../../playbook/survey/source.ts";
+import { isAhead } from "../../playbook/survey/survivors.ts";
+
+/** `now`: the disk of `node`, read after the fence. */
+export function overtakenDisk(
+  { node: chosen, survivors }: Pick<FromDisk, "node" | "survivors">,
+  node: string,
+  now: Surveyed | undefined,
+): Refusal | undefined {
+  const logOn = (name: string) => survivors.find((survivor) => survivor.node.name === name)?.log;
+  const before = logOn(node);
+  const chosenLog = logOn(chosen.name);
+  // A disk that was unusable stays so, and the chosen disk keeps whatever it has gained.
+  if (before === undefined || chosenLog === undefined || node === chosen.name) return undefined;
+  const log = now?.log;
+  if (typeof log === "object" && !(isAhead(log, before) && isAhead(log, chosenLog))) return undefined;
+  return {
+    rule: "S19",
+    evidence: typeof log === "object"
+      ? `${node} has stored further writes between its crashes, which ${chosen.name} lacks`
+      : `the disk of ${node} cannot be read after its fence, and may have writes that ${chosen.name} lacks`,
+    unblock: "run the command again, and check what it would do now",
+    reason: { kind: "changedMeanwhile" },
+    remedies: [{ do: "again", args: [] }],
+  };
+}

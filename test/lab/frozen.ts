@@ -36,8 +36,8 @@ export interface FrozenOptions {
   readonly name: string;
   readonly rounds: number;
   readonly seed: number;
-  /** How long the next freeze lasts, in milliseconds. */
-  readonly frozenMs: (random: Random) => number;
+  /** How long the next freeze lasts, in milliseconds. Left out: from the start of the lease until the other manager has taken it. */
+  readonly frozenMs?: (random: Random) => number;
   readonly say: (line: string) => void;
 }
 
@@ -57,7 +57,7 @@ interface Freeze {
 
 /** Plays the rounds, and throws where two effects were ever under way at once or one was had twice. */
 export async function frozenManagers(options: FrozenOptions): Promise<void> {
-  const { rounds, seed, say } = options;
+  const { rounds, seed, frozenMs, say } = options;
   const random = new Random(seed);
   await using site = await Site.up(options.name, { hosts: [...MANAGERS, ...FOUR, LOCKS] });
   const { lab } = site;
@@ -99,20 +99,27 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
     const config = round % 2 === 1 ? "four" : "three";
     const [sleeper, other]: readonly [Manager, Manager] = random.percent(50) ? ["m1", "m2"] : ["m2", "m1"];
     await using sleeping = await leased(sleeper, config);
-    await pause(random.int(0, 2_200)); // as long as a run takes from there
+    if (frozenMs !== undefined) await pause(random.int(0, 2_200)); // as long as a run takes from there
     await lab.freeze(sleeper);
+    const hasEnded = sleeping.stdout().includes('"event":"runEnded"');
+    let hasTakenOver = false;
     const from = Date.now();
     let slept = true;
     /** Run after run, as a timer starts them, until the one that slept has ended. */
     const awake = (async () => {
       const told: string[] = [];
       while (slept) {
-        told.push(await ended(start(other, config)));
+        const running = start(other, config);
+        told.push(await ended(running));
+        hasTakenOver ||= !hasEnded && running.stdout().includes('"event":"leased"');
         if (slept) await pause(500);
       }
       return told;
     })();
-    await Promise.race([awake, pause(options.frozenMs(random))]);
+    const freezeEnds = frozenMs === undefined
+      ? until(`${other} takes the lease of the frozen ${sleeper}`, () => hasTakenOver, 180_000)
+      : pause(frozenMs(random));
+    await Promise.race([awake, freezeEnds]);
     const sleptMs = Date.now() - from;
     await lab.thaw(sleeper);
     freezes.push({ who: sleeper, from });

@@ -72,7 +72,7 @@ export async function packages(up: Upgrades): Promise<void> {
   await site.lab.add("n4");
   await site.lab.must(
     "n4",
-    "apt-get -y purge etcd-server etcd-client; ! command -v etcd; rm -rf /var/lib/etcd",
+    "apt-get -y purge etcd-server etcd-client && ! command -v etcd && rm -rf /var/lib/etcd",
   );
   const four = [...hosts, "n4"];
   await up.reaches(await config(four, NEXT));

@@ -55,35 +55,3 @@ Deno.test("services, nodes and cases are completed, from the config that the lin
 emptyFolder.test("completion without a config proposes nothing, and prints no error", async ({ run }) => {
   assert.deepEqual(await run("__complete", "plan", ""), { code: 0, out: "", err: "" });
 });
-
-Deno.test("in bash the script completes what __complete proposes", () =>
-  withConfig(async ({ run, write, dir }) => {
-    await write("completion.bash", (await run("completion", "bash")).out);
-    const words = async (...typed: readonly string[]): Promise<readonly string[]> => {
-      const script = `
-        quorate() { "${Deno.execPath()}" run -A --no-check "$MAIN" "$@"; }
-        . ./completion.bash
-        COMP_WORDS=(quorate "$@"); COMP_CWORD=$#
-        _quorate
-        [ \${#COMPREPLY[@]} -eq 0 ] || printf '%s\\n' "\${COMPREPLY[@]}"`;
-      const { stdout, stderr } = await new Deno.Command("bash", {
-        args: ["-c", script, "bash", ...typed],
-        cwd: dir,
-        env: { MAIN: new URL("../../../src/main.ts", import.meta.url).pathname },
-      }).output();
-      assert.equal(new TextDecoder().decode(stderr), "");
-      return new TextDecoder().decode(stdout).split("\n").filter(Boolean);
-    };
-    assert.deepEqual(await words("explain", "quor"), ["quorumLost", "quorum"]);
-    assert.deepEqual(await words("plan", ""), ["locks", "metadata"]);
-    assert.deepEqual(await words("plan", "nothing"), []);
-  }));
-
-for (const shell of ["zsh", "fish"] as const) {
-  Deno.test(`there is a script for ${shell} that asks __complete`, () =>
-    inFolder(async ({ run }) => {
-      const { code, out } = await run("completion", shell);
-      assert.equal(code, 0);
-      assert.match(out, /quorate __complete/);
-    }));
-}

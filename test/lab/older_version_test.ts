@@ -1,13 +1,15 @@
 /**
- * The state directory, history, backups and nodes that the last release left work with the current code. Sources: the section
+ * The state directory, history, former hosts, backups and nodes that the last release left work with the current code. Sources: the section
  * Upgrade of docs/install.md, and the sections Upgrading and Rolling back of CHANGELOG.md.
  */
 import assert from "node:assert/strict";
 import { generateIdentity, identityToRecipient } from "age-encryption";
+import { until } from "../../lab/mod.ts";
 import type { Incident } from "../../src/features/history/types.ts";
 import { Monitors } from "./ceph_kit.ts";
 import { tls } from "./certs_etcd_kit.ts";
 import { Site } from "./kit.ts";
+import { isRetired } from "./machines/kit.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
 import { CONFIG, executables, ManagementHost, manualCommands, starts, wipe } from "./older_version_kit.ts";
 import { furtherTest } from "./scope.ts";
@@ -27,10 +29,12 @@ async function wipeAll(site: Managed): Promise<void> {
 
 furtherTest("etcd under watch is upgraded from the older version, and rolled back", async (test) => {
   const { older, current } = await executables();
-  await using site = await Site.up("older-etcd", { hosts: 4, etcd: "3.5" });
+  await using site = await Site.up("older-etcd", { hosts: 5, etcd: "3.5" });
   const { lab } = site;
   const identity = await generateIdentity();
-  const config = site.config(THREE, {
+  // Later, the line of n3 replaces that of n5.
+  const config = site.config(["n1", "n2", "n5"], {
+    nodes: ["n1", "n2", "n4", "n5"],
     spares: ["n4"],
     options: { tls: { ...tls, issue: { ca: "pki" } } },
     // With 0s, no outage is remembered.
@@ -74,11 +78,22 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
   let newerIncident: Partial<Incident> = {};
 
   const steps: Readonly<Record<string, () => Promise<void>>> = {
-    "the older version forms, backs up and repairs, and leaves a node in maintenance": async () => {
+    "the older version forms the cluster, and replaces the line of a dead host": async () => {
       await mg.run(
         "quorate ca init /etc/quorate/pki; mkdir -p /srv/copies; touch /srv/copies/.quorate-copies; quorate apply",
       );
       await ctl("n1", "put key old");
+      await lab.kill("n5");
+      editConfig(config, (service, { nodes }) => {
+        service.members = THREE;
+        nodes.n3 = { host: site.address("n3") };
+        delete nodes.n5;
+      });
+      await mg.configure(config);
+      await mg.awaits("quorate apply");
+      await allHave("old");
+    },
+    "the older version backs up and repairs, and leaves a node in maintenance": async () => {
       const encryptTo = [await identityToRecipient(identity)];
       editConfig(config, ({ policy }) => policy.backup = { every: "6h", copyTo: ["/srv/copies"], encryptTo });
       await mg.configure(config);
@@ -130,6 +145,12 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
       assert.deepEqual((await starts(site)).slice(0, 2), before.slice(0, 2));
       await mg.awaits("quorate status --check");
     },
+    "watch fences the former host, which only the older version has seen": async () => {
+      await lab.boot("n5");
+      await until("n5 is retired", () => isRetired(site, "n5"), 300_000);
+      await mg.run("quorate apply --wait");
+      await allHave("later");
+    },
     "watch repairs a wiped member, and continues the history": async () => {
       await repairs("n2");
       await allHave("later");
@@ -160,7 +181,7 @@ furtherTest("etcd under watch is upgraded from the older version, and rolled bac
     },
     "after a rollback, the older version reads the state directory and repairs": async () => {
       await mg.run("quorate backup metadata; quorate apply --wait");
-      // A crash leaves a field in the memory, and a kind of record in the history, that 0.4.0 does not know.
+      // A crash leaves counters in the memory, and an exit in the history.
       const follower = /"member_id":(\d+)[^]*"leader":\1/.test(await ctl("n1", "endpoint status -w json"))
         ? "n2"
         : "n1";

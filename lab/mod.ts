@@ -141,6 +141,8 @@ export class Lab extends Faults implements AsyncDisposable {
   readonly #held: Claim;
   readonly #defaults: HostOptions;
   readonly #system: System;
+  /** The hosts of `addApart`. */
+  readonly #apart = new Set<string>();
 
   /** @ignore `labUp` makes labs. */
   constructor(place: Place, held: Claim, defaults: HostOptions, system: System) {
@@ -154,7 +156,10 @@ export class Lab extends Faults implements AsyncDisposable {
 
   /** In the order in which they were added. */
   get hosts(): readonly LabHost[] {
-    return [...this.all.values()].map(({ name, address }) => ({ name, address }));
+    return [...this.all.values()].filter(({ name }) => !this.#apart.has(name)).map(({ name, address }) => ({
+      name,
+      address,
+    }));
   }
 
   /** The address of a host. Any other name is returned as it is. */
@@ -188,6 +193,22 @@ export class Lab extends Faults implements AsyncDisposable {
     const [host] = await this.#add([name], { ...this.#defaults, ...options });
     if (!host) throw new Error(`${name} was not added`);
     return { name, address: host.address };
+  }
+
+  /**
+   * Boots a host on the same network that `hosts` does not list, and that `reset` leaves alone. Returns this lab as it is seen from
+   * there: `hosts` has only that host.
+   */
+  async addApart(name: string): Promise<Lab> {
+    this.#apart.add(name);
+    const hosts = [await this.add(name)];
+    return new Proxy(this, {
+      get(lab, key) {
+        const value = key === "hosts" ? hosts : Reflect.get(lab, key);
+        // Private fields exist only on the lab itself.
+        return typeof value === "function" ? value.bind(lab) : value;
+      },
+    });
   }
 
   async #add(names: readonly string[], options: HostOptions): Promise<readonly Host[]> {
@@ -283,7 +304,7 @@ export class Lab extends Faults implements AsyncDisposable {
   async reset(): Promise<void> {
     await sh('ip netns pids "$1" | xargs -r kill -9 || true', [this.place.netns(MGMT)]);
     await this.heal();
-    await atMost(AT_ONCE, [...this.all.keys()], (name) => this.freshDisk(name));
+    await atMost(AT_ONCE, this.hosts, ({ name }) => this.freshDisk(name));
   }
 
   /** Ends the hosts, and every process that runs on the management side; nothing stays. Twice is once. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { fileURLToPath } from "node:url";
-import { onHosts, simulated, type Tasks } from "./long_tasks.ts";
+import { onHosts, searchingLocal, searchingOnHosts, simulated, type Tasks } from "./long_tasks.ts";
 import {
   gateFiles,
   gateInFull,
@@ -32,6 +32,8 @@ export interface Job {
   readonly scope?: "--long" | "--release";
   /** See test/seed.ts. */
   readonly seed?: number;
+  /** A run as root starts it as an ordinary user. Another job has its tests that need root. */
+  readonly dropsRoot?: true;
 }
 
 interface Group {
@@ -83,28 +85,46 @@ const jobsIn = (tasks: Tasks, level: Level, prefix = ""): readonly Job[] =>
     { group: name.split("/")[0] ?? name, name: prefix + name, args: line.split(" "), level, files: [] }
   ));
 
-/** The jobs that only `--long` has. */
-export const longTasks: readonly Job[] = [...jobsIn(simulated, "local"), ...jobsIn(onHosts, "hosts")];
+const searching: readonly Job[] = [...jobsIn(searchingLocal, "local"), ...jobsIn(searchingOnHosts, "hosts")];
+
+/** The jobs that only `--long` and the search have. */
+export const longTasks: readonly Job[] = [
+  ...jobsIn(simulated, "local"),
+  ...jobsIn(onHosts, "hosts"),
+  ...searching,
+];
 
 /** The two stages of `--release`. The prefixes keep a short job from being recorded as its long form. */
-export const releaseStages = (): readonly (readonly Job[])[] => [
-  merged(selected([]).filter(({ name }) => !searchFiles.includes(name))).map((job) => ({
-    ...job,
-    name: `default/${job.name}`,
-    scope: "--release",
-  })),
+export const releaseStages = (): readonly (readonly Job[])[] =>
   [
-    ...jobsIn(gateOnHosts, "hosts", "release/"),
-    ...jobsOf(gateInFull, true).map((job) => ({ ...job, name: `release/${job.name}` })),
-    ...jobsIn(gateLocal, "local", "release/"),
-  ],
-];
+    defaultRunOfGate().map((job): Job => ({ ...job, name: `default/${job.name}`, scope: "--release" })),
+    [
+      ...jobsIn(gateOnHosts, "hosts", "release/"),
+      ...jobsOf(gateInFull, true).map((job) => ({ ...job, name: `release/${job.name}` })),
+      ...jobsIn(gateLocal, "local", "release/"),
+    ],
+  ].map((jobs) => longestFirst(jobs));
+
+/** The job of the gate that repeats, as root, the local test files in which that makes a difference. */
+export const AS_ROOT = "local tests as root";
+const DEPENDS_ON_ROOT = /\b(rootTest|mountTest|needing|testNeeding)\b|Deno\.uid\(\)/;
+
+function defaultRunOfGate(): readonly Job[] {
+  const all = selected([]).filter(({ name }) => !searchFiles.includes(name));
+  const files = all.filter(({ level }) => level === "local").flatMap((job) => job.files)
+    .filter((file) => DEPENDS_ON_ROOT.test(textOf(file)));
+  return [
+    ...merged(all).map((job): Job => job.level === "local" ? { ...job, dropsRoot: true } : job),
+    { group: "local", name: AS_ROOT, level: "local", args: test, files },
+  ];
+}
 
 /** The jobs of `--search`: every test, with short ranges of the simulator's seeds. */
 export const searchJobs = (): readonly Job[] => [
   ...jobsIn(searchLocal, "local", "search/"),
   ...jobsIn(searchOnHosts, "hosts", "search/"),
-  ...jobsOf([], true).filter(({ group }) => group !== "seeds"),
+  ...jobsOf([], true),
+  ...searching.filter(({ group }) => group !== "seeds"),
 ];
 
 /** The names that a command line may have. */
@@ -118,17 +138,27 @@ export const groupNames: readonly string[] = [
   ]),
 ];
 
-/** The seconds that a default run measured; `deno task test --times` writes them. They only decide the order of the jobs. */
+/** The seconds that earlier runs measured; `--times` writes them. They only decide the order of the jobs. */
 const times: Readonly<Record<string, number>> = written;
+
+/** The jobs of `--long` have the names of their short forms, so their times have this prefix. */
+export const LONG_TIMES = "long/";
+
+function longestFirst(jobs: readonly Job[], prefix = ""): readonly Job[] {
+  const seconds = ({ name }: Job): number =>
+    times[prefix + name] ?? times[name.replace(/^default\//, "")] ?? 0;
+  return jobs.toSorted((a, b) => seconds(b) - seconds(a));
+}
 
 /** Each name selects a level, a group, a file, or else all whose names begin with it. No name selects all. The longest job is first. */
 export function jobsOf(names: readonly string[], long = false): readonly Job[] {
-  if (long) {
-    return merged(
-      selected(names, longTasks).map((job) => job.files.length > 0 ? { ...job, scope: "--long" } : job),
-    );
-  }
-  return merged(selected(names).filter((job) => !isLeftOut(job, names)));
+  if (!long) return longestFirst(merged(selected(names).filter((job) => !isLeftOut(job, names))));
+  const isNamed = (job: Job): boolean => names.some((name) => job.name.startsWith(name));
+  const tasks = longTasks.filter((job) => !searching.includes(job) || isNamed(job));
+  const jobs = selected(names, tasks).map((job): Job =>
+    job.files.length > 0 ? { ...job, scope: "--long" } : job
+  );
+  return longestFirst(merged(jobs), LONG_TIMES);
 }
 
 const isLeftOut = (job: Job, names: readonly string[]): boolean =>
@@ -157,7 +187,7 @@ function merged(jobs: readonly Job[]): readonly Job[] {
     first === undefined || others.length === 0
       ? first ?? []
       : { ...first, name, files: [first, ...others].flatMap((job) => job.files) }
-  ).toSorted((a, b) => (times[b.name] ?? 0) - (times[a.name] ?? 0));
+  );
 }
 
 /** The job of the files that seem to have only long tests. It loads them, and runs any other test that they have after all. */
@@ -177,7 +207,7 @@ function sharedName({ name, group, level, scope, files }: Job): string {
 }
 
 const hasOnlyLongTests = (text: string): boolean =>
-  /furtherTest\(|^conformsOnHosts\(.*, ""/m.test(text) &&
+  /furtherTest\(|^conformsOnHosts\({ inTurn/m.test(text) &&
   !/\bDeno\.test\b|\b(variants|releaseTest)[(<]/.test(text);
 
 function filesIn(...folders: readonly string[]): readonly string[] {

@@ -1,11 +1,11 @@
 /**
- * The tests that are programs of their own, and that only `deno task test --long` runs. Each is small enough to be repeated after an
+ * The tests that are programs of their own, for `deno task test --long` and `--search`. Each is small enough to be repeated after an
  * interruption.
  *
  * @module
  */
 import { existsSync } from "node:fs";
-import { SEED, seeds } from "./seeds.ts";
+import { inTurn, SEED, seeds } from "./seeds.ts";
 
 /** The arguments of `deno`, by the name of the test. The name begins with its group. */
 export type Tasks = Readonly<Record<string, string>>;
@@ -20,57 +20,47 @@ const fleets = [...Deno.readDirSync(FLEETS)].map(({ name }) => name)
 
 const RUN = "run -A --no-check";
 const TEST = "test -A --no-check";
-const RECOVERED = "etcd-3.7 zookeeper zookeeper-static ceph-mon";
 const FORTY = "1-10 11-20 21-30 31-40";
 
-/** All cases of a static ensemble, in four parts: each change restarts every server, so together they take hours. */
-const staticKills = (service: string): Tasks =>
-  Object.fromEntries(
-    Object.entries({
-      repairs: "bootstrap,restart,repairCrashed,repairWiped,repairConfig",
-      "add-remove": "add,remove,prune",
-      "replace-healthy": "replaceHealthy",
-      "replace-dead": "replaceDead",
-    }).map((
-      [part, cases],
-    ) => [`crash/${service}/${part}`, `task crash --service ${service} --only ${cases}`]),
-  );
+/** Kills `apply` at every eighth step. The seed chooses these steps, and one of these set-ups. */
+const kills = (setUps: string): string => `task crash --service ${inTurn(setUps)} --each 8 --seed ${SEED}`;
 
 export const onHosts: Tasks = {
   ...each("fleets", fleets.join(" "), (name) => `task fleets ${name}`),
-  kubeadm: "task kubeadm",
-  // test/lab/crash_test.ts has etcd 3.4.
+  "kubeadm": "task kubeadm",
+  "crash/etcd": kills("etcd-3.7 etcd-3.4 etcd-3.5 etcd-3.6"),
+  "crash/zookeeper": kills("zookeeper-3.9 zookeeper-log zookeeper"),
+  "crash/zookeeper-static": kills("zookeeper-3.9-static zookeeper-log-static zookeeper-static"),
+  "crash/ceph-mon": kills("ceph-mon"),
+  "crash/kafka-kraft": `${
+    kills("kafka-kraft kafka-kraft-3.9")
+  } --only repairWiped,replaceHealthy,replaceDead`,
+  ...each("loss", "etcd-3.7 zookeeper", (name) => `task loss --service ${name} --hosts ${inTurn("5 3")}`),
   ...each(
-    "crash",
-    "etcd-3.5 etcd-3.6 etcd-3.7 zookeeper zookeeper-log zookeeper-3.9 ceph-mon",
-    (name) => `task crash --service ${name}`,
+    "loss",
+    "zookeeper-static ceph-mon",
+    (name) => `task loss --service ${name} --hosts ${inTurn("3 5")}`,
   ),
-  ...staticKills("zookeeper-static"),
-  ...staticKills("zookeeper-log-static"),
-  ...staticKills("zookeeper-3.9-static"),
-  ...each(
-    "crash",
-    "kafka-kraft kafka-kraft-3.9",
-    (name) => `task crash --service ${name} --only repairWiped,replaceHealthy,replaceDead`,
-  ),
-  ...each("loss/3", RECOVERED, (name) => `task loss --service ${name} --hosts 3`),
-  ...each("loss/5", RECOVERED, (name) => `task loss --service ${name} --hosts 5`),
   ...each("upgrades", "etcd zookeeper static ceph-mon", (name) => `task upgrades --service ${name}`),
   "upgrades/five-with-tls": "task upgrades --hosts 5 --tls --only way,back",
+  ...each(
+    "explore/machines",
+    "reinstall-host recreate-host clone-host renumber-host roll-back-host return-after-replacement",
+    (event) => `task explore --event ${event}@follower`,
+  ),
+  "soak": "task soak",
+};
+
+/** These look for new faults, so `--long` runs them only by name. */
+export const searchingOnHosts: Tasks = {
   ...each("explore/drawn", FORTY, (numbers) => `task explore --seed ${SEED} --numbers ${numbers}`),
   ...each(
     "explore/kafka-kraft",
     FORTY,
     (numbers) => `task explore --seed ${SEED} --only kafka-kraft --numbers ${numbers}`,
   ),
-  ...each(
-    "explore/machines",
-    "reinstall-host recreate-host clone-host renumber-host roll-back-host return-after-replacement",
-    (event) => `task explore --event ${event}@follower`,
-  ),
   watch: "task chaos:watch",
   frozen: "task frozen",
-  soak: "task soak",
 };
 
 /** `share` of the seeds of each model. `processes`: the last argument of `deno task sim`, with its space. */
@@ -108,7 +98,8 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
   };
 }
 
-export const simulated: Tasks = {
+/** As {@linkcode searchingOnHosts}. */
+export const searchingLocal: Tasks = {
   ...simulatedSeeds(1),
   ...each("planner", "etcd zookeeper static ceph-mon", (name) => `task planner --service ${name}`),
   ...each(
@@ -116,6 +107,9 @@ export const simulated: Tasks = {
     "etcd zookeeper static ceph-mon",
     (name) => `task planner ${navigator.hardwareConcurrency} blind --service ${name}`,
   ),
+};
+
+export const simulated: Tasks = {
   "mutants/rules-and-playbooks": "task mutants",
   "mutants/certificates": `${RUN} test/sim/certs_mutants.ts`,
 };

@@ -5,11 +5,13 @@
  * `deno task test [FLAG…] [NAME…]`, where a name is a level, a group, or the beginning of a test's path.
  *
  * - `--release` runs the release gate, on a commit without changes. `deno task release` requires its pass.
- * - `--long` runs every test in full, and the long tasks. With `--hours N`, it takes those that have waited longest.
+ * - `--long` runs every test in full, and the long tasks. The seed chooses among versions and kill points.
+ *   With `--hours N`, it takes those that have waited longest.
  * - Both record each result, and skip what has passed at this commit, unless `--again` is given. `--list` only prints the results.
  * - `--search HOURS` runs the tests that have waited longest, with a fresh seed, and stops at that time.
  * - `--seed N` gives `--long` or `--search` that seed. All other runs have a fixed one.
- * - `--times` writes the durations of a whole default run.
+ * - `--lanes N` runs about N jobs at a time. By default that depends on the cores and the memory.
+ * - `--times` writes the durations of the jobs that pass, by which later runs order them.
  *
  * @module
  */
@@ -19,7 +21,7 @@ import { hostObstacle } from "../../lab/machine.ts";
 import { must } from "../../lab/process.ts";
 import { provideSystem } from "../../lab/release.ts";
 import { setup } from "../../lab/setup.ts";
-import { groupNames, type Job, jobsOf, leftOut, releaseStages, searchJobs } from "./jobs.ts";
+import { groupNames, type Job, jobsOf, leftOut, LONG_TIMES, releaseStages, searchJobs } from "./jobs.ts";
 import { writeGatePass } from "./gate_pass.ts";
 import { dependsOn } from "./pages.ts";
 import { FIXED_SEED } from "../../test/seed.ts";
@@ -28,14 +30,17 @@ import { installPrograms } from "./programs.ts";
 import { fits, longestWaiting } from "./rotation.ts";
 import { type Ended, type Lanes, runAll, stopAll } from "./run.ts";
 import { freshSeed, withSeed } from "./seeds.ts";
+import recordedTimes from "./times.json" with { type: "json" };
 import { summaryOf } from "./summary.ts";
 import { warm } from "../warm.ts";
 
 /** Memory for one job, with its hosts. */
 const JOB_BYTES = 1.5 * 2 ** 30;
-/** For a process of its own, because a lab takes over the signals. */
-const BOOT_ONE_HOST = `import { labUp } from "./lab/mod.ts";
-  await using _ = await labUp({ name: "probe" + Deno.pid, hosts: 1 });`;
+/** For a process of its own, because a lab takes over the signals, and a build blocks its process. */
+const BUILD_AND_BOOT = `import { builtExecutable } from "./lab/executable.ts";
+  import { labUp } from "./lab/mod.ts";
+  await using _ = await labUp({ name: "probe", hosts: 1 });
+  builtExecutable();`;
 const [toggle, text] = [{ type: "boolean" }, { type: "string" }] as const;
 const options = {
   long: toggle,
@@ -44,6 +49,7 @@ const options = {
   list: toggle,
   times: toggle,
   hours: text,
+  lanes: text,
   search: text,
   seed: text,
 };
@@ -51,7 +57,6 @@ const { values: flags, positionals: names } = argumentsOrExit();
 const { long = false, release = false } = flags;
 const isSearch = flags.search !== undefined;
 const records = long || release || isSearch;
-const isDefaultRun = !records && names.length === 0;
 const mistake = usageMistake();
 if (mistake !== undefined) refuse(mistake);
 
@@ -101,10 +106,7 @@ else for (const [at, jobs] of stages.entries()) ends.push(...await runAll(jobs, 
 // The signal's listener ends this process, once the hosts are gone.
 if (interrupted) await new Promise(() => {});
 
-if (flags.times) {
-  const times = Object.fromEntries(ends.map(({ job, seconds }) => [job.name, seconds]).sort());
-  Deno.writeTextFileSync(new URL("times.json", import.meta.url), JSON.stringify(times, null, 2) + "\n");
-}
+if (flags.times) writeTimes();
 if (release) concludeGate();
 if (flags.hours !== undefined || isSearch) {
   console.log(`\n${stages.flat().length - ends.length} jobs wait for a later run.`);
@@ -164,6 +166,14 @@ async function search(jobs: readonly Job[]): Promise<readonly Ended[]> {
   return ended.flat();
 }
 
+function writeTimes(): void {
+  const measured = ends.filter(({ failed }) => failed === 0)
+    .map(({ job, seconds }) => [(long ? LONG_TIMES : "") + job.name, seconds]);
+  const times = Object.entries({ ...recordedTimes, ...Object.fromEntries(measured) }).sort();
+  const text = JSON.stringify(Object.fromEntries(times), null, 2);
+  Deno.writeTextFileSync(new URL("times.json", import.meta.url), `${text}\n`);
+}
+
 function concludeGate(): void {
   const latest = record.latest();
   const jobs = releaseStages().flat();
@@ -217,27 +227,21 @@ function usageMistake(): string | undefined {
   if (flags.seed !== undefined && !/^[1-9]\d{0,9}$/.test(flags.seed)) {
     return "--seed needs a whole number above 0.";
   }
-  return flags.times && !isDefaultRun
-    ? "--times needs a whole default run: no name, and no other flag."
-    : undefined;
+  if (flags.lanes !== undefined && (isSearch || !/^[1-9]\d?$/.test(flags.lanes))) {
+    return "--lanes needs a whole number from 1 to 99. The search always has two lanes.";
+  }
+  return flags.times && isSearch ? "--times does not go with --search." : undefined;
 }
 
 function lanesOf(stage: number): Lanes {
-  const secondsLeft = (): number => Number(flags.hours ?? Infinity) * 3600 - performance.now() / 1000;
-  // Long tests run one at a time: some use all cores, some share the name of a lab, and some install packages.
-  if (long) {
-    return {
-      local: 1,
-      hosts: 0,
-      obstacle,
-      mayBegin: ({ name }) => fits(results.get(name), secondsLeft()),
-    };
-  }
-  // Many jobs also wait, so there are more lanes than cores. Those of the gate's second stage are heavier.
-  const wanted = stage === 0 ? 2 * cores + 1 : cores + 1;
-  const lanes = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
+  // Many jobs also wait, so there are more lanes than cores. Long jobs, and those of the gate's second stage, are heavier.
+  const wanted = stage === 0 && !long ? 2 * cores + 1 : cores + 1;
+  const fitting = Math.max(2, Math.min(wanted, Math.floor(Deno.systemMemoryInfo().total / JOB_BYTES)));
+  const lanes = Number(flags.lanes ?? fitting);
   const hosts = startsHosts ? Math.ceil(lanes / 2) : 0;
-  return { local: lanes - hosts, hosts, obstacle };
+  const secondsLeft = (): number => Number(flags.hours ?? Infinity) * 3600 - performance.now() / 1000;
+  const mayBegin = ({ name }: Job): boolean => fits(results.get(name), secondsLeft());
+  return { local: lanes - hosts, hosts, obstacle, mayBegin };
 }
 
 /**
@@ -254,11 +258,11 @@ async function prepared(): Promise<string | undefined> {
     return "their packages could not be installed (see the error above)";
   }
   try {
-    await must([Deno.execPath(), "eval", BOOT_ONE_HOST], { timeoutMs: 300_000 });
+    await must([Deno.execPath(), "eval", BUILD_AND_BOOT], { timeoutMs: 900_000 });
     return undefined;
   } catch (error) {
     console.error(error instanceof Error ? error.message : error);
-    return "the first one did not boot (see the error above)";
+    return "the first one did not boot, or the executable was not built (see the error above)";
   }
 }
 

@@ -7,7 +7,8 @@ import { pathToFileURL } from "node:url";
 import { type Figures, FIGURES_FILE, sumOf } from "../../test/figures.ts";
 import { FIXED_SEED, SEED_VARIABLE } from "../../test/seed.ts";
 import { descendantsOf } from "./process_tree.ts";
-import { type Job, ONLY_LONG } from "./jobs.ts";
+import { AS_ROOT, type Job, ONLY_LONG } from "./jobs.ts";
+import { ordinaryUser } from "./ordinary_user.ts";
 import { runnablePart } from "./programs.ts";
 import { type Counted, counted } from "./report.ts";
 
@@ -97,17 +98,23 @@ async function runWhatCan(job: Job, only: boolean, obstacle: string | undefined)
   const { part, needs } = runnablePart(job);
   if (part === undefined) return { ...nothing, skipped: needs };
   const end = await run(part, only);
-  return { ...end, skipped: [...needs, ...end.skipped] };
+  const skipped = end.skipped.filter((need) => !(job.dropsRoot && need.startsWith("root")));
+  return { ...end, skipped: [...needs, ...skipped] };
 }
 
 /** A job's output is shown if it fails, or as it comes if it is the only job. */
 async function run(job: Job, only: boolean): Promise<Ended> {
+  const user = job.dropsRoot && Deno.uid() === 0 ? await ordinaryUser() : undefined;
   const began = performance.now();
-  const base = `${folder}/${job.name.replaceAll(/\W/g, "-")}`;
+  const base = `${user?.home ?? folder}/${job.name.replaceAll(/\W/g, "-")}`;
   Deno.writeTextFileSync(`${base}.figures`, "");
+  Deno.chmodSync(`${base}.figures`, 0o666);
+  const [program = "", ...before] = user?.deno ?? [Deno.execPath()];
+  const cwd = user?.source ?? Deno.cwd();
   const stdio = only ? "inherit" : "piped";
-  const child = new Deno.Command(Deno.execPath(), {
-    args: argumentsOf(job, base),
+  const child = new Deno.Command(program, {
+    args: [...before, ...argumentsOf(job, base, cwd)],
+    cwd,
     env: {
       [FIGURES_FILE]: `${base}.figures`,
       [SEED_VARIABLE]: String(job.seed ?? FIXED_SEED),
@@ -143,14 +150,15 @@ async function run(job: Job, only: boolean): Promise<Ended> {
   };
 }
 
-function argumentsOf({ args, files, scope }: Job, base: string): string[] {
+function argumentsOf({ args, files, scope }: Job, base: string, source: string): string[] {
   if (args[0] !== "test") return [...args];
   const coverage = Deno.env.has("DENO_COVERAGE_DIR") ? ["--coverage-raw-data-only"] : [];
   const test = ["test", `--junit-path=${base}.xml`, ...coverage, ...args.slice(1)];
   if (files.length === 0) return test;
   // Deno would load the source again for each file. Static imports need no permission.
-  const imports = files.map((file) => `import ${JSON.stringify(pathToFileURL(file))};\n`);
+  const imports = files.map((file) => `import ${JSON.stringify(pathToFileURL(`${source}/${file}`))};\n`);
   Deno.writeTextFileSync(`${base}.js`, imports.join(""));
+  Deno.chmodSync(`${base}.js`, 0o644);
   return [...test, "--config=deno.json", `${base}.js`, ...scope ? ["--", scope] : []];
 }
 
@@ -165,12 +173,14 @@ function reportAt(path: string): Counted {
 /** The command that runs these files of a job, or else all of it. */
 function commandOf(job: Job, failed: readonly string[] = []): string {
   const { seed = FIXED_SEED } = job;
-  return (seed === FIXED_SEED ? "" : `${SEED_VARIABLE}=${seed} `) + denoCommandOf(job, failed);
+  const variable = seed === FIXED_SEED ? "" : `${SEED_VARIABLE}=${seed} `;
+  return variable + denoCommandOf(job, failed) + (job.dropsRoot ? "  # as an ordinary user" : "");
 }
 
 function denoCommandOf({ name, args, files, scope }: Job, failed: readonly string[]): string {
   if (files.length === 0) return `deno ${args.join(" ")}`;
-  const whole = name.endsWith(ONLY_LONG) ? files.join(" ") : name.replace(/^(default|release)\//, "");
+  const isList = name.endsWith(ONLY_LONG) || name.endsWith(AS_ROOT);
+  const whole = isList ? files.join(" ") : name.replace(/^(default|release)\//, "");
   const paths = failed.length > 0 ? failed.join(" ") : whole;
   return scope === undefined ? `deno task test ${paths}` : `deno ${args.join(" ")} ${paths} -- ${scope}`;
 }

@@ -1,6 +1,5 @@
 /**
- * Which jobs belong to the default run, the release gate and the search; see docs/proof.md. The jobs of the gate run side by side, so
- * no two of them may use a lab of the same name.
+ * Which jobs belong to the default run, the release gate and the search; see docs/proof.md.
  *
  * @module
  */
@@ -8,24 +7,26 @@ import { simulatedSeeds, type Tasks } from "./long_tasks.ts";
 import { SEED } from "./seeds.ts";
 
 const TEST = "test -A --no-check";
+const SERVICES = ["etcd", "zookeeper", "ceph-mon", "kafka-kraft"];
+
+const testFile = (name: string): string => `test/${name}_test.ts`;
 
 /** The scenarios that the default run has not played for this service: changes of the members, repairs, and a lost majority. */
 const conforms = (file: string, scenarios: string): Tasks => ({
   [`conformance/${file}`]: `${TEST} test/conformance/${file}_test.ts -- --only=${scenarios}`,
 });
 
-/** Each service on hosts that are like those of another distribution. */
-const onProfile = (profile: string): Tasks =>
-  Object.fromEntries(["etcd", "zookeeper", "ceph-mon", "kafka-kraft"].map((service) => [
-    `profiles/${profile}/${service}`,
-    `${TEST} test/lab/profiles_test.ts -- --long --job=${profile}/${service}`,
-  ]));
+/** One job for each of these entries of a file; see `chosenJobs` in test/lab/scope.ts. */
+const jobsOfFile = (group: string, file: string, names: readonly string[]): Tasks =>
+  Object.fromEntries(
+    names.map((name) => [`${group}/${name}`, `${TEST} ${testFile(file)} -- --long --job=${name}`]),
+  );
 
 /** Short forms of long tasks, so that a search of one hour reaches many of them. */
 export const searchOnHosts: Tasks = {
   "explore/drawn": `task explore --seed ${SEED} --numbers 1-3`,
   "explore/kafka-kraft": `task explore --seed ${SEED} --only kafka-kraft --numbers 1-3`,
-  ...conforms("etcd_3_7", "replace,repairWiped,startedEmpty,restart,rebuild,recover,restore"),
+  ...conforms("etcd", "replace,repairWiped,startedEmpty,restart,rebuild,recover,restore"),
   ...conforms("zookeeper", "remove,repairWiped,startedEmpty,restart,recover,restore"),
   ...conforms("zookeeper_static", "replaceDead,repairWiped,restart"),
   ...conforms("ceph", "replaceDead,restart,recover"),
@@ -34,17 +35,27 @@ export const searchOnHosts: Tasks = {
 
 export const searchLocal: Tasks = simulatedSeeds(0.02, " 1");
 
-export const gateOnHosts: Tasks = { ...onProfile("ubuntu"), ...onProfile("rhel") };
+export const gateOnHosts: Tasks = {
+  ...jobsOfFile("life", "conformance/life", [...SERVICES, "zookeeper-static", "kafka-combined"]),
+  ...jobsOfFile("machines", "lab/machines/life", SERVICES),
+  ...jobsOfFile("profiles", "lab/profiles", SERVICES.flatMap((name) => [`ubuntu/${name}`, `rhel/${name}`])),
+  "upgrades/zookeeper": "task upgrades --service zookeeper",
+  "upgrades/ceph-mon": "task upgrades --service ceph-mon",
+  "kubeadm": "task kubeadm sealed",
+};
 export const gateLocal: Tasks = { "deno-check": "task check" };
 
 /** The jobs of `--long` that the gate runs in full: the upgrade from the last release, and the packages. */
 export const gateInFull: readonly string[] = ["test/lab/older_version_test.ts", "test/exe/release_test.ts"];
 
-const testFile = (name: string): string => `test/${name}_test.ts`;
-
 /** The gate adds these files to the default run. It also adds each `releaseTest`. */
 export const gateFiles: readonly string[] = [
   "exe/compile",
+  "local/cli/completion_shells",
+  // Features that change a node.
+  "lab/container",
+  "lab/drill",
+  "lab/task",
   // One life of each service with its real client.
   "lab/clients/ceph",
   "lab/clients/kafka",
@@ -63,10 +74,7 @@ export const searchFiles: readonly string[] = [
   "explore/kept",
   "lab/allowed_work",
   "lab/bootstrap_binary",
-  "lab/ceph",
-  "lab/container",
   "lab/disks",
-  "lab/drill",
   "lab/etcd_auth",
   "lab/etcd_flags_and_alerts",
   "lab/firewall",
@@ -82,7 +90,6 @@ export const searchFiles: readonly string[] = [
   "lab/service_user",
   "lab/spares",
   "lab/ssh_access",
-  "lab/task",
   "lab/unprepared_hosts",
   "lab/watch_pulse",
   "lab/zookeeper",

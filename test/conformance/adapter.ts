@@ -16,6 +16,8 @@ export interface Adapter extends Traits<ScenarioStep> {
   readonly keepsIds: boolean;
   /** Every other effect must occur in some scenario. */
   readonly neverDeclares: readonly Effect["does"][];
+  /** On real hosts, each command is compared with its declared effect. That needs the source, instead of the executable. */
+  readonly checksEffects?: true;
   /** Scenarios that make sense only for this service. They run on the same cluster, before the destructive ones. */
   readonly scenarios: Scenarios;
   /** By key, the steps of shared scenarios that end differently for this service. A comment says why. */

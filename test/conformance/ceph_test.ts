@@ -1,5 +1,8 @@
-/** Ceph monitors 16.2 on real hosts. */
+/** Ceph monitors on real hosts. */
 import { cephAdapter } from "./adapters/ceph.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(cephAdapter(), "repairWiped");
+conformsOnHosts({
+  usual: { adapter: cephAdapter(), plays: "repairWiped" },
+  inTurn: [cephAdapter({ base: "trixie" }), cephAdapter()],
+});

@@ -1,5 +1,8 @@
-/** Dedicated controllers of Kafka 4.4 on real hosts. */
-import { kafkaAdapter } from "./adapters/kafka.ts";
+/** Kafka's controllers on real hosts. */
+import { combinedKafka, kafkaAdapter } from "./adapters/kafka.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(kafkaAdapter("4.4"), "repairWiped");
+conformsOnHosts({
+  usual: { adapter: kafkaAdapter("4.4"), plays: "repairWiped" },
+  inTurn: [kafkaAdapter("4.4"), combinedKafka("4.4"), kafkaAdapter("3.9"), combinedKafka("3.9")],
+});

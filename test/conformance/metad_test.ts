@@ -2,4 +2,7 @@
 import { metadAdapter } from "./adapters/metad.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(metadAdapter, "bootstrap replace repairWiped");
+conformsOnHosts({
+  usual: { adapter: metadAdapter, plays: "bootstrap replace repairWiped" },
+  inTurn: [metadAdapter],
+});

@@ -9,7 +9,7 @@ import { until } from "../../lab/mod.ts";
 import { exists } from "../../lab/place.ts";
 import type { WatchedChange } from "../../src/authoring/conformance/effects.ts";
 import type { Client, Managed, More } from "../lab/managed.ts";
-import { long } from "../lab/scope.ts";
+import { furtherTest, long, option, rotating } from "../lab/scope.ts";
 import type { Adapter } from "./adapter.ts";
 import { scenariosOf } from "./scenarios.ts";
 import { noteSettings } from "./settings.ts";
@@ -20,46 +20,58 @@ import type {
   Testbed,
   TestbedResult,
 } from "../../src/authoring/conformance/testbed.ts";
-import { testNeeding } from "../needs.ts";
 
 const WATCH = fileURLToPath(new URL("../effects/main.ts", import.meta.url));
 /** On a busy machine, one check of Ceph with a dead host takes 15 s, and a replacement has about twenty. */
 const LIMIT_MS = 400_000;
 const LOST = "/root/lost";
 
-const option = (name: string): string | undefined =>
-  Deno.args.find((arg) => arg.startsWith(`--${name}=`))?.slice(`--${name}=`.length);
-
-/**
- * Registers the test of one adapter on real hosts. `usual` has the keys of the scenarios for the default run. `--long` plays
- * all, and `--only=KEY,…` these. `--passed=FILE` appends the scenarios that pass to this file, and leaves out those that it has, so an
- * interrupted run can be resumed. With `--effects`, each command of `apply` is compared with its declared effect.
- */
-export function conformsOnHosts(adapter: Adapter, usual: string, { effects = false } = {}): void {
-  const only = option("only")?.split(",");
-  const file = option("passed");
-  const chosen = scenariosOf(adapter, "hosts", only ?? (long ? undefined : usual.match(/\w+/g) ?? []));
-  const passed = file !== undefined && exists(file) ? Deno.readTextFileSync(file).split("\n") : [];
-  const lineOf = (name: string): string => `${adapter.name}: ${name}`;
-  const left = Object.entries(chosen).filter(([name]) => !passed.includes(lineOf(name)));
-  if (!long && !only) {
-    assert.equal(Object.keys(chosen).length, usual.match(/\w+/g)?.length ?? 0, "unknown keys");
-  }
-  const test = testNeeding("--long", () => left.length > 0);
-  test(`${adapter.name} conforms on real hosts`, async (test) => {
-    await using site = await adapter.up(long || only ? 5 : 4);
-    const suite = new Suite(
-      adapter,
-      new RealHosts(site, adapter, effects || Deno.args.includes("--effects")),
-    );
-    await suite.play(test, Object.fromEntries(left), (name) => {
-      if (file !== undefined) Deno.writeTextFileSync(file, `${lineOf(name)}\n`, { append: true });
-    });
-    if (effects && only === undefined && file === undefined) suite.mustHaveSeenEachEffect();
-  });
+interface SetUps {
+  /** For the default run. `plays` has the keys of its scenarios, with spaces between them. */
+  readonly usual?: { readonly adapter: Adapter; readonly plays: string };
+  /** `--long` plays all scenarios with one of these, which the seed chooses. */
+  readonly inTurn: readonly Adapter[];
 }
 
-class RealHosts implements Testbed {
+/**
+ * Registers the test of one service on real hosts. `--only=KEY,…` plays these scenarios, with the set-up of `--long`.
+ * `--passed=FILE` appends the scenarios that pass to this file, and leaves out those that it has, so an interrupted run can be
+ * resumed. With `--effects`, each command of `apply` is compared with its declared effect.
+ */
+export function conformsOnHosts({ usual, inTurn }: SetUps): void {
+  const only = option("only")?.split(",");
+  if (long || only !== undefined || usual === undefined) {
+    const test = only === undefined ? furtherTest : Deno.test;
+    for (const adapter of rotating(inTurn)) test(titleOf(adapter), (test) => play(test, adapter, 5, only));
+    return;
+  }
+  const { adapter, plays } = usual;
+  Deno.test(titleOf(adapter), (test) => play(test, adapter, 4, plays.split(" ")));
+}
+
+const titleOf = ({ name }: Adapter): string => `${name} conforms on real hosts`;
+
+async function play(
+  test: Deno.TestContext,
+  adapter: Adapter,
+  hosts: number,
+  keys: readonly string[] | undefined,
+): Promise<void> {
+  const file = option("passed");
+  const passed = file !== undefined && exists(file) ? Deno.readTextFileSync(file).split("\n") : [];
+  const lineOf = (name: string): string => `${adapter.name}: ${name}`;
+  const chosen = Object.entries(scenariosOf(adapter, "hosts", keys));
+  const left = chosen.filter(([name]) => !passed.includes(lineOf(name)));
+  await using site = await adapter.up(hosts);
+  const checksEffects = adapter.checksEffects || Deno.args.includes("--effects");
+  const suite = new Suite(adapter, new RealHosts(site, adapter, checksEffects));
+  await suite.play(test, Object.fromEntries(left), (name) => {
+    if (file !== undefined) Deno.writeTextFileSync(file, `${lineOf(name)}\n`, { append: true });
+  });
+  if (adapter.checksEffects && keys === undefined && file === undefined) suite.mustHaveSeenEachEffect();
+}
+
+export class RealHosts implements Testbed {
   readonly isReal = true;
   readonly hosts: readonly string[];
   readonly service: string;
@@ -158,7 +170,7 @@ class RealHosts implements Testbed {
     this.site.forget();
   }
   async run([command = "", ...args]: readonly string[]): Promise<TestbedResult> {
-    const format = command === "status" || command === "wait" ? [] : ["-o", "json"];
+    const format = ["status", "wait", "forget"].includes(command) ? [] : ["-o", "json"];
     // The writer knows every host or follows the members, which Quorate cannot see while it stays connected to one (S31).
     const confirms = command === "apply" && typeof this.#client === "object" ? ["--clients-updated"] : [];
     const { code, out, err } = await this.site.quorate(
@@ -218,6 +230,10 @@ class RealHosts implements Testbed {
     if (!isLast) return;
     await this.#client.judged(members);
     this.#client = "judged";
+  }
+  /** The cluster has begun again without its data, on purpose. */
+  givesUpAllWrites(): void {
+    this.#written = [];
   }
   async writeToLose(host: string): Promise<LaterCheck> {
     assert.ok(await this.site.note(host, "late"));

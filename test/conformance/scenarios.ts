@@ -52,6 +52,8 @@ export function scenariosOf(adapter: Adapter, kind: Scenario["only"], keys?: rea
     ...settingsScenarios(adapter),
     ...destructive,
   });
+  const unknown = keys?.find((key) => !all.some(([name]) => keyOf(name) === key));
+  if (unknown !== undefined) throw new RangeError(`${adapter.name} has no scenario ${unknown}`);
   return Object.fromEntries(
     all.filter(([name, { only = kind }]) => only === kind && (keys?.includes(keyOf(name)) ?? true))
       .map(([name, one]) => [name, adapter.instead?.[keyOf(name)] ?? one]),

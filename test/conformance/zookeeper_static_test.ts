@@ -2,4 +2,4 @@
 import { staticZooKeeper } from "./adapters/zookeeper.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(staticZooKeeper, "");
+conformsOnHosts({ inTurn: [staticZooKeeper] });

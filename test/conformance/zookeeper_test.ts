@@ -1,5 +1,8 @@
 /** A dynamic ZooKeeper ensemble on real hosts. */
-import { dynamicZooKeeper } from "./adapters/zookeeper.ts";
+import { dynamicZooKeeper, newestZooKeeper, zooKeeperWithTls } from "./adapters/zookeeper.ts";
 import { conformsOnHosts } from "./real_hosts.ts";
 
-conformsOnHosts(dynamicZooKeeper, "bootstrap add replaceDead");
+conformsOnHosts({
+  usual: { adapter: dynamicZooKeeper, plays: "bootstrap add replaceDead" },
+  inTurn: [newestZooKeeper, zooKeeperWithTls, dynamicZooKeeper],
+});

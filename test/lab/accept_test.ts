@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { atTerminal } from "./at_terminal.ts";
 import { Site } from "./kit.ts";
 import { editConfig, THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, releaseTest } from "./scope.ts";
 
 const FIVE = [...THREE, "n4", "n5"];
 
@@ -12,7 +12,7 @@ const no = (): string => "";
 const startOf = (site: Site, host: string): Promise<string> =>
   site.lab.must(host, "systemctl show -p ExecMainStartTimestampMonotonic,ActiveState etcd");
 
-furtherTest("an operator accepts the objection that was shown, and no other", async (test) => {
+releaseTest("an operator accepts the objection that was shown, and no other", async (test) => {
   await using site = await Site.up("accept", { hosts: 5 });
   const { lab } = site;
   const alerts = `${lab.dir}/alerts`;

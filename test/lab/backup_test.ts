@@ -5,7 +5,7 @@ import { until } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
 import { s3Server, withSignals } from "./backup_defrag_kit.ts";
 import type { Managed, Ran } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, releaseTest } from "./scope.ts";
 import { Ensemble } from "./zookeeper_kit.ts";
 
 const members = ["n1", "n2", "n3"];
@@ -27,7 +27,7 @@ const traces = async ({ lab }: Managed): Promise<string> =>
     "ls -d /var/lib/quorate/*/backup 2>/dev/null; systemctl list-units --no-legend 'quorate-backup*'",
   )).join("");
 
-furtherTest("etcd is restored from an encrypted copy in S3 alone", async (test) => {
+releaseTest("etcd is restored from an encrypted copy in S3 alone", async (test) => {
   await using site = await Site.up("backup", { hosts: 3, etcd: "3.5", tls: true });
   const { lab } = site;
   const s3 = s3Server(lab);

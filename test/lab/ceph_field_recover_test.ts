@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { ceph, dataOf } from "../../lab/ceph/witness.ts";
 import { THREE } from "./adopt_kit.ts";
 import { FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 const STORAGE = { n1: "172.29.7.11", n2: "172.29.7.12", n3: "172.29.7.13" };
 
-for (const [release, options] of Object.entries(RELEASES)) {
+for (const [release, options] of rotating(Object.entries(RELEASES))) {
   furtherTest(`Ceph ${release}: recover rebuilds three monitors from one intact disk`, async (test) => {
     await using site = await FieldMonitors.field("ceph-lost", 3, options);
     const { lab } = site;

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { dataOf, keysIn } from "../../lab/ceph/witness.ts";
 import { THREE } from "./adopt_kit.ts";
 import { DAMAGE, FieldMonitors, RELEASES } from "./ceph_field_kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
-for (const release of ["16.2", "20.2"] as const) {
+for (const release of rotating(["20.2", "16.2"])) {
   furtherTest(`Ceph ${release}: a monitor with a bad store gets a new one`, async (test) => {
     await using site = await FieldMonitors.field("ceph-store", 3, RELEASES[release]);
     const { lab } = site;

@@ -1,11 +1,11 @@
 /** Certificates for etcd on real hosts. Without `--long`: bootstrap and renewal of one member. */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
-import { type EtcdVersion, until } from "../../lab/mod.ts";
+import { until } from "../../lab/mod.ts";
 import { cluster, DIR, tls } from "./certs_etcd_kit.ts";
 import { expire, killedAt, leafIds, listed, newClient, probing, setIssue, THREE } from "./certs_kit.ts";
 import type { Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, releaseTest, rotating } from "./scope.ts";
 
 /** A config that names another peer certificate than the members use. */
 async function withCopy(site: Site, ca: string): Promise<string> {
@@ -42,8 +42,8 @@ Deno.test("a member gets a certificate, and then presents a renewed one", async 
   await lab.must("n1", "test ! -e /var/lib/quorate/metadata/certificates-rotation");
 });
 
-for (const version of ["3.5", "3.7"] satisfies EtcdVersion[]) {
-  furtherTest(`etcd ${version} gets its certificates from a CA on the management node`, async (test) => {
+for (const version of rotating(["3.7", "3.5"])) {
+  releaseTest(`etcd ${version} gets its certificates from a CA on the management node`, async (test) => {
     await using c = await cluster(version, 4);
     const { site, config, run, ctl, starts } = c;
     const { lab } = site;

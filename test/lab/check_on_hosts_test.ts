@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { until } from "../../lab/mod.ts";
 import { metadHosts } from "../conformance/adapters/metad.ts";
 import { editConfig, type Managed, THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, releaseTest } from "./scope.ts";
 
 const EXAMPLE = fileURLToPath(new URL("../../examples/metad", import.meta.url));
 const PLUGIN = `${EXAMPLE}/metad.ts`;
@@ -65,7 +65,7 @@ async function emptyHosts(): Promise<Managed> {
   return site;
 }
 
-furtherTest("check --on changes only hosts that are proven empty, and restores them", async (test) => {
+releaseTest("check --on changes only hosts that are proven empty, and restores them", async (test) => {
   await using site = await emptyHosts();
   const { lab } = site;
   const start = async (until: RegExp) => {

@@ -52,8 +52,8 @@ export interface Leg {
 export class Crash {
   #seed: number;
 
-  /** `each`: of how many steps one is killed at. */
-  constructor(readonly site: Managed, seed: number, readonly each = 1) {
+  /** `each`: of how many steps one is killed at. The seed chooses which. */
+  constructor(readonly site: Managed, readonly seed: number, readonly each = 1) {
     this.#seed = seed;
   }
 
@@ -71,7 +71,9 @@ export class Crash {
     const steps = legs.map(() => Infinity);
     // Of several changes the last one has to be reached, too.
     const each = legs.some((leg) => (leg.changes ?? 1) > 1) ? Math.min(this.each, SHORTEST) : this.each;
-    for (let k = 1; k <= Math.max(...steps); k += each) {
+    // The first kill is always at step 1, because it shows how many steps there are.
+    const after = (step: number): number => step + (step === 1 ? each - (this.seed - 1) % each : each);
+    for (let k = 1; k <= Math.max(...steps); k = after(k)) {
       for (const [at, leg] of legs.entries()) {
         let goal = await leg.round(k);
         if (k > (steps[at] ?? 0)) {
@@ -86,7 +88,7 @@ export class Crash {
           goal = await leg.round(k);
           death = await this.killAt(goal.config, k);
         }
-        const last = death.changes === (leg.changes ?? 1) && k + each > death.steps;
+        const last = death.changes === (leg.changes ?? 1) && after(k) > death.steps;
         try {
           await this.#afterDeath(goal);
           runs[at]?.push(await this.converge(goal.config));
@@ -99,7 +101,8 @@ export class Crash {
       }
     }
     for (const [at, { name }] of legs.entries()) {
-      const kills = Math.ceil((steps[at] ?? 0) / each);
+      let kills = 0;
+      for (let k = 1; k <= (steps[at] ?? 0); k = after(k)) kills++;
       assert.equal(runs[at]?.length, kills, `${name}: every kill was made`);
       reportFigures({ kills });
       console.log(

@@ -3,9 +3,8 @@
  * `deno task crash` does it at every step, and with `--service zookeeper` for that.
  */
 import { etcd, everyDeath } from "./crash_cases.ts";
-import { long } from "./scope.ts";
 
 const SOME = ["bootstrap", "repairWiped", "add", "remove", "replaceHealthy"];
 
 Deno.test("apply that is killed in the middle of a case is finished by the next run, etcd 3.4", () =>
-  everyDeath(etcd("3.4"), { name: "crash-etcd", ...long ? { each: 1 } : { each: 16, only: SOME } }));
+  everyDeath(etcd("3.4"), { name: "crash-etcd", each: 16, only: SOME }));

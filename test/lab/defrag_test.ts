@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import type { Event } from "../../src/model/event.ts";
 import { Site } from "./kit.ts";
 import { fill, withSignals } from "./backup_defrag_kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 const members = ["n1", "n2", "n3"];
 const quota = (mib: number) => ({ env: { ETCD_QUOTA_BACKEND_BYTES: String(mib * 1024 ** 2) } });
 
-for (const etcd of ["3.5", "3.7"] as const) {
+for (const etcd of rotating(["3.5", "3.7"])) {
   furtherTest(`etcd ${etcd} is defragmented, and leaves NOSPACE without an operator`, async (test) => {
     await using site = await Site.up("defrag", { hosts: 3, etcd, diskMiB: 4096 });
     const config = await site.formed(members, { options: quota(16), policy: { defrag: { compact: true } } });

@@ -5,7 +5,7 @@ import type { PlanDocument } from "../../src/report/plan_json.ts";
 import { THREE } from "./certs_kit.ts";
 import { Site } from "./kit.ts";
 import { editConfig } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, releaseTest, rotating } from "./scope.ts";
 
 const DIR = "/etc/etcd/pki";
 const files = { ca: `${DIR}/ca.crt`, cert: `${DIR}/server.crt`, key: `${DIR}/server.key` };
@@ -57,8 +57,8 @@ async function cluster(etcd: EtcdVersion, first: object) {
   };
 }
 
-for (const version of ["3.5", "3.7"] as const) {
-  furtherTest(`a plaintext etcd ${version} moves to TLS under a writer`, async () => {
+for (const version of rotating(["3.7", "3.5"])) {
+  releaseTest(`a plaintext etcd ${version} moves to TLS under a writer`, async () => {
     await using c = await cluster(version, {});
     await c.run("apply");
     await c.run(`ca init ${c.site.lab.dir}/pki`);

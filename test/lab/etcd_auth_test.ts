@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import type { EtcdVersion } from "../../lab/mod.ts";
 import { Site } from "./kit.ts";
-import { variants } from "./scope.ts";
+import { rotating, variants } from "./scope.ts";
 
 const CTL_ENV = "/root/ctl.env";
 
-for (const [etcd, test] of variants<EtcdVersion>(["3.5"], ["3.4", "3.6", "3.7"])) {
+for (const [etcd, test] of variants<EtcdVersion>(["3.5"], rotating(["3.7", "3.4", "3.6"]))) {
   test(`etcd ${etcd} with authentication on: ctlEnv holds the credentials`, (t) => authenticated(etcd, t));
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { counts, damage, DATABASE, THREE, write, ZEROED } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 const overwrite = (options: string): string =>
   `dd of="$(echo wal/*.wal)" conv=notrunc status=none ${options}`;
@@ -16,7 +16,7 @@ const damages: Readonly<Record<string, string>> = {
   "a database without its log": "rm -r wal",
 };
 
-for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
+for (const etcd of rotating(["3.7", "3.4", "3.5", "3.6"])) {
   furtherTest(`etcd ${etcd}: a member with damaged data is repaired`, async (test) => {
     await using site = await Site.up("etcd-damage", { hosts: 3, etcd });
     const { lab } = site;

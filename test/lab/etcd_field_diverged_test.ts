@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { until } from "../../lab/mod.ts";
 import { counts, diverge, enablePasswords, KEYS, THREE } from "./etcd_field_kit.ts";
 import { Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 furtherTest(
   "under a writer, a diverged leader goes first, and two replacements lose no write",
@@ -47,7 +47,7 @@ furtherTest(
   },
 );
 
-for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
+for (const etcd of rotating(["3.5", "3.6", "3.7", "3.4"])) {
   furtherTest(`etcd ${etcd} with TLS and passwords: a changed value is found by its hash`, async () => {
     await using site = await Site.up("etcd-diverged", { hosts: 3, etcd, tls: true });
     const env = { ETCD_BCRYPT_COST: "4" };

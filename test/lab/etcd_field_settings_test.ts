@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { enablePasswords, startWithConfigFile, THREE } from "./etcd_field_kit.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 const transport = (side: string, name: string): string =>
   `${side}-transport-security:
@@ -11,7 +11,7 @@ const transport = (side: string, name: string): string =>
   trusted-ca-file: /etc/etcd/tls/ca.crt
   client-cert-auth: true`;
 
-for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
+for (const etcd of rotating(["3.6", "3.7", "3.4", "3.5"])) {
   for (const tls of [false, true]) {
     furtherTest(
       `etcd ${etcd} with a config file and passwords${tls ? " and TLS" : ""}: a wiped member is repaired`,

@@ -4,9 +4,9 @@ import { type KafkaVersion, until } from "../../lab/mod.ts";
 import { startBroker } from "../../lab/kafka/broker.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
-for (const version of ["3.9", "4.4"] as const) {
+for (const version of rotating(["3.9", "4.4"])) {
   furtherTest(
     `Kafka ${version}: damage is repaired, and a lost majority is explained`,
     (t) => play(t, version),

@@ -1,10 +1,10 @@
-/** A static quorum of Kafka 3.9 on real hosts is upgraded to 4.4 and made dynamic, only with `--long`. */
+/** A static quorum of Kafka 3.9 on real hosts is upgraded to 4.4 and made dynamic. */
 import assert from "node:assert/strict";
 import { cached } from "../../lab/later.ts";
 import { laterKafka } from "../../lab/versions.ts";
 import { Controllers } from "./kafka_kit.ts";
 import { THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { releaseTest } from "./scope.ts";
 
 const CLUSTER = "staticClusterOfKafka0A";
 const link = (release: string): string => `ln -sfn kafka-${release} /opt/kafka`;
@@ -38,7 +38,7 @@ async function staticQuorum(site: Controllers): Promise<void> {
   await site.leader(THREE);
 }
 
-furtherTest("a static quorum is kept, upgraded and made dynamic", async (test) => {
+releaseTest("a static quorum is kept, upgraded and made dynamic", async (test) => {
   await using site = await Controllers.up("kafka-static", 3, "3.9");
   const { lab, unit, data, properties } = site;
   const TWO = ["n1", "n2"];

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Crash } from "./crash.ts";
 import { DATA, Site } from "./kit.ts";
 import { THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
 /** It depends on a race inside etcd, which about every third join loses. */
 const JOINS = 30;
@@ -24,7 +24,7 @@ async function withShortenedLog(site: Site): Promise<string> {
   return config;
 }
 
-for (const etcd of ["3.4", "3.5", "3.6", "3.7"] as const) {
+for (const etcd of rotating(["3.7", "3.6", "3.5", "3.4"])) {
   furtherTest(`a learner of etcd ${etcd} does not wait for the publish timeout`, async () => {
     await using site = await Site.up("learner-start", { hosts: 3, etcd });
     const config = await withShortenedLog(site);

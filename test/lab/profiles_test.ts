@@ -3,15 +3,15 @@
  * `--job=PROFILE/SERVICE` selects one test. The release suite runs each as a job of its own.
  */
 import assert from "node:assert/strict";
+import { quorateCommand } from "../../lab/executable.ts";
 import { type Lab, until } from "../../lab/mod.ts";
 import type { Profile } from "../../lab/profiles.ts";
 import type { Writer } from "../drivers/writer.ts";
 import { Manager } from "../explore/manager.ts";
-import { programAt } from "../explore/program.ts";
 import { simplest } from "../explore/scenario.ts";
 import { services } from "../explore/services.ts";
 import type { Cluster, Scenario } from "../explore/types.ts";
-import { furtherTest } from "./scope.ts";
+import { chosenJobs, furtherTest } from "./scope.ts";
 
 const HOSTS = ["n1", "n2", "n3"];
 const LIMIT_MS = 300_000;
@@ -80,7 +80,8 @@ async function play(profile: Profile, name: string, test: Deno.TestContext): Pro
   await using lab = cluster.lab;
   await Promise.all(HOSTS.map((host) => mustHaveProfile(lab, profile, host)));
   await cluster.start();
-  using manager = new Manager(lab, await programAt(), cluster.name, console.log);
+  const program = { argv: quorateCommand(), commit: "test", policyKeys: [] };
+  using manager = new Manager(lab, program, cluster.name, console.log);
   const must = async (...args: readonly string[]): Promise<void> => {
     const { code, out, err } = await manager.run(...args);
     assert.equal(code, 0, `${args.join(" ")}: ${err}${out}`);
@@ -130,13 +131,12 @@ async function play(profile: Profile, name: string, test: Deno.TestContext): Pro
   }
 }
 
-const job = Deno.args.find((arg) => arg.startsWith("--job="))?.slice("--job=".length);
-const chosen = (["ubuntu", "rhel"] as const)
-  .flatMap((profile) => Object.keys(services).map((name) => ({ profile, name })))
-  .filter(({ profile, name }) => job === undefined || job === `${profile}/${name}`);
-assert.notEqual(chosen.length, 0, `--job=${job} names no PROFILE/SERVICE`);
+const jobs = (["ubuntu", "rhel"] as const)
+  .flatMap((profile) =>
+    Object.keys(services).map((name) => [`${profile}/${name}`, { profile, name }] as const)
+  );
 
-for (const { profile, name } of chosen) {
+for (const [, { profile, name }] of chosenJobs(Object.fromEntries(jobs))) {
   furtherTest(
     `${name} is adopted, repaired and recovered on hosts like ${profile}`,
     (t) => play(profile, name, t),

@@ -4,11 +4,11 @@ import { until } from "../../lab/mod.ts";
 import { Installation, provideAnsible } from "./installer_kit.ts";
 import { Site } from "./kit.ts";
 import { policy, THREE } from "./managed.ts";
-import { furtherTest } from "./scope.ts";
+import { releaseTest } from "./scope.ts";
 
 const LATER = ["n1", "n2", "n4"];
 
-furtherTest(
+releaseTest(
   "a bare spare is provisioned, also after a failed command, and the published inventory follows",
   async () => {
     await provideAnsible();

@@ -1,13 +1,13 @@
 /**
- * A new cluster from one disk, on each version of etcd: 3.6 and 3.7 need `etcdutl`, and their log has another form.
+ * A new cluster from one disk, on each version of etcd in turn: 3.6 and 3.7 need `etcdutl`, and their log has another form.
  * recover_command_test.ts has all that may go wrong.
  */
 import assert from "node:assert/strict";
-import { type EtcdVersion, until } from "../../lab/mod.ts";
+import { until } from "../../lab/mod.ts";
 import { DATA, Site } from "./kit.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 
-for (const etcd of ["3.7", "3.6", "3.5", "3.4"] satisfies EtcdVersion[]) {
+for (const etcd of rotating(["3.6", "3.7", "3.5", "3.4"])) {
   furtherTest(`etcd ${etcd} is recovered from one disk`, async (test) => {
     await using site = await Site.up("again", { hosts: 3, etcd });
     const { lab } = site;

@@ -1,7 +1,7 @@
 /** `recover` and `restore` from data whose newest snapshot is corrupt, and whose clients had sessions. */
 import assert from "node:assert/strict";
 import { loggedIn, SMALL_JVM, zkServe } from "../../lab/mod.ts";
-import { furtherTest } from "./scope.ts";
+import { furtherTest, rotating } from "./scope.ts";
 import { DATA, Ensemble } from "./zookeeper_kit.ts";
 import { DAMAGED_COPY } from "../../plugins/zookeeper/check/damage.ts";
 import { zookeeperShell } from "../../plugins/zookeeper/shell.ts";
@@ -42,7 +42,7 @@ function takeLock(path: string, timeoutMs: number): string {
   return `bash -c 'exec 3<>/dev/tcp/127.0.0.1/2181; printf "${hello}${create}" >&3; head -c 65 <&3 >/dev/null'`;
 }
 
-for (const version of ["3.8", "3.9", "3.10"] as const) {
+for (const version of rotating(["3.9", "3.10", "3.8"])) {
   furtherTest(
     `ZooKeeper ${version}: a recovery loads an older snapshot, and ends expired sessions`,
     async () => {

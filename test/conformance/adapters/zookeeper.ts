@@ -169,6 +169,9 @@ export const staticZooKeeper: Adapter = {
   },
 };
 
+const { name, up } = adapter("static", "3.10");
+export const newestStaticZooKeeper: Adapter = { ...staticZooKeeper, name, up };
+
 const stores = {
   "ssl.quorum.keyStore.location": "/etc/zookeeper/pki/own.pem",
   "ssl.quorum.trustStore.location": "/etc/zookeeper/pki/ca.pem",

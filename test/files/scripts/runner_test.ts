@@ -3,9 +3,11 @@ import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import config from "../../../deno.json" with { type: "json" };
 import {
+  AS_ROOT,
   groupNames,
   type Job,
   jobsOf,
+  LONG_TIMES,
   longTasks,
   releaseStages,
   searchJobs,
@@ -13,7 +15,9 @@ import {
 import { gateFiles, gateInFull, searchFiles } from "../../../scripts/test/suites.ts";
 import { dependsOn, EMBEDDED_PAGES } from "../../../scripts/test/pages.ts";
 import { programs, runnablePart } from "../../../scripts/test/programs.ts";
+import { withSeed } from "../../../scripts/test/seeds.ts";
 import times from "../../../scripts/test/times.json" with { type: "json" };
+import { FIXED_SEED } from "../../seed.ts";
 import { subjects } from "../../sim/subject.ts";
 
 const root = new URL("../../../", import.meta.url);
@@ -29,7 +33,8 @@ const filesOf = (jobs: readonly Job[] = []): readonly string[] => jobs.flatMap((
 Deno.test("every test file is in one job of --long, of the search and, unless it is listed, of the other runs", () => {
   assert.deepEqual(filesOf(jobsOf([], true)), tests);
   assert.deepEqual(filesOf(searchJobs()), tests);
-  assert.deepEqual([...filesOf(releaseStages()[0]), ...searchFiles].sort(), tests);
+  const once = releaseStages()[0]?.filter(({ name }) => !name.endsWith(AS_ROOT));
+  assert.deepEqual([...filesOf(once), ...searchFiles].sort(), tests);
   assert.deepEqual([...filesOf(jobsOf([])), ...gateFiles, ...searchFiles].sort(), tests);
   assert.deepEqual(jobsOf(["pure", "local", "hosts"]), jobsOf([]));
   assert.deepEqual(filesOf(jobsOf(gateFiles)), gateFiles.toSorted());
@@ -65,7 +70,10 @@ Deno.test("test jobs are selected by group, folder or file, and the longest star
   assert.deepEqual(all.filter((job) => !groupNames.includes(job.group)), []);
   const seconds = jobsOf([]).map((job) => known[job.name] ?? 0);
   assert.deepEqual(seconds, seconds.toSorted((a, b) => b - a));
-  const names = new Set([...all, ...jobsOf([])].map((job) => job.name));
+  const names = new Set([
+    ...[...jobsOf([]), ...releaseStages().flat()].map((job) => job.name),
+    ...[...all, ...longTasks].map((job) => LONG_TIMES + job.name),
+  ]);
   assert.deepEqual(Object.keys(times).filter((name) => !names.has(name)), [], "gone");
   assert.ok(jobsOf(["sim"]).every((job) => job.level === "local"));
   assert.deepEqual(
@@ -111,12 +119,32 @@ Deno.test("the gate has the default run and the long jobs that it names", () => 
   assert.deepEqual(filesOf(second), gateInFull.toSorted());
 });
 
+Deno.test("the gate runs each local test as an ordinary user, and those that need root also as root", () => {
+  const local = releaseStages()[0]?.filter(({ level }) => level === "local") ?? [];
+  const asRoot = local.filter(({ dropsRoot }) => !dropsRoot);
+  assert.deepEqual(asRoot.map(({ name }) => name), [`default/${AS_ROOT}`]);
+  assert.ok(filesOf(asRoot).includes("test/exe/unpack_test.ts"));
+});
+
+Deno.test("--long runs the jobs of the search only by name", () => {
+  const groupsOf = (names: readonly string[]) => new Set(jobsOf(names, true).map(({ group }) => group));
+  for (const group of ["seeds", "planner", "watch", "frozen"]) {
+    assert.deepEqual([groupsOf([]).has(group), groupsOf([group]).has(group)], [false, true], group);
+  }
+});
+
+Deno.test("consecutive seeds give a long job each of its versions, and the fixed seed the newest", () => {
+  const [job = assert.fail()] = jobsOf(["crash/etcd"], true);
+  const versions = [0, 1, 2, 3, 4].map((turn) => withSeed(job, FIXED_SEED + turn).args[3]);
+  assert.deepEqual(versions, ["etcd-3.7", "etcd-3.4", "etcd-3.5", "etcd-3.6", "etcd-3.7"]);
+});
+
 Deno.test("the search has each service, each model and all planted bugs", () => {
   const names = searchJobs().map(({ name }) => name);
   const wanted = [
     ...["etcd", "zookeeper", "ceph", "kafka"].map((service) => `search/conformance/${service}`),
     ...Object.keys(subjects).map((model) => `search/seeds/faults/${model}`),
-    ...jobsOf(["mutants"], true).map(({ name }) => name),
+    ...jobsOf(["mutants", "planner", "watch", "frozen"], true).map(({ name }) => name),
   ];
   assert.deepEqual(wanted.filter((one) => !names.some((name) => name.startsWith(one))), []);
   const scenarios = ["test", "src/authoring"].map((folder) =>

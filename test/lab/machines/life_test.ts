@@ -1,30 +1,32 @@
 /** One machine is reinstalled, and then all three are replaced. The config never lists a host that is not a member. */
 import assert from "node:assert/strict";
 import { until } from "../../../lab/mod.ts";
+import { Bystander } from "../bystander.ts";
 import { Monitors } from "../ceph_kit.ts";
 import { Controllers } from "../kafka_kit.ts";
 import { Site } from "../kit.ts";
 import { type Managed, THREE } from "../managed.ts";
-import { furtherTest } from "../scope.ts";
+import { chosenJobs, furtherTest } from "../scope.ts";
 import { Ensemble } from "../zookeeper_kit.ts";
 import { changeMachineId, configOf, isRetired, mustRefuse } from "./kit.ts";
 
 const LAB = `life${Deno.pid}`;
 const LIMIT_MS = 240_000;
 
-const services = [
-  { name: "etcd", up: () => Site.up(LAB, { hosts: 6, etcd: "3.5" }) },
-  { name: "ZooKeeper", up: () => Ensemble.up(LAB, 6) },
-  { name: "Ceph", up: () => Monitors.up(LAB, 6) },
-  { name: "Kafka", up: () => Controllers.up(LAB, 6, "4.4") },
-];
+const services = {
+  "etcd": () => Site.up(LAB, { hosts: 6, etcd: "3.7" }),
+  "zookeeper": () => Ensemble.up(LAB, 6, "dynamic", "3.10"),
+  "ceph-mon": () => Monitors.up(LAB, 6, { base: "forky" }),
+  "kafka-kraft": () => Controllers.up(LAB, 6, "4.4"),
+};
 
-for (const { name, up } of services) {
+for (const [name, up] of chosenJobs<() => Promise<Managed>>(services)) {
   furtherTest(
     `apply repairs a reinstalled machine of ${name}, and replaces all machines`,
     async (context) => {
       await using site: Managed = await up();
       const { lab } = site;
+      const bystander = await Bystander.beside(site);
       const latchedId = (host: string): Promise<string> =>
         lab.must(host, "grep ^memberId= /var/lib/quorate/*/latch");
       const apply = (lines: string): Promise<void> => site.applied(configOf(site, lines), LIMIT_MS);
@@ -34,6 +36,7 @@ for (const { name, up } of services) {
         await until("a write is acknowledged", () => site.note(host, key));
         written.push(key);
         assert.ok(await context.step(title, play));
+        await bystander.mustBeUnchanged();
       };
       await apply("n1 n2 n3");
       const client = await site.client?.("n1");
@@ -89,6 +92,7 @@ for (const { name, up } of services) {
       const kept = await site.noted("n6");
       assert.deepEqual(written.filter((key) => !kept.has(key)), []);
       await client?.judged(["n4", "n5", "n6"]);
+      await bystander.mustBeSteady();
     },
   );
 }

@@ -1,0 +1,130 @@
+/**
+ * The clusters of the release gate. Each plays these scenarios in turn, under a writing client and beside a bystander.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { etcdArchive } from "../../lab/mod.ts";
+import { Site } from "../lab/kit.ts";
+import { changeMachineId } from "../lab/machines/kit.ts";
+import type { Adapter } from "./adapter.ts";
+import { cephAdapter } from "./adapters/ceph.ts";
+import { etcdAdapter } from "./adapters/etcd.ts";
+import { combinedKafka, kafkaAdapter } from "./adapters/kafka.ts";
+import { newestStaticZooKeeper, newestZooKeeper } from "./adapters/zookeeper.ts";
+import { RealHosts } from "./real_hosts.ts";
+import * as step from "./steps.ts";
+import { becomes, config, converges, exits, inTurn, scenario, type Scenarios, withSite } from "./steps.ts";
+
+export interface Life {
+  readonly adapter: Adapter;
+  /** The keys of the scenarios, with spaces between them. */
+  readonly plays: string;
+  /** Scenarios of this life alone. They follow the others. */
+  readonly own?: Scenarios;
+}
+
+const changesEtcdTo = (version: string, kind: "upgrade" | "downgrade") =>
+  withSite(Site, async (site, scene) => {
+    const archives = { [version]: await etcdArchive(version, site.lab.dir) };
+    const policy = { upgrade: { downgrade: kind === "downgrade" } };
+    await inTurn(config({ version, options: { archives }, policy }), converges(kind))(scene);
+    for (const host of scene.members) {
+      const { out } = await site.etcdctl(host, "endpoint status -w json");
+      assert.equal(JSON.parse(out)[0].Status.version, version, host);
+    }
+  });
+
+/** The spare boots from a copy of the follower's disk, with its own name, address, machine id and SSH key. */
+const clonesFollower = withSite(Site, async (site, scene) => {
+  const { lab } = site;
+  const clone = scene.host("spare");
+  const paths = "/var/lib/etcd/default /etc/default/etcd /etc/systemd/system /var/lib/quorate";
+  const image = await lab.must(scene.host("follower"), `tar -cS ${paths} 2>/dev/null | gzip -1 | base64`);
+  await lab.freshDisk(clone);
+  await changeMachineId(site, clone);
+  await lab.must(clone, "base64 -d | tar -xz -C /", { stdin: image });
+  await lab.reboot(clone);
+  scene.newestAside.delete(clone);
+});
+
+const hasNewPeerUrl = (role: string) =>
+  withSite(Site, async (site, scene) => {
+    const host = scene.host(role);
+    const member = (await site.members(scene.host("leader"))).find(({ name }) => name === host);
+    assert.equal(member?.peerUrl, `http://${site.address(host)}:2380`);
+  });
+
+/** Deletes the data of all members, and then the latches that remember it. */
+const forgetsCluster = withSite(Site, async ({ lab, data, service }, scene) => {
+  const latch = `/var/lib/quorate/${service}/latch`;
+  const clusterId = await lab.must(scene.host("leader"), `sed -n s/^clusterId=//p ${latch}`);
+  const forget = `forget $service --yes --cluster-id ${clusterId}`;
+  await step.leavesAlone(3, forget)(scene);
+  await lab.each(scene.members, `systemctl stop etcd; rm -rf ${data}/*`);
+  await exits(0, forget)(scene);
+  await lab.each(scene.members, `test ! -e ${latch}`);
+});
+
+const bootstrapsDespiteBackups = withSite(Site, async (site, scene) => {
+  const { text } = await scene.bed.run(["bootstrap", site.service]);
+  const [, backup] = /--despite (\S+)/.exec(text) ?? assert.fail(text);
+  await exits(0, `bootstrap $service --despite ${backup}`)(scene);
+  assert.equal((await site.noted(scene.host("leader"))).size, 0, "the cluster is empty");
+});
+
+const etcdOnly: Scenarios = {
+  "versions: the cluster is downgraded, and upgraded again": scenario(
+    changesEtcdTo("3.6.17", "downgrade"),
+    changesEtcdTo("3.7.4", "upgrade"),
+  ),
+  "clone: a copy of a member's disk joins as a new member": scenario(
+    step.remember,
+    clonesFollower,
+    step.members("all spare"),
+    converges("add"),
+    step.serve("all spare"),
+    step.hasDataAside("spare"),
+    becomes("all", "remove"),
+    step.restarted(""),
+  ),
+  "renumber: a member keeps its id at a new address": scenario(
+    withSite(Site, ({ lab }, scene) => lab.renumber(scene.host("follower"))),
+    step.members("all"),
+    converges("repairConfig"),
+    hasNewPeerUrl("follower"),
+  ),
+  "forget: a destroyed cluster is forgotten, and an empty one needs a confirmation": {
+    losesWrites: true,
+    ...scenario(
+      exits(0, "backup $service"),
+      forgetsCluster,
+      step.refuses("S1", '"kind":"backupsExist"'),
+      bootstrapsDespiteBackups,
+      step.newCluster,
+      ({ bed }) => (bed instanceof RealHosts ? bed : assert.fail()).givesUpAllWrites(),
+    ),
+  },
+};
+
+/** By the name of the job. The default run and test/lab/clients have the oldest etcd, ZooKeeper and Ceph. */
+export const lives: Readonly<Record<string, Life>> = {
+  "etcd": {
+    adapter: etcdAdapter({ etcd: "3.7" }),
+    plays:
+      `bootstrap add replace startedEmpty latch restart prune killed maintain rollingRestart moveLeader rebuild
+      failback defrag backup reboot peerUrl recover restore`,
+    own: etcdOnly,
+  },
+  "zookeeper": {
+    adapter: newestZooKeeper,
+    plays: "bootstrap startedEmpty restart maintain rebuild failback settings recover restore",
+  },
+  "zookeeper-static": { adapter: newestStaticZooKeeper, plays: "bootstrap replaceDead repairWiped recover" },
+  "ceph-mon": {
+    adapter: cephAdapter({ base: "forky" }),
+    plays: "bootstrap replaceStopped rebuild recover restore",
+  },
+  "kafka-kraft": { adapter: kafkaAdapter("4.4"), plays: "bootstrap startedEmpty restart rebuild drift" },
+  "kafka-combined": { adapter: combinedKafka("3.9"), plays: "bootstrap replaceStopped repairWiped" },
+};

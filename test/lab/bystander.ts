@@ -1,0 +1,65 @@
+/**
+ * A second cluster beside the one under test, as staging is beside production. It has the same service name, and the manager's SSH
+ * key opens its host. No config of the test names that host, so nothing on it may change.
+ *
+ * @module
+ */
+import assert from "node:assert/strict";
+import { type Lab, until } from "../../lab/mod.ts";
+import { Monitors } from "./ceph_kit.ts";
+import { Controllers } from "./kafka_kit.ts";
+import { Site } from "./kit.ts";
+import { type Managed, mustExit, type Ran, runTool } from "./managed.ts";
+import { Ensemble } from "./zookeeper_kit.ts";
+
+const HOST = "n9";
+const KEY = "bystander";
+
+function sameService(site: Managed, lab: Lab): Managed {
+  if (site instanceof Site) return new Site(lab, { hosts: 1 });
+  if (site instanceof Ensemble) return new Ensemble(lab, "dynamic", {});
+  if (site instanceof Monitors) return new Monitors(lab);
+  if (site instanceof Controllers) return new Controllers(lab);
+  throw new TypeError(`There is no bystander for ${site.service}`);
+}
+
+export class Bystander {
+  readonly #config: string;
+  #before = "";
+
+  private constructor(readonly site: Managed) {
+    const options = site instanceof Controllers ? { ids: { [HOST]: "3009" } } : {};
+    this.#config = site.config([HOST], { options });
+  }
+
+  /** Boots one more host, on which Quorate forms a cluster of one member. */
+  static async beside(tested: Managed): Promise<Bystander> {
+    const bystander = new Bystander(sameService(tested, await tested.lab.addApart(HOST)));
+    mustExit(await bystander.#apply(), 0, "the bystander's apply");
+    await until("the bystander acknowledges a write", () => bystander.site.note(HOST, KEY));
+    bystander.#before = await bystander.#fingerprint();
+    return bystander;
+  }
+
+  #apply(): Promise<Ran> {
+    const { lab } = this.site;
+    return runTool(lab, ["apply", "-c", this.#config, "--state", `${lab.dir}/state-bystander`]);
+  }
+
+  async #fingerprint(): Promise<string> {
+    const { site } = this;
+    return [await site.memberId(HOST), await site.revisions(), ...await site.noted(HOST)].join("\n");
+  }
+
+  /** It serves, with the same member, process, files and data. */
+  async mustBeUnchanged(): Promise<void> {
+    await this.site.mustBe(HOST);
+    assert.equal(await this.#fingerprint(), this.#before, "the bystander has changed");
+  }
+
+  /** Its own config still applies without a change. */
+  async mustBeSteady(): Promise<void> {
+    await this.mustBeUnchanged();
+    assert.deepEqual(await this.#apply(), { code: 0, out: "", err: "" }, "the bystander's apply");
+  }
+}

@@ -3,35 +3,56 @@
  *
  * @module
  */
-import type { Lineage, OldCluster } from "../model/old_cluster.ts";
+import type { Lineage, OldCluster, OldHost } from "../model/old_cluster.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Refusal } from "../model/refusal.ts";
-import { servesOutside } from "../rules/recovery/s19_serves_outside.ts";
+import { copyMark } from "../model/observation.ts";
+import { newCopyName, withCopyName } from "../model/unconfirmed_copy.ts";
+import { goneButServes, servesOutside } from "../rules/recovery/s19_serves_outside.ts";
 
 interface Wishes {
   /** The values of `--gone` that name no node of the config. */
   readonly gone: readonly string[];
-  /** Names the original if its id is unknown. */
+  /** Names the new cluster if that is a copy. */
   readonly token: string;
 }
 
 export function judgeSuccession(old: OldCluster, { gone, token }: Wishes): Lineage | Refusal {
-  const { ownHosts, renumbered, outside } = old;
+  const { clusterId: oldId, ownHosts, renumbered, outside } = old;
   const voters = outside.filter(({ isVoter }) => isVoter);
-  const copy = { kind: "copy", original: old.clusterId ?? `unknown-${token}`, hosts: voters } as const;
+  const copy = { kind: "copy", oldId, copyName: newCopyName(token), hosts: voters } as const;
+  const isGoneByAddress = ({ addresses }: OldHost): boolean =>
+    addresses.some((address) => gone.includes(address));
 
   const answering = voters.filter(({ state }) => state !== "silent");
+  const serves = answering.some(({ state }) => state === "serves");
   const { needed } = quorumOf(ownHosts.length + renumbered.length + voters.length, 0);
-  if (answering.some(({ state }) => state === "serves") || answering.length >= needed) {
-    return ownHosts.length === 0 ? { ...copy, why: "serves" } : servesOutside(old, answering);
+  if (serves || answering.length >= needed) {
+    if (ownHosts.length > 0) return servesOutside(old, answering);
+    if (answering.some(isGoneByAddress)) return goneButServes(old, answering);
+    return { ...copy, why: serves ? "serves" : "answers" };
   }
 
   // The advice for a lost quorum has `--gone NAME` for each voter that was not cloned. So beside clones, a name gives no host up.
-  const givenUp = outside.filter(({ name, addresses }) =>
-    addresses.some((address) => gone.includes(address)) || (gone.includes(name) && !old.hasClones)
+  const givenUp = outside.filter((host) =>
+    isGoneByAddress(host) || (gone.includes(host.name) && !old.hasClones)
   );
   if (ownHosts.length + renumbered.length + givenUp.length === 0) {
     return { ...copy, why: voters.length === 0 ? "unknown" : "silent" };
   }
-  return { kind: "successor", givenUp, unfenced: voters.filter((host) => !givenUp.includes(host)) };
+  const unfenced = voters.filter((host) => !givenUp.includes(host));
+  return { kind: "successor", oldId, copyName: old.copyName, givenUp, unfenced };
+}
+
+/** The former clusters for the new cluster's latch. `former`: those that the nodes and the manager's memory show. */
+export function withLineage(
+  former: readonly string[],
+  { kind, oldId, copyName }: Lineage,
+): readonly string[] {
+  const mark = copyMark(oldId ?? "unknown");
+  // The nodes may have a copy of the cluster that the operator now gives up.
+  const entries = kind === "copy"
+    ? [...former, mark]
+    : [...former.filter((id) => id !== mark), oldId ?? []].flat();
+  return withCopyName([...new Set(entries)], copyName);
 }

@@ -44,7 +44,7 @@ import { oneNode, output, toggle } from "./flags.ts";
 import { printPlans } from "./plan_output.ts";
 import { managerOf, openSession } from "./session.ts";
 import { VERSION } from "./version.ts";
-import { SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
+import { inStateOfGoneHosts, SuccessionOfCluster } from "../manager/former_hosts/succession.ts";
 import type { Surveyed } from "../playbook/contract/plugin.ts";
 import { successionLines } from "../report/succession_text.ts";
 
@@ -98,7 +98,7 @@ export async function confirmAndRun(
   }
   const read = await selectServices(cli, flags, [name], false);
   await using composed = compose(read.services, stateDir(cli, flags), cli, viaSsh(cli, flags));
-  const [presumed] = composed.runs();
+  const [presumed] = composed.runs().map((run) => inStateOfGoneHosts(run, flags.gone ?? []));
   if (presumed?.origin === undefined) throw new TypeError(`${name} was not bound`);
   const { origin } = presumed;
   const refusal = recoveryRuledOut(presumed);

@@ -17,9 +17,9 @@ import type { Rollback } from "../model/position.ts";
 import { snapshotsDir } from "../state/paths.ts";
 import type { HashedPrefix } from "../state/snapshot_file.ts";
 import { allSnapshots, type SnapshotKept } from "../state/snapshots.ts";
-import { type Cli, EXIT, Exit, say, stateDir } from "./cli.ts";
+import { type Cli, EXIT, Exit, say } from "./cli.ts";
 import type { RecoveryFlags } from "./recovery_confirmation.ts";
-import { findState } from "../manager/own_state/owner.ts";
+import { hasFileOf, type OwnedState } from "../manager/own_state/owner.ts";
 
 export type RestoreFlags = RecoveryFlags & CommandFlags["restore"] & {
   readonly identity?: string;
@@ -43,16 +43,19 @@ export async function findSnapshots(
   cli: Cli,
   flags: RestoreFlags,
   chosen: Chosen,
+  state: OwnedState,
   readSnapshot: SnapshotReader,
   rollback: Rollback | undefined,
 ): Promise<{ readonly candidates: readonly Candidate[]; readonly revisions: readonly bigint[] }> {
   const { name, policy: { backup } } = chosen.service;
   const { snapshot, identity } = flags;
   const nowMs = Date.now();
-  const { dir } = findState(stateDir(cli, flags), chosen);
+  const { dir } = state;
   const backups = backupsOf(chosen, dir, cli.ssh);
   const warn = (text: string): void => say(cli, flags, [[["yellow", "quorate: "], text]]);
   const { own, others } = await allSnapshots(dir, name, backup === false ? undefined : backup.dir);
+  const isOwnKnown = own.length > 0 && (state.isProven || hasFileOf(state, chosen));
+  if (snapshot === undefined && !isOwnKnown) requireOneCluster(name, [...own, ...others]);
   // The snapshot of another cluster with this service name is the default only if this one has none.
   const kept = snapshot === undefined && own.length > 0 ? own : [...own, ...others];
   const isMisdated = ({ takenMs }: SnapshotKept): number => Number(isFuture(takenMs, nowMs));
@@ -94,11 +97,24 @@ export async function findSnapshots(
   return { candidates: copy === undefined ? localCandidates : [copy, ...local], revisions };
 }
 
+/** Throws if the default snapshot would be a guess. `snapshots`: those of each cluster are sorted, the newest first. */
+function requireOneCluster(service: string, snapshots: readonly SnapshotKept[]): void {
+  const clusterOf = ({ path }: SnapshotKept): string => /@([0-9a-f]{8})\//.exec(path)?.[1] ?? "";
+  const byCluster = Map.groupBy(snapshots.filter(({ unfinished }) => !unfinished), clusterOf);
+  if (byCluster.size < 2) return;
+  const newest = [...byCluster.values()].flatMap(([first]) => first?.path ?? []);
+  throw refused(
+    `several clusters named ${service} have snapshots, so choose one with --snapshot. The newest of each: ${
+      newest.join(", ")
+    }`,
+  );
+}
+
 /** Downloads the file if `--snapshot` names one on a node. */
 export async function snapshotOnNode(
-  cli: Cli,
   flags: RestoreFlags,
   { target, outside }: Pick<ServiceRun, "target" | "outside">,
+  stateDir: string,
   backupDir: string | undefined,
 ): Promise<Candidate | undefined> {
   const [url, node = "", from = ""] = /^([^:/]+):(\/[^/].*)$/.exec(flags.snapshot ?? "") ?? [];
@@ -108,7 +124,7 @@ export async function snapshotOnNode(
     outside.fleet,
     node,
     from,
-    snapshotsDir(stateDir(cli, flags), target.service, backupDir),
+    snapshotsDir(stateDir, target.service, backupDir),
   );
   if ("why" in file) throw failed(file.why);
   return { ...file, url };

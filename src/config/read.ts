@@ -273,7 +273,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
     policy: {
       ...policyOf(service.policy, sections, folder),
       ...service.existing && { existing: true },
-      ...service.copyOf && { copyOf: service.copyOf },
+      ...service.confirmedCopy !== undefined && { confirmedCopy: service.confirmedCopy },
       ...isMap(raw.policy) && raw.policy.removeUnfenced === false && { onlyListedHosts: true },
     },
   };

@@ -207,9 +207,9 @@ export const serviceSchema = (
       "The cluster exists, so never bootstrap it, even if no host has a trace of it. `init --from` sets this if it finds no quorum.",
       false,
     ),
-    copyOf: setting(
-      v.array(text("a cluster id in quotes"), "a list of cluster ids, each in quotes"),
-      "The cluster is a copy of these clusters, and its `publish:`, hooks and backup targets are meant for the copy. `status` prints the value. Default: none.",
+    confirmedCopy: setting(
+      text("the name that `quorate status` prints"),
+      "The cluster is a copy of another one, and this config's `publish:`, hooks and backup targets are meant for the copy. `status` prints the value. Default: none.",
     ),
     spares: setting(nodeNames, "Nodes that replace a dead member automatically. Default: none."),
     version: setting(

@@ -8,7 +8,8 @@ import type { Change } from "../model/change.ts";
 import { strandingText } from "../model/client_text.ts";
 import type { Happening } from "../model/event.ts";
 import type { NodeFacts } from "../model/node.ts";
-import { copyMark, type Observation } from "../model/observation.ts";
+import { withLineage } from "../classify/lineage.ts";
+import type { Observation } from "../model/observation.ts";
 import type { PlannedChange, PlannedStep } from "../model/plan.ts";
 import { distinct, type Refusal } from "../model/refusal.ts";
 import { planChange } from "../plan/steps.ts";
@@ -204,9 +205,7 @@ async function judgeWithSuccession(
   const gone = judged.gone.filter((name) =>
     !isAbout(succession, name) || target.nodes.some((node) => node.name === name)
   );
-  const former = succession.kind === "copy"
-    ? [...new Set([...judged.former, copyMark(succession.original)])]
-    : judged.former;
+  const former = withLineage(judged.former, succession);
   // The text about the succession says what is known about the old cluster's hosts.
   const { votersUnknown: _, ...source } = { votersUnknown: undefined, ...judged };
   return { begins: { ...source, gone, former }, succession };

@@ -136,8 +136,8 @@ export function compose(
           targetOf,
           request,
         );
-        const recordedOriginals = state.owner?.originals ?? [];
-        const target = recordedOriginals.length === 0 ? configured : { ...configured, recordedOriginals };
+        const recordedCopyName = state.owner?.copyName;
+        const target = recordedCopyName === undefined ? configured : { ...configured, recordedCopyName };
         const { backup } = target.policy;
         const isHeld = isUnconfirmedCopy(target);
         const backups = backupsOf({ config, service: one }, stateDir, ssh, isHeld);

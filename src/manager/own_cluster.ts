@@ -10,7 +10,7 @@ import { servesThisService } from "../classify/ownership.ts";
 import { reasonOf } from "../state/state_error.ts";
 import type { Composition } from "./compose.ts";
 import { recordHosts, withFormerHosts } from "./former_hosts/mod.ts";
-import { ownerRecord, updatedOwner } from "./own_state/owner.ts";
+import { ownerRecord, releaseHosts, updatedOwner } from "./own_state/owner.ts";
 
 /**
  * The run in the state directory of its cluster. If the config has the recorded hosts, that is the run itself. `storesSnapshots`
@@ -42,6 +42,7 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
     if (lastHeld === undefined || origin === undefined) return code;
     const { dir } = origin.state;
     try {
+      if (await isReplaced(run, lastHeld)) return code;
       await recordOwner(run, lastHeld);
       await recordHosts(run, dir, lastHeld, wallMs);
     } catch (error) {
@@ -51,9 +52,25 @@ export function recordingCluster(work: Work, wallMs: number, warn: (text: string
   };
 }
 
+/** A replaced cluster that has returned (S19) must not take the records of its successor. */
+async function isReplaced(
+  { origin, outside }: Composition,
+  { clusterId = "" }: Observation,
+): Promise<boolean> {
+  if (clusterId === origin?.state.owner?.clusterId) return false;
+  return (await outside.store.readMemory()).former?.includes(clusterId) === true;
+}
+
 async function recordOwner({ origin, service, target }: Composition, seen: Observation): Promise<void> {
   if (origin === undefined || !servesThisService(target, seen)) return;
   const record = ownerRecord(origin.state.dir, service.name);
   const owner = updatedOwner(origin.state.owner, origin.chosen, seen);
-  if (!record.holds(owner)) await record.write(owner);
+  if (record.holds(owner)) return;
+  await record.write(owner);
+  await releaseHosts(
+    origin.root,
+    origin.chosen,
+    origin.state.dir,
+    owner.hosts.map(({ endpoint }) => endpoint),
+  );
 }

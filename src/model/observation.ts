@@ -82,8 +82,8 @@ export interface Target {
   readonly notReplaced?: Readonly<Record<string, string>>;
   /** S33: the recorded hosts outside the config that `apply` may change, now or when they answer. */
   readonly outsideHosts?: readonly OutsideHost[];
-  /** S33: the clusters of which this one is a copy, according to the manager's record. */
-  readonly recordedOriginals?: readonly string[];
+  /** S33: set if the manager's record says that this cluster is a copy. */
+  readonly recordedCopyName?: string;
   /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
   readonly version?: string;
   readonly policy: Policy;
@@ -123,8 +123,8 @@ export interface Policy {
   readonly moveAll: boolean;
   /** S1: the key `existing` of the service. The cluster may have no latches, and is never bootstrapped. */
   readonly existing?: true;
-  /** S33: the key `copyOf` of the service. The config's targets and hooks are meant for a copy of these clusters. */
-  readonly copyOf?: readonly string[];
+  /** S33: the name of the copy that the config's targets and hooks are meant for. */
+  readonly confirmedCopy?: string;
   /** S17: a member may be removed although the config lacks its host. */
   readonly removeUnfenced: boolean;
   /** S17: the config itself says `removeUnfenced: false`, so Quorate contacts no former host. */
@@ -259,9 +259,9 @@ export const copyMark = (original: string): string => COPY_OF + original;
 const originalsIn = (former: readonly string[]): readonly string[] => [
   ...new Set(former.filter((id) => id.startsWith(COPY_OF)).map((id) => id.slice(COPY_OF.length))),
 ];
-/** The ids in such a list that were really given up. */
+/** The ids in such a list that were really given up. Entries that begin with `copy-` are marks. */
 export const replacedClusters = (former: readonly string[]): readonly string[] =>
-  former.filter((id) => !id.startsWith(COPY_OF) && !former.includes(copyMark(id)));
+  former.filter((id) => !id.startsWith("copy-") && !former.includes(copyMark(id)));
 const latchedFormer = (nodes: Observation["nodes"]): readonly string[] =>
   Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : latch.former ?? []);
 /** The clusters of which this one is a copy, according to the latches. */

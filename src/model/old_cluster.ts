@@ -9,7 +9,7 @@ export interface OldHost {
   readonly name: string;
   /** Its address, and its name for SSH if that differs. */
   readonly addresses: readonly string[];
-  /** `serves`: its own check shows a quorum. `answers`: its member runs, and may serve. */
+  /** `serves`: its own check shows a quorum. `answers`: its member runs, and may serve. `silent`: no sign of either. */
   readonly state: "serves" | "answers" | "silent";
   /** False for a member that was removed earlier. */
   readonly isVoter: boolean;
@@ -28,21 +28,29 @@ export interface OldCluster {
   /** Some nodes have a voter's data, and are not proven to be its machine. */
   readonly hasClones: boolean;
   readonly outside: readonly OldHost[];
+  /** Set if the old cluster is itself a copy. */
+  readonly copyName?: string | undefined;
 }
 
 export type Lineage =
-  | {
-    readonly kind: "successor";
-    readonly givenUp: readonly OldHost[];
-    readonly unfenced: readonly OldHost[];
+  & {
+    /** The id of the old cluster, if it is known. */
+    readonly oldId: string | undefined;
+    /** Set for a copy, and for the successor of a copy. */
+    readonly copyName: string | undefined;
   }
-  | {
-    readonly kind: "copy";
-    /** What the copy mark names: the id of the old cluster, or a token in its place. */
-    readonly original: string;
-    readonly why: "serves" | "silent" | "unknown";
-    readonly hosts: readonly OldHost[];
-  };
+  & (
+    | {
+      readonly kind: "successor";
+      readonly givenUp: readonly OldHost[];
+      readonly unfenced: readonly OldHost[];
+    }
+    | {
+      readonly kind: "copy";
+      readonly why: "serves" | "answers" | "silent" | "unknown";
+      readonly hosts: readonly OldHost[];
+    }
+  );
 
 /** "n3 (10.0.0.13)". */
 export const oldHostText = ({ name, addresses }: OldHost): string => `${name} (${addresses.join(", ")})`;

@@ -1,25 +1,41 @@
 /**
  * S33: a copy of a cluster usually has a copy of the original's config. So it publishes nothing, runs no hook, and writes to no
- * backup target until that config says which cluster it is a copy of.
+ * backup target until its config confirms it. The confirmation has a name that only this copy and its successors have, so it does
+ * not confirm the next copy that is made with that config.
  *
  * @module
  */
-import { type Observation, originalClusters, type Target } from "./observation.ts";
+import type { Observation, Target } from "./observation.ts";
 
-/** The originals that `copyOf` does not name. Without `seen`, only the manager's record counts. */
-export function unconfirmedOriginals(
-  { recordedOriginals = [], policy: { copyOf = [] } }: Pick<Target, "recordedOriginals" | "policy">,
+const NAME_MARK = "copy-name:";
+
+/** The name for a new copy. `token` is hexadecimal. The letter keeps YAML from reading the name as a number. */
+export const newCopyName = (token: string): string => `c${token.slice(0, 7)}`;
+
+/** A latch's list of former clusters, for a cluster that is the copy `name`, or no copy. */
+export const withCopyName = (former: readonly string[], name: string | undefined): readonly string[] => [
+  ...former.filter((entry) => !entry.startsWith(NAME_MARK)),
+  ...name === undefined ? [] : [NAME_MARK + name],
+];
+
+/** The name in the latches, if the newest cluster on these nodes is a copy. */
+export function latchedCopyName(nodes: Observation["nodes"]): string | undefined {
+  const latches = Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : [latch]);
+  const newest = latches.filter(({ clusterId }) =>
+    !latches.some(({ former }) => former?.includes(clusterId))
+  );
+  const mark = newest.flatMap(({ former = [] }) => former).find((entry) => entry.startsWith(NAME_MARK));
+  return mark?.slice(NAME_MARK.length);
+}
+
+/** The name of this copy, unless the config confirms it. Without `seen`, only the manager's record counts. */
+export function unconfirmedCopyName(
+  { recordedCopyName, policy }: Pick<Target, "recordedCopyName" | "policy">,
   seen?: Pick<Observation, "nodes">,
-): readonly string[] {
-  const all = new Set([...recordedOriginals, ...seen === undefined ? [] : originalClusters(seen.nodes)]);
-  return [...all].filter((id) => !copyOf.includes(id));
+): string | undefined {
+  const name = (seen && latchedCopyName(seen.nodes)) ?? recordedCopyName;
+  return name === policy.confirmedCopy ? undefined : name;
 }
 
-export const isUnconfirmedCopy = (...evidence: Parameters<typeof unconfirmedOriginals>): boolean =>
-  unconfirmedOriginals(...evidence).length > 0;
-
-/** How an operator confirms these originals, as a clause. */
-export function confirmationOfCopy({ service, policy }: Target, originals: readonly string[]): string {
-  const ids = [...policy.copyOf ?? [], ...originals].map((id) => JSON.stringify(id));
-  return `add \`copyOf: [${ids.join(", ")}]\` to the service ${service} in the config`;
-}
+export const isUnconfirmedCopy = (...evidence: Parameters<typeof unconfirmedCopyName>): boolean =>
+  unconfirmedCopyName(...evidence) !== undefined;

@@ -91,7 +91,7 @@ const REPLACED =
   "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted";
 const FENCED = "those under `members:` join the new cluster with empty disks";
 const KEEP_OFF = "Keep these hosts powered off. If enough of them come back, they run the old cluster. " +
-  "Keep them under `nodes:`, or list them there, so that apply fences them when they return";
+  "If they are under `nodes:`, apply fences them when they return";
 
 const chosenDisk = ({ node, survivors }: Pick<FromDisk, "node" | "survivors">): Survivor | undefined =>
   survivors.find((survivor) => survivor.node === node);

@@ -5,7 +5,6 @@
  */
 import type { OutsideHost, Target } from "../model/observation.ts";
 import { type Lineage, type OldHost, oldHostText } from "../model/old_cluster.ts";
-import { confirmationOfCopy } from "../model/unconfirmed_copy.ts";
 import { hang, type Line } from "./lines.ts";
 
 const row = (label: string, text: string): readonly Line[] => hang(`  ${label.padEnd(13)}`, text, "yellow");
@@ -15,8 +14,21 @@ const goneFlags = (hosts: readonly OldHost[]): string =>
 
 /** Whether the new cluster is a successor or a copy, and what becomes of the old hosts outside the config. */
 export function successionLines(target: Target, succession: Lineage): readonly Line[] {
-  if (succession.kind === "copy") return copyLines(target, succession);
-  const { givenUp, unfenced } = succession;
+  const { copyName } = succession;
+  const isHeld = copyName !== undefined && copyName !== target.policy.confirmedCopy;
+  return [
+    ...succession.kind === "copy" ? copyLines(succession) : successorLines(target, succession),
+    ...isHeld ? row("not used", HELD) : [],
+  ];
+}
+
+const HELD = "a copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`, " +
+  "until you confirm it. `quorate status` will show how";
+
+function successorLines(
+  target: Target,
+  { givenUp, unfenced }: Lineage & { readonly kind: "successor" },
+): readonly Line[] {
   const contactsFormerHosts = !target.policy.removeUnfenced && !target.policy.onlyListedHosts;
   const toFence = givenUp.filter(({ isRecorded }) => isRecorded && contactsFormerHosts);
   const unreachable = givenUp.filter((host) => !toFence.includes(host));
@@ -43,21 +55,15 @@ export function successionLines(target: Target, succession: Lineage): readonly L
 
 const KEEP_OFF = "Keep them powered off, or they may run the old cluster again";
 
-function copyLines(
-  target: Target,
-  { why, hosts, original }: Lineage & { readonly kind: "copy" },
-): readonly Line[] {
+function copyLines({ why, hosts }: Lineage & { readonly kind: "copy" }): readonly Line[] {
   const reasons = {
     serves: `the old cluster still serves. Its hosts ${listOf(hosts)} will not be fenced or changed`,
-    silent: `the old cluster's hosts ${listOf(hosts)} do not serve, and will not be fenced. ` +
+    answers: `the old cluster may still serve. Its hosts ${listOf(hosts)} will not be fenced or changed`,
+    silent: `Quorate found no quorum on the old cluster's hosts ${listOf(hosts)}, and will not fence them. ` +
       `If they are gone for good, add ${goneFlags(hosts)}, and the new cluster replaces the old one`,
     unknown: "Quorate does not know the old cluster's hosts, so they may still serve, and will not be fenced",
   };
-  const isConfirmed = target.policy.copyOf?.includes(original) === true;
-  const held =
-    "the copy runs no `publish:` or hook, and writes to neither `backup.dir` nor `backup.copyTo`. " +
-    `To use them, ${confirmationOfCopy(target, [original])}`;
-  return [...row("only a copy", reasons[why]), ...isConfirmed ? [] : row("not used", held)];
+  return row("only a copy", reasons[why]);
 }
 
 /** The hosts outside the config that `apply` may change, now or later. */

@@ -40,6 +40,14 @@ export function mayBeCopy(
     reason: { kind: "possibleCopy", node, member: memberId },
   } as const;
   const correction = `if the address of ${node} in the config is wrong, correct it`;
+  if (original === "untested" && possibleCopy.machine === "same") {
+    return {
+      ...problem,
+      unblock:
+        `${correction}. Otherwise the next run repeats the test; \`quorate hosts\` shows what the nodes lack`,
+      remedies: [quorate("hosts")],
+    };
+  }
   if (state !== "held") {
     return {
       ...problem,
@@ -112,11 +120,24 @@ export function runningCopies(nodes: readonly NodeFacts[]): readonly Refusal[] {
     if (possibleCopy === undefined) return [];
     const runsTwice = isRunningCopy(facts) && possibleCopy.original === "answers";
     if (!runsTwice && !(onlyCopiesServe && serving.includes(facts))) return [];
-    return [{
+    const problem = {
       rule: "S3",
       evidence: `${copyText(node, possibleCopy)}. It runs with that member's id`,
-      unblock: `stop and disable the service on ${node}, and run \`quorate status\` again`,
       reason: { kind: "possibleCopy", node, member: possibleCopy.memberId },
+    } as const;
+    // The recorded address may lead to this very process, and to stop all such members would end the quorum.
+    if (possibleCopy.machine !== "other" && possibleCopy.original !== "silent") {
+      return [{
+        ...problem,
+        unblock:
+          `find out whether ${possibleCopy.recordedAt} leads to ${node} itself, as with NAT. If it does, set it as ` +
+          `the \`address\` of ${node} in the config. If it is another machine, stop the service on the copy`,
+        preconditions: [{ kind: "configured", key: `nodes.${node}` }],
+      }];
+    }
+    return [{
+      ...problem,
+      unblock: `stop and disable the service on ${node}, and run \`quorate status\` again`,
       remedies: [{ do: "unit", node, verb: "stop" }],
     }];
   });

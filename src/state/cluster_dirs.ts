@@ -5,8 +5,8 @@
  * @module
  */
 import { createHash } from "node:crypto";
-import { dirname, join } from "node:path";
-import { fileNameOf, isClusterDir, snapshotsDir, statePaths } from "./paths.ts";
+import { basename, dirname, join } from "node:path";
+import { fileNameOf, isClusterDir, isClusterFolder, snapshotsDir, statePaths } from "./paths.ts";
 
 /** The directory for a further cluster of this service. `key` distinguishes it from the others. */
 export function newClusterDir(root: string, service: string, key: string): string {
@@ -15,16 +15,20 @@ export function newClusterDir(root: string, service: string, key: string): strin
 }
 
 /** The directories of all clusters of this service, `root` first. */
-export function clusterDirs(root: string, service: string): readonly string[] {
-  const folder = statePaths(root).clusters;
-  let names: readonly string[];
+export const clusterDirs = (root: string, service: string): readonly string[] => [
+  root,
+  ...clusterFoldersIn(statePaths(root).clusters, service),
+];
+
+/** The folders `SERVICE@KEY` in `parent`. */
+function clusterFoldersIn(parent: string, service: string): readonly string[] {
   try {
-    names = [...Deno.readDirSync(folder)].map(({ name }) => name).sort();
+    const names = [...Deno.readDirSync(parent)].map(({ name }) => name).sort();
+    return names.filter((name) => isClusterFolder(name, service)).map((name) => join(parent, name));
   } catch {
-    // The run reports an unreadable state directory when it reads its memory.
-    return [root];
+    // The run reports an unreadable directory when it reads its memory, or stores a snapshot.
+    return [];
   }
-  return [root, ...names.map((name) => join(folder, name)).filter((dir) => isClusterDir(dir, service))];
 }
 
 /** Every folder that may have snapshots of this service, that of the state directory `dir` first. */
@@ -34,5 +38,12 @@ export function snapshotFolders(dir: string, service: string, backupDir?: string
     snapshotsDir(one, service, backupDir),
     snapshotsDir(one, service),
   ]);
-  return [...new Set(folders)];
+  // `backup.dir` may have outlasted the state directory.
+  return [...new Set([...folders, ...backupDir === undefined ? [] : clusterFoldersIn(backupDir, service)])];
 }
+
+/** The directory that the cluster of `dir` has below the manager's state directory `root`. */
+export const sameClusterDir = (dir: string, service: string, root: string): string =>
+  isClusterDir(dir, service) && !isClusterDir(root, service)
+    ? join(statePaths(root).clusters, basename(dir))
+    : root;

@@ -80,10 +80,13 @@ export function servicePaths(dir: string, service: string) {
   } as const;
 }
 
+/** Whether this name is `SERVICE@KEY`. */
+export const isClusterFolder = (name: string, service: string): boolean =>
+  /^(.*)@[0-9a-f]{8}$/.exec(name)?.[1] === fileNameOf(service);
+
 /** Whether `dir` is the state directory of a further cluster of this service. */
 export const isClusterDir = (dir: string, service: string): boolean =>
-  basename(dirname(dir)) === "clusters" &&
-  /^(.*)@[0-9a-f]{8}$/.exec(basename(dir))?.[1] === fileNameOf(service);
+  basename(dirname(dir)) === "clusters" && isClusterFolder(basename(dir), service);
 
 /** Where the snapshots of a service are. Clusters with the same name may share `backupDir`, so each has its own folder there. */
 export function snapshotsDir(dir: string, service: string, backupDir?: string): string {

@@ -20,6 +20,8 @@ import { command } from "../command.ts";
 import { anyText, oneNode, theService, toggle } from "../flags.ts";
 import { confirmAndRun, type Prepared, recoveryFlags } from "../recovery_confirmation.ts";
 import { failed, findSnapshots, refused, type RestoreFlags, snapshotOnNode } from "../restore_sources.ts";
+import type { Composition } from "../../manager/compose.ts";
+import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
 
 export default command("restore", restore, {
   flags: {
@@ -66,9 +68,11 @@ const HIGHEST_REVISION = 2n ** 63n - 2n ** 48n;
 async function prepare(
   cli: Cli,
   flags: RestoreFlags,
-  { service, target, outside }: ServiceRun,
+  run: Composition,
   chosen: Chosen,
 ): Promise<Prepared> {
+  const { service, target, outside, origin } = run;
+  if (origin === undefined) throw new TypeError(`${service.name} was not bound`);
   const { cannotRestore } = service;
   const { readSnapshot } = chosen.service.plugin;
   const { snapshot, foreign } = flags;
@@ -77,16 +81,13 @@ async function prepare(
     throw failed(`the plugin ${service.plugin} cannot restore a snapshot: ${missing}`);
   }
   const { backup } = chosen.service.policy;
-  const remote = await snapshotOnNode(
-    cli,
-    flags,
-    { target, outside },
-    backup === false ? undefined : backup.dir,
-  );
+  const usesDir = backup !== false && !isUnconfirmedCopy(target);
+  const remote = await snapshotOnNode(flags, run, origin.state.dir, usesDir ? backup.dir : undefined);
   const stored = await findSnapshots(
     cli,
     { ...flags, ...remote && { snapshot: remote.path } },
     chosen,
+    origin.state,
     readSnapshot,
     (await outside.store.readMemory()).committed?.rollback,
   );

@@ -5,12 +5,15 @@
  * @module
  */
 import { hostAndPort } from "../../model/endpoint.ts";
-import type { PossibleCopy } from "../../model/node.ts";
+import type { HostNode, PossibleCopy } from "../../model/node.ts";
 import type { Observation } from "../../model/observation.ts";
 import { readHostAddresses } from "../../node/host_addresses.ts";
 import { asPossibleCopy, isOnOwnHost, type MovedData, movedData } from "../../observe/moved_data.ts";
 import type { ServiceRun } from "../outside.ts";
 import { testRecordedAddress } from "./recorded_address.ts";
+import { quote } from "../../playbook/dsl/render.ts";
+import { canonicalIp } from "../../playbook/formats/ip_address.ts";
+import type { Asks } from "../../playbook/contract/plugin.ts";
 
 /** A test of a silent address waits for two timeouts, so its result is reused for this long. */
 const RESULT_MS = 30_000;
@@ -54,21 +57,28 @@ export class CopyFinder {
   }
 
   async #test(seen: Observation, moved: MovedData): Promise<Result> {
-    if (isOnOwnHost(moved) || isOnOwnHost(moved, await this.#addressesOf(seen, moved))) return "ownHost";
+    if (isOnOwnHost(moved) || await this.#leadsToOwnHost(seen, moved)) return "ownHost";
     // Without a quorum, another machine is not started whatever the test shows, and an outage must not wait for it.
     if (seen.state !== "held" && moved.machine === "other") return "untested";
     if (this.#isTakenByOtherNode(seen, moved)) return "silent";
     return await testRecordedAddress(this.run, seen, moved.node, this.#endpointsOf(moved));
   }
 
-  /** The check of a serving member leaves its host's addresses out. */
-  async #addressesOf(seen: Observation, { node }: MovedData): Promise<readonly string[] | undefined> {
-    const known = seen.nodes[node.name]?.addresses;
-    if (known !== undefined) return known.all;
-    const { service, outside } = this.run;
-    const question = "ask host-addresses 0 look_host_addresses";
-    const asks = await outside.ask?.(service, node, question, ADDRESSES_TIMEOUT_MS);
-    return asks && readHostAddresses(asks).addresses?.all;
+  /** The node has a recorded address, or one that a recorded name resolves to. */
+  async #leadsToOwnHost(seen: Observation, moved: MovedData): Promise<boolean> {
+    const { service, target, outside } = this.run;
+    const ask = (node: HostNode, question: string): Promise<Asks | undefined> | undefined =>
+      outside.ask?.(service, node, question, ADDRESSES_TIMEOUT_MS);
+    const own = await ask(moved.node, "ask host-addresses 0 look_host_addresses");
+    if (own === undefined) return false;
+    if (isOnOwnHost(moved, readHostAddresses(own).addresses?.all)) return true;
+
+    const names = moved.recordedHosts.filter((host) => canonicalIp(host) === undefined).map(quote);
+    if (names.length === 0) return false;
+    // Another node resolves the names, because a host often resolves its own name to loopback, and so does its clone.
+    const resolver = target.nodes.find(({ name }) => name !== moved.node.name && seen.nodes[name]?.reached);
+    const resolved = await ask(resolver ?? moved.node, `ask own-name 1 getent ahosts ${names.join(" ")}`);
+    return (readHostAddresses({ ...own, ...resolved }).addresses?.named.length ?? 0) > 0;
   }
 
   /** Another node of the config has the recorded address now, and its check shows that it is not this member. */

@@ -13,6 +13,7 @@ import { SERVICE, TIMER, WATCH } from "./systemd.ts";
 import { runningWatch } from "../../state/watch_presence.ts";
 import { broken, notConfigured, type ProtectionState, spanText, working } from "../../model/protection.ts";
 import { servicePaths } from "../../state/paths.ts";
+import { sameClusterDir } from "../../state/cluster_dirs.ts";
 
 const SH_MS = 10_000;
 
@@ -78,7 +79,8 @@ export async function schedulerState(run: ProtectedRun, sources: Sources): Promi
   const { machine = localMachine(run.outside.here) } = sources;
   const { service, policy } = run.target;
   const installed = installedFor(resolve(run.configPath), machine);
-  const dir = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
+  const root = installed === undefined ? sources.dir : `${machine.root}${installed.asked.state}`;
+  const dir = sameClusterDir(run.stateDir ?? root, service, root);
   const nowMs = run.outside.clock.wall();
   // Each run writes to its service's lock file, so that file's modification time is the time of the last check.
   const checkedMs = writtenMs(servicePaths(dir, service).lock);

@@ -14,8 +14,10 @@ import type { OldCluster, OldHost } from "../../model/old_cluster.ts";
 import { hasPlaceholder } from "../../model/roster.ts";
 import { clusterIdsOn, likeliestCluster } from "../../model/cluster_ids.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
-import { endpointOf, type OwnedState, statesOf } from "../own_state/owner.ts";
+import { endpointOf, type OwnedState, statesOf, stateWithHost } from "../own_state/owner.ts";
 import { checkRecordedHost } from "./admission.ts";
+import { locationOf } from "./location.ts";
+import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
 import { hostsRecord, type KnownHost } from "./record.ts";
 
 /** A voter, from all records that have it. */
@@ -32,7 +34,7 @@ interface Evidence {
   readonly seen: Observation;
   /** The member list in the snapshot of a restore. */
   readonly snapshot: readonly RecordedMember[] | undefined;
-  /** The values of `--gone`. */
+  /** The values of `--gone` that are no nodes of the config. */
   readonly gone: readonly string[];
 }
 
@@ -47,7 +49,7 @@ export async function findOldCluster(
   evidence: Evidence,
 ): Promise<FoundCluster> {
   const { seen } = evidence;
-  const shownId = clusterOnNodes(seen);
+  const shownId = meantClusterOnNodes(origin, evidence);
   const state = recordOf(origin, shownId, evidence);
   const clusterId = shownId ?? state?.owner?.clusterId;
   const known = (state && hostsRecord(state.dir, run.service.name).read().value || [])
@@ -55,11 +57,31 @@ export async function findOldCluster(
   const nodes = origin.chosen.config.nodes.filter(({ name }) => name in seen.nodes);
 
   const voters = votersOf(shownId, state, evidence);
-  const ownHosts = nodes.filter((node) => isOwnHost(run, seen, node, voters, shownId));
-  const elsewhere = voters.filter((voter) => !ownHosts.some((node) => isAt(run, seen, voter, node)));
+  const checks = new Map(
+    await Promise.all(
+      known.filter((host) => host.removed === undefined).map(async (host) => {
+        const isListed = nodes.some((node) =>
+          voters.some(({ address, endpoint }) => address === host.address && endpoint === endpointOf(node))
+        );
+        return [host.address, isListed ? undefined : await checkRecordedHost(run, origin, host)] as const;
+      }),
+    ),
+  );
+  // Clones in a separate network may have a voter's address and its machine id.
+  const inConfig = voters.filter(({ address }) => {
+    const facts = checks.get(address);
+    return facts === undefined || locationOf(facts, seen) !== "elsewhere";
+  });
+  const ownHosts = nodes.filter((node) =>
+    inConfig.some((voter) => isAt(run, seen, voter, node)) ||
+    (voters.length === 0 && hasOwnData(seen.nodes[node.name], shownId))
+  );
+  const elsewhere = voters.filter((voter) =>
+    !inConfig.includes(voter) || !ownHosts.some((node) => isAt(run, seen, voter, node))
+  );
   const asked = await Promise.all(elsewhere.map(async (voter) => {
     const host = known.find(({ address }) => address === voter.address);
-    return { voter, host: await ask(run, origin, seen, voter, host) };
+    return { voter, host: await ask(run, seen, voter, host, checks.get(voter.address)) };
   }));
 
   const machineOf = ({ voter, host }: typeof asked[number]): NodeConfig | undefined =>
@@ -72,6 +94,7 @@ export async function findOldCluster(
   return {
     clusterId,
     state,
+    copyName: (shownId === undefined ? undefined : latchedCopyName(seen.nodes)) ?? state?.owner?.copyName,
     ownHosts: ownHosts.map(({ name }) => name),
     renumbered: asked.flatMap((one) => machineOf(one)?.name ?? []),
     hasClones: Object.values(seen.nodes).some(({ possibleCopy }) => possibleCopy !== undefined),
@@ -87,14 +110,23 @@ export async function findOldCluster(
   };
 }
 
-/** The cluster whose data or latches the nodes have, unless that was replaced already. */
-function clusterOnNodes({ nodes }: Observation): string | undefined {
-  const replaced = formerClusters(nodes);
-  const all = Object.values(nodes).filter(({ data }) => data.state !== "pristine");
-  return likeliestCluster(all, all.flatMap(clusterIdsOn).filter((id) => !replaced.has(id)));
+/**
+ * The cluster whose data or latches the nodes have, unless that was replaced already, or `--gone` names the hosts of another one.
+ * The hosts of a rehearsal are often those of the real restore.
+ */
+function meantClusterOnNodes({ root, chosen }: RunIngredients, evidence: Evidence): string | undefined {
+  const { seen, snapshot = [], gone } = evidence;
+  const replaced = formerClusters(seen.nodes);
+  const all = Object.values(seen.nodes).filter(({ data }) => data.state !== "pristine");
+  const shownId = likeliestCluster(all, all.flatMap(clusterIdsOn).filter((id) => !replaced.has(id)));
+  const isGone = ({ address }: OldVoter): boolean => gone.includes(address);
+  if (shownId === undefined || votersOnNodes(seen, shownId).some(isGone)) return shownId;
+  const namedId = stateWithHost(statesOf(root, chosen), gone)?.owner?.clusterId;
+  const namesOther = namedId === undefined ? snapshot.flatMap(asVoter).some(isGone) : namedId !== shownId;
+  return namesOther ? undefined : shownId;
 }
 
-/** If the nodes show no cluster, the config, `--gone` or the snapshot shows which recorded cluster is meant. */
+/** If the nodes show no cluster, `--gone`, the config or the snapshot shows which recorded cluster is meant. */
 function recordOf(
   { root, chosen, state: presumed }: RunIngredients,
   shownId: string | undefined,
@@ -102,14 +134,11 @@ function recordOf(
 ): OwnedState | undefined {
   const states = [presumed, ...statesOf(root, chosen)].filter(({ owner }) => owner?.clusterId !== undefined);
   if (shownId !== undefined) return states.find(({ owner }) => owner?.clusterId === shownId);
-  const withHost = (words: readonly string[]): OwnedState | undefined =>
-    states.find(({ owner }) =>
-      owner?.hosts.some(({ name, address, endpoint }) =>
-        [name, address, endpoint].some((word) => words.includes(word))
-      )
-    );
   const inSnapshot = (snapshot ?? []).flatMap(({ peerUrls }) => hostIn(peerUrls) ?? []);
-  return states.find(({ isProven }) => isProven) ?? withHost(gone) ?? withHost(inSnapshot) ??
+  const byAddress = stateWithHost(states, gone);
+  if (byAddress !== undefined || inSnapshot.some((address) => gone.includes(address))) return byAddress;
+  const byName = states.find(({ owner }) => owner?.hosts.some(({ name }) => gone.includes(name)));
+  return states.find(({ isProven }) => isProven) ?? stateWithHost(states, inSnapshot) ?? byName ??
     (snapshot === undefined ? states[0] : undefined);
 }
 
@@ -157,19 +186,9 @@ function asVoter({ id, name, role, peerUrls }: RecordedMember): readonly OldVote
 const hostIn = (peerUrls: readonly string[]): string | undefined =>
   peerUrls.flatMap((url) => endpointIn(url)?.host ?? [])[0];
 
-function isOwnHost(
-  run: Composition,
-  seen: Observation,
-  node: NodeConfig,
-  voters: readonly OldVoter[],
-  shownId: string | undefined,
-): boolean {
-  if (voters.some((voter) => isAt(run, seen, voter, node))) return true;
-  // No record lists the voters, but this node has the cluster's data where it always was.
-  const facts = seen.nodes[node.name];
-  return voters.length === 0 && facts !== undefined && facts.possibleCopy === undefined &&
-    clusterIdsOn(facts).some((id) => id === shownId);
-}
+/** No record lists the voters, but this node has the cluster's data where it always was. */
+const hasOwnData = (facts: NodeFacts | undefined, shownId: string | undefined): boolean =>
+  facts !== undefined && facts.possibleCopy === undefined && clusterIdsOn(facts).some((id) => id === shownId);
 
 /** Whether the node is this voter's host at its usual address. */
 function isAt({ service }: Composition, seen: Observation, voter: OldVoter, node: NodeConfig): boolean {
@@ -193,18 +212,20 @@ function isMachineOf(voter: OldVoter, voters: readonly OldVoter[], facts: NodeFa
     voters.every((other) => other.name === voter.name || other.machine !== voter.machine);
 }
 
-/** Asks the host itself if this manager can identify it, and otherwise tests its member's port from the nodes. */
+/** `facts`: the check of the host, if this manager can identify it. Otherwise the nodes test its member's port. */
 async function ask(
   run: Composition,
-  origin: RunIngredients,
   seen: Observation,
   voter: OldVoter,
   known: KnownHost | undefined,
+  facts: NodeFacts | undefined,
 ): Promise<OldHost> {
   const names = known === undefined ? { name: voter.name, addresses: [voter.address] } : namesOf(known);
   const host = { ...names, isVoter: true, isRecorded: known !== undefined };
-  const facts = known && await checkRecordedHost(run, origin, known);
-  if (facts?.reached) return { ...host, state: stateOf(facts) };
+  // SSH may reach a renumbered node under its recorded name too.
+  if (facts?.reached) {
+    return { ...host, state: locationOf(facts, seen) === "inConfig" ? "silent" : stateOf(facts) };
+  }
 
   const [near] = run.target.desired;
   const isTaken = run.target.nodes.some(({ address }) => address === voter.address);

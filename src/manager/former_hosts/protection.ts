@@ -12,7 +12,7 @@ import {
   type ProtectionState,
   unknown,
 } from "../../model/protection.ts";
-import { confirmationOfCopy, unconfirmedOriginals } from "../../model/unconfirmed_copy.ts";
+import { unconfirmedCopyName } from "../../model/unconfirmed_copy.ts";
 import type { Composition } from "../compose.ts";
 import { unlistedHosts } from "./mod.ts";
 
@@ -30,9 +30,9 @@ export function ownershipState(run: Run, { seen }: Pick<Sources, "seen">): Prote
 }
 
 function heldEffects({ origin, target }: Run, seen: Sources["seen"]): readonly ProtectionProblem[] {
-  const originals = unconfirmedOriginals(target, seen);
+  const name = unconfirmedCopyName(target, seen);
   const service = origin?.chosen.service;
-  if (originals.length === 0 || service === undefined) return [];
+  if (name === undefined || service === undefined) return [];
   const { backup } = service.policy;
   const effects = [
     service.publish && "`publish:`",
@@ -46,8 +46,9 @@ function heldEffects({ origin, target }: Run, seen: Sources["seen"]): readonly P
     subject: "copy",
     evidence: `this cluster is a copy, and its config may still have the original's targets. ` +
       `So Quorate does not use ${effects.join(", ")}`,
-    unblock: `check that they are meant for this cluster. Then ${confirmationOfCopy(target, originals)}`,
-    preconditions: [{ kind: "configured", key: "copyOf" }],
+    unblock: `check that they are meant for this cluster. ` +
+      `Then add \`confirmedCopy: ${name}\` to the service ${target.service} in the config`,
+    preconditions: [{ kind: "configured", key: "confirmedCopy" }],
   }];
 }
 

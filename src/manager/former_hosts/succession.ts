@@ -12,7 +12,7 @@ import type { Observation } from "../../model/observation.ts";
 import { judgeSuccession } from "../../classify/lineage.ts";
 import type { Lineage } from "../../model/old_cluster.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
-import { type OwnedState, statesOf } from "../own_state/owner.ts";
+import { endpointOf, type OwnedState, releaseHosts, statesOf, stateWithHost } from "../own_state/owner.ts";
 import { newState, unrecordedState } from "../own_state/separation.ts";
 import { recomposed } from "../recompose.ts";
 import { findOldCluster, type FoundCluster } from "./old_cluster.ts";
@@ -26,6 +26,20 @@ interface Wishes {
   readonly gone: readonly string[];
   /** The member list in the snapshot of a restore. */
   readonly snapshot: readonly RecordedMember[] | undefined;
+}
+
+/** The values of `--gone` that are no nodes of the config. */
+const goneOutside = ({ target }: Composition, gone: readonly string[]): readonly string[] =>
+  gone.filter((word) =>
+    target.nodes.every(({ name, host, address }) => ![name, host, address].includes(word))
+  );
+
+/** The run in the directory of the cluster whose hosts `--gone` names, so that a restore takes that cluster's snapshot. */
+export function inStateOfGoneHosts(run: Composition, gone: readonly string[]): Composition {
+  const { origin } = run;
+  const state = origin && stateWithHost(statesOf(origin.root, origin.chosen), goneOutside(run, gone));
+  if (origin === undefined || state === undefined) return run;
+  return recomposed(run, origin, { state: { ...state, isProven: true } });
 }
 
 export class SuccessionOfCluster implements SuccessionJudge {
@@ -59,18 +73,18 @@ export class SuccessionOfCluster implements SuccessionJudge {
   async judge(seen: Observation): ReturnType<SuccessionJudge["judge"]> {
     const { run, origin, wishes } = this;
     const { clock } = run.outside;
+    const gone = goneOutside(run, wishes.gone);
     if (this.#last === undefined || clock.now() - this.#last.at > ANSWERS_MS) {
-      const old = await findOldCluster(run, origin, { seen, ...wishes });
+      const old = await findOldCluster(run, origin, { seen, snapshot: wishes.snapshot, gone });
       this.#last = { at: clock.now(), old };
     }
-    const gone = wishes.gone.filter((word) => run.target.nodes.every(({ name }) => name !== word));
     return judgeSuccession(this.#last.old, { gone, token: this.#token });
   }
 
   /** The run in the state directory of its new cluster. */
   async inOwnState(): Promise<Composition> {
     const { run, origin } = this;
-    if (origin.state.isProven) return run;
+    if (origin.state.isProven && goneOutside(run, this.wishes.gone).length === 0) return run;
     const seen = await viewOf({ ...run, service: withoutElectionWait(run.service) }).observe();
     const succession = await this.judge(seen);
     const state = "kind" in succession ? await this.#stateFor(succession) : origin.state;
@@ -80,16 +94,16 @@ export class SuccessionOfCluster implements SuccessionJudge {
   async #stateFor(succession: Lineage): Promise<OwnedState> {
     const { run, origin } = this;
     const isTaken = origin.state.owner !== undefined;
+    const { copyName } = succession;
     // Releases before 0.6.0 have recorded no hosts. A successor presumes that their memory is its predecessor's.
     if (succession.kind === "successor") {
-      return this.#last?.old.state ?? (isTaken ? newState(origin, []) : origin.state);
+      return this.#last?.old.state ?? (isTaken ? newState(origin, copyName) : origin.state);
     }
-    const originals = [succession.original];
     const hasMemory = await run.outside.store.readMemory().then(
       ({ clusterId }) => clusterId !== undefined,
       () => true,
     );
-    return isTaken || hasMemory ? newState(origin, originals) : unrecordedState(origin.state.dir, originals);
+    return isTaken || hasMemory ? newState(origin, copyName) : unrecordedState(origin.state.dir, copyName);
   }
 
   /** Stores which hosts may be fenced. The permission takes effect only when a latch names their cluster as replaced. */
@@ -105,5 +119,10 @@ export class SuccessionOfCluster implements SuccessionJudge {
       host.clusterId === clusterId ? { ...host, givenUp: permitted.includes(host.address) } : host
     );
     await record.write(hosts);
+    const { root, chosen } = this.origin;
+    const members = chosen.config.nodes.filter(({ name }) =>
+      this.run.target.desired.some((node) => node.name === name)
+    );
+    await releaseHosts(root, chosen, state.dir, members.map(endpointOf));
   }
 }

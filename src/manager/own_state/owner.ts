@@ -6,7 +6,8 @@
 import { resolve } from "node:path";
 import * as v from "valibot";
 import type { Chosen, NodeConfig } from "../../config/config.ts";
-import { type Observation, originalClusters, voters } from "../../model/observation.ts";
+import { type Observation, voters } from "../../model/observation.ts";
+import { latchedCopyName } from "../../model/unconfirmed_copy.ts";
 import { clusterDirs } from "../../state/cluster_dirs.ts";
 import { servicePaths } from "../../state/paths.ts";
 import { storedRecord } from "../../state/record.ts";
@@ -18,6 +19,7 @@ const hostSchema = v.object({
   endpoint: v.string(),
   address: v.string(),
   machine: v.exactOptional(v.string()),
+  memberId: v.exactOptional(v.string()),
   peerUrls: v.array(v.string()),
 });
 const ownerSchema = v.object({
@@ -27,11 +29,11 @@ const ownerSchema = v.object({
   clusterId: v.exactOptional(v.string()),
   /** The voters. */
   hosts: v.array(hostSchema),
-  /** The clusters of which this one is a copy. */
-  originals: v.array(v.string()),
+  /** Set if the cluster is a copy. */
+  copyName: v.exactOptional(v.string()),
 });
 
-export type StateOwner = Readonly<v.InferOutput<typeof ownerSchema>>;
+type StateOwner = Readonly<v.InferOutput<typeof ownerSchema>>;
 type OwnerHost = Readonly<v.InferOutput<typeof hostSchema>>;
 
 /** A state directory, and the cluster that it belongs to. */
@@ -57,16 +59,47 @@ export const statesOf = (root: string, chosen: Chosen): readonly OwnedState[] =>
     return { dir, owner, isProven: owner !== undefined && shareOfHosts(owner, chosen) >= 0.5 };
   });
 
+/** Whether the cluster was last applied with this config's file. */
+export const hasFileOf = ({ owner }: OwnedState, { config }: Chosen): boolean =>
+  owner?.config === resolve(config.path);
+
 /** The directory that has this config's hosts. If none has, the one that had its file, or else `root`. */
 export function findState(root: string, chosen: Chosen): OwnedState {
   const states = statesOf(root, chosen);
-  const hasFile = ({ owner }: OwnedState): boolean => owner?.config === resolve(chosen.config.path);
+  const hasFile = (state: OwnedState): boolean => hasFileOf(state, chosen);
   const share = ({ owner }: OwnedState): number => owner === undefined ? 0 : shareOfHosts(owner, chosen);
   const proven = states.filter(({ isProven }) => isProven).toSorted((one, other) =>
     share(other) - share(one)
   );
   return proven.find(hasFile) ?? proven[0] ?? states.find(hasFile) ?? states[0] ??
     { dir: root, owner: undefined, isProven: false };
+}
+
+/** The directory of the cluster that has a host at one of these addresses or SSH endpoints. */
+export const stateWithHost = (
+  states: readonly OwnedState[],
+  addresses: readonly string[],
+): OwnedState | undefined =>
+  states.find(({ owner }) =>
+    owner?.hosts.some(({ address, endpoint }) =>
+      [address, endpoint, endpoint.replace(/(:\d+)?( via .*)?$/, "")].some((word) => addresses.includes(word))
+    )
+  );
+
+/** A host has one member of a service. So these hosts, which the cluster in `dir` has now, leave the records of the others. */
+export async function releaseHosts(
+  root: string,
+  chosen: Chosen,
+  dir: string,
+  endpoints: readonly string[],
+): Promise<void> {
+  for (const { dir: otherDir, owner } of statesOf(root, chosen)) {
+    if (otherDir === dir || owner === undefined) continue;
+    const hosts = owner.hosts.filter(({ endpoint }) => !endpoints.includes(endpoint));
+    if (hosts.length < owner.hosts.length) {
+      await ownerRecord(otherDir, chosen.service.name).write({ ...owner, hosts });
+    }
+  }
 }
 
 /** The part of the recorded hosts that is under `nodes:`, from 0 to 1. */
@@ -97,16 +130,18 @@ export function updatedOwner(
       endpoint: endpointOf(node),
       address,
       ...machine !== undefined && { machine },
+      memberId: voter.id,
       peerUrls: [...voter.peerUrls],
     }];
   });
   // Clones that serve under the original's id have no mark on their nodes, so only this record shows them.
-  const isClone = seen.clusterId !== undefined && before?.originals.includes(seen.clusterId) === true;
+  const isSameCluster = (before?.clusterId ?? seen.clusterId) === seen.clusterId;
+  const copyName = latchedCopyName(seen.nodes) ?? (isSameCluster ? before?.copyName : undefined);
   return {
     config: resolve(config.path),
     ...seen.clusterId !== undefined && { clusterId: seen.clusterId },
     hosts,
-    originals: [...new Set([...originalClusters(seen.nodes), ...isClone ? [seen.clusterId ?? ""] : []])],
+    ...copyName !== undefined && { copyName },
   };
 }
 
@@ -123,7 +158,8 @@ function ownerByHostsRecord(dir: string, { config, service }: Chosen): StateOwne
     endpoint: endpointOf({ host: host.host, ssh: { ...config.ssh, ...host.ssh } }),
     address: host.address,
     machine: host.machine,
+    memberId: host.memberId,
     peerUrls: [],
   }));
-  return { clusterId, hosts, originals: [] };
+  return { clusterId, hosts };
 }

@@ -4,77 +4,118 @@
  *
  * @module
  */
-import { resolve } from "node:path";
+import { existsSync } from "node:fs";
 import type { Chosen } from "../../config/config.ts";
 import { viewOf } from "../../engine/facts/view.ts";
-import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
-import type { NodeFacts } from "../../model/node.ts";
 import { clusterIdsOn } from "../../model/cluster_ids.ts";
+import type { NodeFacts } from "../../model/node.ts";
+import { formerClusters, type Observation, originalClusters } from "../../model/observation.ts";
+import { latchedCopyName, newCopyName } from "../../model/unconfirmed_copy.ts";
 import { newClusterDir } from "../../state/cluster_dirs.ts";
+import { fileStore } from "../../state/store.ts";
 import type { Composition, RunIngredients } from "../compose.ts";
+import { type HostLocation, locateRecordedHost } from "../former_hosts/location.ts";
+import { hostsRecord } from "../former_hosts/record.ts";
 import { recomposed } from "../recompose.ts";
-import { endpointOf, type OwnedState, shareOfHosts, type StateOwner, statesOf } from "./owner.ts";
+import { endpointOf, hasFileOf, type OwnedState, shareOfHosts, statesOf } from "./owner.ts";
+
+/** A recorded directory, and further evidence about its cluster. */
+export interface Candidate {
+  readonly state: OwnedState;
+  /** The clusters that its cluster has replaced. */
+  readonly replaced: readonly string[];
+  /** Where its recorded hosts are. They are only asked if the nodes show its cluster id. */
+  readonly locations: readonly HostLocation[];
+}
 
 /** Checks the nodes of a config that lacks the recorded hosts, and returns the run in the directory of their cluster. */
 export async function withOwnState(run: Composition, origin: RunIngredients): Promise<Composition> {
   const seen = await viewOf(run).observe(true);
-  const state = stateFor(origin, statesOf(origin.root, origin.chosen), seen);
+  const { name } = run.service;
+  const examine = async (state: OwnedState): Promise<Candidate> => {
+    // The run reports an unreadable memory when it needs it.
+    const replaced = await fileStore(state.dir, name).readMemory().then(
+      ({ former = [] }) => former,
+      () => [],
+    );
+    const known = (hostsRecord(state.dir, name).read().value ?? []).filter(({ clusterId, removed }) =>
+      clusterId === state.owner?.clusterId && removed === undefined && shownClusters(seen).includes(clusterId)
+    );
+    const locations = await Promise.all(known.map((host) => locateRecordedHost(run, origin, seen, host)));
+    return { state, replaced, locations };
+  };
+  const state = stateFor(origin, await Promise.all(statesOf(origin.root, origin.chosen).map(examine)), seen);
   return state === origin.state ? run : recomposed(run, origin, { state });
 }
 
 type Place = Pick<RunIngredients, "root" | "chosen" | "state">;
 
-/** The directory for the cluster in `seen`. `states`: all recorded ones. */
-export function stateFor(place: Place, states: readonly OwnedState[], seen: Observation): OwnedState {
+/** The directory for the cluster in `seen`. */
+export function stateFor(place: Place, candidates: readonly Candidate[], seen: Observation): OwnedState {
   const { chosen, state: presumed } = place;
   // After a disaster all hosts are new, and the memory of the presumed directory must still forbid a bootstrap (S1).
-  if (usedNodes(seen).flatMap(clusterIdsOn).length === 0) return presumed;
-  const relationOf = ({ owner }: OwnedState): Relation =>
-    owner === undefined ? "other" : relationTo(owner, chosen, seen);
-  const own = [presumed, ...states].find((state) => relationOf(state) === "same");
-  if (own !== undefined) return own;
+  if (shownClusters(seen).length === 0) return presumed;
+  const withRelation = (relation: Relation): readonly OwnedState[] =>
+    candidates.filter((one) => relationTo(one, chosen, seen) === relation).map(({ state }) => state);
+  const own = withRelation("same");
+  if (own.some(({ dir }) => dir === presumed.dir)) return presumed;
+  if (own[0] !== undefined) return own[0];
 
-  const cloned = states.filter((state) => relationOf(state) === "clone").flatMap(({ owner }) =>
-    owner?.clusterId ?? []
-  );
-  const originals = [...originalClusters(seen.nodes), ...cloned];
-  if (presumed.owner !== undefined) return newState(place, originals);
-  return originals.length === 0 ? presumed : unrecordedState(presumed.dir, originals);
+  // Clones that serve under the original's id have no name in their latches, so they are named after their directory.
+  const cloneName = newCopyName(newState(place, undefined).dir.slice(-8));
+  const copyName = withRelation("clone").length > 0 ? cloneName : latchedCopyName(seen.nodes);
+  if (presumed.owner !== undefined) return newState(place, copyName);
+  return copyName === undefined ? presumed : unrecordedState(presumed.dir, copyName);
 }
 
-/** A directory for a further cluster. `originals`: the clusters of which that is a copy. */
+/** A directory for a further cluster. `copyName` is set if that is a copy. */
 export function newState(
   { root, chosen: { config, service } }: Place,
-  originals: readonly string[],
+  copyName: string | undefined,
 ): OwnedState {
   const members = config.nodes.filter(({ name }) => service.members.some((member) => member.name === name));
-  return unrecordedState(newClusterDir(root, service.name, members.map(endpointOf).sort().join()), originals);
+  return unrecordedState(newClusterDir(root, service.name, members.map(endpointOf).sort().join()), copyName);
 }
 
 /** The directory `dir` for a cluster that has not been recorded yet. */
-export const unrecordedState = (dir: string, originals: readonly string[]): OwnedState => ({
+export const unrecordedState = (dir: string, copyName: string | undefined): OwnedState => ({
   dir,
-  owner: { hosts: [], originals: [...originals] },
+  owner: { hosts: [], ...copyName !== undefined && { copyName } },
   isProven: true,
 });
 
-/** `same` includes a successor. `clone`: the same cluster id serves on other machines. */
+/** `same` includes a successor, and a predecessor that has returned. `clone`: the same cluster id is on other machines. */
 type Relation = "same" | "other" | "clone";
 
 const usedNodes = ({ nodes }: Observation): readonly NodeFacts[] =>
   Object.values(nodes).filter(({ data }) => data.state !== "pristine");
+const shownClusters = (seen: Observation): readonly string[] => usedNodes(seen).flatMap(clusterIdsOn);
 
-function relationTo(owner: StateOwner, chosen: Chosen, seen: Observation): Relation {
-  const { clusterId = "" } = owner;
-  if (originalClusters(seen.nodes).includes(clusterId)) return "other";
-  if (formerClusters(seen.nodes).has(clusterId)) return "same";
-  if (!usedNodes(seen).flatMap(clusterIdsOn).includes(clusterId)) return "other";
-  if (seen.state !== "held" || shareOfHosts(owner, chosen) > 0) return "same";
+function relationTo({ state, replaced, locations }: Candidate, chosen: Chosen, seen: Observation): Relation {
+  const { owner } = state;
+  if (owner?.clusterId === undefined || originalClusters(seen.nodes).includes(owner.clusterId)) {
+    return "other";
+  }
+  if (formerClusters(seen.nodes).has(owner.clusterId)) return "same";
+  const shown = shownClusters(seen);
+  // Only this directory's memory lets S19 refuse a replaced cluster that has returned.
+  if (!shown.includes(owner.clusterId)) return shown.some((id) => replaced.includes(id)) ? "same" : "other";
+  if (shareOfHosts(owner, chosen) > 0 || locations.includes("inConfig")) return "same";
+  if (locations.includes("elsewhere")) return "clone";
 
-  const recorded = owner.hosts.flatMap(({ machine }) => machine ?? []);
-  const found = usedNodes(seen).flatMap(({ machine }) => [machine?.id, machine?.placeholderId])
+  // No recorded host answers. Stopped members are started only on their own machines (S3).
+  if (seen.state !== "held") return "same";
+  const machines = usedNodes(seen).flatMap(({ machine }) => [machine?.id, machine?.placeholderId])
     .filter((id) => id !== undefined);
-  if (recorded.length > 0 && found.length > 0 && !found.some((id) => recorded.includes(id))) return "clone";
-  // Clones may keep their machine ids. With new hosts in the same file, only the way to the members has changed.
-  return owner.config === undefined || owner.config === resolve(chosen.config.path) ? "same" : "other";
+  if (owner.hosts.some(({ machine = "" }) => machines.includes(machine))) {
+    // Clones may keep their machine ids. If the original's config is still there, this one may describe such clones.
+    const hasOtherConfig = owner.config !== undefined && !hasFileOf(state, chosen) &&
+      existsSync(owner.config);
+    return hasOtherConfig ? "clone" : "same";
+  }
+  // If all members are new, another manager has replaced the hosts.
+  const hasRecordedMember = owner.hosts.some(({ memberId, machine }) =>
+    machine !== undefined && seen.members.some(({ id }) => id === memberId)
+  );
+  return hasRecordedMember && machines.length > 0 ? "clone" : "same";
 }

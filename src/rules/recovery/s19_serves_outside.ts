@@ -1,5 +1,5 @@
 /**
- * S19: a new cluster never takes a member from an old cluster that may serve on hosts outside the config.
+ * S19: a new cluster never replaces an old cluster that may serve on hosts outside the config, nor takes a member from it.
  *
  * @module
  */
@@ -13,6 +13,16 @@ export function servesOutside({ clusterId, ownHosts }: OldCluster, answering: re
       `and the config has its member ${ownHosts.join(", ")}`,
     unblock: "to replace that cluster, list all its hosts under `nodes:`. " +
       `To make a copy of it, remove ${ownHosts.join(", ")} from the config`,
+    reason: { kind: "notInConfig", node: answering[0]?.name ?? "", cluster: clusterId },
+  };
+}
+
+/** The operator believes that these hosts are gone, and so expects a successor. */
+export function goneButServes({ clusterId }: OldCluster, answering: readonly OldHost[]): Refusal {
+  return {
+    rule: "S19",
+    evidence: `the old cluster is not gone: it may still serve on ${answering.map(oldHostText).join(", ")}`,
+    unblock: "to replace that cluster, stop it first. To make a copy of it, leave out --gone",
     reason: { kind: "notInConfig", node: answering[0]?.name ?? "", cluster: clusterId },
   };
 }

@@ -3,8 +3,15 @@ import assert from "node:assert/strict";
 import type { Chosen } from "../../../src/config/config.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { hostsRecord } from "../../../src/manager/former_hosts/record.ts";
-import { findState, ownerRecord, statesOf, updatedOwner } from "../../../src/manager/own_state/owner.ts";
-import { stateFor } from "../../../src/manager/own_state/separation.ts";
+import {
+  findState,
+  ownerRecord,
+  releaseHosts,
+  statesOf,
+  updatedOwner,
+} from "../../../src/manager/own_state/owner.ts";
+import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
+import { type Candidate, stateFor } from "../../../src/manager/own_state/separation.ts";
 import { configFormat } from "../../../src/manager/registry.ts";
 import { copyMark, type Observation } from "../../../src/model/observation.ts";
 import { snapshotFolders } from "../../../src/state/cluster_dirs.ts";
@@ -33,14 +40,16 @@ function serving(id: string, machines: string, former: readonly string[] = []): 
 }
 
 /** Chooses the directory as a run does, and records the cluster there. */
-async function applied(root: string, chosen: Chosen, seen: Observation) {
+async function applied(root: string, chosen: Chosen, seen: Observation, evidence: Partial<Candidate> = {}) {
   const presumed = findState(root, chosen);
-  const state = presumed.isProven
-    ? presumed
-    : stateFor({ root, chosen, state: presumed }, statesOf(root, chosen), seen);
+  const state = presumed.isProven ? presumed : stateFor(
+    { root, chosen, state: presumed },
+    statesOf(root, chosen).map((state) => ({ state, replaced: [], locations: [], ...evidence })),
+    seen,
+  );
   const owner = updatedOwner(state.owner, chosen, seen);
   if (seen.state === "held") await ownerRecord(state.dir, "kv").write(owner);
-  return { dir: state.dir, originals: owner.originals };
+  return { dir: state.dir, isCopy: owner.copyName !== undefined };
 }
 
 function withProduction(title: string, test: (root: string) => void | Promise<void>): void {
@@ -84,33 +93,62 @@ const sameState = [
     seen: serving(clusterId, "abc"),
   },
   { config: "of a successor", path: "/new.yaml", hosts: "xyz", seen: serving("new", "xyz", [clusterId]) },
+  {
+    config: "whose hosts another manager has replaced",
+    path: "/production.yaml",
+    hosts: "xyz",
+    seen: {
+      ...serving(clusterId, "xyz"),
+      members: serving(clusterId, "xyz").members.map((member) => ({ ...member, id: `new-${member.id}` })),
+    },
+  },
+  {
+    config: "that reaches the recorded hosts under other names",
+    path: "/second.yaml",
+    hosts: "xyz",
+    seen: serving(clusterId, "xyz"),
+    evidence: { locations: ["inConfig" as const] },
+  },
+  {
+    config: "of a replaced cluster that has returned",
+    path: "/old.yaml",
+    hosts: "xyz",
+    seen: serving("replaced", "xyz"),
+    evidence: { replaced: ["replaced"] },
+  },
   { config: "with empty hosts", path: "/new.yaml", hosts: "xyz", seen: cluster(target("n1 n2 n3"), "") },
 ];
 
-for (const { config, path, hosts, seen } of sameState) {
+for (const { config, path, hosts, seen, evidence } of sameState) {
   withProduction(
     `a config ${config} keeps the state`,
-    async (root) => assert.equal((await applied(root, configOf(path, hosts), seen)).dir, root),
+    async (root) => assert.equal((await applied(root, configOf(path, hosts), seen, evidence)).dir, root),
   );
 }
 
 const ownState = [
-  { cluster: "another cluster", seen: serving("other", "xyz"), originals: [] },
-  { cluster: "another cluster on a former host", hosts: "ayz", seen: serving("other", "ayz"), originals: [] },
+  { cluster: "another cluster", seen: serving("other", "xyz"), isCopy: false },
+  { cluster: "another cluster on a former host", hosts: "ayz", seen: serving("other", "ayz"), isCopy: false },
   {
     cluster: "a copy",
-    seen: serving("new", "xyz", [clusterId, copyMark(clusterId)]),
-    originals: [clusterId],
+    seen: serving("new", "xyz", withCopyName([clusterId, copyMark(clusterId)], "name")),
+    isCopy: true,
   },
-  { cluster: "a clone with the same id", seen: serving(clusterId, "xyz"), originals: [clusterId] },
+  { cluster: "a clone with the same id", seen: serving(clusterId, "xyz"), isCopy: true },
+  {
+    cluster: "a clone with the same machine ids",
+    seen: serving(clusterId, "abc"),
+    isCopy: true,
+    evidence: { locations: ["elsewhere" as const] },
+  },
 ];
 
-for (const { cluster, hosts = "xyz", seen, originals } of ownState) {
+for (const { cluster, hosts = "xyz", seen, isCopy, evidence } of ownState) {
   withProduction(`${cluster} gets its own state, even if its config has production's path`, async (root) => {
     const staging = configOf("/production.yaml", hosts);
-    const first = await applied(root, staging, seen);
+    const first = await applied(root, staging, seen, evidence);
     assert.notEqual(first.dir, root);
-    assert.deepEqual(first.originals, originals);
+    assert.equal(first.isCopy, isCopy);
     assert.deepEqual(await applied(root, staging, seen), first);
     assert.equal(findState(root, configOf("/renamed.yaml", hosts)).dir, first.dir);
     assert.equal(findState(root, configOf("/production.yaml", "abc")).dir, root);
@@ -139,3 +177,19 @@ withProduction("findState() takes the owner from the hosts that 0.6.0 has record
   assert.equal(findState(root, configOf("/production.yaml", "abc")).isProven, true);
   assert.notEqual((await applied(root, configOf("/staging.yaml", "xyz"), serving("other", "xyz"))).dir, root);
 });
+
+withProduction("a host that joins another cluster leaves the record of its former one", async (root) => {
+  const staging = configOf("/staging.yaml", "xyz");
+  const { dir } = await applied(root, staging, serving("other", "xyz"));
+  await releaseHosts(root, staging, root, ["x.invalid", "y.invalid"]);
+  assert.deepEqual(ownerRecord(dir, "kv").read().value?.hosts.map(({ endpoint }) => endpoint), ["z.invalid"]);
+});
+
+withProduction(
+  "snapshotFolders() finds a cluster's folder in backup.dir without its state directory",
+  (root) => {
+    const folder = `${root}/backups/kv@0123abcd`;
+    Deno.mkdirSync(folder, { recursive: true });
+    assert.ok(snapshotFolders(root, "kv", `${root}/backups`).includes(folder));
+  },
+);

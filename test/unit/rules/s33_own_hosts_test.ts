@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { FormerHost, NodeFacts } from "../../../src/model/node.ts";
 import { copyMark, formerClusters, type Observation } from "../../../src/model/observation.ts";
-import { judgeSuccession } from "../../../src/classify/lineage.ts";
-import type { OldCluster, OldHost } from "../../../src/model/old_cluster.ts";
+import { judgeSuccession, withLineage } from "../../../src/classify/lineage.ts";
+import type { Lineage, OldCluster, OldHost } from "../../../src/model/old_cluster.ts";
 import { foreignHost } from "../../../src/rules/s33_own_hosts.ts";
-import { unconfirmedOriginals } from "../../../src/model/unconfirmed_copy.ts";
+import { unconfirmedCopyName } from "../../../src/model/unconfirmed_copy.ts";
 import { clusterId, holds, host, idOf, recorded, target, view } from "../core_samples.ts";
 import { changed, latched, unrecorded } from "../machines/samples.ts";
 
@@ -92,10 +92,42 @@ Deno.test("formerClusters() counts the original of a copy only while the recover
   assert.ok(formerClusters(changed(withFormer("old"), "n4", oldData).nodes).has("old"));
 });
 
-Deno.test("unconfirmedOriginals() has each original that copyOf does not name", () => {
-  const seen = withFormer(copyMark("first"), copyMark("second"));
-  assert.deepEqual(unconfirmedOriginals(target("n1", "n1", { copyOf: ["first"] }), seen), ["second"]);
-  assert.deepEqual(unconfirmedOriginals({ ...target("n1"), recordedOriginals: ["first"] }), ["first"]);
+Deno.test("a confirmation holds for a copy and its successors, but not for a copy of that copy", () => {
+  const confirmed = target("n1", "n1", { confirmedCopy: "first" });
+  const copy = { kind: "copy", oldId: "old", copyName: "first", why: "serves", hosts: [] } as const;
+  const successor = {
+    kind: "successor",
+    oldId: "new",
+    copyName: "first",
+    givenUp: [],
+    unfenced: [],
+  } as const;
+  const former = withLineage([], copy);
+  const nameAfter = (lineage: Lineage) =>
+    unconfirmedCopyName(confirmed, withFormer(...withLineage(former, lineage)));
+
+  assert.equal(unconfirmedCopyName(target("n1"), withFormer(...former)), "first");
+  assert.equal(unconfirmedCopyName({ ...target("n1"), recordedCopyName: "first" }), "first");
+  assert.equal(nameAfter(successor), undefined);
+  assert.equal(nameAfter({ ...copy, oldId: "new", copyName: "second" }), "second");
+});
+
+Deno.test("a cluster that replaces the original on the hosts of a copy is no copy", () => {
+  const former = withLineage(["copy"], {
+    kind: "copy",
+    oldId: "old",
+    copyName: "first",
+    why: "serves",
+    hosts: [],
+  });
+  const successor = {
+    kind: "successor",
+    oldId: "old",
+    copyName: undefined,
+    givenUp: [],
+    unfenced: [],
+  } as const;
+  assert.deepEqual(withLineage(former, successor), ["copy", "old"]);
 });
 
 const outside = (...states: readonly OldHost["state"][]): readonly OldHost[] =>
@@ -134,6 +166,12 @@ const successions: readonly {
   {
     when: "it serves, and the config has a member",
     old: { outside: outside("serves", "serves"), ownHosts: ["n2"] },
+    result: "S19",
+  },
+  {
+    when: "it serves at an address that is said to be gone",
+    old: { outside: outside("serves", "serves") },
+    gone: ["10.0.0.1"],
     result: "S19",
   },
   { when: "it is silent", old: { outside: silent }, result: "copy" },

@@ -15,7 +15,7 @@ import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
 import { requestedRebuild } from "./rebuild.ts";
 import { findLeaderTransfer, findRestart } from "./requests.ts";
 import { findReplacedClusters, findRetirees } from "./retire.ts";
-import { findAcceptance } from "./rollback_acceptance.ts";
+import { findAcceptance, findGivenUpVoters } from "./rollback_acceptance.ts";
 import {
   findDriftOfLeavingMembers,
   findFirstLatches,
@@ -39,6 +39,7 @@ const FINDERS: readonly Finder[] = [
   findFirstLatches,
   // These give the cluster more healthy voters, so they come before any change that takes a vote away.
   findExpired,
+  findGivenUpVoters,
   findStrandedMembers,
   findRepairs,
   findLatchesBeforeJoin,

@@ -68,6 +68,7 @@ function evidenceFor(input: Input, change: Change): string {
     case "repairWiped":
       return `${node} is down: it has lost its data`;
     case "rebuild":
+      if (change.why !== undefined) return `${node} is down: ${change.why}`;
       if (change.requested) return `a rebuild of ${node} was requested`;
       return `${node} is down: its data is probably damaged`;
     case "repairConfig":

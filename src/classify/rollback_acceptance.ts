@@ -1,26 +1,38 @@
 /**
  * Finds the change that accepts the cluster's present data (S32). It is due even if this manager knows of no rollback, because
- * another manager may.
+ * another manager may. Afterwards, the voters whose history was given up are rebuilt.
  *
  * @module
  */
-import { completionsOf } from "../model/change_key.ts";
-import { memberOn } from "../model/observation.ts";
+import { caseKey, completionsOf } from "../model/change_key.ts";
+import type { Identity } from "../model/node.ts";
+import { memberOn, type Observation } from "../model/observation.ts";
 import { ACCEPT_ROLLBACK } from "../model/position.ts";
 import { allObjections } from "../model/refusal.ts";
 import { newestAcceptance } from "../observe/position.ts";
-import { due, type Finding, type Input, isChangeOf, refused } from "./input.ts";
+import { dataOwner } from "./data_fault.ts";
+import {
+  backoff,
+  due,
+  dueUnless,
+  type Finding,
+  hostNode,
+  type Input,
+  isChangeOf,
+  isDesired,
+  refused,
+} from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { memberOrNone, requestedTask, withoutQuorum } from "./requests.ts";
 import { findLatchesAndSettings } from "./settings_drift.ts";
+import { cannotStartAgain } from "./start_objection.ts";
 
 export function findAcceptance(input: Input, sinceMs: number): readonly Finding[] {
   const { seen, memory, target, wallMs } = input;
   if (completionsOf(memory, ACCEPT_ROLLBACK).some((ms) => sinceMs <= ms && ms <= wallMs)) {
-    // These replace the latches of the former cluster, if the restore has changed its id.
+    // The latches record which members have served the accepted history. They also replace those of a former cluster id.
     return findLatchesAndSettings(input).filter((finding) =>
-      isChangeOf(finding, "repairConfig") && finding.change.latchOnly &&
-      seen.nodes[finding.change.node.name]?.latch === "none"
+      isChangeOf(finding, "repairConfig") && finding.change.latchOnly
     );
   }
 
@@ -34,6 +46,31 @@ export function findAcceptance(input: Input, sinceMs: number): readonly Finding[
   }
   // The rollback may have erased an earlier mark that only other managers remember. The time is higher than its number.
   const serial = Math.max(Math.round(wallMs), newestAcceptance(seen, memory.committed) + 1);
-  const work = { do: "acceptRollback", serial, nodes: writable } as const;
+  const work = { do: "acceptRollback", serial, nodes: writable, givenUp: laterData(seen) } as const;
   return [due(requestedTask(ACCEPT_ROLLBACK, memberOrNone(seen, first), first, "requested", work))];
+}
+
+/** By node: the ids of the data that the acceptance gives up. The new mark replaces that of an earlier acceptance. */
+function laterData({ rollback, givenUp = [], nodes }: Observation): Readonly<Record<string, Identity>> {
+  return Object.fromEntries([...rollback?.holders ?? [], ...givenUp].flatMap((node) => {
+    const identity = nodes[node]?.data.identity;
+    return typeof identity === "object" ? [[node, identity]] : [];
+  }));
+}
+
+/** The operator has decided about this data, so it needs no test for damage. */
+export function findGivenUpVoters(input: Input): readonly Finding[] {
+  const { seen } = input;
+  return (seen.givenUp ?? []).flatMap((name) => {
+    const member = memberOn(seen, name);
+    const node = hostNode(input, name);
+    const facts = seen.nodes[name];
+    if (member?.role !== "voter" || member.health !== "unhealthy" || member.maintenance) return [];
+    if (node === undefined || facts === undefined || !isDesired(input, name)) return [];
+    // `findStrandedMembers` handles the data of a member that the cluster does not list.
+    if (dataOwner(facts) !== member.id) return [];
+    const refusal = cannotStartAgain(node, facts) ?? backoff(input, caseKey("rebuild", name));
+    const why = `it has writes that \`quorate ${ACCEPT_ROLLBACK}\` has given up`;
+    return dueUnless(refusal, { case: "rebuild", member, node, requested: true, why });
+  });
 }

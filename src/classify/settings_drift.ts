@@ -5,6 +5,7 @@
  */
 import type { Changes } from "../model/change.ts";
 import { caseKey } from "../model/change_key.ts";
+import { hasCurrentHistory } from "../model/latch_history.ts";
 import { latchHolds, type Member } from "../model/observation.ts";
 import { isInBootstrap } from "./bootstrap.ts";
 import { backoff, dueUnless, type Finding, hostNode, type Input, isChangeOf, isDesired } from "./input.ts";
@@ -103,7 +104,7 @@ export function driftOf(input: Input, member: Member): readonly MemberDrift[] {
 
   // During an outage, a latch with outdated voters would give the cluster a wrong size.
   const isLatched = typeof facts.latch === "object" && latchHolds(facts.latch, member, input.seen) &&
-    hasCurrentRoster(facts.latch, input.seen);
+    hasCurrentRoster(facts.latch, input.seen) && hasCurrentHistory(facts, input.seen);
   const firstStartDiffers = Object.keys(firstStart).length > 0;
   const needsLatch = isStaying ? !isLatched || firstStartDiffers : firstStartDiffers && awaited;
   // A latch records where the data is, so the data has to be there (S3).

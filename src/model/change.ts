@@ -43,9 +43,15 @@ export interface Changes {
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
   /**
    * The data of a current member is set aside while the other members hold the quorum, because it is damaged or because an
-   * operator has `requested` it. Without that request, the damage is tested first. `repairWiped` follows.
+   * operator has `requested` it. Without that request, the damage is tested first. `repairWiped` follows. With `why`, the
+   * operator has decided that with another command.
    */
-  readonly rebuild: { readonly member: Member; readonly node: HostNode; readonly requested?: true };
+  readonly rebuild: {
+    readonly member: Member;
+    readonly node: HostNode;
+    readonly requested?: true;
+    readonly why?: string;
+  };
   readonly repairConfig: {
     readonly member: Member;
     readonly node: HostNode;

@@ -10,6 +10,7 @@ import type { Hold, MaintenanceEntry } from "./maintenance.ts";
 import type { Connections } from "./clients.ts";
 import type { Fingerprint, Identity, RecordedMember, ServiceView } from "./service_view.ts";
 import type { Notice } from "./notice.ts";
+import type { LatchHistory, Position } from "./position.ts";
 
 export { type Expiry, EXPIRY_WARNING_MS, type Notice } from "./notice.ts";
 export type * from "./service_view.ts";
@@ -93,6 +94,7 @@ export interface Latch extends Identity, DataPlace {
   /** The voters' nodes when the latch was written: evidence of the size of a cluster that does not answer. */
   readonly voters: readonly string[];
   readonly roster?: readonly RosterEntry[];
+  readonly history?: LatchHistory;
   /**
    * The clusters that `recover` or `restore` has replaced with this one (S19). Their members are retired wherever they
    * appear.
@@ -173,6 +175,8 @@ export interface Aside extends Identity {
   readonly path: string;
   /** When, in UTC, e.g. `20260101T120000Z`: sorts by age. */
   readonly at: string;
+  /** When its newest file was written, by the node's clock. Only read on a node without other data. */
+  readonly writtenMs?: number;
   /** The member id is a reusable name, of which the path has only the letters and digits. */
   readonly named?: true;
 }
@@ -290,6 +294,8 @@ export interface NodeFacts {
   readonly storedFingerprints?: readonly Fingerprint[];
   /** The first position in its newest log file, and the last position on its disk. They order the starts (S27). */
   readonly newestLog?: { readonly first: bigint; readonly last: bigint };
+  /** Read from the disk of a member that does not serve. Every later reading of the cluster must reach each of them (S32). */
+  readonly storedPositions?: readonly Position[];
   /** The member list on its disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
   readonly storedMembers?: readonly RecordedMember[];
   /** The service's own settings on the node, for `repairConfig`. */
@@ -304,6 +310,8 @@ export interface NodeFacts {
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
   /** The serial number in the mark `accepted` (S32). */
   readonly acceptance?: number;
+  /** The ids of the data on this node whose history that acceptance has given up. */
+  readonly givenUp?: Identity;
   /** This node is in maintenance, by the copies of all members. */
   readonly hold?: Hold;
   /** A directory whose disk is too full for Quorate's marks and drop-ins. */

@@ -41,6 +41,8 @@ export interface Observation {
   readonly divergence?: Divergence;
   /** S32. Left out: none is known. `hasBackups`: the plugin can restore a backup. */
   readonly rollback?: Rollback & { readonly hasBackups: boolean };
+  /** S32: the nodes that still have a later history than the one that an operator has accepted. Left out: none. */
+  readonly givenUp?: readonly string[];
   /** S28. Left out: no blocked path was found, or the network was not checked. */
   readonly blocked?: readonly BlockedPath[];
   /** S28. Only before a planned stop: the paths between voters on which no test of large packets had a result. */
@@ -57,6 +59,8 @@ export interface Observation {
   readonly accepted?: readonly Risk[];
   /** Only for `status` and `plan`, and only with scheduled backups. */
   readonly backups?: BackupStatus;
+  /** When the newest backup in any place was taken. Only read if all data seems lost, and some was set aside. */
+  readonly newestBackupMs?: number;
 }
 
 /** Members whose data differs at the same point of the history. */

@@ -27,7 +27,28 @@ export interface Rollback {
   readonly found?: string;
   /** The id of an earlier cluster that is serving again. Its counters cannot be compared with the recorded ones. */
   readonly earlierCluster?: string;
+  /** A member that was removed, and that the cluster has again. */
+  readonly removedMember?: string;
   readonly foundMs: number;
+  /** Left out: the manager's record has shown it. */
+  readonly shownBy?: { readonly node: string; readonly source: "disk" | "latch" };
+  /** The nodes that are proven to have a later history. Their members are not started. */
+  readonly holders?: readonly string[];
+}
+
+/** The line `history` of a latch: the state of the cluster when the latch was written (`latch_history.ts`). */
+export interface LatchHistory {
+  readonly clusterId: string;
+  /** Empty if it was unknown. */
+  readonly position: Position;
+  /** The manager's wall clock. */
+  readonly atMs: number;
+  /** The highest serial number of an accepted rollback, or 0. */
+  readonly acceptance: number;
+  /** The ids of the members that were removed last. */
+  readonly removed: readonly string[];
+  /** The ids of the voters that have been seen running. */
+  readonly served: readonly string[];
 }
 
 /** What a manager remembers of one cluster's history. */

@@ -1,17 +1,22 @@
 /**
  * The format of the mark `accepted`, by which all managers learn that an operator has accepted the cluster's data (S32). Its line
- * `serial=NUMBER` rises with each acceptance.
+ * `serial=NUMBER` rises with each acceptance. A node whose data has a later history also gets `givenUp=CLUSTER MEMBER`.
  *
  * @module
  */
-import type { NodeFacts } from "../model/node.ts";
+import type { Identity, NodeFacts } from "../model/node.ts";
 
 export const ACCEPTANCE_MARK = "accepted";
 
-export const acceptanceLine = (serial: number): string => `serial=${serial}`;
+export const acceptanceLines = (serial: number, givenUp: Identity | undefined): readonly string[] => [
+  `serial=${serial}`,
+  ...givenUp === undefined ? [] : [`givenUp=${givenUp.clusterId} ${givenUp.memberId}`],
+];
 
 /** A copy that cannot be read accepts nothing. */
-export function readAcceptance(text: string | undefined): Pick<NodeFacts, "acceptance"> {
-  const serial = /^serial=(\d{1,15})\n/m.exec(text ?? "")?.[1];
-  return serial === undefined ? {} : { acceptance: Number(serial) };
+export function readAcceptance(text = ""): Pick<NodeFacts, "acceptance" | "givenUp"> {
+  const serial = /^serial=(\d{1,15})\n/m.exec(text)?.[1];
+  if (serial === undefined) return {};
+  const [, clusterId, memberId] = /^givenUp=(\S+) (.+)\n/m.exec(text) ?? [];
+  return { acceptance: Number(serial), ...clusterId && memberId && { givenUp: { clusterId, memberId } } };
 }

@@ -5,7 +5,7 @@
  *
  * | mark | lines |
  * |---|---|
- * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) that this cluster has replaced; `roster` (JSON); plugins may add lines |
+ * | `latch` | `mount` `fsUuid` `dataPath` `fsId` `clusterId` `memberId` `voters` (node names with commas between), and `former` (cluster ids) that this cluster has replaced; `roster` and `history` (JSON); plugins may add lines |
  * | `intent` | `token` `members` (node names with commas between) |
  * | `started` | `mount` `fsUuid` `dataPath` `fsId` |
  * | `fenced` | `unit`; `pristine` (a member id) where a package's default was fenced; `decider` (a node) on which a recovery creates the new cluster; `provisioning` until the `provision` command has succeeded |
@@ -18,6 +18,7 @@
  */
 import type { DataPlace, Intent, Latch } from "../model/node.ts";
 import type { Asked } from "../playbook/contract/plugin.ts";
+import { readHistory } from "./history_line.ts";
 import { readRoster } from "./roster_line.ts";
 
 /** The content of the mark `fenced`. */
@@ -78,12 +79,14 @@ export const readLatch = (asked: Asked | undefined): Latch | "none" | "unknown" 
     const former = names(lines.get("former")) ?? [];
     if (!place || !clusterId || !memberId || !voters) return undefined;
     const roster = readRoster(lines.get("roster"));
+    const history = readHistory(lines.get("history"), clusterId);
     const latch = {
       ...place,
       clusterId,
       memberId,
       voters,
       ...roster && { roster },
+      ...history && { history },
       ...former.length > 0 && { former },
     };
     return place.mount === undefined ? { ...latch, outdated: true } : latch;

@@ -111,6 +111,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     view: asks.exited === undefined ? byPlugin.view : byPlugin.view && ofExited(byPlugin.view),
     ...byPlugin.storedFingerprints && { storedFingerprints: byPlugin.storedFingerprints },
     ...byPlugin.newestLog && { newestLog: byPlugin.newestLog },
+    ...byPlugin.storedPositions && { storedPositions: byPlugin.storedPositions },
     ...byPlugin.logEnd && { logEnd: byPlugin.logEnd },
     ...byPlugin.storedMembers && { storedMembers: byPlugin.storedMembers },
     settings: byPlugin.settings,

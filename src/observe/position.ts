@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { acceptanceOnNodes } from "../model/latch_history.ts";
 import type { NodeFacts } from "../model/node.ts";
 import { formerClusters, type Observation, voters } from "../model/observation.ts";
 import { isCounter, type Position, type PositionRecord, type Rollback } from "../model/position.ts";
@@ -46,8 +47,8 @@ function speaksForCluster({ view }: NodeFacts, seen: Observation): boolean {
 }
 
 /** The highest serial number of an acceptance. The record counts too, because a rollback of whole disks also reverts the marks. */
-export const newestAcceptance = ({ nodes }: Observation, record: PositionRecord | undefined): number =>
-  Math.max(record?.acceptance ?? 0, ...Object.values(nodes).map(({ acceptance }) => acceptance ?? 0));
+export const newestAcceptance = (seen: Observation, record: PositionRecord | undefined): number =>
+  Math.max(record?.acceptance ?? 0, acceptanceOnNodes(seen));
 
 /** Whether an operator has given up the recorded history, on any manager. */
 export function isSuperseded(record: PositionRecord, seen: Observation): boolean {
@@ -85,7 +86,7 @@ export function withClusterId(record: PositionRecord, clusterId: string): Positi
 
 /** The rollback that a counter shows, if one is lower than its recorded value. */
 export function rollbackOfCounters(
-  record: PositionRecord,
+  record: Pick<PositionRecord, "position" | "atMs">,
   current: Position,
   wallMs: number,
 ): Rollback | undefined {

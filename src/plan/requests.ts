@@ -9,7 +9,7 @@ import type { Change, Changes } from "../model/change.ts";
 import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { HostWork, RequestedWork } from "../model/request.ts";
-import { ACCEPTANCE_MARK, acceptanceLine } from "../node/acceptance_mark.ts";
+import { ACCEPTANCE_MARK, acceptanceLines } from "../node/acceptance_mark.ts";
 import { sh } from "../playbook/dsl/command.ts";
 import { placedOn } from "../playbook/contract/placement.ts";
 import type { Service, StepContext } from "../playbook/contract/plugin.ts";
@@ -83,7 +83,9 @@ function requestedSteps(
   if (requested.do === "rename") return [renameStep(service, task.node, requested.name, context.seen)];
   if (requested.do === "provision") return provisionSteps(service, task.node, requested, context.seen);
   if (requested.do === "acceptRollback") {
-    return requested.nodes.map((host) => acceptanceStep(service.name, host, requested.serial));
+    return requested.nodes.map((host) =>
+      acceptanceStep(service.name, host, acceptanceLines(requested.serial, requested.givenUp?.[host.name]))
+    );
   }
   // The additions supply the marks of a maintenance.
   if (requested.do === "mark" || requested.do === "await") return [];
@@ -103,8 +105,8 @@ function requestedSteps(
   return [...transfer, ...own.length > 0 ? own : [usual]];
 }
 
-const acceptanceStep = (service: string, host: HostNode, serial: number): Step =>
-  step(`accept:${host.name}`, run(sh`quorate_mark ${service} ${ACCEPTANCE_MARK} ${acceptanceLine(serial)}`), {
+const acceptanceStep = (service: string, host: HostNode, lines: readonly string[]): Step =>
+  step(`accept:${host.name}`, run(sh`quorate_mark ${service} ${ACCEPTANCE_MARK} ${lines}`), {
     title: `record on ${host.name} that the cluster's present data is accepted`,
     on: node(host),
     effect: { does: "configures", node: host.name, join: "unchanged" },

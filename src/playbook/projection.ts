@@ -10,6 +10,7 @@ import type { Latch, NodeFacts } from "../model/node.ts";
 import { formerClusters, type Member, memberOn, type Observation } from "../model/observation.ts";
 import type { Effect, Join } from "./dsl/effect.ts";
 import { interrupts, votesByItself } from "./dsl/effect_traits.ts";
+import { historyOf } from "../model/latch_history.ts";
 import { rosterOf } from "../model/roster.ts";
 
 /** The placeholder that a plan shows for the id of a new member. */
@@ -258,6 +259,7 @@ function latchOf(seen: Observation, facts: NodeFacts): Latch {
   return {
     ...(former.length === 0 ? {} : { former }),
     ...roster.length > 0 && { roster },
+    history: historyOf(seen, {}, 0),
     clusterId: seen.clusterId ?? "",
     memberId: memberOn(seen, facts.node)?.id ?? "",
     dataPath: facts.data.place?.dataPath ?? "",

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Change } from "../model/change.ts";
-import type { NodeFacts } from "../model/node.ts";
+import type { HostNode, NodeFacts } from "../model/node.ts";
 import { formerClusters, memberOn, type Observation, takesPart } from "../model/observation.ts";
 import { ACCEPT_ROLLBACK, type Rollback } from "../model/position.ts";
 import type { Refusal } from "../model/refusal.ts";
@@ -27,6 +27,7 @@ export function rolledBack(seen: Observation): Refusal | undefined {
     nodes: [],
     evidence: `the cluster's data was rolled back: ${comparisonText(rollback)}`,
     unblock: `choose which data to keep. The lost writes may be ${places.join("; ")}. ` +
+      laterDataAdvice(seen) +
       `Once the cluster serves the data that you want, run \`quorate ${ACCEPT_ROLLBACK} ${service}\`. ` +
       "Until then, Quorate deletes no old data or backup, and replaces no member's data",
     reason: { kind: "rolledBack", counter: rollback.counter, committed: rollback.committed },
@@ -36,13 +37,63 @@ export function rolledBack(seen: Observation): Refusal | undefined {
   };
 }
 
+function laterDataAdvice({ rollback, service }: Observation): string {
+  const { holders = [] } = rollback ?? {};
+  if (holders.length === 0) return "";
+  const source = holders.length === 1 ? holders[0] : "NODE";
+  return `Do not start the service on ${
+    holders.join(", ")
+  }. To keep that data instead of the present data, stop and ` +
+    `disable the service on the other members, and run \`quorate recover ${service} --from ${source}\`. `;
+}
+
 /** The same while the cluster serves. It is then the first problem; otherwise the outage is. */
 export const servesOldData = (seen: Observation): readonly Refusal[] =>
   seen.state === "held" ? [rolledBack(seen) ?? []].flat() : [];
 
 /** Forbids a change that would delete or replace data after a rollback. */
-export const discardsAfterRollback = ({ seen }: RuleInput, change: Change): Refusal | undefined =>
-  seen.rollback !== undefined && discardsData(change, seen) ? rolledBack(seen) : undefined;
+export function discardsAfterRollback({ seen }: RuleInput, change: Change): Refusal | undefined {
+  if (seen.rollback !== undefined && discardsData(change, seen)) return rolledBack(seen);
+  return startsLaterHistory(seen, change);
+}
+
+/** Why the member on this node must not start, as a sentence without a full stop; undefined if its history allows it. */
+export function whyHistoryForbidsStart({ rollback, givenUp }: Observation, node: string): string | undefined {
+  if (rollback?.holders?.includes(node)) return `${node} has writes that the cluster has lost in a rollback`;
+  return givenUp?.includes(node)
+    ? `${node} has writes that \`quorate ${ACCEPT_ROLLBACK}\` has given up`
+    : undefined;
+}
+
+/** Forbids a change that starts a member on a later history. The service would discard its writes, or mix the two histories. */
+function startsLaterHistory(seen: Observation, change: Change): Refusal | undefined {
+  const node = startedBy(change);
+  const evidence = node && whyHistoryForbidsStart(seen, node.name);
+  if (node === undefined || evidence === undefined) return undefined;
+  if (seen.rollback !== undefined) return rolledBack(seen);
+  const member = memberOn(seen, node.name)?.id ?? "";
+  return {
+    rule: "S32",
+    evidence,
+    unblock:
+      `do not start the service on ${node.name}. It needs a new copy of the data from the other members`,
+    reason: { kind: "wrongData", node: node.name, member, holds: member },
+  };
+}
+
+function startedBy(change: Change): HostNode | undefined {
+  switch (change.case) {
+    case "repairCrashed":
+    case "repairConfig":
+    case "upgrade":
+    case "downgrade":
+    case "add":
+    case "replace":
+      return change.node;
+    default:
+      return undefined;
+  }
+}
 
 function discardsData(change: Change, seen: Observation): boolean {
   const hasData = (node = ""): boolean => mayHaveData(seen.nodes[node]);
@@ -67,7 +118,7 @@ function discardsData(change: Change, seen: Observation): boolean {
 }
 
 /** No step touches the data of an unreachable node. */
-const mayHaveData = (facts: NodeFacts | undefined): boolean =>
+export const mayHaveData = (facts: NodeFacts | undefined): boolean =>
   facts?.reached === true && ["present", "damaged", "unknown"].includes(facts.data.state);
 
 /** The data on a node that the serving cluster does not use. */
@@ -87,11 +138,18 @@ function placesOn(facts: NodeFacts, seen: Observation): readonly string[] {
 
 function comparisonText(rollback: Rollback): string {
   const { counter, committed, committedMs, foundMs } = rollback;
-  return `it had reached ${counter} ${committed} by ${timeText(committedMs)}, ` +
-    `but at ${timeText(foundMs)} ${findingText(rollback)}`;
+  const { shownBy, removedMember } = rollback;
+  const finding = `but at ${timeText(foundMs)} ${findingText(rollback)}`;
+  if (shownBy === undefined) {
+    return `it had reached ${counter} ${committed} by ${timeText(committedMs)}, ${finding}`;
+  }
+  const proof = `the ${shownBy.source} on ${shownBy.node} shows that it had`;
+  if (removedMember !== undefined) return `${proof} removed member ${removedMember}, ${finding}`;
+  return `${proof} reached ${counter} ${committed}, ${finding}`;
 }
 
-function findingText({ found, earlierCluster }: Rollback): string {
+function findingText({ found, earlierCluster, removedMember }: Rollback): string {
+  if (removedMember !== undefined) return "it had that member again";
   if (earlierCluster !== undefined) return `the earlier cluster ${earlierCluster} was serving again`;
   return found === undefined ? "its logs had continued without it" : `it was back at ${found}`;
 }

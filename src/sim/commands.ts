@@ -88,6 +88,8 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
       await world.time.sleep(world.random.int(1, 10));
       const roster = env.get("quorate_roster") ?? host.marks.get("latch")?.get("roster");
       if (roster !== undefined) lines.push(`roster=${roster}`);
+      const history = env.get("quorate_history") ?? host.marks.get("latch")?.get("history");
+      if (history !== undefined) lines.push(`history=${history}`);
       host.marks.set("latch", new Map([...at, ...pairs(lines)]));
       return guard(host);
     },

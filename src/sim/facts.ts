@@ -21,6 +21,8 @@ import { type Host, type Mark, placeOf } from "./host.ts";
 import { DAMAGE_ERROR, type World } from "./world.ts";
 import { readMaintenance } from "../node/maintenance_mark.ts";
 import { noAnswer } from "./model.ts";
+import { readAcceptance } from "../node/acceptance_mark.ts";
+import { readHistory } from "../node/history_line.ts";
 import { readRoster } from "../node/roster_line.ts";
 
 /** The facts of one host, as its own node check would report them. */
@@ -87,7 +89,8 @@ export function factsOf(world: World, host: Host): NodeFacts {
     missing: [],
     boot: String(host.boots),
     ...maintenanceOn(world, host),
-    ...host.marks.has("accepted") && { acceptance: Number(host.marks.get("accepted")?.get("serial")) },
+    ...readAcceptance(textOf(host.marks.get("accepted"))),
+    ...storedPositionsOn(host),
     clockOffsetMs: host.clockMs,
     disk: { freeBytes: host.full ? 0 : 1e11, totalBytes: 2e11, readOnly: false },
     notices: [],
@@ -104,12 +107,21 @@ const answerOf = (world: World, host: Host): ServiceView =>
 const workOf = ({ time }: World, { peer, loadedAt }: Host): number =>
   loadedAt === Infinity ? 0 : 1000 * Math.min(time.now, Math.max(loadedAt, peer?.fetchedAt ?? 0, 0));
 
+const textOf = (mark: Mark | undefined): string =>
+  [...mark ?? []].map(([key, value]) => `${key}=${value}\n`).join("");
+
+/** A stopped member's disk shows what it has committed. Each model's view has only its own counter, so the others are ignored. */
+function storedPositionsOn({ process, volume: { disk } }: Host): Pick<NodeFacts, "storedPositions"> {
+  if (process || disk === undefined) return {};
+  const index = String(disk.commit.index);
+  return { storedPositions: [{ index }, { "Paxos version": index }] };
+}
+
 function maintenanceOn(world: World, host: Host): Pick<NodeFacts, "maintenanceMark"> {
   const mark = host.marks.get("maintenance");
   if (mark === undefined) return {};
-  const out = [...mark].map(([key, value]) => `${key}=${value}\n`).join("");
   const nowMs = 1_700_000_000_000 + world.time.now + host.clockMs;
-  return { maintenanceMark: readMaintenance({ code: 0, out, err: "" }, nowMs) };
+  return { maintenanceMark: readMaintenance({ code: 0, out: textOf(mark), err: "" }, nowMs) };
 }
 
 /** The journal is only read while the unit has failed. */
@@ -187,9 +199,11 @@ function latchOf(mark: Mark | undefined, isJoining: boolean): Latch | "none" {
   const place = markedPlace(mark);
   if (mark === undefined || place === "none") return "none";
   const roster = readRoster(mark.get("roster"));
+  const history = readHistory(mark.get("history"), mark.get("clusterId") ?? "");
   return {
     ...place,
     ...roster && { roster },
+    ...history && { history },
     clusterId: mark.get("clusterId") ?? "",
     memberId: mark.get("memberId") ?? "",
     voters: (mark.get("voters") ?? "").split(",").filter((v) => v !== ""),

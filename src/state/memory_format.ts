@@ -80,8 +80,9 @@ function isPositionRecord(value: unknown): boolean {
 
 function isRollback(value: unknown): boolean {
   if (!isRecord(value)) return value === undefined;
-  const { counter, committed, committedMs, foundMs } = value;
-  return typeof counter === "string" && isCounter(committed) && isNumbers({ committedMs, foundMs });
+  const { counter, committed, committedMs, foundMs, holders = [], shownBy = {} } = value;
+  return typeof counter === "string" && isCounter(committed) && isNumbers({ committedMs, foundMs }) &&
+    Array.isArray(holders) && isRecord(shownBy);
 }
 
 function isSettingsRecord(value: unknown): boolean {

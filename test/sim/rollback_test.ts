@@ -1,5 +1,6 @@
 /** S32 in the simulator: all disks return to an older image. Every other schedule checks that no rollback is reported without one. */
 import assert from "node:assert/strict";
+import type { HostNode } from "../../src/model/node.ts";
 import type { Policy } from "../../src/model/observation.ts";
 import type { Request } from "../../src/model/request.ts";
 import { switchOff } from "../../src/sim/faults/random_faults.ts";
@@ -11,15 +12,16 @@ import { etcdOnFive } from "./subject.ts";
 
 class Scene {
   readonly #subject = etcdOnFive();
-  readonly #nodes = this.#subject.target.nodes.slice(0, 3);
+  readonly #nodes: readonly HostNode[];
   readonly first = new SimulatedManager("first");
   readonly second = new SimulatedManager("second");
   readonly world: World;
   /** Set for a plugin that searches its logs. */
   logs: "time out" | "lack the position" | undefined;
 
-  constructor(readonly policy: Partial<Policy>) {
+  constructor(readonly policy: Partial<Policy>, size = 3) {
     const { target, model, service } = this.#subject;
+    this.#nodes = target.nodes.slice(0, size);
     this.world = new World(new Random(5), target.nodes, model, "3.5.30", service.dataDir);
     this.world.cluster.form(this.#nodes);
   }
@@ -55,10 +57,10 @@ class Scene {
   }
 
   /** Returns the function that rolls the data and the marks back to this moment. */
-  takeImage(): () => void {
+  takeImage(except?: string): () => void {
     const { world } = this;
     const { acknowledged } = world;
-    const images = this.#nodes.map(({ name }) => world.host(name))
+    const images = this.#nodes.filter(({ name }) => name !== except).map(({ name }) => world.host(name))
       .map((host) => ({ host, disk: { ...host.own.disk ?? assert.fail() }, marks: [...host.marks] }));
     return () => {
       for (const { host } of images) switchOff(world, host);
@@ -145,4 +147,73 @@ Deno.test("the simulator fails a run that reports a rollback which the schedule 
   scene.world.wasRolledBack = false;
   await scene.apply(scene.first);
   assert.equal(scene.world.violation?.invariant, "no rollback is reported without one");
+});
+
+/** The other members and the manager return to an image. n3 is stopped, and has the later writes. */
+async function majorityRolledBack(scene: Scene): Promise<SimulatedManager> {
+  await scene.apply(scene.first);
+  const rollBack = scene.takeImage("n3");
+  scene.write(20);
+  await scene.apply(scene.first);
+  const n3 = scene.world.host("n3");
+  n3.unit.enabled = false;
+  switchOff(scene.world, n3);
+  rollBack();
+  switchOn(scene.world, "n3");
+  n3.unit.enabled = true;
+  return new SimulatedManager("from the image");
+}
+
+Deno.test("a stopped member's disk proves each rollback, and its data stays until the acceptance", async () => {
+  const scene = new Scene({});
+  const n3 = scene.world.host("n3");
+  for (const _rollback of [1, 2]) {
+    const manager = await majorityRolledBack(scene);
+    const { disk } = n3.own;
+    assert.equal(await scene.apply(manager), "S32");
+    scene.write(100);
+    assert.equal(
+      await scene.apply(manager),
+      "S32",
+      "new writes hide the evidence, but do not end the finding",
+    );
+    assert.deepEqual([n3.own.disk === disk, n3.process], [true, false]);
+
+    assert.equal(await scene.accept(manager), "ok");
+    assert.equal(await scene.apply(new SimulatedManager("laptop")), "ok");
+    assert.ok(n3.volume.aside.some((aside) => aside.disk === disk), "n3 was rebuilt, and not started");
+  }
+});
+
+Deno.test("a member that has missed the acceptance is rebuilt, and proves no further rollback", async () => {
+  const scene = new Scene({});
+  const manager = await majorityRolledBack(scene);
+  const n3 = scene.world.host("n3");
+  const { disk } = n3.own;
+  n3.unit.enabled = false;
+  switchOff(scene.world, n3);
+  assert.equal(await scene.accept(manager), "ok");
+  switchOn(scene.world, "n3");
+  n3.unit.enabled = true;
+  assert.equal(await scene.apply(manager), "ok");
+  assert.ok(n3.volume.aside.some((aside) => aside.disk === disk));
+});
+
+Deno.test("a repair that writes all latches does not let a member start whose history was given up", async () => {
+  const scene = new Scene({}, 5);
+  const manager = await majorityRolledBack(scene);
+  const n3 = scene.world.host("n3");
+  const { disk } = n3.own;
+  assert.equal(await scene.accept(manager), "ok");
+  scene.write(100);
+  n3.unit.enabled = false;
+  const n2 = scene.world.host("n2");
+  switchOff(scene.world, n2);
+  n2.own.disk = undefined;
+  switchOn(scene.world, "n2");
+  await scene.apply(manager);
+  assert.ok(n2.process, "n2 was repaired");
+  n3.unit.enabled = true;
+  assert.equal(await scene.apply(manager), "ok");
+  assert.ok(n3.volume.aside.some((aside) => aside.disk === disk));
 });

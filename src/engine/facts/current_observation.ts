@@ -19,6 +19,9 @@ type Peers = Readonly<Record<string, Tri>>;
 /** What every observation of a run includes. */
 export type Included = Inspection & Pick<Observation, "unprovenPaths">;
 
+/** What S32 has found. */
+export type HistoryFindings = Pick<Observation, "rollback" | "givenUp">;
+
 interface CachedObservation {
   readonly version: number;
   readonly peers: Peers;
@@ -33,7 +36,7 @@ export class CurrentObservation {
   lastMembers: readonly Member[] | undefined;
   #inspection: Included = {};
   #stability: Stability | undefined;
-  #rollback: Observation["rollback"];
+  #history: HistoryFindings = {};
   #lastingLeaders: readonly string[] = [];
   #copies: Readonly<Record<string, PossibleCopy>> = {};
   /** Comparing the nodes' facts is expensive, so the results of `now` and `newest` are reused until a fact changes. */
@@ -56,9 +59,9 @@ export class CurrentObservation {
     this.#last = this.#newest = undefined;
   }
 
-  set rollback(rollback: Observation["rollback"]) {
-    if (rollback === this.#rollback) return;
-    this.#rollback = rollback;
+  set history(history: HistoryFindings) {
+    if (history.rollback === this.#history.rollback && history.givenUp === this.#history.givenUp) return;
+    this.#history = history;
     this.#last = this.#newest = undefined;
   }
 
@@ -129,7 +132,7 @@ export class CurrentObservation {
       ...seen,
       conflicts: conflictsWithRestoreAdvice(seen),
       ...this.#stability && { stability: this.#stability },
-      ...this.#rollback && { rollback: this.#rollback },
+      ...this.#history,
       ...unprovenPaths && { unprovenPaths },
       ...accepted && { accepted: accepted.risks },
     };

@@ -6,21 +6,21 @@
 import { lacks } from "../../classify/input.ts";
 import { clusterObjections } from "../../classify/objections.ts";
 import type { Memory, Observation } from "../../model/observation.ts";
-import type { PositionRecord, Rollback } from "../../model/position.ts";
+import type { PositionRecord } from "../../model/position.ts";
 import { wasRestoredByHand } from "../../observe/manual_restore.ts";
 import {
   isSuperseded,
   laterPosition,
   newestAcceptance,
-  type PositionReading,
   readPosition,
   rollbackOfCluster,
   rollbackOfCounters,
   withClusterId,
 } from "../../observe/position.ts";
+import { LaterHistoryFinder } from "./later_history_finder.ts";
+import { rollbackInLogs } from "./log_search.ts";
 import type { View } from "./view.ts";
 
-const LOG_SEARCH_MS = 20_000;
 const SEARCH_RETRIES = 5;
 
 interface Tracked {
@@ -40,15 +40,24 @@ export class PositionTracker {
   /** A search that has failed is left to the next run, so that it delays a repair only once. */
   #isSearchPostponed = false;
 
-  constructor(readonly view: View) {}
+  readonly #finder: LaterHistoryFinder;
+
+  constructor(readonly view: View) {
+    this.#finder = new LaterHistoryFinder(view);
+  }
 
   async track(checked: Observation, memory: Memory): Promise<Tracked> {
-    const record = await this.#nextRecord(checked, memory);
+    const { record, givenUp } = await this.#finder.addTo(
+      await this.#nextRecord(checked, memory),
+      checked,
+      memory,
+    );
     const hasBackups = !lacks(this.view.run.service, "cannotRestore");
     const rollback = record?.rollback && { ...record.rollback, hasBackups };
-    this.view.includeRollback(rollback);
-    const { rollback: _earlier, ...seen } = checked;
-    return { record, seen: { ...seen, ...rollback && { rollback } } };
+    const findings = { ...rollback && { rollback }, ...givenUp.length > 0 && { givenUp } };
+    this.view.includeHistory(findings);
+    const { rollback: _earlierRollback, givenUp: _earlierGivenUp, ...seen } = checked;
+    return { record, seen: { ...seen, ...findings } };
   }
 
   async #nextRecord(seen: Observation, memory: Memory): Promise<PositionRecord | undefined> {
@@ -78,7 +87,7 @@ export class PositionTracker {
     if (this.#isSearchPostponed) return record;
 
     const { failedSearches = 0, ...next } = withClusterId(record, clusterId);
-    const inLogs = await this.#rollbackInLogs(record, reading, wallMs);
+    const inLogs = await rollbackInLogs(this.view, record, reading, wallMs);
     if (typeof inLogs === "object") return { ...next, rollback: inLogs };
     // Hosts that have just booted from an image are slow, and a later position would hide their rollback for good.
     if (inLogs === "unanswered" && failedSearches < SEARCH_RETRIES) {
@@ -90,26 +99,5 @@ export class PositionTracker {
     if (isInDoubt || position === record.position) return record;
     this.#recordedAt = clock.now();
     return { ...next, position, atMs: wallMs };
-  }
-
-  /** A counter may have passed its recorded value in another history. One damaged log must not outvote those that have the value. */
-  async #rollbackInLogs(
-    { position, atMs }: PositionRecord,
-    reading: PositionReading,
-    wallMs: number,
-  ): Promise<Rollback | "unanswered" | undefined> {
-    const { service, target, outside: { checks } } = this.view.run;
-    const search = service.logSearch?.(position, reading.highest);
-    const committed = search && position[search.counter];
-    if (search === undefined || committed === undefined || checks.logs === undefined) return undefined;
-    const nodes = target.nodes.filter(({ name }) => reading.nodes.includes(name));
-    const answers = await Promise.all(nodes.map(async (node) => {
-      const asks = await checks.logs?.(service, node, search.question, LOG_SEARCH_MS);
-      return asks === undefined ? "unanswered" : search.isInLog(asks);
-    }));
-    const { yes = [], no = [] } = Object.groupBy(answers, (answer) => answer);
-    if (yes.length === no.length && answers.includes("unanswered")) return "unanswered";
-    if (no.length <= yes.length) return undefined;
-    return { counter: search.counter, committed, committedMs: atMs, foundMs: wallMs };
   }
 }

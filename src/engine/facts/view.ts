@@ -22,7 +22,7 @@ import { pollPause } from "./poll_pause.ts";
 import { Refresher } from "./refresh.ts";
 import type { ServiceRun } from "../outside.ts";
 import { filledIn, script } from "../steps/command_text.ts";
-import { CurrentObservation, type Included } from "./current_observation.ts";
+import { CurrentObservation, type HistoryFindings, type Included } from "./current_observation.ts";
 import { type Scope, scopeOfProbe, unsettledNodes } from "./refresh_scope.ts";
 import { CopyFinder } from "./possible_copies.ts";
 
@@ -252,9 +252,9 @@ export class View {
     this.#current.stability = stability;
   }
 
-  /** Every observation shows this rollback, or none. */
-  includeRollback(rollback: Observation["rollback"]): void {
-    this.#current.rollback = rollback;
+  /** Every observation shows these findings of S32, and no others. */
+  includeHistory(history: HistoryFindings): void {
+    this.#current.history = history;
   }
 
   /** When the check began that has given the cached facts of this node, by the monotonic clock. */

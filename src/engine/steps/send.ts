@@ -14,7 +14,10 @@ import { script } from "./command_text.ts";
 import type { Execution } from "./step_context.ts";
 import { putFile } from "./upload.ts";
 import type { Observation } from "../../model/observation.ts";
+import { historyOf } from "../../model/latch_history.ts";
 import { rosterOf } from "../../model/roster.ts";
+import { readPosition } from "../../observe/position.ts";
+import { whyHistoryForbidsStart } from "../../rules/s32_rollback.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
 /** S16: an irreversible command starts on its node within this time, or never. Later, the facts that permitted it are too old. */
@@ -29,10 +32,17 @@ interface Delivery {
   readonly progress: Progress;
 }
 
-/** The roster is a variable, so that a custom step which calls `quorate_latch` writes it too. */
-function withRoster(command: string, seen: Observation): string {
-  const roster = command.includes("quorate_roster") && seen.state === "held" ? rosterOf(seen) : [];
-  return roster.length === 0 ? command : `quorate_roster=${quote(JSON.stringify(roster))}\n${command}`;
+/** The roster and the history are variables, so that a custom step which calls `quorate_latch` writes them too. */
+function withLatchLines(command: string, node: string, seen: Observation, wallMs: number): string {
+  if (!command.includes("quorate_roster") || seen.state !== "held") return command;
+  const roster = rosterOf(seen);
+  const rosterLine = roster.length === 0 ? "" : `quorate_roster=${quote(JSON.stringify(roster))}\n`;
+  // A change also writes the latches of stopped voters. A new history would say that this one may start.
+  if (whyHistoryForbidsStart(seen, node) !== undefined) return rosterLine + command;
+  // An old reading was committed too, so its age does not matter.
+  const reading = seen.conflicts.length === 0 ? readPosition(seen, () => true) : undefined;
+  const history = historyOf(seen, reading?.lowest ?? {}, wallMs);
+  return `${rosterLine}quorate_history=${quote(JSON.stringify(history))}\n${command}`;
 }
 
 export async function send(
@@ -50,7 +60,12 @@ export async function send(
 
   // The time that another node takes to supply the input counts, because the facts age meanwhile.
   const latestStart = run.outside.clock.now() + NOT_AFTER_MS;
-  const command = withRoster(script(text, run, session.node), execution.view.newest);
+  const command = withLatchLines(
+    script(text, run, session.node),
+    session.node,
+    execution.view.newest,
+    run.outside.clock.wall(),
+  );
   const body = source === "none" ? command : await withInput(command, source, run, timeoutMs);
   if (typeof body !== "string") return body;
   const mustStartSoon = irreversible(effect) || writesCertificates(effect) || isJoint(effect);

@@ -33,7 +33,7 @@ quorate_unmark() (
 # SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, installs its start guard, and removes what an
 # interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between
 # is not latched as the empty folder below it.
-# If the caller has set no roster, as in a runbook, the latch keeps its roster.
+# If the caller has set no roster or history, as in a runbook, the latch keeps its own.
 # Reads: quorate_lines (from quorate_place).
 quorate_latch() {
 	quorate_place "$2" && quorate_holds "$2" "$3" "$4" && quorate_guard "$2" || return
@@ -41,6 +41,8 @@ quorate_latch() {
 	shift 4
 	quorate_roster=${quorate_roster:-$(sed -n 's/^roster=//p' "/var/lib/quorate/$quorate_as/latch" 2>/dev/null || :)}
 	[ -z "$quorate_roster" ] || set -- "$@" "roster=$quorate_roster"
+	quorate_history=${quorate_history:-$(sed -n 's/^history=//p' "/var/lib/quorate/$quorate_as/latch" 2>/dev/null || :)}
+	[ -z "$quorate_history" ] || set -- "$@" "history=$quorate_history"
 	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as" && quorate_start_dependents "$quorate_as"
 }
 

@@ -8,6 +8,7 @@ import type { HostNode, NodeFacts } from "../../model/node.ts";
 import { formerClusters, type Observation } from "../../model/observation.ts";
 import { heldByPerson, unfit } from "../node_fit.ts";
 import { copyText } from "../s03_possible_copy.ts";
+import { whyHistoryForbidsStart } from "../s32_rollback.ts";
 
 /** Why the member on this node neither runs nor may be started; undefined if it runs, or `apply` would start it. */
 export function cannotRun(seen: Observation, node: Pick<HostNode, "name">): string | undefined {
@@ -31,6 +32,8 @@ export function cannotRun(seen: Observation, node: Pick<HostNode, "name">): stri
     return `the data on ${node.name} is from member ${memberId}, but the node's latch names member ${facts.latch.memberId}`;
   }
   if (facts.process === "yes") return undefined;
+  const laterHistory = whyHistoryForbidsStart(seen, node.name);
+  if (laterHistory !== undefined) return laterHistory;
   const twin = typeof facts.latch === "string" ? twinOf(seen, facts) : undefined;
   if (twin !== undefined) {
     return `the data on ${node.name} has the same member id, ${memberId}, as that on ${twin}`;

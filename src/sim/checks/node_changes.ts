@@ -6,7 +6,7 @@
 import { quorumOf } from "../../model/quorum.ts";
 import type { Host } from "../host.ts";
 import { differs } from "../inspections.ts";
-import { isVoter, majority, newer, votersOf } from "../peer.ts";
+import { holds, isVoter, majority, newer, votersOf } from "../peer.ts";
 import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 import { judgeRebuild } from "./hazards.ts";
@@ -78,17 +78,27 @@ export function abortsStart(world: World, host: Host, { target }: RunHistory): v
   }
 }
 
+/** The host has committed a write that the leader lacks, and an operator has accepted that rollback. */
+function isGivenUp(world: World, { volume: { disk } }: Host): boolean {
+  const [leader] = world.leaders();
+  if (disk === undefined || leader === undefined || !world.host(leader.host).marks.has("accepted")) {
+    return false;
+  }
+  return !holds(leader.disk.log, disk.commit);
+}
+
 /** A data directory is renamed. */
 export function setsAside(world: World, host: Host, by: RunHistory): void {
   const { disk } = host.volume;
   if (disk === undefined) return;
   const { memberId, realm } = disk;
   const served = world.leaders()[0]?.disk.realm;
+  const isRequested = by.rebuilds === host.name || isGivenUp(world, host);
   const mayRebuild = by.case === "rebuild" &&
-    (by.rebuilds === host.name || (disk.damage?.proof ?? "none") !== "none");
+    (isRequested || (disk.damage?.proof ?? "none") !== "none");
   // Where ids are names, the data of a removed member has the id of its successor.
   const isFormer = world.cluster.namesMembers === true && world.cluster.blank(disk);
-  if (by.case === "rebuild" && by.rebuilds !== host.name) {
+  if (by.case === "rebuild" && !isRequested) {
     if (disk.damage === undefined) {
       world.violate("intact data is never set aside unattended", `${host.name} is rebuilt`);
     }

@@ -14,6 +14,7 @@ import { servesOldData } from "../rules/s32_rollback.ts";
 import { restartOfFrozen } from "./future.ts";
 import type { Input } from "./input.ts";
 import { isRoutine } from "./pending.ts";
+import { withSetAsideData } from "./set_aside_way.ts";
 import type { Copies } from "./way_out/copies.ts";
 import { blockedPathsOf } from "./way_out/member.ts";
 import { wayOut } from "./way_out/way_out.ts";
@@ -30,7 +31,7 @@ export function waysOf(
   problems: readonly Problem[],
   copies: Copies,
 ): readonly Way[] {
-  const ways = waysOfVerdict(input, verdict, problems, copies);
+  const ways = withSetAsideData(input, waysOfVerdict(input, verdict, problems, copies));
   const refusals = servesOldData(input.seen);
   if (refusals.length === 0) return ways;
   // Each new write makes it harder to go back, so the decision about a rollback comes before any repair.

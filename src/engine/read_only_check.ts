@@ -21,6 +21,7 @@ import { backupStatusOf } from "./facts/backups_check.ts";
 import { withCutOffMembers } from "./facts/cut_off_members.ts";
 import { checkNetwork } from "./facts/data_and_network_checks.ts";
 import { withAllMissing } from "./facts/join_needs.ts";
+import { newestBackupOf } from "./newest_backup.ts";
 import { withRollback } from "./facts/position_tracker.ts";
 import { withStability } from "./facts/stability.ts";
 import { inspectChange } from "./inspections.ts";
@@ -101,7 +102,11 @@ async function check(
       text: `${evidence}. ${unblock}`,
     })),
   ];
-  const additions = { ...notices.length > 0 && { notices }, ...backups && { backups } };
+  const additions = {
+    ...notices.length > 0 && { notices },
+    ...backups && { backups },
+    ...await newestBackupOf(run, input),
+  };
   const { lacking, network } = inspector;
   return {
     seen: { ...withFlapping(input), ...additions },

@@ -1,4 +1,4 @@
-# Collects the facts that may contradict a plugin which has found no data (contradicted_data.ts).
+# Collects the facts that may contradict a plugin which has found no data (contradicted_data.ts), and the age of data that was set aside.
 
 # A node that has never had a member is skipped, and so is a disk that hangs.
 # Reads: pid (from the caller).
@@ -7,8 +7,17 @@ look_data_files() {
 	[ ! -e disk.out ] || read -r line <disk.out
 	# Continue only if the plugin has found no data, or data without a log ("blank").
 	case $line in '' | *' blank'*) ;; *) return 0 ;; esac
+	if [ -s disk-free.out ] && [ -s aside.out ]; then look_aside_times; fi
 	[ -s disk-free.out ] && { [ -n "$pid" ] || [ -s latch.out ] || [ -s started.out ]; } || return 0
 	look_list_data_files
+}
+
+# Answers `aside-times` with a line `SECONDS PATH` for each directory that was set aside: the time of its newest file.
+look_aside_times() {
+	# shellcheck disable=SC2016
+	ask aside-times 2 sh -c 'while IFS= read -r path; do
+		printf "%s %s\n" "$(find "$path" -type f -exec stat -c %Y {} + | sort -n | tail -n 1)" "$path"
+	done <aside.out'
 }
 
 # Answers `data-files` with up to 500 files that are not empty. `deleted-files` succeeds if the member has a deleted file open

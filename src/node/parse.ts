@@ -81,7 +81,7 @@ export function readCheck(stdout: Uint8Array, of: Service, node: HostNode, clock
     ...(asks.rights === undefined ? {} : { notRoot: true }),
     unit,
     process,
-    aside: readAsides(asks.aside, service),
+    aside: readAsides(asks.aside, service, asks["aside-times"]),
     data: data.state === "damaged" && isSuspected ? { ...data, suspected: true } : data,
     ...(lastError === undefined ? {} : { lastError: shortened(lastError) }),
     ...changedSinceExit && { changedSinceExit },

@@ -1,0 +1,148 @@
+/**
+ * The way out if all data seems lost, but a node still has data that Quorate has set aside. The operator copies it back, and
+ * recovers from it.
+ *
+ * @module
+ */
+import { duration } from "../model/duration.ts";
+import type { Aside, DataPlace, NodeFacts } from "../model/node.ts";
+import { formerClusters } from "../model/observation.ts";
+import type { Way } from "../model/way.ts";
+import { pointOf } from "../node/mount_proof.ts";
+import { quote } from "../playbook/dsl/render.ts";
+import type { Input } from "./input.ts";
+import { restartOrLost } from "./lost_quorum.ts";
+import { wayOut } from "./way_out/way_out.ts";
+
+/** One directory that was set aside. */
+interface SetAsideData {
+  readonly facts: NodeFacts;
+  readonly place: DataPlace;
+  readonly aside: Aside;
+  /** The manager's wall clock at its last change. */
+  readonly changedMs: number;
+}
+
+/** The newest data that was set aside, if no node has any other data of the service. */
+export function lastSetAsideData(input: Pick<Input, "seen" | "memory">): SetAsideData | undefined {
+  const { state, nodes } = input.seen;
+  if (state !== "lost" && state !== "never-formed") return undefined;
+  const reached = Object.values(nodes).filter((facts) => facts.reached);
+  if (reached.some(({ data }) => data.state === "present")) return undefined;
+
+  // Without a proof that the data is gone, its disk may only be unmounted. A copy would then land below the mount point.
+  const all = reached.filter(({ data }) => data.state !== "unknown").flatMap((facts) => {
+    const { place } = facts.data;
+    if (place === undefined) return [];
+    return facts.aside.map((aside) => ({ facts, place, aside, changedMs: changedMs(aside, facts) }));
+  });
+  const clusters = ownClusters(input, all.map(({ aside }) => aside));
+  return all.filter(({ aside }) => clusters.has(aside.clusterId))
+    .toSorted((one, other) => other.changedMs - one.changedMs)[0];
+}
+
+/** A dead member's data may have been set aside long after its last write, so the times of its files count. */
+function changedMs({ at, writtenMs = Infinity }: Aside, { clockOffsetMs = 0 }: NodeFacts): number {
+  const setAsideMs = Date.parse(at.replace(/^(....)(..)(..)T(..)(..)/, "$1-$2-$3T$4:$5:"));
+  return Math.min(setAsideMs, writtenMs) - clockOffsetMs;
+}
+
+/** The ids that the service has had. Most hosts also have a package's default, which has the same ids everywhere. */
+function ownClusters(
+  { seen, memory }: Pick<Input, "seen" | "memory">,
+  asides: readonly Aside[],
+): ReadonlySet<string> {
+  const latched = Object.values(seen.nodes).flatMap(({ latch }) =>
+    typeof latch === "object" ? latch.clusterId : []
+  );
+  const withSeveralMembers = asides.filter((one) =>
+    asides.some((other) => other.clusterId === one.clusterId && other.memberId !== one.memberId)
+  );
+  const ids = [
+    ...latched,
+    ...formerClusters(seen.nodes),
+    ...memory.clusterId === undefined ? [] : [memory.clusterId],
+    ...memory.former ?? [],
+    ...withSeveralMembers.map(({ clusterId }) => clusterId),
+  ];
+  return new Set(ids);
+}
+
+/** Adds that way: before a restore if the data is newer than every backup, and otherwise last. */
+export function withSetAsideData(input: Input, ways: readonly Way[]): readonly Way[] {
+  const data = ways.some(({ command }) => command?.[0] === "apply") ? undefined : lastSetAsideData(input);
+  if (data === undefined) return ways;
+  const way = wayBack(input, data);
+  if (data.changedMs <= (input.seen.newestBackupMs ?? -Infinity)) return [...ways, way];
+  // These ways may still bring back the data that the members used last.
+  const keepsNewerData = ({ rung, source }: Way): boolean =>
+    rung === "start" || rung === "recover" || source === "database";
+  return [...ways.filter(keepsNewerData), way, ...ways.filter((other) => !keepsNewerData(other))];
+}
+
+function wayBack(input: Input, data: SetAsideData): Way {
+  const { facts: { node, data: { state } }, place, aside } = data;
+  const age = duration(Math.max(0, input.wallMs - data.changedMs));
+  const directories = [place.dataPath, ...place.log ? [place.log.dataPath] : []].join(" and ");
+  const clear = state === "empty"
+    ? ""
+    : `stop the service on ${node}, and move the contents of ${directories} elsewhere. Then `;
+  const instruction =
+    `${node} still has data that Quorate has set aside, and that was last changed ${age} ago${
+      comparison(input, data)
+    }. ` +
+    `To bring it back, ${clear}run as root on ${node}:\n${copyCommands(place, aside).join("\n")}`;
+  const recovery = recoveryAfterCopy(input, data);
+  return {
+    rung: "recover",
+    node,
+    source: "awaited",
+    preconditions: [{ kind: "dataMounted", node }],
+    remedies: recovery?.remedies ?? [],
+    loses: `all writes of the last ${age}`,
+    text: instruction,
+    instruction,
+    command: recovery?.command,
+  };
+}
+
+function comparison({ seen: { newestBackupMs }, wallMs }: Input, { changedMs }: SetAsideData): string {
+  if (newestBackupMs === undefined) return "";
+  const order = changedMs > newestBackupMs ? "older" : "newer";
+  return `. The newest backup is ${order}: it was taken ${
+    duration(Math.max(0, wallMs - newestBackupMs))
+  } ago`;
+}
+
+/** A copy leaves the original in place, in case the recovery fails. A separate log was set aside under the same name. */
+function copyCommands({ dataPath, log }: DataPlace, { path }: Aside): readonly string[] {
+  const suffix = path.slice(path.lastIndexOf(".quorate-"));
+  const isInside = path === `${dataPath}/${suffix}`;
+  const commands = [copyCommand(dataPath, suffix, isInside)];
+  if (log === undefined) return commands;
+  return [...commands, copyCommand(log.dataPath, suffix, pointOf(log.mount ?? "") === log.dataPath)];
+}
+
+/** A mount point cannot be renamed, so its data was moved into a private folder inside it (`quorate_rename_aside`). */
+const copyCommand = (directory: string, suffix: string, isInside: boolean): string =>
+  isInside
+    ? `cp -a ${quote(`${directory}/${suffix}`)}/* ${quote(directory)}/`
+    : `cp -aT ${quote(directory + suffix)} ${quote(directory)}`;
+
+/** The recovery that the rules permit once the data is back. Undefined: the operator checks the cluster again. */
+function recoveryAfterCopy(input: Input, { facts, place, aside }: SetAsideData): Way | undefined {
+  const identity = { clusterId: aside.clusterId, memberId: aside.memberId };
+  const copied: NodeFacts = {
+    ...facts,
+    process: "no",
+    view: undefined,
+    data: { state: "present", identity, place },
+  };
+  const seen = {
+    ...input.seen,
+    state: "lost",
+    nodes: { ...input.seen.nodes, [facts.node]: copied },
+  } as const;
+  const afterwards = { ...input, seen, mayWait: false };
+  return wayOut(afterwards, restartOrLost(afterwards)).ways.find(({ command }) => command?.[0] === "recover");
+}

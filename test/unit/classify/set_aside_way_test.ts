@@ -1,0 +1,56 @@
+/** The advice when all data seems lost, but some was set aside. */
+import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
+import type { Aside, NodeFacts } from "../../../src/model/node.ts";
+import type { Way } from "../../../src/model/way.ts";
+import { cluster, clusterId, down, empty, input, place, sick, target } from "../core_samples.ts";
+
+const three = target("n1 n2 n3");
+const HOUR_MS = 3_600_000;
+const SET_ASIDE_MS = Date.UTC(2026, 0, 1, 12);
+const SUFFIX = `.quorate-20260101T120000Z-${clusterId}-3`;
+const aside: Aside = { clusterId, memberId: "3", at: "20260101T120000Z", path: place.dataPath + SUFFIX };
+
+function waysWith(n3: Partial<NodeFacts>, newestBackupMs?: number, n1 = empty): readonly Way[] {
+  const nodes = { n1, n2: empty, n3: { ...empty, ...n3 } };
+  const lost = cluster(three, "n1 n2 n3", {
+    state: "lost",
+    nodes,
+    members: { n1: sick, n2: sick, n3: sick },
+  });
+  const seen = { ...lost, ...newestBackupMs !== undefined && { newestBackupMs } };
+  return assess({ ...input(three, seen), wallMs: SET_ASIDE_MS + 2 * HOUR_MS, mayWait: false }).ways;
+}
+const isSetAside = ({ text }: Way): boolean => text.includes("that Quorate has set aside");
+
+Deno.test("assess() first advises data that was set aside after the newest backup", () => {
+  const [first] = waysWith({ aside: [aside] }, SET_ASIDE_MS - HOUR_MS);
+  assert.match(first?.text ?? "", /last changed 2 h 0 min ago.*backup is older: it was taken 3 h 0 min ago/);
+  assert.equal(first?.text.split("\n")[1], `cp -aT ${aside.path} ${place.dataPath}`);
+});
+
+Deno.test("assess() names that data last if its files are older than the backup", () => {
+  const ways = waysWith(
+    { aside: [{ ...aside, writtenMs: SET_ASIDE_MS - 5 * HOUR_MS }] },
+    SET_ASIDE_MS - HOUR_MS,
+  );
+  assert.ok(ways.length > 1);
+  assert.equal(ways.findIndex(isSetAside), ways.length - 1);
+});
+
+Deno.test("assess() copies into a mount point, and brings a separate log back too", () => {
+  const log = { dataPath: "/log", fsId: "2", mount: "/ /" };
+  const way = waysWith({
+    aside: [{ ...aside, path: `${place.dataPath}/${SUFFIX}` }],
+    data: { state: "empty", identity: "none", place: { ...place, log } },
+  }).find(isSetAside);
+  assert.deepEqual(way?.text.split("\n").slice(1), [
+    `cp -a ${place.dataPath}/${SUFFIX}/* ${place.dataPath}/`,
+    `cp -aT /log${SUFFIX} /log`,
+  ]);
+});
+
+Deno.test("assess() names no package's default, and nothing while a member has its data", () => {
+  assert.ok(!waysWith({ aside: [{ ...aside, clusterId: "default" }] }).some(isSetAside));
+  assert.ok(!waysWith({ aside: [aside] }, undefined, down).some(isSetAside));
+});

@@ -9,6 +9,7 @@ import { ownErrorOf } from "../model/member_process.ts";
 import type { NodeFacts } from "../model/node.ts";
 import type { Member } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { systemctl } from "../model/unit_command.ts";
 import { neverRan } from "./bootstrap.ts";
 import type { Input } from "./input.ts";
 import { reinstallationOf } from "./reinstalled.ts";
@@ -59,11 +60,25 @@ function missingData(input: Input, member: Member, facts: NodeFacts): Refusal {
   if (data.state !== "present") return refusal;
 
   const holds = dataOwner(facts);
+  if (holds === id && facts.view?.pristine === "yes") return hiddenDefault(member, facts);
   const evidence = holds === undefined
     ? `${node} should hold the data of member ${id}, but holds data that cannot be read`
     : `${node} should hold the data of member ${id}, but holds that of member ${holds}`;
   return { ...refusal, evidence, reason: { kind: "wrongData", node, member: id, holds } };
 }
+
+/** The process still uses the files below the mount. */
+const hiddenDefault = ({ id }: Member, { node, unit }: NodeFacts): Refusal => ({
+  rule: "S3",
+  evidence:
+    `${node} has the data of member ${id}, but runs the package's default instance, which was started ` +
+    "before that data was in place",
+  unblock: `stop that instance on ${node} with ${
+    systemctl("stop", unit)
+  }; the next \`quorate apply\` starts the member`,
+  reason: { kind: "notServing", node },
+  remedies: [{ do: "unit", node, verb: "stop" }],
+});
 
 function usualAdvice(facts: NodeFacts): string {
   const { node, data, latch } = facts;

@@ -9,6 +9,7 @@ import { findUnfinishedBootstrap } from "./bootstrap.ts";
 import { findRepairs } from "./crashed_or_wiped.ts";
 import { findImpostors } from "./impostors.ts";
 import type { Finding, Input } from "./input.ts";
+import { findKeptDisks } from "./kept_disk.ts";
 import { findLateData } from "./late_data.ts";
 import { findExpired, findMaintain, findResume } from "./maintenance.ts";
 import { findSurplus, findSurplusOfFailedJoins } from "./prune.ts";
@@ -40,6 +41,7 @@ const FINDERS: readonly Finder[] = [
   // These give the cluster more healthy voters, so they come before any change that takes a vote away.
   findExpired,
   findGivenUpVoters,
+  findKeptDisks,
   findStrandedMembers,
   findRepairs,
   findLatchesBeforeJoin,

@@ -33,6 +33,13 @@ const STORES = ["ssl.quorum.keyStore.location", "ssl.quorum.trustStore.location"
 const hasNoConfig = (node: HostNode, { seen }: Context): boolean =>
   detailsOf(seen.nodes[node.name]).noConfig === true;
 
+/** A reinstalled host has no latch, and the zoo.cfg of its package lists no servers. With that file, the server would run standalone. */
+function hasPackageConfig(node: HostNode, { seen }: Pick<Context, "seen">): boolean {
+  const facts = seen.nodes[node.name];
+  const listsNoServer = facts?.settings !== undefined && detailsOf(facts).listed === undefined;
+  return seen.state === "held" && facts?.latch === "none" && listsNoServer;
+}
+
 /**
  * Puts the former values back if the server does not start with these settings. Quorate manages only the keys that the config
  * lists, so a wrong one would otherwise stay in zoo.cfg after the operator has deleted it.
@@ -71,7 +78,7 @@ export const configureAgain = (host: HostNode, context: Context) =>
 
 /** A host that has lost its system disk gets the files of a new one. Its data shows which member it is. */
 export const restoreLostFiles = (node: HostNode, context: Context) =>
-  hasNoConfig(node, context)
+  hasNoConfig(node, context) || hasPackageConfig(node, context)
     ? [...stage(node, context), configureAgain(node, context)]
     : writeUnit(node, context);
 
@@ -94,7 +101,9 @@ export function zookeeperWrites(
 ): Settings {
   const facts = context.seen.nodes[node.name];
   if (change.case === "repairConfig") return change.latchOnly ? {} : keysOf(change.settings);
-  if (change.case === "repairCrashed" && !detailsOf(facts).noConfig) return {};
+  if (change.case === "repairCrashed" && !detailsOf(facts).noConfig && !hasPackageConfig(node, context)) {
+    return {};
+  }
   const { own, defaults } = keysToJoin(node, context);
   return {
     ...Object.fromEntries(Object.entries(defaults).filter(([key]) => facts?.settings?.[key] === undefined)),

@@ -1,0 +1,38 @@
+/**
+ * Finds members whose system was reinstalled while their data disk was kept. They start on their own data, after the playbook has
+ * restored their settings.
+ *
+ * @module
+ */
+import { caseKey } from "../model/change_key.ts";
+import { servedMemberIds } from "../model/latch_history.ts";
+import type { NodeFacts } from "../model/node.ts";
+import { type Member, type Observation, takesPart, voters } from "../model/observation.ts";
+import { dataOwner } from "./data_fault.ts";
+import { backoff, dueUnless, type Finding, hostNode, type Input, isDesired } from "./input.ts";
+import { nodeObjection } from "./objections.ts";
+
+export function findKeptDisks(input: Input): readonly Finding[] {
+  const { seen } = input;
+  return voters(seen).filter((member) => !takesPart(member) && !member.maintenance).flatMap((member) => {
+    const node = hostNode(input, member.node);
+    const facts = node && seen.nodes[node.name];
+    if (!node || !facts || !isDesired(input, node.name) || dataOwner(facts) !== member.id) return [];
+    if (facts.possibleCopy !== undefined || input.judge.claims?.(member, node) !== true) return [];
+    // The disk was mounted after the package had started its default instance. Nothing was written to that instance.
+    const runsDefault = facts.view?.pristine === "yes";
+    if (!runsDefault && !hasPackageUnit(seen, member, facts)) return [];
+    const refusal = nodeObjection(node, facts, "start") ??
+      backoff(input, caseKey("repairCrashed", node.name));
+    return dueUnless(refusal, { case: "repairCrashed", member, node, ...runsDefault && { stalled: true } });
+  });
+}
+
+/** The unit is disabled, and the member has lost its marks. So the unit is that of a new package, and no operator's hold. */
+function hasPackageUnit(seen: Observation, member: Member, facts: NodeFacts): boolean {
+  if (facts.process !== "no" || facts.unit.enabled !== "disabled") return false;
+  const hasMark = facts.latch !== "none" || facts.started !== "none" || facts.intent !== "none" ||
+    facts.joining === true || facts.fenced !== "no";
+  // A member that was already stopped at its adoption has never had a latch.
+  return !hasMark && servedMemberIds(seen).includes(member.id);
+}

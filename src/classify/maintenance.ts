@@ -8,7 +8,7 @@ import type { Verdict } from "../model/change.ts";
 import { namedBy, tryKey } from "../model/change_key.ts";
 import { EXPIRY_TASK, type Hold, holdText } from "../model/maintenance.ts";
 import type { HostNode } from "../model/node.ts";
-import { memberOn, voters } from "../model/observation.ts";
+import { memberById, memberOn, voters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
 import { allObjections, type Refusal } from "../model/refusal.ts";
@@ -107,16 +107,24 @@ function nodeToRepair(finding: Finding): string | undefined {
   return "change" in reason ? namedBy(reason.change).subject : undefined;
 }
 
-/** Ends the marks whose time is over. That is a change, so it is in the journal and sends an alert. */
+/**
+ * Ends the marks whose time is over, and those of hosts that the config has replaced. That is a change, so it is in the journal
+ * and sends an alert.
+ */
 export const findExpired = (input: Input): readonly Finding[] =>
   Object.entries(input.seen.maintenance ?? {}).flatMap(([name, { hold, expired }]) => {
     const node = hostNode(input, name);
-    if (node === undefined || hold === undefined || !expired) return [];
+    // The former host of a member is only among the nodes if the edit of the config is a replacement (S17).
+    const isReplaced = input.target.nodes.some(({ formerName, formerId = "" }) =>
+      formerName === name && memberById(input.seen, formerId) !== undefined
+    );
+    if (node === undefined || hold === undefined || !(expired || isReplaced)) return [];
+    const why = expired ? "the maintenance has expired" : "the config has replaced the host";
     const found = writeMark(
       input,
       node,
       EXPIRY_TASK,
-      `the maintenance has expired: ${holdText(name, hold)}`,
+      `${why}: ${holdText(name, hold)}`,
       "mark",
     );
     // A plan lists it once.

@@ -5,9 +5,11 @@
  */
 import { caseKey } from "../model/change_key.ts";
 import type { HostNode, NodeFacts } from "../model/node.ts";
-import { type Member, neverStarted } from "../model/observation.ts";
+import { type Member, memberOn, neverStarted } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
+import { isDead } from "../rules/s05_health.ts";
 import { graceIsOver } from "../rules/s08_learner_first.ts";
+import { dataOwner } from "./data_fault.ts";
 import { backoff, due, type Finding, hostNode, type Input, isDesired, refused } from "./input.ts";
 import { nodeObjection } from "./objections.ts";
 import { removal } from "./removal.ts";
@@ -21,6 +23,7 @@ export const findUnfinishedJoins = (input: Input): readonly Finding[] =>
 function finishOrUndo(input: Input, member: Member): Finding {
   const { seen, memory, target, wallMs } = input;
   const node = hostNode(input, member.node);
+  if (node === undefined && needsNoFence(input, member)) return removalOfAbandoned(input, member);
   if (node === undefined || !isDesired(input, node.name)) return removal(input, member);
   const facts = seen.nodes[node.name];
   // No write depends on a learner's data. So the learner is removed, its data is set aside, and it joins again.
@@ -39,6 +42,39 @@ function finishOrUndo(input: Input, member: Member): Finding {
   const why = `${node.name} cannot join on the data of the removed member ${removedId}. ` +
     `That data is set aside, and ${node.name} joins again`;
   return removal(input, member, why);
+}
+
+/**
+ * S17: a dead learner whose host is not in the config, as after a replacement that was reverted. It has no vote, and the service
+ * never accepts its id again.
+ */
+function needsNoFence({ seen, judge, target: { policy } }: Input, member: Member): boolean {
+  // Either value of `policy.removeUnfenced` is the operator's own answer.
+  if (policy.removeUnfenced || policy.onlyListedHosts) return false;
+  return member.role === "learner" && isDead(member) && judge.newIds?.(seen) === "always";
+}
+
+/** An operator may be about to start that learner. So it stays for `policy.joinTimeout`, unless it blocks another join (S8). */
+function removalOfAbandoned(input: Input, member: Member): Finding {
+  const { seen, memory, target, wallMs } = input;
+  const blocksJoin = target.desired.some(({ name }) => {
+    const own = memberOn(seen, name);
+    const facts = seen.nodes[name];
+    return own === undefined || (isDead(own) && facts?.reached === true && dataOwner(facts) !== own.id);
+  });
+  if (blocksJoin || graceIsOver(member, memory, target.policy.joinTimeoutMs, wallMs)) {
+    return due({ case: "remove", member });
+  }
+  return refused({
+    rule: "S4",
+    evidence: `the learner ${member.id} (${
+      member.peerUrls.join(", ")
+    }) does not answer, and is on no node in the config`,
+    unblock:
+      "nothing to do: Quorate removes it after `policy.joinTimeout`, or as soon as another node has to join",
+    reason: { kind: "memberSilent", member: member.id },
+    actionable: false,
+  });
 }
 
 function cannotContinue(node: HostNode, facts: NodeFacts | undefined): Refusal | undefined {

@@ -18,6 +18,7 @@ import {
 import { monitorAt, nameInUnit, unitlessOn } from "./discovery.ts";
 import text from "./probe.sh" with { type: "text" };
 import check from "../check/check.sh" with { type: "text" };
+import { isPlaceholder } from "../check/mon_status.ts";
 import { hostOf } from "../options.ts";
 import { monHostIn } from "../settings/mon_host.ts";
 import settings from "../settings/effective.sh" with { type: "text" };
@@ -55,7 +56,9 @@ function readHost(host: FoundHost, wishes: Wishes): MonitorHost {
   const result = asks && monitorAt(host, wishes);
   const isObstacle = result !== undefined && "kind" in result;
   const status = isObstacle ? undefined : result;
-  const map = status?.members ?? [];
+  const listed = status?.members ?? [];
+  const map = listed.filter((monitor) => !isPlaceholder(monitor));
+  const isMapComplete = listed.length > 0 && map.length === listed.length;
   const entry = member ?? map.find(({ id }) => id === status?.name);
   return {
     name,
@@ -63,7 +66,7 @@ function readHost(host: FoundHost, wishes: Wishes): MonitorHost {
     peerUrls: entry?.peerUrls ?? [],
     inMap: map.flatMap(({ peerUrls }) => hostOf(peerUrls[0] ?? "") ?? []),
     // A stopped monitor has its map only in its store, and a wiped one has none.
-    inConfig: asks !== undefined && map.length === 0 ? monHostIn(asks) : [],
+    inConfig: asks !== undefined && !isMapComplete ? monHostIn(asks) : [],
     obstacle: isObstacle ? result : undefined,
   };
 }

@@ -105,6 +105,10 @@ function recordedOf(monitor: NamedMonitor): RecordedMember {
   return { id: monitor.name, name: monitor.name, role: "voter", peerUrls: addresses, clientUrls: addresses };
 }
 
+/** A monitor that was created without a map lists each one of `mon_initial_members` at 0.0.0.0:0 until it has met it. */
+export const isPlaceholder = ({ peerUrls }: RecordedMember): boolean =>
+  peerUrls.some((url) => url.includes(":0.0.0.0:0"));
+
 /** Reads the answer to `mon_status`. Undefined if it is incomplete. */
 export function readStatus(value: unknown): MonitorStatus | undefined {
   const status = fieldsOf(value);

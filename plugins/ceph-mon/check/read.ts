@@ -24,6 +24,7 @@ import { monHostNotices } from "../settings/mon_host.ts";
 import { settingsIn } from "../settings/effective.ts";
 import {
   answersIn,
+  isPlaceholder,
   membersIn,
   type MonitorStatus,
   parseJson,
@@ -134,11 +135,12 @@ function viewOf(asks: Asks, status: MonitorStatus | undefined, version: string |
   const couldRead = status?.state === "peon" && asks.record === undefined;
   const neverJoined = status?.state === "probing" && status.epoch === 0n;
   const linearizable = readResult(status, record?.clusterId);
+  const storedList = neverJoined && status.members.some(isPlaceholder) ? undefined : status?.members;
   return {
     identity: status && { clusterId: status.clusterId, memberId: status.name },
     linearizable,
     local: status === undefined ? "unknown" : known(takesPart),
-    members: linearizable === "yes" ? record?.members : status?.members,
+    members: linearizable === "yes" ? record?.members : storedList,
     ...(linearizable === "yes" && record !== undefined ? { inQuorum: record.quorum } : {}),
     ...couldRead && { couldRead },
     leaderId: takesPart ? leaderOf(status) : undefined,

@@ -12,6 +12,7 @@ import { recoveryNotNeeded } from "../../rules/recovery/s19_recover_not_needed.t
 import { unqueriedIn } from "../../rules/recovery/s19_unqueried.ts";
 import { isFrozen } from "../../rules/s24_unknown_quorum.ts";
 import type { Input } from "../input.ts";
+import { neverHadQuorum } from "../never_formed.ts";
 import { afterStopOf } from "../recovery.ts";
 import { type Attempt, type CandidateWay, isClosed, isOpen } from "./candidate.ts";
 import { type Copies, surveyOf } from "./copies.ts";
@@ -21,7 +22,7 @@ import { restores } from "./restore.ts";
 
 /** `mayStart`: there is also a way on which the existing members start again. */
 export function newClusters(input: Input, copies: Copies, mayStart: boolean): readonly Attempt[] {
-  if (input.seen.state !== "lost") return [];
+  if (input.seen.state !== "lost" || neverHadQuorum(input)) return [];
   const toStop = unqueriedMembers(input);
   // A frozen member only needs a restart.
   if (mayStart && toStop.some(isFrozen)) return [];

@@ -1,6 +1,6 @@
 /**
  * The flags of the commands whose arguments the advice computes. Each command declares its flags with these types, so the compiler
- * rejects advice with a flag that the command lacks.
+ * rejects advice with a flag that the command lacks. `test/files/cli/printed_commands_test.ts` covers the commands in fixed text.
  *
  * @module
  */

@@ -108,7 +108,7 @@ furtherTest(
       await lab.awaits(host, "ss -Hltn | grep -q '127.0.1.1]\\?:3888'");
       assert.match(
         (await site.quorate(config, "explain", host)).out,
-        /peer port 3888 is open only on the loopback address 127\.0\.1\.1/,
+        /refuses connections to port 3888 .* listens on .*127\.0\.1\.1:3888/,
       );
       await lab.must(host, "umount /etc/hosts; systemctl restart zookeeper");
       await counts();

@@ -4,86 +4,20 @@ import { type Lab, labUp, until } from "../../../lab/mod.ts";
 import { runSeed } from "../../seed.ts";
 import { runTool } from "../managed.ts";
 import { furtherTest } from "../scope.ts";
-import { drawMistakes, type Settings } from "./draw.ts";
-import { type Installation, installations } from "./services.ts";
+import { drawMistakes } from "./draw.ts";
+import { installations } from "./services.ts";
+import { Site } from "./site.ts";
 
 const MISTAKES = 10;
 /** `-- --long --only=PATTERN` repeats some of the drawn mistakes. */
 const ONLY = new RegExp(Deno.args.find((arg) => arg.startsWith("--only="))?.slice("--only=".length) ?? "");
-/** How long members that listen get for an election. A later one only makes the test accept both answers. */
-const ELECTION_MS = 6_000;
-
-/** Three hosts on which the service can have its first start many times. */
-class Site {
-  constructor(readonly lab: Lab, readonly service: Installation) {}
-
-  #onEach(script: (index: number) => string): Promise<readonly string[]> {
-    return Promise.all(
-      this.lab.hosts.map(({ name }, index) =>
-        this.lab.must(name, `name=${name}; id=${index + 1}; unit=${this.service.unit}\n${script(index)}`, {
-          timeoutMs: 180_000,
-        })
-      ),
-    );
-  }
-
-  #write(settings: Settings = {}): string {
-    const { file, header = "" } = this.service;
-    const lines = Object.entries(settings).map(([key, value]) => `${key}=${value}`);
-    return `mkdir -p $(dirname ${file}); cat >${file} <<'END'\n${[header, ...lines].join("\n")}\nEND`;
-  }
-
-  async install(settings: readonly Settings[]): Promise<void> {
-    await this.#onEach((index) =>
-      `set -e; ${this.#write(settings[index])}
-      ${this.service.install(this.lab.hosts)}
-      cp -a ${this.service.home} /root/unstarted; systemctl enable $unit`
-    );
-  }
-
-  /** Returns once each member serves, has exited, or has listened for the time of an election. */
-  async firstStart(settings: readonly Settings[]): Promise<void> {
-    const { home } = this.service;
-    await this.#onEach((index) =>
-      `systemctl kill -s KILL $unit; systemctl stop $unit; systemctl reset-failed
-      rm -rf ${home} /var/log/ceph/*; cp -a /root/unstarted ${home}
-      journalctl --rotate --vacuum-time=1us
-      ${this.#write(settings[index])}`
-    );
-    await this.#onEach(() => "systemctl start --no-block $unit; sleep 1");
-    let listeningSince = Infinity;
-    await until("the members settle", async () => {
-      const states = await this.states();
-      if (!states.includes("starts")) listeningSince = Math.min(listeningSince, Date.now());
-      const isDecided = states.every((state) => state === "serves" || state === "exited");
-      return isDecided || Date.now() - listeningSince > ELECTION_MS;
-    }, 120_000);
-  }
-
-  states(): Promise<readonly string[]> {
-    return this.#onEach(() =>
-      `pid=$(systemctl show -p MainPID --value $unit)
-      if [ $pid = 0 ] || [ $(systemctl show -p NRestarts --value $unit) != 0 ]; then printf exited
-      elif { ${this.service.serves}; } >/dev/null 2>&1; then printf serves
-      elif sleep 1; ss -Hltn | grep -qv ':22 '; then printf listens
-      else printf starts; fi`
-    );
-  }
-
-  /** What each member has logged, without the lines of systemd. */
-  logs(): Promise<readonly string[]> {
-    return this.#onEach(() =>
-      "{ cat /var/log/ceph/ceph-mon*; journalctl -qu $unit | grep -v ' systemd\\['; } | grep -vP '\\sat \\S+\\(' | tail -n 200"
-    );
-  }
-}
 
 const wordsOf = (text: string): readonly string[] => text.match(/\w{2,}/g) ?? [];
 
-/** Whether the screen has three consecutive words of the log after a quotation mark. */
+/** Whether the screen has three consecutive words of the log after the mark of a quotation. */
 function quotes(screen: string, log: string): boolean {
   const logged = wordsOf(log).join(" ");
-  return screen.split("\n").map((line) => wordsOf(/".*/.exec(line)?.[0] ?? "")).some((words) =>
+  return screen.split("\n").map((line) => wordsOf(/ \| .*/.exec(line)?.[0] ?? "")).some((words) =>
     words.slice(2).some((_, index) => logged.includes(words.slice(index, index + 3).join(" ")))
   );
 }

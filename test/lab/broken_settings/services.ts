@@ -1,5 +1,5 @@
 /** Each service as an operator installs it, up to its first start. The shell texts run on a host, with its `$name` and `$id`. */
-import { type LabHost, type LabOptions, SMALL_JVM } from "../../../lab/mod.ts";
+import { type LabHost, type LabOptions, SMALL_JVM, TLS_CLASSES } from "../../../lab/mod.ts";
 import type { Settings } from "./draw.ts";
 
 export interface Installation {
@@ -20,7 +20,7 @@ const unitFile = (name: string, command: string): string =>
   `printf '%s\\n' [Service] User=${name} 'ExecStart=${command}' [Install] WantedBy=multi-user.target \\
     >/etc/systemd/system/${name}.service`;
 
-const etcd: Installation = {
+export const etcd: Installation = {
   lab: { etcd: "3.5" },
   unit: "etcd",
   file: "/etc/default/etcd",
@@ -41,9 +41,7 @@ const etcd: Installation = {
   serves: "etcdctl --command-timeout 2s --endpoints $name:2379,127.0.0.1:2379 get key",
 };
 
-const ZOOKEEPER_JARS = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar";
-
-const zookeeper: Installation = {
+export const zookeeper: Installation = {
   lab: { zookeeper: "3.8" },
   unit: "zookeeper",
   file: "/etc/zk/zoo.cfg",
@@ -58,7 +56,7 @@ const zookeeper: Installation = {
   install: () =>
     "install -d -o zookeeper /srv/zk /srv/zk/data; echo $id >/srv/zk/data/myid; " + unitFile(
       "zookeeper",
-      `/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.admin.enableServer=false -cp ${ZOOKEEPER_JARS} ` +
+      `/usr/bin/java -Xmx96m ${SMALL_JVM} -Dzookeeper.admin.enableServer=false -cp ${TLS_CLASSES} ` +
         "org.apache.zookeeper.server.quorum.QuorumPeerMain /etc/zk/zoo.cfg",
     ),
   home: "/srv/zk",
@@ -69,7 +67,7 @@ const FSID = "7d1f0c52-3a44-4e0b-9d55-0c2f6b1e8a90";
 /** A fixed key, so that each host can create its store alone. */
 const MONITOR_KEY = "AQAAAAAAAAAAABAAAQIDBAUGBwgJCgsMDQ4PEA==";
 
-const ceph: Installation = {
+export const ceph: Installation = {
   lab: { ceph: true },
   unit: "ceph-mon@$name",
   file: "/etc/ceph/ceph.conf",
@@ -94,7 +92,7 @@ const ceph: Installation = {
     grep -aE '"state": *"(leader|peon)"'`,
 };
 
-const kafka: Installation = {
+export const kafka: Installation = {
   lab: { kafka: "3.9" },
   unit: "kafka",
   file: "/etc/kafka/server.properties",

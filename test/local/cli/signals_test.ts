@@ -45,3 +45,25 @@ withConfig.test("a run that is asked to stop while it waits for its turn leaves 
   await reader.cancel();
   assert.ok(!await Deno.stat("state").then(() => true, () => false));
 });
+
+Deno.test("SIGTERM ends a process that waits at a prompt", async () => {
+  const folder = new URL("../../../src/cli/process/", import.meta.url);
+  // Like a prompt, this read blocks the event loop.
+  const program = `
+    import { aroundProcess } from "${folder}process_env.ts";
+    import { stopSignals } from "${folder}signals.ts";
+    stopSignals(aroundProcess().signals, () => {}).whilePrompting(() => {
+      console.log("asks");
+      Deno.stdin.readSync(new Uint8Array(1));
+    });`;
+  const child = new Deno.Command(Deno.execPath(), {
+    args: ["eval", program],
+    stdin: "piped",
+    stdout: "piped",
+  }).spawn();
+  const reader = child.stdout.getReader();
+  await reader.read();
+  child.kill("SIGTERM");
+  assert.equal((await child.status).signal, "SIGTERM");
+  await Promise.all([reader.cancel(), child.stdin.close()]);
+});

@@ -163,3 +163,24 @@ Deno.test("a stopped JVM, a job and the member itself are no failed clients", as
   assert.equal((await survey("app.service", "Type=oneshot", ""))?.state, "retired");
   assert.equal(await survey("etcd.service", "", ""), undefined);
 });
+
+Deno.test("a new client that crashes cannot connect, and one that is killed proves nothing", async () => {
+  await using host = new Host();
+  const result = async (signal: string) => {
+    const connect = `echo 'FAILED ceph_assert(a)' >&2; echo ' 1: frame' >&2; sh -c 'kill -${signal} $$'`;
+    const client = { file: host.write("conf", ""), setting: "hosts", addresses: "echo 10.0.0.12", connect };
+    const subject = service(host);
+    const lines = [
+      "ulimit -c 0",
+      askClientUnits(subject, { units: [], ports: [], names: [] }),
+      askNewClient(client, true),
+    ];
+    const { bytes } = await host.sh(askScript(subject, lines.join("\n")));
+    return readNewClient(readAsks(bytes, subject) ?? {}, client, n1).result;
+  };
+  assert.deepEqual(await result("ABRT"), {
+    connects: "no",
+    why: "the client crashes: FAILED ceph_assert(a)",
+  });
+  assert.equal((await result("KILL"))?.connects, "unknown");
+});

@@ -1,6 +1,8 @@
 /** Which errors of a failed start prove that the data is damaged, and where they are found. */
 import assert from "node:assert/strict";
-import { failureOf, fatalLine } from "../../../plugins/zookeeper/check/damage.ts";
+import { failureOf, fatalLine, loggedDamage } from "../../../plugins/zookeeper/check/damage.ts";
+import { knownErrorNotices } from "../../../plugins/zookeeper/check/known_errors.ts";
+import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { answered, Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 
@@ -22,6 +24,10 @@ const skipped = (exception: string): string =>
   `[main] WARN org.apache.zookeeper.server.persistence.FileSnap - problem reading snap file /d/snapshot.0\n${exception}\n`;
 const NO_VALID = "Not able to find valid snapshots in /d/version-2";
 const NONE = "No snapshot found, but there are log entries. Something is broken!";
+const withSnapshots = (state: string): Asks => ({
+  "last-log": answered(failed(NONE)),
+  snapshots: answered(`${state}\n`),
+});
 
 Deno.test("a bad checksum, a bad log header and bad epoch files are damage", () => {
   for (
@@ -70,9 +76,33 @@ Deno.test("permissions, a full disk, a small buffer, a taken port, bad settings 
 });
 
 Deno.test("a missing snapshot is damage only if root finds no complete one either", () => {
-  const damage = (state: string) =>
-    failureOf({ "last-log": answered(failed(NONE)), snapshots: answered(`${state}\n`) }).damage;
+  const damage = (state: string) => failureOf({ ...withSnapshots(state), latch: answered("") }).damage;
   assert.deepEqual(["torn", "none", "whole"].map(damage), [NONE, NONE, undefined]);
+});
+
+// https://issues.apache.org/jira/browse/ZOOKEEPER-3056
+Deno.test("data without a snapshot and without a latch may be from 3.4, and a setting cures that", () => {
+  const cures = (asks: Asks) => knownErrorNotices(asks, "/etc/zoo.cfg").map(({ cure }) => cure).join();
+  assert.equal(failureOf(withSnapshots("none")).damage, undefined);
+  assert.match(cures(withSnapshots("none")), /add snapshot\.trust\.empty=true to \/etc\/zoo\.cfg/);
+  assert.equal(cures(withSnapshots("torn")), "");
+  assert.equal(cures({ ...withSnapshots("none"), latch: answered("") }), "");
+  assert.match(cures({ "last-log": answered(failed("Unreasonable length = 2097152")) }), /jute\.maxbuffer/);
+  assert.equal(cures({ "last-log": answered(failed("Unreasonable length = 1936946035")) }), "");
+});
+
+Deno.test("a running server's bad checksum is reported as damage, and an incomplete last record is not", () => {
+  const notices = (error: string) =>
+    loggedDamage({
+      "running-log": answered(
+        `[QuorumPeer] ERROR x - Unable to load database on disk\njava.io.IOException: ${error}\n`,
+      ),
+    }).map(({ text, isDamage }) => [text, isDamage]);
+  assert.deepEqual(notices("CRC check failed"), [[
+    "the server logs that its data is damaged: CRC check failed",
+    true,
+  ]]);
+  assert.deepEqual(notices("Last transaction was partial."), []);
 });
 
 Deno.test("a log file is found by the unit's settings, and counts only if the last start wrote it", async () => {

@@ -16,7 +16,7 @@ export interface Screen {
 }
 
 const INDENT = " ".repeat(9);
-const isSectionLine = (line: string): boolean => /^(Problem|Cause|Next|Loses)? {2,}\S/.test(line);
+const isSectionLine = (line: string): boolean => /^(Problem|Log|Cause|Next|Loses)? {2,}\S/.test(line);
 
 function section(lines: readonly string[], label: string): readonly string[] {
   const start = lines.findIndex((line) => line.startsWith(label.padEnd(INDENT.length)));

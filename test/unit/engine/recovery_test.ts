@@ -8,10 +8,11 @@ import {
   recoveryChange,
   type RecoveryMethod,
 } from "../../../src/engine/recovery_proposal.ts";
+import type { ServiceView } from "../../../src/model/node.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { judgeRecovery } from "../../../src/rules/recovery/s19_recover_newest_disk.ts";
 import { StateError } from "../../../src/state/state_error.ts";
-import { clusterId, host, target } from "../core_samples.ts";
+import { clusterId, host, target, view } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";
 
@@ -326,4 +327,29 @@ Deno.test("a plugin can refuse the loaded data because a client has seen more", 
   };
   const { end, commands } = await loaded({ 9: 8n }, { more: { consequences } });
   assert.deepEqual([end.outcome, end.why, commands], ["refused", "a client has seen 9", LOADS]);
+});
+
+Deno.test("a member in a crash loop does not block a recovery, but its disk is read again after the fence", async () => {
+  const recovery = async (indexAtFence: bigint, says?: ServiceView) => {
+    const { world, given, how, logs } = lost();
+    world.onRun = (command) => {
+      if (command === "fence n1") logs.set("n1", indexAtFence);
+    };
+    const check: typeof given.outside.checks.check = async (_, node) => {
+      const facts = await world.check(node);
+      if (node.name !== "n1" || facts.process !== "yes") return facts;
+      return { ...facts, view: says, activity: { run: "9@1", workBytes: 0, crashLoop: { damaged: false } } };
+    };
+    const crashing = { ...given, outside: { ...given.outside, checks: { ...given.outside.checks, check } } };
+    await runRecovery(crashing, how, (happening) => world.events.push(happening), world.stop.signal);
+    return { done: deeds(world).slice(0, 3), rules: world.refusedBy() };
+  };
+  const fences = ["n1: fence n1", "n2: fence n2"];
+  assert.deepEqual((await recovery(9n)).done, [...fences, `n2: succeed n2 ${clusterId}`]);
+  assert.deepEqual(await recovery(10n), { done: fences, rules: ["S19"] });
+  assert.deepEqual(
+    (await recovery(8n, view("a1", { linearizable: "unknown" }))).done,
+    [],
+    "it reports a leader",
+  );
 });

@@ -15,7 +15,7 @@ peer_handshake() (
 		exit 1
 	fi
 	if [ -n "$verifies" ] && ! printf '%s\n' "$said" | peer_certificate_names "$host" "$verifies"; then
-		names=$(printf '%s\n' "$said" | openssl x509 -noout -text | sed -n '/Subject Alternative Name/{n;s/^ *//;s/[A-Za-z ]*://;s/, [A-Za-z ]*:/, /gp;t;p;}')
+		names=$(printf '%s\n' "$said" | openssl x509 -noout -text | sed -nE '/Subject Alternative Name/{n;s/(^|,) *[A-Za-z ]+:/\1 /g;s/^ //;p;}')
 		echo "the peer's certificate is for ${names:-no address}, not for the address of that peer" >&2
 		exit 1
 	fi

@@ -1,0 +1,99 @@
+/** The first screen for members that have their data, and form no cluster. */
+import assert from "node:assert/strict";
+import { assess } from "../../../src/classify/assess.ts";
+import { withTestedCauses } from "../../../src/classify/tested_causes.ts";
+import type { NodeFacts } from "../../../src/model/node.ts";
+import type { Problem } from "../../../src/model/problem.ts";
+import { firstScreen } from "../../../src/report/first_screen.ts";
+import { ink } from "../../../src/report/lines.ts";
+import {
+  cluster,
+  clusterId,
+  empty,
+  holds,
+  input,
+  latch,
+  target,
+  unreachable,
+  view,
+} from "../core_samples.ts";
+
+type Facts = Partial<NodeFacts>;
+const THREE = "n1 n2 n3";
+const idOf = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
+const unit = { load: "loaded", active: "active", enabled: "enabled", restarts: 0 } as NodeFacts["unit"];
+
+const leaderless = (node: string, says: Parameters<typeof view>[1] = {}): Facts => ({
+  ...holds(idOf(node)),
+  ...latch(idOf(node)),
+  process: "yes",
+  unit,
+  view: view(idOf(node).memberId, { linearizable: "no", local: "no", ...says }),
+});
+
+const disk = { log: { term: 2n, index: 9n }, answering: [] };
+
+function screenOf(
+  factsOf: (node: string) => Facts,
+  { unmet = [], verbose = false, existing = true }: {
+    readonly existing?: boolean;
+    readonly unmet?: readonly Problem[];
+    readonly verbose?: boolean;
+  } = {},
+): string {
+  const nodes = Object.fromEntries(THREE.split(" ").map((node) => [node, factsOf(node)]));
+  const given = input(
+    target(THREE, THREE, { existing }),
+    cluster(target(THREE), "", { nodes, state: "lost" }),
+    {
+      mayWait: false,
+    },
+  );
+  const withData = Object.values(given.seen.nodes).filter(({ data }) => data.state === "present");
+  const surveyed = Object.fromEntries(withData.map(({ node }) => [node, disk]));
+  const assessment = withTestedCauses(given, assess(given, { surveyed }), unmet);
+  return ink(firstScreen({ seen: given.seen, assessment }, { verbose }), false);
+}
+
+Deno.test("while a majority has its data, only the verbose screen offers a new cluster", () => {
+  assert.doesNotMatch(screenOf(leaderless), /recover|restore/);
+  assert.match(screenOf(leaderless, { verbose: true }), /quorate recover/);
+  assert.match(screenOf((node) => node === "n1" ? leaderless(node) : unreachable), /quorate recover/);
+});
+
+Deno.test("a requirement that has failed its test is the cause, and gives the next action", () => {
+  const unmet: readonly Problem[] = [{
+    nodes: ["n1", "n2", "n3"],
+    certainty: "proven",
+    evidence: "the port 2380 is blocked",
+    unblock: "open port 2380",
+  }];
+  assert.match(
+    screenOf(leaderless, { unmet }),
+    /^Cause +The port 2380 is blocked\.\nNext +Open port 2380\./m,
+  );
+});
+
+Deno.test("if a majority logs damage, the advice names the intact disk", () => {
+  const notices = [{ code: "disk", certainty: "probable", text: "a bad checksum", isDamage: true }] as const;
+  const damagedOn = (...damaged: readonly string[]) => (node: string): Facts => ({
+    ...leaderless(node),
+    ...damaged.includes(node) && { notices },
+  });
+  const screen = screenOf(damagedOn("n1", "n2"));
+  assert.match(screen, /log on n1, n2 reports damaged data/);
+  assert.match(screen, /quorate recover kv --from n3/);
+  assert.doesNotMatch(screenOf(damagedOn("n1")), /recover|rebuild/);
+});
+
+Deno.test("a cluster that has never had a quorum has not lost one", () => {
+  const first = { ...leaderless("n1", { neverJoined: true }), latch: "none" } as const;
+  const beside = (others: Facts, existing = true) =>
+    screenOf((node) => node === "n1" ? first : others, { existing });
+  const blank = { ...empty, latch: "none", view: undefined } as const;
+  assert.doesNotMatch(beside(blank, false), /recover|quorum is lost/);
+  const screen = beside(blank);
+  assert.match(screen, /^kv: no cluster yet\.[^]*create the member on n2, n3/);
+  assert.doesNotMatch(screen, /recover|quorum is lost/);
+  assert.doesNotMatch(beside(unreachable), /never had/, "a host that cannot be read may have a history");
+});

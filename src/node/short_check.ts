@@ -24,6 +24,7 @@ const rareCoreFunctions: readonly string[] = [
   "systemd_why_foreign",
   "systemd_check_stray_guard",
   // The plugin has found no data.
+  "look_aside_times",
   "look_list_data_files",
   "look_empty_place",
 ];

@@ -242,13 +242,18 @@ ceph_disk_id() (
 		[ -z "$blank" ] || ceph_scan || exit
 		if [ -n "${ceph_map_to-}" ]; then
 			tell "$ceph_map_to" "$map"
-			tell stored-version "$(ceph_number paxos last_committed 2>/dev/null)"
+			tell stored-version "$(ceph_version_in_copy)"
 		fi
 	}
 	cluster=$(printf '%s\n' "$map" | ceph_cluster)
 	# A cluster id has the 32 digits of the fsid, a T, and the 14 digits of the creation time.
 	[ "${#cluster}" = 47 ] || { quorate_fail "$1/store.db does not say of which cluster it is"; exit 2; }
 	printf '%s %s%s\n' "$cluster" "$ceph_id" "$blank"
+)
+
+# Prints the last Paxos version that the copied store has committed (S32), or nothing.
+ceph_version_in_copy() (
+	ceph_number paxos last_committed 2>/dev/null
 )
 
 # Extracts the monmap from the copied store into the file `value`. Sets ceph_served, which is empty if the store has never

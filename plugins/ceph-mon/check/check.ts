@@ -38,6 +38,7 @@ export const rareFunctions: readonly string[] = [
   "ceph_map_in_copy",
   "ceph_scan",
   "ceph_settings",
+  "ceph_version_in_copy",
   "quorate_pids",
 ];
 

@@ -30,9 +30,9 @@ const short = (services: readonly Service[], node = n1): string =>
 
 /** The most bytes of the first check of a node, of each later one, and of one with all functions. */
 const BUDGETS = [
-  { plugin: "etcd", example: "both", first: 45_000, later: 95_500, full: 101_500 },
-  { plugin: "zookeeper", example: "both", first: 41_750, later: 83_750, full: 93_500 },
-  { plugin: "ceph-mon", example: "ceph", first: 38_000, later: 69_250, full: 75_250 },
+  { plugin: "etcd", example: "both", first: 45_500, later: 96_000, full: 102_250 },
+  { plugin: "zookeeper", example: "both", first: 42_000, later: 84_000, full: 93_500 },
+  { plugin: "ceph-mon", example: "ceph", first: 36_500, later: 69_500, full: 75_500 },
   { plugin: "kafka-kraft", example: "kafka", first: 89_500, later: 89_500, full: 99_000 },
 ] as const;
 

@@ -96,7 +96,7 @@ function wayBack(input: Input, data: SetAsideData): Way {
   return {
     rung: "recover",
     node,
-    source: "awaited",
+    source: "setAside",
     preconditions: [{ kind: "dataMounted", node }],
     remedies: recovery?.remedies ?? [],
     loses: `all writes of the last ${age}`,

@@ -66,13 +66,13 @@ function removalOfAbandoned(input: Input, member: Member): Finding {
     return due({ case: "remove", member });
   }
   return refused({
-    rule: "S4",
+    rule: "S8",
     evidence: `the learner ${member.id} (${
       member.peerUrls.join(", ")
     }) does not answer, and is on no node in the config`,
     unblock:
       "nothing to do: Quorate removes it after `policy.joinTimeout`, or as soon as another node has to join",
-    reason: { kind: "memberSilent", member: member.id },
+    reason: { kind: "joinUnderWay", member: member.id },
     actionable: false,
   });
 }

@@ -161,7 +161,7 @@ export interface Reasons {
     readonly voters: number;
   };
   /** A member has joined and is not a voter yet, so `node` waits. */
-  readonly joinUnderWay: { readonly member: string; readonly node: string };
+  readonly joinUnderWay: { readonly member: string; readonly node?: string };
   readonly notRecorded: { readonly node: string };
   readonly notInSync: { readonly node: string; readonly member: string };
   /** A change has failed too often. `change` is its key, such as `add:n4`. */

@@ -22,8 +22,8 @@ export interface Way {
   readonly remedies: readonly Remedy[];
   /** The acknowledged writes that this way may lose, as a noun phrase, or "unknown". Null only with proof that it loses none. */
   readonly loses: string | null;
-  /** The copy that a new cluster starts from. `awaited`: an operator has to bring it back first. */
-  readonly source?: "disk" | "database" | "snapshot" | "awaited";
+  /** The copy that a new cluster starts from. `awaited`: an operator has to bring it back first. `setAside`: Quorate has renamed it. */
+  readonly source?: "disk" | "database" | "snapshot" | "awaited" | "setAside";
   /** A majority of the members has its data, so a new cluster is unlikely to help. Only verbose output has this way. */
   readonly isLastResort?: true;
   /** The way only lets Quorate see the cluster, so the next command is another check. */

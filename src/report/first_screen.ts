@@ -127,9 +127,11 @@ function otherAnswers(service: string, ways: readonly Way[], options: ScreenOpti
   const cheapestNewCluster = first?.widensSearch
     ? undefined
     : others.find((way) => startsNewCluster(way) && !way.isLastResort);
+  // An operator would not search for data that Quorate has renamed, so it is always named.
+  const newClusters = others.filter((way) => way === cheapestNewCluster || way.source === "setAside");
   return [
     ...repairs.map((way) => repairAnswer(service, way, options)),
-    ...cheapestNewCluster ? newClusterAnswer(service, cheapestNewCluster, options) : [],
+    ...newClusters.flatMap((way) => newClusterAnswer(service, way, options)),
   ];
 }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import type { Aside, NodeFacts } from "../../../src/model/node.ts";
 import type { Way } from "../../../src/model/way.ts";
+import { sectionsOf } from "../../../src/report/first_screen.ts";
 import { cluster, clusterId, down, empty, input, place, sick, target } from "../core_samples.ts";
 
 const three = target("n1 n2 n3");
@@ -21,7 +22,7 @@ function waysWith(n3: Partial<NodeFacts>, newestBackupMs?: number, n1 = empty): 
   const seen = { ...lost, ...newestBackupMs !== undefined && { newestBackupMs } };
   return assess({ ...input(three, seen), wallMs: SET_ASIDE_MS + 2 * HOUR_MS, mayWait: false }).ways;
 }
-const isSetAside = ({ text }: Way): boolean => text.includes("that Quorate has set aside");
+const isSetAside = ({ source }: Way): boolean => source === "setAside";
 
 Deno.test("assess() first advises data that was set aside after the newest backup", () => {
   const [first] = waysWith({ aside: [aside] }, SET_ASIDE_MS - HOUR_MS);
@@ -36,6 +37,15 @@ Deno.test("assess() names that data last if its files are older than the backup"
   );
   assert.ok(ways.length > 1);
   assert.equal(ways.findIndex(isSetAside), ways.length - 1);
+});
+
+Deno.test("the first screen names older data that was set aside, even after two other ways", () => {
+  const [restore, ...others] = waysWith({ aside: [aside] }, SET_ASIDE_MS + HOUR_MS);
+  assert.ok(restore !== undefined);
+  const ways = [{ ...restore, rung: "start" } as const, { ...restore, rung: "restore" } as const, ...others];
+  const assessment = { availability: "notServing", problems: [], ways } as const;
+  const sections = sectionsOf({ seen: cluster(three, "n1 n2 n3"), assessment });
+  assert.ok(sections.some(({ paragraphs }) => paragraphs.join().includes(aside.path)));
 });
 
 Deno.test("assess() copies into a mount point, and brings a separate log back too", () => {

@@ -86,7 +86,7 @@ Deno.test("classify() removes a dead learner outside the config at once if it bl
 
 Deno.test("classify() otherwise removes that learner after policy.joinTimeout, without an operator", () => {
   const situation = inputOf(withLearner(healthy));
-  assert.equal(next(situation), "S4 (waits)");
+  assert.equal(next(situation), "S8 (waits)");
   const lastMs = situation.wallMs - situation.target.policy.joinTimeoutMs - 1;
   assert.equal(
     next({ ...situation, memory: { attempts: { [joinKey("4")]: { count: 0, lastMs } } } }),

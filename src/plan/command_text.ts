@@ -54,7 +54,7 @@ function knownValue(late: Late, seen: Observation, service: Service, target: Tar
   return value?.startsWith("<") ? undefined : value;
 }
 
-/** Whether the step may get another value than this state gives. */
+/** Whether this late value may have changed by the time that the step runs. */
 function mayStillChange(late: Late, seen: Observation): boolean {
   if (late.late === "memberId") {
     const { of: subject } = late;
@@ -93,7 +93,8 @@ export function runbookText(
   target: Target,
 ): string {
   if (command.judged !== undefined) {
-    // No shell can run the judge. The step fails unless the operator confirms, so that a script cannot skip the check.
+    // Only the plugin can judge this command's output, and a shell cannot run the plugin. So the runbook asks the operator,
+    // and fails without a confirmation.
     const question = `Check this yourself: ${command.judged.byHand}\nType yes if it holds: `;
     return `printf %s ${quote(question)} >&2 && read -r answer </dev/tty && [ "$answer" = yes ]`;
   }

@@ -1,7 +1,7 @@
 /**
- * The steps before an unattended rebuild (S15). A fault of the host can make a service log the same error as damaged data does, and
- * then the member returns as soon as that fault ends. So a copy of the data must fail outside the unit's limits, and the unit must
- * start on empty data. They come before the steps of any playbook, and no policy turns them off.
+ * The steps before an unattended rebuild (S15). A fault of the host can make a service log the same error as damaged data
+ * does, and then the member returns as soon as that fault ends. So a copy of the data must fail outside the unit's limits,
+ * and the unit must start on empty data. These tests precede the steps of any playbook, and no policy turns them off.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * What a case's playbook does, on sample facts and this config's own nodes. No host is contacted.
+ * Plans one case with sample facts on the nodes of the config, for `quorate explain`. It contacts no host.
  *
  * @module
  */

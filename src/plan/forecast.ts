@@ -1,6 +1,6 @@
 /**
- * What a check would find on the nodes whose process a change has started. Later changes may depend on it, such as the next
- * round of a move to TLS.
+ * Predicts the facts of the nodes on which a change has started the process. Later changes in a plan may depend on them,
+ * such as the next round of a move to TLS.
  *
  * @module
  */
@@ -38,7 +38,7 @@ export function afterStarts(
   return { seen, known };
 }
 
-/** Any start loads the new TLS files, so that the task only has to test them. */
+/** A process loads the new TLS files at any start. So the task `certificates` only has to test them, without another restart. */
 function withLoadedFiles(facts: NodeFacts): NodeFacts {
   const output = facts.tasks?.[CERTIFICATES];
   return output === undefined

@@ -1,7 +1,7 @@
 /**
- * Compares the release on a joining node with the cluster's. An older release may be unable to read what the members have written, and
- * would find that out only after the node was configured and started. This is a need and not a rule, because the provision command or
- * an operator's own step may still install the right release.
+ * Compares the release on a joining node with the cluster's. An older release may be unable to read what the members have
+ * written, and would find that out only after the node was configured and started. This is a test on the node (`Need`)
+ * instead of a safety rule, because the provision command or an operator's own step may still install the right release.
  *
  * @module
  */
@@ -33,7 +33,7 @@ export function releaseNeeds(service: Service, node: HostNode, seen: Observation
     : `${versions}. Quorate cannot tell whether the older version can read their data`;
   return [{
     id: "cluster-version",
-    // A doubt must not keep a member from returning to its own node.
+    // If the plugin cannot tell whether the version works, a member may still be repaired on its own node.
     neededFor: admitted === "no" ? ["replace", "repair"] : ["replace"],
     test: sh`quorate_refuse ${evidence} ${`install version ${versionText(oldest)} on ${node.name}`}`,
   }];

@@ -12,7 +12,7 @@ import { nothing } from "../playbook/dsl/effect.ts";
 import { run, type Step, step } from "../playbook/dsl/step.ts";
 import { node } from "../playbook/dsl/where.ts";
 
-/** A copy of all data, and the replay of its log. */
+/** The time limit for copying all data and replaying its log. */
 const LOAD_MS = 3_600_000;
 
 export interface LoadStep {

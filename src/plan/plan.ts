@@ -25,7 +25,7 @@ import { afterTask, tasksBeside } from "../classify/tasks.ts";
 import { hostChange, stepsFor } from "./requests.ts";
 import { strandedBy } from "../rules/clients/s31_last_address.ts";
 
-/** Enough for nine members that move to TLS and through four versions. A playbook that never converges needs a limit. */
+/** The limit for a playbook that never converges. It is enough to move nine members to TLS and through four versions. */
 const MOST_CHANGES = 128;
 
 /** Plans one service. Pure. */
@@ -38,7 +38,7 @@ export function planService(
   const { target = configured } = checked;
   const lacking = { ...checked.lacking };
   const provisioned: string[] = [];
-  // It is not known what the provision command will install.
+  // The provision command may install what the node lacks, so a refusal about that node may end with it.
   const mayEndWithProvision = (refusal: Refusal): boolean =>
     provisioned.some((node) => concerns(refusal, node));
   const changes: PlannedChange[] = [];
@@ -127,7 +127,10 @@ export function planService(
   };
 }
 
-/** The plugin sees facts from before the plan. This leaves out what the planned changes have resolved, or may resolve. */
+/**
+ * Judges the later changes of a plan. The plugin still sees the facts from before the plan, so this drops the objections and
+ * the drift that the planned changes resolve, or may resolve.
+ */
 function judgeOfLaterChanges(
   service: Service,
   settled: Settled,

@@ -48,7 +48,7 @@ export function provisionSteps(
       idempotent: true,
       timeoutMs: provision.timeoutMs,
     }),
-    // The repair of a member handles the remains of its data, but only if a mark shows that they are remains.
+    // The repair of a member sets the remains of its data aside itself, but only if a mark shows that the node had a member.
     ...given(memberOn(seen, host.name) === undefined || !hasMarks, () => [
       step(`set-format-aside:${host.name}`, run(sh`quorate_set_blank_aside ${words} ${diskId}`), {
         ...onNode,
@@ -65,8 +65,9 @@ export function provisionSteps(
 }
 
 /**
- * Ansible needs a UTF-8 locale, and folders to write in, but the scheduled service has a read-only home. The output goes through a
- * file, because a daemon that the command leaves behind would keep a pipe open. Ansible's errors are followed by long summaries.
+ * Ansible needs a UTF-8 locale, and folders to write in, but the scheduled service has a read-only home. The output goes
+ * through a file, because a daemon that the command leaves behind would keep a pipe open. Only the error lines are printed,
+ * because Ansible follows them with long summaries.
  */
 function command(service: string, node: HostNode, work: ProvisionWork, provision: Provision): Command {
   const variables = Object.entries({

@@ -41,7 +41,7 @@ export function withRestartPreflights(
 }
 
 /**
- * Only a member that is known not to serve needs no check. A node that has missed one check may answer again by the time of its stop.
+ * False only if the member is known not to serve. A node that has missed one check may answer again by the time of its stop.
  * A learner that does not answer has no vote to lose, and may have no data yet.
  */
 export function mayServe(seen: Observation, name: string): boolean {
@@ -75,7 +75,10 @@ const restartPreflight = (
     timeoutMs: 120_000,
   });
 
-/** The restart preflight, and the readiness tests of a repair. Files of others do not matter, because they are set aside with the data. */
+/**
+ * The restart preflight, and the readiness tests of a repair. The test for files of other users is left out, because those
+ * files are set aside with the data.
+ */
 function rejoinPreflight(service: Service, node: HostNode, seen: Observation): Step {
   const placed = placedOn(service, node);
   const variables = sh`service=${service.name} node=${node.name} unit=${placed.unit} dir=${placed.dataDir}`;

@@ -15,7 +15,7 @@ import { recount } from "../playbook/projection.ts";
 const clusterId = "c1a5700000000000";
 const place = { dataPath: "/var/lib/data", fsId: "1" };
 
-/** What a config without `policy:` asks for. */
+/** The policy of a config that has no `policy:`. */
 export const samplePolicy: Policy = {
   stabilizeMs: 5_000,
   deadAfterMs: 60_000,
@@ -30,7 +30,7 @@ export const samplePolicy: Policy = {
   alertAfterMs: 300_000,
 };
 
-/** A node on which nothing of the service was ever found. */
+/** The facts of an empty node, which has no data and no marks of the service. */
 export const sampleNode = (node: string): NodeFacts => ({
   node,
   reached: true,
@@ -316,7 +316,7 @@ export function samplesOf(target: Target, kind: Case, nodeName?: string): readon
   }
 }
 
-/** A sample of the case `task` once for each task of the service; any other sample as it is. */
+/** Expands a sample of the case `task` into one sample for each task of the service. Other samples are returned unchanged. */
 export const ofTasks = ({ about, seen, change }: Sample, { tasks = [] }: Service): readonly Sample[] =>
   change.case === "task"
     ? tasks.map(({ name }) => ({ about: name, seen, change: { ...change, task: name } }))

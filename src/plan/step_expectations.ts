@@ -61,7 +61,10 @@ function afterElection(after: Observation, before: Observation, effect: Effect):
   return next === undefined ? after : ledBy(after, next.id);
 }
 
-/** ZooKeeper elects the server with the highest id of those that have all writes. A member that the plan adds gets the highest. */
+/**
+ * ZooKeeper elects the server with the highest id among those that have all writes. A member that the plan adds gets the
+ * highest id.
+ */
 const firstInElection = (members: readonly Member[]): Member | undefined =>
   members.filter((member) => member.role === "voter" && member.health === "healthy")
     .toSorted((a, b) => Number(isFuture(a)) - Number(isFuture(b)) || byId(a, b)).at(-1);

@@ -1,6 +1,7 @@
 /**
- * Makes a planned stop undo itself. The rules allow a stop by what the other members have shown so far; only a write after the
- * stop proves that they can do without the member. If the plugin tests no write, their health has to do.
+ * Starts a member again if the cluster cannot write after its planned stop. The rules allow a stop by what the other members
+ * have shown so far; only a write after the stop proves that they can do without the member. If the plugin tests no write, a
+ * healthy majority counts as that proof.
  *
  * @module
  */

@@ -14,7 +14,10 @@ import {
 import type { Adopt, Discovery, Remark, SetupProblem, Wishes } from "../playbook/contract/adopt.ts";
 import type { Asks } from "../playbook/contract/plugin.ts";
 
-/** A remark has fewer fields than a problem, so the original is kept for the way back. */
+/**
+ * A remark has fewer fields than a problem. So each `Adopt` remembers the `Discovery` that it was made from, and
+ * `discoveryOf` returns that one.
+ */
 const originals = new WeakMap<Adopt, Discovery>();
 
 export const problemOfRemark = ({ kind, what, now }: Remark): SetupProblem => ({

@@ -1,6 +1,7 @@
 /**
- * Keeps the seven hooks working that `nodeTests` has replaced. A plugin's hooks become entries of its list. Each bound service also
- * offers its list as hooks, because a custom plugin may call, wrap, replace or delete a hook of the service that it builds on.
+ * Keeps the seven plugin hooks of earlier releases working, which `nodeTests` has replaced. A plugin's hooks become entries
+ * of its `nodeTests`. Each bound service also offers its `nodeTests` as hooks, because a custom plugin may call, wrap,
+ * replace or delete a hook of the service that it builds on.
  *
  * @module
  */
@@ -22,7 +23,10 @@ const HOOKS = {
 
 export type ReleasedHook = typeof HOOKS[keyof typeof HOOKS];
 
-/** A service keeps its own list and hooks under this key. A copy of the service inherits the key, which shows what the copy has changed. */
+/**
+ * A service keeps its own `nodeTests` and hooks under this key. A copy of the service inherits them, so a comparison shows
+ * which hooks the copy has changed.
+ */
 const ORIGINAL = Symbol("the original tests and hooks");
 type Adapted = Service & { readonly [ORIGINAL]?: Pick<Service, ReleasedHook | "nodeTests"> };
 
@@ -46,7 +50,10 @@ function hooksAsTests(service: Service): readonly NodeTest[] {
 const inTurn = (commands: readonly Command[]): Command | undefined =>
   commands.length === 0 ? undefined : commands.reduce((all, next) => sh`${all} && ${next}`);
 
-/** `damageTests` and `settingsTest` can show only one test. No built-in plugin has more. */
+/**
+ * Offers `nodeTests` as hooks. `damageTests` and `settingsTest` can return only one test each, and no built-in plugin has
+ * more.
+ */
 function testsAsHooks(service: Service): Pick<Service, ReleasedHook> {
   const has = (when: NodeTest["when"]): boolean =>
     (service.nodeTests ?? []).some((test) => test.when === when);
@@ -62,7 +69,7 @@ function testsAsHooks(service: Service): Pick<Service, ReleasedHook> {
   };
 }
 
-/** A hook that differs from the inherited one takes the place of the inherited tests of its occasion. */
+/** If a plugin has changed an inherited hook, that hook replaces the inherited `nodeTests` with the same `when`. */
 function adapted(service: Adapted): Adapted {
   const original = service[ORIGINAL] ?? {};
   const hasChangedHook = ({ when }: NodeTest): boolean => service[HOOKS[when]] !== original[HOOKS[when]];

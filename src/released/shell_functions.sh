@@ -5,8 +5,9 @@ quorate_test_inside() {
 	quorate_runner_inside "$@"
 }
 
-# Waits until the sessions in a snapshot have expired, which no client can prevent during the replay. A client that resumed its
-# session would keep its cache and its locks: no watch reports data that went back. By default a session lasts 40 s at most.
+# Waits until the sessions in a snapshot have expired. No client can renew a session during the replay. A client that resumed
+# its session later would keep its cache and its locks, because no watch reports data that was rolled back. By default a
+# session lasts 40 s at most.
 # Reads: systemd_replay (from systemd_replay); zk_host, zk_port (from the caller).
 zk_await_expiry() {
 	zk_until=$(($(date +%s) + 300))
@@ -37,7 +38,7 @@ systemd_replay() {
 		timeout 900 systemd-run -q --unit="$systemd_replay" -p User="${systemd_user:-root}" -p LimitNOFILE=65536 "$@"
 }
 
-# NUMBER: the bytes of a varint.
+# NUMBER: prints the number as the bytes of a varint.
 etcd_encoded() {
 	etcd_rest=$1
 	while [ "$etcd_rest" -ge 128 ]; do

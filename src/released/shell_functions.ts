@@ -8,7 +8,7 @@ import kept from "./shell_functions.sh" with { type: "text" };
 /** The functions that have no successor, but still work. */
 export const keptFunctions: string = kept;
 
-/** By its former name, the function that takes the same arguments today. */
+/** Maps the former name of a function to the function that takes the same arguments today. */
 export const renamedFunctions: ReadonlyMap<string, string> = new Map([
   ["ceph_connects", "quorate_is_open"],
   ["container_try", "container_preflight"],

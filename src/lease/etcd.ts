@@ -18,7 +18,7 @@ import { Unreachable } from "./unreachable.ts";
 export interface EtcdAccess {
   /** Such as "http://10.0.0.1:2379". All have the same scheme. */
   readonly endpoints: readonly string[];
-  /** PEM. Without a CA the system's are trusted. */
+  /** Certificates and key in PEM format. Without `ca`, the system's CAs are trusted. */
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;
@@ -32,13 +32,13 @@ const FAIL_FAST_MS = 3_000;
 /** The gRPC status codes after which the next endpoint is tried. */
 const RETRY_CODES = [
   1, // cancelled
-  2, // unknown: what a proxy or a wrong port says
+  2, // unknown, as from a proxy or a wrong port
   4, // deadline exceeded
   13, // internal
-  14, // unavailable; "no leader" as well
+  14, // unavailable, which includes "no leader"
 ];
 
-/** A key's owner. */
+/** The manager that holds a key. */
 export interface Owner {
   readonly lease: string;
   readonly token: string;
@@ -154,7 +154,7 @@ interface EndpointClients {
 }
 type Callable = ConstructorParameters<typeof KVClient>[0];
 
-/** One attempt at one endpoint: no retry, no breaker. */
+/** Makes one attempt at one endpoint, without the retries and the circuit breaker of etcd3. */
 const callable = (host: Host): Callable => ({
   callOptionsFactory: undefined,
   exec: (service, method, payload, options) =>
@@ -178,7 +178,7 @@ function renewOn(host: Host, lease: string, deadline: number): Promise<boolean> 
     const open: unknown = Reflect.get(client, "leaseKeepAlive");
     if (typeof open !== "function") throw new TypeError("Cannot ask etcd for Lease.leaseKeepAlive");
     const stream = open.call(client, new Metadata(), { deadline });
-    stream.on("error", reject); // it also absorbs errors that follow the answer
+    stream.on("error", reject); // this listener also absorbs errors that follow the answer
     stream.on("end", () => reject(new Error("the stream ended without an answer")));
     stream.on("data", ({ TTL }: { readonly TTL: string }) => {
       resolve(TTL !== "0");

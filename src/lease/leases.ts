@@ -28,7 +28,7 @@ interface LeasesOptions {
   readonly ttlMs: number;
   /** The prefix of each service's key. */
   readonly prefix: string;
-  /** "host:pid since …" */
+  /** The name of this manager, as "host:pid since …". */
   readonly holder: string;
   readonly clock: Clock;
 }
@@ -116,7 +116,7 @@ export class EtcdLeases {
 
   #held(etcd: Keeper, service: string, key: string, { lease, token }: Owner, isLeaseStore: boolean): Lease {
     const { clock } = this.options;
-    // The repair of a silent lease store must not wait for that store before each step.
+    // If this service is the lease store and has stopped answering, its repair must not wait for the store before each step.
     let isSilent = false;
     const holds = async (): Promise<LeaseHold> => {
       if (isSilent) return { kind: "held" };

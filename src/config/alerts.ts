@@ -13,7 +13,7 @@ const optional = v.exactOptional;
 /** The events that can send an alert. */
 const ALERTS = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
 
-/** The request bodies that a webhook can get. */
+/** The formats of a webhook's request body. */
 const FORMATS = ["json", "slack", "mattermost", "pagerduty", "alertmanager"] as const;
 
 const url = text("an http or https URL", /^https?:\/\/[^\s/?#]\S*$/);

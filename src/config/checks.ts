@@ -107,10 +107,10 @@ const compacts = (service: unknown): boolean =>
 /** Whether `plugin:` or `playbook:` names a file rather than a built-in. */
 export const isFile = (name: string): boolean => name.endsWith(".ts");
 
-/** A suggestion compares a name with all nodes, so a file gets only this many. */
+/** Each suggestion compares a name with all nodes, so one file gets at most this many suggestions. */
 const SUGGESTIONS = 10;
 
-/** Returns the function that describes a member that is none of these nodes. */
+/** Returns a function that makes the error for a member that is not among these nodes. */
 export function unknownNodeIn(nodes: ReadonlySet<string>): (name: string) => Said {
   const expected = `one of ${[...nodes].slice(0, 12).join(", ")}${nodes.size > 12 ? ", …" : ""}`;
   let suggested = 0;

@@ -15,11 +15,11 @@ import type { Publication } from "../model/endpoints.ts";
 import type { WrittenConfig } from "./written.ts";
 
 export interface Config {
-  /** The file, as it was found. */
+  /** The path at which the file was found. */
   readonly path: string;
   /** The top-level settings. Each node's `ssh` already includes them. */
   readonly ssh: SshSettings;
-  /** Where several managers keep leases; left out, there is one manager. */
+  /** Where several managers keep their leases. Left out: there is only one manager. */
   readonly lock?: LockSettings;
   /** In config order. */
   readonly nodes: readonly NodeConfig[];
@@ -46,10 +46,10 @@ export interface Alerts {
 }
 
 export interface LockSettings {
-  /** A service of this config, or URLs. */
+  /** The etcd that stores the leases: the name of a service of this config, or URLs. */
   readonly etcd: string | readonly string[];
   readonly ttlMs: number;
-  /** Before the service's name in etcd's keys. */
+  /** The text before the service's name in each key in etcd. */
   readonly prefix: string;
   /** PEM files on the management node; `~` is the home directory. */
   readonly ca?: string;
@@ -68,11 +68,11 @@ export interface ServiceConfig {
   readonly own?: Own;
   /** The desired members, in config order. */
   readonly members: readonly HostNode[];
-  /** Left out: none. */
+  /** The nodes that may replace a dead member. Left out: none. */
   readonly spares?: readonly HostNode[];
-  /** Where the client addresses go. Left out: nowhere. */
+  /** Where the client addresses are published. Left out: they are not published. */
   readonly publish?: readonly Publication[];
-  /** Left out: `defaultInventory`. */
+  /** The format of the inventory. Left out: `defaultInventory`. */
   readonly inventory?: InventoryFormat;
   readonly provision?: Provision;
   /** The version that all members should run. */
@@ -116,7 +116,7 @@ export interface ConfigProblem {
   /** The column after the last one that is marked, on the same line. */
   readonly endColumn?: number | undefined;
   readonly message: string;
-  /** What would be right. */
+  /** A description of the valid values. */
   readonly expected?: string | undefined;
   /** The nearest valid name. */
   readonly didYouMean?: string | undefined;

@@ -13,7 +13,7 @@ const warn = (place: Place, message: string, hint: string): ConfigFinding => (
   { severity: "warning", place, on: "key", said: { message, hint } }
 );
 
-/** `written` is the policy as the file has it, without defaults, and `place` is its place. */
+/** `written` is the policy as the file has it, without defaults. `place` is the path of keys that leads to the policy. */
 export function* policyWarnings(
   { policy, spares }: ServiceConfig,
   written: unknown,

@@ -48,9 +48,9 @@ function effectiveService(
   };
   const service = mapOf(withDefaults(serviceSchema(sections, plugin), { ...written, policy: expanded }));
   const omitted = [
-    // Without spares these two have no effect, and would get a warning.
+    // Without spares, these two keys have no effect, and `validate` would warn about them.
     ...spares === undefined ? ["replaceAfter", "replaceLimit"] : [],
-    // An explicit `false` forbids more than the default does.
+    // An explicit `false` also turns off the replacement by an edited line, which the default does not.
     ...own.removeUnfenced === undefined ? ["removeUnfenced"] : [],
   ];
   const shown = Object.entries(mapOf(service.policy)).filter(([key]) => !omitted.includes(key));

@@ -7,7 +7,7 @@ import type { ConfigProblem } from "./config.ts";
 import { withLineFeeds } from "./size_limit.ts";
 import { withoutSecrets } from "./secrets.ts";
 
-/** Lines that are longer are cut around what is marked. */
+/** A longer line is cut to the text around the marked part. */
 const WIDTH = 100;
 
 /** A message that quotes a longer key or value is cut. */

@@ -19,7 +19,7 @@ export interface ConfigSearch {
 }
 
 export interface Loaded extends ConfigReading {
-  /** The file, as it was found. */
+  /** The path at which the file was found. */
   readonly path: string;
   /** The file's text, for rendering problems; empty where none could be read. */
   readonly text: string;
@@ -125,7 +125,7 @@ async function loadOwn(
   const placed = (written: string) => isAbsolute(written) ? written : join(folder, written);
   const all = async <T>(list: readonly string[], load: (file: string) => Promise<T>) => {
     const loaded = new Map<string, T>();
-    // In sequence, because an error is attributed to the file that is being loaded.
+    // The files are loaded one at a time, because an error is attributed to the file that is being loaded.
     for (const written of list) loaded.set(written, await load(placed(written)));
     return loaded;
   };

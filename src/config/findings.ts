@@ -31,7 +31,7 @@ export class ConfigFindings {
 /** Converts valibot's issue about a value. `unknown_keys.ts` reports the issues about keys. */
 function valueFindings(issue: v.BaseIssue<unknown>, source: Source, above: Place): readonly ConfigFinding[] {
   if (issue.path?.at(-1)?.origin === "key") return [];
-  // In a list that stands for a map, valibot takes the method `every` for a key.
+  // If the config has a list in place of a map, valibot mistakes the array's method `every` for the key `every`.
   if (issue.path?.some(({ type, input }) => type === "object" && Array.isArray(input))) return [];
   const place = [
     ...above,

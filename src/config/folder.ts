@@ -25,13 +25,13 @@ import {
 import { limited, type Said } from "./source_positions.ts";
 
 interface LoadedConfigs {
-  /** The file or the folder, as it was found. */
+  /** The path at which the file or the folder was found. */
   readonly path: string;
-  /** In the order of their names; one, unless it is a folder. */
+  /** The config files, sorted by name. There is only one, unless the path is a folder. */
   readonly files: readonly Loaded[];
 }
 
-/** Finds and reads the config, a file or a folder of them. What goes wrong is a problem, never thrown. */
+/** Finds and reads the config, which is a file or a folder of files. Errors are returned as problems, never thrown. */
 export async function loadConfigs(
   wanted: ConfigSearch,
   format: ConfigFormat,
@@ -50,7 +50,7 @@ export async function loadConfigs(
     }
     if (names.length === 0) return { path, files: [unusable(path, EMPTY)] };
     const files: Loaded[] = [];
-    // In sequence, because an error is attributed to the playbook that is being loaded.
+    // The files are loaded one at a time, because an error is attributed to the playbook that is being loaded.
     for (const name of names) {
       const file = { path: join(path, name), named: "folder" } as const;
       files.push(await loadFile(file, wanted.cwd, format, ownFiles) ?? notFound(wanted));

@@ -15,15 +15,15 @@ export interface ConfigFormat {
   readonly sections: readonly PolicySection[];
 }
 
-/** A key of `policy:` that belongs to a feature. `place` is that of the policy. */
+/** A key of `policy:` that belongs to a feature. In its methods, `place` is the path of keys that leads to `policy:`. */
 export interface PolicySection<Written = unknown> {
   readonly key: string;
   readonly schema: v.GenericSchema<unknown, Written>;
-  /** What a config without the key is read as. Left out: the feature is off. */
+  /** The value that applies if the config lacks the key. Left out: the feature is off. */
   readonly fallback?: unknown;
   /** `placed` resolves a path against the folder of the config. */
   read(written: Written, placed: (path: string) => string): Partial<Policy>;
-  /** Mistakes that the schema does not find, in a value that may be invalid. */
+  /** Finds mistakes that the schema cannot find. `written` may be invalid. */
   keyProblems?(written: unknown, place: Place): Iterable<ConfigFinding>;
   /** Errors and warnings for a service that was read. */
   problems?(service: ServiceConfig, place: Place): Iterable<ConfigFinding>;

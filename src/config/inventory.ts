@@ -63,7 +63,10 @@ interface Written {
   readonly provision?: v.InferOutput<typeof provisionSchema>;
 }
 
-/** Both keys as a `ServiceConfig` has them. `folder`: the absolute path of the config file's folder. */
+/**
+ * Converts `inventory:` and `provision:` to their form in `ServiceConfig`. `folder`: the absolute path of the config's
+ * folder.
+ */
 export function installerSettings(
   service: string,
   written: Written,
@@ -78,7 +81,7 @@ export function installerSettings(
   };
 }
 
-/** `place`: that of the service. */
+/** `place` is the path of keys that leads to the service. */
 export function* installerProblems(
   { inventory = {}, provision }: Written,
   place: Place,

@@ -16,7 +16,7 @@ interface Needed {
   readonly place: Place;
   readonly path: string | undefined;
   readonly kind: "file" | "folder" | "program";
-  /** What fails without it. */
+  /** What fails if the file is missing. */
   readonly otherwise: string;
 }
 

@@ -9,7 +9,7 @@ import type { ServiceConfig } from "./config.ts";
 import { hostsOf, optionProblems } from "./shared_ports_and_paths.ts";
 import { badKey, badValue, type ConfigFinding, type Place } from "./source_positions.ts";
 
-/** `place`: of the service. */
+/** `place` is the path of keys that leads to the service. */
 export function* nodeOptionProblems(
   service: ServiceConfig,
   nodes: ReadonlySet<string>,

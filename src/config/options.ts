@@ -14,7 +14,7 @@ type OptionSchema = v.GenericSchema<unknown, OptionValue>;
 export function optionsSchema(spec: OptionsSpec): v.GenericSchema<unknown, Options> {
   const entries = Object.entries(spec).map(([name, option]) => {
     const { doc, required, default: fallback } = option;
-    // Texts and paths cannot be empty otherwise.
+    // The schemas of texts and paths reject an empty value, so an option whose default is empty has to allow it here.
     const schema = fallback === ""
       ? v.union([v.literal(""), valueSchema(option)], `a ${option.kind}, or ""`)
       : valueSchema(option);
@@ -43,7 +43,7 @@ function valueSchema(option: OptionSpec): OptionSchema {
   switch (option.kind) {
     case "string": {
       if (option.pattern === undefined) return text("text");
-      // The name of a node consists of characters that the patterns of names allow.
+      // An option that differs by node may contain `{node}`. The characters of any node name are valid in its place.
       const pattern = option.perNode
         ? `${option.pattern}|^[\\w.:@-]*(?:\\{node\\}[\\w.:@-]*)+$`
         : option.pattern;

@@ -73,25 +73,25 @@ export class Unreadable extends Error {
   }
 }
 
-/** Aliases may add this many values to those that are written: 300 for each of 3,000 services. */
+/** The most values that aliases may add to those in the file. That allows 300 for each of 3,000 services. */
 const ALIASED_VALUES = 1_000_000;
-/** Each so many characters of a text count as one more value. */
+/** For that limit, a text counts as one more value for every so many of its characters. */
 const CHARACTERS = 64;
 
 interface Converted {
   readonly value: unknown;
-  /** The number of values in it, with aliases expanded. */
+  /** The number of values that it contains, with aliases expanded. */
   readonly size: number;
 }
 
 export class Tree {
-  /** Each key that its map already has. */
+  /** The keys that occur a second time in the same map. */
   readonly duplicates: Node[] = [];
   /** Aliases without an anchor before them. */
   readonly lost: Alias[] = [];
   readonly #doc: Document.Parsed;
   readonly #aliased = new Map<Alias, Node>();
-  /** Of nodes with an anchor; "open" while the node itself is being converted. */
+  /** The converted values of the nodes that have an anchor. "open": the node itself is still being converted. */
   readonly #converted = new Map<Node, Converted | "open">();
   readonly #entries = new Map<Node, ReadonlyMap<unknown, Entry>>();
   #expanded = 0;

@@ -54,8 +54,8 @@ export interface ConfigReading {
   /** Present only if there is no error. */
   readonly config?: Config;
   /**
-   * The config of a file with errors, if all its nodes and services could be read. It reserves them against the other files
-   * of a folder.
+   * The config of a file with errors, if all its nodes and services could be read. No other file of the folder may use those
+   * nodes and services.
    */
   readonly claims?: Config;
   /** The config of a file whose only errors are playbooks that do not load. Their services have `brokenPlaybook`. */
@@ -205,7 +205,7 @@ function readValue(
   return { findings: findings.all, config, isComplete };
 }
 
-/** What all services of one file are read with. */
+/** The context that all services of one file share while they are read. */
 interface ServiceContext {
   readonly format: ConfigFormat;
   readonly named: LoadedFiles;
@@ -240,7 +240,7 @@ function readService(name: string, value: unknown, context: ServiceContext): Ser
     ),
     pluginProblem(raw.plugin, plugins, [...place, "plugin"]),
   );
-  // Without any node, each member would only repeat that error.
+  // If the config has no valid node, an error for each member would only repeat that.
   if (nodeNames.size > 0) {
     findings.add(
       memberProblems(raw.members, nodeNames, unknownNode, [...place, "members"]),

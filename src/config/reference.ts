@@ -19,14 +19,14 @@ interface Key {
 
 /** The keys of one part of the file. */
 export interface Part {
-  /** Where it is: "", `nodes.NAME`, `services.NAME.policy`. */
+  /** The path of this part in the file: "", `nodes.NAME` or `services.NAME.policy`. */
   readonly place: string;
   /** The plugin whose options these are. */
   readonly plugin?: string;
   readonly keys: readonly Key[];
 }
 
-/** The parts of a JSON Schema that ours uses. */
+/** The JSON Schema keywords that the config's schema uses. */
 interface Schema {
   readonly type?: string;
   readonly const?: unknown;

@@ -10,7 +10,7 @@ import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 import type { HostNode } from "../model/node.ts";
 import { differsByNode, optionsOn } from "../playbook/contract/node_options.ts";
 
-/** Options that are given without the one that they need. */
+/** Reports options that are set without the option that they need. */
 export function* optionProblems(spec: OptionsSpec, options: Options, place: Place): Generator<ConfigFinding> {
   for (const [name, option] of Object.entries(spec)) {
     const value = options[name];
@@ -33,11 +33,11 @@ interface Claim {
   readonly option: Place;
   readonly use: "unit" | "path" | "port";
   readonly value: string;
-  /** Of a path: the folders above it, the nearest first. */
+  /** For a path: its parent folders, the nearest first. */
   readonly parents: readonly string[];
 }
 
-/** Two claims on the same resource. */
+/** Two options that use the same unit, port or directory. */
 interface Clash {
   readonly mine: Claim;
   readonly theirs: Claim;
@@ -69,7 +69,7 @@ export function pairsOnNodes(services: readonly ServiceConfig[]): readonly Pair[
       held.set(node, on);
       for (const { mine, holds, clashing } of claims) {
         const theirs = on.get(clashing.find((key) => on.has(key)) ?? "");
-        // Nothing renames the directories of a read-only service, so its own may be nested.
+        // Quorate never renames the directories of a read-only service, so they may be nested in each other.
         const isHarmless = theirs?.service === service.name && mine.use === "path" &&
           theirs.value !== mine.value && service.policy.readOnly !== undefined;
         if (theirs !== undefined && !isHarmless) {
@@ -99,13 +99,16 @@ function* claimsOf(spec: OptionsSpec, options: Options, service: string, above: 
   }
 }
 
-/** The keys that a claim occupies on a node. */
+/** The keys under which a claim is recorded on a node. */
 const heldKeys = ({ use, value, parents }: Claim): readonly string[] => [
   `${use} ${value}`,
   ...parents.map((one) => `above ${one}`),
 ];
 
-/** A directory inside another one clashes as well: setting the outer one aside would take the inner one along. */
+/**
+ * The keys that conflict with a claim. A directory inside another one conflicts too, because setting the outer one aside
+ * would move both.
+ */
 const clashingKeys = ({ use, value, parents }: Claim): readonly string[] =>
   use === "path"
     ? [...[value, ...parents].map((one) => `path ${one}`), `above ${value}`]

@@ -14,7 +14,7 @@ import { parseYaml, Tree, Unreadable } from "./parse_yaml.ts";
 export type Place = readonly (string | number)[];
 export type { Said };
 
-/** Something that a check found. */
+/** A problem at a path of keys, before its line and column are known. */
 export interface ConfigFinding {
   readonly severity?: ConfigProblem["severity"];
   readonly place: Place;
@@ -41,10 +41,10 @@ export interface Source {
   written(place: Place): string;
 }
 
-/** So many errors of one file are reported, and so many warnings. Each costs a search through the text. */
+/** At most this many errors of one file are reported, and as many warnings. Each costs a search through the text. */
 export const MAX_PROBLEMS = 100;
 
-/** The first {@linkcode MAX_PROBLEMS} as problems, and one that counts the rest. */
+/** Converts the first {@linkcode MAX_PROBLEMS} findings to problems, and adds one problem that counts the rest. */
 export function limited<T>(
   all: readonly T[],
   problem: (one: T) => ConfigProblem,

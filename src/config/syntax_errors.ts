@@ -54,7 +54,7 @@ function opening(doc: Document.Parsed, at: number): number | undefined {
   for (const node of nodesOf(doc)) {
     const isQuoted = isScalar(node) && (node.type === "QUOTE_DOUBLE" || node.type === "QUOTE_SINGLE");
     const isFlow = isCollection(node) && node.flow === true;
-    // An open quote swallows the closing brackets as well.
+    // After an unclosed quote, the closing brackets are part of the string, so the quote is the cause.
     if (node.range?.[1] === at && (isQuoted || isFlow && found === undefined)) found = node.range[0];
   }
   return found;

@@ -16,7 +16,7 @@ export const targetsOf = (config: Config): readonly Target[] => config.services.
  * another service of the same config which uses the same unit, ports or directories: what is found there is that service's.
  */
 export function targetIn({ nodes, services }: Config): (service: ServiceConfig) => Target {
-  /** By the key of a claim: the nodes on which some service holds it. */
+  /** Maps the key of a claimed unit, port or directory to the nodes on which some service uses it. */
   const claimed = new Map<string, Set<string>>();
   for (const service of services) {
     for (const key of claimKeys(service).held) {

@@ -39,7 +39,7 @@ export function* keyProblems(
     return;
   }
   if (entries === undefined && keySchema === undefined) return;
-  // To valibot a list is an object as well.
+  // Valibot would accept a list in place of a map, because an array is an object.
   if (Array.isArray(value)) yield badKey(place, `${labelOf(place)} cannot be a list`, expectedOf(schema));
   if (!isMap(value)) return;
   if (entries !== undefined) {

@@ -13,9 +13,9 @@ const TEXT = new RegExp(`^[^${CONTROL}]+$`);
 const PATH = new RegExp(`^/${AS_WRITTEN}(?!/*$)[^${CONTROL}]+$`);
 const FILE = new RegExp(`^${AS_WRITTEN}(?!-)[^${CONTROL}]+$`);
 export const WORD = new RegExp(`^${AS_WRITTEN}[^\\s-]\\S*$`);
-/** Names become file names and words of a shell. */
+/** Names are used in file names and in shell commands, so only these characters are allowed. */
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
-/** A name, an IPv4 address, or an IPv6 address with its zone; never a word that a program would take for an option. */
+/** A host name, an IPv4 address, or an IPv6 address with its zone. It must not begin with `-`, like an option of a program. */
 const HOST =
   /^(?:[A-Za-z0-9_][A-Za-z0-9_.-]*|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*(?:%[A-Za-z0-9_.-]+)?)$/;
 
@@ -33,7 +33,7 @@ export const promFile = text(
 );
 /** A file on the management node. The code that opens it expands `~`. */
 export const file = text("a file", FILE);
-/** A number would lose its zeros: 3.10 is 3.1. */
+/** A version must be a string, because YAML would read the number 3.10 as 3.1. */
 export const versionText = text(
   'a version as text, such as "3.6" in quotes, or 3.6.17',
   /^v?[0-9]+(?:\.[0-9]+)+$/,
@@ -68,7 +68,10 @@ export const integer = (min: number, max: number) => {
 };
 export const port = integer(1, 65535);
 
-/** Parses a duration into milliseconds. The JSON Schema ends at the transformation, so the description comes before it. */
+/**
+ * Parses a duration into milliseconds. The description comes first, because the JSON Schema omits all that follows a
+ * transformation.
+ */
 export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) =>
   v.pipe(
     v.string(A_DURATION),
@@ -80,14 +83,14 @@ export const duration = (doc: string, minMs = 0, maxMs = LONGEST_MS) =>
   );
 
 const TEN_YEARS_MS = 3650 * 86_400_000;
-/** A duration that no timer waits for, such as the age of a backup. */
+/** A duration that may be longer than a timer can wait, such as the age of a backup. */
 export const interval = (doc: string, minMs = 0) => duration(doc, minMs, TEN_YEARS_MS);
 
 const A_WINDOW =
   "two different times of day, with optional weekdays and time zone, such as 02:00-05:00 (UTC), " +
   "Sat,Sun 02:00-05:00 or Mon-Fri 22:00-02:00 Europe/Berlin";
 
-/** A recurring window of time. The JSON Schema ends at the transformation, because it cannot express the last check. */
+/** A recurring window of time. The JSON Schema cannot express the last check, so a transformation hides that check from it. */
 export const timeWindow = (doc: string) =>
   v.pipe(
     text(A_WINDOW, WINDOW),

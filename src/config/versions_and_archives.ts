@@ -8,7 +8,7 @@ import type { Options } from "../playbook/contract/options.ts";
 import { checksumLine } from "../playbook/standard/install_source.ts";
 import { badKey, type ConfigFinding, type Place } from "./source_positions.ts";
 
-/** `v3.5.33`, as releases are tagged, is 3.5.33. */
+/** Removes the `v` of a release tag: `v3.5.33` becomes `3.5.33`. */
 export const withoutV = (version: string): string => version.replace(/^v(?=\d+\.\d)/, "");
 
 /** The options that `ProgramSources` names: their keys are versions. */
@@ -39,7 +39,7 @@ export function withSources(options: Options, folder: string): Options {
   return changed.length === 0 ? options : { ...options, ...Object.fromEntries(changed) };
 }
 
-/** A version that is given both with and without its `v`. */
+/** Reports a version that is listed both with and without its `v`. */
 export function* versionsTwice(options: Options, place: Place): Generator<ConfigFinding> {
   for (const name of SOURCES) {
     const versions = new Set(textsOf(options[name])?.map(([version]) => version));

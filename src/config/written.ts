@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The document is private: it may contain secrets, and two spellings of the same config are equal. */
+/** Hides the parsed document, because it may contain secrets, and so that two spellings of the same config compare as equal. */
 export class WrittenConfig {
   readonly #document: Readonly<Record<string, unknown>>;
 

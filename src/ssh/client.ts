@@ -5,7 +5,7 @@
  */
 import type { Reply } from "../model/fleet.ts";
 
-/** What ends the connections of a fleet. */
+/** Decides when the connections of a fleet end. */
 export interface ConnectionLifetime {
   /** The interval of keepalives. A peer that misses two of them counts as dead at the third. */
   readonly keepaliveMs: number;
@@ -22,8 +22,8 @@ export interface Connection {
   /** It has no free session, so the next command needs another connection. */
   readonly full: boolean;
   /**
-   * Starts a command. Rejects if the connection or the server does not take it, or not within `timeoutMs`. In that case
-   * the node got no byte of its standard input.
+   * Starts a command. Rejects if the connection or the server does not accept the command within `timeoutMs`. In that case
+   * the node has received no byte of the command's standard input.
    */
   exec(command: string, receiver: OutputSink, timeoutMs: number): Promise<Channel>;
   /** Starts a command as a process of `ssh`, whose pipes carry its data. Only the system's `ssh` has this. */
@@ -37,7 +37,7 @@ export interface Spawned {
   kill(): void;
 }
 
-/** Where the output goes. While a returned promise is pending, no more stdout is read. */
+/** Receives the output of a command. While a returned promise is pending, no more stdout is read. */
 export interface OutputSink {
   stdout(piece: Uint8Array): void | Promise<void>;
   stderr(piece: Uint8Array): void;

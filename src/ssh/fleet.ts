@@ -27,11 +27,11 @@ export interface SshFleetOptions {
   readonly maxConnecting?: number;
   /** The name of this manager in the nodes' lock files. @default {"host:pid since TIME"} */
   readonly holder?: string;
-  /** @default {8388608} Bytes of output that are kept of one script; more of it is an error. */
+  /** The most bytes of output that are kept of one script. More output is an error. @default {8388608} */
   readonly maxOutput?: number;
   /** The interval of keepalives. A peer counts as dead after three. @default {5000} */
   readonly keepaliveMs?: number;
-  /** The files and the environment to find endpoints with. @default {readSurroundings()} */
+  /** The files and the environment variables from which endpoints are resolved. @default {readSurroundings()} */
   readonly surroundings?: LocalEnvironment;
   /** Called with a host, and the reason why the system's `ssh` connects to it and not the built-in client. */
   readonly onFallback?: OnFallback;
@@ -41,7 +41,10 @@ export interface SshFleetOptions {
 
 /** The concurrent scripts and transfers on one node. The other sessions of a connection are left for locks. */
 const RUNS_AT_A_TIME = 4;
-/** A script that takes longer waits for its service, and must not delay the scripts of another one. */
+/**
+ * A script that runs longer than this is waiting for its service. It gives up its slot, so that it delays no script of
+ * another service.
+ */
 const SLOW_RUN_MS = 1_000;
 /** How many connections one command tries, because a pooled connection may have broken unnoticed. */
 const TRIES = 4;
@@ -53,7 +56,7 @@ interface Node {
   readonly connections: PooledConnection[];
   readonly runs: Limit;
   endpoint: Promise<SshEndpoint | Trouble> | undefined;
-  /** With `triesOnce`: why it could not be connected. */
+  /** With `triesOnce`: why the connection to this node has failed. */
   unreached?: Trouble;
 }
 
@@ -164,7 +167,7 @@ class SshFleet implements Fleet {
     );
   }
 
-  /** Does work with processes of the system's `ssh`. Undefined if that is not possible; then nothing was transferred. */
+  /** Runs a transfer through processes of the system's `ssh`. Undefined if that is not possible; then nothing was transferred. */
   async #transfer(
     node: Node,
     work: (spawn: Spawn, settings: ExecSettings, connection: Connection) => Promise<Reply | Trouble>,
@@ -237,7 +240,8 @@ class SshFleet implements Fleet {
       const result = await work(connection, settings, endpoint);
       if (!isTrouble(result) || result.code !== "unreachable") return result;
       if (connection.gone === undefined) {
-        // Other commands took the last sessions. Fewer of them will compete for the next connection.
+        // Other commands have taken the last sessions of this connection. Fewer commands will compete for the next
+        // connection.
         const mayUseAnother = connection.full && performance.now() < deadline;
         if (!mayUseAnother) return result;
       } else if (!kept || ++broken >= TRIES) return result;

@@ -7,9 +7,9 @@
 import { within } from "./within.ts";
 
 /**
- * Replaces itself with a program, after it has read one line. By then the warden knows the process. `timeout` sets no limit
- * here; it is one of the two programs that the executable may start. `ssh` runs commands with the user's shell, and a service
- * account may have none.
+ * A shell script that reads one line, and then replaces itself with a program. The line is sent once the warden knows the
+ * process. `timeout` sets no limit here; it is used because it is one of the two programs that the executable may start.
+ * SHELL is corrected because `ssh` runs commands with the user's shell, and a service account may have none.
  */
 const START = 'case $SHELL in */nologin | */false) export SHELL=/bin/sh ;; esac; read -r go && exec "$@"';
 
@@ -23,7 +23,7 @@ const EXIT_MS = 500;
 const WARDEN = `trap '' HUP INT TERM
 lives() {
   kill -s 0 -- "-$1" || return
-  # Where no init reaps them, what has ended stays as a zombie.
+  # Without an init process that reaps them, exited processes remain as zombies, which do not count.
   for stat in /proc/[0-9]*/stat; do
     read -r line <"$stat" || continue
     set -- "$1" \${line##*) }

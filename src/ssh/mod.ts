@@ -1,5 +1,5 @@
 /**
- * Real hosts over SSH.
+ * Implements the engine's `Fleet` for real hosts, over SSH.
  *
  * @module
  */

@@ -33,7 +33,7 @@ export class PooledConnection<C extends Connection = Connection> {
 
   /** The open connection, or the one that is being opened, or a new one. */
   connection(): Promise<C | Trouble> {
-    // Read once: the system's `ssh` can end between two reads.
+    // Read the property only once, because the system's `ssh` can exit between two reads.
     const { current } = this;
     if (current !== undefined) return Promise.resolve(current);
     this.#opening ??= this.#reopen().finally(() => this.#opening = undefined);
@@ -82,7 +82,7 @@ class Connector<C extends Connection> {
       return performance.now() < deadline;
     };
     const opened = await connectWithRetries(() => this.#connect(endpoint, via), mayRetry, this.#end);
-    // That a jump host is gone may only show when a connection through it fails.
+    // A lost connection to the jump host may be noticed only when a connection through it fails.
     return isTrouble(opened) && via?.gone !== undefined && mayReopenJump
       ? await this.open(endpoint, false)
       : opened;
@@ -100,7 +100,7 @@ class Connector<C extends Connection> {
   }
 }
 
-/** Gets the reason why a host is reached with the system's `ssh`. */
+/** Is called with the reason why the system's `ssh` is used for a host. */
 export type OnFallback = (host: string, why: string) => void;
 
 /** Chooses the SSH client for each endpoint of a fleet, and opens its connections. */
@@ -115,7 +115,7 @@ export class ConnectionPool {
   readonly #builtIn: Connector<BuiltIn>;
   readonly #openSsh: Connector<OpenSsh>;
 
-  /** New connections read known_hosts again. */
+  /** Makes new connections read the known_hosts files again. */
   renew(): void {
     this.#hosts.forget();
   }
@@ -149,7 +149,7 @@ export class ConnectionPool {
     if (endpoint.given.client === "built-in" || this.#withoutTransfers.has(id)) return undefined;
     const opened = await this.#openSsh.open({ ...endpoint, isForTransfer: true });
     if (!isTrouble(opened)) return opened;
-    // A server that counts refused logins should see only one.
+    // Do not try this host again, because its server may count refused logins.
     if (opened.code !== "unreachable") this.#withoutTransfers.add(id);
     return undefined;
   }
@@ -173,7 +173,7 @@ export class ConnectionPool {
     if (!isTrouble(opened)) return opened;
     const why = await this.#chooser.fallback(endpoint, choice.second, opened);
     if (why === undefined) return opened;
-    // The choice stays even if `ssh` fails too. A server that counts refused logins then sees only one for each attempt.
+    // Keep this choice even if `ssh` fails too. A server that counts refused logins then sees only one for each attempt.
     this.#choices.set(id, Promise.resolve({ client: "openssh", why }));
     this.#onFallback(endpoint.name, why);
     const other = await this.#openSsh.open(endpoint);

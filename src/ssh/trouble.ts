@@ -26,14 +26,14 @@ export function shellWord(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** What helps if an agent shows no keys. */
+/** The advice if an agent lists no keys. */
 export const UNLOCK = "unlock the agent (`ssh-add -X`) or add a key to it (`ssh-add`)";
 
-/** What helps if a host was not connected in time. */
+/** The advice if a connection was not established in time. */
 export const SLOW =
   "check that the host is up and its SSH port is not filtered; if the host is only slow, raise `ssh.connectTimeout`";
 
-/** What helps if sshd offers none of the built-in client's algorithms, as with only a post-quantum key exchange. */
+/** The advice if sshd offers none of the built-in client's algorithms, as with only a post-quantum key exchange. */
 export const NO_COMMON_ALGORITHM =
   "use the system's `ssh`: install the OpenSSH client on this machine, and leave ssh.client out or set it to openssh";
 
@@ -41,6 +41,6 @@ export const NO_COMMON_ALGORITHM =
 export const allowForwarding = (hop: string): string =>
   `let ${hop} forward connections: AllowTcpForwarding and PermitOpen in its sshd_config, no-port-forwarding in its authorized_keys`;
 
-/** What helps if a key file is encrypted. */
+/** The advice if a key file is encrypted. */
 export const unlockKey = (path: string): string =>
   `set QUORATE_SSH_PASSPHRASE, or add the key to an agent: ssh-add ${path}`;

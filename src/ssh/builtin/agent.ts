@@ -13,7 +13,7 @@ export interface AgentKey {
   readonly blob: Uint8Array;
 }
 
-/** SSH_AGENTC_REQUEST_IDENTITIES with its length. */
+/** The request SSH_AGENTC_REQUEST_IDENTITIES, preceded by its length. */
 const LIST = Uint8Array.of(0, 0, 0, 1, 11);
 const ANSWER = 12;
 const ANSWER_MS = 2_000;

@@ -68,7 +68,8 @@ export class BuiltIn implements Connection {
     this.#sock = sock;
     // node-ssh removes its own listener after it has connected. An error without a listener would terminate the process.
     client.on("error", (error) => this.#gone ??= error.message);
-    // The connection accepts no further command. Behind a jump host, only this side closes the other direction.
+    // The server has closed its direction, so no further command can run. Behind a jump host, the socket stays open until
+    // this side closes it.
     client.on("end", () => {
       this.#gone ??= CLOSED;
       sock.destroy();
@@ -149,7 +150,7 @@ export async function connect(
   for (;;) {
     const result = await attempt(endpoint, via, resources, types);
     if (!("askFor" in result)) return result;
-    types = result.askFor; // these are all known types, so there is at most one retry
+    types = result.askFor; // `askFor` has all known key types, so there is at most one retry
   }
 }
 

@@ -30,7 +30,7 @@ const ALGORITHMS: readonly ServerHostKeyAlgorithm[] = [
   "rsa-sha2-256",
 ];
 
-/** The result of a verification. `askFor`: keys of these other types are known, and were not requested first. */
+/** The result of a verification. `askFor`: the host has known keys of these other types, so connect again and request them. */
 type Judgement = "known" | { readonly askFor: readonly string[] } | Trouble;
 
 /** The known_hosts files of all endpoints, each read once until `forget`. */

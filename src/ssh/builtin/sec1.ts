@@ -13,8 +13,8 @@ const BYTES = { "ecdsa-sha2-nistp256": 32, "ecdsa-sha2-nistp384": 48, "ecdsa-sha
 export function withFullScalar(type: string, pem: string): string | undefined {
   if (!isEcdsa(type)) return undefined;
   const der = Buffer.from(pem.replace(/-----[^-]+-----|\s/g, ""), "base64");
-  const start = der[1] === 0x81 ? 3 : 2; // a sequence, whose length takes one byte or two
-  const length = der[start + 4] ?? 0; // after the version (02 01 01) an octet string (04)
+  const start = der[1] === 0x81 ? 3 : 2; // the key is a DER sequence, whose length takes one or two bytes
+  const length = der[start + 4] ?? 0; // the version (02 01 01) is followed by an octet string (04) with the scalar
   const scalar = der.subarray(start + 5, start + 5 + length);
   const size = BYTES[type];
   const full = Buffer.concat([Buffer.alloc(size), scalar]).subarray(-size);

@@ -58,7 +58,10 @@ function namesIn(directory: string): readonly string[] {
   }
 }
 
-/** Without -F, `ssh` takes the home directory from passwd, and ignores HOME. It reads its config twice for `Match final`, so no pipe will do. */
+/**
+ * Without -F, `ssh` takes the home directory from passwd, and ignores HOME. The config must be a file and not a pipe,
+ * because `ssh` reads it twice for `Match final`.
+ */
 async function runSshG(host: string, home: string): Promise<Deno.CommandOutput> {
   const run = (...flags: readonly string[]): Promise<Deno.CommandOutput> =>
     new Deno.Command("ssh", { args: ["-G", ...flags, "--", host], stdin: "null" }).output();

@@ -116,7 +116,7 @@ export async function findEndpoint(
 export const passesConnection = ({ proxycommand, proxyusefdpass }: SshOptions): boolean =>
   isSet(proxycommand) && isYes(proxyusefdpass);
 
-/** The endpoint with the command that ssh_config sets for it. */
+/** Adds the ProxyCommand that ssh_config sets for the endpoint. */
 function withProxy(endpoint: SshEndpoint, options: SshOptions): SshEndpoint | Trouble {
   const { name, host, port, user, hostKeyAlias } = endpoint;
   if (passesConnection(options) && endpoint.given.client !== "built-in") return endpoint;

@@ -63,5 +63,5 @@ export function proxyCommand(options: SshOptions, tokens: ProxyTokens): string |
 /** As in OpenSSH since 9.6 (readconf.c, ssh_valid_hostname). It prevents shell injection through a name (CVE-2023-51385). */
 const safeHost = (name: string): boolean => !/^-|['`"$\\;&<>|(){},\s\p{Cc}]/u.test(name);
 
-/** As OpenSSH (readconf.c, ssh_valid_ruser). */
+/** The same check for a login name, as in OpenSSH (readconf.c, ssh_valid_ruser). */
 const safeUser = (name: string): boolean => !/^-|['`";&<>|(){}\p{Cc}]|\s-|\\$/u.test(name);

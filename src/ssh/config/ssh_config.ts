@@ -132,7 +132,7 @@ export function needsSsh(configs: readonly SshConfig[], hints = false): boolean 
   return configs.some(walk);
 }
 
-/** The options that decide which client is used. */
+/** The options that decide whether the built-in client or the system's `ssh` is used. */
 export const hintsOf = (options: SshOptions): SshOptions =>
   Object.fromEntries(HINTS.flatMap((hint) => options[hint] === undefined ? [] : [[hint, options[hint]]]));
 

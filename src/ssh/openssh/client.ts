@@ -27,7 +27,7 @@ const DRAIN_MS = 500;
 /** How long the master may take to exit after its socket was closed. */
 const EXIT_MS = 3_000;
 
-/** libc's messages are translated, those of OpenSSH are not. */
+/** Keeps error messages in English, so that they can be parsed. libc translates its messages, although OpenSSH does not. */
 const ENGLISH = { LC_ALL: "C" };
 
 /** Opens a connection, through `via` if that is given. The endpoint's timeout covers all phases. */
@@ -145,7 +145,7 @@ export class OpenSsh implements Connection {
       process.stdin.close().catch(() => {}),
     ];
     this.#over = process.status.then(async ({ code }) => {
-      this.#code = code; // before the wait, because a child process may keep stderr open
+      this.#code = code; // set before the wait below, because a child process may keep stderr open
       await within(DRAIN_MS, Promise.all(streams));
       ready.resolve(code === 127 ? "the OpenSSH client is not installed on this machine" : "");
     });
@@ -153,7 +153,8 @@ export class OpenSsh implements Connection {
 
   get gone(): string | undefined {
     if (this.#code === undefined) {
-      // Running commands continue, but no new one can start. A user's runtime directory is removed at logout.
+      // A user's runtime directory is removed at logout, and the control socket with it. Running commands then continue, but
+      // no new one can start.
       return statOf(this.place.socket) ? undefined : "its control socket was removed";
     }
     return stderrLines(this.#errorOutput).at(-1) ?? `ssh ended with exit code ${this.#code}`;

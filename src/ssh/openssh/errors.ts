@@ -113,7 +113,7 @@ export function troubleOf(endpoint: SshEndpoint, said: string, clues: Clues = {}
       unblock: /prohibited/.test(refusal) ? allowForwarding(by) : `see that ${by} reaches ${host}:${port}`,
     };
   }
-  // A ProxyCommand that fails has no address.
+  // After a ProxyCommand has failed, `ssh` prints UNKNOWN in place of the server's address.
   const wasRejected = has(/exchange_identification: /) && has(/^Connection (closed|reset) by (?!UNKNOWN)/);
   const detail = `${who}: ${words}`;
   if (wasRejected) return { code: "unreachable", detail, unblock: TURNED_AWAY };
@@ -130,7 +130,7 @@ export function wordsOf(said: string): string {
 /** The follow-up errors of a ProxyCommand that has exited. Which one `ssh` prints depends on the phase of the handshake. */
 const FOLLOW_UP = /\bUNKNOWN port \d+|^kex_exchange_identification: (Connection closed|read|write)\b/;
 
-/** How an operator accepts a host key. A key that is written to /dev/null is lost. */
+/** The advice on how to accept a host key. A key that is written to /dev/null would be lost. */
 function accept({ name, knownHosts }: SshEndpoint): string {
   if (knownHosts[0] !== "/dev/null") {
     return `connect once by hand: \`ssh ${shellWord(name)}\``;

@@ -49,7 +49,7 @@ function channelOver({ process, kill }: Spawned, receiver: OutputSink): Channel 
   );
   return {
     ended: ended.promise,
-    // The exit code reports a process that does not read its input.
+    // A write error is ignored here. If the process does not read its input, its exit code reports that.
     write: (bytes) => void input.write(bytes).catch(() => {}),
     end: () => void input.close().catch(() => {}),
     abandon,

@@ -39,7 +39,7 @@ export class MuxChannel implements Channel {
   #taken = 0;
   #readToEnd = false;
   #code: number | undefined;
-  /** Why there is no exit code; set once no message can follow. */
+  /** Why the command has no exit code. It is set once no further message can arrive. */
   #over: string | undefined;
 
   /** `id`: our id of this channel, which the server's messages carry. */
@@ -104,7 +104,7 @@ export class MuxChannel implements Channel {
         this.#remote = message.readUInt32BE(0);
         this.#remoteWindow = message.readUInt32BE(4);
         this.#maxPacket = message.readUInt32BE(8);
-        if (this.#state === "closed") return this.#sendMessage(MESSAGE.close); // it was abandoned in the meantime
+        if (this.#state === "closed") return this.#sendMessage(MESSAGE.close); // the channel was abandoned in the meantime
         return this.#sendMessage(MESSAGE.request, field("exec"), Uint8Array.of(1), field(this.#command));
       case MESSAGE.refused:
         this.#release("refused");

@@ -42,7 +42,7 @@ export async function openDialog(
     isOver = true;
     next.resolve(undefined);
   });
-  // `head -c` of busybox reads ahead, so no line is sent before the shell has greeted.
+  // busybox's `head -c` reads ahead, so no line is sent before the shell has printed its first line.
   const greeted = next.promise;
   channel.write(input.bytes);
   return {

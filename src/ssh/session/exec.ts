@@ -71,7 +71,7 @@ export class RemoteShell {
   }
 }
 
-/** By connection, from its first repeatable script on. */
+/** The shell that each connection keeps ready. A connection gets its entry with its first repeatable script. */
 const nextShells = new WeakMap<Connection, NextShell<RemoteShell>>();
 const NEXT_SHELL_MS = 15_000;
 

@@ -13,10 +13,10 @@ import type { Reply, Session, SessionReply, Trouble } from "../../model/fleet.ts
 
 /** The timeout for taking a lock. A lock that is busy is not waited for. */
 const LOCK_MS = 15_000;
-/** Keepalives. An unanswered one ends the session before the agent on the node releases the lock. */
+/** The interval of keepalives. An unanswered keepalive ends the session before the agent on the node releases the lock. */
 const PING_EVERY_MS = 10_000;
 const PING_MS = 20_000;
-/** The default for how late a script may start. It must not start after its manager has abandoned it. */
+/** By default, a script must start within this time. It must not start after its manager has abandoned it. */
 const START_WITHIN_MS = 10_000;
 const CLOSE_MS = 3_000;
 /** A busy agent holds its lock at least this long after its last reply, because it waits 45 s for the next request. */
@@ -48,7 +48,7 @@ export async function takeLock(
   }
   shell.channel.abandon("the lock was not free");
   if (answer.code === BUSY) {
-    // The file has a `free` line just after the lock is taken, and just before it is released.
+    // For a moment after the lock is taken, and before it is released, the lock file's line begins with `free`.
     const line = new TextDecoder().decode(answer.stdout).trim();
     return { kind: "busy", holder: line.replace(/^free \d+ /, "") };
   }

@@ -15,7 +15,10 @@ import { shellWord } from "../trouble.ts";
 
 /** How long a script that ignores SIGTERM may run after its deadline, in milliseconds. */
 export const KILL_AFTER_MS = 2_000;
-/** How long an agent waits for a request before it releases the lock, in seconds. A dead manager sends no FIN. */
+/**
+ * How long the agent, the shell that holds a node's lock, waits for a request before it releases the lock, in seconds. A
+ * dead manager does not close its connection.
+ */
 const PATIENCE_S = 45;
 /** The exit code of the agent's first reply if another process holds the lock. */
 export const BUSY = 75;
@@ -64,7 +67,10 @@ export function fetchInput(tag: string, path: string, timeoutMs: number): ShellI
   );
 }
 
-/** Input that prints the tag, and then the tag and `$said` for each line, after the script's function `answer` has got that line. */
+/**
+ * Input for a dialog. It prints the tag first. It then passes each line to the script's function `answer`, and prints the
+ * tag and `$said`.
+ */
 export const dialogInput = (tag: string, script: string): ShellInput =>
   input(
     `${ENVIRONMENT}\n${script}\necho ${tag}; while read -r asked; do said=''; answer "$asked"; printf '%s\\n' "${tag}$said"; done`,
@@ -153,5 +159,8 @@ function input(last: string, body: Buffer): ShellInput {
   };
 }
 
-/** Marked at both ends, so that a partial script never runs. busybox's `head -c` reads ahead, and may consume the start. */
+/**
+ * Marks the script at both ends, so that a partial script never runs. busybox's `head -c` reads ahead, and may consume the
+ * start.
+ */
 const scriptBody = (tag: string, script: string): Buffer => Buffer.from(`${tag}${script}\n#end`);

@@ -114,12 +114,12 @@ class StreamReader {
     }
   }
 
-  /** Whether the begin line has arrived. It is discarded with an output that is too long. */
+  /** Whether the begin line has arrived. If the output is too long, that line is discarded with it. */
   get begun(): boolean {
     return this.tooLong || this.#start() > 0;
   }
 
-  /** From the begin line on, or everything when there is none. */
+  /** The output after the begin line, or all output if that line has not arrived. */
   bytes(): Uint8Array {
     return new Uint8Array(this.#bytes.subarray(this.#start(), this.#length));
   }

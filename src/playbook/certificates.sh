@@ -18,7 +18,7 @@ certs_each() {
 	done
 }
 
-# FILE: it may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
+# FILE: succeeds if FILE may be replaced, and its folder exists. A Java key store or a DER file must not be overwritten.
 certs_writable() {
 	[ ! -s "$1" ] || grep -q -e '-----BEGIN ' -- "$1" || { quorate_fail "$1 is not a PEM file"; return; }
 	(umask 022 && mkdir -p -- "${1%/*}")
@@ -39,14 +39,16 @@ certs_request() (
 	openssl req -new -utf8 -passin pass: -key "$key" -subj "$3" ${4:+-addext "subjectAltName=$4"}
 )
 
-# USER: sets certs_owner for new files, and removes what an interrupted run has left. USER counts if there is no unit yet.
+# USER: sets certs_owner, the owner of new files, and removes what an interrupted run has left. The owner is the unit's user,
+# or USER if there is no unit yet.
 # Reads: certs_unit (from certs_with).
 certs_begin() {
 	certs_owner=$1
 	[ "$(sv_value "$certs_unit" LoadState)" = not-found ] || certs_owner=$(sv_value "$certs_unit" User)
 	id -u "${certs_owner:=root}" >/dev/null 2>&1 ||
 		useradd --system --user-group --home-dir "/var/lib/$1" --no-create-home --shell /usr/sbin/nologin "$certs_owner" || return
-	# An undo must not go back to older files than those that the process runs with.
+	# If the process has restarted on the current files, record that now. Otherwise an undo would go back to files that are
+	# older than those in use.
 	! certs_restarted || certs_loaded || return
 	certs_each certs_unstage && certs_tidy
 }
@@ -80,9 +82,9 @@ certs_unstage() {
 	rm -f -- "$1.quorate-next"
 }
 
-# [TIME CAS]: puts the staged files in place. With TIME, a running process needs a restart; the files that it has loaded expire then,
-# and it trusts these CAs of the signer. A new key comes after its certificate: after a crash in between, the key is still missing,
-# and the next run issues the certificate again.
+# [TIME CAS]: puts the staged files in place. With arguments, a running process needs a restart: TIME is when the files that
+# it has loaded expire, and CAS are the signer's CAs that it trusts. A new key is put in place after its certificate. After a
+# crash between the two, the key is missing, and the next run issues the certificate again.
 # Reads: certs_service, certs_unit (from certs_with).
 certs_commit() {
 	certs_each certs_keep || return
@@ -95,15 +97,15 @@ certs_commit() {
 	fi
 }
 
-# [never]: records that a process which starts from now on loads the current files; with `never`, only one after the next boot.
-# The time is in clock ticks since the boot, so setting the clock does not affect it.
+# [never]: records that any process which starts from now on loads the current files. With `never`, that holds only after the
+# next boot. The time is in clock ticks since the boot, so setting the clock does not affect it.
 # Reads: certs_service (from certs_with).
 certs_stamp() {
 	read -r certs_boot </proc/sys/kernel/random/boot_id &&
 		quorate_mark "$certs_service" certificates-replaced "since=$certs_boot ${1:-$(cut -d ' ' -f 22 /proc/self/stat)}"
 }
 
-# The process has started since the files were replaced, for example by an operator or a reboot.
+# Succeeds if the process has started since the files were replaced, for example after a reboot or a manual restart.
 # Reads: certs_mark, certs_unit (from certs_with).
 certs_restarted() (
 	since=$(sed -n 's/^since=//p' -- "${certs_mark%-*}-replaced" 2>/dev/null) && read -r boot </proc/sys/kernel/random/boot_id || exit
@@ -112,12 +114,13 @@ certs_restarted() (
 	[ "$(printf '%s\n' "${line##*) }" | cut -d ' ' -f 20)" -gt "${since#* }" ] 2>/dev/null
 )
 
-# Follows a restart that has failed: with exit code 75 the process runs, and waits for its peers.
+# Call it right after a failed restart. Succeeds if the exit code was 75: the process runs, and waits for its peers.
 certs_still_starting() {
 	[ $? = 75 ]
 }
 
-# FILE: keeps the present content of a staged file for an undo. An earlier copy stays, because its successor is not proven yet.
+# FILE: keeps the present content of a staged file for an undo. An earlier copy is not replaced, because it is the last
+# content that is known to work.
 certs_keep() {
 	[ -e "$1.quorate-next" ] && [ ! -e "$1.quorate-previous" ] || return 0
 	if [ -e "$1" ]; then ln -T -- "$1" "$1.quorate-previous"; else quorate_create "$1.quorate-previous" :; fi
@@ -138,7 +141,7 @@ certs_forget() {
 	rm -f -- "$1.quorate-previous"
 }
 
-# The process runs with the current files.
+# Records that the process runs with the current files.
 # Reads: certs_service (from certs_with).
 certs_loaded() {
 	quorate_unmark "$certs_service" certificates-restart certificates-replaced && certs_tidy
@@ -151,7 +154,7 @@ certs_undo() {
 		quorate_mark "$certs_service" certificates-failed "failed=$(date +%s)"
 }
 
-# The same, and fails the step.
+# Like certs_undo, but also fails the step.
 certs_take_back() {
 	certs_undo && quorate_fail "the previous files were put back"
 }
@@ -171,7 +174,8 @@ certs_note_port() {
 	timeout 3 openssl s_client -connect "$1" </dev/null 2>/dev/null | grep -q 'BEGIN CERTIFICATE' || certs_closed="${certs_closed-} $1 "
 }
 
-# HOST:PORT PRESENTED CA CERT KEY [http]: a new connection gets the certificate PRESENTED, CA verifies it, and the port accepts CERT.
+# HOST:PORT PRESENTED CA CERT KEY [http]: checks that the port presents the certificate PRESENTED, that CA verifies it, and
+# that the port accepts the client certificate CERT.
 # Reads: certs_closed (from certs_note_port).
 certs_prove() {
 	case ${certs_closed-} in *" $1 "*) echo "$1 did not answer with TLS before, and was not tested" && return ;; esac

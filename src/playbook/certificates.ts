@@ -57,7 +57,7 @@ export const issueOption = {
   },
 } as const;
 
-/** Each certificate file once. */
+/** The certificates, without repetitions of the same file. */
 export const leavesOf = ({ leaves }: Certificates): readonly Leaf[] =>
   leaves.filter((leaf, index) => leaves.findIndex(({ cert }) => cert === leaf.cert) === index);
 
@@ -89,7 +89,7 @@ export const certificateStep = <const Id extends string>(
     timeoutMs: 120_000,
   });
 
-/** Must precede the other functions of certificates.sh. */
+/** The command that must precede any other function of certificates.sh. */
 export const withFiles = (certificates: Certificates, service: string, unit: string): Command =>
   sh`certs_with ${service} ${unit} ${filesOf(certificates)}`;
 
@@ -129,7 +129,7 @@ export function listFiles(certificates: Certificates, service: string, unit: str
   return sh`echo "pid=$pid"; ${printFiles}; ${printRestart}; :`;
 }
 
-/** Its check lists the files of each node. It is due where files were replaced under a running process. */
+/** The task that restarts a member whose TLS files were replaced while it was running. Its check lists the files of each node. */
 export function certificateTask<O>(
   certificates: Certificates,
   service: string,

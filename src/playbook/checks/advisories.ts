@@ -53,7 +53,7 @@ export class KnownFaults {
     ).map(({ fault }) => fault);
   }
 
-  /** The first patch of the same minor version without these faults. */
+  /** The first patch release of the same minor version that has none of these faults. */
   mendedIn(version: Version, faults = this.all): Version | undefined {
     const fixes = faults.flatMap((fault) => fault.affected.map(([, fixed]) => fixed));
     return versionsIn(fixes).filter((fix) => minorOf(fix) === minorOf(version)).toSorted(compareVersions).at(

@@ -11,7 +11,7 @@ import type { Asks, Service } from "../contract/plugin.ts";
 import { quote, renderCommand } from "../dsl/render.ts";
 import { askNearby, nearbyNotices } from "./nearby_certificates.ts";
 
-/** Prints each file's name and its certificates. A key may be in the same file. */
+/** A sed script that prints each file's name and its certificates. It skips a private key in the same file. */
 const PRINT = "1F;/^-----BEGIN CERTIFICATE-----/,/^-----END CERTIFICATE-----/p";
 
 type Checking = Pick<Service, "check" | "read">;
@@ -21,7 +21,7 @@ const pathsOf = (certificates: Certificates): readonly string[] => [
 ];
 
 function askOwnFiles(certificates: Certificates): string {
-  // With a signer, the check of the certificate task prints the same.
+  // With a signer, the check of the task `certificates` already prints these files.
   if (certificates.issue !== undefined || certificates.leaves.length === 0) return "";
   return `ask expiry 0 sed -n -s -e ${quote(PRINT)} -- ${pathsOf(certificates).map(quote).join(" ")}\n`;
 }
@@ -50,7 +50,7 @@ export function withExpiry(own: Checking, certificates: Certificates): Checking 
   };
 }
 
-/** Two members have the same id if they share one certificate. */
+/** An id for each certificate of a node. Two members have the same id if they share a certificate. */
 function certificateIds(asks: Asks, certificates: Certificates): readonly (readonly [string, string])[] {
   const files = filesIn((asks.expiry ?? asks[`task.${CERTIFICATES}`])?.out ?? "", pathsOf(certificates));
   return leavesOf(certificates).filter(({ use }) => use !== "client").flatMap(({ cert }) =>
@@ -79,7 +79,8 @@ function expiryNotices(asks: Asks, certificates: Certificates): readonly Notice[
 
 function stateOf({ untilMs, use }: Dated, managed: boolean, nowMs: number): Expiry["state"] {
   if (untilMs < nowMs) return "expired";
-  // Quorate renews a member's certificate in time, and a lifetime may be shorter than 30 days.
+  // A certificate that Quorate renews needs no warning, and its whole lifetime may be shorter than the 30 days of the
+  // warning.
   if (managed && use !== "ca") return "valid";
   return untilMs - nowMs <= EXPIRY_WARNING_MS ? "expiring" : "valid";
 }
@@ -141,8 +142,8 @@ function otherClientIn(asks: Asks): readonly Dated[] {
 }
 
 /**
- * A CA file may contain CAs that are no longer used. So only the issuers of the node's own certificate count. If the file has
- * none of them, it expires with its last CA.
+ * A CA file may contain CAs that are no longer used, so only the issuers of the node's own certificate count. If the file
+ * has none of those issuers, it counts as expired when its last CA expires.
  */
 function expiriesOf(
   { use, cert, ca }: Leaf,

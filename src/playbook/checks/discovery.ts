@@ -21,7 +21,7 @@ export interface Sought {
 
 /** A process and the systemd unit that runs it. */
 export interface Running {
-  /** For a unit that is stopped, an id that begins with 0. */
+  /** A stopped unit has no process. It gets a placeholder that begins with 0. */
   readonly pid: string;
   readonly unit: string;
 }
@@ -34,7 +34,7 @@ export const obstacleOn = (host: string) => (evidence: string, unblock: string):
   unblock,
 });
 
-/** Makes one problem of those that differ only in their host, and names the hosts in its evidence. */
+/** Merges problems that differ only in their host, and names the hosts in the evidence. */
 export function forCluster(problems: readonly SetupProblem[]): readonly SetupProblem[] {
   const groups = Map.groupBy(
     problems,
@@ -88,7 +88,10 @@ export const stoppedUnitsOf = (asks: Asks): readonly StoppedUnit[] =>
       : [{ pid, where, unit, isWanted: rank === "wanted" }];
   });
 
-/** The stopped units that count: the one that the operator has named, or else the likeliest ones on a host without a process. */
+/**
+ * The stopped units that may be the service's: the one that the operator has named, or else, on a host without a process,
+ * those that are enabled or have failed.
+ */
 function stoppedCandidates(asks: Asks, { unit }: Wishes): readonly StoppedUnit[] {
   const all = stoppedUnitsOf(asks);
   const wanted = all.filter((one) => one.isWanted);
@@ -136,7 +139,7 @@ export function findProcess(
       `run the service from a system-wide unit. Convert ${oneAtATime()}. Then adopt the cluster`,
     );
   }
-  // Naming a unit does not make it the service's.
+  // The operator's `unit` only chooses among the service's processes. It does not prove that this unit runs the service.
   const isChoice = wishes.unit !== undefined && own.some((p) => p.unit !== "-");
   const named = !isChoice ? own : own.filter((p) => p.unit === wishes.unit);
   const [one, ...others] = named;

@@ -1,5 +1,5 @@
 /**
- * Adds to a node check whether another tool generates the service's settings file.
+ * Extends a node check, so that it finds out whether another tool generates the service's settings file.
  *
  * @module
  */

@@ -1,5 +1,6 @@
 /**
- * What the healthy members state about the settings of a node that has none: a new host, or a member that has lost its files.
+ * Derives the settings of a node that has none from those of the healthy members. That node is a new host, or a member that
+ * has lost its files.
  *
  * @module
  */
@@ -22,12 +23,15 @@ export const peersOf = (joiner: HostNode, seen: Observation, nodes: readonly Hos
     return member.health === "healthy" && node && settings ? [{ node, member, settings }] : [];
   });
 
-/** A number, a duration, a switch or a list of words. A file or a Java class may be missing on another host. */
+/**
+ * Values that work on any host: a number, a duration, a switch or a list of words. A file or a Java class may be missing on
+ * another host.
+ */
 const PORTABLE = /^(-?\d+\.\d+|[\w*,=+ -]+)$/;
 
 /**
- * The settings on which all peers agree, and that need nothing else on a host. A single peer does not show which of its settings
- * are its own.
+ * The settings on which all peers agree, and that need nothing else on a host. With only one peer, nothing shows which
+ * settings are specific to that peer.
  */
 export function sharedSettings(
   [first, ...others]: readonly Peer[],
@@ -46,8 +50,9 @@ export function sharedSettings(
 const SAME_NETWORK_BITS = 8;
 
 /**
- * The host on which `node` listens where `peer` listens on `host`: the same wildcard or loopback address, the node's own address in
- * place of the peer's, or else the address of the host that is nearest to the peer's. Undefined if the host has none in that network.
+ * `peer` listens on the address `host`. Returns the matching address for `node`: the same wildcard or loopback address, the
+ * node's own address in place of the peer's, or else the node's address that is nearest to the peer's. Undefined if the node
+ * has no address in that network.
  */
 export function hostLike(
   host: string,

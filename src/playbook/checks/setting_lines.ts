@@ -44,7 +44,7 @@ export function propertiesOf(file: string): string {
 export const JAVA_FLAGS: string =
   `quorate_filter_words "$pid" sed -znE '/\\n/d;/^-D[^=]+=/p;s/^(-Xm[sx])/\\1=/p' | tr '\\000' '\\n'`;
 
-/** Reads the answer of `askSettings`. Of two lines with one key, the last counts, and an empty value is none. */
+/** Parses the answer of `askSettings`. If two lines have the same key, the last one counts. An empty value counts as unset. */
 export function settingsOf(asked: Asked | undefined, ignored: RegExp = /^$/): Settings | undefined {
   const lines = outputOf(asked)?.matchAll(/^([^=\n]+)=(.*)$/gm);
   if (lines === undefined) return undefined;

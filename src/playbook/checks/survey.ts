@@ -1,5 +1,6 @@
 /**
- * The parts of a survey (S19) that are the same for all services.
+ * The parts of a survey that are the same for all services. A survey reads the disks and probes the unreachable hosts before
+ * a recovery (S19).
  *
  * @module
  */

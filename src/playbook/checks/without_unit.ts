@@ -35,7 +35,7 @@ const DROPPED_VARIABLES =
   "(SSH|SUDO|SUPERVISOR|XDG|DBUS|SYSTEMD|LISTEN|WATCHDOG|MEMORY_PRESSURE)_\\w*|\\w*FORCE_NEW_CLUSTER|" +
   "INVOCATION_ID|JOURNAL_STREAM|NOTIFY_SOCKET|RUNTIME_DIRECTORY|(OLD)?PWD|SHLVL|TERM|_";
 
-/** The unit in whose control group the process is, and why that is not the service's. */
+/** The unit in whose control group the process runs, and why that unit is not the service's own. */
 function foreignUnitOf({ asks, pid }: Unitless): { readonly unit: string; readonly why: string } | undefined {
   const [, unit, why] = /^(\S+) (.+)/.exec(asks[`foreign-unit.${pid}`]?.out ?? "") ?? [];
   return unit === undefined || why === undefined ? undefined : { unit, why };
@@ -97,7 +97,10 @@ function instructionsFor(serviceName: string, member: Unitless): readonly string
   ];
 }
 
-/** The member may well have its own unit, so neither a read-only config nor a new unit is the right advice. */
+/**
+ * Reports a unit that could not be proven to be the member's. It may well be, so neither a read-only config nor a new unit
+ * is the right advice.
+ */
 function unprovenUnit(serviceName: string, { host, asks, pid }: Unitless): SetupProblem | undefined {
   const unit = outputOf(asks[`unproven-unit.${pid}`]);
   if (unit === undefined) return undefined;

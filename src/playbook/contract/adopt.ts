@@ -36,7 +36,10 @@ export interface SetupProblem extends Problem {
   readonly unblock: string;
   /** The host that `evidence` describes without naming it. Hosts with the same problem are reported together. */
   readonly host?: string;
-  /** It may be why members are down, or look so. Other obstacles are shown after those members. */
+  /**
+   * This problem may be why members are down, or seem to be. So it is shown before those members, and other problems after
+   * them.
+   */
   readonly comesFirst?: true;
 }
 
@@ -44,9 +47,12 @@ export interface SetupProblem extends Problem {
 export interface Discovered {
   /** The address of each host on the service's own network, in the order in which the hosts were given. */
   readonly addresses: readonly (string | undefined)[];
-  /** Candidate options, the most likely first. Only an attempt shows which credentials work. With a `stop`, they only serve to observe. */
+  /**
+   * Candidate options, the most likely first. Only an attempt shows which credentials work. If a problem is a `stop`, they
+   * are only used to observe the cluster.
+   */
   readonly options: readonly WrittenOptions[];
-  /** For each of `options`: the exceptions, by host. `commonOptions` makes both. */
+  /** For each entry of `options`: the options that differ on single hosts. `commonOptions` makes both lists. */
   readonly nodeOptions?: readonly Readonly<Record<string, WrittenOptions>>[];
   readonly problems: readonly SetupProblem[];
   /**
@@ -68,7 +74,7 @@ export interface Discovery {
   runs(asks: Asks): boolean;
   /** Advice for the operator if the service runs, but its member list cannot be read. */
   readonly unread: string;
-  /** Only a running member can name the others: the plugin reads them neither from settings nor from a disk. */
+  /** Only a running member can name the other members, because the plugin reads them neither from settings nor from a disk. */
   readonly needsAnswer?: true;
   /**
    * Advice, in whole sentences, on how a node joins after it has been stopped and the data of another cluster has been moved aside.

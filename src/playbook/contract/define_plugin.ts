@@ -74,7 +74,7 @@ export interface Plugin {
   unsupportedOptions?(to: Binding): Refusal | undefined;
 }
 
-/** The optional capabilities, by the name under which a description groups their members. */
+/** The optional capabilities, by the name under which a description groups their fields. */
 export interface Capabilities {
   readonly membership?: Partial<MembershipCapability>;
   readonly configuration?: Partial<ConfigurationCapability>;
@@ -88,13 +88,16 @@ export interface Capabilities {
   };
 }
 
-/** Members of the core that have a default. `derived` always knows `clusterId` and `voters` (node names, separated by commas). */
+/**
+ * The fields of the core that have a default. `derived` always knows `clusterId` and `voters` (node names, separated by
+ * commas).
+ */
 type Defaulted = "programs" | "shell" | "forbids" | "derived";
 type Groups = Required<Capabilities>;
 
 /**
- * A service as its plugin describes it: the core without the steps, which its playbook gives, and any capabilities. The members
- * of a capability may also be written directly in the description.
+ * A service as its plugin describes it: the core without the steps, which its playbook gives, and any capabilities. The
+ * fields of a capability may also be written directly in the description.
  */
 export type Described<B> =
   & Omit<ServiceCore, "plugin" | "name" | "steps" | Defaulted>
@@ -109,7 +112,7 @@ export type Described<B> =
   & Groups["recovery"]
   & Groups["runbook"]
   & {
-    /** What the cases of the playbook find as `options`. */
+    /** The value that the cases of the playbook get as `options`. */
     readonly facts: B;
   };
 
@@ -207,7 +210,7 @@ function bind<S extends OptionsSpec, B>(
   };
 }
 
-/** Moves the members of each capability up into the description. */
+/** Moves the fields of each capability to the top level of the description. */
 function flatten(description: Described<unknown>) {
   const { facts: _, membership, configuration, inspection, upgrade, readiness, recovery, runbook, ...core } =
     description;
@@ -229,7 +232,7 @@ function requireCore(fields: Readonly<Record<string, unknown>>): void {
   if (lacking !== undefined) throw new TypeError(`what describe() returns has no ${lacking}`);
 }
 
-/** What a service does where its plugin leaves a member out. */
+/** The defaults for the fields that a plugin leaves out. */
 function defaultsFor({ joinsAs, askPeers }: ReturnType<typeof flatten>) {
   return {
     programs: [],
@@ -275,7 +278,7 @@ const typed = <S extends OptionsSpec>(
 
 const names = new WeakMap<readonly HostNode[], ReadonlySet<string>>();
 
-/** All services of a config share one set. */
+/** The names of the nodes. All services of a config share one cached set. */
 function namesOf(nodes: readonly HostNode[]): ReadonlySet<string> {
   const known = names.get(nodes) ?? new Set(nodes.map((node) => node.name));
   names.set(nodes, known);

@@ -7,11 +7,14 @@ import type { NodeFacts } from "../../model/node.ts";
 import type { OwnerDetails } from "../../model/owner.ts";
 import type { Asks } from "./plugin.ts";
 
-/** The marks that an upgrade leaves on a node until it is over there. */
+/** The marks that a node has while its member is being upgraded. */
 export interface UpgradeMarks {
   /** The version before the upgrade, which can still be put back. */
   readonly former: string;
-  /** Set until the member has been healthy with its new version: the seconds for which its process has run, or 0. */
+  /**
+   * The number of seconds for which the process has run, or 0. It is set until the member has been healthy with its new
+   * version.
+   */
   readonly age: string;
   /** Set during a rollback: the binary with which the member did not become healthy. */
   readonly back: string;

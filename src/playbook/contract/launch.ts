@@ -32,7 +32,10 @@ export interface Launched {
 
 const literal = (name: string): string => name.replaceAll(/[^\w-]/g, ".");
 
-/** Shell text that passes these facts to the node's functions. With `functions`, it has only the variables that those read. */
+/**
+ * Shell text that sets these facts as variables for the node's functions. With `functions`, it sets only the variables that
+ * those functions read.
+ */
 export function launchVariables({ plugin, process, launch = {} }: Launched, functions?: string): string {
   if (!process) return "";
   const names = [...new Set([process, plugin ?? process])].map(literal).join("|").toLowerCase();

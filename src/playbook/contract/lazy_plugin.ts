@@ -6,9 +6,9 @@
 import type { Plugin } from "./define_plugin.ts";
 
 /**
- * Stands in for the plugin that `load` returns. `known` is all that the config parser and the help need; it must have every
- * member of that plugin but `bind`, `adopt`, `playbook`, `readSnapshot` and `unsupportedOptions`. Those need `load`;
- * without it, `bind` throws TypeError.
+ * Stands in for the plugin that `load` returns. `known` is all that the config parser and the help need. It must have every
+ * field of that plugin except `bind`, `adopt`, `playbook`, `readSnapshot` and `unsupportedOptions`. Those work only after
+ * `load`; before that, `bind` throws TypeError.
  */
 export function lazyPlugin(known: Omit<Plugin, "bind" | "load">, load: () => Promise<Plugin>): Plugin {
   let loaded: Plugin | undefined;

@@ -5,7 +5,7 @@
  */
 import type { Service } from "./plugin.ts";
 
-/** Such as "it has no `survey`". Undefined if the plugin has all that the command needs. */
+/** What the plugin lacks for the command, such as "it has no `survey`". Undefined if it has all that the command needs. */
 export function missingFor(
   command: "recover" | "restore",
   service: Pick<Service, "lacks" | "survey" | "cannotRestore">,

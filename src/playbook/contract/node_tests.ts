@@ -10,7 +10,7 @@ import type { Settings } from "../../model/settings.ts";
 import type { Command } from "../dsl/command.ts";
 import type { Asks } from "./asks.ts";
 
-/** For each occasion: what a test is given besides the node and the observation, and what it returns. */
+/** The values of `when`. For each: the arguments that a test gets besides the node and the observation, and what it returns. */
 interface Occasions {
   /** While the node has a healthy voter: what backups, repairs and recoveries will need there. */
   readonly member: { readonly given: []; readonly returns: readonly Need[] };
@@ -98,11 +98,14 @@ export interface Need {
   /** Lower-case letters and hyphens. */
   readonly id: string;
   readonly neededFor: readonly Emergency[];
-  /** A need of a `join` that the members of a new cluster have too. `seen` has no members then. */
+  /** The members of a new cluster also need this, although it is a test for a `join`. `seen` has no members then. */
   readonly atBootstrap?: true;
-  /** It compares with a healthy member, or reads its data. So `recover` and `restore` do not repeat it before they start. */
+  /**
+   * The test needs a healthy member, to compare with it or to read its data. So `recover` and `restore` do not repeat it
+   * before they start.
+   */
   readonly ofRunningMember?: true;
-  /** An obstacle is a limit of an ordinary, healthy cluster. `init` and `audit` report it, and `status` does not warn. */
+  /** An ordinary, healthy cluster may fail this test. `init` and `audit` report that, but `status` does not warn. */
   readonly byDesign?: true;
   /**
    * Runs on the node like the command of a step, with `$service`, `$node`, `$unit` and `$dir` set. It must change nothing, and
@@ -124,7 +127,7 @@ export interface DamageTests {
 
 /** Asks the installed service about settings of the config, before they are written. */
 export interface SettingsTest {
-  /** Where the config has them, such as `options.env`. */
+  /** The key of the config that has these settings, such as `options.env`. */
   readonly option: string;
   readonly keys: readonly string[];
   /** Lines of `ask` that change nothing. */
@@ -136,9 +139,9 @@ export type SettingsAnswer =
   | {
     /** The keys that the service does not read. */
     readonly ignored: readonly string[];
-    /** Keys that it reads, for a suggestion. */
+    /** The keys that the service does read, to suggest one in place of a misspelt key. */
     readonly known: readonly string[];
-    /** Its own error about a value. */
+    /** The service's own error message about a value. */
     readonly rejected?: string | undefined;
   }
   /** Why the service could not be asked. */
@@ -146,13 +149,16 @@ export type SettingsAnswer =
 
 /** How a member would behave after failures, according to its settings. */
 export interface Outlook {
-  /** Without the start guard. Left out: it exits if the service has no `dataFiles`, and is unknown otherwise. */
+  /**
+   * What the member does on an empty disk without the start guard. Left out: it exits if the service has no `dataFiles`, and
+   * is unknown otherwise.
+   */
   readonly emptyStart?: EmptyStart;
-  /** Why its next start would fail or do harm, each with what helps. */
+  /** The reasons why the member's next start would fail or do harm, each with its fix. */
   readonly startFaults?: readonly string[];
-  /** The setting with which it acknowledges writes that are not on the disk. */
+  /** The setting that makes the member acknowledge writes before they are on the disk. */
   readonly unflushed?: string | undefined;
-  /** Also with certificates that `certificates` does not describe. */
+  /** Whether the member uses TLS, even with certificates that `certificates` does not describe. */
   readonly usesTls?: boolean;
   /** What a check would find once the database has reached its quota. */
   readonly whenFull?: Pick<NodeFacts, "details" | "notices"> | undefined;

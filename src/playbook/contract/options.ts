@@ -16,7 +16,7 @@ interface About {
   readonly perNode?: true;
 }
 
-/** An option with a default is always there, a required one must be written, any other may be absent. */
+/** An option with a default always has a value, and a required option must be in the config. Any other option may be absent. */
 type Presence<T> =
   | { readonly default: T; readonly required?: never }
   | { readonly default?: never; readonly required?: boolean };

@@ -45,7 +45,7 @@ export function bindPerNode(plugin: Plugin, to: Binding & AllOptions, playbook?:
     return node === undefined ? common : serviceOn(node);
   };
   const { comparison, diagnostics, survey, ports, effective } = common;
-  // A hook behind `...hook &&` is defined only if the plugin has it.
+  // An optional function, such as `writes`, is wrapped only if the plugin has it.
   return {
     ...common,
     placeOn(node) {

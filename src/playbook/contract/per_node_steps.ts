@@ -56,7 +56,10 @@ function possibleVoters(change: Change, seen: Observation): readonly PossibleVot
 const variantOn = (node: string, step: Step, stepsOn: StepsOn): Step | undefined =>
   stepsOn(node).find(({ id }) => id === step.id);
 
-/** A step for any voter is pinned to one if it differs between them. Undefined if the step cannot be placed. */
+/**
+ * Takes the step from the options of the node that runs it. A step for any voter is pinned to one voter if it differs
+ * between them. Undefined if that is not possible.
+ */
 function place(step: Step, stepsOn: StepsOn, voters: readonly PossibleVoter[]): Step | undefined {
   const where = step.on;
   if (where.on === "management") return step;
@@ -83,7 +86,7 @@ function withInputOfSource(step: Step, stepsOn: StepsOn): Step | undefined {
   return { ...step, action: { ...action, input: source.input } };
 }
 
-/** A step that the options of a node require there, and that the list lacks. */
+/** Finds a step that the options of one node require on that node, but that `steps` lacks. */
 function stepOfOneNodeOnly(steps: readonly Step[], stepsOn: StepsOn): Step | undefined {
   const nodes = new Set(steps.flatMap(({ on }) => on.on === "node" ? on.node : []));
   const required = [...nodes].flatMap((node) =>

@@ -57,17 +57,20 @@ export interface NodeReading {
   readonly disk: Identity | "none" | "unknown";
   /** The disk itself shows that it is a package's default to which nothing was ever written (S1). */
   readonly unwritten?: boolean;
-  /** Its ids are those of every default installation. So another host with the same ids need not be a copy (S3). */
+  /** The data has the ids that every default installation has. So another host with the same ids need not be a copy (S3). */
   readonly common?: boolean;
   /** The data has the member's ids and nothing else, as after a start on a wiped disk (S3). */
   readonly blank?: boolean;
-  /** As in `NodeFacts`. The view then does not serve. `disk` has the ids of the latch and is `blank`, unless it holds other data. */
+  /**
+   * The service has started a cluster of its own; see `NodeFacts`. The view then does not serve. `disk` has the ids of the
+   * latch and is `blank`, unless it holds other data.
+   */
   readonly impostor?: "empty" | "unproven";
-  /** As in `NodeFacts`. */
+  /** The name of a tool that runs on the node now, takes no lock, and may restart or change members. */
   readonly otherTool?: string;
-  /** As in `NodeFacts`. */
+  /** The check could not use the service's tools, because they are still being unpacked. */
   readonly toolsPending?: true;
-  /** As in `NodeFacts`. */
+  /** The data is in a place that each stop erases, such as a container. `what` describes that, and `now` is the advice. */
   readonly volatile?: { readonly what: string; readonly now: string };
   /**
    * An error that points to damaged data on the disk. Only for errors that the check itself
@@ -87,22 +90,28 @@ export interface NodeReading {
   readonly joining?: boolean;
   /** The name that `membership.renaming` has stored on the node. */
   readonly newName?: string | undefined;
-  /** As in `NodeFacts`. */
+  /** The process also does other work, as a Kafka broker does. */
   readonly sharesProcess?: boolean;
-  /** As in `NodeFacts`. */
+  /** The node has taken over the id of a lost member. */
   readonly tookOver?: Succession | undefined;
-  /** As in `NodeFacts`. It is only needed of a member that is stopped or has no leader. */
+  /** The end of the member's log. It is only needed of a member that is stopped or has no leader. */
   readonly logEnd?: LogEnd | undefined;
   /**
    * S32: positions that the disk of a member which does not serve proves, in the counters of `view.committed`. Every later reading
    * of the cluster must reach each of them, so the uncommitted end of a log does not qualify.
    */
   readonly storedPositions?: readonly Position[] | undefined;
-  /** As in `NodeFacts`. Leave out whatever is torn or unreadable. */
+  /**
+   * Fingerprints that were read from the disk of a member that does not serve (S27). Leave out whatever is torn or
+   * unreadable.
+   */
   readonly storedFingerprints?: readonly Fingerprint[] | undefined;
-  /** As in `NodeFacts`. It is only needed if a misconfigured member can accept writes alone. */
+  /**
+   * The positions in the member's newest log file; see `NodeFacts`. They are only needed if a misconfigured member can
+   * accept writes alone.
+   */
   readonly newestLog?: NodeFacts["newestLog"];
-  /** As in `NodeFacts`. It is only needed of a member that has no leader, and whose view has no `members`. */
+  /** The member list on the disk. It is only needed of a member that has no leader, and whose view has no `members`. */
   readonly storedMembers?: readonly RecordedMember[] | undefined;
   /** The latch names other data than the member has. It is written again while the member is healthy. */
   readonly latchOutdated?: boolean;
@@ -122,7 +131,10 @@ export type Placement =
   & Pick<Service, "unit" | "dataDir" | "logDir" | "brings" | "certificates" | "prelude" | "nodeTests">
   & Partial<Pick<Service, "programs" | "dataFiles">>;
 
-/** A plugin bound to one service of a config: the core, and the members of all capabilities side by side. All is pure but `renaming.follow`. */
+/**
+ * A plugin bound to one service of a config: the core, and the fields of all capabilities side by side. Every function is
+ * pure, except `renaming.follow`.
+ */
 export interface Service
   extends
     ServiceCore,
@@ -138,7 +150,7 @@ export interface Service
   readonly provision?: Provision;
   /** The file or directory whose size a backup of this member has at most. Left out: the plugin has no backups. */
   backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
-  /** As `cannotVerify` of the plugin's backup commands. */
+  /** The plugin cannot verify a backup; see `BackupCommands`. */
   readonly cannotVerify?: true;
   /** The command with which a drill restores a copy on this member's node. Left out: the plugin has none. */
   backupReadBack?(source: Omit<SourceFacts<never>, "options">, revision: string): Command | undefined;
@@ -207,13 +219,16 @@ export interface ServiceCore {
    */
   check(node: HostNode, reads?: boolean): string;
   read(asks: Asks, node: HostNode): NodeReading;
-  /** Each check tests that the members store writes (`durable`). Left out: no output says that a write has committed. */
+  /** Each check tests that the members store writes (`durable`). Left out: Quorate never reports that a write has committed. */
   readonly testsWrites?: true;
   /** How much longer than the usual 8 seconds `check` and `askPeers` may take, in milliseconds. */
   readonly extraCheckMs?: number;
   /** How long an election may take with a member's settings. Until then, no lost quorum is reported. Left out: 5000. */
   electionMs?(settings: Readonly<Record<string, string>>): number;
-  /** Whether the entry in the member list points at this node, usually by its peer URL. This is the last resort of S3. */
+  /**
+   * Whether the entry in the member list points at this node, usually by its peer URL. S3 uses this only if no id shows
+   * which node has the member.
+   */
   claims(member: RecordedMember, node: HostNode): boolean;
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */
   forbids(change: Change, seen: Observation): Objection | undefined;

@@ -9,7 +9,7 @@ export interface ServiceLayout {
   readonly service: string;
   readonly unit: string;
   readonly dataDir: string;
-  /** As `/proc/PID/comm` names it. */
+  /** The name of the process, as in `/proc/PID/comm`. */
   readonly process: string;
   /** The name of the service in step titles. Default: `process`. */
   readonly called?: string;

@@ -1,6 +1,6 @@
 /**
  * The supervisor contract: what starts, stops and fences the process of a service on a node. systemd is the default
- * (`src/supervisors/systemd`). A supervisor holds no I/O: it gives shell functions, and reads their output.
+ * (`src/supervisors/systemd`). A supervisor does no I/O: it supplies shell functions, and parses their output.
  *
  * @module
  */
@@ -32,16 +32,19 @@ export interface SupervisorCapabilities {
 export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
   readonly shell: string;
-  /** Left out: Quorate calls the functions of the start guard and the restart preflight, and those that are not defined do nothing. */
+  /**
+   * What the supervisor supports. Left out: Quorate calls the functions of the start guard and the restart preflight, and
+   * those that are not defined do nothing.
+   */
   readonly capabilities?: SupervisorCapabilities;
   /** Functions that replace those of `shell` or of `src/node/shell`. Each can call the one that it replaces as `plain_NAME`. */
   readonly overrides?: string;
-  /** The programs that a node needs for them. */
+  /** The programs that these shell functions need on a node. */
   readonly programs: readonly string[];
   /** Where an operator finds the log of the service. Left out: in the journal of its unit. */
   readonly logs?: string;
   /** The systemd unit of a supervisor that itself starts the process after every exit and boot. Left out: it has none. */
   readonly ownUnit?: string;
-  /** A missing answer is unknown. */
+  /** Parses the answers of `sv_check`. A missing answer must be read as unknown. */
   read(asks: Asks): UnitReading;
 }

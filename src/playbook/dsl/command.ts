@@ -1,5 +1,6 @@
 /**
- * Commands as plain data: text with arguments between, quoted when they are rendered. What a plan prints is what runs.
+ * Commands as plain data: shell text with arguments, which are quoted when the command is rendered. So a plan prints exactly
+ * what runs.
  *
  * @module
  */
@@ -8,8 +9,8 @@
 export type Subject = { readonly node: string } | { readonly member: string };
 
 /**
- * A value that is read from the newest observation when the step starts, never carried from step to step: a step that
- * is run again after a crash reads the same thing from the same place.
+ * A late value is read from the newest observation when its step starts, and is never passed from one step to the next. So a
+ * step that is repeated after a crash finds the value in the same way.
  */
 export type Late =
   | { readonly late: "memberId"; readonly of: Subject }
@@ -26,7 +27,7 @@ export interface Secret extends Command {
   readonly secret: SecretSource;
 }
 
-/** Several pieces that make one word or one file content; pieces go in as they are. */
+/** Several pieces that form one shell word or the content of one file. The pieces are joined without quotes between them. */
 export interface Text {
   readonly plain: readonly string[];
   readonly with: readonly (string | number | Late | Secret)[];
@@ -75,7 +76,7 @@ export const text = (parts: TemplateStringsArray, ...pieces: Text["with"]): Text
   with: pieces,
 });
 
-/** The id that the service gave a member: known only once it is recorded. */
+/** The id that the service gave a member. It is known only once the member is in the member list. */
 export const memberId = (of: Subject): Late => ({ late: "memberId", of });
 
 /** A value that the plugin derives from the newest observation; a plugin narrows `key` to the ones it has. */

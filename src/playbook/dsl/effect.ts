@@ -18,10 +18,16 @@ interface Election {
 }
 
 /**
- * `votes`: nothing registers the member before. It copies the data and then is a voter by itself, so its vote is counted from
- * the start on. `learns`: nothing registers it either, but it is a learner from the start on, until a step promotes it.
- * `inherits`: it starts as this member, which is down and stays in the member list. `listens`: it opens all its ports as a
- * learner, so they can be tested while it copies the data (S28).
+ * How a starting node joins.
+ *
+ * `votes`: no step registers the member first. It copies the data and then becomes a voter automatically, so its vote is
+ * counted from its start.
+ *
+ * `learns`: no step registers it either, but it is a learner from its start until a step promotes it.
+ *
+ * `inherits`: it takes the id of this member, which is down and stays in the member list.
+ *
+ * `listens`: it opens all its ports as a learner, so they can be tested while it copies the data (S28).
  */
 interface Vote {
   readonly listens?: true;
@@ -88,8 +94,8 @@ export type Effect =
   | { readonly does: "fences"; readonly node: string }
   | { readonly does: "unfences"; readonly node: string }
   /**
-   * Renames the data directory beside itself. `whose`: whose data it must be, `pristine`, or `any` that is stale. `rebuilds`: the
-   * member stays, and gets its data again from the others.
+   * Renames the data directory within its parent folder. `whose`: the member id that the data must have, or `pristine`, or
+   * `any` for any stale data. `rebuilds`: the member stays, and gets its data again from the others.
    */
   | { readonly does: "setsAside"; readonly node: string; readonly whose: string; readonly rebuilds?: true }
   /** Deletes data that was set aside (S14). */

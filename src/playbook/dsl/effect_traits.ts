@@ -10,8 +10,8 @@ interface Traits {
   /** The fields that a step must give. */
   readonly fields: readonly string[];
   /**
-   * What it changes: only `files` or `marks` of Quorate on a node; what runs or is stored on a `host`; a member that
-   * `interrupts` its work for a while; the `members`; or the `leader`.
+   * What the effect changes. `files` and `marks`: only files, or Quorate's marks, on a node. `host`: what runs or is stored
+   * on a host. `interrupts`: a member does not serve for a while. `members`: the member list. `leader`: which member leads.
    */
   readonly scope: "nothing" | "files" | "marks" | "host" | "interrupts" | "members" | "leader";
   /** It cannot be undone, so the locks are checked again right before it (S16). */
@@ -64,7 +64,10 @@ export const irreversible = (effect: Effect): boolean =>
   effectTraits(effect.does)?.irreversible !== false || (effect.does === "starts" && effect.as === "new") ||
   votesByItself(effect);
 
-/** It was decided from the files of all nodes, so it runs only under the same lock as that decision (S20). */
+/**
+ * The step writes TLS files. They were chosen from the files of all nodes, so the step must run under the same locks as that
+ * decision (S20).
+ */
 export const writesCertificates = (effect: Effect): boolean =>
   effect.does === "configures" && effect.certificates === true;
 
@@ -86,12 +89,18 @@ export const interrupts = (
 export const hostOf = (effect: Effect): string | undefined =>
   "node" in effect && scopeOf(effect) !== "members" ? effect.node : undefined;
 
-/** The member list or the leader is different afterwards; a first start gives its member a name. */
+/**
+ * Whether the member list or the leader may be different afterwards. A start counts, because a first start gives its member
+ * a name.
+ */
 export const changesRecord = (effect: Effect): boolean =>
   changesMembership(effect) || effect.does === "starts" || effect.does === "movesLeaderFrom" ||
   effect.does === "succeeds";
 
-/** Stops or removes what is on one host. If the host has no member, no member notices. */
+/**
+ * Whether the effect stops a process, or moves or deletes data, on one host. If that host has no member, no member is
+ * affected.
+ */
 export const putsAway = (
   effect: Effect,
 ): effect is Effect & { readonly does: "fences" | "setsAside" | "prunes" } =>

@@ -74,7 +74,7 @@ function health(member: Member): Tri {
   return member.health === "unhealthy" ? "no" : "unknown";
 }
 
-/** The facts that come from the service's record. The others come from the node. */
+/** The facts that come from the member list. All other facts come from the node. */
 const OF_MEMBER = {
   recorded: (): Tri => "yes",
   started: (member: Member) => known(!neverStarted(member)),

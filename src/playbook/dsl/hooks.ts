@@ -108,7 +108,7 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
       ({ node, oldNode, member }) => ({ joiners: [node], leaver: leaverOf(oldNode, member) }),
     ),
     remove: hooked<"remove">(base.remove, ({ node, member }) => ({ leaver: leaverOf(node, member) })),
-    // It completes a removal that was interrupted, or whose host was down.
+    // `retire` completes a removal that was interrupted, or whose host was down.
     retire: hooked<"retire">(
       base.retire,
       ({ node }) => ({ leaver: { name: node.name, node }, isRemoved: true }),
@@ -116,7 +116,7 @@ export function withHooks(base: Cases<unknown>, hooks: Hooks<unknown>): Cases<un
   });
 }
 
-/** The steps of one hook alone. The hooks of a member that serves are not called without its node. */
+/** The steps of one hook alone. `afterStart` and `afterJoin` have none if the config lacks the member's node. */
 function stepsOfCall(hooks: Hooks<unknown>, call: HookCall, facts: LeaveFacts<unknown>): readonly Step[] {
   const { name, node } = facts;
   switch (call.hook) {
@@ -169,7 +169,7 @@ function insertHooks(
   ];
 }
 
-/** The steps of one hook. It may have been written without a compiler. */
+/** The steps of one hook. The result is checked, because the playbook may not have been type-checked. */
 function stepsOf<F>(
   name: keyof Hooks<unknown>,
   hook: ((facts: F) => readonly Step[]) | undefined,

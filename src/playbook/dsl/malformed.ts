@@ -19,7 +19,10 @@ export class NoSteps extends TypeError {
   }
 }
 
-/** Whether this is the result of an async function. Nothing awaits it, so its rejection is kept from ending the process. */
+/**
+ * Whether this is the result of an async function. Nothing awaits that result, so its rejection is ignored here, or it would
+ * end the process.
+ */
 export function isPromise(given: unknown): boolean {
   if (!(given instanceof Promise)) return false;
   given.catch(() => {});
@@ -32,7 +35,7 @@ export const noList = (given: unknown): string =>
     ? "the function is async, but must return its steps synchronously: remove async and await"
     : "the function must return a list: [step(…)]";
 
-/** How many steps were made so far: a function that makes some and returns nothing lacks its `return`. */
+/** Counts the steps that were made. A function that makes steps but returns nothing has forgotten its `return`. */
 export const made = { steps: 0 };
 
 const NO_GUARD =

@@ -92,7 +92,7 @@ export function overrideIf<O, C extends Cases<O>>(
   return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
 }
 
-/** `start:n4` is addressed by `start`: an amendment applies to that step on every node. */
+/** The id without its node. An amendment of `start` applies to `start:n4`, and to that step on every other node. */
 type Base<Id extends string> = Id extends `${infer B}:${string}` ? B : Id;
 type IdOf<C> = C extends (...args: never[]) => readonly Step<infer I>[] ? Base<I> : never;
 type IdIn<C, K extends Entry> =
@@ -166,7 +166,7 @@ export function extend(
   return Object.freeze({ ...base, ...Object.fromEntries(entries.flatMap(entry)) });
 }
 
-/** The steps of an amendment, if it returns any. It may have been written without a compiler, so its result is checked. */
+/** The steps of an amendment, if it returns any. The result is checked, because the playbook may not have been type-checked. */
 function stepsAt<A extends readonly unknown[]>(
   id: string,
   amendment: ((...args: A) => readonly Step[]) | undefined,
@@ -236,8 +236,8 @@ function stepsOfTask<O>(cases: Cases<O>, change: Changes["task"], context: CaseC
 }
 
 /**
- * The steps of a task. Before one that disturbs a member comes the playbook's case `task`, which transfers leadership. A service
- * without that case elects another leader automatically.
+ * The steps of a task. A task that disturbs a member is preceded by the playbook's case `task`, which transfers leadership.
+ * A service without that case elects another leader automatically.
  */
 function taskSteps<O>(cases: Cases<O>, facts: Changes["task"] & Facts<"task", O>): readonly Step[] {
   const own = cases.tasks?.find(({ name }) => name === facts.task)?.steps(facts) ?? [];

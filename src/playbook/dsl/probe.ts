@@ -1,6 +1,6 @@
 /**
- * Probes: read-only questions, asked of the newest observation (or, for an operator's own step, of a node). Every
- * answer is three-valued, and unknown stops the case (S24).
+ * A probe is a read-only question. The newest observation answers it, or a command on a node does. The answer is yes, no or
+ * unknown, and unknown stops the change (S24).
  *
  * @module
  */
@@ -33,8 +33,8 @@ export type Probe =
   /** A value of the service's configuration on a node. */
   | { readonly ask: "setting"; readonly node: string; readonly key: string; readonly is: string }
   /**
-   * The service holds its quorum. `writes`: a majority of the voters is also healthy, which each proves with a write (S5), unless
-   * that is `untested`.
+   * The service holds its quorum. With `writes`, a majority of the voters must also be healthy. Each of them proves that
+   * with a write (S5), unless `untested` is set.
    */
   | { readonly ask: "quorum"; readonly writes?: true; readonly untested?: true }
   /** All of `well` are healthy voters, and there is a leader. Each member whose id is in `before` is healthy, or was removed. */
@@ -50,7 +50,7 @@ const fact = (name: FactName) => (of: { readonly name: string } | Subject): Prob
   of: subject(of),
 });
 
-/** A host node, or a subject as it is. */
+/** Converts a node to a subject. A subject is returned unchanged. */
 export const subject = (of: { readonly name: string } | Subject): Subject =>
   "node" in of || "member" in of ? of : { node: of.name };
 /** A member by its id. */
@@ -74,7 +74,7 @@ export const markedStarted = fact("markedStarted");
 export const enabled = fact("enabled");
 export const fenced = fact("fenced");
 export const quorumHeld: Probe = { ask: "quorum" };
-/** The strongest evidence that a service has of working: a committed write, or else a healthy majority. */
+/** The strongest available evidence that a service works: a committed write, or else a healthy majority. */
 export const majorityWorks = ({ testsWrites }: { readonly testsWrites?: true }): Probe => ({
   ask: "quorum",
   writes: true,

@@ -8,7 +8,7 @@ import type { Asking } from "./step.ts";
 
 type Refuses = Extract<Asking, { readonly do: "refuse" }>;
 
-/** A step without structured advice gets the precondition that the playbook allows the change. */
+/** Converts the action. If it has no structured advice, its precondition is that the playbook allows the change. */
 export function refusalOf({ do: _do, why, ...rest }: Refuses): Refusal {
   const refusal = { ...rest, evidence: why };
   return hasAdvice(refusal)

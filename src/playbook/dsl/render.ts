@@ -13,8 +13,9 @@ const PLAIN_WORD = /^[A-Za-z0-9_./:=@%+,-]+$/;
 export type LateText = (late: Late) => string;
 
 /**
- * One word for a POSIX shell; plain words stay bare, so that a plan reads like what one would type. The word may come from a node,
- * which must not be able to ask for a secret. So empty quotes split whatever looks like a reference to one.
+ * Quotes one word for a POSIX shell. Plain words stay unquoted, so that a plan reads like what one would type. The word may
+ * come from a node, which must not be able to ask for a secret. So anything that looks like a reference to a secret is split
+ * with empty quotes.
  */
 export const quote = (word: string): string =>
   quoteScript(word).replaceAll(SECRET_REFERENCE, (start) => `${start}''`);

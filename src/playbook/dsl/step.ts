@@ -92,7 +92,7 @@ export interface Retry {
   readonly everyMs: number;
   /** Only an error with this text is retried, such as etcd's "unhealthy cluster". Left out: every error is. */
   readonly when?: string;
-  /** Also waits that long for a quorum. Other steps wait about 10 s, and an election may take longer. */
+  /** The step also waits up to `forMs` for a quorum. Other steps wait about 10 s, and an election may take longer. */
   readonly unserved?: true;
 }
 
@@ -145,7 +145,10 @@ export interface Step<Id extends string = string> {
     readonly command: Command;
     readonly if: Probe;
     readonly effect: Effect;
-    /** The id of the step that confirms this one. Before that step is done, an interruption also runs the undo; after it, nothing does. */
+    /**
+     * The id of the later step that confirms this one. Until that step is done, an interruption also runs the undo.
+     * Afterwards, the undo never runs.
+     */
     readonly until?: string;
   };
   readonly retry?: Retry;
@@ -182,7 +185,7 @@ export function step(id: string, action: Acting | Asking, options: Common = {}):
   return Object.freeze({ id, action, on: management, effect: nothing, timeoutMs: 60_000, ...options });
 }
 
-/** Steps for a value that may be missing: they are built only when it is there. */
+/** Builds steps from a value that may be missing. Without the value, there are no steps. */
 export const given = <T, S extends Step>(
   value: T | undefined | false,
   steps: (value: T) => readonly S[],

@@ -79,7 +79,7 @@ export interface BackupFacts<O>
 
 /** How a plugin takes a backup, and proves that it can be restored. Neither command may affect the running member. */
 export interface BackupCommands<O> {
-  /** What `take` and `verify` do, as the titles of their steps. Left out: the titles claim no check. */
+  /** The titles of the steps for `take` and `verify`. Left out: general titles, which do not claim that anything is checked. */
   readonly titles?: { readonly take: string; readonly verify: string; readonly contents?: string };
   /** `verify` is not run, and no backup counts as verified. */
   readonly cannotVerify?: true;

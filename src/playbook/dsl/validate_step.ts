@@ -69,7 +69,7 @@ export function flawOf(step: unknown): string | undefined {
   }
   const absent = needed.find((name) => actionFields[name] === undefined);
   if (absent !== undefined) return `its action ${actionFields.do}(…) has no ${absent}`;
-  // 0: the time to join is over, or a plan does not wait.
+  // A limit of 0 is valid: the time for a join may be used up, and a plan does not wait.
   if (typeof timeoutMs !== "number" || !(timeoutMs >= 0)) return "timeoutMs must be a number of milliseconds";
   const misuse = wrongOptional(fields) ?? wrongHookEffect(fields);
   if (misuse !== undefined) return misuse;
@@ -151,7 +151,7 @@ function wrongProbe(where: string, probe: unknown): string | undefined {
   return `${where} takes a probe, such as ${examples}, and got ${describe(probe)}`;
 }
 
-/** A plain text would reach the shell without quotes, so it is no command. */
+/** A plain string is rejected, because the values in it would reach the shell without quotes. */
 function wrongCommand(command: unknown): string | undefined {
   if (fieldsOf(command) !== undefined && Array.isArray(fieldsOf(command)?.sh)) return wrongArg(command);
   return typeof command === "string"

@@ -1,5 +1,5 @@
 /**
- * Where a step runs: resolved when it starts, because leaders move.
+ * Where a step runs. The node is chosen when the step starts, because the leader may change until then.
  *
  * @module
  */

@@ -17,7 +17,7 @@ const EXTENSION = {
 /** The contents of 2.5.29.37.0, and of 1.3.6.1.5.5.7.3.1 and 2. */
 const USAGE = { any: "551d2500", serverAuth: "2b06010505070301", clientAuth: "2b06010505070302" };
 
-/** In milliseconds since 1970. */
+/** The start and the end of a certificate's validity, in milliseconds since 1970. */
 export interface Validity {
   readonly from: number;
   readonly until: number;
@@ -41,7 +41,10 @@ export function validityOf(pem: string): Validity | undefined {
   return first && { from: first.from, until: first.until };
 }
 
-/** The hosts that the first certificate in a PEM text names. Undefined if they include `host`, or if it cannot be parsed. */
+/**
+ * The hosts that the first certificate in a PEM text is valid for. Undefined if they include `host`, or if the certificate
+ * cannot be parsed.
+ */
 export function namesInsteadOf(pem: string, host: string): readonly string[] | undefined {
   const hosts = fieldsOf(blocksIn(pem)[0] ?? "")?.hosts;
   const name = host.includes(":") ? shortIpv6(host) : host.toLowerCase();

@@ -1,6 +1,6 @@
 /**
- * Carries a member's own attributes through its repair. The repair removes the member from the list first, and may be interrupted
- * then. So a mark on its node has the attributes until the new member is latched.
+ * Keeps a member's own attributes, such as its priority, through its repair. The repair first removes the member from the
+ * list, and may be interrupted then. So a mark on its node stores the attributes until the new member is latched.
  *
  * @module
  */
@@ -41,7 +41,7 @@ export function readAttributes(asks: Asks, members: readonly ListedMember[]): At
   try {
     return { listed, saved: { clusterId, attributes: JSON.parse(json) } };
   } catch {
-    // Marks are written atomically, so this one is not Quorate's.
+    // The mark is not valid JSON. Quorate writes marks atomically, so it has not written this one.
     return { listed };
   }
 }
@@ -65,7 +65,7 @@ export function attributesOn(seen: Observation, node: string): Attributes | unde
   return isRepairUnfinished ? saved.attributes : listed;
 }
 
-/** Precedes the removal of a member whose node is going to join again. */
+/** The step that stores the attributes on the node, before the removal of a member whose node is going to join again. */
 export function saveAttributes(member: Member, { service, seen, desired }: Context): readonly Step[] {
   const node = desired.find(({ name }) => name === member.node);
   const attributes = node && attributesOn(seen, node.name);
@@ -81,7 +81,7 @@ export function saveAttributes(member: Member, { service, seen, desired }: Conte
   })];
 }
 
-/** Part of the latch: the member list has the attributes again by then. */
+/** Deletes the stored attributes. It runs with the latch, because the member list has the attributes again by then. */
 export function dropSavedAttributes({ name }: HostNode, { service, seen }: Context): Command | undefined {
   const mayHaveMark = hasAttributes(seen) || factsOf(seen.nodes[name]).saved !== undefined;
   return mayHaveMark ? sh`quorate_unmark ${service} ${MARK}` : undefined;

@@ -1,5 +1,5 @@
 /**
- * The questions of the short form to a node and to its peers, and what their answers prove.
+ * The node check of a plugin in the short form: the questions to a node and to its peers, and what their answers prove.
  *
  * @module
  */
@@ -17,7 +17,10 @@ import { secondsFor } from "./timeouts.ts";
 
 type On = OnNode<BaseOptions>;
 
-/** The nodes are checked at slightly different moments, so a learner of a busy cluster never shows the leader's index. */
+/**
+ * A learner counts as in sync if it is at most this far behind. The nodes are checked at slightly different moments, so a
+ * learner of a busy cluster never shows exactly the leader's index.
+ */
 const IN_SYNC_ENTRIES = 1000n;
 /** The exit code of `quorate_is_open` if nothing accepts the connection. */
 const PORT_CLOSED = 1;
@@ -51,7 +54,10 @@ function roleOf({ isLearner, isNonVoter }: Partial<ListedMember>): RecordedMembe
   return isLearner ? "learner" : "voter";
 }
 
-/** A list counts whole or not at all: an entry that cannot be read must not look like a member that has left. */
+/**
+ * Parses the member list. One unreadable entry makes the whole list unknown, because that member would otherwise seem to
+ * have left.
+ */
 function membersOf(listed: RaftStatus["members"]): readonly RecordedMember[] | undefined {
   if (!Array.isArray(listed) || listed.length === 0) return undefined;
   const members = listed.flatMap((entry: ListedMember | undefined): readonly RecordedMember[] => {
@@ -124,7 +130,10 @@ function viewOf(spec: Spec, answer: StatusAnswer, asks: Asks, on: On): ServiceVi
   };
 }
 
-/** A failed probe may be the fault of other members, and a lock may be deliberate. So it never leads to a restart. */
+/**
+ * Whether the member stores writes. A failed probe never leads to a restart, because other members may be the cause, or an
+ * operator may have locked the writes.
+ */
 function storageProof(spec: Spec, probe: Asked | undefined, on: On): Partial<ServiceView> {
   if (!spec.writeProbe) return { storageProof: "index" };
   if (probe?.code === 0) return { storageProof: "probe", durable: "yes" };
@@ -163,12 +172,15 @@ export function readNode(spec: Spec, asks: Asks, on: On): NodeReading {
 export function caughtUp(learner: ServiceView, leader: ServiceView): Tri {
   if (learner.index === undefined || leader.index === undefined) return "unknown";
   const behind = leader.index - learner.index;
-  // In a short log, that many entries may be all there are. So the learner also needs 90% of the log.
+  // A short log may have fewer than IN_SYNC_ENTRIES entries in all. So the learner also needs 90% of the log.
   const isClose = behind <= IN_SYNC_ENTRIES && behind * 10n <= leader.index;
   return known(learner.local === "yes" && learner.term === leader.term && isClose);
 }
 
-/** S4: the leader's report of a member decides. Without one, a closed port proves that it is down, and an open port proves nothing. */
+/**
+ * Asks about members whose nodes cannot be reached (S4). The leader's report of a member decides. Without a report, a closed
+ * port proves that the member is down, and an open port proves nothing.
+ */
 export function peerQuestions(
   spec: Spec,
   { options, nodes }: RaftFacts,

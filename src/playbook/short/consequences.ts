@@ -1,5 +1,5 @@
 /**
- * What a new cluster means for the parts of a member list that Quorate does not create.
+ * What a recovery means for the members that Quorate does not manage, such as non-voters.
  *
  * @module
  */
@@ -16,7 +16,10 @@ export function consequencesOf(seen: Observation): Consequences {
   return { drops: dropped.map((what) => ({ what, present: "yes" })), objection: unfencedNonVoters(seen) };
 }
 
-/** In MongoDB 8.0, an empty host takes the member list of the first member that contacts it, also that of a non-voter. */
+/**
+ * Objects to a recovery while a non-voter cannot be fenced. In MongoDB 8.0, an empty host takes the member list from the
+ * first member that contacts it, even from a non-voter of the old cluster.
+ */
 function unfencedNonVoters({ members }: Observation): Objection | undefined {
   const withoutNode = members.filter(({ role, node }) => role === "observer" && node === undefined);
   const urls = withoutNode.flatMap(({ peerUrls }) => peerUrls);

@@ -27,7 +27,7 @@ interface Setup {
   readonly problem?: SetupProblem;
 }
 
-/** The deepest candidate counts, because a name such as `log` also exists in /var. */
+/** The deepest matching directory is chosen, because a file name such as `log` also exists in /var. */
 const dataDirOf = (asks: Asks, pid: string): string | undefined =>
   linesOf(asks[`data.${pid}`]?.out).toSorted((a, b) => b.length - a.length)[0];
 

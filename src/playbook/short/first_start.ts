@@ -24,7 +24,10 @@ import { secondsFor } from "./timeouts.ts";
 type Context = PlanContext<BaseOptions>;
 type Operations = AllOperations<Context>;
 
-/** It does not depend on the order in the config, so a resumed bootstrap cannot create a second cluster. */
+/**
+ * The node that creates a new cluster. The choice does not depend on the order in the config, so a resumed bootstrap cannot
+ * create a second cluster.
+ */
 export const founderOf = ({ desired }: Context): HostNode | undefined =>
   desired.toSorted((a, b) => a.name < b.name ? -1 : 1)[0];
 
@@ -94,7 +97,10 @@ const beforeStart = (start: FirstStart, { options }: Context): Command | undefin
 const afterStart = (start: FirstStart): Command | undefined =>
   start.afterStart && sh`raft_retry ${script("afterStart", start.afterStart)}`;
 
-/** The command, unless the node is a learner of an interrupted join that has its data already. */
+/**
+ * Runs the command only on an empty disk. Undefined if the node is a learner of an interrupted join, and has its data
+ * already.
+ */
 function onEmptyDisk(
   node: HostNode,
   { seen, options }: Context,

@@ -17,12 +17,15 @@ import type { BaseOptions, Spec } from "./spec.ts";
 import { secondsFor } from "./timeouts.ts";
 
 export const DISK_ID = "raft_disk_id";
-/** Exit codes of that shell function. */
+/** The exit codes of the shell function `raft_disk_id`. */
 const NO_DATA = 1;
 const IDS_UNKNOWN = 2;
 /** A recorded id that is not known yet. */
 export const PENDING = "-";
-/** The id of an adopted cluster whose service has none. Two such clusters still differ in their leaders and lists (S3). */
+/**
+ * The cluster id of an adopted cluster whose service has no such id. Two such clusters can still be distinguished by their
+ * leaders and member lists (S3).
+ */
 const UNNAMED = "unnamed";
 
 /** Ids come from the nodes and go into commands, so they are plain words. */
@@ -70,7 +73,8 @@ const idsIn = (output: string | undefined): readonly string[] => output?.trim().
 export function assignedClusterId(asks: Asks): string | undefined {
   const [recorded] = idsIn(outputOf(asks.disk) ?? outputOf(asks["recorded-ids"]));
   if (recorded !== PENDING) return recorded;
-  // A member keeps running when its directory is deleted.
+  // The recorded ids may be gone, because a member keeps running when its directory is deleted. The latch still has the
+  // cluster id.
   return /^clusterId=(.+)$/m.exec(outputOf(asks.latch) ?? "")?.[1] ?? UNNAMED;
 }
 

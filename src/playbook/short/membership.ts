@@ -29,7 +29,7 @@ type Subject = OnVoter<BaseOptions>["member"];
 const LEADER = "leader-address";
 const VOTER = "voter-address";
 const VOTER_EXCEPT = `${VOTER}-except.`;
-/** Before the key of an address: the same as the host of a URL. */
+/** With this prefix, the key of an address gives that address as the host of a URL, so with brackets for IPv6. */
 const IN_URL = "host-of.";
 const SUCCESSOR: Subject = {
   id: placeholder("successor-id"),
@@ -85,7 +85,10 @@ export function latchBeforeStop(spec: Spec, member: Member, context: Context): r
   return context.seen.nodes[node.name]?.latch === "none" ? latchSteps(spec, node, context) : [];
 }
 
-/** It is a removal like any other, so the same rules apply. The step of `remove` follows, and is skipped if the member has left. */
+/**
+ * Lets a healthy member remove itself. That is a removal like any other, so the same rules apply. The step of `remove`
+ * follows, and is skipped if the member has left.
+ */
 function leaveSteps(spec: Spec, member: Member, { nodes, seen, options }: Context): readonly Step[] {
   const node = nodes.find(({ name }) => name === member.node);
   if (!spec.leave || !node || member.health !== "healthy" || !seen.nodes[node.name]?.reached) return [];

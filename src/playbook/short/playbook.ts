@@ -52,7 +52,10 @@ function forFounderOnly(phases: Phases): Phases {
 const isBootstrap = (change: object): change is ChangeOf<"bootstrap"> =>
   "case" in change && change.case === "bootstrap";
 
-/** The phase `startNew` if the other members join the founder. In a resumed bootstrap, its quorum may need those that have joined. */
+/**
+ * The phase `startNew` for a service whose other members join the founder. In a resumed bootstrap, the founder's quorum may
+ * need the members that have already joined, so they start with it.
+ */
 function startFounderFirst(spec: Spec, phases: Phases): Phases["startNew"] {
   return function startNew(change, context) {
     const start = (nodes: typeof change.nodes) => phases.startNew({ ...change, nodes }, context);
@@ -71,7 +74,7 @@ function rebuildRow(spec: Spec, operations: Operations<RaftFacts, Context>, phas
     const withIds = latchBeforeStop(spec, change.member, context);
     return withIds.length > 0 ? withIds : phases.latchIfMissing(change, context);
   };
-  /** No data is set aside for a repair that would be refused. */
+  /** Refuses the rebuild if the repair that follows would be refused, so that no data is set aside in that case. */
   const mayRejoin = (_: ChangeOf<"rebuild">, context: Context) =>
     operations.snapshot(context).filter(({ action }) => action.do === "refuse");
   const row = [phases.transfer, latchIfMissing, phases.fence, phases.setAside];

@@ -1,4 +1,4 @@
-# The node's side of the short form. `raft_settings` (identity.ts) sets the variables that describe the data.
+# The shell functions of a plugin in the short form. `raft_settings` (identity.ts) sets the variables that describe the data.
 # shellcheck disable=SC2086,SC2154 # $quorate_become is a list of words, and $raft_file is a pattern.
 
 # SECONDS DIR SCRIPT: runs a command of the author in DIR, as the unit's user.
@@ -9,12 +9,12 @@ raft_exec() (
 	quorate_exec_timeout -k 1 "$1" $quorate_become sh -c "$3"
 )
 
-# SCRIPT: the same for a request to the service.
+# SCRIPT: like raft_exec, for a request to the service.
 raft_run() {
 	raft_exec 25 / "$1"
 }
 
-# SCRIPT: repeats it until the member that has just started accepts it.
+# SCRIPT: repeats SCRIPT until the member that has just started accepts the request.
 raft_retry() {
 	raft_until=$(($(date +%s) + 20))
 	until raft_said=$(raft_run "$1" 2>&1); do
@@ -28,7 +28,7 @@ raft_write() {
 	quorate_check_links "$1" && (umask 022 && mkdir -p -- "${1%/*}/") && printf %s "$2" | quorate_write "$1" 644
 }
 
-# DIR: it has a member's data.
+# DIR: succeeds if DIR has a member's data.
 # Reads: raft_file (from src/playbook/short/identity.ts).
 raft_has_data() {
 	raft_settings
@@ -44,7 +44,7 @@ raft_recorded_ids() {
 	quorate_read "$1/$raft_ids_file"
 }
 
-# DIR: the IDFN of src/node/shell/data.sh.
+# DIR: prints the cluster id and the member id of the data in DIR. It is the IDFN of src/node/shell/data.sh.
 # Reads: raft_cluster_script, raft_member_script (from src/playbook/short/identity.ts).
 raft_disk_id() (
 	[ ! -e "$1" ] || ls -A -- "$1/" >/dev/null || exit 2
@@ -74,23 +74,23 @@ raft_record_ids() {
 	quorate_replace "$1/$raft_ids_file" 644 "$2 $3"
 }
 
-# DIR CLUSTER MEMBER: the same for data that has no ids yet. Ids that exist are never changed.
+# DIR CLUSTER MEMBER: records the ids only if the data has none yet. Existing ids are never changed.
 raft_complete_ids() {
 	! raft_has_data "$1" || raft_disk_id "$1" >/dev/null 2>&1 || raft_record_ids "$@"
 }
 
-# DIR: a first start must not meet the data of another member.
+# DIR: fails if DIR has data, because a first start must not find the data of another member.
 raft_must_be_empty() {
 	! raft_has_data "$1" || quorate_fail "$1 holds data"
 }
 
-# The step is run again only to wait for a slow start (src/engine/steps/slow_start.ts).
+# Succeeds if the step is only being repeated to wait for a slow start (src/engine/steps/slow_start.ts).
 # Reads: quorate_waited (from src/engine/steps/step_context.ts).
 raft_is_starting() {
 	[ "${quorate_waited:-0}" -gt 0 ]
 }
 
-# DIR SCRIPT SECONDS: prints the end of the log. 1: there is no data.
+# DIR SCRIPT SECONDS: prints the end of the log. Returns 1 if there is no data.
 raft_log_end() {
 	raft_has_data "$1" || return 1
 	[ -n "$2" ] || { quorate_fail "the plugin has no \`data.logEnd\`"; return 2; }
@@ -114,7 +114,7 @@ raft_backup() (
 	raft_work_dir "$1" && raft_exec 3600 "$3" "$4" && raft_keep_backup "$1" "$2"
 )
 
-# WORK FILE DIR SCRIPT: the same in a copy of DIR.
+# WORK FILE DIR SCRIPT: like raft_backup, but SCRIPT runs in a copy of DIR.
 # Reads: raft_copy_seconds (from src/playbook/short/identity.ts).
 raft_backup_offline() (
 	raft_settings
@@ -210,7 +210,7 @@ raft_prepare_cluster() (
 	rm -rf --one-file-system -- "$half" "$quorate_next" && quorate_private_dir "$half" && quorate_give /proc/self/fd/6/. &&
 		(shift 4 && raft_restore_into "$half" "$@") || exit
 	raft_complete_ids "$half" "$(od -An -N8 -tx1 /dev/urandom | tr -d ' ')" "$4" && new=$(raft_disk_id "$half") || exit
-	# Only the cluster id distinguishes a former member that returns from a member of the new cluster.
+	# The new cluster needs a new id. Only that id distinguishes a former member that returns from a member of the new cluster.
 	old=$(raft_disk_id "$3" 2>/dev/null)
 	[ "${new% *}" != "${old% *}" ] && ! grep -qsxF "clusterId=${new% *}" "${1%/*}/latch" ||
 		{ quorate_fail "\`restore\` of the plugin must create a new cluster id, but has kept ${new% *}"; exit; }

@@ -30,7 +30,10 @@ import { secondsFor } from "./timeouts.ts";
 
 type Context = PlanContext<BaseOptions>;
 
-/** A directory that the unit's user can reach, and the argument of the author's commands, whose `file` is in it. */
+/**
+ * A working directory that the unit's user can reach. `on` is the argument of the author's commands, whose `file` is in that
+ * directory.
+ */
 interface Work {
   readonly dir: string;
   readonly on: OnNode<BaseOptions> & { readonly file: string };
@@ -151,7 +154,7 @@ export function recordIdsBeforeFence(
 /** The time for what Quorate does around the author's commands. */
 const OVERHEAD_MS = 300_000;
 
-/** The copy, `backupOffline` and `restore` each have the whole limit. */
+/** The copy of the data, `backupOffline` and `restore` may each take all of `copyTimeout`. */
 const recoveryLimitMs = (spec: Spec, options: BaseOptions): number =>
   3 * secondsFor("copy", spec, options) * 1000 + OVERHEAD_MS;
 
@@ -199,7 +202,7 @@ const loadOf = (spec: Spec, options: BaseOptions): DiskLoad => ({
     const backup = script("backupOffline", spec.backupOffline?.(work.on));
     return sh`raft_test_recovery ${work.dir} ${options.dataDir} ${backup} ${restoreArguments(spec, work)}`;
   },
-  // `data.logEnd` is the service's own reading, and no estimate.
+  // `data.logEnd` is read by the service itself, so the survey's result needs no correction.
   read: (_, { log }) => ({ log }),
 });
 

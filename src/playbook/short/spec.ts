@@ -1,5 +1,5 @@
 /**
- * What the author of a plugin in the short form states. docs/plugins.md is the guide.
+ * The description that the author of a plugin in the short form writes. docs/plugins.md is the guide.
  *
  * @module
  */
@@ -88,7 +88,7 @@ export interface RaftStatus {
   /** The position in its log. Quorate promotes a learner whose index is close to the leader's. See also `writeProbe`. */
   readonly index?: string | number | bigint | undefined;
   readonly version?: string | undefined;
-  /** For a learner that cannot list the members. */
+  /** The member itself is a learner. Set this if a learner cannot list the members. */
   readonly isLearner?: boolean | undefined;
   readonly members: readonly ListedMember[] | undefined;
 }
@@ -122,7 +122,7 @@ export interface RaftData<O = BaseOptions> {
   readonly sharesDir?: true;
   /** Prints the id of the cluster. Left out: Quorate records it in a hidden file beside the data. */
   readonly clusterId?: DataCommand<O>;
-  /** Prints the id of the member. The default is the same as for `clusterId`. */
+  /** Prints the id of the member. Left out: Quorate records it in a hidden file beside the data. */
   readonly memberId?: DataCommand<O>;
   /** Prints `TERM INDEX` of the last log entry, from a writable copy. `recover` needs it. */
   readonly logEnd?: DataCommand<O>;
@@ -130,7 +130,7 @@ export interface RaftData<O = BaseOptions> {
   readonly needsCopy?: true;
 }
 
-/** What the playbook of such a plugin finds as `options`. */
+/** The value that the playbook of such a plugin gets as `options`. */
 export interface RaftFacts<O = BaseOptions> {
   readonly options: O;
   readonly nodes: readonly HostNode[];

@@ -30,13 +30,16 @@ export function timeoutOptions(spec: Spec): OptionsSpec {
 /** The limit in whole seconds. It is never 0, with which `timeout` would wait forever. */
 export function secondsFor(limit: Limit, spec: Spec, options: BaseOptions): number {
   const name = `${limit}Timeout`;
-  // An option of the author with that name keeps its own meaning.
+  // If the author has declared an option with this name, it is not read as a time limit.
   const configured: unknown = spec.options?.[name] ? undefined : Reflect.get(options, name);
   const limitMs = typeof configured === "number" ? configured : millis(defaultOf(spec, limit)) ?? 0;
   return Math.max(1, Math.ceil(limitMs / 1000));
 }
 
-/** The time that a check needs beyond the usual. Both ids, `quorumRead` and `status` run one after the other. */
+/**
+ * The time that a check needs beyond the usual limit. The commands for both ids, `quorumRead` and `status` run one after the
+ * other.
+ */
 export function extraCheckMs(spec: Spec, options: BaseOptions): number {
   const commands = [spec.data.clusterId, spec.data.memberId, spec.quorumRead, spec.status].filter(Boolean);
   return commands.length *

@@ -57,7 +57,7 @@ export interface BackupSettings {
 /** The member that a backup is taken from, and its service. */
 export type SourceFacts<O> = Omit<BackupFacts<O>, "dir" | "file">;
 
-/** A single voter is the leader, and a test restore never runs on the leader. */
+/** Whether a backup is verified by a test restore. That test never runs on the leader, so a cluster with one voter has none. */
 export const verifies = (
   { verify }: BackupSettings,
   seen: Observation,

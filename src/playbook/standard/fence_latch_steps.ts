@@ -94,9 +94,10 @@ export const setRestAside = (node: HostNode, member: Member, layout: ServiceLayo
   });
 
 /**
- * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it (S15).
- * The latch stays, or is written first, so that the next change finds a wiped member. It names the members, and their list
- * may be unreadable for a while after the stop. A member that runs without data on its node gets no latch (S3).
+ * The steps of the case `rebuild`: stop the member, and set its data aside while the others hold the quorum without it
+ * (S15). The latch stays, so that the next change finds a wiped member. A missing latch is written before the stop, because
+ * it lists the voters, and the member list may be unreadable for a while afterwards. A member that runs without data on its
+ * node gets no latch (S3).
  */
 export const discardData = (node: HostNode, member: Member, seen: Observation, layout: ServiceLayout) => [
   ...latchBeforeRebuild(node, seen, layout),
@@ -226,7 +227,8 @@ export const nodesToLatch = (
 function isVoterToLatch({ name }: HostNode, seen: Observation, left: Member | undefined): boolean {
   const facts = seen.nodes[name];
   if (!facts?.reached) return false;
-  // The bootstrap latches this node after its unit is enabled. Before that, it would look as if an operator had stopped it.
+  // The bootstrap latches this node after its unit is enabled. With an earlier latch, the disabled unit would look as if an
+  // operator had stopped it.
   if (typeof facts.intent === "object") return false;
   // A latch would claim that the data is there.
   if (lacksData(facts)) return false;

@@ -18,7 +18,7 @@ import { node as onNode } from "../dsl/where.ts";
 const CHECKSUM_LINE = /^(\S+) +\*?(\S.*)$/s;
 const PACKAGE_FILE = /\.(?:deb|rpm)$/;
 
-/** A member whose time to join has run out still gets this long to answer. */
+/** The shortest wait for a started member, even if its time to join has run out. */
 const MIN_WAIT_MS = 5_000;
 
 /** The options that say where each version comes from. The keys are versions. */
@@ -56,7 +56,7 @@ export function checksumLine(line: string): ProgramFile | undefined {
   return sha256 === undefined || path === undefined ? undefined : { sha256, path };
 }
 
-/** Where a version comes from. If there is a command and an archive, the command counts. */
+/** Where a version comes from. If the config has both a command and an archive, the command is used. */
 export function sourceOf(
   { archives = {}, installCommands = {} }: ProgramSources,
   version: string,

@@ -110,7 +110,8 @@ export const transferSteps = (
   given(seen.quorum.healthy > 1, () => [
     step(`hand-over:${from.node ?? from.id}`, run(command), {
       title: `transfer leadership from ${from.node ?? from.id}`,
-      // The other members may not be able to connect to the leader, and that may be why it has to go.
+      // The command runs on the leader's own node if possible. The other members may be unable to connect to the leader,
+      // which may be the reason for this change.
       on: from.node !== undefined && seen.nodes[from.node]?.reached
         ? onNode({ name: from.node })
         : anyVoter({ not: from.id }),

@@ -13,7 +13,10 @@ export type Row<P> = Order<P> | Readonly<Record<string, Order<P>>>;
 /** Each entry is the name of one of the plugin's phases, or a phase of your own. */
 type NamedTable = { readonly [K in TableCase]?: Row<string | Phase<K>> };
 
-/** For a case that is a plain function. With `transfer`, its effects stay as it has declared them. */
+/**
+ * The spec for a case that is a plain function. It has a `transfer`, so that the table does not add `elects` to the case's
+ * effects.
+ */
 const PLAIN: AnySpec = { operations: { context: (facts) => ({ ...facts, nodes: [] }), transfer: () => [] } };
 
 /** The rows of a playbook, and the phase that each name stands for. A case that no table has made is one phase. */

@@ -6,9 +6,9 @@
 import type { HostNode } from "../../model/node.ts";
 import type { Member, Observation } from "../../model/observation.ts";
 
-/** A check is slow if it takes this much longer than twice the fastest one. */
+/** A node's check is slow if it takes longer than twice the fastest node's check plus this time. */
 const SLOW_MS = 200;
-/** A member has just started if it has run for less than this, and another has run for this much longer. */
+/** A member has just started if it has run for less than this time, and another member has run for at least this much longer. */
 const JUST_STARTED_MS = 30_000;
 
 /** The healthy voter that should lead next, for the derived value `heir`. Undefined if there is none. */
@@ -22,14 +22,14 @@ export function nextLeader(seen: Observation, desired: readonly HostNode[]): Mem
   const slowMs = 2 * Math.min(...measured("checkMs")) + SLOW_MS;
   const youngMs = Math.min(JUST_STARTED_MS, Math.max(...measured("ageMs")) - JUST_STARTED_MS);
 
-  /** Each drawback outweighs all that follow it. */
+  /** The voter with the lowest penalty is chosen. Each drawback outweighs all that follow it. */
   function penalty(member: Member): number {
     const { checkMs = 0, ageMs = Infinity } = factsOf(member)?.activity ?? {};
     // A leader must be able to send large writes to the others (S28).
     const lossyPaths = (seen.blocked ?? []).filter((path) => path.onlyLarge && path.from === member.node);
     // A slow follower delays no write, but a slow leader delays all.
     const isSlow = checkMs > slowMs;
-    // The fault that has stopped the member may return.
+    // A member that has just restarted may fail again for the same reason.
     const hasJustStarted = ageMs < youngMs;
     const isLeaving = !desired.some((node) => node.name === member.node);
     return 8 * lossyPaths.length + 4 * Number(isSlow) + 2 * Number(hasJustStarted) + Number(isLeaving);

@@ -24,8 +24,8 @@ export interface Upgrades {
   /** The service's name in texts, e.g. "ZooKeeper". */
   readonly called: string;
   /**
-   * Pairs of minor versions whose members serve together, and of which the later one reads the data of the earlier one, e.g.
-   * `[["3.8", "3.9"]]`. Patches of one minor version always do.
+   * Pairs of minor versions whose members can serve together, and of which the later one reads the data of the earlier one,
+   * such as `[["3.8", "3.9"]]`. Patch releases of one minor version need no entry.
    */
   readonly paths: readonly (readonly [from: string, to: string])[];
   /** The earlier version reads what the later one has written, so an upgrade can be abandoned until its last member is upgraded. */
@@ -35,9 +35,9 @@ export interface Upgrades {
   readonly sources: ProgramSources;
   /** For a plugin without upgrade marks in its `details`: the key of a node's settings that has the mark `failed`. */
   readonly failed?: string;
-  /** What helps if a member does not report its version. */
+  /** The advice if a member does not report its version. */
   readonly ifSilent: string | ((member: Member) => string);
-  /** What helps on a node where a version did not start. */
+  /** The advice for a node on which a version did not start. */
   readonly ifFailed: (node: string) => string;
 }
 
@@ -116,7 +116,7 @@ const isPatch = ({ from, to }: Upgrade): boolean => {
   return former !== undefined && next !== undefined && minorOf(former) === minorOf(next);
 };
 
-/** In the projection of a plan, a member can be healthy before it has ever run: it will run what is installed. */
+/** In a plan, a member can be healthy before it has ever run. Its version is then the installed one. */
 function versionOf({ node = "", version }: Member, { nodes }: Observation): string | undefined {
   const facts = nodes[node];
   return version ?? (facts?.view?.linearizable === "yes" ? undefined : facts?.installed);

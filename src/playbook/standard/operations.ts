@@ -26,7 +26,10 @@ interface Signatures<C> {
   readonly preflight: [node: HostNode, context: C, change: ChangeOf<JoinCase>];
   /** Takes and downloads a snapshot (S18); see `snapshotSteps`. */
   readonly snapshot: [context: C, leaving?: Member];
-  /** Prepares the node, unnoticed by the cluster (S12). Default: `stageNode`, after a former latch and package data are removed. */
+  /**
+   * Prepares the node without affecting the cluster (S12). Default: `stageNode`, after a former latch and package data are
+   * removed.
+   */
   readonly stage: [node: HostNode, context: C, change: ChangeOf<JoinCase | "bootstrap">];
   /** Adds the node to the member list as a learner; see `registerStep`. Leave it out if a node joins by starting. */
   readonly register: [node: HostNode, context: C, change: ChangeOf<JoinCase>];

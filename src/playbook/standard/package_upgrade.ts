@@ -76,7 +76,7 @@ export function upgradePhases<C extends PlanContext<unknown>, Id extends string>
   upgradeOf: (change: VersionChange, context: C) => PackageUpgrade<Id>,
 ) {
   return {
-    /** Only before the first member. */
+    /** These steps run only before the first member is upgraded. */
     prepareUpgrade: (change: VersionChange, context: C) => {
       const { seen, nodes } = context;
       const isFirst = seen.members.every((member) =>

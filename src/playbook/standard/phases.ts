@@ -75,7 +75,7 @@ type Bootstrap = ChangeOf<"bootstrap">;
 type Join = ChangeOf<JoinCase>;
 type WipedRepair = ChangeOf<"repairWiped">;
 
-/** An interrupted bootstrap is resumed. No node is started as `new` twice (S1). */
+/** The nodes that have never been started. If an interrupted bootstrap is resumed, no node may be started as `new` twice (S1). */
 const neverStarted = ({ nodes }: Bootstrap, { seen }: PlanContext<unknown>): readonly HostNode[] =>
   nodes.filter((node) => seen.nodes[node.name]?.started === "none");
 
@@ -103,7 +103,7 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
   }
 
   return {
-    // A new cluster.
+    // The phases of a new cluster.
     writeIntent: (change: Bootstrap, context: C) =>
       onEach(
         neverStarted(change, context),
@@ -170,7 +170,7 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
       ];
     },
 
-    // Data that is stale, lost or damaged.
+    // The phases for data that is stale, lost or damaged.
     fence: (change: ChangeOf<"retire" | "repairWiped" | "rebuild">, context: C) => {
       const { state, identity } = context.seen.nodes[change.node.name]?.data ?? {};
       const isPackageData = state === "pristine" && typeof identity === "object";
@@ -191,7 +191,7 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
       return given(hasRemains(node, context), () => [setAside(node, change.member.id, nodeLayout)]);
     },
 
-    // A wiped member that keeps its id.
+    // The phases for a wiped member that keeps its id.
     fenceRemains: ({ node }: WipedRepair, context: C) =>
       given(hasRemains(node, context), () => [fence(node, layout(context, node))]),
     setRemainsAside: ({ node, member }: WipedRepair, context: C) =>
@@ -202,7 +202,7 @@ function phasesOf<C extends PlanContext<unknown>, Ids extends StepIds>(
       latchBeforeRebuild(change.node, context.seen, layout(context, change.node)),
     prune: ({ node, paths }: ChangeOf<"prune">, context: C) => [prune(node, paths, layout(context, node))],
 
-    // A member with its own data.
+    // The phases for a member that has its own data.
     start: (change: ChangeOf<"restart" | "repairCrashed">, context: C) => {
       const nodes = change.case === "restart" ? change.nodes : [change.node];
       return nodes.flatMap((node) => operations.resume(node, context, change));

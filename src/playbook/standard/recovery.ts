@@ -88,7 +88,7 @@ export function recoverySteps<Id extends string>(
     .flatMap((phase) => [...phase(change, { seen })]);
 }
 
-/** The replay of a log, and the copy of the data before it. */
+/** The time limit for copying the data and replaying its log. */
 const READY_MS = 3_600_000;
 const longStepOn = (node: HostNode) =>
   ({ on: onNode(node), effect: nothing, idempotent: true, timeoutMs: READY_MS }) as const;

@@ -67,7 +67,10 @@ export const stageNode = (
     unless: running(node),
   });
 
-/** A fence has disabled the unit. A unit that is neither fenced nor enabled would look as if an operator had stopped it. */
+/**
+ * Removes the fence, and enables the unit that the fence has disabled. A unit that is neither fenced nor enabled would look
+ * as if an operator had stopped it.
+ */
 const unfenceToStart = (layout: ServiceLayout): Command =>
   sh`quorate_enable ${layout.unit} && quorate_unfence ${layout.unit} ${layout.service} && `;
 
@@ -89,7 +92,7 @@ export const startOwn = (
 
 /**
  * The first start of a registered member. If the join is undone, the process may be running, and may not have written its
- * identity yet. So the undo fences the node, while the member has no vote.
+ * identity yet. So the undo fences the node, provided that the member has no vote.
  */
 export const startExisting = (node: HostNode, layout: ServiceLayout) =>
   step(`start-existing:${node.name}`, run(sh`quorate_start ${layout.unit}`), {

@@ -29,7 +29,10 @@ export const planContext = <O>(
   options,
 });
 
-/** The time limit grows with the database. With a fixed one, a large cluster behind a slow link could never remove a member. */
+/**
+ * The shortest time limit for a snapshot. The limit grows with the database. With a fixed limit, a large cluster behind a
+ * slow link could never remove a member.
+ */
 const LEAST_SNAPSHOT_MS = 600_000;
 const SLOWEST_BYTES_PER_SECOND = 2_000_000;
 
@@ -112,7 +115,10 @@ export const enableFormed = (
     idempotent: true,
   });
 
-/** A disk may have been mounted since the change was planned, and no rule would notice that its data is back. */
+/**
+ * Checks that the data is still gone. A disk may have been mounted since the change was planned, and no rule would notice
+ * that its data is back.
+ */
 export const mustBeEmpty = (node: HostNode, isBlank: boolean) =>
   step(
     "must-be-empty",

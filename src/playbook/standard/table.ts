@@ -59,7 +59,7 @@ export type TablePlaybook<F, T> = {
 export interface SetUp<F> {
   /** Whether a service has this set-up. */
   readonly fits: (facts: CaseContext<F>) => boolean;
-  /** The error for a service that does not have it. */
+  /** The error for a service that does not have this set-up. */
   readonly otherwise: string;
   /** Options with this set-up, for `quorate check` without a config. */
   readonly sampleOptions?: Options;
@@ -68,7 +68,7 @@ export interface SetUp<F> {
 /** What all tables of a plugin, or of one of its set-ups, have in common. */
 export interface TableSpec<F, C extends PlanContext<unknown>, V> {
   readonly operations: Pick<Operations<F, C>, "context" | "sharesProcess" | "transfer">;
-  /** Further variants, or others than the standard ones of `replace` and `repairConfig`. */
+  /** Additional variants of cases, or replacements for the standard variants of `replace` and `repairConfig`. */
   readonly variants?: V & Variants<F, C>;
   readonly setUp?: SetUp<F>;
 }
@@ -86,7 +86,7 @@ export type AnySpec = TableSpec<unknown, AnyContext, Variants<unknown, AnyContex
 interface TableList {
   readonly variant: string;
   readonly order: Order<AnyPhase>;
-  /** The case with these phases, whatever the conditions of the variants say. */
+  /** Runs the case with the phases of this list, even if the condition of its variant does not hold. */
   readonly steps: (facts: CaseContext<unknown>) => readonly Step[];
 }
 

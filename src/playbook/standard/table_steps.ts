@@ -19,7 +19,7 @@ export type Order<P> = readonly (P | readonly P[])[];
 type AnyContext = PlanContext<unknown>;
 export type AnyPhase = (facts: never, context: AnyContext) => readonly Step[];
 
-/** The facts of a case include its change. */
+/** Adds the name of the case to its facts, so that phases can use the facts as a change. */
 export const withCase = (facts: CaseContext<unknown>, kind: string): never =>
   ({ ...facts, case: kind }) as never;
 
@@ -50,7 +50,7 @@ function concatenate(order: Order<AnyPhase>, stepsOf: (phase: AnyPhase) => reado
       ? entry.flatMap((phase, index) => inOwnLane(stepsOf(phase), index))
       : stepsOf(entry);
     if (added.length === 0) continue;
-    // Consecutive steps with lanes run in parallel, which must not reach beyond the brackets of a group.
+    // Consecutive steps with lanes run in parallel. That must not extend beyond the brackets of one group of phases.
     const continuesLanes = steps.at(-1)?.lane !== undefined && added[0]?.lane !== undefined;
     const crossesBracket = isGroup || followsGroup;
     steps.push(...continuesLanes && crossesBracket ? added.map(withoutLane) : added);
@@ -69,7 +69,8 @@ function callPhase(
   try {
     steps = phase(withCase(facts, kind), context);
   } catch (error) {
-    // A phase in the wrong case lacks its facts. The error keeps its stack, which may point into the author's file.
+    // A phase in the wrong case throws, because facts that it needs are missing. The error keeps its stack, which may point
+    // into the author's file.
     if (error instanceof TypeError && phase.name !== "" && error.message.includes("of undefined")) {
       error.message = `the phase ${phase.name} may not belong in ${kind}: ${error.message}`;
     }
@@ -86,7 +87,10 @@ const inOwnLane = (steps: readonly Step[], index: number): readonly Step[] =>
 const withoutLane = ({ lane: _, ...step }: Step): Step => step;
 const withoutUndo = ({ undo: _, ...step }: Step): Step => step;
 
-/** S11 would wait forever for a transfer that the service does not have, and its leader could never be removed. */
+/**
+ * Lets a step stop or remove the leader. Otherwise S11 would wait forever for a leadership transfer that the service does
+ * not have.
+ */
 const withElection = (step: Step): Step =>
   step?.effect?.does === "removes" ? { ...step, effect: { ...step.effect, elects: true } } : step;
 

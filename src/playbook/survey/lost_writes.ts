@@ -17,9 +17,9 @@ export function nodesAhead({ node, survivors }: FromDisk): readonly string[] {
 }
 
 /**
- * Undefined if the chosen disk has every acknowledged write. Each such write is on a majority of the voters. If the voters whose
- * logs are unknown are too few for a majority, a known log has the write, and so does the most advanced one. `unloaded`: the disks
- * that the service has failed to load.
+ * Undefined if the chosen disk has every acknowledged write. Each such write is on a majority of the voters. So if the
+ * voters whose logs are unknown are too few for a majority, one of the known logs has the write, and so does the most
+ * advanced log. `unloaded`: the disks that the service has failed to load.
  */
 export function behindOf(
   source: FromDisk,

@@ -25,7 +25,7 @@ export interface Survivor {
 /** A later cluster has replaced the cluster on a disk, or may have done so on the host `on`. */
 export type Later = { readonly is: "certain" } | { readonly is: "possible"; readonly on: string };
 
-/** What this manager remembers of the service, since the hosts that have the same facts may be gone. */
+/** What this manager remembers of the service. The hosts whose latches have the same facts may be gone. */
 export type RememberedCluster = Partial<Pick<Memory, "clusterId" | "former" | "attempts">>;
 
 interface Survivors {
@@ -114,7 +114,10 @@ export const isAhead = (first: LogEnd, second: LogEnd): boolean =>
 const byLog = ({ log: first }: Survivor, { log: second }: Survivor): number =>
   Number(isAhead(second, first)) - Number(isAhead(first, second));
 
-/** This node was fenced so that another node could start a new cluster, and no latch there shows whether it did. */
+/**
+ * Whether a new cluster may have replaced this disk's cluster. Its node was fenced so that another node could start one, and
+ * no latch on that other node shows whether it did.
+ */
 export function mayBeReplaced(seen: Observation, { node }: Survivor): Later | undefined {
   const on = seen.nodes[node.name]?.decider;
   if (on === undefined || on === node.name || typeof seen.nodes[on]?.latch === "object") return undefined;

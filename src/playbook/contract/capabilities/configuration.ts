@@ -7,7 +7,7 @@ import type { SettingsTest } from "../node_tests.ts";
 
 /** Keeps the settings of members in line with the config. */
 export interface ConfigurationCapability {
-  /** Left out: no setting is managed. */
+  /** Compares a member's settings with the config. Left out: no setting is managed. */
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   /**
    * Whether the files have changed since the process was started, so that a restart may make it serve. Only asked while no
@@ -24,11 +24,14 @@ export interface ConfigurationCapability {
    * of `drift`.
    */
   writes?(change: Change, node: HostNode, seen: Observation): Settings;
-  /** Left out: after a change, only the sockets and the advertised addresses of a member are compared with those before. */
+  /**
+   * Reads the settings that a running member uses, to compare them before and after a change. Left out: only its sockets and
+   * its advertised addresses are compared.
+   */
   readonly effective?: EffectiveSettingsReader;
-  /** Lets `init`, `audit` and `plan` report that another tool generates that file. */
+  /** The member's settings file. `init`, `audit` and `plan` report it if another tool generates that file. */
   readonly settingsFile?: SettingsFile;
-  /** Ports on which only a leader listens, which that comparison leaves out. */
+  /** Ports on which only a leader listens. The comparison of a member's sockets before and after a change ignores them. */
   leaderPorts?(node: HostNode): readonly number[];
   /** @deprecated Use an entry of `nodeTests` with `when: "settings"`. */
   readonly settingsTest?: SettingsTest;
@@ -60,7 +63,7 @@ export interface PlannedStart {
   readonly facts: NodeFacts;
   readonly change: Change;
   readonly before: Observation;
-  /** With only the declared effects of the steps. */
+  /** The observation after the change, as predicted from the declared effects of its steps alone. */
   readonly after: Observation;
 }
 
@@ -71,9 +74,9 @@ export type Forecast =
 /** What differs between a member's configuration on its node and what the config asks for. */
 export interface Drift {
   readonly settings: Readonly<Record<string, string>>;
-  /** What the node has in place of those `settings` that are no keys of `NodeFacts.settings`. */
+  /** The node's current values for those keys of `settings` that `NodeFacts.settings` does not have. */
   readonly found?: Settings;
-  /** The peer URL that the record should name. */
+  /** The peer URL that the member list should have for this member. */
   readonly peerUrl?: string;
   /** Settings that only matter after the loss of a disk. They are written with the latch, without a restart. */
   readonly firstStart?: Readonly<Record<string, string>>;

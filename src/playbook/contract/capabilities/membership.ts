@@ -12,7 +12,10 @@ export interface MembershipCapability {
    * "unknown" refuses a new member, but not a repair. Left out: only `forbids` judges versions.
    */
   admitsOlder?(installed: Version, seen: Observation): Tri;
-  /** A learner is in sync with the leader, both seen in this observation. Needed unless members join as voters. */
+  /**
+   * Whether a learner is in sync with the leader. Both views come from the same observation. Needed unless members join as
+   * voters.
+   */
   caughtUp(learner: ServiceView, leader: ServiceView): Tri;
   /** Whether a new member is a learner first (S8), or a voter as soon as it has the data. Default: `learner`. */
   readonly joinsAs?: "learner" | "voter";
@@ -22,11 +25,12 @@ export interface MembershipCapability {
    */
   readonly namesMembers?: true;
   /**
-   * When a node gets an id that no earlier disk has: `always`, or `onJoin` if `repairWiped` keeps the id. With it, Quorate repairs
-   * reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out: an operator does.
+   * Says when a node gets an id that no earlier disk has: `always`, or `onJoin` if `repairWiped` keeps the id. With it,
+   * Quorate repairs reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out:
+   * an operator has to do both.
    */
   newIds?(seen: Observation): "always" | "onJoin" | undefined;
-  /** For `newIds` of a service with `namesMembers`: how a node gets another name before it joins. */
+  /** How a node gets another name before it joins. A service with `namesMembers` needs this for `newIds`. */
   readonly renaming?: {
     /** The name with which the node would join. */
     nameOn(node: HostNode, seen: Observation): string;
@@ -55,7 +59,10 @@ export interface MembershipCapability {
   };
   /** The `diskId` of its `ServiceLayout`. Left out: the service cannot have `provision`. */
   readonly diskId?: string;
-  /** Shell text for the node of a healthy member: it asks about members whose own nodes cannot be reached (S4). Left out: unknown. */
+  /**
+   * Shell text that runs on the node of a healthy member, and asks about members whose own nodes cannot be reached (S4).
+   * Left out: the health of those members is unknown.
+   */
   askPeers(members: readonly RecordedMember[], from: HostNode): string;
   /** Set by `definePlugin` if the plugin has left `askPeers` out. */
   readonly lacksAskPeers?: true;

@@ -16,7 +16,10 @@ export interface RecoveryCapability {
    * the node can read the snapshot, so a drill still restores it in isolation.
    */
   readonly cannotRestore: ((snapshot: SnapshotSight, on: NodeFacts) => Objection | undefined) | undefined;
-  /** The service's own way back when no member has data, if that is better than a snapshot. A sentence without its full stop. */
+  /**
+   * Advice on the service's own recovery procedure for when no member has data, if that is better than a snapshot. It is a
+   * sentence without its full stop.
+   */
   readonly withoutData?: string;
   /** What a new cluster from this data means for the clients. `recover`, `restore` and `audit` call it. */
   readonly consequences?: (source: RecoverySource) => Consequences;
@@ -28,7 +31,7 @@ export interface RecoverySource extends Pick<Beginning, "node" | "behind"> {
   readonly seen: Observation;
   /** The reports of all reachable nodes. Advice may be computed without a survey, and has no optional fields then. */
   readonly surveyed: Readonly<Record<string, Surveyed>>;
-  /** Only `restore` itself reads the snapshot. */
+  /** The snapshot's metadata. Only `restore` itself reads the snapshot, so other callers leave this out. */
   readonly snapshot?: SnapshotSight | undefined;
 }
 
@@ -50,11 +53,11 @@ export type { LogEnd };
 export interface Surveyed {
   /** Read from the disk; `none` where there is no data. */
   readonly log: LogEnd | "none" | "unknown";
-  /** The data has everything in the log, even if it counts as `blank`: an operator or another tool put it there. */
+  /** The data contains everything in the log, although it may count as `blank`. An operator or another tool has put it there. */
   readonly complete?: true;
   /** The member cannot start on this data, but the steps of `recover` can rebuild the data from its log. */
   readonly replayable?: true;
-  /** Why it is unknown. */
+  /** Why `log` is unknown. */
   readonly why?: string;
   /** The log is damaged after `log`; the text says what that loses. `recover` shows it before it asks for confirmation. */
   readonly gap?: string;
@@ -62,7 +65,7 @@ export interface Surveyed {
   readonly caveat?: string;
   /** The member list in this node's data, where the service can read it without a quorum. It may be newer than the latches. */
   readonly members?: readonly RecordedMember[];
-  /** How far the data goes, as `SnapshotSight` counts. A restore makes the new cluster start above it. */
+  /** The newest revision of the data, counted as in `SnapshotSight`. After a restore, the new cluster starts above it. */
   readonly revision?: bigint;
   /** A readable file in the data directory, by its relative path, that `restore` accepts as a snapshot. */
   readonly database?: string;
@@ -87,13 +90,13 @@ export interface Survey {
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;
-  /** The limit of `ask`. Left out: 5 minutes. */
+  /** The time limit of `ask`. Left out: 5 minutes. */
   readonly timeoutMs?: number;
 }
 
 /** The step `load:NODE` of `recover`. */
 export interface DiskLoad {
-  /** The limit of `command`. Left out: an hour. */
+  /** The time limit of `command`. Left out: an hour. */
   readonly timeoutMs?: number;
   /**
    * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Deletes the copy, and
@@ -101,6 +104,9 @@ export interface DiskLoad {
    * queries the copy with the configured credentials.
    */
   command(node: HostNode, seen: Observation): Command;
-  /** The fields that this line corrects. `log` must be comparable with the estimates of other disks. */
+  /**
+   * Parses the last line of `command`, and returns the fields of the estimate that it corrects. `log` must be comparable
+   * with the estimates of other disks.
+   */
   read(line: string, estimate: Surveyed): Partial<Surveyed>;
 }

@@ -6,8 +6,9 @@ import type { Refusal } from "../../../model/refusal.ts";
 /** Moves members to the `version:` of the config. */
 export interface UpgradeCapability {
   /**
-   * The binary on this node was replaced, and the former one can be put back. An unhealthy member with the new binary is
-   * repaired like one that has exited, because systemd may not notice that it hangs. Left out: never.
+   * Whether the binary on this node was replaced, and the former one can be put back. An unhealthy member with the new
+   * binary is repaired like one that has exited, because systemd may not notice that it hangs. Left out: no binary counts as
+   * replaced.
    */
   exchanged?(facts: NodeFacts): boolean;
   /**
@@ -17,7 +18,7 @@ export interface UpgradeCapability {
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
 }
 
-/** One step of a member's way to the version of the config. */
+/** One upgrade of one member, on the way to the version of the config. */
 export interface Upgrade extends VersionChange {
   /** `to` is the earlier version: a downgrade. */
   readonly down?: true;

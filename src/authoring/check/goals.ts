@@ -1,5 +1,6 @@
 /**
- * Checks that the declared effects of each case add up to its goal. The rules only forbid steps, so they miss a deleted one.
+ * Checks that the declared effects of each case add up to its goal. The safety rules only forbid steps, so they do not
+ * notice a missing step.
  *
  * @module
  */
@@ -108,7 +109,10 @@ function missedGoal(variant: Variant, subject: ServiceUnderCheck): string | unde
   }
 }
 
-/** A learner makes the case due again, so a playbook may also promote it in a second round. */
+/**
+ * Says what is missing if the node does not become a voter. While the node is a learner, the case `add` is due again, so a
+ * playbook may also promote it in a second change.
+ */
 function missedVote(
   { change, seen, steps }: Variant,
   node: string,
@@ -130,7 +134,10 @@ function missedRemoval({ steps }: Variant, id: string): string | undefined {
   return leaves ? undefined : "no step removes the old member";
 }
 
-/** A disk may have been mounted again since the node check. Its member must then keep its membership. */
+/**
+ * A disk may have been mounted again since the node check. A step must test for that, because its member must then not be
+ * removed.
+ */
 function missedEmptyCheck(steps: readonly Step[], node: string): string | undefined {
   const firstChange = steps.findIndex(({ effect }) => changesMembership(effect) || effect.does === "starts");
   const isChecked = steps.slice(0, firstChange + 1).some(({ action, onlyIf }) =>
@@ -147,7 +154,7 @@ function asksForEmptyData(probe: Probe): boolean {
   return probe.ask === "fact" && (probe.fact === "dataEmpty" || probe.fact === "dataBlank");
 }
 
-/** A command that is the same for every member, and runs on another node, removes the wrong member or none. */
+/** Finds a removal command that does not name its member. If it runs on another node, it removes the wrong member or none. */
 function anonymousRemoval(subject: ServiceUnderCheck): readonly AuthoringFinding[] {
   const [one, other] = subject.target.desired.slice(-2).map((node) => {
     const { seen } = sampleCase(subject.target, "remove");

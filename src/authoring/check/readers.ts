@@ -18,7 +18,7 @@ import { commandsIn } from "./shell_calls.ts";
 interface Failure {
   readonly when: string;
   readonly answer: Asked;
-  /** The answer is neither a yes nor a no. */
+  /** This answer proves neither yes nor no. */
   readonly provesNothing?: true;
   /** The questions that depend on `$pid` were not asked. */
   readonly isStopped?: true;
@@ -141,7 +141,7 @@ function answersTo(script: SyntaxNode, { answer, isStopped }: Failure): Asks {
     names.filter((one) => one === name).length;
   const missing = new Set<unknown>(all.filter((name) => count(skipped, name) >= count(all, name)));
   const listed = Object.fromEntries(all.filter((name) => !missing.has(name)).map((name) => [name, answer]));
-  // Functions and Quorate's own part of the check ask further questions, which fail alike.
+  // Shell functions and Quorate's own part of the check ask further questions. Those get the same failed answer.
   return new Proxy(listed, {
     get: (_, name) =>
       typeof name === "symbol" || name in listed || missing.has(name) ? Reflect.get(listed, name) : answer,

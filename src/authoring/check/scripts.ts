@@ -49,7 +49,10 @@ export function collectScripts(subject: ServiceUnderCheck): Collected {
   };
 }
 
-/** All commands in plain data, such as a step with its guards, its input and its undo. The nearest `on` says where each runs. */
+/**
+ * Finds all commands in a value, such as a step with its guards, its input and its undo. The nearest field `on` says where
+ * each command runs.
+ */
 function commandsIn(value: unknown, name: string, outer?: Where): readonly Script[] {
   if (typeof value !== "object" || value === null) return [];
   if (isCommand(value)) {
@@ -89,7 +92,8 @@ function attempt(name: string, build: () => readonly Script[]): Collected {
   try {
     return { scripts: build(), findings: [] };
   } catch (thrown) {
-    // Only the node check is built from the config alone. The others may need the ids, URLs or facts of the real service.
+    // Only the node check is built from the config alone. The other scripts may need the ids, URLs or facts of the real
+    // service.
     const finding: AuthoringFinding = name === "check"
       ? { severity: "error", message: "the node check cannot be built" }
       : { severity: "warning", message: `${name} is not checked, because it fails with sample members` };
@@ -117,7 +121,7 @@ function hooksOf({ service, target, plugin }: ServiceUnderCheck): readonly Colle
         questions("survey.ask", () => service.survey?.ask(node, others, flag)),
         textOf("prelude", "command", () => placedOn(service, node).prelude?.("true", flag)),
       ]),
-      // The whole script also needs `programs` and the supervisor.
+      // This builds the complete check script, which also needs the plugin's `programs` and its supervisor.
       questions("check", () => void checkScript([service], node)),
       questions("askPeers", () => service.askPeers(seen.members, node)),
       questions("comparison.ask", () => service.comparison?.ask(node, seen)),

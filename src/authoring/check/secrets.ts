@@ -15,7 +15,10 @@ import type { Script } from "./scripts.ts";
 
 const READS_VARIABLE = /\b(?:process|Deno)\.env\b(?:(?:\.get\(|\[)["'`](\w+)["'`][\])]|\.(\w+)\b(?!\())?/g;
 
-/** Searches the text, because a run from source may read any variable. A secret is an error, or `check` itself would print it. */
+/**
+ * Searches the source text for `process.env`, because a run from source may read any variable without an error. Reading a
+ * secret that way is an error, because `check` itself would print the value.
+ */
 export function environmentProblems(modules: Modules, path: string): readonly ConfigProblem[] {
   return [...modules.reach(path)].flatMap((file) => {
     const text = modules.textOf(file);

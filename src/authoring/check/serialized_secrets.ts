@@ -7,7 +7,7 @@ import { SECRET_REFERENCE } from "../../playbook/dsl/secret.ts";
 import type { AuthoringFinding } from "./finding.ts";
 import type { Script } from "./scripts.ts";
 
-/** `quote` splits each reference to a secret that it finds in a string. */
+/** How a reference to a secret looks after `quote` has found it in a string, and has split it with empty quotes. */
 const SPLIT_REFERENCE = `${SECRET_REFERENCE}'`;
 
 /** Reports only the first script, because a step repeats for each node. */

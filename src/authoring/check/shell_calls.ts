@@ -25,7 +25,7 @@ export const commandsIn = (root: SyntaxNode): readonly Words[] =>
 const definedIn = (root: SyntaxNode): readonly string[] =>
   nodesIn(root).flatMap((node) => node.type === "Function" ? [node.name.value] : []);
 
-/** The commands of a script, without those in its own functions that nothing names. */
+/** The commands of a script, except those in functions that the script defines but never mentions. */
 function reachedIn({ commands }: ParsedScript, text: string): readonly Words[] {
   const byName = Map.groupBy(
     commands,
@@ -44,7 +44,10 @@ function reachedIn({ commands }: ParsedScript, text: string): readonly Words[] {
 
 interface Call {
   readonly name: string;
-  /** `binary`: through `timeout`, which cannot run a function. `diskId`: the plugin has declared it as a function. */
+  /**
+   * How the name is called. `binary`: through `timeout`, which cannot run a function. `diskId`: as the plugin's function
+   * `diskId`.
+   */
   readonly as: "any" | "binary" | "diskId";
 }
 
@@ -81,7 +84,7 @@ const BUILTINS: readonly string[] = (
   "shift test trap true type ulimit umask unset wait"
 ).split(" ");
 
-/** No binary is expected to have such a name. */
+/** The prefixes of Quorate's own shell functions. No binary is expected to have such a name. */
 const RESERVED = /^(?:quorate|sv|look|plain)_/;
 
 const UNAVAILABLE: Readonly<Partial<Record<Script["kind"], string>>> = {
@@ -93,14 +96,14 @@ const UNAVAILABLE: Readonly<Partial<Record<Script["kind"], string>>> = {
 
 interface Scope {
   readonly script: Script;
-  /** The functions that this script has, and those that any script has. */
+  /** `available` has the functions that this script can call, and `known` those that any script can call. */
   readonly available: ReadonlySet<string>;
   readonly known: ReadonlySet<string>;
 }
 
 interface Calls {
   readonly findings: readonly AuthoringFinding[];
-  /** The names that are taken for binaries, except those that every node has. */
+  /** The names that are assumed to be binaries, except those that every node has. */
   readonly binaries: readonly string[];
 }
 

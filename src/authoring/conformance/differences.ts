@@ -34,7 +34,10 @@ export interface Difference {
   readonly observed: unknown;
 }
 
-/** All differences. `effect` is that of the step in between, and decides which facts can be predicted. */
+/**
+ * All differences between the prediction and the observation. `effect` is that of the step between them, and decides which
+ * facts can be predicted.
+ */
 export function differences(
   predicted: Observation,
   observed: Observation,

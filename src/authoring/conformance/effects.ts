@@ -30,7 +30,7 @@ export interface WatchedChange {
   readonly plan: readonly Difference[];
 }
 
-/** What a command has begun needs a moment to be seen: a process that starts, a leader that takes over. */
+/** How long to wait for an effect to become visible, such as a process that starts or a leader that takes over. */
 const SETTLE_MS = 15_000;
 const POLL_MS = 200;
 
@@ -46,7 +46,7 @@ export interface ObservedCommand {
 }
 
 interface WatchOptions {
-  /** Ends the wait for an effect. No command is sent after it, also none that waits for its turn. */
+  /** Ends the wait for an effect. No command is sent afterwards, including those that are already queued. */
   readonly stop?: AbortSignal;
   /** Selects the differences that are reported. Left out: all. */
   readonly counts?: (difference: Difference, comparison: ObservedCommand) => boolean;
@@ -64,14 +64,15 @@ export function watchedFleet(
   { stop, counts }: WatchOptions = {},
 ): Fleet {
   const { fleet } = run.outside;
-  // One at a time, so that each change can be attributed to its command.
+  // Commands run one at a time, so that each change can be attributed to its command.
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <T>(work: () => Promise<T>): Promise<T> => {
     const turn = last.then(work);
     last = turn.catch(() => {});
     return turn;
   };
-  // Saves one check. It is not kept after a removal or a start, because that member may still change.
+  // The observation after one command is reused before the next, which saves a check. After a removal or a start it is not
+  // reused, because that member may still change.
   let afterLastCommand: Observation | undefined;
   const watchedRun = async (
     session: Session,
@@ -84,7 +85,7 @@ export function watchedFleet(
     afterLastCommand = undefined;
     const reply = await session.run(script, options);
     if (reply.kind !== "exited" || reply.code !== 0) return reply;
-    // Every effect that a step declares is one of these.
+    // A step can only declare an `Effect`, so the cast is safe.
     const effect = about.effect as Effect;
     const predicted = project(before, effect);
     const found = await settled(run, (now) => {

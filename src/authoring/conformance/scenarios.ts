@@ -227,7 +227,7 @@ const faults: Scenarios = {
     applies("add"),
     steady,
     faultEnds("unmanaged", "leader"),
-    // Only now, because ZooKeeper's judge runs on the management node.
+    // This is checked only after the fault has ended, because ZooKeeper's test client runs on the management node.
     serve("all spare"),
     converges(),
     becomes("all", "remove"),
@@ -383,10 +383,10 @@ const requests: Scenarios = {
   )),
 };
 
-/** These end with the cluster with which they began. */
+/** After these scenarios, the cluster is the same one as before. */
 export const preserving: Scenarios = { ...cases, ...faults, ...requests };
 
-/** These give up the cluster, or its version. */
+/** These scenarios replace the cluster, or change its version. */
 export const destructive: Scenarios = {
   "recover: a new cluster begins with the one disk that is left": {
     losesWrites: true,
@@ -402,7 +402,7 @@ export const destructive: Scenarios = {
       exits(5, "recover $service --yes-lose-writes --gone $leader --gone $other"),
       serve("follower"),
       newCluster,
-      // Together, the two would be a majority of the old cluster.
+      // The two powered-off hosts return one at a time, because together they would be a majority of the old cluster.
       faultEnds("poweredOff", "leader"),
       exits(5, "apply", '"changeDone","case":"retire"'),
       faultEnds("poweredOff", "other"),

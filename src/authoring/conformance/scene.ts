@@ -13,9 +13,9 @@ export class Scene {
   readonly roles: Map<string, string>;
   /** Hosts whose member does not serve, because of a fault. */
   readonly down = new Set<string>();
-  /** At the start of the scenario, by host. A step that expects a new id deletes the entry. */
+  /** The member id of each host at the start of the scenario. A step that expects a new id deletes the entry. */
   readonly ids = new Map<string, string>();
-  /** At the start of the scenario, by host. */
+  /** The newest directory that was set aside on each host at the start of the scenario. */
   readonly newestAside = new Map<string, string | undefined>();
   /** The processes when `remember` was last called, by host. */
   readonly processes = new Map<string, string | undefined>();
@@ -53,7 +53,7 @@ export class Scene {
   /** Waits until a member that has no fault acknowledges a write. */
   async write(): Promise<void> {
     const serving = this.members.filter((host) => !this.down.has(host));
-    // `recover` scenarios keep the follower, which therefore must have the write.
+    // The `recover` scenarios keep the follower's data, so the follower must have this write.
     const host = serving.find((one) => one === this.host("follower")) ?? serving[0] ?? assert.fail();
     await this.bed.until(`${host} acknowledges a write`, () => this.bed.write(host));
   }
@@ -135,13 +135,13 @@ export type ScenarioStep = (scene: Scene) => void | Promise<void>;
 
 export interface Scenario {
   readonly steps: readonly ScenarioStep[];
-  /** The other testbed cannot play it. A comment in the table says why. */
+  /** Only this testbed can play the scenario. A comment in the table of scenarios says why. */
   readonly only?: "simulator" | "hosts";
   /** The hosts have no cluster at first, or never get one. */
   readonly empty?: "at first" | "throughout";
   /** Picks the version with which a new simulated cluster begins. */
   readonly installed?: (versions: readonly string[]) => string | undefined;
-  /** It may lose the newest writes, so the client that writes all the time is judged before it. */
+  /** The scenario may lose the newest writes, so the writes of the background client are verified before it. */
   readonly losesWrites?: true;
   /** It leaves settings on the hosts, so the next scenario gets a new cluster. */
   readonly spoilsHosts?: true;

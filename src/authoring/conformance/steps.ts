@@ -1,6 +1,6 @@
 /**
- * The words in which scenarios are written. An argument `roles` lists roles with spaces between them. In a command line or a
- * pattern, `$ROLE` stands for the host of that role, and `$service` for the service.
+ * The steps from which scenarios are written. An argument `roles` lists roles with spaces between them. In a command line or
+ * a pattern, `$ROLE` stands for the host of that role, and `$service` for the service.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import type { OptionalFeature } from "./traits.ts";
 
 export { type Scenario, type ScenarioStep, WrongResult };
 
-/** By name. A name begins with a key and a colon. */
+/** Scenarios by name. Each name begins with a key and a colon, as in "backup: …". */
 export type Scenarios = Readonly<Record<string, Scenario>>;
 
 export const scenario = (...steps: readonly ScenarioStep[]): Scenario => ({ steps });
@@ -50,7 +50,7 @@ const HARMLESS: readonly InjectedFault[] = [
   "oldData",
 ];
 
-/** If a majority is left, it then acknowledges a write that these hosts miss. */
+/** Injects a fault on these hosts. If a majority still serves, it then makes a write that these hosts miss. */
 export const fault = (kind: InjectedFault, roles: string): ScenarioStep => asFault(causes(kind, roles));
 const causes = (kind: InjectedFault, roles: string): ScenarioStep => async (scene) => {
   const hosts = scene.hosts(roles);
@@ -71,13 +71,13 @@ export const faultEnds = (kind: InjectedFault, roles: string): ScenarioStep => a
 };
 
 export const anotherManager: ScenarioStep = (scene) => scene.bed.switchManager();
-/** `apply` is killed when this step is done. The hosts of `cutOff` are cut off at once. */
+/** Kills `apply` when this step is done, and at once cuts the hosts of `cutOff` off from the network. */
 export const killedAfter = (step: string, cutOff = ""): ScenarioStep => async (scene) => {
   assert.ok(scene.bed.killAfter, "this testbed cannot kill a run");
   await scene.bed.killAfter(scene.fill(step));
   for (const host of scene.hosts(cutOff)) await scene.bed.cause("cutOff", host);
 };
-/** The role `leader` goes to the host that leads now. */
+/** Gives the role `leader` to the host that leads now. */
 export const findLeader: ScenarioStep = async (scene) => {
   const [before, now] = [scene.host("leader"), await scene.bed.leader(scene.members)];
   for (const [role, host] of scene.roles) if (host === now) scene.roles.set(role, before);
@@ -134,7 +134,8 @@ export const needs =
   };
 
 function mustBeCases(scene: Scene, done: readonly string[], expected: readonly string[], text: string): void {
-  // A static ensemble restarts for its new member list, old data accumulates, and a replacement may end as its second half.
+  // These cases may occur in any scenario: a static ensemble restarts for its new member list, and old data is pruned. A
+  // replacement may also be completed as an `add` or a `remove`.
   const incidental = ["repairConfig", "prune", ...expected.includes("replace") ? ["add", "remove"] : []];
   if (expected.includes("bootstrap") && scene.suite.adapter.growsFromOne) incidental.push("add");
   // A member that keeps running without its vote loses its latch in a change of its own.
@@ -149,7 +150,7 @@ function mustBeCases(scene: Scene, done: readonly string[], expected: readonly s
 const casesOf = ({ events }: TestbedResult): string[] =>
   events.flatMap((event) => event.event === "changeDone" ? event.case : []);
 
-/** Makes at most so many of the due changes, if the testbed checks effects. Returns their cases. */
+/** Makes at most `most` of the due changes, if the testbed checks effects. Returns their cases. */
 export async function watchChanges(scene: Scene, most = 30): Promise<readonly string[]> {
   const { adapter: { deviations = [] }, seen } = scene.suite;
   const watched = await scene.bed.watchChanges?.(most) ?? [];
@@ -174,7 +175,7 @@ export const applies = (...cases: readonly string[]): ScenarioStep => async (sce
   scene.members.forEach((host) => scene.down.delete(host));
 };
 
-/** Runs of `apply`, as a timer starts them, reach the config. These cases are among their changes. */
+/** Repeats `apply`, as a timer would, until the cluster matches the config. These cases must be among the changes. */
 export const converges = (...cases: readonly string[]): ScenarioStep => async (scene) => {
   const done: string[] = [];
   let text = "";
@@ -192,7 +193,7 @@ export const converges = (...cases: readonly string[]): ScenarioStep => async (s
   scene.members.forEach((host) => scene.down.delete(host));
 };
 
-/** The config gets these members, and `apply` makes them the cluster by changes of these cases. */
+/** Writes these members into the config. `apply` must then reach that config by changes of these cases. */
 export const becomes = (roles: string, ...cases: readonly string[]): ScenarioStep =>
   inTurn(members(roles), applies(...cases), serve(roles));
 
@@ -269,7 +270,7 @@ export const remember: ScenarioStep = async (scene) => {
   for (const host of scene.members) scene.processes.set(host, await scene.bed.process(host));
 };
 
-/** Since `remember`, exactly these of the members without a fault have a new process. */
+/** Checks that, among the members without a fault, exactly these have a new process since the step `remember`. */
 export const restarted = (roles: string): ScenarioStep => async (scene) => {
   for (const host of scene.members.filter((one) => !scene.down.has(one))) {
     const isNew = await scene.bed.process(host) !== scene.processes.get(host);
@@ -277,7 +278,7 @@ export const restarted = (roles: string): ScenarioStep => async (scene) => {
   }
 };
 
-/** A write is acknowledged, and is gone after these steps. */
+/** Makes an acknowledged write, and checks that it is gone after these steps. */
 export const losesAWrite = (...steps: readonly ScenarioStep[]): ScenarioStep => async (scene) => {
   const mustBeLost = await scene.bed.writeToLose?.(scene.host("leader"));
   await inTurn(...steps)(scene);

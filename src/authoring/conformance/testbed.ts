@@ -48,7 +48,7 @@ export type InjectedFault =
 export interface TestbedResult {
   readonly code: number;
   readonly events: readonly Happening[];
-  /** All output. */
+  /** Standard output and standard error together. */
   readonly text: string;
 }
 
@@ -65,7 +65,7 @@ export interface Testbed {
   /** Waits for a condition, and throws if it does not come true. */
   until(what: string, holds: () => Promise<boolean>): Promise<void>;
 
-  // Quorate
+  // Running Quorate.
   configure(members: readonly string[], more: More): void;
   /** Runs Quorate with these arguments. */
   run(args: readonly string[]): Promise<TestbedResult>;
@@ -78,7 +78,7 @@ export interface Testbed {
   /** `apply` succeeds, reports nothing and changes nothing. */
   mustBeSteady(): Promise<void>;
 
-  // The judge
+  // Checks of the result.
   /** Exactly these hosts have a voter, each serves, and all are of one cluster. */
   mustBe(members: readonly string[]): Promise<void>;
   leader(among: readonly string[]): Promise<string>;

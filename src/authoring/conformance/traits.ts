@@ -29,10 +29,13 @@ export interface Traits<Step> {
   readonly toReplaceDeadHost?: object;
   /** A member that has lost its data returns with its former id. Left out: either is accepted. */
   readonly keepsIds?: boolean;
-  /** For a member whose process does other work too: judges a former member, which is neither fenced nor has its data set aside. */
+  /**
+   * For a member whose process does other work too. It checks a former member, which is neither fenced nor has its data set
+   * aside.
+   */
   readonly mustBeReleased?: (role: string) => Step;
 
-  /** Unless it lacks `certs`: the options that name a signer, and a port on which a member presents its certificate. */
+  /** Needed unless `lacks` has `certs`: the options that name a signer, and a port on which a member presents its certificate. */
   readonly tls?: { readonly options: object; readonly port: number; readonly isAlwaysIssued?: true };
 
   /** The bootstrap forms a cluster of one, which the other members join with `add`. */

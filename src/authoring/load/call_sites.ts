@@ -32,7 +32,7 @@ const extensions: Extension[] = [];
 export const placeOfStep = (step: object): Error | undefined =>
   callSites.get(step) ?? callSites.get(actionOf(step));
 
-/** A copy of a step, such as one that a hook has renamed, still has its action. */
+/** The action identifies a step even in a copy of that step, such as one that a hook has renamed. */
 const actionOf = (step: object): object =>
   "action" in step && typeof step.action === "object" && step.action !== null ? step.action : step;
 /** Every call of `extend` so far in an author's file. */

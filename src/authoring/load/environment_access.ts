@@ -18,11 +18,11 @@ export function environmentProblem(name: string | undefined): Pick<ConfigProblem
   };
 }
 
-/** The runtime's own message advises a flag that the executable does not have. */
+/** Explains a denied access to an environment variable. Deno's own message advises a flag that the executable does not have. */
 export function deniedVariable(error: unknown): Pick<ConfigProblem, "message"> | undefined {
   const denied = error instanceof Error ? /^Requires env access(?: to "(.*?)")?/.exec(error.message) : null;
   if (denied === null) return undefined;
-  // The loader uses the hint to name the case.
+  // The advice goes into the message, because the loader replaces the hint with the name of the case.
   const { message, hint } = environmentProblem(denied[1]);
   return { message: `${message}. Instead, ${hint}` };
 }

@@ -1,7 +1,7 @@
 /**
- * Loads an author's files as modules of this process. `"quorate"` and its subpaths resolve to the running modules: a
- * playbook that extends a built-in one must not get another copy of it. The files have their own URL scheme, because the
- * runtime prepares the imports of a `file:` URL before it calls any hook, and would fetch packages.
+ * Loads an author's files as modules of this process. `"quorate"` and its subpaths resolve to the running modules, because a
+ * playbook that extends a built-in one must not get another copy of it. The files have their own URL scheme. For a `file:`
+ * URL, Deno prepares the imports before it calls any hook, and would download packages.
  *
  * @module
  */
@@ -87,7 +87,7 @@ export class Modules {
     for (const one of reached) this.#imports.get(one)?.forEach((next) => reached.add(next));
     return reached;
   }
-  /** The built-in plugin that a file is written for: the nearest that it imports. */
+  /** The built-in plugin that a file is written for. Of several, it is the one with the shortest chain of imports. */
   pluginOf(path: string): string | undefined {
     return [...this.reach(path)].find((one) => one.startsWith(PLUGINS))?.slice(PLUGINS.length);
   }
@@ -137,7 +137,8 @@ export class Modules {
 
   /** An error that a file has thrown, at its position. Without a position, the problem is about the whole file. */
   problemOf(error: unknown, path: string): ConfigProblem {
-    // The function has returned, so no stack names it.
+    // For `NoSteps`, the author's function has already returned, so the stack does not show it. Its key is searched for
+    // instead.
     const at = error instanceof NoSteps
       ? { path, spot: spotOfKey(this.textOf(path), error.id, 1) }
       : stackSpot(error);

@@ -1,6 +1,6 @@
 /**
- * Limits errors in an author's file at run time to its own service. An exception, or steps that break the rules, become
- * a refusal that names the file and the line. Neither may look like proof of anything (S24).
+ * Limits errors in an author's file at run time to its own service. An exception, or steps that break the rules, become a
+ * refusal that names the file and the line. Neither may be mistaken for a fact about the cluster (S24).
  *
  * @module
  */
@@ -33,7 +33,7 @@ const refusalOf = (rule: Refusal["rule"], what: string, problem: ConfigProblem):
   reason: { kind: "fileFault", place: placeText(problem) },
 });
 
-/** Steps that only refuse. */
+/** A list with one step, which refuses the change. */
 const no = (refusal: Refusal): readonly Step[] => [
   step("refuse", refuse(refusal), { title: "refuse the playbook's steps" }),
 ];
@@ -98,7 +98,10 @@ const NOTHING_KNOWN: NodeReading = {
   notices: [],
 };
 
-/** For each function of `T`, the answer that replaces its own if it throws. A hook without one is a type error. */
+/**
+ * For each function of `T`, the answer that is used if the function throws. A function without such an answer is a type
+ * error.
+ */
 type Fallbacks<T> = {
   readonly [K in keyof T as NonNullable<T[K]> extends (...args: never) => unknown ? K : never]-?: NonNullable<
     T[K]
@@ -123,7 +126,8 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
         } catch (error) {
           const thrower = name === "on" ? prefix : `${prefix}${name}`;
           const refusal = refusalOf("plugin", `${thrower} threw`, modules.problemOf(error, path));
-          // `recordIn` only saves a check, and runs in the middle of a change, which has to go on.
+          // `recordIn` only saves a check, and it runs in the middle of a change. So its exception must not stop that
+          // change.
           if (name === "recordIn") warning ??= refusal;
           else broken ??= refusal;
           return fallback(...args);
@@ -216,7 +220,7 @@ export function guardPlugin(service: Service, modules: Modules, path: string): S
     ...(supervisor && { supervisor: guard(supervisor, { read: () => systemd.read({}) }, "supervisor.") }),
     survey: survey && guard({ ...survey, ...load && { load } }, {
       ask: () => "",
-      // Nothing proves that the silent hosts are down.
+      // After an exception, nothing proves that the unreachable hosts are down. So they all count as answering.
       read: (_, silent) => ({
         log: "unknown",
         why: broken?.evidence ?? "",

@@ -31,7 +31,7 @@ export const contextOf = (target: Target, backup: boolean) => ({
   joinTimeoutMs: target.policy.joinTimeoutMs,
 });
 
-/** A config of one node has no other to replace it by. */
+/** If the config has only one node, the sample of `replace` would replace that node with the same node. */
 export const replacesItself = (change: Change): boolean =>
   change.case === "replace" && change.oldNode?.name === change.node.name;
 

@@ -71,7 +71,10 @@ function inOwnLayout({ name, body, hasVerbatimLines }: ShellFunction): string {
   return hasBrackets ? `${name}() ${body}\n` : `${name}() {\n\t${body}\n}\n`;
 }
 
-/** Most plugins already have this layout, and their runs save the parser's 10 ms. In doubt the answer is no. */
+/**
+ * Whether the functions already have Quorate's layout; false if that is in doubt. Most plugins have it, which saves the
+ * parser's 10 ms in each run.
+ */
 function hasOwnLayout(shell: string): boolean {
   const isSimple = (line: string): boolean =>
     !/\(\s*\)|\bfunction\s|<</.test(line) &&

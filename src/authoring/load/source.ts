@@ -24,7 +24,7 @@ export function javaScriptOf(text: string, url: string): string {
   try {
     return stripTypeScriptTypes(text);
   } catch {
-    // The syntax cannot be erased, or is invalid. Only the other mode reports the position.
+    // The syntax cannot be erased, or is invalid. Only the mode `transform` below reports the position of an error.
   }
   try {
     return withSourceUrl(stripTypeScriptTypes(text, { mode: "transform", sourceMap: true }), url);

@@ -44,7 +44,10 @@ export function judgeSteps(
   return { rule: fault.rule, problem: problemAtStep(fault.step, modules, path, description) };
 }
 
-/** A step whose place or effect is on a host that the config does not have. Its conditions may be about a former host. */
+/**
+ * Reports a step whose place or effect is on a host that the config does not have. Only its conditions may name a former
+ * host.
+ */
 function unknownHost({ on, effect }: Step, hosts: Service["hosts"]): string | undefined {
   const names = [on, effect].flatMap((one) => "node" in one ? [one.node] : []);
   const name = names.find((one) => hosts?.has(one) === false);

@@ -47,7 +47,8 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Confi
       incompleteList(rehearsal, service, kind, modules);
     if (problem === undefined) continue;
     const key = `${problem.path}:${problem.line}:${problem.message}`;
-    // No stack names the file if a phase returns no list, or if a built-in phase throws. A problem of several cases has no row.
+    // The stack does not name the author's file if a phase returns no list, or if a built-in phase throws. Such a problem is
+    // shown at the row of its case, unless several cases have it.
     const row = problem.line === 0 && !wrong.has(key) ? spotOfRow(modules.textOf(path), kind) : undefined;
     wrong.set(key, { ...problem, ...row });
   }
@@ -62,7 +63,7 @@ export function rehearse(rehearsal: Rehearsal, modules: Modules): readonly Confi
   return [modules.problem(path, undefined, { message })];
 }
 
-/** There is nothing to take a snapshot of before the first member. */
+/** A cluster without members has no data to take a snapshot of. */
 const hasSnapshotSource = (seen: Observation): boolean => seen.state === "held" && seen.members.length > 0;
 
 const withRule = ({ problem, rule }: StepFault): string =>
@@ -104,7 +105,10 @@ function misorderedList(
 export const spotOfRow = (text: string, kind: string): ReturnType<typeof spotOf> =>
   spotOf(text, new RegExp(`^\\s*(${kind}): [[{]`, "m"));
 
-/** Only for tables, whose phases an author deletes or moves without seeing their effects. */
+/**
+ * Finds a case that lacks a necessary effect. Only tables are checked, because an author deletes or moves their phases
+ * without seeing the effects.
+ */
 function incompleteList(
   { playbook, target, path }: Rehearsal,
   service: Service,

@@ -1,5 +1,5 @@
 /**
- * Shows the raw answers of a node beside what the plugin makes of them. It changes nothing.
+ * Shows the raw answers of a node beside the facts that the plugin parses from them. It changes nothing.
  *
  * @module
  */
@@ -65,7 +65,10 @@ export async function answerLines(
   return { lines, reached };
 }
 
-/** Adds each answer that is read to `names`. A plugin may also ask within its shell functions, or read Quorate's own answers. */
+/**
+ * Adds the name of each answer that the plugin reads to `names`. That also finds the questions inside its shell functions,
+ * and Quorate's own answers.
+ */
 const recordingReads = (asks: Asks, names: Set<string>): Asks =>
   new Proxy(asks, {
     get(target, name) {

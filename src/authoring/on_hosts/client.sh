@@ -1,4 +1,5 @@
-# The author's --write and --read on a host. Those that write run after reservation_holds, which sets $record.
+# Runs the author's --write and --read commands on a host. The functions that write run after reservation_holds, which sets
+# $record.
 
 # SCRIPT ADDRESS KEY: runs a command of the author.
 client_run() {
@@ -27,7 +28,8 @@ client_stop() {
 		[ "$(sv_value quorate-check-client.service ActiveState)" = inactive ] || quorate_fail 'cannot stop quorate-check-client.service'
 }
 
-# SCRIPT ADDRESS UNWRITTEN KEY…: prints the first KEY that SCRIPT does not return. 3: SCRIPT returns the key UNWRITTEN.
+# SCRIPT ADDRESS UNWRITTEN KEY…: prints the first KEY that SCRIPT does not return. Exits with 3 if SCRIPT returns even the
+# key UNWRITTEN, which was never written.
 client_first_missing() (
 	script=$1 address=$2 unwritten=$3
 	shift 3

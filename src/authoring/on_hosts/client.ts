@@ -1,5 +1,6 @@
 /**
- * Writes keys and reads them back, with two commands of the author. It is the only judge of the data that does not rely on the plugin.
+ * Writes keys and reads them back, with two commands of the author. It is the only check of the data that does not rely on
+ * the plugin.
  *
  * @module
  */
@@ -14,7 +15,7 @@ interface ClientCommands {
   readonly read: string;
 }
 
-/** Few enough to be read within the time limit of one question. */
+/** This many keys can be read within the time limit of one command. */
 const KEYS_PER_READ = 40;
 
 export class WritingClient {

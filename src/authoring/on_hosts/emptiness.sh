@@ -24,7 +24,7 @@ empty_objections() (
 	empty_neighbours "$unit" && empty_named_paths "$unit"
 )
 
-# UNIT: the check starts and stops it, and systemd must not stop another unit for that.
+# UNIT: prints the other units that systemd would stop when the check starts or stops UNIT.
 empty_neighbours() {
 	dependents=$(sv_dependents "$1") && rivals=$(sv_show 10 "$1" Conflicts ConflictedBy) ||
 		{ quorate_fail "systemd does not report the dependencies of $1"; return; }
@@ -34,7 +34,7 @@ empty_neighbours() {
 	done
 }
 
-# DIR: it is missing or empty, and none of its former data is set aside.
+# DIR: objects unless DIR is missing or empty, and none of its former data is set aside.
 empty_directory() {
 	for entry in "$1".quorate-*; do [ ! -e "$entry" ] && [ ! -L "$entry" ] || echo "$entry exists"; done
 	[ -e "$1" ] || return 0
@@ -43,7 +43,7 @@ empty_directory() {
 	[ -z "$entry" ] || echo "$1 is not empty: it has ${entry#"$1"/}"
 }
 
-# DIR: no mark of a real service names it, or a path in it. A wiped member has only its latch left.
+# DIR: objects if a mark of a real service names DIR, or a path in it. A wiped member has only its latch left.
 empty_marks() {
 	for mark in /var/lib/quorate/*/latch /var/lib/quorate/*/started; do
 		[ -e "$mark" ] && [ "${mark%/*}" != /var/lib/quorate/quorate-check ] || continue

@@ -7,7 +7,7 @@
 import type { NodeFacts } from "../../model/node.ts";
 import type { Asked } from "../../playbook/contract/plugin.ts";
 
-/** The reasons against a host, as clauses, from the answer of `empty_objections`. */
+/** Parses the output of `empty_objections` into the reasons why the host must not be used, each as a clause. */
 export function searchObjections(search: Asked | undefined): readonly string[] {
   if (search === undefined) return ["the search for data gave no answer"];
   const found = search.out.split("\n").filter((line) => line !== "");
@@ -15,7 +15,7 @@ export function searchObjections(search: Asked | undefined): readonly string[] {
   return [...found, `the search for data failed: ${search.err.trim() || `exit code ${search.code}`}`];
 }
 
-/** The reasons against a host on which the search has found nothing, from the plugin's own check. */
+/** The reasons that the plugin's own check gives against using a host. It is asked after Quorate's search has found nothing. */
 export function pluginObjections({ reached, trouble, missing, data, process }: NodeFacts): readonly string[] {
   if (!reached) return [`the plugin's check failed: ${trouble?.detail ?? "no answer"}`];
   if (missing.length > 0) return [`install ${missing.join(", ")} first`];

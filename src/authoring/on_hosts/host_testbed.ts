@@ -1,5 +1,6 @@
 /**
- * Plays scenarios on an author's hosts. The judge reads units, processes and files itself, and the members through the plugin.
+ * Plays scenarios on an author's hosts. It reads units, processes and files itself, and reads the member list through the
+ * plugin.
  *
  * @module
  */
@@ -97,7 +98,10 @@ export class HostTestbed implements Testbed {
     if (fault === "poweredOff" && this.#down.size === 1) await this.#mustBeSeenDown(name);
   }
 
-  /** A service with learners can replace a member of unknown health, but no spare would ever take its place (S4). */
+  /**
+   * Waits until the plugin proves that this member is down. A service with learners can replace a member of unknown health,
+   * so the scenario would pass without that proof. But no spare would ever replace that member (S4).
+   */
   #mustBeSeenDown(host: string): Promise<void> {
     return this.#await(async () => {
       const seen = await this.#observe();
@@ -212,7 +216,8 @@ export class HostTestbed implements Testbed {
     const late = client.keys.slice(-1);
     client.keys = client.keys.slice(0, -1);
     return async () => {
-      // A member that cannot be read yet would also lack the late key.
+      // First check that the member returns the earlier keys. A member that cannot be read yet would also seem to have lost
+      // the last key.
       await this.mustHaveWrites([host]);
       assert.ok(
         await client.firstMissing(this.#host(host), late),

@@ -49,7 +49,8 @@ export async function* play(
     const startedAt = clock.now();
     bed.compared = 0;
     bed.concurrentWrites = 0;
-    // After `recover`, Quorate may ask which cluster's backup to restore. Another manager has only the new one.
+    // After `recover`, the state directory has backups of two clusters, and Quorate may ask which to restore. A new state
+    // directory gets only backups of the new cluster.
     if (key === "restore") bed.switchManager();
     try {
       stop.throwIfAborted();
@@ -143,7 +144,7 @@ function differenceText(differences: readonly Difference[]): string {
 function problemsOf({ events, text }: Invoked): readonly Line[] {
   const failed = events.find((event) => event.event === "stepFailed");
   if (failed !== undefined) {
-    // The failure's own advice is about a cluster that no longer exists.
+    // The failure's own advice is replaced, because it is about a cluster that no longer exists.
     const next = "read the answers below, and correct the plugin or the host; -v prints each command";
     return [[`  step   ${failed.step.id}`], ...failureBlock({ ...failed.failure, next })];
   }

@@ -29,7 +29,8 @@ reservation_make() (
 	printf '%s\n' "$token" >token && quorate_sync ./*/* ./* . && mv -T "$record.new" "$record" && quorate_sync /var/lib/quorate
 )
 
-# KIND PATH: creates the folder $item, which records $path without links, and the part of it that exists.
+# KIND PATH: creates the folder $item. A file in it records PATH with its links resolved, and the longest part of that path
+# that exists.
 reservation_note() {
 	path=$(quorate_real_path "$2") && item=$(mktemp -d "$PWD/$1.XXXXXX") || return
 	existing=$path
@@ -48,8 +49,8 @@ reservation_mounts() {
 		index(dir "/", point "/") == 1 || index(point, dir "/") == 1 || index(point, dir ".quorate-") == 1 { print $3, $4, $5 }' /proc/self/mountinfo
 }
 
-# TOKEN: fails unless this check has reserved the host, and no real service or other disk has come since. Every command that stops or
-# deletes something begins with it. Sets $record, $unit and $process.
+# TOKEN: fails unless this check has reserved the host, and no real service or other disk has appeared since. Every command
+# that stops or deletes something begins with this function. Sets $record, $unit and $process.
 # Reads: path (from reservation_read).
 reservation_holds() {
 	record=/var/lib/quorate/.check

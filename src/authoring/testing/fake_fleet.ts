@@ -29,7 +29,7 @@ export interface FakeFleetOptions extends Subject {
 /** The result of one run. */
 export interface Applied {
   readonly outcome: Outcome;
-  /** Each command that ran, with its place: "n4: systemctl start etcd.service". */
+  /** Each command that ran, with its node: "n4: systemctl start etcd.service". */
   readonly ran: readonly string[];
   /** The cases of the changes that were completed, with their nodes: "add n4". */
   readonly changes: readonly string[];
@@ -47,7 +47,7 @@ const exited = (code: number, out = "", err = ""): Reply => ({
 });
 
 /**
- * A fleet of such hosts.
+ * A fleet of in-memory hosts, on which the real engine runs a playbook.
  *
  * @example
  * ```ts
@@ -91,7 +91,7 @@ export class FakeFleet {
     for (const node of target.desired) this.#latch(node.name);
   }
 
-  /** Names of the recorded members' nodes; a learner's with a star, in the order in which they joined. */
+  /** The nodes in the member list, in the order in which they joined. The name of a learner ends with `*`. */
   get members(): readonly string[] {
     return this.#members.map((member) => `${nodeOf(member)}${member.role === "learner" ? "*" : ""}`);
   }
@@ -230,8 +230,8 @@ export class FakeFleet {
     clientUrls: [urlOf(node)],
   });
   /**
-   * Replaces a derived value that reuses a former member's id (`registering:n4:3`). The plugin derives it after the
-   * former member's data was set aside, and a fake host has no such data.
+   * A placeholder for a derived value that reuses a former member's id, such as `registering:n4:3`. The plugin derives that
+   * value from the former member's set-aside data, and a fake host has no such data.
    */
   #inherited = (key: string): string | undefined =>
     key.split(":").some((part) => this.#former.has(part)) ? `<${key}>` : undefined;
@@ -402,5 +402,5 @@ function refusalsIn(happening: Happening): readonly Refusal[] {
   return happening.event === "refused" ? happening.refusals : [];
 }
 
-/** The engine passes the step's own effect. */
+/** The engine always passes the step's own effect, so this check is enough. */
 const isEffect = (effect: About["effect"]): effect is Effect => "does" in effect;

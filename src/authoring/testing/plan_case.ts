@@ -13,7 +13,7 @@ import { badOrder } from "../../rules/order.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface PlannedCase {
-  /** With exact commands. A value that does not exist yet is shown as `<id of n4>`. */
+  /** The steps, with their exact commands. A value that does not exist yet is shown as `<id of n4>`. */
   readonly steps: readonly PlannedStep[];
   /** Ids without the node that they name, in order: `stage`, `register-learner`, … */
   readonly ids: readonly string[];
@@ -28,8 +28,9 @@ export interface WhichCase {
 }
 
 /**
- * Plans one case on sample facts: every other member is healthy. Throws RangeError where the case has no such form,
- * TypeError for steps that the engine would not run: one without a guard, an order that a safety rule forbids.
+ * Plans one case on sample facts, in which every other member is healthy. Throws RangeError if the case has no such form.
+ * Throws TypeError for steps that the engine would not run, such as a step without a guard, or an order that a safety rule
+ * forbids.
  *
  * @example
  * ```ts

@@ -15,14 +15,14 @@ const compilerOptions = {
   exactOptionalPropertyTypes: true,
   noUncheckedIndexedAccess: true,
   noImplicitOverride: true,
-  // Types are stripped, not compiled, so a type that is imported like a value would be a missing export.
+  // Quorate strips types without compiling. A type that is imported like a value would then be a missing export at run time.
   verbatimModuleSyntax: true,
 } as const;
 
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
 const js = (path: string): string => `./${LIBRARY}/${path.replace(/\.ts$/, ".js")}`;
 
-/** For Deno: completion, `deno check`, `deno test`. */
+/** The settings for Deno's completion, `deno check` and `deno test`. */
 export const denoJson: string = json({
   imports: Object.fromEntries(Object.entries(entries).map(([name, path]) => [name, js(path)])),
   compilerOptions,

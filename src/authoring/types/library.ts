@@ -71,6 +71,6 @@ function declarationsOf(emitted: ReadonlyMap<string, string>): ReadonlySet<strin
   return reached;
 }
 
-/** The compiler keeps the `.ts` extensions in declarations, but the library has no such files. */
+/** Rewrites the imports of a declaration file. The compiler keeps their `.ts` extensions, but the library has no such files. */
 const declared = (text: string): string =>
   text.replaceAll(/((?:from|import\()\s*")(\.[^"]*)\.ts"/g, '$1$2.js"');

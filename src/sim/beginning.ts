@@ -1,6 +1,6 @@
 /**
- * What a manager finds when it comes: a cluster that somebody built by hand, one of somebody else's, packages' defaults,
- * or nothing at all.
+ * The initial state of a scenario: a cluster that an operator has built by hand, a foreign cluster, default installations of
+ * the package, or empty hosts.
  *
  * @module
  */
@@ -9,10 +9,10 @@ import { breakStarts } from "./faults/random_faults.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";
 
-/** Longer than anything is tried before all faults are taken back. */
+/** This is longer than any scenario runs before all its faults are ended. */
 const ALL_THE_TIME_MS = 86_400_000;
 
-/** Lets the hosts be as they are before anything is managed. */
+/** Puts the hosts into their initial state, before any manager runs. */
 export function begin(world: World, random: Random, desired: readonly HostNode[]): void {
   const spare = random.pick(world.nodes.filter((node) => !desired.includes(node)));
   if (spare !== undefined && random.percent(15)) {
@@ -22,7 +22,7 @@ export function begin(world: World, random: Random, desired: readonly HostNode[]
   }
   if (random.percent(75)) return world.cluster.form(desired);
   if (random.percent(30)) {
-    // Somebody else's service, on a host or two.
+    // A foreign cluster runs on one or two hosts.
     const [first, second] = world.nodes.filter(() => random.percent(40));
     if (first === undefined) return;
     world.count("another service runs on the hosts");

@@ -6,7 +6,7 @@
 import type { Cluster } from "./model.ts";
 import { emptyLog, type SimulatedPeer } from "./peer.ts";
 
-/** The limit on rounds at one moment. Without it, a faulty protocol would stop the time. */
+/** The most rounds at one moment of virtual time. Without a limit, a faulty protocol would keep the time from advancing. */
 const MOST_REPEATS = 1_000;
 
 /** What every protocol asks of the world, and reports to it. */
@@ -36,7 +36,7 @@ export abstract class Consensus<P extends SimulatedPeer, M extends BaseMedium = 
     this.stir(now);
   }
   abstract leaderOf(peer: P): P | undefined;
-  /** A write through a leader: true when it is committed. */
+  /** Makes a write through a leader. True if it is committed. */
   abstract propose(leader: P): boolean;
 
   protected linked(one: SimulatedPeer, other: SimulatedPeer): boolean {
@@ -60,16 +60,16 @@ export abstract class Elections<P extends SimulatedPeer, M extends BaseMedium> e
     peer.patience = this.timeoutMs + this.medium.world.random.int(0, 1_000);
   }
 
-  /** For a leader without a majority: true when it has stepped down. */
+  /** Makes a leader without a majority step down after its timeout. True if it has stepped down. */
   protected givesUp(leader: P, now: number): boolean {
     leader.lostSince ??= now;
-    // The same sum as in nextDue: a difference may be rounded the other way.
+    // Use the same sum as nextDue does. A subtraction could be rounded differently.
     if (now < leader.lostSince + this.timeoutMs) return false;
     this.stepDown(leader, now);
     return true;
   }
 
-  /** A follower without data is still fetching the leader's. */
+  /** Whether a follower without data is still fetching the leader's data. */
   protected fetches(peer: P, now: number): boolean {
     return peer.disk.log === emptyLog && now < (peer.fetchedAt ??= now + peer.fetchMs);
   }

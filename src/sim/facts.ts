@@ -145,7 +145,7 @@ function dataOf(
   const { disk } = host.volume;
   const bare = (state: "empty" | "blank", identity: Identity | "none"): DataFacts => {
     const was = latch === "none" ? started : latch;
-    // A mark that names another disk at the same place is older than this one.
+    // In the simulator, a mark that names another disk at the same place is always older than the present disk.
     const attached = [host.own.fsUuid, host.volume.fsUuid];
     const found = { ...place, attached, isNewer: true, sameBoot: false, holdsMark: false };
     const why = was === "none" ? undefined : whyNotGone(was, found);
@@ -182,7 +182,8 @@ function dataOf(
     return bare("blank", { clusterId, memberId });
   }
   const fencedSo = host.fence && !host.process && host.marks.get("fenced")?.get("pristine") === memberId;
-  // Nobody has written to a package's default here; what does not run tells that by its log, unless it was latched.
+  // No simulated client writes to a package's default data. If its process is stopped, its log proves that, unless the host
+  // was latched.
   const unwritten = !host.process && latch === "none";
   const pristine = disk.pristine && (view?.pristine === "yes" || fencedSo || unwritten);
   return { state: pristine ? "pristine" : "present", identity: { clusterId, memberId }, place };
@@ -223,7 +224,7 @@ function logEndOn({ volume: { disk } }: Host): Surveyed["log"] {
   return { term: BigInt(disk.log.term), index: BigInt(disk.log.index) };
 }
 
-/** How far the log on a host goes, and which of these silent hosts answer it (S19). */
+/** The result of a survey (S19): the end of the log on a host, and which of the unreachable hosts answer that host. */
 export function surveyOf(world: World, host: Host, silent: readonly HostNode[]): Surveyed {
   world.cluster.catchUp();
   const { disk } = host.volume;
@@ -241,7 +242,7 @@ export function surveyOf(world: World, host: Host, silent: readonly HostNode[]):
   };
 }
 
-/** What the members on these hosts say of others that could not be asked themselves. */
+/** What the members on these hosts report about members whose own nodes cannot be reached. */
 export function peersOf(
   world: World,
   members: readonly RecordedMember[],

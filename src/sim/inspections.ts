@@ -15,7 +15,7 @@ import type { Path } from "../model/network.ts";
 export const countOf = ({ commit, gaps = [] }: Disk): number =>
   commit.index - gaps.filter((g) => g.shows).length;
 
-/** Two disks with the same text hold the same data at the same point of the history. */
+/** A text that identifies the data. Two disks with the same text hold the same data at the same point of the history. */
 export const contentOf = (disk: Disk | undefined): string =>
   ["all writes", ...(disk?.gaps ?? []).map((g) => g.name)].join(" without ");
 

@@ -28,7 +28,10 @@ export interface Model {
   /** The URLs as the member list has them. */
   readonly peerUrl: (node: HostNode) => string;
   readonly clientUrl: (node: HostNode) => string;
-  /** With fewer members the service stops for a moment when another one joins, so the change is refused. @default 1 */
+  /**
+   * The fewest members that a cluster needs to grow. With fewer, a join would interrupt the service, so it is refused.
+   * @default 1
+   */
   readonly fewest?: number;
   /** What the plugin lacks, so that no run is expected to do it. */
   readonly lacks?: readonly Feature[];
@@ -45,19 +48,19 @@ export type Commands = Readonly<Record<string, Program>>;
 export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   /** The name of the service in messages. */
   abstract readonly called: string;
-  /** Its unit is up once it serves (`Type=notify`), not as soon as a process is there. */
+  /** The unit becomes active only when the member serves (`Type=notify`), not as soon as its process exists. */
   abstract readonly notifies: boolean;
-  /** Member ids are names, and can be given again. */
+  /** Member ids are names, which can be reused. */
   readonly namesMembers?: true;
-  /** A learner is listed only because it runs, and for a moment afterwards. */
+  /** A learner is in the member list only while it runs, and for a moment afterwards. */
   readonly listsRunningLearners?: boolean;
   /** A command transfers leadership before the leader is stopped (S11). */
   abstract readonly handsOver: boolean;
-  /** A member that has lost its data starts again with its old id, and empty. */
+  /** A member that has lost its data starts again under its old id, on an empty disk. */
   abstract readonly returnsEmpty: boolean;
-  /** Its log has its own disk, so that either disk can be lost alone. */
+  /** The service's log is on a separate disk, so either disk can be lost alone. */
   readonly twoDisks?: boolean;
-  /** Quorate refuses to bootstrap it. */
+  /** Only an operator can create the cluster. Quorate refuses to bootstrap it. */
   readonly isFormedByOperator?: true;
   abstract readonly programs: Programs;
   protected abstract readonly consensus: Consensus<P>;
@@ -73,7 +76,7 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
    * judge this version instead of the installed one.
    */
   unsuited?(host: Host, program?: string): string | undefined;
-  /** The members ignore the new member on this host for a while, and have done so until a moment ago. */
+  /** Whether the other members were ignoring the new member on this host until a moment ago. */
   wasIgnored?(host: Host): boolean;
   /** The config allows the restart of this host's member to stop the service. */
   mayPause?(host: Host): boolean;
@@ -98,12 +101,12 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   leaderOf(peer: P): P | undefined {
     return this.consensus.leaderOf(peer);
   }
-  /** A client's write through a leader: true when a majority holds it. */
+  /** Makes a client's write through a leader. True if a majority holds the write. */
   write(leader: P): boolean {
     const still = this.leaderOf(leader);
     return still !== undefined && this.consensus.propose(still);
   }
-  /** Both directions between two hosts are open, and both are awake. */
+  /** Whether two hosts can exchange messages: the path is open in both directions, and both are running. */
   linked(one: string, other: string): boolean {
     return this.world.linked(one, other);
   }
@@ -128,15 +131,15 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   }
   /** The cluster that the settings of an empty host would form or join. */
   abstract realmTold(host: Host): string;
-  /** The disk has the ids of a member, but no data. */
+  /** Whether the disk has the ids of a member, but no data. */
   abstract blank(disk: Disk): boolean;
-  /** A process on this host would vote although it has no data. */
+  /** Whether a process on this host would vote although it has no data. */
   abstract votesEmpty(host: Host): boolean;
   /** The voters of a host's next process, if they come from its config files instead of its log. */
   goesBy?(host: Host): readonly RecordedMember[];
   /** The member list that `recover` reads on a host with this data. */
   abstract stored(host: Host, disk: Disk): readonly RecordedMember[];
-  /** It has run once, so its vote can count. */
+  /** Whether the member has run at least once, so that its vote can count. */
   abstract started(member: RecordedMember): boolean;
 
   // ---- checks and commands -----------------------------------------------------------------------------
@@ -149,7 +152,7 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   identity(host: Host, _view?: ServiceView): Identity | undefined {
     return host.volume.disk;
   }
-  /** The data on a latched host is that of a cluster of its own. It counts as blank even while it runs. */
+  /** Whether a latched host has started a cluster of its own. Its data then counts as blank even while the process runs. */
   isImpostor?(host: Host): boolean;
   /** Adds what only this service's check finds. */
   amend?(host: Host, facts: NodeFacts): NodeFacts;
@@ -159,18 +162,18 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   fileOn(host: Host, path: string): Entry | undefined {
     return host.files.get(path);
   }
-  /** Its own programs and shell functions; `by`: the run that calls them. */
+  /** The service's own programs and shell functions. `by` is the run that calls them. */
   abstract commands(host: Host, by: RunHistory): Commands;
 
   // ---- manual changes -------------------------------------------------------------------------------------------------
 
   /** An operator builds a cluster that no manager has seen. */
   abstract form(nodes: readonly HostNode[]): void;
-  /** What a shell command that a refusal names does on a host; undefined if it is not simulated. */
+  /** Carries out a shell command that a refusal advises. Undefined if the command is not simulated. */
   advised?(host: Host, command: string): (() => void) | undefined;
-  /** The steps by hand that a refusal of the plugin describes; undefined if they are not simulated. */
+  /** The manual steps that a refusal of the plugin describes. Undefined if they are not simulated. */
   manualTask?(refusal: Refusal): ManualTask | undefined;
-  /** A person edits its settings on a host; false where there is nothing to edit. */
+  /** An operator edits the service's settings on a host. False if there is nothing to edit. */
   abstract edit(host: Host): boolean;
   /** An operator changes the members or the leader. `mayLose`: the data of this host is not needed. */
   abstract changeByHand(host: Host, mayLose: () => boolean): Promise<void>;

@@ -1,5 +1,5 @@
 /**
- * Fits a service of a user's config to the simulator, and says what is simulated differently.
+ * Adapts a service of a user's config to the simulator, and lists where the simulation differs from the config.
  *
  * @module
  */

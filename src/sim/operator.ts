@@ -25,7 +25,7 @@ export interface Result {
   readonly failedOn?: string | undefined;
 }
 
-/** What an operator works with. Both functions return undefined once an invariant is violated. */
+/** How the simulated operator runs Quorate. Both functions return undefined once an invariant is violated. */
 export interface Terminal {
   /** Runs `quorate` with these arguments, and confirms whatever it asks. */
   run(args: readonly string[]): Promise<Result | undefined>;
@@ -42,11 +42,14 @@ const HELPS = "advice improves the situation";
 export class Operator {
   /** Each remedy with the situation in which it was followed. */
   readonly #followed = new Set<string>();
-  /** The situations and answers whose first remedy was carried out. None of them may return. */
+  /**
+   * Each situation and refusal whose first remedy was carried out. If one of them occurs again, the advice has led in a
+   * circle.
+   */
   readonly #advised = new Set<string>();
   /** The last round has carried out the first remedy of the timer's refusals. */
   #wasFirst = false;
-  /** A step of the last advised command has failed, which a fault that nobody could see may cause. */
+  /** A step of the last advised command has failed. A fault that no check could see may be the cause. */
   #hasFailed = false;
   /** The node that was last taken out of `members:` on advice. */
   #leaving: string | undefined;
@@ -92,11 +95,11 @@ export class Operator {
       await this.#byHand(refusals);
   }
 
-  /** Follows the first remedy that was not tried in this situation. `command` has given the refusals. */
+  /** Follows the first remedy that was not tried in this situation. `command` is the command that has reported the refusals. */
   async #follow(refusals: readonly Refusal[], command: readonly string[]): Promise<boolean> {
     const { world } = this;
     const situation = this.#situation();
-    // A remedy that runs `recover` only leads on to that command's own advice, which may have alternatives left.
+    // A remedy that runs `recover` leads on to that command's own advice, which may still have untried alternatives.
     const key = (remedy: Remedy): string => JSON.stringify([situation, command, remedy]);
     const remedies = refusals.flatMap((r) => r.remedies ?? []).filter((r) => this.#isPossible(r));
     const answer = JSON.stringify([situation, command, refusals.map(keyOf), remedies]);
@@ -174,7 +177,7 @@ export class Operator {
     }
   }
 
-  /** A process that is killed is started again by its unit, or by the timer. */
+  /** Kills a process. Its unit or the timer then starts it again. */
   #restart(host: Host): void {
     if (host.process) this.#end(host, "signal");
     else this.world.start(host);
@@ -204,15 +207,18 @@ export class Operator {
       return await this.terminal.wait() === undefined ? "done" : await this.#run(args, advising);
     }
     if (args[0] === "rebuild") return await this.#afterRebuild(result.refusals, advising);
-    // What `apply` refuses is read after the next run of the timer.
+    // The refusals of `apply` are handled after the next run of the timer.
     if (args[0] === "apply") return "done";
     return await this.#follow(result.refusals, args) ? "leadsOn" : "refused";
   }
 
-  /** `rebuild` compares the hashes and tests the network. It may only be refused for what these find, or until the cluster is adopted. */
+  /**
+   * `rebuild` compares the hashes and tests the network. It may only be refused for a finding of those tests, or because the
+   * cluster is not adopted yet.
+   */
   async #afterRebuild(refusals: readonly Refusal[], advising: readonly Refusal[]): Promise<Progress> {
     const isDiverged = (all: readonly Refusal[]): boolean => all.some((r) => r.reason?.kind === "diverged");
-    // The timer reports diverged data from now on.
+    // If `rebuild` has found diverged data, the timer reports that from now on.
     if (
       (isDiverged(refusals) && !isDiverged(advising)) ||
       await this.#byHand(refusals.filter((r) => r.reason?.kind === "pathBlocked"))
@@ -290,7 +296,7 @@ export class Operator {
     }
   }
 
-  /** A member that cannot be queried blocks a new cluster. The operator stops it only if clients get no service. */
+  /** A member that cannot be queried blocks a recovery. The operator stops that member only if clients get no service. */
   #stop({ reason }: Refusal): ManualTask | undefined {
     const { world } = this;
     if (reason?.kind !== "unqueried" || world.record() !== undefined) return undefined;
@@ -303,7 +309,7 @@ export class Operator {
     return { name: "stops the members that cannot be queried", work };
   }
 
-  /** The node that is to replace a member on advice has a version that cannot join. It gets the version of a member. */
+  /** The node that is advised as a replacement has a version that cannot join. The operator installs a member's version there. */
   #installation({ reason }: Refusal): ManualTask | undefined {
     const { world } = this;
     const { programs } = world.cluster;
@@ -347,7 +353,7 @@ export class Operator {
     await this.#follow([{ rule: "S27", evidence: "no majority", unblock: "recover", remedies }], []);
   }
 
-  /** No advice is left. */
+  /** Checks that it is right that no advice is left. */
   #judgeDeadEnd({ outcome, refusals }: Result): void {
     const { world } = this;
     const leaving = this.#leaving;
@@ -360,7 +366,7 @@ export class Operator {
     world.violate("an intact newest disk leads back to a cluster", textOf(refusals));
   }
 
-  /** The cluster serves; or a newest disk is intact, has every acknowledged write, and says whose it is. */
+  /** Whether advice could help: the cluster serves, or a newest disk is intact, has every acknowledged write, and has its ids. */
   #hasHope(): boolean {
     const { world } = this;
     const hosts = [...world.hosts.values()];

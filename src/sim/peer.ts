@@ -12,12 +12,12 @@ export interface Entry {
   readonly index: number;
   readonly prev: Entry | undefined;
   readonly config: readonly RecordedMember[];
-  /** What a playbook itself has written into the service. */
+  /** Data that a playbook itself has stored in the service, such as ZooKeeper's znode `/quorate`. */
   readonly note?: string;
 }
 export const emptyLog: Entry = { term: 0, index: 0, prev: undefined, config: [] };
 
-/** The next entry of a log. It keeps the playbook's note unless it brings one. */
+/** The next entry of a log. It keeps the previous entry's `note`, unless it has its own. */
 export const following = (prev: Entry, term: number, config = prev.config, note = prev.note): Entry => ({
   term,
   index: prev.index + 1,
@@ -26,7 +26,7 @@ export const following = (prev: Entry, term: number, config = prev.config, note 
   ...(note === undefined ? {} : { note }),
 });
 
-/** One log contains all of the other. */
+/** Whether `log` contains `entry`, and so all entries before it. */
 export function holds(log: Entry, entry: Entry): boolean {
   let at: Entry | undefined = log;
   while (at !== undefined && at.index > entry.index) at = at.prev;
@@ -37,7 +37,7 @@ export function holds(log: Entry, entry: Entry): boolean {
 export interface Gap {
   readonly name: string;
   readonly since: number;
-  /** A check can see it, not only a hash of all data. */
+  /** An ordinary check can see the gap, without a hash of all data. */
   readonly shows: boolean;
 }
 
@@ -45,7 +45,7 @@ export interface Gap {
 export interface Damage {
   /** Where an error proves the damage: in the log of a failed start, in every check, or nowhere. */
   readonly proof: "start" | "check" | "none";
-  /** The data no longer says whose it is. */
+  /** The data no longer shows which member it belongs to. */
   readonly nameless: boolean;
 }
 
@@ -55,8 +55,8 @@ export interface Disk {
   clusterId: string;
   readonly memberId: string;
   /**
-   * Identifies its history. Members of one realm can communicate. Ids are not enough for that, because a package's default
-   * has the same ids on every host.
+   * Identifies the disk's history. Members of one realm can communicate. Cluster ids are not enough for that, because a
+   * package's default has the same ids on every host.
    */
   realm: string;
   term: number;
@@ -68,7 +68,7 @@ export interface Disk {
   readonly torn?: true;
   gaps?: readonly Gap[] | undefined;
   damage?: Damage | undefined;
-  /** A package's default: one member on localhost that nobody ever wrote to. */
+  /** The data is a package's default: one member on localhost, to which no client has ever written. */
   readonly pristine: boolean;
 }
 
@@ -84,7 +84,7 @@ export const drawFetchMs = (random: Random): number =>
 /** A running process of the service. */
 export class SimulatedPeer {
   leads = false;
-  /** As a follower it answers, and stores no entry. */
+  /** As a follower, the process answers requests, but stores no entry. */
   cannotLog = false;
   /** The leader that it follows, by id. */
   leader: string | undefined;
@@ -94,9 +94,9 @@ export class SimulatedPeer {
   fetchedAt: number | undefined;
   /** The followers that have reported the end of their logs to this leader. */
   readonly followers = new Set<string>();
-  /** It has heard of a leader once: systemd calls it active then. */
+  /** The process has known a leader at least once, so systemd reports its unit as active. */
   ready = false;
-  /** Since when it has had a connection to another member, and since when that one is silent. */
+  /** For each other member: since when this process has had a connection to it, and since when that member has been silent. */
   readonly contacts = new Map<string, { readonly since: number; silent: number | undefined }>();
 
   constructor(
@@ -110,7 +110,7 @@ export class SimulatedPeer {
   ) {
     this.heard = listensAt;
   }
-  /** It leads, and has a majority. */
+  /** Whether this process leads, and has a majority. */
   get reigns(): boolean {
     return this.leads && this.lostSince === undefined;
   }
@@ -120,7 +120,7 @@ export class SimulatedPeer {
   get members(): readonly RecordedMember[] {
     return this.disk.commit.config;
   }
-  /** Whose votes it counts: the members, unless each process has a list of its own. */
+  /** The members whose votes this process counts: the member list, unless each process has its own list. */
   get electorate(): readonly RecordedMember[] {
     return this.members;
   }
@@ -132,6 +132,6 @@ export const isVoter = (config: readonly RecordedMember[], id: string): boolean 
   config.some((member) => member.id === id && member.role === "voter");
 export const majority = (config: readonly RecordedMember[], of: readonly SimulatedPeer[]): boolean =>
   of.filter((peer) => isVoter(config, peer.id)).length > votersOf(config).length / 2;
-/** One log goes on where the other ends. */
+/** Whether the log that ends at `one` is more advanced than the log that ends at `other`. */
 export const newer = (one: Entry, other: Entry): boolean =>
   one.term > other.term || (one.term === other.term && one.index > other.index);

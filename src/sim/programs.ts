@@ -9,7 +9,7 @@ import type { Disk, SimulatedPeer } from "./peer.ts";
 export class Programs {
   readonly #installed = new Map<string, string>();
   readonly #former = new Map<string, string>();
-  /** By host: the program that did not start although the former one did. */
+  /** By host: the version that did not start, although the former version did. */
   readonly failed = new Map<string, string>();
   readonly #started = new WeakMap<SimulatedPeer, string>();
   readonly #ran = new WeakMap<Disk, string>();
@@ -27,7 +27,7 @@ export class Programs {
     this.#installed.set(host, version);
   }
 
-  /** The version that was kept beside the new one. */
+  /** The former version, which is kept beside the new one for a rollback. */
   former(host: string): string | undefined {
     return this.#former.get(host);
   }
@@ -56,7 +56,7 @@ export class Programs {
     this.#started.set(peer, this.on(peer.host));
     this.writes(peer.host, peer.disk);
   }
-  /** The program of this host writes to the data. */
+  /** Notes that the installed version of this host has run on this data. */
   writes(host: string, disk: Disk): void {
     this.#ran.set(disk, this.on(host));
   }
@@ -66,7 +66,7 @@ export class Programs {
   }
 }
 
-/** The seconds for which a new binary has run. Undefined if none is running, or the member has been healthy with it. */
+/** The seconds for which a new binary has run. Undefined if no new binary is running, or the member has been healthy with it. */
 export const ageOf = (programs: Programs, host: Host, now: number): string | undefined =>
   !host.process || programs.former(host.name) === undefined || programs.works.has(host.name)
     ? undefined

@@ -23,7 +23,7 @@ export class Random {
     return t >>> 0;
   }
 
-  /** A whole number from `low` to `high`, both possible. */
+  /** A whole number from `low` to `high`, inclusive. */
   int(low: number, high: number): number {
     return low + this.#next() % (high - low + 1);
   }
@@ -34,7 +34,7 @@ export class Random {
   pick<T>(list: readonly T[]): T | undefined {
     return list.length === 0 ? undefined : list[this.int(0, list.length - 1)];
   }
-  /** One of several, each as likely as its weight says. */
+  /** Picks one entry of the list, with a probability in proportion to its weight. */
   weighted<T>(list: readonly (readonly [weight: number, T])[]): T | undefined {
     let left = this.int(1, Math.max(1, list.reduce((sum, [weight]) => sum + weight, 0)));
     return list.find(([weight]) => (left -= weight) <= 0)?.[1];
@@ -50,7 +50,7 @@ export class Random {
   }
 }
 
-/** 64 bits in lower-case hex from a text, never zero at the front (FNV-1a, twice). */
+/** Hashes a text to 64 bits in lower-case hex, without a leading zero (FNV-1a, twice). */
 export function idOf(text: string): string {
   const half = (start: number) => {
     let hash = start;

@@ -1,5 +1,5 @@
 /**
- * What shows whether a world has come to rest between two runs.
+ * Summaries of the simulated state. If they are the same before and after a run, the state has stopped changing.
  *
  * @module
  */

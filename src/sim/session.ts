@@ -113,9 +113,9 @@ export class SimSession implements Session {
         world.violate("only nodes that have to do with it are touched", `${about.step} on ${host.name}`);
       }
     }
-    // The effect of a step is one of those that a playbook can declare.
+    // A step can only declare an `Effect`, so the cast is safe.
     const effect = about?.effect as Effect | undefined;
-    // What its first turn has changed was not there when it was begun.
+    // A command that runs twice is judged only the first time, because its first execution has changed the state.
     if (about !== undefined && effect !== undefined && !again) {
       acts(world, this.by, about.step, effect);
       world.begins?.(host, effect);

@@ -1,6 +1,7 @@
 /**
- * As much of a POSIX shell as the steps of a playbook need: lists, `&&`, `||`, groups, quotes, redirections and
- * variables before a command. Functions that were sent along are left out: the simulated host knows them by name.
+ * The part of a POSIX shell that the steps of a playbook need: lists, `&&`, `||`, groups, quotes, redirections and variables
+ * before a command. Function definitions in a script are skipped, because the simulated host implements those functions by
+ * name.
  *
  * @module
  */

@@ -14,7 +14,7 @@ export interface Tally {
   readonly writes: number;
   /** The number of faults of each kind. */
   readonly faults: Counts;
-  /** How runs ended. */
+  /** How many runs ended with each outcome. */
   readonly ends: Counts;
   /** Rules that ended runs. */
   readonly rules: Counts;
@@ -60,7 +60,7 @@ export const tallyOf = ({ changes, writes, faults, ends, rules, outcome }: Playe
   outcomes: { [outcome]: 1 },
 });
 
-/** The whole as rows of a table: headings have no count. */
+/** The tally as rows of a table. A heading is a row without a count. */
 export function rowsOf(tally: Tally): readonly { readonly count?: number; readonly what: string }[] {
   const part = (what: string, counts: Counts) => {
     const rows = Object.entries(counts).sort((one, other) =>

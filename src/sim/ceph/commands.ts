@@ -25,7 +25,10 @@ export const stamp = ({ world: { time } }: Ceph): string =>
 export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
   const { world } = ceph;
   const soon = delayed(world);
-  /** A store that has never been in a quorum is thrown away: nothing was written to it. */
+  /**
+   * Whether the host has no store. A store that has never been in a quorum is deleted first, because nothing was written to
+   * it.
+   */
   const isBare = (): boolean => {
     const { disk } = host.volume;
     if (disk !== undefined && !storeOf(disk).joined && !host.process) host.volume.disk = undefined;
@@ -61,7 +64,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
       if (map === undefined) return failed("the monitors' map and key did not come");
       if (host.full) return failed("No space left on device");
       if (!isBare()) return failed(`ceph-${id} holds a store`);
-      // A bootstrap that was broken off has not enabled the unit either.
+      // After an interrupted bootstrap, the unit is disabled too, so that does not count as an operator's stop.
       if (!host.marks.has("latch")) host.stoppedByPerson = undefined;
       const members = names(map, id) ? map.members : [...map.members, monitorAt(id, addresses)];
       host.volume.disk = new MonitorStore(id, names(map, id) ? map : { ...map, members });
@@ -76,7 +79,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
     ceph_found: soon(([, , ...monitors]) => {
       const members = monitors.flatMap((id, i) => i % 2 === 0 ? [monitorAt(id, monitors[i + 1] ?? "")] : []);
       const fsid = world.random.hex(32);
-      // Ranks go by address, not by the order in a config, and anybody may have the lowest.
+      // Ceph ranks monitors by address, not by the order in a config. So any monitor may have the lowest rank.
       const first = world.random.int(0, members.length - 1);
       const ranked = [...members.slice(first), ...members.slice(0, first)];
       ceph.seeds.set(fsid, { epoch: 0, fsid, created: stamp(ceph), members: ranked });
@@ -163,7 +166,7 @@ export function commandsOf(ceph: Ceph, host: Host, by: RunHistory): Commands {
   };
 }
 
-/** `LAST 1 PROPOSAL` where one more write was accepted than it knows to be committed; else `LAST 0`. */
+/** Prints `LAST 1 PROPOSAL` if the monitor has accepted one write beyond its last known commit, and otherwise `LAST 0`. */
 function logEnd({ volume: { disk } }: Host): ShellResult {
   if (disk === undefined) return { code: 1 };
   const { joined, copying, log, commit } = storeOf(disk);
@@ -179,11 +182,11 @@ async function handedMap(
   [command, monitors = "", without]: readonly string[],
 ): Promise<MonMap | string> {
   if (command === "cat") return ceph.seedOn(host) ?? `cat: ${monitors}: No such file or directory`;
-  // `--extract-monmap`
+  // This simulates `ceph-mon --extract-monmap`.
   if (command === "ceph-mon") return ofStore(host)?.map ?? "unable to read magic from mon data";
   const leader = await leaderBy(ceph, host, monitors);
   if (typeof leader === "string") return leader;
-  // For some seconds after a death the others still answer as the quorum of before.
+  // For some seconds after a monitor has died, the others still report the previous quorum.
   return leader.reign?.members.some((monitor) => monitor.id === without)
     ? `the monitors have not noticed yet that ${without} is gone`
     : leader.map;
@@ -195,7 +198,7 @@ async function leaderBy(ceph: Ceph, host: Host, monitors: string): Promise<Mon |
   return await leaderFrom(ceph, host.name, (url) => monitors.includes(url)) ?? "the monitors give no answer";
 }
 
-/** Waits until one of the monitors that a host reaches takes itself for a part of a quorum that can write. */
+/** Waits until a monitor that this host reaches considers itself part of a quorum that can write. */
 export async function leaderFrom(
   ceph: Ceph,
   from: string,
@@ -220,8 +223,8 @@ export async function leaderFrom(
 }
 
 /**
- * `mon remove` is unconditional. The leader answers at once, and commits when the whole quorum has accepted it, or after
- * the next election. `by` is undefined if an operator runs it.
+ * `mon remove` is unconditional. The leader answers at once, and commits the removal when the whole quorum has accepted it,
+ * or after the next election. `by` is undefined if an operator runs the command.
  */
 export async function removeMonitor(
   ceph: Ceph,
@@ -242,9 +245,9 @@ export async function removeMonitor(
   return ok;
 }
 
-// ---- monitors that begin again -----------------------------------------------------------------------------------------
+// ---- recovery ------------------------------------------------------------------------------------------------------
 
-/** All that a store has accepted, and its map. */
+/** All writes that a store has accepted, and its monmap. */
 interface StoreContents {
   readonly log: Entry;
   readonly map: MonMap;

@@ -13,7 +13,10 @@ import type { MonitorStore } from "./store.ts";
 import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 
-/** Two quorums of one storage cluster would both take writes, and clients would get answers from either. A new one has all writes. */
+/**
+ * Checks a newly elected quorum. It must be the only one of its storage cluster, because two quorums would both accept
+ * writes. It must also have all writes.
+ */
 export function judgeElection({ world, peers }: Ceph, mon: Mon): void {
   const other = [...peers].find((member) =>
     member !== mon && member.reigns && member.reign !== mon.reign && member.map.fsid === mon.map.fsid &&
@@ -29,7 +32,7 @@ export function judgeElection({ world, peers }: Ceph, mon: Mon): void {
   }
 }
 
-/** Each of them answers reads from its own data. */
+/** Reports two monitors of one quorum whose data differs. Each monitor answers reads from its own data. */
 export function judgeDifference(world: World, one: Mon, other: Mon): void {
   world.violate(
     "the monitors of a quorum have the same data",
@@ -37,7 +40,7 @@ export function judgeDifference(world: World, one: Mon, other: Mon): void {
   );
 }
 
-/** A run starts a monitor that has never been in a quorum: from its join on its vote counts. */
+/** Checks the start of a monitor that has never been in a quorum. Its vote counts as soon as it joins. */
 export function judgeStart(ceph: Ceph, host: Host, { joined, map, memberId }: MonitorStore): void {
   const { world } = ceph;
   const last = ceph.lastBy.get(host.name);
@@ -55,7 +58,7 @@ export function judgeStart(ceph: Ceph, host: Host, { joined, map, memberId }: Mo
   const what = `the start of a monitor on ${host.name}`;
   const size = members.length + 1;
   judgeMemberChange(world, by, what, leader, members, [...members, self], quorumOf(size, had.healthy + 1));
-  // A single monitor cannot grow without this risk. After a slow start, the run could not know the present state.
+  // A cluster of one monitor cannot grow without this risk. After a slow start, the run could not know the present state.
   const isRecent = world.time.now - last.at < NOTICE_MS;
   const failsAlone = had.margin >= 0 && quorumOf(size, had.healthy).margin < 0;
   if (members.length > 1 && failsAlone && isRecent && known(world)) {

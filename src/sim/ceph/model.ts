@@ -22,12 +22,12 @@ import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 import { wantedOf } from "../programs.ts";
 import { addressesOf, type CephMonOptions, monitorOn } from "../../../plugins/ceph-mon/options.ts";
 
-/** For this long, the others may ignore a new monitor on the host of a removed one. */
+/** For this long after a removal, the other monitors may ignore a new monitor on the same host. */
 const RECENTLY_MS = 60_000;
-/** A join takes an election. */
+/** A join needs an election, which takes this long. */
 const JOIN_MS = 5_000;
 
-/** Monitors with the names and ports of these options. */
+/** The model for monitors with the names and ports of these options. */
 export function modelFor(options: CephMonOptions): Model {
   const monitorOf = (node: HostNode): RecordedMember =>
     monitorAt(monitorOn(node, options), addressesOf(node, options));
@@ -55,13 +55,16 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
   readonly #ignoredUntil = new Map<string, number>();
   /** By host: the run that last sent a command there, and the time. */
   readonly lastBy = new Map<string, { readonly by: RunHistory; readonly at: number }>();
-  /** The map that a host was given for a store of its own. */
+  /** By host: the monmap that the host has received to create its store. */
   readonly handed = new Map<string, MonMap>();
-  /** First maps, by the text that a mark on a host has; and the map in each copy of a store, by its last write. */
+  /**
+   * `seeds` has the first monmap of each bootstrap, by its text in the host's mark. `copies` has the monmap in each copy of
+   * a store, by the copy's last write.
+   */
   readonly seeds = new Map<string, MonMap>();
   readonly copies = new Map<Entry, MonMap>();
   readonly programs: Releases;
-  /** A person has installed an old release on a host. */
+  /** An operator has installed an old release on a host. */
   outdated = false;
 
   constructor(
@@ -100,14 +103,14 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
     const { joined, map, memberId } = storeOf(disk);
     return !joined || !names(map, memberId);
   }
-  /** A monitor has a new, empty store, and the others still count it. */
+  /** Whether the monitor has a new, empty store, although the others still count its vote. */
   votesEmpty({ volume: { disk } }: Host): boolean {
     if (disk === undefined || storeOf(disk).joined) return false;
     const maps = [...this.world.hosts.values()].flatMap(({ own }) =>
       own.disk === undefined || !storeOf(own.disk).joined ? [] : [storeOf(own.disk).map]
     );
     const [newest] = maps.sort((one, other) => other.epoch - one.epoch);
-    // Of two monitors both are needed, and the other one has all that counts.
+    // With only two monitors, a quorum needs both, and the other one has every acknowledged write.
     return newest !== undefined && newest.members.length > 2 && names(newest, disk.memberId);
   }
   open(host: Host): Disk | string {
@@ -143,7 +146,7 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
     const map = this.seedOn(host);
     return map === undefined ? "" : clusterOf(map);
   }
-  /** The first map of a new storage cluster, which its hosts keep until it is formed. */
+  /** The first monmap of a new storage cluster. Its hosts keep that monmap until the cluster is formed. */
   seedOn({ marks }: Host): MonMap | undefined {
     return this.seeds.get(marks.get("seed")?.get("map") ?? "");
   }
@@ -166,7 +169,7 @@ export class Ceph extends Cluster<Mon> implements PaxosMedium {
   form(nodes: readonly HostNode[]): void {
     form(this, nodes);
   }
-  /** A monitor runs without a file of settings. */
+  /** A monitor has no settings file, so there is nothing to edit. */
   edit(): boolean {
     return false;
   }

@@ -9,7 +9,7 @@ import { type MonitorStore, type MonMap, names } from "./store.ts";
 
 export interface Reign {
   readonly leader: Mon;
-  /** All of them have to accept a write. */
+  /** All of these monitors have to accept a write. */
   readonly members: readonly Mon[];
   /** Until this time, only the leader knows that the last write is committed. */
   tellsAt: number;
@@ -17,10 +17,10 @@ export interface Reign {
 
 /** A running monitor. */
 export class Mon extends SimulatedPeer {
-  /** The newest list that it has heard of. */
+  /** The newest monmap that this monitor has received. */
   map: MonMap;
   reign: Reign | undefined;
-  /** An election that it wins, with so many monitors. */
+  /** An election that this monitor is going to win: the number of monitors in it, and the time at which it ends. */
   stands: { readonly with: number; readonly until: number } | undefined;
   /** It has contacted no monitor yet, so it accepts the monmap of any quorum. */
   seeded: boolean;
@@ -30,7 +30,7 @@ export class Mon extends SimulatedPeer {
     readonly store: MonitorStore,
     listensAt: number,
     fetchMs: number,
-    /** The time from which the others answer it; never if its release is too old. */
+    /** The time from which the other monitors answer this one. They never do if its release is too old. */
     readonly heededAt: number,
   ) {
     super(host, store, listensAt, fetchMs, 0);
@@ -45,7 +45,7 @@ export class Mon extends SimulatedPeer {
   }
 }
 
-/** Whether a monitor hears of another one's list and takes it. */
+/** Whether `mon` receives the monmap of `other`, and accepts it. */
 export function takesFrom(mon: Mon, other: Mon): boolean {
   const isNewer = other.map.epoch > mon.map.epoch;
   const isOutside = other.reign === undefined;

@@ -14,7 +14,7 @@ import { releases } from "./releases.ts";
 import { MonitorStore } from "./store.ts";
 import { CONFIG } from "./view.ts";
 
-/** A storage cluster whose monitors have run for a while. */
+/** Creates a storage cluster whose monitors have run for a while. */
 export function form(ceph: Ceph, nodes: readonly HostNode[]): void {
   const { world } = ceph;
   const members = nodes.map(ceph.monitorOf);
@@ -49,14 +49,14 @@ export async function changeByHand(ceph: Ceph, host: Host, mayLose: () => boolea
   await removeMonitor(ceph, asked, own.id, undefined);
 }
 
-/** `ceph mon ok-to-rm`: the others hold a quorum. */
+/** Simulates `ceph mon ok-to-rm`: the other monitors must hold a quorum. */
 function isOkToRemove({ reign, members }: Mon, id: string): boolean {
   const left = members.filter((member) => member.id !== id);
   return left.length > 1 &&
     2 * left.filter((member) => reign?.members.some((r) => r.id === member.id)).length > left.length;
 }
 
-/** A monitor goes on with less than 5 % of its disk free, and does not start again. */
+/** Fills the disk. A running monitor continues with less than 5 % of its disk free, but does not start again. */
 function fillUp({ world }: Ceph, host: Host, tell: (what: string) => void): void {
   if (host.full || host.peer === undefined) return;
   tell("lets a monitor's disk fill up");
@@ -66,7 +66,7 @@ function fillUp({ world }: Ceph, host: Host, tell: (what: string) => void): void
   });
 }
 
-/** As Ceph's documentation says: a store with the monitors' map, then the start. */
+/** Adds a monitor as Ceph's documentation describes: create a store with the current monmap, and then start the monitor. */
 async function add(ceph: Ceph, host: Host, tell: (what: string) => void): Promise<void> {
   const { world } = ceph;
   if (host.process || !host.awake || host.fence || host.volume.disk !== undefined) return;

@@ -15,7 +15,7 @@ import { judgeDifference } from "./invariants.ts";
 
 /** What the protocol needs from the simulated service. */
 export interface PaxosMedium extends BaseMedium {
-  /** The list does not name it any more. */
+  /** Is called when a monitor learns that the monmap no longer lists it. */
   expelled(mon: Mon): void;
 }
 
@@ -67,7 +67,7 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
     return new Set([...this.peers].flatMap((member) => member.reign ?? []));
   }
 
-  /** True when a quorum has ended. */
+  /** Runs one round for each existing quorum. True if a quorum has ended. */
   #hold(up: readonly Mon[], now: number): boolean {
     for (const reign of this.#reigns) {
       const { leader, members } = reign;
@@ -144,14 +144,14 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
     const mon = up.find((member) => member.store.joined && member.rank < 0);
     if (mon === undefined) return false;
     if (mon.reign !== undefined) this.#end(mon.reign);
-    // If it has accepted its removal, it knows of it at its next start.
+    // A monitor that has accepted its own removal still knows of it at its next start.
     if (mon.store.log.config === mon.members) mon.store.map = mon.map;
     this.peers.delete(mon);
     this.medium.expelled(mon);
     return true;
   }
 
-  /** Copies what it lacks, and asks to take part; true when that has changed something. */
+  /** Each monitor copies the data that it lacks, and then asks to join the quorum. True if that has changed something. */
   #join(up: readonly Mon[], now: number): boolean {
     for (const mon of up) {
       if (mon.reign !== undefined) continue;
@@ -170,7 +170,7 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
       const reign = near.find((o) => o.leads)?.reign;
       if (reign === undefined || mon.store.copying) continue;
       if (mon.rank >= 0) {
-        // It calls an election, and all take part.
+        // The monitor calls an election, which ends the current quorum.
         this.#end(reign);
         return true;
       }
@@ -182,14 +182,14 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
     return false;
   }
 
-  /** As its own first map names it. */
+  /** The monitor's own entry in the monmap of its store. */
   #self(mon: Mon): RecordedMember {
     const self = mon.store.map.members.find((member) => member.id === mon.id);
     if (self === undefined) throw new TypeError(`Cannot find the address of ${mon.id}`);
     return self;
   }
 
-  /** True when the copy is whole. */
+  /** Copies the data of another monitor. True when the copy is complete. */
   #copy(mon: Mon, from: Mon, now: number): boolean {
     const { store } = mon;
     if (mon.fetchedAt === undefined) {
@@ -251,7 +251,7 @@ export class Paxos extends Consensus<Mon, PaxosMedium> {
       accepted.config !== leader.members;
     const map = isNewList ? next(leader.map, accepted.config) : leader.map;
     const term = Math.max(...members.map((member) => member.store.term)) + 1;
-    // The cluster's log says who leads.
+    // A new leader writes its election to the cluster's log.
     const entry = { term, index: last.index + 1, prev: last, config: map.members };
     const reign: Reign | undefined = isNewList ? undefined : { leader, members, tellsAt: Infinity };
     for (const member of members) {

@@ -1,5 +1,5 @@
 /**
- * Which releases of Ceph go with which stores, and with each other.
+ * Which releases of Ceph can read which stores, and which releases can form a quorum together.
  *
  * @module
  */
@@ -19,7 +19,7 @@ export class Releases extends Programs {
     this.#least = releaseOf(first);
   }
 
-  /** The lowest release that may join: it rises once all monitors of the list run a later one. */
+  /** The lowest release that may join. It rises once all monitors in the monmap run a later release. */
   get least(): number {
     const mons = [...this.ceph.peers];
     const leader = mons.find((member) => member.leads && member.reign !== undefined);

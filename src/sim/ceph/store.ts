@@ -1,18 +1,17 @@
 /**
- * What a monitor has on its disk: its list of monitors, and all writes in their order. The last one may be accepted and not
- * committed.
+ * The data on a monitor's disk: its monmap, and all writes in order. The last write may be accepted but not yet committed.
  *
  * @module
  */
 import type { RecordedMember } from "../../model/node.ts";
 import { type Damage, type Disk, emptyLog, type Entry, type Gap } from "../peer.ts";
 
-/** A list of monitors. Each change makes the next epoch. A monitor's place in it is its rank. */
+/** A list of monitors. Each change raises the epoch by one. A monitor's position in the list is its rank. */
 export interface MonMap {
   readonly epoch: number;
-  /** Of the whole storage cluster, which outlives its monitors. */
+  /** The id of the whole storage cluster, which stays when its monitors change. */
   readonly fsid: string;
-  /** When the first map of these monitors was made: `20260101120000`. */
+  /** When the first monmap of this cluster was created, such as `20260101120000`. */
   readonly created: string;
   readonly members: readonly RecordedMember[];
 }
@@ -22,7 +21,7 @@ export const clusterOf = ({ fsid, created }: MonMap): string => `${fsid}T${creat
 
 export const names = (map: MonMap, id: string): boolean => map.members.some((member) => member.id === id);
 
-/** The same change may have been finished by two leaders. */
+/** Compares monmaps by content, because two leaders may each have completed the same change. */
 export const isSame = (one: MonMap, other: MonMap): boolean =>
   one.epoch === other.epoch && one.members === other.members;
 
@@ -34,15 +33,15 @@ export const next = (map: MonMap, members: readonly RecordedMember[]): MonMap =>
 });
 
 export class MonitorStore implements Disk {
-  /** The highest number of a proposal that it has promised to follow. */
+  /** The highest proposal number that this monitor has promised to follow. */
   term = 0;
   log: Entry = emptyLog;
   commit: Entry = emptyLog;
   gaps: readonly Gap[] | undefined;
   damage: Damage | undefined;
-  /** It was in a quorum once. */
+  /** This monitor has been in a quorum at least once. */
   joined = false;
-  /** It was emptied for a copy of another monitor's data, which is not whole yet. */
+  /** The store was emptied to copy another monitor's data, and that copy is not complete yet. */
   copying = false;
 
   /** Its own address was added to the copied monmap. */
@@ -50,17 +49,17 @@ export class MonitorStore implements Disk {
 
   constructor(readonly memberId: string, public map: MonMap) {}
 
-  /** After the copy it uses the copied monmap. If that does not list it, it finds no address. */
+  /** Whether the monitor can find its own address. After a copy it uses the copied monmap, which may not list it. */
   get knowsItself(): boolean {
     return this.joined || this.listed || this.commit === emptyLog ||
       this.commit.config.some((member) => member.id === this.memberId);
   }
 
-  /** A store that was emptied for a copy has kept its list of monitors. */
+  /** A store that was emptied for a copy still has its monmap, and so its cluster id. */
   get clusterId(): string {
     return clusterOf(this.map);
   }
-  /** A store that has never been in a quorum has no part in any history. */
+  /** A store that has never been in a quorum shares its history with no other store. */
   get realm(): string {
     return this.joined ? this.clusterId : `made for ${this.memberId}`;
   }

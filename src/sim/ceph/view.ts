@@ -12,14 +12,14 @@ import { clusterOf } from "./store.ts";
 import { noAnswer } from "../model.ts";
 import type { MonitorDetails } from "../../../plugins/ceph-mon/details.ts";
 
-/** As monitors call it. */
+/** The state of a monitor, in Ceph's own terms. */
 function stateOf(mon: Mon): "leader" | "peon" | "synchronizing" | "electing" | "probing" {
   if (mon.reign !== undefined) return mon.leads ? "leader" : "peon";
   if (mon.fetchedAt !== undefined) return "synchronizing";
   return mon.stands === undefined ? "probing" : "electing";
 }
 
-/** The file that clients have, and that people make first. */
+/** The config file of Ceph's clients. An operator creates it before the first monitor. */
 export const CONFIG = "/etc/ceph/ceph.conf";
 
 const silent: ServiceView = { ...noAnswer, local: "unknown", trouble: "its admin socket gives no answer" };

@@ -9,7 +9,7 @@ import { isLimit, startable, type Truth, untrue } from "./refusal_reasons.ts";
 /** Judges the result of the last run. */
 export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result): void {
   const isKept = outcome === "steady" && truth.target.policy.readOnly === undefined;
-  // What the config forbids stays undone. Each refusal must still be true.
+  // If the config forbids a change, that change is not expected. Each refusal must still be true.
   const isLimited = outcome !== "steady" && refusals.some(isLimit);
   const undone = isLimited ? undefined : truth.world.cluster.leftUndone?.(isKept);
   if (undone !== undefined) {
@@ -18,7 +18,7 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
   if (outcome === "steady") return judgeSteady(truth);
   if (outcome === "failed" && refusals.length === 0 && failsBootstrap(truth, failedOn)) return;
   const wrong = refusals.map((r) => untrue(r, truth)).find((why) => why !== undefined);
-  // A blocked path may only be in the way of a restart in the middle of a change.
+  // A blocked network path may stop a restart in the middle of a change. The run then ends as unfinished instead of refused.
   const isBlocked = outcome === "unfinished" && refusals.every((r) => r.reason?.kind === "pathBlocked");
   const refused = outcome === "refused" || outcome === "quorumLost" || isBlocked;
   if (refused && refusals.length > 0 && wrong === undefined) return;
@@ -29,7 +29,10 @@ export function judgeEnd(truth: Truth, { outcome, refusals, failedOn }: Result):
   );
 }
 
-/** An unfinished bootstrap has no quorum, and this host has damage that no error proves. Quorate can only quote the failed start. */
+/**
+ * Whether this host makes a bootstrap fail: the cluster has no quorum yet, and the host has damage that no error proves.
+ * Quorate can then only report the failed start.
+ */
 function failsBootstrap({ world }: Truth, host = ""): boolean {
   const h = world.hosts.get(host);
   return world.record() === undefined && h?.own.disk?.damage?.proof === "none" && h.marks.has("intent") &&
@@ -59,7 +62,8 @@ function judgeSteady({ world, target: { desired, spares = [], version, policy } 
       `${other.name} runs ${world.cluster.view(other).version}, not ${version}`,
     );
   }
-  // Data without a cluster id is identified as soon as the service runs on it again. Damaged data never runs again.
+  // Data without a cluster id is identified as soon as the service runs on it again. The service never starts on damaged
+  // data.
   const left = hosts.find(({ own: { disk } }) =>
     disk?.clusterId !== "" && disk?.damage?.nameless !== true &&
     disk?.realm === world.leaders()[0]?.disk.realm && !disk?.pristine &&

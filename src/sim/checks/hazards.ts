@@ -21,7 +21,7 @@ export interface InitialState {
   readonly serving: readonly Host[];
   /** The hosts that answered the manager. */
   readonly answering: readonly Host[];
-  /** Writes that some of the serving voters had and others lacked, and who held them. */
+  /** The writes that some serving voters had and others lacked, each with whether a majority held it. */
   readonly gaps: ReadonlyMap<Gap, Share>;
   /** The hosts whose voters had data. */
   readonly voting: readonly Host[];
@@ -65,7 +65,7 @@ export function initialStateOf(world: World, by: RunHistory): InitialState | und
     answering.includes(host) && host.peer?.ready && now - host.peer.listensAt > NOTICE_MS &&
     world.cluster.leaderOf(host.peer) !== undefined
   );
-  // Without an answer from a member that serves, it is unknown what that member has, or passes on.
+  // If a running member has not answered, the manager cannot know which writes that member has, or passes on to others.
   const isComplete = voting.every((host) => serving.includes(host) || !host.process);
   const gaps = (isComplete ? serving : []).flatMap((host) => host.own.disk?.gaps ?? [])
     .filter((gap) => now - gap.since > NOTICE_MS && serving.some((host) => !lacks(host, gap)));
@@ -104,7 +104,10 @@ export function judgeProgress(world: World, by: RunHistory, what: string): void 
   }
 }
 
-/** A node has got a vote. A voter that is about to leave may be the cause of the blocked path, and does not count. */
+/**
+ * Checks the network paths after a node has got a vote. A voter that is about to leave does not count, because it may be the
+ * cause of the blocked path.
+ */
 function judgePaths(world: World, { target }: RunHistory, initial: InitialState, joiner: Host): void {
   if (world.lacks("ports")) return;
   const staying = initial.serving.filter((host) => target.desired.some((node) => node.name === host.name));
@@ -118,11 +121,11 @@ function judgePaths(world: World, { target }: RunHistory, initial: InitialState,
   }
 }
 
-/** A snapshot from this host has reached the manager. */
+/** Checks a snapshot from this host after it has reached the manager. */
 export function judgeSnapshot(world: World, by: RunHistory, host: Host): void {
   const initial = undisturbed(world, by);
   for (const gap of initial?.gaps.keys() ?? []) {
-    // Only members with the same data show which data is right.
+    // The right data can only be identified by several members that have the same data.
     const whole = initial?.serving.filter((other) => !lacks(other, gap)) ?? [];
     const groups = Map.groupBy(whole, (other) => contentOf(other.own.disk));
     const witnesses = Math.max(0, ...[...groups.values()].map(({ length }) => length));
@@ -135,7 +138,10 @@ export function judgeSnapshot(world: World, by: RunHistory, host: Host): void {
   }
 }
 
-/** The data of a current member is set aside, so that it gets a new copy: a majority must hold every write without it. */
+/**
+ * Checks that the data of a current member may be set aside for a rebuild: a majority must hold every write without that
+ * member.
+ */
 export function judgeRebuild(world: World, host: Host): void {
   const voters = votersOf(world.record() ?? []);
   const copies = holders(world, voters).filter((other) => other !== host && world.isCopy(other));

@@ -12,12 +12,12 @@ import { NOTICE_MS } from "../time.ts";
 import type { World } from "../world.ts";
 import { known, type RunHistory } from "./invariants.ts";
 
-/** S11 applies: another member could lead, and the leader has led for long enough to be known. */
+/** Whether S11 requires a leadership transfer: another member could lead, and the leader has led for long enough to be known. */
 export const mustTransfer = (world: World, had: Quorum): boolean =>
   world.cluster.handsOver && had.healthy > 1 && known(world) &&
   world.time.now - world.lastElection > NOTICE_MS;
 
-/** `member add`, `remove`, `promote` or `update` changes the record from `before` to `after`. */
+/** Checks a `member add`, `remove`, `promote` or `update`, which changes the member list from `before` to `after`. */
 export function judgeMemberChange(
   world: World,
   by: RunHistory,
@@ -81,7 +81,7 @@ export function judgeMemberChange(
   if (votersOf(after).length > votersOf(before).length) addsVoter(by);
 }
 
-/** A run gives a node a vote, which makes up for one removal (S9). */
+/** Notes that the run has given a node a vote, which permits one more removal (S9). */
 export function addsVoter(by: RunHistory): void {
   by.promoted = true;
   by.lastRemoved = undefined;
@@ -102,14 +102,14 @@ function judgeWithoutSnapshot(
   else world.violate("the members change only after a snapshot", what);
 }
 
-/** The leader hears the member, and the member can write. */
+/** Whether the leader can reach the member, and the member can write. */
 export const serves = (world: World, leader: SimulatedPeer, member: RecordedMember): boolean =>
   [...world.cluster.peers].some((peer) =>
     peer.id === member.id && peer.disk.realm === leader.disk.realm && peer.listensAt <= world.time.now &&
     (peer === leader || (!peer.cannotLog && world.linked(peer.host, leader.host)))
   );
 
-/** Voters of a configuration that this leader can hear. */
+/** The quorum of a member list, counting only the voters that this leader can reach. */
 export const quorumAround = (world: World, leader: SimulatedPeer, config: readonly RecordedMember[]) =>
   quorumOf(
     votersOf(config).length,
@@ -127,11 +127,11 @@ function judgeRegistration(world: World, what: string, added: RecordedMember): v
   if (host.fence || !host.unit.loaded || (host.volume.disk !== undefined)) {
     world.violate("a node is made ready before it is registered", what);
   }
-  // In the other services a learner does not count, and is removed again if it does not start.
+  // Only etcd is checked. In the other services a learner does not count, and is removed again if it does not start.
   if (world.cluster.notifies) judgeStart(world, what, host);
 }
 
-/** A joining node runs already, or no known fault prevents its start or makes the start harmful. */
+/** Checks that a joining node already runs, or that no known fault prevents its start or makes the start harmful. */
 function judgeStart(world: World, what: string, host: Host): void {
   const why = host.peer?.ready || world.lacks("preflight")
     ? undefined

@@ -31,7 +31,7 @@ export function untrue(refusal: Refusal, truth: Truth): string | undefined {
   return isTrue(reason, truth, rule) ? undefined : `that is not so: ${shown}`;
 }
 
-/** What a plugin does not support because of the options alone, so that no host can contradict it. */
+/** The limits of a plugin that follow from the options alone, so that no host can contradict them. */
 const LIMITS: readonly string[] = [
   "container",
   "initScript",
@@ -71,7 +71,7 @@ const PERMANENT: Readonly<Partial<Record<Refusal["rule"], readonly ReasonKind[]>
   ],
   S5: ["notServing"],
   S6: ["serverNeeded", "quorumAtRisk", "restartStopsAll", "listsApart"],
-  // Some server cannot be spared yet: that is a reason of its own, which has to stand beside the last two.
+  // The last two reasons mean that a server cannot be stopped yet. The refusal that says why must be reported with them.
   S7: ["marginAtRisk", "stillCounted", "listNotSeen"],
   S8: ["reverted", "triedInVain", "triedJustNow", "joinUnderWay"],
   S9: ["enoughRemoved"],
@@ -106,7 +106,10 @@ const sorted = (names: Iterable<string>): string => [...names].sort().join(",");
 const voterText = (list: readonly RecordedMember[]): string =>
   sorted(votersOf(list).map((member) => `${member.id} ${member.peerUrls[0]}`));
 
-/** The owner or the former place of a node's data is unknown, or another file system is mounted there. */
+/**
+ * Whether it is unknown whose data a node has, or where its data was before, or whether another file system is mounted there
+ * now.
+ */
 const isUnproven = (truth: Truth, host: Host | undefined): boolean =>
   disk(host)?.clusterId === "" || disk(host)?.damage?.nameless === true ||
   host !== undefined && isEmpty(truth, host) && host.own === host.volume &&
@@ -120,8 +123,8 @@ const isEmpty = (truth: Truth, host: Host): boolean => {
 };
 
 /**
- * A stopped cluster of this service that could be started: some latch names it, a desired node holds its data, and a
- * majority of its voters, by the newest list on any disk, is there.
+ * Finds a stopped cluster of this service that could be started: some latch names it, a desired node holds its data, and a
+ * majority of its voters still exists, by the newest member list on any disk.
  */
 export function startable(truth: Truth): string | undefined {
   if (truth.world.record() !== undefined) return undefined;
@@ -161,10 +164,10 @@ const serves = ({ world }: Truth, id: string): boolean =>
 const votes = (truth: Truth, id: string): boolean =>
   serves(truth, id) &&
   [...truth.world.cluster.peers].some((peer) => peer.id === id && isVoter(peer.electorate, id));
-/** It serves, and no member has other data. */
+/** Whether the member serves, and no other member has different data. */
 const isSound = (truth: Truth, id: string): boolean =>
   serves(truth, id) && hosts(truth).every((host) => host.peer?.id !== id || !differs(truth.world, host.peer));
-/** There is a server that counts other votes, or would once it is started, than those of the members. */
+/** Whether some server counts other voters than the member list has, either now or after its next start. */
 const listsDiffer = (truth: Truth): boolean => {
   const named = hosts(truth).filter((host) =>
     record(truth).some((member) => truth.world.nodeOf(member)?.name === host.name)
@@ -275,7 +278,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
           reason.needed;
       }
       const up = reason.members.filter((id) => serves(truth, id)).length;
-      // One that is to join is expected to serve, and one that has diverged may be stopped first.
+      // A joining member is expected to serve, and a member with diverged data may be stopped first.
       const sound = reason.members.filter((id) => isSound(truth, id)).length;
       return reason.healthy - 1 < reason.needed && sound <= reason.healthy && up >= reason.healthy - 1;
     }
@@ -298,8 +301,8 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return reason.members.length > 0 &&
         reason.members.every((id) => record(truth).some((member) => member.id === id) && !isSound(truth, id));
     case "listsApart": {
-      // Some server counts the votes of the one list, the record has the other, and each could elect a leader of its own.
-      // The other list may also have the server that is to join next.
+      // Some server uses one list of voters while the member list has the other, and each list could elect its own leader.
+      // The second list may also have the server that is to join next.
       const [one, other] = reason.lists;
       const recorded = votersOf(record(truth)).map((member) => member.id);
       const majorities = [one, other].map((list) => Math.floor(list.length / 2) + 1);
@@ -363,7 +366,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       return at(reason.node)?.unit.enabled === false;
     // The next run continues, and needs no operator.
     case "enoughRemoved":
-    // What the playbook says does not depend on the hosts.
+    // A playbook's own refusal does not depend on the hosts, so no host can contradict it.
     case "wrongStep":
       return true;
     case "unsupported": {
@@ -379,7 +382,7 @@ function isTrue(reason: Reason, truth: Truth, rule: Refusal["rule"]): boolean {
       if (reason.what === "silentVoter") return !serves(truth, reason.member ?? "");
       if (reason.what === "start") return host?.broken !== undefined;
       if (reason.what === "downgrade") {
-        // A member that does not answer will run the installed version.
+        // If a member does not answer, its installed version counts, because it will run that version.
         return host !== undefined &&
           isNewer(cluster.view(host).version ?? cluster.installed(host), reason.version);
       }

@@ -26,7 +26,7 @@ export class Etcd extends RaftCluster {
   readonly notifies: boolean = true;
   readonly handsOver = true;
   readonly exitsWhenRemoved = true;
-  /** What people install in place of the first version, and the hosts where they have done so. */
+  /** The version that operators install in place of the first one, and the hosts on which they have done so. */
   upgrade: SimulatedUpgrade | undefined;
   readonly upgraded = new Set<string>();
   readonly programs: EtcdPrograms;
@@ -40,13 +40,13 @@ export class Etcd extends RaftCluster {
 
   // ---- versions ----------------------------------------------------------------------------------------------------
 
-  /** It joins, or goes on as a member with the data that it has. */
+  /** Why the version `next` cannot run on this host, whether the host joins or continues as a member with its data. */
   override unsuited(host: Host, next = this.installed(host)): string | undefined {
     this.catchUp();
     const leader = this.world.leaders()[0];
     if (leader === undefined) return undefined;
     const { disk } = host.volume;
-    // A founder that formed an empty cluster has the same member id there.
+    // A founder that has formed an empty cluster by mistake has the same member id in that cluster.
     const own =
       disk?.realm === leader.disk.realm && leader.members.some((member) => member.id === disk.memberId)
         ? disk
@@ -67,7 +67,7 @@ export class Etcd extends RaftCluster {
         own?.log ?? emptyLog,
       );
   }
-  /** The version that ran on this data last; for new data, the oldest of the members. */
+  /** The version that last ran on this data. For new data, it is the oldest version among the members. */
   #served(disk: Disk): string {
     return this.programs.lastOn(disk) ?? this.#oldest(disk.realm);
   }
@@ -112,8 +112,8 @@ export class Etcd extends RaftCluster {
     if (!found.pristine && this.programs.unfit(found.realm, this.installed(host))) return TOO_OLD;
     const ends = found.pristine ? undefined : endsOn(this.installed(host), this.#served(found), found.log);
     if (ends !== undefined) return ends;
-    // A leader that remembers the member's log sends it a commit index beyond its end. Any other leader counts its vote,
-    // although it has no data.
+    // A leader that remembers the member's log sends it a commit index beyond the end of its empty log. Any other leader
+    // counts the member's vote, although it has no data.
     const knows = (peer: SimulatedPeer) =>
       peer.leads && peer.disk.realm === found.realm && peer.followers.has(found.memberId) &&
       this.world.linked(host.name, peer.host);
@@ -122,7 +122,10 @@ export class Etcd extends RaftCluster {
       : found;
   }
 
-  /** No data: as `new` or `existing`, as the settings say; without any, a package's default. */
+  /**
+   * A start without data. The member starts as `new` or `existing`, as its settings say. Without settings, it starts as the
+   * package's default cluster.
+   */
   #firstStart(host: Host): Disk | string {
     if (host.marks.has("guard")) return "the data directory has no data, so this member must not start";
     const env = host.told ?? host.env;
@@ -156,7 +159,7 @@ export class Etcd extends RaftCluster {
     return this.founderDisk(members, memberId);
   }
 
-  /** The cluster that a host's settings would make as `new`: its ids follow from the peer URLs and the token. */
+  /** The cluster that a host's settings would form as `new`. Its ids follow from the peer URLs and the token. */
   realmTold(host: Host): string {
     return realmOf(initialMembers(host.env));
   }

@@ -53,7 +53,7 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
     },
     etcd_install: install,
     etcd_install_by: install,
-    // The simulated log has no place of its own.
+    // A simulated member has no separate directory for its log, so there is nothing to move.
     etcd_move_log: () => ok,
     etcd_put_back: soon(([, , , program = ""]) => putBack(program)),
     etcd_put_back_unless_up: soon(async ([, , , program = ""]) => {
@@ -76,13 +76,13 @@ export function commandsOf(etcd: Etcd, host: Host, by: RunHistory): Commands {
       etcd.programs.clean(host.name);
       return ok;
     },
-    // No client here uses the v2 API, and every cluster has writes: the check always passes.
+    // This check always passes, because no simulated client uses the v2 API, and every cluster has writes.
     etcd_check_data: soon(() => ok),
     // A simulated learner never waits for the publish timeout.
     etcd_start_learner: ([, unit = ""], env) =>
       programs(world, host, by, undefined)(["quorate_start", unit], env),
     etcd_start_new: soon(() => startNew(world, host)),
-    // It prints no position, so the result of the survey stays.
+    // This command prints no log position, so the survey's estimate is kept.
     etcd_load: soon(() =>
       host.volume.disk !== undefined && host.volume.disk.damage === undefined
         ? ok

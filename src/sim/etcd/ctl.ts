@@ -1,6 +1,6 @@
 /**
- * Simulates `etcdctl`, with its measured quirks. The strict reconfiguration check uses connections, so a partitioned
- * member counts as healthy for a while.
+ * Simulates `etcdctl`, with the quirks that were measured on real hosts. etcd's strict reconfiguration check looks only at
+ * connections, so a partitioned member counts as healthy for a while.
  *
  * @module
  */

@@ -12,7 +12,7 @@ import { etcdctl } from "./ctl.ts";
 import type { Etcd } from "./cluster.ts";
 import { isNewer } from "./versions.ts";
 
-/** A cluster that somebody built by hand: with settings of its own, and never seen by a manager. */
+/** Builds a cluster as an operator would by hand. It has its own settings, and no manager has seen it. */
 export function form(world: World, nodes: readonly HostNode[]): void {
   const { peerUrl } = world.model;
   const cluster = nodes.map((node) => `${node.name}=${peerUrl(node)}`).join(",");
@@ -29,8 +29,8 @@ export function form(world: World, nodes: readonly HostNode[]): void {
 }
 
 /**
- * An operator installs another version, and may restart the member. If it does not start, the operator installs one that
- * does.
+ * An operator installs another version, and may restart the member. If the member does not start, the operator installs a
+ * version that does.
  */
 function upgrade(etcd: Etcd, candidate: Host): boolean {
   const { world, upgraded } = etcd;
@@ -58,7 +58,7 @@ function upgrade(etcd: Etcd, candidate: Host): boolean {
   return true;
 }
 
-/** Somebody changes the members, or starts a process, without telling anybody. */
+/** An operator changes the members or starts a process, without changing the config. */
 export async function changeByHand(etcd: Etcd, host: Host, mayLose: () => boolean): Promise<void> {
   const { world } = etcd;
   const record = world.record();

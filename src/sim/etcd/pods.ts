@@ -26,11 +26,11 @@ const [CLUSTER, STATE] = ["ETCD_INITIAL_CLUSTER", "ETCD_INITIAL_CLUSTER_STATE"];
 export class EtcdInPods extends Etcd {
   override readonly notifies = false;
   override readonly isFormedByOperator = true;
-  /** The hosts on which each of these holds for a while. */
+  /** The hosts on which, for a while, kubeadm is running, a stray manifest exists, or the kubelet is stopped. */
   readonly #kubeadm = new Set<Host>();
   readonly #stray = new Set<Host>();
   readonly #noKubelet = new Set<Host>();
-  /** The node of `kubeadm init`, and the ids that it gets again on an empty disk. */
+  /** The node on which `kubeadm init` ran, and the ids that its member gets again on an empty disk. */
   #first: { readonly host: string; ids?: Identity } | undefined;
   /** Some member has started, so a later start without data and without peers makes a second cluster. */
   #isFormed = false;
@@ -45,7 +45,7 @@ export class EtcdInPods extends Etcd {
     return restarts === 0 ? 2_000 : Math.min(5_000 * 2 ** restarts, 300_000);
   }
 
-  /** Each later node lists those before it. Most other hosts are prepared, with a manifest that is disabled. */
+  /** The manifest of each node lists the nodes that joined before it. Most other hosts are prepared, with a disabled manifest. */
   override form(nodes: readonly HostNode[]): void {
     super.form(nodes);
     this.#first = { host: nodes[0]?.name ?? "" };
@@ -97,7 +97,10 @@ export class EtcdInPods extends Etcd {
     return disk;
   }
 
-  /** Under a latch it has the latch's ids, as `etcd_pod_disk_id` prints them. */
+  /**
+   * The data of an empty cluster that a pod starts. On a latched host, it has the latch's ids, as `etcd_pod_disk_id` prints
+   * them.
+   */
   #emptyCluster(host: Host): Disk {
     const { world } = this;
     const latch = host.marks.get("latch");
@@ -114,7 +117,7 @@ export class EtcdInPods extends Etcd {
       "starts an empty cluster",
       `the kubelet starts an empty cluster${latch ? "" : " without a latch"}`,
     );
-    // Quorate only reports one that no latch contradicts, and an operator removes it.
+    // On a host without a latch, Quorate only reports the empty cluster, and an operator removes it.
     const { volume } = host;
     if (latch === undefined) {
       later(world, 5_000, 90_000, () => {

@@ -37,7 +37,10 @@ export class EtcdPrograms extends Programs {
   agreed(realm: string): number | undefined {
     return this.#agreed.get(realm);
   }
-  /** Whether a program cannot run in this cluster: it is older than the cluster version, or newer by two minor versions. */
+  /**
+   * Whether a version cannot run in this cluster, because it is older than the cluster version, or newer by two minor
+   * versions.
+   */
   unfit(realm: string, program: string): boolean {
     const agreed = this.#agreed.get(realm) ?? minorOf(program);
     return minorOf(program) < agreed || minorOf(program) > agreed + 1;

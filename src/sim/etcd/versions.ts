@@ -6,7 +6,7 @@
  */
 import type { Entry } from "../peer.ts";
 
-/** Each schedule draws one: the newest patch of each minor version, and an old one. */
+/** Each schedule picks one of these versions: the newest patch of each minor version, and an old one. */
 export const versions: readonly string[] = ["3.4.45", "3.5.12", "3.5.33", "3.6.17", "3.7.4"];
 
 export interface SimulatedUpgrade {
@@ -14,7 +14,7 @@ export interface SimulatedUpgrade {
   /** The version that an operator installs if another one does not start. */
   readonly instead?: string;
 }
-/** What people install over a version, on one node after the other. */
+/** For each version, the versions that operators install over it, on one node after the other. */
 export const upgrades: Readonly<Record<string, readonly SimulatedUpgrade[]>> = {
   "3.4.45": [{ to: "3.5.33" }],
   "3.5.12": [{ to: "3.5.33" }, { to: "3.6.17", instead: "3.5.33" }],
@@ -28,7 +28,10 @@ const patchOf = (version: string): number => Number(version.split(".")[2]);
 export const isNewer = (one: string, other: string): boolean =>
   minorOf(one) > minorOf(other) || (minorOf(one) === minorOf(other) && patchOf(one) > patchOf(other));
 
-/** Whether a version has a change. The list has the first release with it of each minor version, the newest last. */
+/**
+ * Whether a version has a certain change of etcd. `since` lists the first release with that change for each minor version,
+ * the newest last.
+ */
 function has(version: string, ...since: readonly string[]): boolean {
   const own = since.find((s) => minorOf(s) === minorOf(version));
   return own === undefined
@@ -36,13 +39,16 @@ function has(version: string, ...since: readonly string[]): boolean {
     : patchOf(version) >= patchOf(own);
 }
 
-/** Without a leader a member lists what it knows itself. */
+/** Whether a member without a leader still answers `member list`, from its own state. */
 export const listsAlone = (version: string): boolean => !has(version, "3.5.0");
-/** A silent connection counts as alive for so long. */
+/** How long a silent connection still counts as alive. */
 export const silentMs = (version: string): number => has(version, "3.5.0") ? 60_000 : 5_000;
-/** One dead voter is no reason against `member add`, as long as the others are a quorum of one voter more (util.go). */
+/**
+ * Whether `member add` is accepted although one voter is dead. The healthy voters must be a quorum of the enlarged cluster
+ * (util.go).
+ */
 export const addsBesideDead = (version: string): boolean => has(version, "3.5.30", "3.6.11");
-/** With authentication on, a follower can hand a promotion on to the leader (#20874, #21494). */
+/** Whether a follower can forward a promotion to the leader while authentication is on (#20874, #21494). */
 export const followersPromote = (version: string): boolean => has(version, "3.5.28", "3.6.6");
 
 /**
@@ -55,13 +61,13 @@ export function endsOn(program: string, former: string, log: Entry): string | un
   if (has(program, "3.7.0") && !has(program, "3.7.4") && !has(former, "3.7.0")) {
     return "panic: unmarshal should never fail";
   }
-  // It looks up a promoted member in the final member list (#20340).
+  // These versions look up a promoted member in the final member list, and crash if it has left (#20340).
   return has(program, "3.6.0") && !has(program, "3.6.4") && lostPromoted(log)
     ? "panic: invalid memory address or nil pointer dereference"
     : undefined;
 }
 
-/** The log has the promotion of a member that has left since. */
+/** Whether the log has the promotion of a member that has left since. */
 function lostPromoted({ prev, config }: Entry): boolean {
   const left = new Set(config.map((member) => member.id));
   for (let [next, entry] = [config, prev]; entry !== undefined; [next, entry] = [entry.config, entry.prev]) {
@@ -79,6 +85,6 @@ function lostPromoted({ prev, config }: Entry): boolean {
 export const tooOld = (program: string, members: readonly string[]): boolean =>
   members.length > 0 && members.every((member) => minorOf(member) > minorOf(program));
 
-/** With authentication on: both write changes of users, and read each other's in different ways. */
+/** With authentication on, 3.4 and 3.5 both write changes of users, but each interprets the other's entries differently. */
 export const usersDiffer = (program: string, members: readonly string[]): boolean =>
   minorOf(program) === 5 && members.some((member) => minorOf(member) === 4);

@@ -44,12 +44,12 @@ export function viewOf(etcd: Etcd, peer: SimulatedPeer | undefined): ServiceView
   const view = etcd.servingView(peer);
   const leaderless = view.local === "yes" ? "no" : "yes";
   if (!peer.ready) {
-    // Until then, only the elections in a voter's log show that it has no leader.
+    // Until the member serves, only the elections in its journal show that a voter has no leader.
     return view.role === "voter" && etcd.leaderOf(peer) === undefined
       ? { ...silentView, local: "unknown", leaderless: "yes", trouble: "it reports that it has no leader" }
       : { ...silentView, local: "unknown", trouble: "etcdctl did not answer in time" };
   }
-  // A learner checks no password: it takes the token that a voter has given.
+  // A learner checks no password. It accepts the token that a voter has issued.
   if (view.role === "learner" && etcd.passwords && etcd.leaderOf(peer) === undefined) {
     return {
       ...silentView,

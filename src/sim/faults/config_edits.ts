@@ -39,12 +39,18 @@ export class EditedConfig {
     ]);
   }
 
-  /** An operator takes a node out of `spares:` to make it a member, or on the advice to remove it. */
+  /**
+   * The configured spares that remain. An operator takes a node out of `spares:` to make it a member, or when Quorate
+   * advises its removal.
+   */
   stillSpares(configured: readonly HostNode[]): readonly HostNode[] {
     return configured.filter((node) => !this.desired.includes(node) && !this.#removed.has(node.name));
   }
 
-  /** A node that is not under `members:`, and was not taken out on advice; if possible, one that is not a member either. */
+  /**
+   * Picks a node that is not under `members:`, and was not removed on Quorate's advice. If possible, it is not in the member
+   * list either.
+   */
   spare(): HostNode | undefined {
     const { world } = this;
     const free = world.nodes.filter((node) =>

@@ -12,7 +12,10 @@ import { type Damage, type Disk, emptyLog, votersOf } from "../peer.ts";
 import type { Random } from "../random.ts";
 import type { World } from "../world.ts";
 
-/** A member loses writes, and keeps following the leader. `shows`: a check can see that, not only a hash. */
+/**
+ * Makes a member lose writes while it keeps following the leader. `shows`: an ordinary check can see that, without a hash of
+ * all data.
+ */
 export function diverge(world: World, host: Host, shows: boolean): boolean {
   const { disk } = host.volume;
   if (
@@ -60,7 +63,7 @@ const anyDamage = (random: Random): Damage => ({
   nameless: random.percent(30),
 });
 
-/** A power failure damages so many disks that the rest is no quorum. One disk with every acknowledged write stays intact. */
+/** A power failure damages so many disks that the rest is not a quorum. One disk with every acknowledged write stays intact. */
 function damageMajority(world: World, random: Random): void {
   const hosts = [...world.hosts.values()];
   const voters = votersOf(world.record() ?? []);
@@ -89,7 +92,7 @@ export function planLastingFaults(world: World, random: Random, config: EditedCo
     const host = member();
     if (host !== undefined) fault(host);
   };
-  // The repair of a wiped member copies data as well.
+  // Another member is wiped, because its repair copies data too, and must not copy the diverged data.
   const wipesAnother = (diverged: Host): void => {
     const host = random.pick(hosts.filter((other) => other !== diverged && other.peer?.ready));
     if (host === undefined || world.time.now > end || !wipe(world, host)) return;
@@ -122,7 +125,7 @@ export function planLastingFaults(world: World, random: Random, config: EditedCo
     world.time.after(at, () => random.weighted(faults)?.());
     if (random.percent(60)) world.time.after(random.int(at, forMs), () => config.edit());
   }
-  // Two such hosts cannot talk to each other, so only one keeps its firewall when the faults end.
+  // Two hosts with such a firewall cannot talk to each other, so only one keeps its firewall when the faults end.
   world.reversals.add(() => {
     const kept = random.pick(hosts.filter((host) => host.closedSince !== undefined));
     for (const host of hosts) if (host !== kept) setFirewall(world, host, false);

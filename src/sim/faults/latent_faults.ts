@@ -1,6 +1,6 @@
 /**
- * Faults that a running member hides: it answers but cannot write, or it could not start again. And a fault of a host that
- * passes for damaged data. They use their own random numbers.
+ * Hidden faults of a running member: it answers but cannot write, or it could not start again. Also a fault of a host that
+ * looks like damaged data. These faults use their own random numbers.
  *
  * @module
  */
@@ -44,7 +44,10 @@ export function planLatentFault(world: World, random: Random, config: EditedConf
   if (random.percent(60)) world.time.after(random.int(at, forMs), () => config.edit());
 }
 
-/** A limit of the host ends the process, and each start logs the error of damaged data. `startsEmpty`: only the data exceeds it. */
+/**
+ * A resource limit of the host kills the process, and each start logs the error of damaged data. `startsEmpty`: a start on
+ * empty data stays within the limit.
+ */
 export function logDamage(world: World, host: Host, startsEmpty: boolean): void {
   world.end(host, "exit-code");
   Object.assign(host, { broken: DAMAGE_ERROR, lastError: DAMAGE_ERROR, startsEmpty });

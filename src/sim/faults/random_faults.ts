@@ -25,8 +25,9 @@ export const later = (world: World, lowMs: number, highMs: number, revert: () =>
 };
 
 /**
- * Without this disk, a majority of the recorded voters still holds every acknowledged write. If a wiped member returns under its old
- * id, it is enough that every majority of the members with data has a copy: the schedule then tests how they vote with an empty one.
+ * Whether this host's data may be destroyed: a majority of the voters must still hold every acknowledged write. If a wiped
+ * member returns under its old id, it is enough that every majority of the members with data has a copy. The schedule then
+ * tests how those members vote together with an empty one.
  */
 export function mayLose(world: World, host: Host): boolean {
   const record = world.record();
@@ -88,7 +89,7 @@ export function switchOn(world: World, host: Host): void {
   if (host.unit.enabled) world.start(host);
 }
 
-/** The data directory is on the empty root disk from now on. */
+/** Unmounts the data disk, so that the data directory is on the empty root disk. */
 export function unmount(world: World, host: Host): void {
   world.end(host, "exit-code");
   host.volume = { mount: "/ /", fsUuid: `root${host.name}`, disk: undefined, files: new Map(), aside: [] };
@@ -168,7 +169,7 @@ const faults: readonly (readonly [weight: number, name: string, Fault])[] = [
     if (host.volume !== host.own || host.own.disk === undefined || !mayLose(world, host)) return false;
     unmount(world, host);
     const root = host.volume;
-    // The mount hides what a first start has written to the root disk, which may be the last copy of a write.
+    // Mounting the disk hides whatever a first start has written to the root disk, which may be the last copy of a write.
     const mountLater = (): void =>
       root.disk !== undefined && !mayLose(world, host)
         ? world.time.after(5_000, mountLater)

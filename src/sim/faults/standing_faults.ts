@@ -1,5 +1,6 @@
 /**
- * Faults of hosts that lose no data, and that only an operator ends. They test whether the preconditions of refusals name them.
+ * Faults of hosts that lose no data, and that only an operator ends. They test whether a refusal's preconditions name each
+ * fault.
  *
  * @module
  */

@@ -18,7 +18,7 @@ const NOTICED_MS = 20_000;
 export function failDuringStep(world: World, host: Host, { does }: Effect): void {
   if (does !== "restarts" || !world.random.percent(40)) return;
   const others = [...world.hosts.values()].filter((other) => other !== host && other.peer !== undefined);
-  // A removed member still counts until all others have the new list.
+  // A removed member's vote still counts until all other members have the new list.
   const leaving = others.filter((other) =>
     world.record()?.every((member) => member.id !== other.peer?.id) === true
   );

@@ -61,7 +61,7 @@ export abstract class RaftCluster extends Cluster implements RaftMedium {
     return diskWith(log, realm, memberId);
   }
 
-  /** What a member that has heard of a leader reports about itself. */
+  /** What a member reports about itself once it has known a leader. */
   servingView(peer: SimulatedPeer): ServiceView {
     const { disk } = peer;
     const leader = this.leaderOf(peer);
@@ -107,11 +107,11 @@ export abstract class RaftCluster extends Cluster implements RaftMedium {
   }
 }
 
-/** The id of the cluster that these members found. */
+/** The id of the cluster that these members would form. */
 export const realmOf = (founders: readonly RecordedMember[]): string =>
   idOf(founders.map((member) => member.id).sort().join());
 
-/** A voter that has not published its name yet. */
+/** A voter that has not started yet, so that the member list lacks its name. */
 export function newVoter(id: string, url: string): RecordedMember {
   return { id, name: "", role: "voter", peerUrls: [url], clientUrls: [] };
 }

@@ -44,7 +44,7 @@ export function onDefaultModel(plugin: Service, target: Target): SimulatedServic
   return { service, target, model: modelFor(plugin, target) };
 }
 
-/** Sample plans show what the playbook can do. */
+/** The model for this plugin. Its features follow from the plans for sample changes. */
 function modelFor(plugin: Service, target: Target): Model {
   const stepsOf = (kind: Case): readonly Step[] => {
     const { seen, change } = sampleCase({ ...target, desired: target.nodes }, kind);
@@ -72,11 +72,14 @@ interface Context {
   readonly layout: ServiceLayout;
 }
 
-/** The model cannot answer a probe that runs a command. Such a guard lets its step run, and such a check passes. */
+/** The model cannot answer a probe that runs a command. Such a guard never skips its step, and such a check always passes. */
 const isAnswerable = (probe: Probe | undefined): probe is Probe =>
   probe !== undefined && commandsOf(probe).length === 0;
 
-/** The model's commands act on their own host, and the management node runs none. */
+/**
+ * Where the step runs in the simulator. The model's commands act on the host that runs them, and the management node runs no
+ * command.
+ */
 function placeOf({ effect, on }: Step): Step["on"] {
   const host = hostOf(effect);
   if (host !== undefined) return { on: "node", node: host };
@@ -228,11 +231,11 @@ function declared(effect: Effect, { seen, nodes, layout }: Context): Command | u
       return sh`raft_remove ${effect.member}`;
     case "movesLeaderFrom":
       return sh`raft_transfer ${effect.member}`;
-    // The first runs on the management node, and the rules refuse the second.
+    // `provisions` runs on the management node, and the rules refuse `tests`.
     case "provisions":
     case "tests":
       return undefined;
-    // Any command has the next three effects on a simulated host. No URL drifts in this model.
+    // A simulated host applies the next three effects whatever the command is. No peer URL ever changes in this model.
     case "pauses":
     case "reboots":
     case "maintains":

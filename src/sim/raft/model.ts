@@ -53,7 +53,10 @@ class DefaultRaft extends RaftCluster {
   readonly handsOver: boolean;
   readonly #registers: boolean;
   override readonly listsRunningLearners: boolean;
-  /** The start does not wait for the data, and a join whose time is used up waits only one second for it (S8). */
+  /**
+   * Fetching the data is fast here. The start does not wait for the data, and a join whose time is used up waits only one
+   * second for it (S8).
+   */
   protected override fetchMs = (): number => 300;
 
   constructor(
@@ -90,7 +93,7 @@ class DefaultRaft extends RaftCluster {
     const own = leader.members.find(isOwn);
     return own ? diskWith(emptyLog, leader.disk.clusterId, own.id) : "no cluster expects this member";
   }
-  /** The process copies the data, and asks for its vote until it has got it once. */
+  /** The process copies the data, and then asks to become a voter until it has been one. */
   #joinAsVoter(host: Host, source: SimulatedPeer): Disk {
     const member: RecordedMember = { ...this.#newLearner(host), ...this.nameOf(host.name), role: "voter" };
     const disk = copyOf(source, member.id);
@@ -133,7 +136,7 @@ class DefaultRaft extends RaftCluster {
   }
   #founders({ volume }: Host): readonly RecordedMember[] {
     const [, token, ...names] = volume.files.get(FIRST_START)?.split(" ") ?? [];
-    // A service whose learners are not registered cannot tell that a member has never started.
+    // If learners are not registered, the member list cannot show that a member has never started.
     const isNamed = !this.#registers && this.service.joinsAs !== "voter";
     return names.map((name) => ({
       ...newVoter(idOf(`${name} ${token}`), urlOf(this.world.host(name).node)),
@@ -218,7 +221,8 @@ class DefaultRaft extends RaftCluster {
       raft_remove: viaLeader(remove),
       raft_transfer: viaLeader((leader, from) => {
         if (leader.id !== from) return ok;
-        // The effect names no successor. The voters take turns, so that `move-leader NODE` always reaches its node.
+        // The effect does not name the next leader. The voters take turns, so that `move-leader NODE` eventually reaches its
+        // node.
         const all = votersOf(leader.members);
         const at = all.findIndex((member) => member.id === from);
         const others = [...all.slice(at), ...all.slice(0, at)].filter((member) => member.id !== from);

@@ -37,10 +37,10 @@ export class Raft extends Elections<SimulatedPeer, RaftMedium> {
     );
   }
 
-  /** Appends to a leader's log: true when a majority holds it, false when that is not known yet. */
+  /** Appends an entry to a leader's log. True if a majority holds the entry, and false if that is not known yet. */
   propose(leader: SimulatedPeer, config?: readonly RecordedMember[]): boolean {
     const { disk } = leader;
-    // One change of members at a time: the last one has to be committed first.
+    // Raft allows one membership change at a time, so the previous one has to be committed first.
     if (config !== undefined && disk.commit !== disk.log) return false;
     const entry = following(disk.log, disk.term, config);
     this.change(() => {
@@ -154,7 +154,10 @@ export class Raft extends Elections<SimulatedPeer, RaftMedium> {
     return true;
   }
 
-  /** Pre-vote and vote in one: a voter votes for a candidate that is not behind it, unless it hears a leader. */
+  /**
+   * Runs the pre-vote and the vote together. A voter votes for a candidate that is not behind it, unless the voter still
+   * hears from a leader.
+   */
   #stand(peer: SimulatedPeer, up: readonly SimulatedPeer[], now: number): boolean {
     if (!this.mayStand(peer)) return false;
     const voters = up.filter((other) =>

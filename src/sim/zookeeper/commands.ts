@@ -50,7 +50,7 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     const to = leader();
     return to !== undefined && zab.propose(to, { note: text });
   };
-  /** `zk_over` */
+  /** Simulates `zk_over`, which ends the upgrade on this host. */
   const over = (version: string): void => {
     const { programs, back } = zk;
     const failed = version !== programs.former(host.name)
@@ -86,10 +86,10 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
     if (!/^\d+$/.test(myid)) return failed("no id was given to this server");
     setKeys(host, lines);
     host.env.set(SERVERS, servers.split(" ").join("\n"));
-    // Over the data of a server these files only say what they said.
+    // If the server already has data, these files get the content that they had before.
     host.volume.files.set("quorate-ensemble", ensemble);
     host.volume.files.set("myid", myid);
-    // The folder exists again. The data of a server without its log is useless.
+    // The data directory now exists again. If the server has lost its log, the rest of its data is useless.
     if (host.volume.disk?.torn === true) host.volume.disk = undefined;
     host.volume.files.delete("initialize");
     return ok;
@@ -230,7 +230,8 @@ export function commandsOf(zk: ZooKeeper, host: Host, by: RunHistory): Commands 
       const add = `server.${id}=${spec}`;
       let said = await reconfig({ version, add });
       if (said.err?.startsWith("No quorum of new config")) {
-        // In no list it follows without a vote, and counts.
+        // A server that is in no list still follows the leader, and then counts for the majority of the new list. So its
+        // entry as an observer is removed first.
         said = await reconfig({ version, remove: id });
         if (said.err?.includes("is not valid") || await role(id) !== "") return said;
         const list = said.out === undefined ? await record() : undefined;

@@ -1,5 +1,6 @@
 /**
- * Lists of servers as text: in the file beside zoo.cfg, in a reconfiguration, in `/zookeeper/config`.
+ * Parses and prints lists of servers, as they appear in the file beside zoo.cfg, in a reconfiguration, and in
+ * `/zookeeper/config`.
  *
  * @module
  */
@@ -34,7 +35,7 @@ export const writeServer = (member: RecordedMember): string =>
 export const writeList = (list: List, version: number): string =>
   [...list.map(writeServer), ...(version === 0 ? [] : [`version=${version.toString(16)}`])].join("\n");
 
-/** 0 where a file names none. */
+/** The version of the list in a file; 0 if the file has none. */
 export const versionIn = (text: string): number =>
   parseInt(/^version=([0-9a-f]+)$/m.exec(text)?.[1] ?? "0", 16);
 
@@ -43,11 +44,11 @@ interface Note {
   readonly name: string;
   readonly highest: string;
   readonly list: List | undefined;
-  /** How often it was written. */
+  /** How often `/quorate` was written. */
   readonly version: number;
 }
 
-/** The form in a log entry, which begins with the version. */
+/** Parses the note of a log entry. The text begins with the version. */
 export function readNote(note: string | undefined): Note | undefined {
   const [, version = "0", name, highest = "", list = ""] =
     /^(?:(\d+)\|)?(\S+) (\d+)((?: server\.\S+)*)$/.exec(note ?? "") ?? [];

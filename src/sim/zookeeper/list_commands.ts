@@ -1,6 +1,6 @@
 /**
- * What the playbook runs on a host of a static ensemble: its list is written into `/quorate`, into the host's own files,
- * and comes into effect by a restart.
+ * Simulates the playbook's commands on a host of a static ensemble. They write the list of servers into `/quorate` and into
+ * the host's own files, and a restart puts that list into effect.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { ZooKeeper } from "./model.ts";
 import { judgeId } from "./reconfig.ts";
 import type { List, Server } from "./zab.ts";
 
-/** `zk_keeps_log` */
+/** Simulates `zk_keeps_log`, which fails if the server has lost its log. */
 export const lacksLog = ({ volume }: Host): ShellResult | undefined =>
   volume.disk?.torn === true
     ? failed("there is no log any more: the next run repairs this server")
@@ -38,7 +38,7 @@ async function depose(zk: ZooKeeper, host: Host, own: Server, forMs: number): Pr
   return led();
 }
 
-/** `zk_restart`; `spared`: if it leads, another one can. */
+/** Simulates `zk_restart`. `spared`: if this server leads, another server can take over. */
 export async function restart(zk: ZooKeeper, host: Host, spared: boolean): Promise<ShellResult> {
   const not = lacksLog(host) ?? heldNow(host);
   if (not !== undefined) return not;
@@ -53,7 +53,7 @@ export async function restart(zk: ZooKeeper, host: Host, spared: boolean): Promi
   return said;
 }
 
-/** How a host reaches its ensemble. */
+/** The requests that a host can make to its ensemble. */
 interface Reach {
   readonly leader: () => Server | undefined;
   readonly role: (id: string) => Promise<string | undefined>;
@@ -119,7 +119,10 @@ export function listCommands(zk: ZooKeeper, host: Host, by: RunHistory, reach: R
   };
 }
 
-/** Whether the other servers that this host reaches are a majority of the new list, and of each list in use. */
+/**
+ * Why this server must not stop, if so: the other servers that it reaches must be a majority of the new list, and of each
+ * list in use.
+ */
 function notSpared(zk: ZooKeeper, own: Server, id: string, next: List): string | undefined {
   const serves = (server: Server) =>
     server !== own && server.id !== id && zk.world.linked(own.host, server.host) &&
@@ -140,7 +143,7 @@ function notSpared(zk: ZooKeeper, own: Server, id: string, next: List): string |
     : `only ${up.map((server) => server.id).join(" ")} serve without it`;
 }
 
-/** The server leads, and one of those that would elect its successor has another list. */
+/** Why this leader must not stop, if so: one of the servers that would elect its successor has another list. */
 function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
   const ids = (list: List) => votersOf(list).map((member) => member.id).sort().join();
   const other = [...zk.peers].find((server) =>
@@ -153,7 +156,7 @@ function notAlike(zk: ZooKeeper, own: Server, next: List): string | undefined {
     : undefined;
 }
 
-/** `set -v` of /quorate. */
+/** Simulates `set -v` on /quorate. */
 function write(zk: ZooKeeper, leader: Server, version: string, text: string, by: RunHistory): ShellResult {
   const { world, consensus: zab } = zk;
   const was = readNote(leader.disk.log.note);
@@ -177,7 +180,7 @@ function write(zk: ZooKeeper, leader: Server, version: string, text: string, by:
   return done && leader.leads ? ok : failed("KeeperErrorCode = ConnectionLoss");
 }
 
-/** The list that a host has just been given shares a quorum with each list in use. */
+/** Checks that the list which a host has just been given shares a quorum with each list in use. */
 export function judgeWrittenList(zk: ZooKeeper, host: Host): void {
   const list = readList(host.env.get(SERVERS) ?? "");
   judgeLists(zk, `${host.name} gets ${voterText(list)}`, list, list);
@@ -190,7 +193,7 @@ function judgeLists(zk: ZooKeeper, what: string, before: List, next: List): void
       member.peerUrls.includes(zk.addressOf(host.name)) && host.fence && !host.process
     );
   for (const server of zk.peers) {
-    // No server follows one that its list lacks.
+    // A server follows only a leader that is in its own list.
     if (!isVoter(before, server.id) || !isVoter(next, server.id)) continue;
     const [one, other] = [votersOf(server.list), votersOf(next)];
     const able = new Set([...one, ...other].filter((member) => !gone(member)).map((member) => member.id));

@@ -25,7 +25,7 @@ import {
   type ZooKeeperOptions,
 } from "../../../plugins/zookeeper/options.ts";
 
-/** ZooKeeper with these options. */
+/** The model of ZooKeeper with these options. */
 export const modelFor = (options: ZooKeeperOptions, on: (node: string) => ZooKeeperOptions): Model => ({
   peerUrl: (node) => peerAddress(node, on(node.name)),
   clientUrl: (node) => clientAddress(node, on(node.name)),
@@ -50,20 +50,20 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   readonly returnsEmpty = true;
   readonly consensus: Zab;
   readonly programs: Programs;
-  /** By host: the program whose former one is being put back. */
+  /** By host: the version that is being rolled back. */
   readonly back = new Map<string, string>();
-  /** Ids and addresses of servers that were in sync once. */
+  /** The ids and addresses of the servers that have been in sync at least once. */
   readonly #ran = new Set<string>();
 
-  /** The run that last changed the list, and the time. No run: an operator did. */
+  /** The run that last changed the list, and the time. `by` is undefined if an operator changed it. */
   changed: { readonly at: number; readonly by: RunHistory | undefined } = { at: -Infinity, by: undefined };
 
   constructor(
     world: World,
     version: string,
-    /** The list of servers is in their files. */
+    /** The ensemble is static: each server reads the list of servers from its own files. */
     readonly fixed: boolean,
-    /** They name an ensemble that was built by hand, unless its operators do. */
+    /** The options give a name to an ensemble that was built by hand, unless its operators have named it. */
     public options: ZooKeeperOptions,
     override readonly twoDisks: boolean,
     readonly allowPause: boolean,
@@ -79,7 +79,7 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   override linked(one: string, other: string): boolean {
     return this.world.linked(one, other) && this.#reaches(one, other) && this.#reaches(other, one);
   }
-  /** Whether the TLS settings allow a connection: those that both processes were started with. */
+  /** Whether the TLS settings with which the two processes were started allow a connection between them. */
   #reaches(from: string, to: string): boolean {
     const told = (host: string, key: string): boolean => this.world.host(host).told?.get(key) === "true";
     return told(to, "portUnification") || told(from, "sslQuorum") === told(to, "sslQuorum");
@@ -121,17 +121,20 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
   blank({ torn }: Disk): boolean {
     return torn === true;
   }
-  /** FileTxnSnapLog.restore: an empty database is made, and votes, unless `db.autocreate` keeps it from that. */
+  /**
+   * A server without data creates an empty database and votes with it, unless `db.autocreate` is off
+   * (FileTxnSnapLog.restore).
+   */
   votesEmpty({ env, marks, volume: { disk, files } }: Host): boolean {
     return disk === undefined && files.has("myid") && !marks.has("guard") &&
       ((marks.get("first") ?? env).get("db.autocreate") !== "false" || files.has("initialize"));
   }
   open(host: Host): Disk | string {
     const { env, volume } = host;
-    // datadir.autocreate=false
+    // With datadir.autocreate=false, a server that has lost one of its directories does not start.
     if (volume.disk?.torn === true) return "Missing data directory";
     const myid = volume.disk?.memberId ?? volume.files.get("myid");
-    // It was read when the process began, however long that has loaded since.
+    // The process read zoo.cfg when it started, however long it has been loading since.
     if ((host.told ?? env).get("dataDir") === undefined) return "zoo.cfg is missing, or names no dataDir";
     if (myid === undefined) return "myid file is missing";
     if (!readList(env.get(SERVERS) ?? "").some((member) => member.id === myid)) {
@@ -141,7 +144,7 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
     volume.files.delete("initialize");
     const disk = volume.disk ??
       diskWith(emptyLog, volume.files.get("quorate-ensemble") ?? "", myid, this.realmTold(host));
-    // Without a vote it has nothing before a leader has brought it up to date.
+    // A server without a vote has no data until a leader has brought it up to date.
     if (votes) volume.disk = disk;
     return disk;
   }
@@ -162,7 +165,7 @@ export class ZooKeeper extends Cluster<Server> implements ZabMedium {
       host.volume.disk === disk,
     );
   }
-  /** The name beside the data. An ensemble that was built by hand is identified by its first servers. */
+  /** The ensemble's name in the file beside the data. An ensemble that was built by hand is identified by its first servers. */
   realmTold({ volume: { files } }: Host): string {
     return files.get("quorate-ensemble") ?? files.get("built by hand") ?? "";
   }

@@ -42,7 +42,7 @@ export function form(zk: ZooKeeper, nodes: readonly HostNode[]): void {
   if (zk.options.ensemble === undefined) world.time.after(1_000, named);
 }
 
-/** Somebody changes the members without telling anybody. */
+/** An operator changes the members without changing the config. */
 export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boolean): Promise<void> {
   const { world } = zk;
   // Manual edits of a static list are not simulated.
@@ -76,7 +76,10 @@ export async function changeByHand(zk: ZooKeeper, host: Host, mayLose: () => boo
   }
 }
 
-/** Follows the advice to finish an interrupted change of a static list, with the hosts and the lines in its text. */
+/**
+ * Follows the advice to finish an interrupted change of a static list. It reads the hosts and the lines from the advice's
+ * text.
+ */
 export function finishingOfList(zk: ZooKeeper, advice: string): ManualTask | undefined {
   const { world } = zk;
   const [stopped, restarted] =

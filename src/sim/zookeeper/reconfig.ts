@@ -1,6 +1,6 @@
 /**
- * `reconfig` in ZooKeeper's shell: the list of servers is changed as a whole, once a majority of the new one follows the
- * leader and is in sync. Whether a server that is added runs is not asked.
+ * Simulates `reconfig` in ZooKeeper's shell. The list of servers changes as a whole, once a majority of the new list follows
+ * the leader and is in sync. ZooKeeper does not check whether an added server is running.
  *
  * @module
  */
@@ -13,11 +13,11 @@ import { readServer, writeServer } from "./list.ts";
 import type { List, Server } from "./zab.ts";
 
 export interface Wish {
-  /** `-v`: the version that the list must have; left out, or -1, any. */
+  /** `-v`: the version that the current list must have. Left out, or -1: any version. */
   readonly version?: string;
-  /** `server.ID=…`, which replaces one of the same id. */
+  /** The line `server.ID=…` to add. It replaces a line with the same id. */
   readonly add?: string;
-  /** An id. */
+  /** The id of the server to remove. */
   readonly remove?: string;
 }
 
@@ -43,7 +43,7 @@ export async function reconfigure(
   return said;
 }
 
-/** PrepRequestProcessor, OpCode.reconfig. */
+/** The leader's checks of a reconfiguration, as in ZooKeeper's PrepRequestProcessor (OpCode.reconfig). */
 function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | undefined): ShellResult {
   const { world, consensus: zab } = zk;
   const { list } = leader;
@@ -89,7 +89,7 @@ function propose(zk: ZooKeeper, leader: Server, wish: Wish, by: RunHistory | und
 const told = (list: List): string =>
   list.map((member) => `${writeServer(member).split(":")[0]}${member.role === "voter" ? "" : "*"}`).join(" ");
 
-/** Data of a former server, under the id of a new one, would vote twice. */
+/** Checks that a new server's id is unused. If a former server's data has that id, the id could vote twice. */
 export function judgeId(
   { world }: ZooKeeper,
   leader: Server,

@@ -1,5 +1,5 @@
 /**
- * What a node check reads of a simulated ZooKeeper: by `srvr`, and in a session of its own, which is a write.
+ * What a node check reads of a simulated ZooKeeper. It uses `srvr`, and opens its own session, which counts as a write.
  *
  * @module
  */
@@ -24,7 +24,7 @@ export function session(zk: ZooKeeper, host: Host): Record<"server" | "leader", 
   return server === undefined || leader === undefined ? undefined : { server, leader };
 }
 
-/** `/quorate`, which a playbook has written. */
+/** The content of `/quorate`, which a playbook has written. */
 const noteOf = ({ disk }: Server) => readNote(disk.commit.note);
 
 /** The name from the options, while neither `/quorate` nor this host has one. */
@@ -39,8 +39,9 @@ function nameToGet(
 }
 
 /**
- * The session of each check advances the zxid, so a server shares a point only with those that are checked right before and after
- * it. Mostly other writes come in between, and the count is approximate: here that is so at every other write.
+ * Each check opens a session, which advances the zxid. So a server reports the same zxid only as the servers that are
+ * checked right before and after it. Usually other writes come in between, and the count of znodes is only approximate. The
+ * simulator assumes that at every second write.
  */
 function fingerprintsOf({ world }: ZooKeeper, { host, disk }: Server): readonly Fingerprint[] {
   const [at, is] = [`zxid ${zxidOf(disk.commit)}`, `${countOf(disk)} znodes`];
@@ -108,7 +109,7 @@ export function detailsOf(zk: ZooKeeper, host: Host): ZooKeeperDetails {
   };
 }
 
-/** It has restarted since another version was installed, or since the way back began. */
+/** Whether the server has restarted since another version was installed, or a rollback has begun. */
 function isUpgraded(zk: ZooKeeper, host: Host): boolean {
   const server = zk.on(host);
   return zk.back.has(host.name) || server === undefined ||

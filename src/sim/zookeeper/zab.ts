@@ -25,22 +25,22 @@ export type List = readonly RecordedMember[];
 export interface ZabMedium extends BaseMedium {
   /** The list that a server has received. It is stored beside the config, not with the data. */
   listed(server: Server): void;
-  /** It has all that its leader has, for the first time since it was started. */
+  /** Is called when a server has all of its leader's data for the first time since its start. */
   synced(server: Server): void;
-  /** As lists name it. */
+  /** The address of a host, as the lists of servers have it. */
   addressOf(host: string): string;
-  /** Its history was of another ensemble, and is thrown away for the leader's. */
+  /** Is called when a server discards the history of another ensemble, and takes the leader's. */
   overwritten(server: Server, leader: Server): void;
 }
 
-/** How long a silent leader is followed, or a leader without a majority goes on. */
+/** How long a server follows a silent leader, and how long a leader continues without a majority. */
 export const SILENT_MS = 2_000;
 /** `syncLimit` ticks: a silent follower counts as in sync for this long. */
 const SYNC_MS = 10_000;
 
 /** A running server. */
 export class Server extends SimulatedPeer {
-  /** While it leads: it has brought its history to a majority since it was elected. */
+  /** This leader has copied its history to a majority since its election. */
   established = false;
   follows: Server | undefined;
 
@@ -54,7 +54,7 @@ export class Server extends SimulatedPeer {
     public list: List,
     /** The list in `/quorate`, according to this server's history. */
     readonly recorded: (own: Server) => List | undefined,
-    /** It had data when it was started, or may make an empty database of its own. */
+    /** The server had data when it was started, or may create an empty database. */
     readonly made: boolean,
   ) {
     super(host, disk, listensAt, fetchMs, patience);
@@ -76,7 +76,7 @@ export class Server extends SimulatedPeer {
 
 export class Zab extends Elections<Server, ZabMedium> {
   protected readonly timeoutMs = SILENT_MS;
-  /** The transaction that brought a list; a list that was only ever in a file has none. */
+  /** The version of each list: the transaction that introduced it. A list that was only ever in a file has no version. */
   readonly #versions = new WeakMap<List, number>();
 
   /** `fixed`: the lists are static, so the servers do not exchange them. */
@@ -87,7 +87,7 @@ export class Zab extends Elections<Server, ZabMedium> {
   versionOf(list: List): number {
     return this.#versions.get(list) ?? 0;
   }
-  /** A list from a file. */
+  /** Registers a list that was read from a file, with its version. */
   read(list: List, version: number): List {
     if (version > 0) this.#versions.set(list, version);
     return list;
@@ -102,7 +102,7 @@ export class Zab extends Elections<Server, ZabMedium> {
     return leader?.reigns && server.disk.log === leader.disk.log ? leader : undefined;
   }
 
-  /** Appends to a leader's history: true when a majority holds it. */
+  /** Appends an entry to a leader's history. True if a majority holds the entry. */
   propose(leader: Server, next: { readonly list?: List; readonly note?: string } = {}): boolean {
     const { disk } = leader;
     const entry = following(disk.log, disk.term, next.list ?? disk.log.config, next.note);
@@ -113,7 +113,7 @@ export class Zab extends Elections<Server, ZabMedium> {
     return disk.commit.index >= entry.index;
   }
 
-  /** A list is being changed already: a second change has to wait. */
+  /** Whether a reconfiguration is in progress. A second one has to wait for it. */
   changing(leader: Server): boolean {
     return this.versionOf(leader.disk.log.config) > this.versionOf(leader.list);
   }
@@ -131,7 +131,7 @@ export class Zab extends Elections<Server, ZabMedium> {
     return majority(list, able);
   }
 
-  /** The lists by which it counts a majority: the one in force, and the one that was proposed last. */
+  /** The lists in each of which a server needs a majority: the list in force, and the one that was proposed last. */
   #views(server: Server): readonly List[] {
     const { config } = server.disk.log;
     if (this.fixed) return [server.list];
@@ -144,7 +144,7 @@ export class Zab extends Elections<Server, ZabMedium> {
   #counts(server: Server, id: string): boolean {
     return this.#views(server).some((list) => isVoter(list, id));
   }
-  /** A leader is reached at the address that one's own list has for it. */
+  /** Whether the server reaches the leader. It connects to the address that its own list has for that leader. */
   #reaches(server: Server, leader: Server): boolean {
     return !this.fixed ||
       server.list.some((member) =>
@@ -231,7 +231,7 @@ export class Zab extends Elections<Server, ZabMedium> {
     for (const server of group) {
       server.hearing = true;
       server.leader = leader.id;
-      // How long it looked for a leader before says nothing about the next time.
+      // Reset the server's timeout, because the length of its last search for a leader says nothing about the next one.
       server.patience = Math.min(server.patience, SILENT_MS + 1_000);
       if (server === leader) continue;
       server.disk.term = disk.term;
@@ -273,7 +273,10 @@ export class Zab extends Elections<Server, ZabMedium> {
     }
   }
 
-  /** FastLeaderElection: votes go to the newest history, then to the highest id, among those whom the voter's list knows. */
+  /**
+   * As in FastLeaderElection, a server votes for the newest history, and then for the highest id, among the servers in its
+   * own list.
+   */
   #stand(server: Server, up: readonly Server[], now: number): boolean {
     const looking = up.filter((other) =>
       other === server ||
@@ -319,7 +322,7 @@ export class Zab extends Elections<Server, ZabMedium> {
   }
 }
 
-/** A transaction's id: its epoch, and its place. */
+/** The zxid of an entry: its epoch in the high 32 bits, and its index in the low ones. */
 export const zxidOf = (entry: Entry): number => entry.term * 2 ** 32 + entry.index;
 
 const better = (one: Server, other: Server): boolean =>

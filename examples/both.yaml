@@ -1,5 +1,5 @@
-# etcd and ZooKeeper on the same three nodes, each with a loop of its own. Every host under nodes: counts for both: where
-# the hosts of the two differ, write two files into a folder (docs/fleets.md).
+# etcd and ZooKeeper on the same three nodes. Quorate manages each service separately, but checks every host under
+# nodes: for both. If the two services have different hosts, put two configs into a folder (docs/fleets.md).
 version: 1
 
 ssh: { user: root }

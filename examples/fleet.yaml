@@ -1,4 +1,5 @@
-# Many services on few hosts. An anchor (&) says once what all share; << takes it over, and what stands beside wins.
+# Many services on few hosts. An anchor (&) names the settings that they share, and << merges them into a service.
+# The service's own keys override the merged ones.
 version: 1
 
 ssh: { user: root, knownHosts: [/etc/quorate/known_hosts] }

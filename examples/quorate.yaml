@@ -7,7 +7,7 @@ nodes:
   n1: { host: 10.0.0.11 }
   n2: { host: 10.0.0.12 }
   n3: { host: 10.0.0.13 }
-  # Not a member: put it in the place of one below, and `quorate apply` replaces that one.
+  # n4 is not a member. Put it in the place of a member below, and `quorate apply` replaces that member.
   n4: { host: 10.0.0.14 }
 
 services:

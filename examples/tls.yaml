@@ -1,5 +1,5 @@
-# etcd with TLS between all, on a network of its own. Certificates and the credentials of etcdctl are on the nodes
-# already; Quorate never sees them.
+# etcd with TLS for peers and clients, on a separate network. The certificates and the credentials of etcdctl are
+# already on the nodes; Quorate never sees them.
 version: 1
 
 ssh:

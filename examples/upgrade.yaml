@@ -1,5 +1,5 @@
-# Upgrades etcd to 3.6.17, one member at a time. The way there goes over 3.5.33.
-# The archives are those of https://github.com/etcd-io/etcd/releases, on the management node.
+# Upgrades etcd to 3.6.17, one member at a time, by way of 3.5.33. The archives are on the management node, and
+# come from https://github.com/etcd-io/etcd/releases.
 version: 1
 
 nodes:

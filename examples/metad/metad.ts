@@ -1,6 +1,6 @@
 /**
- * A plugin of one's own, whole: it keeps metad, the small metadata service beside it. It holds no I/O: it gives shell
- * text to run on a node, reads the answers, and has a playbook.
+ * A complete custom plugin for metad, the small metadata service in this folder. It does no I/O: it supplies shell text that
+ * runs on a node, parses the answers, and has a playbook.
  *
  * @module
  */
@@ -10,8 +10,8 @@ import { metadPlaybook } from "./playbook.ts";
 import { readMetad, readPeers } from "./read.ts";
 
 /**
- * Whose data lies in a directory, read without metad: its identity is the last thing that it writes of a first start, so
- * what lies there without one was never anybody's.
+ * Prints the ids of the data in a directory, without running metad. A first start writes the file `identity` last, so a
+ * directory without that file has no member's data.
  */
 const SHELL = `metad_disk_id() {
 	[ -e "$1" ] || return 1
@@ -28,7 +28,7 @@ const SHELL = `metad_disk_id() {
 }
 `;
 
-/** A follower hears of a commit with the next heartbeat: so far behind is in sync. */
+/** A follower learns of a commit with the next heartbeat, so it counts as in sync up to this many entries behind. */
 const IN_SYNC_ENTRIES = 5n;
 
 export default definePlugin({
@@ -42,7 +42,7 @@ export default definePlugin({
       facts: metad,
       unit,
       dataDir,
-      // On an empty disk, metad would get its former id from the leader, and vote without what it has acknowledged.
+      // On an empty disk, metad would get its former id from the leader, and vote although it has lost acknowledged writes.
       dataFiles: { data: "identity" },
       process: "metad",
       programs: ["metad"],

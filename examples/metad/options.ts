@@ -1,5 +1,5 @@
 /**
- * What a metad service's `options:` say, and what follows from them.
+ * The `options:` of a metad service, and the values that are derived from them.
  *
  * @module
  */

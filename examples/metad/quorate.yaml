@@ -1,4 +1,4 @@
-# metad, kept by the plugin beside this file: see README.md.
+# metad, managed by the plugin beside this file: see README.md.
 version: 1
 
 ssh:

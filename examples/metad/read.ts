@@ -1,5 +1,5 @@
 /**
- * What metad's answers say. Nothing here has a default that could be taken for proof: what cannot be read is unknown.
+ * Parses metad's answers. Whatever cannot be read is unknown, because a default could be mistaken for a fact.
  *
  * @module
  */
@@ -38,7 +38,7 @@ function viewOf(status: Json | undefined, asks: Asks): ServiceView {
   const identity = clusterId && memberId ? { clusterId, memberId } : undefined;
   const leaderId = text(status?.leader);
   const read = jsonOf(asks.members);
-  // Through this very member, and by a majority: that it answers is the first signal of its health.
+  // The member is healthy only if a majority has confirmed a read through this very member.
   const linearizable: Tri = read !== undefined && read.by === memberId && read.cluster === clusterId
     ? "yes"
     : status !== undefined && leaderId === undefined
@@ -64,21 +64,21 @@ function viewOf(status: Json | undefined, asks: Asks): ServiceView {
 const saidBy = (asked: Asked | undefined): string =>
   asked?.code === "timedOut" ? "metad did not answer in time" : asked?.err.trim().split("\n").at(-1) ?? "";
 
-/** A list counts whole or not at all: one member that cannot be read must not look like one that is not there. */
+/** One unreadable entry makes the whole list unknown, because that member would otherwise seem to have left. */
 function membersOf(list: unknown): readonly RecordedMember[] | undefined {
   if (!Array.isArray(list) || list.length === 0) return undefined;
   const members = list.map((one: Json): RecordedMember | undefined => {
     const [id, url] = [text(one.id), text(one.url)];
     const role = one.role === "learner" || one.role === "voter" ? one.role : undefined;
     if (id === undefined || url === undefined || role === undefined) return undefined;
-    // Without a name it was registered and never started.
+    // A member without a name was registered, but has never started.
     const name = text(one.name) ?? "";
     return { id, name, role, peerUrls: [url], clientUrls: name === "" ? [] : [url] };
   });
   return members.every((m) => m !== undefined) ? members : undefined;
 }
 
-/** `metad_disk_id`: 0 with both ids, 1 where there is no data, anything else where it cannot be told. */
+/** `metad_disk_id` exits with 0 and prints both ids, or with 1 if there is no data. Any other result is unknown. */
 function diskOf(asked: Asked | undefined): Identity | "none" | "unknown" {
   if (asked?.code === 1) return "none";
   const [, clusterId, memberId] = asked?.code === 0
@@ -87,7 +87,10 @@ function diskOf(asked: Asked | undefined): Identity | "none" | "unknown" {
   return clusterId === undefined || memberId === undefined ? "unknown" : { clusterId, memberId };
 }
 
-/** "yes" only from the member itself; "no" only when it did not answer a member that can be asked. */
+/**
+ * A member is healthy only if it has answered itself. It is down if it has never started, or has failed to answer a healthy
+ * member.
+ */
 export const readPeers = (asks: Asks, members: readonly RecordedMember[]): Readonly<Record<string, Tri>> =>
   Object.fromEntries(members.map((m): [string, Tri] => {
     const asked = asks[`peer.${m.id}`];

@@ -34,7 +34,7 @@ groups:
         annotations:
           summary: "{{ $labels.node }} cannot be managed. Run `quorate hosts`."
       - alert: QuorateChangeFailing
-        # Runs between two tries have another outcome, so this counts failures over time.
+        # The runs between two attempts do not fail, so this rule counts the failures over a period.
         expr: increase(quorate_runs_total{outcome="failed"}[30m]) > 1.5
         labels: { severity: warning }
         annotations:
@@ -81,7 +81,7 @@ groups:
         annotations:
           summary: "{{ $labels.config }}, its playbook or its plugin does not load. Run `quorate validate`."
       - alert: QuorateNotRunning
-        # Longer than `policy.deadline`: the file is written when a run ends.
+        # This is longer than `policy.deadline`, because the file is written only when a run ends.
         expr: time() - quorate_run_timestamp_seconds > 15 * 60
         labels: { severity: warning }
         annotations:

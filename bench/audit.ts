@@ -1,5 +1,5 @@
 /**
- * `audit --from` on three hosts, in turns with `status` on the same hosts.
+ * Measures `audit --from` on three hosts, alternating with `status` on the same hosts.
  *
  * @module
  */
@@ -26,7 +26,7 @@ export async function audit(rounds = 7): Promise<readonly Row[]> {
     audits.push(await run(2, "audit", "--from", "n1"));
     statuses.push(await run(0, "status", "-c", config, "--state", `${lab.dir}/state`));
   }
-  // The first of each fills caches.
+  // The first run of each command only fills caches.
   const of = (costs: readonly Cost[], what: "ms" | "cpuMs") => costs.slice(1).map((one) => one[what]);
   return (["ms", "cpuMs"] as const).map((what) => ({
     what: `audit --from, three hosts: ${what === "ms" ? "wall" : "CPU"}`,

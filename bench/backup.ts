@@ -41,7 +41,7 @@ export async function backup(rounds = 1, megabytes = 2000): Promise<readonly Row
   await using cluster = await Cluster.up("bench-backup");
   const bucket = await s3Server(cluster.site.lab, `${cluster.dir}/s3`);
   await cluster.fill(megabytes);
-  // The server creates its volumes at the first write, which neither side should wait for.
+  // The S3 server creates its volumes at the first write. Do that now, so that no measurement includes it.
   await cluster.site.lab.mustExec([
     "sh",
     "-ec",
@@ -82,7 +82,7 @@ function rowsOf(what: string, runs: Compared<Run>, times: number): readonly Row[
   ];
 }
 
-/** Neither side waits for the writes of the other. */
+/** Measures a command. The disk is synced first, so that the command does not wait for the writes of the previous one. */
 async function timed({ site: { lab }, dir }: Cluster, argv: readonly string[]): Promise<Run> {
   await lab.mustExec(["sync", "-f", dir], { timeoutMs: 600_000 });
   const { cgroup } = placeOf(lab.name);
@@ -115,7 +115,7 @@ async function backups(
 ): Promise<Compared<Run>> {
   const { site, dir } = cluster;
   const ssh = sshFlags(cluster);
-  // The script does not restore its snapshot for a test either.
+  // Verification is off, because the script does not test its snapshot either.
   const config = await cluster.config({}, {
     copyTo: [bucket],
     verify: false,
@@ -141,11 +141,14 @@ async function backups(
   return { ours, theirs };
 }
 
-/** From empty members and an empty state directory, until all three serve. The script restores all of them at the same time. */
+/**
+ * Measures a restore from empty members and an empty state directory until all three serve. The script restores all members
+ * at the same time.
+ */
 async function restores(cluster: Cluster, bucket: Bucket, rounds: number): Promise<Compared<Restore>> {
   const { site, dir, members } = cluster;
   const file = `${dir}/snapshot.db`;
-  // Watching the outage for `deadAfter` is waiting by design, which the script leaves to its operator.
+  // `deadAfter` is short, because Quorate deliberately waits that long, while the script leaves that wait to its operator.
   const config = await cluster.config({ deadAfter: "0s" }, { copyTo: [bucket] });
   const afterLoss = async (restore: () => Promise<Run>): Promise<Restore> => {
     await site.lab.each(members, `systemctl disable --now etcd; rm -rf ${DATA} /var/lib/quorate`);

@@ -1,6 +1,7 @@
 /**
- * The least that a program on this runtime can do: it sends `DIR/checks/HOST` to each host at once, over a connection of
- * ssh2 each, and prints what comes back. It reads no config, verifies no host key and understands no answer.
+ * The baseline for a steady run: the least that a program on this runtime can do. It sends `DIR/checks/HOST` to all hosts at
+ * once, over one ssh2 connection each, and prints the answers. It reads no config, verifies no host key and parses no
+ * answer.
  *
  * `deno run -A bench/bare.ts DIR HOST…`
  *

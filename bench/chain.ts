@@ -1,5 +1,5 @@
 /**
- * The changes of members that are measured, in an order in which each begins where the one before has ended.
+ * The membership changes that are measured. Each begins with the cluster that the previous one has left.
  *
  * @module
  */
@@ -7,18 +7,21 @@ import type { Lab } from "../lab/mod.ts";
 
 export interface Operation {
   readonly what: string;
-  /** What the hand-written script is called with. */
+  /** The arguments of the hand-written script. */
   readonly hand: readonly string[];
-  /** Who the members are afterwards. */
+  /** The members after the change. */
   readonly members: readonly string[];
   readonly before?: (lab: Lab) => Promise<unknown>;
   readonly deadHost?: true;
-  /** No etcd is started by it. */
+  /** The change starts no etcd process. */
   readonly startsNone?: true;
 }
 
 const DATA = "/var/lib/etcd/default";
-/** Within about five seconds of a start etcd refuses changes: a change that comes then would measure that. */
+/**
+ * etcd refuses changes for about five seconds after a start. The benchmark waits that long, so that it does not measure this
+ * delay.
+ */
 const SETTLED_MS = 6_000;
 
 export const chain: readonly Operation[] = [
@@ -86,7 +89,7 @@ export const chain: readonly Operation[] = [
   },
 ];
 
-/** One way to carry out the changes, with hosts of its own. */
+/** Quorate or a script, with its own hosts, on which it carries out the changes. */
 export interface Walker {
   readonly name: string;
   readonly lab: Lab;
@@ -94,8 +97,8 @@ export interface Walker {
 }
 
 /**
- * Leads all walkers through the first `count` changes, change by change, so that a busy minute is as busy for each of them.
- * Whoever fails is left behind: gives what failed, by name.
+ * Lets all walkers make the first `count` changes. They take turns after each change, so that a busy machine affects them
+ * equally. A walker that fails makes no further change. Returns the failures, by the name of the walker.
  */
 export async function walk(
   walkers: readonly Walker[],
@@ -130,7 +133,7 @@ export async function walk(
   return failed;
 }
 
-/** No service, no trace of one: as on a fresh disk. */
+/** Removes the service's process, data and marks from all hosts. */
 async function clean(lab: Lab): Promise<void> {
   await Promise.all(lab.hosts.map(({ name }) =>
     lab.must(
@@ -147,7 +150,7 @@ async function clean(lab: Lab): Promise<void> {
 const ctl = (lab: Lab, host: string): string =>
   `ETCDCTL_API=3 etcdctl --endpoints=${lab.hosts.find((h) => h.name === host)?.address}:2379`;
 
-/** Has the member on a host lead. */
+/** Transfers leadership to the member on this host. */
 async function lead(lab: Lab, host: string): Promise<void> {
   const status = await lab.must(host, `${ctl(lab, host)} endpoint status --cluster`);
   const members = status.split("\n").map((line) => line.split(", "));
@@ -158,7 +161,7 @@ async function lead(lab: Lab, host: string): Promise<void> {
   await lab.must(host, `ETCDCTL_API=3 etcdctl --endpoints=${from} move-leader ${heir[1]}`);
 }
 
-/** Asks each member itself: the program that is measured is not believed. */
+/** Verifies the result by asking each member directly, without relying on the program that is measured. */
 async function witness(lab: Lab, { what, members }: Operation): Promise<void> {
   for (const host of members) {
     const said = await lab.must(host, `${ctl(lab, host)} get x && ${ctl(lab, host)} member list`);

@@ -1,6 +1,6 @@
 /**
- * What the node check costs a host with one healthy etcd member beyond the login: CPU of all the host's processes, etcd's
- * included, while checks come in, without what they use when none comes, and without what a script costs that does nothing.
+ * Measures the CPU time that one node check costs a host with one healthy etcd member. It counts all processes of the host,
+ * including etcd. It subtracts their idle CPU time, and the cost of a login with an empty script.
  *
  * @module
  */
@@ -12,10 +12,10 @@ import { apply, configure } from "./manager.ts";
 import type { Row } from "./rows.ts";
 
 const CHECKS = 10;
-/** What a check may cost of that of 200c7f0, which asked etcd by three programs. */
+/** The budget of a check, as a fraction of the check in commit 200c7f0, which ran three programs to query etcd. */
 const AGAINST_FIRST = 1 / 3;
 
-/** `against`: another tree of Quorate, whose checks are sent to the same host in turns with these. */
+/** `against`: the source of another version, whose checks are sent to the same host in turns with those of this one. */
 export async function checkCost(rounds = 5, against?: string): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-check", hosts: 3 });
   const config = await configure(lab, { metadata: ["n1", "n2", "n3"] });
@@ -54,7 +54,7 @@ export async function emptyCost(lab: Lab): Promise<number> {
   return await costOf(lab, `${lab.dir}/nothing`, keptOpen(lab));
 }
 
-/** Of one check, in milliseconds of CPU. */
+/** The CPU time of one check, in milliseconds. */
 export async function costOf(lab: Lab, script: string, options: string): Promise<number> {
   const ssh =
     `ssh -F none -i ${lab.dir}/id_ed25519 -o UserKnownHostsFile=${lab.dir}/known_hosts ${options} n1`;

@@ -1,5 +1,5 @@
 /**
- * The node checks of a config as files, for peers to send: the scripts that a steady run sends.
+ * Writes the node checks of a config to files, so that other SSH clients can send the same scripts as a steady run.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { checkScript, shortCheckScript } from "../src/node/check.ts";
 import type { Plugin } from "../src/playbook/contract/define_plugin.ts";
 import { configFormat } from "../src/manager/registry.ts";
 
-/** Writes `<lab.dir>/checks/<host>` for each host that a service looks at; gives their names. */
+/** Writes `<lab.dir>/checks/<host>` for each host that a service checks, and returns the names of those hosts. */
 export async function writeChecks(lab: Lab, path: string, plugin: Plugin = etcd): Promise<readonly string[]> {
   const { config } = await loadConfig({ env: {}, cwd: "/", path }, { ...configFormat, plugins: [plugin] });
   if (config === undefined) throw new Error(`${path} is no config`);
@@ -31,7 +31,7 @@ export async function writeChecks(lab: Lab, path: string, plugin: Plugin = etcd)
   return hosts;
 }
 
-/** The same by another tree, whose imports are its own; they go to `<dir>/checks/<host>`. */
+/** Like `writeChecks`, but with the source of another version. The files go to `<dir>/checks/<host>`. */
 export async function writeChecksOf(tree: string, dir: string, path: string): Promise<void> {
   const { stderr, success } = await new Deno.Command(Deno.execPath(), {
     args: [
@@ -43,9 +43,9 @@ export async function writeChecksOf(tree: string, dir: string, path: string): Pr
   if (!success) throw new Error(`${tree} writes no checks: ${new TextDecoder().decode(stderr)}`);
 }
 
-/** Throws unless each host's document came back; a client may quote it, or print it twice. */
+/** Throws unless the output has the answer of each host. A client may quote an answer, or print it twice. */
 export function mustAnswer(said: string, hosts: readonly string[]): void {
-  // No two hosts give the same answers: a member has a name.
+  // Each host's answers contain its member's name, so distinct answers are counted.
   const bytes = [...said.matchAll(/\\*"bytes\\*":\\*"([\w+/=]+)/g)].map((m) => m[1]);
   const answers = new Set(bytes).size;
   if (answers !== hosts.length) {

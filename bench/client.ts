@@ -1,6 +1,6 @@
 /**
- * Programs on the management side, with what they cost. A program runs in a cgroup of its own: what it leaves in the
- * background (an OpenSSH master) counts as well, and is ended with it.
+ * Runs programs on the management side, and measures their cost. Each program runs in its own cgroup. So its background
+ * processes, such as an OpenSSH master, are measured too, and are killed with it.
  *
  * @module
  */
@@ -13,7 +13,7 @@ export interface Cost extends Finished {
   readonly startedAt: number;
   /** From its start to its end, in milliseconds. */
   readonly ms: number;
-  /** User and system time of it and all that it started, in milliseconds. */
+  /** The user and system time of the program and all its children, in milliseconds. */
   readonly cpuMs: number;
   /** The peak memory of the program itself (VmHWM), in MB. */
   readonly peakMb: number;
@@ -21,7 +21,7 @@ export interface Cost extends Finished {
 
 const SAMPLE_MS = 20;
 
-/** Runs a program to its end; throws where it does not end with 0. */
+/** Runs a program until it exits. Throws unless its exit code is 0. */
 export async function cost(lab: Lab, argv: readonly string[], options: SpawnOptions = {}): Promise<Cost> {
   const place = placeOf(lab.name);
   const cgroup = `${place.cgroup}/client-${crypto.randomUUID()}`;
@@ -53,7 +53,7 @@ export const cpuOf = (cgroup: string): number =>
 export const peakOf = (pid: number): number =>
   Number(/^VmHWM:\s+(\d+) kB$/m.exec(read(`/proc/${pid}/status`))?.[1] ?? 0);
 
-/** Empty once a process is gone. */
+/** Reads a file in /proc. The result is empty if the process has exited. */
 function read(path: string): string {
   try {
     return Deno.readTextFileSync(path);

@@ -67,7 +67,7 @@ export class Cluster implements AsyncDisposable {
     return this.#witness.serves("etcd", this.site.address(host));
   }
 
-  /** The same for each member. One after another, so that the client adds little load. */
+  /** The time at which each member serves. They are asked one after another, so that the client adds little load. */
   async allServe(): Promise<readonly number[]> {
     const times: number[] = [];
     for (const host of this.members) times.push(await this.serves(host));

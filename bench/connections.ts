@@ -52,7 +52,7 @@ export async function connections(rounds = 5): Promise<readonly Row[]> {
   return [{ what: `status with ${CONNECTIONS} connections`, unit: "ms", ours, peer }];
 }
 
-/** A check that gives up on the table would be fast too. */
+/** Checks that `status` has listed the client, because a check that gave up on the connection table would be fast too. */
 function mustList({ services: [service] }: StatusDocument, unit: string): void {
   const client = service?.clients?.find((listed) => listed.unit === unit);
   assert.deepEqual(client?.connectedTo, [MEMBER], JSON.stringify(service?.clients));

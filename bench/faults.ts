@@ -9,7 +9,7 @@ import type { Managed } from "../test/lab/managed.ts";
 export const FAULTS = { killed: "process killed", wiped: "data wiped", lost: "host lost" } as const;
 export type Kind = keyof typeof FAULTS;
 
-/** A script after which one kill fails this unit, however often that happens. `lines` are more settings of the service. */
+/** A script that makes systemd leave this unit failed after every kill. `lines` are further settings of the service. */
 export const withoutRestarts = (unit: string, ...lines: readonly string[]): string =>
   `mkdir -p /etc/systemd/system/${unit}.service.d
 cat >/etc/systemd/system/${unit}.service.d/bench.conf <<END
@@ -22,7 +22,7 @@ export async function inject(site: Managed, kind: Kind, host: string): Promise<n
   const pid = `pid=$(systemctl show -p MainPID --value ${site.unitOn(host)}) && [ "$pid" -gt 0 ]`;
   const wipe = kind === "wiped" ? `kill -STOP $pid && find ${site.dataOn(host)} -mindepth 1 -delete &&` : "";
   if (kind === "lost") {
-    // The link goes first, so that no connection is closed in good order. The host is connected again when it boots.
+    // The network link is cut first, so that no connection is closed cleanly. The host is connected again when it boots.
     await site.lab.cut(host);
     await site.lab.kill(host);
     await site.lab.heal(host);

@@ -1,20 +1,20 @@
 #!/bin/bash
-# What an engineer who knows etcd well would write by hand for one change, and nothing beside it: everything that can
-# go in parallel does, nothing waits longer than it must, and each host has one SSH connection (with the cheap key
-# exchange, unlike OpenSSH's default).
+# The baseline for the benchmarks: the script that an etcd expert would write by hand for one change. It runs commands in
+# parallel wherever it can and never waits longer than necessary. Each host has one SSH connection, which uses a faster key
+# exchange than OpenSSH's default.
 #
 #   hand.sh careful|bare DIR OPERATION HOST…
 #
-# DIR holds id_ed25519 and known_hosts. `careful` looks first at all hosts, takes a snapshot before a membership change,
-# fetches it and compares its hash, and verifies every member afterwards; `bare` trusts that all is as it should be.
+# DIR holds id_ed25519 and known_hosts. `careful` first checks all hosts. Before a membership change it takes a snapshot,
+# downloads it and compares its hash, and afterwards it verifies every member. `bare` does none of this.
 #
 #   bootstrap MEMBER…                  add NEW MEMBER…
 #   remove OLD MEMBER…                 remove-leader OLD MEMBER…
-#   replace NEW OLD MEMBER…            the new one first: the old one is healthy
-#   replace-dead NEW OLD MEMBER…       the old one first
+#   replace NEW OLD MEMBER…            OLD is healthy, so NEW is added first
+#   replace-dead NEW OLD MEMBER…       OLD is dead, so it is removed first
 #   repair WIPED MEMBER…
 #
-# MEMBER… are those that stay. ALL, in the environment, names the hosts of the inventory.
+# MEMBER… lists the members that stay. The environment variable ALL lists the hosts of the inventory.
 set -euo pipefail
 mode=$1 dir=$2 operation=$3
 shift 3
@@ -38,7 +38,7 @@ each() {
 	for pid in "${pids[@]}"; do wait "$pid" || return; done
 }
 
-# HOST…: one connection each; a host that does not answer is left out.
+# HOST…: opens one connection to each host, and leaves out a host that does not answer.
 login() {
 	local host pids=()
 	for host; do ssh "${ssh[@]}" -fMN "$host" </dev/null >/dev/null 2>&1 & pids+=($!); done
@@ -70,7 +70,7 @@ look() {
 	done
 }
 
-# After a linearizable read; fetched from the same host, and its hash compared.
+# Takes a snapshot after a linearizable read, downloads it from the same host, and compares its hash.
 backup() {
 	[ "$mode" = careful ] || return 0
 	local host=${members[0]} file=/root/snapshot.db ctl there
@@ -80,7 +80,7 @@ backup() {
 	[ "$(sha256sum <"$work/.snapshot.db")" = "$there" ] || fail "the snapshot was damaged on its way"
 }
 
-# HOST…: until each serves a linearizable read.
+# HOST…: waits until each host serves a linearizable read.
 healthy() {
 	local host pids=() pid
 	for host; do
@@ -89,7 +89,7 @@ healthy() {
 	for pid in "${pids[@]}"; do wait "$pid"; done
 }
 
-# HOST…: these are the members, all of them started voters, each enabled.
+# HOST…: checks that exactly these hosts are the members, and that each is a started voter with an enabled unit.
 verify() {
 	[ "$mode" = careful ] || return 0
 	local host pids=() pid
@@ -105,7 +105,7 @@ verify() {
 	done
 }
 
-# HOST STATE CLUSTER
+# HOST STATE CLUSTER: the settings of the member on HOST.
 settings() {
 	cat <<-END
 		ETCD_NAME=$1
@@ -121,12 +121,12 @@ settings() {
 }
 start="cat >/etc/default/etcd; systemctl enable -q etcd; systemctl start etcd"
 
-# HOST: its member id, as the first member tells it.
+# HOST: prints the member id of HOST, as the first member reports it.
 id_of() {
 	on "${members[0]}" "$(etcdctl "${ip[${members[0]}]}") member list" | awk -F', ' -v url="http://${ip[$1]}:2380" '$4 == url { print $1 }'
 }
 
-# COMMAND…: by the first member, until the cluster takes it.
+# COMMAND…: runs an etcdctl command on the first member, and repeats it until the cluster accepts it.
 change() { on "${members[0]}" "until $(etcdctl "${ip[${members[0]}]}") $* 2>/dev/null; do sleep 0.1; done"; }
 
 join() {

@@ -30,7 +30,10 @@ export async function idle(rounds = 3): Promise<readonly Row[]> {
 
 type Costs = Readonly<Record<"manager" | "host" | "peakMb", number[]>>;
 
-/** CPU milliseconds of each timer run and of each idle minute, and the `watch`, which still runs. */
+/**
+ * Returns the CPU milliseconds of each timer run and of each idle minute. It also returns the `watch`, which is still
+ * running.
+ */
 export async function idleCost(
   services: Services,
   rounds: number,

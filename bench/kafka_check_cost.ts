@@ -1,6 +1,6 @@
 /**
- * What the node check costs a Kafka controller's host, against etcd's in turns, by the method of check_cost.ts. Each cluster has one
- * member, so that host pays for the leader's answers too.
+ * Measures the cost of the node check on a Kafka controller's host and on an etcd host in turns, as check_cost.ts does. Each
+ * cluster has one member, so its host also bears the cost of the leader's answers.
  *
  * @module
  */

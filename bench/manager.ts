@@ -1,5 +1,5 @@
 /**
- * Quorate as a process, and the configs that it is given.
+ * Starts Quorate as a process for benchmarks, and writes its configs.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { type Cost, cost } from "./client.ts";
 
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 
-/** A program of this folder or of `src`, on the runtime that all of them share. */
+/** The command line that runs a program of this folder or of `src` with the current Deno. */
 export const deno = (path: string, ...args: readonly string[]): string[] => [
   Deno.execPath(),
   "run",
@@ -22,21 +22,21 @@ export const deno = (path: string, ...args: readonly string[]): string[] => [
   ...args,
 ];
 
-/** The executable that `QUORATE` names, or the source on the same runtime as the peers. */
+/** The command line of the executable that `QUORATE` names, or else of the source, on the same Deno as the compared programs. */
 export function quorate(...args: readonly string[]): string[] {
   const executable = Deno.env.get("QUORATE");
   return executable === undefined ? deno("../src/main.ts", ...args) : [executable, ...args];
 }
 
-/** The executable or the source of this tree; or the source of another tree, with what that one imports. */
+/** The command line of this version, or of the source in another `tree` with that tree's own imports. */
 export const quorateOf = (tree: string | undefined): readonly string[] =>
   tree === undefined
     ? quorate()
     : [Deno.execPath(), "run", "-A", "--no-check", "--config", `${tree}/deno.json`, `${tree}/src/main.ts`];
 
 /**
- * What is shipped of a tree: its bundle, loaded lazily, on the runtime and with the flags that its executable has. `deno run` of the source
- * spends more on the start, the more files there are. The bundle lacks the files of `quorate types`.
+ * Builds the bundle of a tree, and returns the command line that runs it with the executable's runtime and flags. `deno run`
+ * of the source would start more slowly, the more files the source has. The bundle lacks the files of `quorate types`.
  */
 export async function shippedOf(tree: string, folder: string): Promise<readonly string[]> {
   const url = (path: string): string => JSON.stringify(pathToFileURL(path).href);
@@ -52,17 +52,17 @@ export async function shippedOf(tree: string, folder: string): Promise<readonly 
   return [Deno.execPath(), "run", "-A", ...sealed, `${lazy}/main.js`];
 }
 
-/** What is shipped of this tree, in the lab's folder. */
+/** Builds the bundle of this tree in the lab's folder. */
 export const shipped = (lab: Lab): Promise<readonly string[]> => shippedOf(file(".."), `${lab.dir}/quorate`);
 
-/** Fetches what another tree imports; throws with what Deno said. */
+/** Downloads the imports of another tree. Throws with Deno's output if that fails. */
 export async function warmTree(tree: string): Promise<void> {
   const args = ["cache", "-q", "--no-lock", "--config", `${tree}/deno.json`, `${tree}/src/main.ts`];
   const { success, stderr } = await new Deno.Command(Deno.execPath(), { args }).output();
   if (!success) throw new Error(`Cannot fetch what ${tree} imports: ${new TextDecoder().decode(stderr)}`);
 }
 
-/** Writes a config of etcd services by name; every host of the lab is under `nodes:`, unless told. */
+/** Writes a config with these etcd services. By default, every host of the lab is under `nodes:`. */
 export async function configure(
   lab: Lab,
   services: Readonly<Record<string, readonly string[]>>,
@@ -70,7 +70,7 @@ export async function configure(
   hosts: Lab["hosts"] = lab.hosts,
 ): Promise<string> {
   const path = `${lab.dir}/quorate-${crypto.randomUUID()}.yaml`;
-  // Stabilizing is waiting by design, for both sides to leave out.
+  // `stabilize` is a deliberate wait, so neither Quorate nor the compared script includes it.
   const policy = { stabilize: "0s", deadline: "3m" };
   await Deno.writeTextFile(
     path,
@@ -88,11 +88,11 @@ export async function configure(
   return path;
 }
 
-/** `quorate apply`; throws where it ends with another code than 0. */
+/** Runs `quorate apply`. Throws unless its exit code is 0. */
 export const apply = (lab: Lab, config: string, state: string, ...args: readonly string[]): Promise<Cost> =>
   applyBy(quorate(), lab, config, state, ...args);
 
-/** The same by one of several programs. */
+/** Like `apply`, but with the given program. */
 export const applyBy = (
   program: readonly string[],
   lab: Lab,
@@ -101,7 +101,7 @@ export const applyBy = (
   ...args: readonly string[]
 ): Promise<Cost> => cost(lab, [...program, "apply", "-c", config, "--state", `${lab.dir}/${state}`, ...args]);
 
-/** The same, and throws where it finds anything to do or to say. */
+/** Runs `apply`, and throws if it changes or prints anything. */
 export async function steadyRun(
   lab: Lab,
   config: string,

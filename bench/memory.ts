@@ -1,6 +1,6 @@
 /**
- * Peak memory of a steady run over 200 real hosts. Three of them are the members of an etcd service; on the others etcd is
- * installed and does not run, and each is looked at, as S1 asks: 200 members would not fit on one machine.
+ * Measures the peak memory of a steady run over 200 real hosts. Three of them are the members of an etcd service, because
+ * 200 members would not fit on one machine. The others have etcd installed but stopped, and each is checked, as S1 requires.
  *
  * @module
  */
@@ -15,7 +15,7 @@ export async function memory(rounds = 3): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-memory", hosts: HOSTS });
   const services = { metadata: ["n1", "n2", "n3"] };
   const ssh = { connectTimeout: "60s" };
-  // A bootstrap has to know of every host under nodes: (S1), and 200 of them on two cores may not all answer in time.
+  // A bootstrap needs an answer from every host under nodes: (S1), and 200 hosts on two cores may not all answer in time.
   await apply(lab, await configure(lab, services, ssh, lab.hosts.slice(0, 3)), "state");
   const config = await configure(lab, services, ssh);
   const costs = [];

@@ -1,7 +1,8 @@
 /**
- * Each change of members, from the command to all healthy, against scripts written by hand: one that looks first, takes
- * the backup and verifies, as Quorate does, and one that only does it. With `against` an older tree of Quorate takes the
- * place of the second script. Each of the three leads five hosts of its own through the same chain of changes, in turns.
+ * Measures each membership change, from the command until all members are healthy, against two hand-written scripts. The
+ * first checks the hosts, takes a backup and verifies the result, as Quorate does. The second only makes the change. With
+ * `against`, an older version of Quorate takes the place of the second script. Each of the three makes the same chain of
+ * changes on its own five hosts, in turns.
  *
  * @module
  */
@@ -17,9 +18,9 @@ type By = "ours" | "older" | "careful" | "bare";
 
 const HAND = fileURLToPath(new URL("hand.sh", import.meta.url));
 const HERE = fileURLToPath(new URL("..", import.meta.url));
-/** A busy machine lets a change fail now and then, on any side: as many rounds are added for that. */
+/** On a busy machine, a change by Quorate or by a script sometimes fails. Up to this many rounds are added for that. */
 const SPARE_ROUNDS = 2;
-/** A bootstrap and an addition read every file that the others do. */
+/** The number of changes in the warm-up round. A bootstrap and an addition read every file that the other changes read. */
 const WARMING = 2;
 
 export interface OperationsOptions {
@@ -53,7 +54,7 @@ export async function operations({ rounds = 3, against }: OperationsOptions = {}
   let left = rounds;
   for (let round = 0; left > 0 && round <= rounds + SPARE_ROUNDS; round++) {
     state = `state-${round}`;
-    // The first one is short and not counted: it fills caches.
+    // The first round is short, and is not counted. It fills caches.
     const failed = await walk(walkers, round, warm ? undefined : WARMING);
     failed.forEach((why, name) =>
       console.log(`${name} failed, and is measured again in another round: ${why}`)

@@ -1,6 +1,6 @@
 /**
- * Planning alone, without a host: 1,000 services of five members with one change each; and reading the config that names
- * as many.
+ * Measures planning without hosts: 1,000 services of five members with one change each. It also measures reading a config
+ * with that many services.
  *
  * @module
  */
@@ -22,7 +22,7 @@ import { configFormat } from "../src/manager/registry.ts";
 const SERVICES = 1_000;
 const MEMBERS = 5;
 
-/** What is desired of six nodes, and what is seen on them. */
+/** Each change as the desired members among six nodes, and the observation of those nodes. */
 const changes:
   readonly ((nodes: readonly HostNode[]) => readonly [HostNode[], (target: Target) => Observation])[] = [
     (nodes) => [nodes.slice(0, 5), (target) => sampleCluster(target, nodes.slice(0, 4))],
@@ -108,7 +108,7 @@ function planAll(all: readonly Sample[]): void {
 
 interface Timed {
   readonly ms: number;
-  /** User and system time of this process, in milliseconds: what a busy machine does not change. */
+  /** The user and system time of this process, in milliseconds. A busy machine does not affect it. */
   readonly cpuMs: number;
 }
 

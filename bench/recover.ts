@@ -24,7 +24,7 @@ export async function recover(rounds = 3, megabytes = 600, against?: string): Pr
   const ssh = sshFlags(cluster);
   const file = `${dir}/db`;
   await cluster.fill(megabytes);
-  // Watching the outage for `deadAfter` is waiting by design, which the guide leaves to its operator.
+  // `deadAfter` is short, because Quorate deliberately waits that long, while the guide leaves that wait to its operator.
   const config = await cluster.config({ deadAfter: "0s" });
   const program = await shipped(site.lab);
   const older = against === undefined ? undefined : await shippedOf(against, `${site.lab.dir}/older`);

@@ -1,5 +1,6 @@
 /**
- * What a benchmark gives: rows of numbers, each beside a peer's from the same run, and the budget that they have.
+ * The result of a benchmark: rows of measurements, each with the measurements of a compared program from the same run, and
+ * with its budget.
  *
  * @module
  */
@@ -8,13 +9,13 @@ export interface Row {
   readonly what: string;
   readonly unit: "ms" | "MB";
   readonly ours: readonly number[];
-  /** Whom it is measured against, and what that one took. */
+  /** The program that Quorate is compared with, and its measurements. */
   readonly peer?: { readonly name: string; readonly values: readonly number[] };
-  /** Of medians: at most this much, this many times the peer's, or this much more than the peer's. */
+  /** The limit for the median: an absolute value, a multiple of the compared program's median, or an addition to it. */
   readonly budget?: { readonly most: number } | { readonly times: number } | { readonly plus: number };
 }
 
-/** Of an even count, the mean of the two in the middle; NaN of none. */
+/** The median. For an even count, it is the mean of the two middle values. NaN if there are no values. */
 export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (index: number) => sorted[index] ?? NaN;
@@ -22,7 +23,7 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? at(half) : (at(half - 1) + at(half)) / 2;
 }
 
-/** Whether the median is within its budget; undefined where it has none. */
+/** Whether the median is within its budget. Undefined if the row has no budget. */
 export function within({ ours, peer, budget }: Row): boolean | undefined {
   if (budget === undefined) return undefined;
   const mine = median(ours);
@@ -31,7 +32,7 @@ export function within({ ours, peer, budget }: Row): boolean | undefined {
   return "times" in budget ? mine <= budget.times * theirs : mine <= theirs + budget.plus;
 }
 
-/** A table for people. */
+/** The rows as a plain-text table. */
 export function table(rows: readonly Row[]): string {
   const head = ["what", "unit", "n", "median", "min–max", "peer", "its median", "ratio", "budget", ""];
   const lines = [head, ...rows.map(cells)];

@@ -47,7 +47,7 @@ export async function scale(
 
   // The services fail in turns, because `watch` backs off after the third exit of a member.
   const queue = [...members];
-  /** A follower fails in each of so many services. Returns the time until each serves again. */
+  /** Makes one follower fail in each of `count` services. Returns the time until each serves again. */
   const fail = async (kind: Kind, count: number): Promise<readonly number[]> => {
     const chosen = queue.splice(0, count);
     queue.push(...chosen);

@@ -7,7 +7,7 @@ import { DATA, Site } from "../test/lab/kit.ts";
 import { applyBy, configure, shipped } from "./manager.ts";
 import { Watch } from "./watch.ts";
 
-/** So many services are bootstrapped at a time. */
+/** The number of services that are bootstrapped at a time. */
 const BATCH = 8;
 /** etcd reserves 128 MB for its log, and the disks of the test hosts are in memory. An idle member writes far less than 8 MB. */
 const FREE_RESERVE =

@@ -1,6 +1,6 @@
 /**
- * A steady run of one service of three members, the whole process, against a bare program that sends the same checks;
- * and the least that a start can cost, against the runtime's own.
+ * Measures the whole process of a steady run for one service of three members, against a minimal program that sends the same
+ * checks. It also compares Quorate's shortest start with that of Deno alone.
  *
  * @module
  */
@@ -19,7 +19,7 @@ export async function single(rounds = 15): Promise<readonly Row[]> {
   const theirs = [];
   const version = [];
   const runtime = [];
-  // The first of each fills caches.
+  // The first round only fills caches.
   for (let round = 0; round <= rounds; round++) {
     const mine = await steadyRun(lab, config, "state");
     const bare = await cost(lab, deno("bare.ts", lab.dir, ...hosts));

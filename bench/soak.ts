@@ -1,6 +1,6 @@
 /**
- * `deno task soak --runs 1000`: as many steady runs in a row as a timer makes in a day, on real hosts. Nothing may be
- * said, and the state directory of the manager and what lies on the nodes may not grow.
+ * `deno task soak --runs 1000` makes about as many steady runs in a row as a timer makes in a day, on real hosts. No run may
+ * print anything, and neither the state directory nor Quorate's files on the nodes may grow.
  *
  * @module
  */
@@ -20,7 +20,7 @@ await using site = await Site.up("soak", { hosts: 3 });
 const config = site.config(["n1", "n2", "n3"]);
 await site.apply(config);
 
-/** Every file of the manager with its size; the lock holds a process id, whose length says nothing. */
+/** Lists every file in the state directory with its size. The size of the lock file is ignored, because it holds a process id. */
 async function managed(): Promise<string> {
   const { stdout } = await site.lab.exec([
     ...["find", site.state, "-type", "f", "-not", "-path", "*/locks/*", "-printf", "%P %s %T@\\n"],
@@ -28,7 +28,7 @@ async function managed(): Promise<string> {
   ]);
   return stdout.split("\n").sort().join("\n");
 }
-/** Every file of ours on the nodes. */
+/** Lists every file of Quorate on the nodes. */
 async function onNodes(): Promise<string> {
   const said = await Promise.all(
     site.lab.hosts.map(({ name }) =>
@@ -41,7 +41,7 @@ async function onNodes(): Promise<string> {
   return said.join("\n");
 }
 
-// The first steady run may still write down that all is well.
+// The first steady run may still record that the service is healthy.
 await site.quorate(config, "apply");
 const before = { managed: await managed(), onNodes: await onNodes(), touched: await site.revisions() };
 const began = performance.now();

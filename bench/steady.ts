@@ -1,6 +1,7 @@
 /**
- * A steady run over 48 hosts, 16 services of three members each, against other clients that send the same node checks to
- * the same hosts. The hosts' own work is on the same cores, so the wall says less than the client's CPU.
+ * Measures a steady run over 48 hosts, 16 services of three members each, against other clients that send the same node
+ * checks to the same hosts. The hosts share the cores with the client, so the client's CPU time says more than the elapsed
+ * time.
  *
  * @module
  */
@@ -18,10 +19,10 @@ const PEERS = {
   "ansible-core": "a peer of the benchmark: ansible-playbook",
 };
 
-/** Test hosts agree on keys in a cheaper way than `ssh` and sshd do by default, and a login is most of what `ssh` costs. */
+/** Restores sshd's default key exchange. Test hosts use a cheaper one, but the login is most of what `ssh` costs. */
 const DEFAULT_KEYS = "sed -i /^KexAlgorithms/d /etc/ssh/sshd_config && systemctl reload ssh";
 
-/** `against`: another tree of Quorate, which asks the same hosts in turns with this one. */
+/** `against`: the source of another version, which checks the same hosts in turns with this one. */
 export async function steady(rounds = 5, against?: string): Promise<readonly Row[]> {
   await provide(PEERS);
   await using lab = await labUp({ name: "bench-steady", hosts: 3 * SERVICES });
@@ -29,7 +30,7 @@ export async function steady(rounds = 5, against?: string): Promise<readonly Row
   const services = Object.fromEntries(
     Array.from({ length: SERVICES }, (_, i) => [`s${i}`, [1, 2, 3].map((n) => `n${3 * i + n}`)]),
   );
-  // All log in at once, and the hosts' part of it is on the same cores.
+  // All connections log in at once, and the hosts share the cores with the client, so a login can take long.
   const patient = { connectTimeout: "1m" };
   const config = await configure(lab, services, patient);
   console.log(
@@ -54,7 +55,7 @@ export async function steady(rounds = 5, against?: string): Promise<readonly Row
     for (const [name, run] of clients) {
       const ran = await run();
       if (!(name in ours)) mustAnswer(ran.stdout, hosts);
-      // The first of each fills caches.
+      // The first round only fills caches.
       if (round > 0) costs.set(name, [...costs.get(name) ?? [], ran]);
     }
   }
@@ -85,7 +86,10 @@ export async function steady(rounds = 5, against?: string): Promise<readonly Row
   ];
 }
 
-/** All of them connect anew, verify host keys (the bare one apart), and print what each host's check says. */
+/**
+ * The compared clients. Each opens new connections, and prints the answer of each host's check. All but the minimal one
+ * verify host keys.
+ */
 async function peersOf(lab: Lab, hosts: readonly string[]) {
   const { dir } = lab;
   const write = (name: string, text: string) => Deno.writeTextFile(`${dir}/${name}`, text);
@@ -99,7 +103,7 @@ async function peersOf(lab: Lab, hosts: readonly string[]) {
 `,
   );
   await write("hosts.ini", hosts.join("\n"));
-  // `script` is how ansible runs a script on a host; `raw` is the least that it can do: it copies no file.
+  // `script` is how Ansible usually runs a script on a host. `raw` is its cheapest way, because it copies no file.
   const play = (task: string) => `- hosts: all\n  gather_facts: false\n  tasks:\n    - ${task}\n`;
   await write(
     "script.yml",
@@ -110,7 +114,7 @@ async function peersOf(lab: Lab, hosts: readonly string[]) {
   // Long answers that come at the same time would be mixed on one pipe.
   const parallel =
     `for host; do ${ssh} $host sh <${dir}/checks/$host >${dir}/said-$host & done; wait; cat ${dir}/said-*`;
-  // pdsh hands no input on; its `exec` module runs what it is told for each host.
+  // pdsh does not forward standard input. So its module `exec` runs a command for each host.
   const pdsh = ["pdsh", "-N", "-R", "exec", "-f", "50", "-w", hosts.join(",")];
   const env = {
     HOME: dir,

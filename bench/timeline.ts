@@ -1,5 +1,5 @@
 /**
- * Where the time of a run goes.
+ * Prints how the time of a run is spent.
  *
  * @module
  */
@@ -59,7 +59,7 @@ function line(at: number, took: number | undefined, what: string): Line {
   return { at, text: `${cells.join(" ")}  ${what.trimEnd()}` };
 }
 
-/** Prints one timeline of each change of members, with all that was waited for on each node: of this tree, or of an older one. */
+/** Prints a timeline of each membership change, with every wait on each node. With `against`, it measures an older version. */
 export async function timelines(against?: string): Promise<readonly Row[]> {
   if (against !== undefined) await warmTree(against);
   await using lab = await labUp({ name: "bench-line", hosts: 5 });
@@ -69,7 +69,7 @@ export async function timelines(against?: string): Promise<readonly Row[]> {
     const carryOut = async ({ what, members }: Operation): Promise<void> => {
       const config = await configure(lab, { metadata: members });
       const ran = await applyBy(traced(spans, against), lab, config, state, "-o", "json");
-      // The first of them fill caches.
+      // The first changes only fill caches.
       if (count !== undefined) return;
       console.log(`\n${what}: ${Math.round(ran.ms)} ms\n${timelineOfRun(ran, await readSpans(spans))}`);
     };

@@ -1,6 +1,6 @@
 /**
- * Quorate as it is, with a line on each thing that it waits for: scripts and locks on nodes, files, pauses. For the
- * timeline alone: `deno run -A --config TREE/deno.json bench/traced.ts TREE OUT ARGUMENT…`.
+ * Runs the unchanged Quorate, and records everything that it waits for: scripts and locks on nodes, files and pauses. Only
+ * the timeline uses it: `deno run -A --config TREE/deno.json bench/traced.ts TREE OUT ARGUMENT…`.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export interface Span {
 
 type Method = (...args: readonly unknown[]) => unknown;
 
-/** Has a method of a class write down each of its calls. */
+/** Wraps a method of a class, so that each of its calls is recorded. */
 function wrap(
   proto: object,
   name: string,
@@ -39,7 +39,7 @@ const spans: Span[] = [];
 /** Names a script by its questions, or by its last line. */
 function scriptText(script: unknown): string {
   const text = String(script);
-  // The functions that all such scripts share follow the questions.
+  // In a check script, the questions come first. The functions after them are the same in every check.
   const [own = ""] = text.split("\n) >/dev/null 2>&1 &\n");
   const questions = new Set([...own.matchAll(/^\s*ask ([\w-]+)/gm)].map(([, name]) => name));
   if (questions.size > 0) return `ask ${[...questions].slice(-5).join(" ")}`;

@@ -41,7 +41,10 @@ export class Watch implements AsyncDisposable {
     return peakOf(this.#running.pid) / 1024;
   }
 
-  /** Waits until the last pass of this service has left it in sync. `changedSince`: after a change that followed so many events. */
+  /**
+   * Waits until the last pass of this service has left it in sync. With `changedSince`, it also waits for a change after
+   * that many events.
+   */
   async inSync(service: string, changedSince?: number): Promise<void> {
     const own = () => this.events.slice(changedSince).filter((event) => event.service === service);
     await until(`watch leaves ${service} in sync`, () => {
@@ -55,7 +58,7 @@ export class Watch implements AsyncDisposable {
     });
   }
 
-  /** Waits until it waits for the exit of the member on this host. */
+  /** Waits until `watch` has begun to wait for the exit of the member on this host. */
   awaitsExit(host: string): Promise<void> {
     return this.lab.awaits(host, "pgrep -x tail");
   }

@@ -1,5 +1,5 @@
 /**
- * A client on the management side that says when a member serves, and fills a database. witness_main.ts is its program.
+ * A client on the management side that reports when a member serves, and fills a database. witness_main.ts is its program.
  *
  * @module
  */
@@ -11,7 +11,7 @@ const LIMIT_MS = 1_800_000;
 
 type Service = "etcd" | "zookeeper";
 
-/** It ends with the lab. */
+/** The client's process ends with the lab. */
 export class Witness {
   readonly #session: Session;
 

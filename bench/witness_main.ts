@@ -36,7 +36,7 @@ const clients: Readonly<Record<string, Client>> = {
       etcdCall(host, "put", { key: btoa(key), value: value.toString("base64") }, WRITE_MS),
   },
   zookeeper: {
-    // A server that is not in the list also calls itself a follower.
+    // A server that is not in the list of servers also reports itself as a follower.
     serves: async (host) =>
       /^Mode: (follower|leader)$/m.test(await talk(host, Buffer.from("srvr"), READ_MS)) &&
       (await inSession(host, READ_MS, [int(GET_DATA), text("/zookeeper/config"), Uint8Array.of(0)]))

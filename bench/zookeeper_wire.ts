@@ -45,7 +45,7 @@ export function createRequest(path: string, value: Uint8Array): Uint8Array[] {
   return [int(CREATE), text(path), sized(value), ...openToAll, int(0)];
 }
 
-/** One transaction. In it, the type of each request is followed by an end flag and an error code. */
+/** Encodes one transaction. In it, the type of each request is followed by an end flag and an error code. */
 export function multiRequest(requests: readonly Uint8Array[][]): Uint8Array[] {
   const parts = requests.map((request) => Buffer.concat(request.toSpliced(1, 0, Uint8Array.of(0), int(-1))));
   return [int(MULTI), ...parts, int(-1), Uint8Array.of(1), int(-1)];

@@ -84,7 +84,7 @@ async function zookeeper(dir: string): Promise<LargeSubject> {
   };
 }
 
-/** Each takes the directory for its disks. */
+/** Each function gets the directory in which it creates the cluster's disks. */
 export const largeSubjects: Readonly<Record<LargeService, (dir: string) => Promise<LargeSubject>>> = {
   etcd,
   zookeeper,

@@ -83,7 +83,7 @@ export async function links(rounds = 3): Promise<readonly Row[]> {
   return [];
 }
 
-/** A line for each event that follows round trips: their number, and the time since the line before. */
+/** One line for each event that followed round trips, with the number of those trips and the time since the previous line. */
 function tripsByEvent(link: SlowLink, { startedAt, ms }: Cost, events: readonly Event[]): string {
   const marks = events.map((event) => ({
     at: Date.parse(event.time),

@@ -18,7 +18,7 @@ const REWIRE = `
   ip -n $1 addr add $3/24 dev eth0
   ip -n $1 link set eth0 up`;
 
-/** It ends with the lab. */
+/** A link with an adjustable delay. Its process ends with the lab. */
 export class SlowLink {
   readonly #input = new TransformStream<Uint8Array<ArrayBuffer>>();
   readonly #writer = this.#input.writable.getWriter();

@@ -20,7 +20,7 @@ import { type Subject, subjects } from "./subjects.ts";
 const LIMIT_MS = { script: 120_000, repair: 330_000 };
 /** The wait is part of the measured time, so it is short. */
 const POLICY = { replaceAfter: "1s" };
-/** Quorate's drop-in keeps a wiped member from starting. A cluster that is repaired by hand has none. */
+/** Moves the start guard's drop-in, which keeps a wiped member from starting. A cluster that is repaired by hand has none. */
 const guard = (from: string, to: string): string =>
   `for dir in /etc/systemd/system/*.service.d; do
     [ ! -e "$dir/zz-quorate-guard.${from}" ] || mv "$dir/zz-quorate-guard.${from}" "$dir/zz-quorate-guard.${to}"
@@ -50,7 +50,7 @@ interface Fault {
   readonly heir: string;
 }
 
-/** What stands ready before a fault. `repair` resolves when it has finished its work. */
+/** A repairer that is prepared before the fault. `repair` resolves when the repairer has finished its work. */
 interface Ready extends AsyncDisposable {
   repair(): Promise<unknown>;
   events?(): readonly Event[];
@@ -112,7 +112,8 @@ export class Bench {
             `(load ${Deno.loadavg()[0]?.toFixed(1)})`,
         );
       }
-      // Not in step with the role, so that no repairer is always first at the leader.
+      // The order changes at another interval than the victim's role, so that no repairer is always first when the leader is
+      // hit.
       if (round % 2 === 0) repairers.push(...repairers.splice(0, 1));
     }
     return samples;
@@ -152,7 +153,7 @@ export class Bench {
     return { by, ms: serves - began, stallMs: client.stallSince(began) };
   }
 
-  /** It is started for each fault, because it backs off after the third exit of a member. */
+  /** A new `watch` is started for each fault, because `watch` backs off after the third exit of a member. */
   async #watch(by: "watch" | "previous", { victim }: Fault): Promise<Ready> {
     const { site } = this.subject;
     const config = await this.subject.config(POLICY);
@@ -172,7 +173,7 @@ export class Bench {
     };
   }
 
-  /** Its SSH connections are open before the fault, as those of `watch` are. */
+  /** The script's SSH connections are opened before the fault, as those of `watch` are. */
   async #script(mode: Script, { kind, victim, heir }: Fault): Promise<Ready> {
     const { site: { lab }, env } = this.subject;
     const others = this.members.filter((name) => name !== victim);

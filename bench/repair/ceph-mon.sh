@@ -12,7 +12,7 @@ fi
 
 keyring=/var/lib/ceph/mon/ceph-$first/keyring
 ceph="ceph -c /dev/null -m ${ip[$first]},${ip[$second]} --name mon. --keyring $keyring"
-# HOST
+# HOST: prints the option of monmaptool that adds the monitor on HOST.
 entry() { echo "--addv $1 [v2:${ip[$1]}:3300,v1:${ip[$1]}:6789]"; }
 remove() { [ "$kind" != lost ] || on "$first" "$ceph mon remove $victim"; }
 

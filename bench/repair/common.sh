@@ -11,5 +11,5 @@ sockets=$1 mode=$2 kind=$3 victim=$4 heir=$5 first=$6 second=$7
 declare -A ip
 while read -r address name; do ip[$name]=$address; done < <(getent hosts "$victim" "$heir" "$first" "$second")
 
-# HOST COMMAND
+# HOST COMMAND: runs COMMAND on HOST, over the open connection.
 on() { ssh -F none -o BatchMode=yes -S "$sockets/$1" "$1" "$2"; }

@@ -14,7 +14,7 @@ fi
 
 remove() {
 	local old host state=/var/lib/kafka-controller/data/__cluster_metadata-0/quorum-state
-	# The tool keeps to the first leader that it hears of, even if that one is dead.
+	# Kafka's tool keeps using the first leader that it learns of, even if that leader is dead.
 	for host in "$first" "$second"; do
 		on "$host" "while grep -qE '\"leaderId\":(-1|$id),' $state; do sleep 0.05; done"
 	done

@@ -6,8 +6,8 @@
 import { FAULTS, type Kind } from "../faults.ts";
 
 /**
- * The default sizes of the database, in megabytes. Only a wiped member is measured with more than the first: the member of a spare
- * copies the same data. The time of a Ceph monitor's repair is that of its elections.
+ * The default sizes of the database, in megabytes. Only the repair of a wiped member is measured with the larger sizes,
+ * because a spare copies the same data. The repair of a Ceph monitor takes as long as its elections, whatever the size.
  */
 const SIZES = { "etcd": [0, 600, 2000], "zookeeper": [0, 200], "ceph-mon": [0], "kafka-kraft": [0] } as const;
 export type ServiceName = keyof typeof SIZES;

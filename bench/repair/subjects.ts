@@ -22,7 +22,7 @@ export interface Subject extends AsyncDisposable {
   readonly site: Managed;
   /** The faults for which the fastest script differs from the documented commands. */
   readonly hasShortcutFor: readonly Kind[];
-  /** What the script knows beforehand. */
+  /** Environment variables with the facts that the script gets beforehand. */
   readonly env?: Readonly<Record<string, string>>;
   config(policy: object): string | Promise<string>;
   /** Raises the size of the database. */

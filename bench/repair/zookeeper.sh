@@ -19,10 +19,10 @@ if [ "$kind" = wiped ]; then
 fi
 
 new=$(($(cut -d = -f 1 <<<"$servers" | cut -d . -f 2 | sort -n | tail -n 1) + 1))
-# ROLE
+# ROLE: prints the new server's line in the list of servers.
 line() { echo "server.$new=${ip[$heir]}:2888:3888:$1;0.0.0.0:2181"; }
 
-# ROLE
+# ROLE: configures and starts the new server with this role.
 start() {
 	{ grep -v "^server\.$old=" <<<"$servers"; line "$1"; } | on "$heir" "set -e
 		mkdir -p $data ${config%/*}

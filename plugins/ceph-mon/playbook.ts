@@ -8,7 +8,8 @@
  * - After `restartMember`, and after a task that interrupts a member, it waits (`wait-all`).
  * - If no write commits after the stop of `stopMember` (`wait-write`), it starts the member again.
  * - After `stopMember`, it records the maintenance (`mark`).
- * - It inserts your hooks `beforeStop`, `afterStart` and `afterChange`.
+ * - It inserts your hooks `beforeStop`, `afterStart` and `afterChange`. On an unconfirmed copy of a cluster,
+ *   it leaves out all hooks (`skip-hooks`).
  * - If a process has other work, as a Kafka broker does, it checks that this work allows a stop (`may-stop`,
  *   `may-stop-now`).
  * - Before it interrupts a serving member, it checks that the member could start again (`can-return`).

@@ -14,6 +14,7 @@ import {
   memberOfHook,
 } from "../model/failed_hook.ts";
 import { type Observation, stepContext } from "../model/observation.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 import { hookChange, hookSteps } from "../plan/hook_steps.ts";
 import { declaredEffects } from "./one_change.ts";
 import type { Ending } from "./run_end.ts";
@@ -56,7 +57,9 @@ export class DrainedMembers {
   }
 
   #due(seen: Observation): readonly FailedHook[] {
-    const { run: { target: { policy } }, request } = this.state;
+    const { run: { target }, request } = this.state;
+    const { policy } = target;
+    if (isUnconfirmedCopy(target, seen)) return [];
     if (policy.readOnly !== undefined || (policy.paused && request === undefined)) return [];
     return this.#entries().filter(({ node }) => !this.#tried.has(node) && isBackInService(node, seen));
   }

@@ -33,6 +33,7 @@ import { inTurn, otherRunText, type Patience } from "./lock_wait.ts";
 import { isRefused, POLL_MS, type Proposal, propose, type RecoveryMethod } from "./recovery_proposal.ts";
 import { type View, viewOf } from "./facts/view.ts";
 import { loadSteps } from "../plan/load_steps.ts";
+import { stepsFor } from "../plan/requests.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 import type { FromDisk } from "../playbook/survey/source.ts";
 import { nodesAhead } from "../playbook/survey/lost_writes.ts";
@@ -265,7 +266,7 @@ class RecoveryRun {
     recheck: (mayRankAgain?: boolean) => Promise<Proposal | readonly Refusal[]>,
   ): Promise<Attempt> {
     const { service, target } = this.run;
-    let steps = service.steps(change, stepContext(target, seen));
+    let steps = stepsFor(service, target, change, stepContext(target, seen));
     const loading = loadSteps(service, change, seen);
     const all = [...loading.map(({ step }) => step), ...steps];
     const wrongOrder = badOrder(steps, false);
@@ -293,7 +294,7 @@ class RecoveryRun {
       const now = await recheck(true);
       if (isRefused(now)) return this.#refused(now);
       if (now.isRevised) return now;
-      steps = service.steps(now.change, stepContext(target, seen));
+      steps = stepsFor(service, target, now.change, stepContext(target, seen));
       const disordered = badOrder(steps, false);
       if (disordered !== undefined) return this.#refused([disordered]);
     }

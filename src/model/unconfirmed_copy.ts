@@ -18,14 +18,17 @@ export const withCopyName = (former: readonly string[], name: string | undefined
   ...name === undefined ? [] : [NAME_MARK + name],
 ];
 
+/** The name of the copy in a latch's list of former clusters. */
+export const copyNameIn = (former: readonly string[]): string | undefined =>
+  former.find((entry) => entry.startsWith(NAME_MARK))?.slice(NAME_MARK.length);
+
 /** The name in the latches, if the newest cluster on these nodes is a copy. */
 export function latchedCopyName(nodes: Observation["nodes"]): string | undefined {
   const latches = Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : [latch]);
   const newest = latches.filter(({ clusterId }) =>
     !latches.some(({ former }) => former?.includes(clusterId))
   );
-  const mark = newest.flatMap(({ former = [] }) => former).find((entry) => entry.startsWith(NAME_MARK));
-  return mark?.slice(NAME_MARK.length);
+  return copyNameIn(newest.flatMap(({ former = [] }) => former));
 }
 
 /** The name of this copy, unless the config confirms it. Without `seen`, only the manager's record counts. */

@@ -62,7 +62,8 @@ export const ADDITIONS: readonly Addition[] = [
   },
   {
     insert: withHookSteps,
-    text: "It inserts your hooks `beforeStop`, `afterStart` and `afterChange`.",
+    text: "It inserts your hooks `beforeStop`, `afterStart` and `afterChange`. On an unconfirmed copy of a " +
+      "cluster, it leaves out all hooks (`skip-hooks`).",
   },
   {
     insert: withStopChecks,

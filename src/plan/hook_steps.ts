@@ -16,6 +16,7 @@ import { hostOf, isJoint } from "../playbook/dsl/effect_traits.ts";
 import { baseId, type Step } from "../playbook/dsl/step.ts";
 import { BACKUP } from "../playbook/standard/backup.ts";
 import type { ChangeToPlan } from "./change_to_plan.ts";
+import { withoutHooksOnCopy } from "./hooks_on_copy.ts";
 import { mayServe, stops } from "./restart_preflight.ts";
 
 type HookContext = Omit<ChangeToPlan, "change">;
@@ -51,7 +52,10 @@ export function hookSteps(subject: HookContext, call: HookCall): readonly Step[]
   return service.steps(change, context).map(({ custom: _custom, lane: _lane, ...step }) => step);
 }
 
-export function withHookSteps(steps: readonly Step[], subject: ChangeToPlan): readonly Step[] {
+export const withHookSteps = (steps: readonly Step[], subject: ChangeToPlan): readonly Step[] =>
+  withoutHooksOnCopy(insertHooks(steps, subject), subject);
+
+function insertHooks(steps: readonly Step[], subject: ChangeToPlan): readonly Step[] {
   const refuses = ({ action }: Step): boolean => action.do === "refuse";
   if (subject.service.hooks === undefined || steps.some(refuses)) return steps;
   const hooks = placeHooks(steps, subject.change, subject.context.seen)

@@ -89,7 +89,8 @@ export function plain({ quiet, verbose, ids = verbose }: Loudness): (event: Even
       if (now.titles.size > 0 && !now.titles.has(id)) return "";
       if (now.finished.has(id)) return " (again)";
       now.finished.add(id);
-      return ids ? "" : ` (${now.finished.size}/${now.titles.size})`;
+      // The hook afterStart may run outside any change.
+      return ids || now.titles.size === 0 ? "" : ` (${now.finished.size}/${now.titles.size})`;
     };
 
     switch (event.event) {

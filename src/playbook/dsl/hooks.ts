@@ -185,6 +185,7 @@ function stepsOf<F>(
   const isRecorded = name !== "beforeJoin" && name !== "beforeLeave";
   const isLast = name === "afterJoin" || name === "afterLeave" || name === "afterChange";
   const marks = {
+    inHook: true as const,
     ...isRecorded && { hook: { hook: name, node } },
     ...isLast && { afterChange: true } as const,
   };

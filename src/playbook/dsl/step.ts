@@ -156,6 +156,8 @@ export interface Step<Id extends string = string> {
   readonly custom?: true;
   /** The step follows a change that is complete, so no later run repeats it. Set by `withHooks`. */
   readonly afterChange?: true;
+  /** The step belongs to one of the hooks. Set by `withHooks`. */
+  readonly inHook?: true;
   /** The hook that the step belongs to. Set by `withHooks`, except for `beforeJoin` and `beforeLeave`. */
   readonly hook?: HookCall;
 }

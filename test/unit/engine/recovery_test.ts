@@ -97,6 +97,17 @@ Deno.test("all reachable nodes are fenced, the most advanced last, before the re
   for (const session of world.open.values()) assert.equal(session.held, false);
 });
 
+Deno.test("the hook afterChange follows a recovery, as its plan shows", async () => {
+  const plain = serviceWith([]);
+  const steps: Service["steps"] = (change, context) =>
+    change.case === "task" && change.requested?.do === "hook"
+      ? [step("tell", run(sh`tell`), { on: node(change.node), effect: nothing, idempotent: true })]
+      : plain.steps(change, context);
+  const { world, go } = lost(yes, "n1 n2 n3 n4 n5", [], { steps, hooks: ["afterChange"] });
+  await go();
+  assert.deepEqual(deeds(world).slice(2, 4), [`n2: succeed n2 ${clusterId}`, "n2: tell"]);
+});
+
 Deno.test("a dry run takes no lock and changes nothing", async () => {
   const { world, given, how } = lost();
   const found = await proposeRecovery(given, how);

@@ -228,3 +228,24 @@ Deno.test("an optional step on an unreachable node does not hold up the replacem
   assert.equal(site.names, "n1 n2 n4");
   assert.match(site.warnings, /optional step drain:n3/);
 });
+
+Deno.test("an unconfirmed copy of a cluster runs no hook, and says so", async () => {
+  const replaceOnCopy = async (confirmedCopy: string) => {
+    const hookNamed = (name: string) => [name, () => [command(name.toLowerCase(), "production")]];
+    const names = ["beforeStop", "afterChange", "beforeJoin", "afterJoin", "beforeLeave", "afterLeave"];
+    const hooks = { ...balancer(false), ...Object.fromEntries(names.map(hookNamed)) };
+    const site = new BalancedWorld(hooks, "n1 n2 n4");
+    site.entries = [{ hook: "afterStart", node: "n2", why: "it has not run since beforeStop", atMs: 0 }];
+    const policy = { ...site.target.policy, confirmedCopy };
+    await site.outcome({ target: { ...site.target, policy, recordedCopyName: "c2" } });
+    assert.equal(site.names, "n1 n2 n4");
+    return site;
+  };
+  const hasSkipped = ({ events }: BalancedWorld): boolean =>
+    events.some((event) => event.event === "stepDone" && /^skip the hooks, .* a copy/.test(event.step.title));
+  const unconfirmed = await replaceOnCopy("c1");
+  assert.doesNotMatch(unconfirmed.commands, /production|enable/);
+  const confirmed = await replaceOnCopy("c2");
+  assert.match(confirmed.commands, /^enable n2, beforejoin production/);
+  assert.deepEqual([hasSkipped(unconfirmed), hasSkipped(confirmed)], [true, false]);
+});

@@ -7,6 +7,7 @@ import { variantsOf } from "../../../src/authoring/load/samples.ts";
 import { bound } from "../../../src/authoring/testing/subject.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
 import { type Observation, stepContext } from "../../../src/model/observation.ts";
+import { withCopyName } from "../../../src/model/unconfirmed_copy.ts";
 import { stepsFor } from "../../../src/plan/requests.ts";
 import { sampleCase } from "../../../src/plan/sample.ts";
 import { flawOf } from "../../../src/playbook/dsl/validate_step.ts";
@@ -52,6 +53,29 @@ Deno.test("afterChange does not keep the snapshot of an urgent join from being p
   const playbook = q.withHooks(etcdPlaybook, { afterChange: named("tell") });
   const { ids } = planCase({ plugin: etcd, playbook }, "repairWiped");
   assert.deepEqual(ids.slice(-3), ["snapshot", "fetch-snapshot", "tell"]);
+});
+
+Deno.test("the recovery that creates a copy of a cluster has no hook, unless the config confirms that copy", () => {
+  const playbook = q.withHooks(etcdPlaybook, {
+    beforeJoin: named("open"),
+    afterJoin: named("register"),
+    afterChange: named("tell"),
+  });
+  const { service } = bound({ plugin: etcd, playbook });
+  for (const kind of ["recover", "restore"] as const) {
+    const { change, seen } = sampleCase(target, kind);
+    assert.ok(change.case === kind);
+    const hookIds = (copyName: string | undefined, confirmedCopy: string): string => {
+      const configured = { ...target, policy: { ...target.policy, confirmedCopy } };
+      const creation = { ...change, former: withCopyName(change.former, copyName) };
+      const ids = stepsFor(service, configured, creation, stepContext(target, seen)).map(({ id }) => id);
+      return ids.join(" ").match(/\b(open|register|tell|skip-hooks)\b/g)?.join(" ") ?? "";
+    };
+    assert.deepEqual(
+      [hookIds("c2", "c1"), hookIds("c1", "c1"), hookIds(undefined, "c1")],
+      ["skip-hooks", "open register tell", "open register tell"],
+    );
+  }
 });
 
 Deno.test("a change that restarts several members drains one at a time", () => {

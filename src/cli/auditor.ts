@@ -14,6 +14,7 @@ import type { Composition } from "../manager/compose.ts";
 import { here } from "../manager/local_exec.ts";
 import type { Audit } from "../model/audit.ts";
 import type { Observation } from "../model/observation.ts";
+import { asRunSeesIt, asScheduled } from "../manager/scheduled_runs.ts";
 import { protectionsOf } from "../manager/protections.ts";
 import { newestSnapshot } from "../features/backup/newest_snapshot.ts";
 import { resultsIn } from "../features/readiness/protection.ts";
@@ -34,7 +35,7 @@ export function auditAll(
 ): Promise<readonly Audit[]> {
   const machine = localMachine(here);
   return Promise.all(runs.map(async (run) => {
-    const checked = await checkForReport(run);
+    const checked = await checkForReport(asRunSeesIt(run));
     const { seen } = checked;
     const [readiness, hosts] = await Promise.all([checkReadiness(run, seen), testHosts(run, seen)]);
     const protections = await protectionsOf(run, { dir, seen, readiness, machine });
@@ -43,7 +44,11 @@ export function auditAll(
     const audit = auditOf({ run, checked, readiness, hosts, management }, checked.verdict);
     return withPresentState(
       audit,
-      await examine(run, checked, { dir: run.stateDir ?? dir, snapshot, listsCopies }),
+      await examine(run, await asScheduled(run, checked, dir, machine), {
+        dir: run.stateDir ?? dir,
+        snapshot,
+        listsCopies,
+      }),
       invocation,
     );
   }));

@@ -11,6 +11,7 @@ import { checkReadiness } from "../features/readiness/readiness.ts";
 import { readReadiness } from "../features/readiness/record.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import type { Observation } from "../model/observation.ts";
+import { asRunSeesIt, asScheduled } from "../manager/scheduled_runs.ts";
 import { protectionsOf } from "../manager/protections.ts";
 import type { ManagementNode, ProtectedRun } from "../features/protection_sources.ts";
 import type { StatusResult } from "../features/status/many_services.ts";
@@ -33,7 +34,7 @@ export async function checkStatus(
 ): Promise<StatusResult> {
   const ownDir = run.stateDir ?? dir;
   try {
-    const checked = await checkForReport(run);
+    const checked = await checkForReport(asRunSeesIt(run));
     const [seen, uptimes, readiness, requirements, findings, rates, { record: { unsent } }] = await Promise
       .all([
         withDiagnostics(run, checked.seen).then((observation) =>
@@ -51,19 +52,24 @@ export async function checkStatus(
     const { paths, unmet } = requirements;
     const diagnoses = withRates(withRequirements(findings, requirements, seen), rates, seen);
     const assessment = reassess(run, { ...checked, seen: withSlowMembers(seen, rates) }, { unmet });
-    return {
-      plugin,
-      target,
-      ...checked,
-      seen,
-      assessment,
-      uptimes,
-      readiness,
-      paths,
-      diagnoses,
-      unsent,
-      protections,
-    };
+    return await asScheduled(
+      run,
+      {
+        plugin,
+        target,
+        ...checked,
+        seen,
+        assessment,
+        uptimes,
+        readiness,
+        paths,
+        diagnoses,
+        unsent,
+        protections,
+      },
+      dir,
+      machine,
+    );
   } catch (error) {
     if (!(error instanceof StateError)) throw error;
     return { service: run.service.name, failed: error.message };

@@ -22,8 +22,8 @@ export function withObstacles(
   const present = checked.assessment ?? assessVerdict(input, verdict);
   if (obstacles.length === 0) return { ...checked, assessment: present };
   const standing = [...present.standing, ...obstacles];
-  // The way out of a lost quorum matters more than an obstacle.
-  if (verdict.kind === "quorumLost") {
+  // The operator's next action stays the same, unless it was to let Quorate do the work.
+  if (verdict.kind === "quorumLost" || (verdict.kind === "refused" && present.severity !== "waiting")) {
     return {
       ...checked,
       assessment: { ...present, problems: [...present.problems, ...obstacles], standing },
@@ -33,7 +33,7 @@ export function withObstacles(
     kind: "refused",
     refusals: [...obstacles, ...verdict.kind === "refused" ? verdict.refusals : []],
   };
-  const assessment = { ...assessVerdict(input, refused), standing };
+  const assessment = { ...assessVerdict(input, refused), standing, warnings: present.warnings };
   const kept = verdict.kind === "steady" ? verdict : refused;
   return { ...checked, verdict: kept, assessment: { ...assessment, verdict: kept } };
 }

@@ -283,6 +283,8 @@ export function changeTitle({ case: kind, subject, latchOnly }: NamedChange): st
       return latchOnly ? `record the identity of ${subject}` : `reconfigure ${subject}`;
     case "task":
       return subject;
+    case "certificates":
+      return `renew the certificates of ${subject}`;
     default:
       return `${kind} ${subject}`;
   }

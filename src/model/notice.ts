@@ -49,7 +49,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
   readonly expiry?: Expiry;
   /** Certificates from the service's CA that are stored beside the member's own, and that the config does not name. */
   readonly nearby?: readonly Pick<Expiry, "path" | "untilMs">[];
-  /** For `spare`: the node that a spare replaces, or has replaced. */
+  /** For `spare`: the node that a spare replaces, or has replaced. For `unit`: "options", if the config's options have no effect. */
   readonly about?: string;
 }
 

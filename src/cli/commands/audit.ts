@@ -24,7 +24,7 @@ import { screenOptions } from "../screen_options.ts";
 import { auditAll } from "../auditor.ts";
 import { type Cli, isVerbose, printDocument, say, stateDir, UsageError, viaSsh } from "../cli.ts";
 import { command } from "../command.ts";
-import { loadFiles, selectServices, withBroken } from "../config.ts";
+import { readFiles, selectCheckable, withBroken } from "../config.ts";
 import { anyText, output, services } from "../flags.ts";
 import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { connectionsOf, type FromFlags, refusalCodes, searchFlags, searchOf } from "../from_hosts.ts";
@@ -64,13 +64,11 @@ async function audit(cli: Cli, flags: AuditFlags, ...names: string[]): Promise<n
   if (flags.service !== undefined) {
     throw new UsageError("--service needs --from; name a service of the config as an argument");
   }
-  const read = await selectServices(cli, flags, names, false).catch(async (error) => {
-    const { files } = await loadFiles(cli, flags);
-    if (files.every(({ text }) => !text)) {
-      say(cli, flags, [["to audit a cluster without a config: quorate audit --from HOST"]]);
-    }
-    throw error;
-  });
+  const config = await readFiles(cli, flags, false);
+  if (config.files.every(({ text }) => !text)) {
+    say(cli, flags, [["to audit a cluster without a config: quorate audit --from HOST"]]);
+  }
+  const read = selectCheckable(config, names);
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),

@@ -16,6 +16,7 @@ import { type ShownPlan, withImpacts } from "../../report/impact.ts";
 import type { Line } from "../../report/lines.ts";
 import { badArchives } from "../archive_check.ts";
 import { type Cli, errorLine, EXIT, say, stateDir, viaSsh } from "../cli.ts";
+import { asScheduled } from "../../manager/scheduled_runs.ts";
 import { compose, type Composition } from "../../manager/compose.ts";
 import { mistakesAsWarnings, selectServices, withBroken } from "../config.ts";
 import { exitCode, type PrintedPlan, printPlans } from "../plan_output.ts";
@@ -68,7 +69,7 @@ export async function showRuns(
   beforeSummary: readonly Line[] = [],
 ): Promise<number> {
   const found = await Promise.all(runs.map(async (run) => {
-    const one = await planOf(run);
+    const one = await planOf(run, stateDir(cli, flags));
     // A dry run is about its request, and only text shows the evidence.
     if ("failed" in one || run.request !== undefined || flags.output !== "text") return one;
     const { diagnoses, unmet } = await findingsWithRates(run, one.seen, run.stateDir ?? stateDir(cli, flags));
@@ -92,12 +93,13 @@ export async function showRuns(
 /** Unreadable stored state fails only its own service, so that the other plans are still shown. */
 async function planOf(
   run: Composition,
+  dir: string,
 ): Promise<ShownPlan | { readonly service: string; readonly failed: string }> {
   try {
     const { service, target, request } = run;
     const plan = await withCertificates(
       run,
-      await checkReadOnly(run),
+      await asScheduled(run, await checkReadOnly(run), dir),
       (checked) =>
         withImpacts(planService(service, target, checked, request), service, checked.target ?? target),
     );

@@ -24,7 +24,7 @@ import {
   viaSsh,
 } from "../cli.ts";
 import { command } from "../command.ts";
-import { selectServices, withBroken } from "../config.ts";
+import { readFiles, selectCheckable, withBroken } from "../config.ts";
 import { firstAnswers, provisionalScreen } from "../first_answers.ts";
 import { output, services, toggle } from "../flags.ts";
 import { screenOptions } from "../screen_options.ts";
@@ -45,7 +45,7 @@ export default command("status", status, {
 });
 
 async function status(cli: Cli, flags: StatusFlags, ...names: string[]): Promise<number> {
-  const read = await selectServices(cli, flags, names, false);
+  const read = selectCheckable(await readFiles(cli, flags, false), names);
   const dir = stateDir(cli, flags);
   await using composed = compose(read.services, dir, cli, viaSsh(cli, flags), {
     onSlowHosts: firstAnswers(cli, flags),

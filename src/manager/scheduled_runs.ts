@@ -1,0 +1,101 @@
+/**
+ * Adds to a read-only check what it takes to predict the next scheduled run.
+ *
+ * @module
+ */
+import { resolve } from "node:path";
+import { playbookRefusal } from "../config/load_error.ts";
+import type { ServiceRun } from "../engine/outside.ts";
+import { withoutBackupTask } from "../features/backup/shown_in_plan.ts";
+import { cannotRecord } from "../engine/run_memory.ts";
+import type { ManagementNode, ProtectedRun } from "../features/protection_sources.ts";
+import { installedFor, localMachine } from "../features/schedule/protection.ts";
+import type { Assessment, Warning } from "../model/assessment.ts";
+import type { CheckResult } from "../model/plan.ts";
+import { spanText } from "../model/protection.ts";
+import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
+import { readJournal } from "../state/journal_reader.ts";
+import { servicePaths, statePaths } from "../state/paths.ts";
+import { StateError } from "../state/state_error.ts";
+import { whyUnwritable } from "../state/write_probe.ts";
+import { withObstacles } from "./obstacles.ts";
+
+/** A run takes a due backup after its repairs. As a pending change, that backup would hide what the run finds, such as a dead member. */
+export const asRunSeesIt = (run: ServiceRun): ServiceRun => ({
+  ...run,
+  service: withoutBackupTask(run.service),
+});
+
+/** `dir` is the state directory of this command. */
+export async function asScheduled<Checked extends CheckResult>(
+  run: ProtectedRun,
+  checked: Checked,
+  dir: string,
+  machine: ManagementNode = localMachine(run.outside.here),
+): Promise<Checked & { readonly assessment: Assessment }> {
+  const installed = installedFor(resolve(run.configPath), machine);
+  const scheduledDir = installed && `${machine.root}${installed.asked.state}`;
+  const result = {
+    ...checked,
+    ...withObstacles(run, checked, await obstaclesTo(run, [dir, scheduledDir ?? dir])),
+  };
+  if (scheduledDir === undefined) return result;
+  const { assessment } = result;
+  const known = new Set(assessment.problems.filter(isRefusal).map(keyOf));
+  const last = await lastRefusals(
+    run,
+    scheduledDir,
+    scheduledDir === dir ? run.stateDir ?? dir : scheduledDir,
+  );
+  const warnings = last?.refusals.filter((refusal) => !known.has(keyOf(refusal))).map((
+    { evidence, unblock },
+  ): Warning => ({
+    code: "tool",
+    nodes: [],
+    evidence: `the last run, ${spanText(checked.wallMs - last.endedMs)} ago, was blocked: ${evidence}`,
+    unblock,
+  }));
+  return { ...result, assessment: { ...assessment, warnings: [...warnings ?? [], ...assessment.warnings] } };
+}
+
+/** `dirs`: the state directories of this command and of the scheduler. */
+async function obstaclesTo(run: ProtectedRun, dirs: readonly string[]): Promise<readonly Refusal[]> {
+  const unwritable = await Promise.all([...new Set(dirs)].map(whyUnwritable));
+  const obstacles = [
+    playbookRefusal(run.config, run.service.name),
+    ...unwritable.map((why) => why && cannotRecord(why)),
+  ];
+  return obstacles.filter((obstacle) => typeof obstacle === "object");
+}
+
+/** A run writes to its lock file just before it reports its end. */
+const LOCK_SLACK_MS = 1_000;
+
+/**
+ * Why the newest run was refused, if it was. A scheduled run may lack what an operator's shell has, such as an SSH agent. A run with
+ * nothing to do is not in the journal, so the time of the lock file shows whether one has followed.
+ */
+async function lastRefusals(
+  { service: { name: service }, configPath }: ProtectedRun,
+  dir: string,
+  clusterDir: string,
+): Promise<{ readonly refusals: readonly Refusal[]; readonly endedMs: number } | undefined> {
+  const writtenMs = async (path: string) =>
+    (await Deno.stat(path).catch(() => undefined))?.mtime?.getTime() ?? 0;
+  const sinceMs = await writtenMs(servicePaths(clusterDir, service).lock) - LOCK_SLACK_MS;
+  if (await writtenMs(statePaths(dir).journal) < Math.max(sinceMs, 1)) return undefined;
+  try {
+    const { runs: [newest] } = await readJournal(dir, { service, runs: 1, sinceMs });
+    // Another config may have a service of the same name.
+    const start = newest?.events.find((event) => event.event === "runStarted");
+    if (start === undefined || resolve(start.config) !== resolve(configPath)) return undefined;
+    const end = newest?.events.at(-1);
+    const refused = newest?.events.findLast((event) => event.event === "refused");
+    if (end?.event !== "runEnded" || refused === undefined) return undefined;
+    return { refusals: refused.refusals.filter(needsOperator), endedMs: Date.parse(end.time) };
+  } catch (error) {
+    // Only root can read the scheduler's journal.
+    if (error instanceof StateError) return undefined;
+    throw error;
+  }
+}

@@ -6,13 +6,14 @@
 import type { Receivers } from "../config/alerts.ts";
 import { deliver } from "./delivery.ts";
 import type { Alert } from "./incident.ts";
-import { joined } from "./message.ts";
+import { joined, withClusterKey } from "./message.ts";
 import { isOfManager } from "./problems.ts";
 import { isPager } from "./slack_pagerduty_alertmanager.ts";
 
 interface Delivery {
   readonly alert: Alert;
   readonly receivers: Receivers;
+  readonly clusterKey?: string | undefined;
 }
 
 const isManagerProblem = ({ message }: Alert): boolean => isOfManager(message.service, message.fingerprint);
@@ -26,11 +27,11 @@ const isCommon = (alert: Alert): boolean =>
 export const waitsForOthers = (alerts: readonly Alert[]): boolean =>
   alerts.some(isManagerProblem) || (alerts.length > 0 && alerts.every(isCommon));
 
-function batchKey({ alert, receivers }: Delivery): string | Alert {
+function batchKey({ alert, receivers, clusterKey }: Delivery): string | Alert {
   const { channel, message: { kind, protection, changes } } = alert;
   const goesToPager = channel === "webhook" && isPager(receivers.format);
   // A change is reported for its own service, and a pager keeps a state for each service.
-  if (!isCommon(alert) || changes.length > 0 || goesToPager) return alert;
+  if (!isCommon(alert) || changes.length > 0 || goesToPager || clusterKey !== undefined) return alert;
   return JSON.stringify([channel, receivers[channel], kind, protection]);
 }
 
@@ -44,9 +45,9 @@ export async function sendInBatches(
   const failed = await Promise.all([...groups.values()].map(async (group) => {
     const [first, ...others] = group;
     if (first === undefined) return [];
-    const { alert: { channel, message }, receivers } = first;
+    const { alert: { channel, message }, receivers, clusterKey } = first;
     const messages = joined([message, ...others.map((delivery) => delivery.alert.message)]);
-    const error = await deliver(channel, receivers, messages, dir);
+    const error = await deliver(channel, receivers, withClusterKey(messages, clusterKey), dir);
     if (error === undefined) return [];
     const names = group.map((delivery) => delivery.alert.message.service).join(", ");
     warn(`the ${message.kind} alert of ${names} was not sent: ${error}`);

@@ -33,6 +33,8 @@ export interface Message {
   readonly service: string;
   /** Only if it is about several services: their names, `service` first. */
   readonly services?: readonly string[];
+  /** Only for a copy, or a further cluster with this service name: what distinguishes it. `fingerprint` ends with it. */
+  readonly clusterKey?: string;
   readonly outcome: Outcome;
   /** The whole alert in one line; chat programs show a field of this name. */
   readonly text: string;
@@ -141,6 +143,21 @@ export function joined(messages: readonly [Message, ...Message[]]): Message {
   const services = messages.map((m) => m.service);
   const states = statesText(messages.map(({ service, state = "" }) => ({ service, state })));
   return { ...first, services, text: states + first.text.slice(`${first.service}: ${first.state}`.length) };
+}
+
+/** A copied config has the name and the receivers of the original, whose incidents the copy must not resolve. */
+export function withClusterKey(message: Message, clusterKey: string | undefined): Message {
+  if (clusterKey === undefined) return message;
+  const { service, text, fingerprint, remaining } = message;
+  const keyed = (plain: string): string => `${plain}@${clusterKey}`;
+  return {
+    ...message,
+    clusterKey,
+    // The text starts with the name of its service.
+    text: keyed(service) + text.slice(service.length),
+    fingerprint: keyed(fingerprint),
+    ...remaining && { remaining: remaining.map(keyed) },
+  };
 }
 
 function sentencesOf(

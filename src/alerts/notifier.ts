@@ -40,6 +40,10 @@ interface SignalOptions {
   readonly dir: string;
   /** The state directory of a service's cluster. Left out: `dir`. */
   readonly dirOf?: (service: string) => string;
+  /** Undefined for the first cluster with a service's name. */
+  readonly clusterKeyOf?: (service: string) => string | undefined;
+  /** The services whose samples belong to another cluster, so their runs write none. */
+  readonly unconfirmedCopies?: ReadonlySet<string>;
   readonly host: string;
   readonly version: string;
   readonly warn: (text: string) => void;
@@ -85,8 +89,8 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
         return { ...run, ...dueAlerts(file.record, run, host), file };
       }));
       if (waits(decided.flatMap(({ alerts }) => alerts))) return false;
-      const deliveries = decided.flatMap(({ alerts, receivers }) =>
-        alerts.map((alert) => ({ alert, receivers }))
+      const deliveries = decided.flatMap(({ alerts, receivers, summary }) =>
+        alerts.map((alert) => ({ alert, receivers, clusterKey: options.clusterKeyOf?.(summary.service) }))
       );
       const errors = await sendInBatches(deliveries, dir, warn);
       for (const { summary, file, recordAfter } of decided) {
@@ -105,10 +109,14 @@ export function signals(configs: readonly Signalled[], options: SignalOptions): 
   async function writeMetrics(textfile: string, runs: readonly RunSummary[]): Promise<void> {
     const sharing = configs.filter(({ metrics }) => metrics?.textfile === textfile);
     const names = new Set(sharing.flatMap(({ services }) => services.map(({ name }) => name)));
-    const ownRuns = runs.filter(({ service }) => names.has(service));
+    const copies = names.intersection(options.unconfirmedCopies ?? new Set());
+    const ownRuns = runs.filter(({ service }) => names.has(service) && !copies.has(service));
+    if (copies.size > 0 && ownRuns.length === 0) return;
+    // The original's config may have services that the copy's lacks.
+    const keepsOthers = torn || copies.size > 0;
     await updateMetricsFile(
       textfile,
-      (samples) => updated(samples, ownRuns, torn ? undefined : [...names]),
+      (samples) => updated(samples, ownRuns, keepsOthers ? undefined : [...names]),
       options,
     );
   }

@@ -87,12 +87,13 @@ function severityOf(name: string): string {
 const LONGEST_SUMMARY = 1024;
 
 function pagerDutyEvents(url: string, message: Message, routingKey: string): readonly PostRequest[] {
-  const { kind, host, service, text, time, run, protection, config } = message;
+  const { kind, host, service, text, time, run, protection, config, clusterKey } = message;
+  const cluster = clusterKey === undefined ? service : `${service}@${clusterKey}`;
   const subject = protection ?? config;
   const event = (action: string, name: string) => ({
     routing_key: routingKey,
     event_action: action,
-    dedup_key: `${host}/${service}/${name}${subject === undefined ? "" : `/${subject}`}`,
+    dedup_key: `${host}/${cluster}/${name}${subject === undefined ? "" : `/${subject}`}`,
   });
   const payload = {
     summary: text.length <= LONGEST_SUMMARY
@@ -123,7 +124,7 @@ const FIRING_MS = 48 * 3_600_000;
 const NOTICE_MS = 5 * 60_000;
 
 function alertmanagerAlerts(message: Message): readonly unknown[] {
-  const { kind, host, service, text, time, since, run, protection, config } = message;
+  const { kind, host, service, text, time, since, run, protection, config, clusterKey } = message;
   const isNotice = kind === "change" || kind === "test";
   const resolved = resolvedBy(message);
   // Alertmanager rejects an alert that ends before it starts, as after a clock was set back.
@@ -138,6 +139,7 @@ function alertmanagerAlerts(message: Message): readonly unknown[] {
       ...(isNotice && { run }),
       ...(protection && { protection }),
       ...(config && { config }),
+      ...(clusterKey && { cluster_key: clusterKey }),
     },
     annotations: { summary: text },
     startsAt,

@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { LoadedFile } from "../alerts/config_incidents.ts";
-import type { Config } from "../config/config.ts";
+import type { Config, ServiceConfig } from "../config/config.ts";
 import { loadRefusal } from "../config/load_error.ts";
 import { readableParts } from "../config/readable_parts.ts";
 import { clock } from "../manager/compose.ts";
@@ -71,9 +71,12 @@ export class ConfigSignals {
   }
 
   /** Requests the heartbeat of each config once, unless a file that does not load has the same URL. A failure is a warning. */
-  async heartbeat(configs: readonly Config[]): Promise<void> {
+  async heartbeat(configs: readonly Config[], unconfirmedCopies: ReadonlySet<string>): Promise<void> {
+    // The heartbeat of a copy would hide that the original's runs have stopped.
+    const isManaged = ({ name, brokenPlaybook }: ServiceConfig): boolean =>
+      brokenPlaybook === undefined && !unconfirmedCopies.has(name);
     const timeouts = new Map(
-      configs.filter((config) => config.services.every(({ brokenPlaybook }) => brokenPlaybook === undefined))
+      configs.filter((config) => config.services.every(isManaged))
         .flatMap(({ alerts }) =>
           alerts?.heartbeat === undefined ? [] : [[alerts.heartbeat, alerts.timeoutMs]]
         ),

@@ -21,9 +21,12 @@ export async function renderStatusPage(
   services: readonly StatusResult[],
   dir: string,
   runs: readonly Pick<Composition, "service" | "stateDir">[],
-  more: Partial<Pick<StatusPage, "audits" | "refreshSeconds" | "time">> = {},
+  more: Partial<Pick<StatusPage, "audits" | "facts" | "refreshSeconds" | "time">> = {},
 ): Promise<string> {
-  const facts = [...schedulerFacts(services.flatMap((result) => "failed" in result ? [] : [result]))];
+  const facts = [
+    ...more.facts ?? [],
+    ...schedulerFacts(services.flatMap((result) => "failed" in result ? [] : [result])),
+  ];
   const page = { services, host: Deno.hostname(), time: new Date().toISOString(), ...more };
   const names = services.map(nameOf);
   const nowMs = Date.parse(page.time);

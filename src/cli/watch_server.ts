@@ -26,6 +26,8 @@ export interface Served {
   readonly dir: string;
 }
 
+const BROKEN_CONFIG = "a file does not load, so its services are not repaired: run `quorate validate`";
+
 /** However many people load the status page, the hosts are checked for it at most once in this time. */
 const PAGE_SECONDS = 10;
 
@@ -38,7 +40,8 @@ export function serveStatus(address: Address, state: Served): AsyncDisposable | 
     auditor ??= new (await import("./auditor.ts")).PageAudits(state.dir, true);
     const audits = await auditor.of(runs, results);
     const { renderStatusPage } = await import("./status_page.ts");
-    return await renderStatusPage(results, state.dir, runs, { audits, refreshSeconds: PAGE_SECONDS });
+    const facts = state.isValid ? [] : [["config", ["red", BROKEN_CONFIG]] as const];
+    return await renderStatusPage(results, state.dir, runs, { audits, facts, refreshSeconds: PAGE_SECONDS });
   };
   const plain = (text: string, status = 200): Page => ({ type: "text/plain", text, status });
   return serve(address, {

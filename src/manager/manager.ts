@@ -10,7 +10,9 @@ import { whyStopped } from "../engine/steps/step_context.ts";
 import { type Event, type Happening, withAllPreconditions } from "../model/event.ts";
 import { exitCodeOf, worstExit } from "../model/exit_codes.ts";
 import type { Request } from "../model/request.ts";
+import { isUnconfirmedCopy } from "../model/unconfirmed_copy.ts";
 import { changeWatch } from "../state/file_stamp.ts";
+import { clusterKeyIn } from "../state/paths.ts";
 import { messageOf, StateError } from "../state/state_error.ts";
 import type { EndedPass, JobPass, Work } from "../features/job.ts";
 import { besideRepairs, type Rounds } from "./beside_repairs.ts";
@@ -43,6 +45,8 @@ interface Pass {
 
 export class Manager {
   readonly #isOutdated: () => boolean;
+  /** The services that have run as unconfirmed copies. Their config may still have the original's metrics file and heartbeat. */
+  readonly unconfirmedCopies = new Set<string>();
 
   constructor(readonly composed: Composed, readonly settings: ManagerSettings) {
     this.#isOutdated = changeWatch(filesOf(settings.configs));
@@ -122,7 +126,19 @@ export class Manager {
     const id = crypto.randomUUID();
     const dirs = new Map<string, string | undefined>();
     const dirOf = (service: string): string => dirs.get(service) ?? dir;
-    const options = { dir, dirOf, host: Deno.hostname(), version, warn, torn };
+    const keys = new Map<string, string | undefined>();
+    const clusterKeyOf = (service: string): string | undefined => keys.get(service);
+    const { unconfirmedCopies } = this;
+    const options = {
+      dir,
+      dirOf,
+      clusterKeyOf,
+      unconfirmedCopies,
+      host: Deno.hostname(),
+      version,
+      warn,
+      torn,
+    };
     const notifier = configs.every((one) => one.alerts === undefined && one.metrics === undefined)
       ? undefined
       : (await import("../alerts/notifier.ts")).signals(configs, options);
@@ -141,7 +157,10 @@ export class Manager {
     const runOne = async (listed: Composition): Promise<number> => {
       const own = stop.aborted ? listed : await inOwnState(listed, true);
       moved.set(listed, own);
-      dirs.set(own.service.name, own.stateDir);
+      const { name } = own.service;
+      dirs.set(name, own.stateDir);
+      keys.set(name, own.target.recordedCopyName ?? clusterKeyIn(dirOf(name), name));
+      if (isUnconfirmedCopy(own.target)) unconfirmedCopies.add(name);
       // An operator's command, such as `recover`, acts only on the hosts of the config.
       const run = configs.length === 0 || stop.aborted ? own : await withFormerHosts(own);
       const log = runLog(run, id, this.settings);

@@ -14,7 +14,8 @@ import type { Assessment, Warning } from "../model/assessment.ts";
 import type { CheckResult } from "../model/plan.ts";
 import { spanText } from "../model/protection.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
-import { readJournal } from "../state/journal_reader.ts";
+import { stampOf } from "../state/file_stamp.ts";
+import { type JournalRun, readJournal } from "../state/journal_reader.ts";
 import { servicePaths, statePaths } from "../state/paths.ts";
 import { StateError } from "../state/state_error.ts";
 import { whyUnwritable } from "../state/write_probe.ts";
@@ -80,22 +81,37 @@ async function lastRefusals(
   dir: string,
   clusterDir: string,
 ): Promise<{ readonly refusals: readonly Refusal[]; readonly endedMs: number } | undefined> {
-  const writtenMs = async (path: string) =>
-    (await Deno.stat(path).catch(() => undefined))?.mtime?.getTime() ?? 0;
   const sinceMs = await writtenMs(servicePaths(clusterDir, service).lock) - LOCK_SLACK_MS;
   if (await writtenMs(statePaths(dir).journal) < Math.max(sinceMs, 1)) return undefined;
-  try {
-    const { runs: [newest] } = await readJournal(dir, { service, runs: 1, sinceMs });
-    // Another config may have a service of the same name.
-    const start = newest?.events.find((event) => event.event === "runStarted");
-    if (start === undefined || resolve(start.config) !== resolve(configPath)) return undefined;
-    const end = newest?.events.at(-1);
-    const refused = newest?.events.findLast((event) => event.event === "refused");
-    if (end?.event !== "runEnded" || refused === undefined) return undefined;
-    return { refusals: refused.refusals.filter(needsOperator), endedMs: Date.parse(end.time) };
-  } catch (error) {
-    // Only root can read the scheduler's journal.
-    if (error instanceof StateError) return undefined;
-    throw error;
+  // Another config may have a service of the same name.
+  const isOfConfig = ({ events: [start] }: JournalRun): boolean =>
+    start?.event === "runStarted" && resolve(start.config) === resolve(configPath);
+  const { events = [] } =
+    (await newestRuns(dir)).findLast((run) => run.service === service && isOfConfig(run)) ?? {};
+  const end = events.at(-1);
+  const refused = events.findLast((event) => event.event === "refused");
+  if (end?.event !== "runEnded" || refused === undefined || Date.parse(end.time) < sinceMs) return undefined;
+  return { refusals: refused.refusals.filter(needsOperator), endedMs: Date.parse(end.time) };
+}
+
+const writtenMs = async (path: string): Promise<number> =>
+  (await Deno.stat(path).catch(() => undefined))?.mtime?.getTime() ?? 0;
+
+/** More than one pass over the largest fleet writes. */
+const NEWEST_RUNS = 1_000;
+
+let reading: { readonly stamp: string; readonly runs: Promise<readonly JournalRun[]> } | undefined;
+
+/** All services share one reading, because the journal may have 10 MiB. */
+function newestRuns(dir: string): Promise<readonly JournalRun[]> {
+  const stamp = `${dir} ${stampOf([statePaths(dir).journal])}`;
+  if (reading?.stamp !== stamp) {
+    const runs = readJournal(dir, { runs: NEWEST_RUNS }).then(({ runs }) => runs, (error) => {
+      // Only root can read the scheduler's journal.
+      if (error instanceof StateError) return [];
+      throw error;
+    });
+    reading = { stamp, runs };
   }
+  return reading.runs;
 }

@@ -88,6 +88,10 @@ export const isClusterFolder = (name: string, service: string): boolean =>
 export const isClusterDir = (dir: string, service: string): boolean =>
   basename(dirname(dir)) === "clusters" && isClusterFolder(basename(dir), service);
 
+/** The KEY of `clusters/SERVICE@KEY`; undefined for any other directory. */
+export const clusterKeyIn = (dir: string, service: string): string | undefined =>
+  isClusterDir(dir, service) ? basename(dir).split("@").at(-1) : undefined;
+
 /** Where the snapshots of a service are. Clusters with the same name may share `backupDir`, so each has its own folder there. */
 export function snapshotsDir(dir: string, service: string, backupDir?: string): string {
   if (backupDir === undefined) return servicePaths(dir, service).snapshots;

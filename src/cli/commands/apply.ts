@@ -150,7 +150,8 @@ export async function applyTo(
   const code = await passAccepting(manager, work, { ...pass, request, repairsMeanwhile: isPlain }, operator)
     .finally(() => ended.abort());
   const isComplete = isPlain && reportsConfig && !stop.signal.aborted;
-  const heartbeat = isComplete && signals.heartbeat(read.services.map(({ config }) => config));
+  const heartbeat = isComplete &&
+    signals.heartbeat(read.services.map(({ config }) => config), manager.unconfirmedCopies);
   const hostJobs = isPlain ? hostJobsFor(read) : undefined;
   const afterPass = Promise.all([hostJobs?.(manager, stop.signal), heartbeat, reported]);
   const [onHosts] =

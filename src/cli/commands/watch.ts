@@ -104,7 +104,7 @@ async function watch(cli: Cli, flags: WatchFlags, ...names: string[]): Promise<n
       goesOn: (isIdle) =>
         !hasChangedSinceRead && stampOf(watched) === stamp && !(isIdle && clock.now() >= rereadAt),
       onCompleted: throttled(
-        () => signals.heartbeat(checked.map(({ config }) => config)),
+        () => signals.heartbeat(checked.map(({ config }) => config), manager.unconfirmedCopies),
         Math.min(HEARTBEAT_GAP_MS, intervalMs / 2),
       ),
       regularly: state.isValid ? hostJobsFor(read) : undefined,

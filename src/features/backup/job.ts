@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isUnconfirmedCopy } from "../../model/unconfirmed_copy.ts";
 import { BACKUP } from "../../playbook/standard/backup.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { EndedPass, Job, Work } from "../job.ts";
@@ -59,7 +60,8 @@ async function dueBackups(pass: EndedPass): Promise<number> {
 
 async function writeBackupMetrics(pass: EndedPass): Promise<void> {
   const fileOf = new Map(pass.configs.map(({ path, metrics }) => [path, metrics?.textfile]));
-  for (const [textfile, runs] of Map.groupBy(pass.runs, ({ configPath }) => fileOf.get(configPath))) {
+  const originals = pass.runs.filter(({ target }) => !isUnconfirmedCopy(target));
+  for (const [textfile, runs] of Map.groupBy(originals, ({ configPath }) => fileOf.get(configPath))) {
     if (textfile === undefined) continue;
     const { updateMetrics } = await import("./metrics.ts");
     await updateMetrics(

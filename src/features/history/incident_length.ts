@@ -10,7 +10,10 @@ const USUAL_GAP_MS = 90_000;
 
 /** "4.1 s", or "4.1 s to 3 min" if the fault may have been unnoticed for longer than it was seen. */
 export function incidentLength(
-  { fromMs, toMs, lastHealthyMs = fromMs, planned }: Incident,
+  { fromMs, toMs, lastHealthyMs = fromMs, planned }: Pick<
+    Incident,
+    "fromMs" | "toMs" | "lastHealthyMs" | "planned"
+  >,
   format: (ms: number) => string,
 ): string {
   const seenMs = toMs - fromMs;

@@ -135,3 +135,12 @@ emptyFolder.test("a read-only service gets backups and alerts only, and an ignor
     "--spare was ignored, because the service is read-only",
   ]);
 });
+
+emptyFolder.test("--ca sets up certificate renewal, and needs a CA and a cluster with TLS", async ({ dir, run }) => {
+  const withCa = (cluster: string) =>
+    interviewed(dir, cluster, [], { spare: ["none"], copyTo: ["none"], alert: ["none"], ca: "pki" });
+  await assert.rejects(withCa("tls"), /--ca: .*ca\.crt does not exist/);
+  assert.equal((await run("ca", "init", "pki")).code, 0);
+  assert.ok((await withCa("tls")).text.includes(`issue: { ca: ${dir}/pki }`));
+  await assert.rejects(withCa("package"), /--ca: \S+ has no certificates that Quorate can renew/);
+});

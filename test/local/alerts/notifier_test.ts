@@ -5,6 +5,7 @@ import type { Happening } from "../../../src/model/event.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";
 import type { Message } from "../../../src/alerts/message.ts";
 import { type Signalled, signals } from "../../../src/alerts/notifier.ts";
+import { requestsOf } from "../../../src/alerts/slack_pagerduty_alertmanager.ts";
 import { events, runs } from "../../unit/report/samples.ts";
 
 const everything = ["change", "refusal", "failure", "quorumLost", "recovery"] as const;
@@ -271,4 +272,43 @@ Deno.test("while the state directory cannot be written, an incident is still sen
   assert.equal(m.records().length, 1, "it is recorded as soon as that is possible");
   await m.run("steady");
   assert.deepEqual(m.kinds(), ["refusal", "recovery"]);
+});
+
+Deno.test("a copy has its own fingerprints, and leaves the metrics of the original alone", async () => {
+  await using m = manager();
+  const textfile = `${m.dir}/quorate.prom`;
+  await m.runsWith({ webhook: m.webhook, textfile })("refused");
+  const original = Deno.readTextFileSync(textfile);
+  const config: Signalled = {
+    services: [{ name: "metadata", policy: { alertAfterMs: 0 } }],
+    alerts: { webhook: m.webhook, on: everything, timeoutMs: 30_000 },
+    metrics: { textfile },
+  };
+  for (const run of [runs.refused, runs.steady]) {
+    const notifier = signals([config], {
+      ...m.settings,
+      dirOf: () => `${m.dir}/clusters/metadata@c3fa9c1d`,
+      clusterKeyOf: () => "c3fa9c1d",
+      unconfirmedCopies: new Set(["metadata"]),
+    });
+    events("metadata", run).forEach((event) => notifier.onEvent(event));
+    await notifier.ended("metadata");
+    await notifier.close();
+  }
+  const [first, opened, resolved] = m.told;
+  assert.deepEqual(m.kinds(), ["refusal", "refusal", "recovery"]);
+  assert.deepEqual(
+    [opened?.fingerprint, resolved?.fingerprint],
+    Array(2).fill(`${first?.fingerprint}@c3fa9c1d`),
+  );
+  assert.match(opened?.text ?? "", /^metadata@c3fa9c1d: serving/);
+  assert.equal(Deno.readTextFileSync(textfile), original);
+  assert.ok(resolved !== undefined);
+  for (const format of ["pagerduty", "alertmanager"] as const) {
+    const requests = requestsOf(format, m.webhook, resolved).flatMap(({ body }) => body);
+    assert.deepEqual(requests.map((one) => /metadata@c3fa9c1d\/|"cluster_key"/.test(JSON.stringify(one))), [
+      true,
+      true,
+    ]);
+  }
 });

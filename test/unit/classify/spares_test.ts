@@ -1,6 +1,7 @@
 /** Which nodes are desired when a member is down and the service has spares. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
+import { cannotJoin } from "../../../src/classify/join_objection.ts";
 import { cannotStart } from "../../../src/engine/steps/failed_preflight.ts";
 import type { Memory } from "../../../src/model/observation.ts";
 import { withSpares } from "../../../src/classify/spares/desired.ts";
@@ -106,4 +107,9 @@ Deno.test("a spare takes a vacant place whose node fails the preflight of every 
   });
   assert.deepEqual(runs.slice(-2), ["n1 n2 n3", "n1 n4 n3"]);
   assert.deepEqual(decide(cluster(t, "n1 n2 n3"), memory, NOW + 660_000).input.memory.down, {});
+});
+
+Deno.test("the advice for an unreachable spare that is joining names `spares:`", () => {
+  const seen = cluster(t, "n1 n2 n3", { nodes: { n4: unreachable } });
+  assert.match(cannotJoin(input(t, seen), host("n4"))?.unblock ?? "", /remove it from `spares:`/);
 });

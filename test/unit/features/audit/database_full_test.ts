@@ -14,8 +14,8 @@ const MIB = 2 ** 20;
 const SIZE = 100 * MIB;
 const QUOTA = 2048 * MIB;
 
-function outcome(freeMiB: number): string | undefined {
-  const defrag = { ...DEFRAG_DEFAULTS, compact: true };
+function finding(freeMiB: number, compact = true) {
+  const defrag = { ...DEFRAG_DEFAULTS, compact };
   const { service, target } = bound({
     plugin: { ...etcd, bind: (to, playbook) => etcd.bind({ ...to, defrag }, playbook) },
   });
@@ -45,10 +45,15 @@ function outcome(freeMiB: number): string | undefined {
     readiness: undefined,
     hosts: {},
     management: { alertsOn: ["refusal"], broken: {} } as Partial<Management> as Management,
-  })[0]?.outcome;
+  })[0];
 }
 
 Deno.test("a full database is handled only if the disk holds the quota", () => {
-  assert.equal(outcome(4096), "handled");
-  assert.equal(outcome(500), "alertOnly");
+  assert.equal(finding(4096)?.outcome, "handled");
+  assert.equal(finding(500)?.outcome, "alertOnly");
+});
+
+Deno.test("compaction is not advised for a disk that is full before the quota", () => {
+  assert.match(finding(4096, false)?.unblock ?? "", /compact: true/);
+  assert.match(finding(500, false)?.unblock ?? "", /^free disk space on n1, or lower the quota/);
 });

@@ -1,0 +1,51 @@
+import assert from "node:assert/strict";
+import { loadConfig } from "../../../src/config/find_file.ts";
+import { checkReadOnly } from "../../../src/engine/read_only_check.ts";
+import { cronFile } from "../../../src/features/schedule/cron.ts";
+import { compose } from "../../../src/manager/compose.ts";
+import { configFormat } from "../../../src/manager/registry.ts";
+import { asScheduled } from "../../../src/manager/scheduled_runs.ts";
+import { emptyFolder, unreachable } from "../../files/cli/run.ts";
+
+/** The warnings about the last run, as `status` gets them on a machine whose cron applies this folder's config. */
+async function lastRunWarnings(dir: string): Promise<readonly string[]> {
+  const [path, state] = [`${dir}/quorate.yaml`, "/state"];
+  const times = { everyMs: 60_000, limitMs: 60_000 };
+  const file = cronFile({ program: ["quorate"], config: path, state, ...times, unpacks: false, writes: [] });
+  assert.ok(typeof file !== "string");
+  Deno.mkdirSync(`${dir}/etc/cron.d`, { recursive: true });
+  Deno.writeTextFileSync(`${dir}${file.path}`, file.text);
+  const { config } = await loadConfig({ path, env: {}, cwd: dir }, configFormat);
+  assert.ok(config !== undefined);
+  await using composed = compose(config.services.map((service) => ({ config, service })), `${dir}${state}`);
+  const [run] = composed.runs();
+  assert.ok(run !== undefined);
+  const machine = { root: dir, sh: () => Promise.resolve("") };
+  const { assessment } = await asScheduled(run, await checkReadOnly(run), `${dir}${state}`, machine);
+  return assessment.warnings.map(({ evidence }) => evidence).filter((text) =>
+    text.startsWith("the last run")
+  );
+}
+
+emptyFolder.test("asScheduled() reports a refusal that only the last run has met, until another run follows", async ({ run, write, dir }) => {
+  await write("quorate.yaml", `${unreachable}lock: { etcd: ["http://127.0.0.1:1"] }\n`);
+  assert.deepEqual(await lastRunWarnings(dir), []);
+  assert.equal((await run("apply", "-c", `${dir}/quorate.yaml`)).code, 3);
+  assert.match((await lastRunWarnings(dir)).join(), /^the last run, .* ago, was blocked: .*lease/);
+  // A run with nothing to do leaves only this trace.
+  const later = new Date(Date.now() + 60_000);
+  Deno.utimeSync(`${dir}/state/locks/metadata`, later, later);
+  assert.deepEqual(await lastRunWarnings(dir), []);
+});
+
+emptyFolder.test("status reports a state directory that cannot be written, and leaves no trace in one that can", async ({ run, write, dir }) => {
+  await write("quorate.yaml", unreachable);
+  Deno.mkdirSync(`${dir}/state`);
+  assert.doesNotMatch((await run("status")).out, /state directory/);
+  assert.deepEqual([...Deno.readDirSync(`${dir}/state`)], []);
+  // Not even root can create a file there.
+  assert.match(
+    (await run("status", "--state", "/proc/quorate")).out,
+    /Cannot write to the state directory \/proc\/quorate/,
+  );
+});

@@ -21,7 +21,7 @@ const FUTURE_CLUSTER = "<id of the cluster>";
 /** A member of a plan that does not exist yet. */
 export const isFuture = (member: { readonly id: string }): boolean => member.id.startsWith("<");
 
-/** Applies one effect. A member that it starts counts as down until it is seen to serve; see `expect`. */
+/** Applies one effect. A member that the effect starts counts as down until it is seen to serve; see `assumeHealthy`. */
 export function project(seen: Observation, effect: Effect): Observation {
   switch (effect.does) {
     case "nothing":
@@ -130,7 +130,7 @@ export function assumeHealthy(seen: Observation, nodes: readonly string[]): Obse
     ...seen,
     members: seen.members.map((member) => {
       if (member.node === undefined || !nodes.includes(member.node)) return member;
-      // A restart does not correct the owner of a directory.
+      // A member that cannot create files stays unproven, because a restart does not correct the owner of its directory.
       const { unproven, ...rest } = member;
       const kept = unproven?.lacks === "newFile" ? member : rest;
       return {
@@ -163,7 +163,7 @@ const idOf = (seen: Observation, node: string): string => {
   return disk === undefined || typeof disk === "string" ? futureId(node) : disk.memberId;
 };
 
-/** The data of this member is gone, so it no longer differs from any other. */
+/** Drops the finding that this member's data differs from the others' data (S27), because that data is gone. */
 function withoutCopy(seen: Observation, id: string): Observation {
   const { divergence: before, ...rest } = seen;
   if (before === undefined) return seen;

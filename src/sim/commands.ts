@@ -31,7 +31,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
     true: () => ok,
     mkdir: () => ok,
     journalctl: () => ok,
-    // Simulated configs pin an upload to zeros.
+    // The simulated configs give zeros as the hash of every upload.
     quorate_sha256: ([, file = ""]) => ({
       code: 0,
       out: file.endsWith(".part") ? "0".repeat(64) : EMPTY_SHA256,
@@ -209,7 +209,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
   };
   const special = world.cluster.commands(host, by);
   return async (words, env) => {
-    // Only the effect says what such a command does to the member.
+    // The simulator cannot run such a command. Only its declared effect says what it does to the member.
     if (effect?.does === "reboots" && ["mkdir", ":"].includes(words[0] ?? "")) return ok;
     if (words[0] === "quorate_note_dependents" || words[0] === "quorate_start_dependents") return ok;
     if (words[0] === "sv_stop" || words[0] === "quorate_kill") return await systemctl(world, host, ["stop"]);
@@ -229,7 +229,7 @@ export function programs(world: World, host: Host, by: RunHistory, effect: Effec
 export const stage = (host: Host): ShellResult =>
   host.unit.loaded ? unfence(host) : failed("there is no unit here");
 
-/** The start guard replaces the variables of a first start. Both are kept like marks. */
+/** Installs the start guard, which replaces the variables of a first start. The simulator stores both as marks. */
 function guard(host: Host): ShellResult {
   if (host.volume.disk === undefined) return ok;
   host.marks.set("guard", new Map());
@@ -253,7 +253,7 @@ export function setKeys(host: Host, lines: readonly string[]): ShellResult {
   return ok;
 }
 
-/** A node tests whether its service would start. */
+/** The commands with which a node tests whether its service would start. */
 export async function preflight(world: World, host: Host): Promise<ShellResult> {
   await world.time.sleep(world.random.int(200, 900));
   return host.broken === undefined ? ok : failed(`quorate-refuses\n${host.broken}\ncorrect that`);

@@ -16,7 +16,7 @@ import { mustTransfer, serves } from "./member_changes.ts";
 /** The longest time between the stop and the start of a restart. */
 const RESTART_MS = 300;
 
-/** A process is stopped, so the cluster loses its vote. */
+/** Checks the stop of a process, with which the cluster loses a vote. */
 export function stops(world: World, host: Host, what: string): void {
   const { peer } = host;
   const leader = peer === undefined ? undefined : world.cluster.leaderOf(peer);
@@ -26,14 +26,14 @@ export function stops(world: World, host: Host, what: string): void {
   const had = quorumOf(all.length, up.length);
   const has = quorumOf(all.length, up.filter((member) => member.id !== peer.id).length);
   if (what === "restarting" && has.margin < 0 && world.cluster.mayPause?.(host)) return;
-  // If it is the leader, the other members then elect by their own lists.
+  // If the leader stops, the other members elect a new one, each by its own member list.
   const others = [...world.cluster.peers].filter((other) =>
     other !== peer && other.disk.realm === leader.disk.realm && other.listensAt <= world.time.now &&
     world.linked(other.host, leader.host)
   );
   const heir = peer === leader &&
     others.some(({ electorate, id }) => isVoter(electorate, id) && majority(electorate, others));
-  // After a recovery the service may stop until it has three voters, if it needs restarts to grow.
+  // After a recovery, a service that needs restarts to grow may be interrupted until it has three voters.
   const grows = had.voters < 3 &&
     [...world.hosts.values()].some((other) => other.marks.get("latch")?.has("former"));
   const lost = had.voters > 1 && had.margin >= 0 && has.margin < 0 && !heir && !grows;
@@ -56,9 +56,9 @@ export function stops(world: World, host: Host, what: string): void {
   }
 }
 
-/** A process is stopped to be started again at once: its binary must then be able to start. */
+/** Checks the stop of a process that is restarted at once. Its binary must be able to start. */
 export function restarts(world: World, host: Host): void {
-  // Without a quorum, every start is worth a try.
+  // Without a quorum, any restart is permitted, because it cannot make things worse.
   const isAvoidable = !host.passedRestartPreflight && host.peer !== undefined &&
     world.cluster.leaderOf(host.peer) !== undefined;
   const why = host.peer?.ready
@@ -70,7 +70,7 @@ export function restarts(world: World, host: Host): void {
   }
 }
 
-/** A run stops what it has started. A start that is still in progress must not be treated as failed. */
+/** Checks a run that stops a process which it has started. A start that is still in progress must not be treated as failed. */
 export function abortsStart(world: World, host: Host, { target }: RunHistory): void {
   const goesOn = host.process && !host.peer?.ready && host.restarts === 0;
   if (goesOn && world.time.now - host.startedAt < target.policy.joinTimeoutMs) {
@@ -87,7 +87,7 @@ function isGivenUp(world: World, { volume: { disk } }: Host): boolean {
   return !holds(leader.disk.log, disk.commit);
 }
 
-/** A data directory is renamed. */
+/** Checks the renaming of a data directory. */
 export function setsAside(world: World, host: Host, by: RunHistory): void {
   const { disk } = host.volume;
   if (disk === undefined) return;
@@ -132,7 +132,10 @@ export function setsAside(world: World, host: Host, by: RunHistory): void {
   if (host.process) world.violate("nothing runs on data that is set aside", `${host.name} runs`);
 }
 
-/** S19: a new cluster is activated. No member serves, every reachable node with data is fenced, and no reachable disk is newer. */
+/**
+ * S19: checks the activation of a new cluster. No member may serve, every reachable node with data must be fenced, and no
+ * reachable disk may be newer.
+ */
 export function succeeds(world: World, host: Host, { gone }: RunHistory): void {
   const { next } = host;
   const serving = world.leaders()[0];
@@ -169,7 +172,7 @@ export function succeeds(world: World, host: Host, { gone }: RunHistory): void {
   world.acknowledgedIn = undefined;
 }
 
-/** S1: a latch is deleted, which allows a new bootstrap. No disk may hold data of that cluster. */
+/** S1: checks the deletion of a latch, which allows a new bootstrap. No disk may hold data of that cluster. */
 export function forgets(world: World, host: Host, cluster: string | undefined): void {
   const holder = [...world.hosts.values()].find(({ own: { disk } }) =>
     disk && disk.clusterId === cluster && !world.cluster.blank(disk)
@@ -179,7 +182,7 @@ export function forgets(world: World, host: Host, cluster: string | undefined): 
   }
 }
 
-/** A data directory is deleted. */
+/** Checks the deletion of a data directory. */
 export function deletes(world: World, host: Host): void {
   if (host.volume.disk === undefined) return;
   world.violate(
@@ -188,7 +191,7 @@ export function deletes(world: World, host: Host): void {
   );
 }
 
-/** A process starts for the first time as `new`. No host may hold data of another cluster. */
+/** Checks the first start of a process as `new`. No host may hold data of another cluster. */
 export function startsNew(world: World, host: Host): void {
   const realm = world.cluster.realmTold(host);
   const other = [...world.hosts.values()].find(({ own }) =>
@@ -203,8 +206,8 @@ export function startsNew(world: World, host: Host): void {
 }
 
 /**
- * A wiped member that returns under its old id may vote. With a member that lags, it forms a majority that lacks acknowledged
- * writes. That is only ruled out if a majority has served without it since the wipe.
+ * Checks the start of a wiped member under its old id. That member may vote, and together with a member that lags, it forms
+ * a majority that lacks acknowledged writes. That is only ruled out if a majority has served without it since the wipe.
  */
 function startsEmpty(world: World, host: Host): void {
   if (!world.cluster.votesEmpty(host) || world.acknowledged === undefined || host.marks.has("intent")) return;
@@ -219,8 +222,8 @@ function startsEmpty(world: World, host: Host): void {
 }
 
 /**
- * A unit is started. It must not be a member's unit that an operator has stopped and disabled. During a bootstrap the playbook
- * itself disables the unit, so an operator's action cannot be recognized.
+ * Checks the start of a unit. It must not be a member's unit that an operator has stopped and disabled. During a bootstrap
+ * the playbook itself disables the unit, so an operator's action cannot be recognized.
  */
 export function starts(world: World, host: Host): void {
   startsEmpty(world, host);
@@ -229,7 +232,7 @@ export function starts(world: World, host: Host): void {
   const url = world.model.peerUrl(host.node);
   const observes =
     world.record()?.some((member) => member.peerUrls.includes(url) && member.role !== "voter") === true;
-  // No check runs between the stop and the start of a restart.
+  // A disk that was lost during a restart is excused, because no check runs between the stop and the start.
   if (disk?.torn === true && !observes && world.time.now - host.lostAt > RESTART_MS) {
     world.violate(
       "what is left of a server's data is not started",

@@ -3,12 +3,12 @@ import type { Command } from "../../dsl/command.ts";
 
 /** Describes the PEM files of a service, so that Quorate can list them and, with `issue`, keep them valid. */
 export interface CertificatesCapability {
-  /** Left out: the service has no TLS. */
+  /** The service's PEM files. Left out: the service has no TLS. */
   readonly certificates?: Certificates | undefined;
 }
 
 export interface Certificates {
-  /** The signer. Left out: nothing is written. */
+  /** The signer of new certificates. Undefined: Quorate writes no certificate. */
   readonly issue: Issue | undefined;
   /** If two entries name the same file, the first one counts. */
   readonly leaves: readonly Leaf[];
@@ -21,7 +21,10 @@ export interface Certificates {
   readonly oneCaPerSubject?: boolean;
   /** The owner of new files on a node that has no unit yet. */
   readonly user: string;
-  /** Restarts the member without asking the others: to take new files back, or after the certificates have expired. */
+  /**
+   * Restarts the member without waiting for the other members. It is used to roll new files back, and after the certificates
+   * have expired.
+   */
   restart(node: HostNode): Command;
 }
 
@@ -43,7 +46,7 @@ export interface Leaf {
   readonly ca: string;
 }
 
-/** A port on which a new connection proves a renewal. */
+/** A port that Quorate connects to after a renewal, to test the new certificate. */
 export interface TlsPort {
   readonly port: number;
   readonly presents: Leaf;

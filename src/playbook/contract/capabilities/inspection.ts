@@ -18,7 +18,7 @@ export interface InspectionCapability {
    * 1 if the handshake or the login fails, and says why on standard error. Left out: the PEM files of `certificates` are tested.
    */
   peerHandshake?(from: NodeFacts, endpoint: string): string | undefined;
-  /** Makes the count of elections more exact (S30). */
+  /** What the plugin knows about the service's elections, so that they are counted more exactly (S30). */
   readonly elections?: ElectionTraits;
   /**
    * For clients whose units do not name the file with the members' addresses. `units` is a shell pattern, and `key` an extended
@@ -33,12 +33,13 @@ export interface InspectionCapability {
   };
   /** The service's own client configuration, which this node may have. Its list counts for S31 without any connection. */
   newClient?(node: HostNode): NewClient | undefined;
-  /** Left out: only the fingerprints of a check are compared. */
+  /** Compares the members' data thoroughly (S27). Left out: only the fingerprints of the ordinary check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
   /**
-   * For counters that may pass their recorded values after a rollback (S32). Return undefined unless there was an election between
-   * the two positions, because the search costs a command on each voter.
+   * Searches the log for a recorded position, to find a rollback after which the counters have passed their recorded values
+   * again (S32). Return undefined unless there was an election between the two positions, because the search costs a command
+   * on each voter.
    */
   logSearch?(recorded: Position, current: Position): LogSearch | undefined;
   /** @deprecated Use an entry of `nodeTests` with `when: "restart"`. */
@@ -89,7 +90,7 @@ export interface LogSearch {
 /** How a step with a `judged` command ends. */
 export type Judgement =
   | { readonly is: "passed"; readonly warning?: string }
-  /** Like `quorate_refuse`. */
+  /** The step refuses the change, as with `quorate_refuse`. */
   | { readonly is: "refused"; readonly evidence: string; readonly unblock: string }
   /** If the step's `retry` applies to `why`, the step begins again with its first command. */
   | { readonly is: "failed"; readonly why: string }
@@ -108,7 +109,10 @@ export interface ServicePort {
 export interface FatalLine {
   /** Without timestamps and stack traces. Quorate shortens it. */
   readonly line: string;
-  /** The line suggests that the data is damaged. A fault of the host may cause the same line, so the `rebuild` tests decide. */
+  /**
+   * The line suggests that the data is damaged. A fault of the host may cause the same line, so the tests before a `rebuild`
+   * decide.
+   */
   readonly damaged: boolean;
   /** The damage is the loss of acknowledged writes. Such a member may well start again, and must not: it would vote without them. */
   readonly lostWrites?: true;
@@ -121,7 +125,7 @@ export interface Comparison {
    * can be asked about the same point of the history.
    */
   ask(node: HostNode, seen: Observation): string;
-  /** No fingerprints: the member gave no usable answer. */
+  /** An empty list means that the member gave no usable answer. */
   read(asks: Asks, node: HostNode): readonly Fingerprint[];
 }
 

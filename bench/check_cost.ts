@@ -15,7 +15,7 @@ const CHECKS = 10;
 /** The budget of a check, as a fraction of the check in commit 200c7f0, which ran three programs to query etcd. */
 const AGAINST_FIRST = 1 / 3;
 
-/** `against`: the source of another version, whose checks are sent to the same host in turns with those of this one. */
+/** `against` is the source tree of another version of Quorate. The two versions check the same host alternately. */
 export async function checkCost(rounds = 5, against?: string): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-check", hosts: 3 });
   const config = await configure(lab, { metadata: ["n1", "n2", "n3"] });

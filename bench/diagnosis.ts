@@ -17,7 +17,7 @@ const STATUS_ROUNDS = 3;
 const LOGOUT_MS = 200;
 const BREAK = `systemctl stop etcd; chown -R root: /var/lib/etcd/default; ! systemctl start etcd`;
 
-/** `against`: the source of another version, which runs in turns with this one. */
+/** `against` is the source tree of another version of Quorate. The rounds alternate between the two versions. */
 export async function diagnosis(rounds = 15, against?: string): Promise<readonly Row[]> {
   await using lab = await labUp({ name: "bench-cause", hosts: HOSTS.length });
   const config = await configure(lab, { metadata: HOSTS });

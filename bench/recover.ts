@@ -17,7 +17,7 @@ interface Recovery {
   readonly allMs: number;
 }
 
-/** `against`: the source of another version, which takes turns too. */
+/** `against` is the source tree of another version of Quorate, which is measured in each round too. */
 export async function recover(rounds = 3, megabytes = 600, against?: string): Promise<readonly Row[]> {
   await using cluster = await Cluster.up("bench-recover");
   const { site, dir, members } = cluster;

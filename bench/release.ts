@@ -23,7 +23,7 @@ const REPAIRS = [
   { kind: "wiped", megabytes: MEGABYTES, peer: "fastest", times: 1.3 },
 ] as const;
 
-/** `against`: the source of another version. Left out: the last release, from git. */
+/** `against` is the source tree of the version to compare with. Default: the last release, from git. */
 export async function release(rounds = 3, against?: string): Promise<readonly Row[]> {
   await using cleanUp = new AsyncDisposableStack();
   const tree = against ?? await lastRelease(cleanUp);

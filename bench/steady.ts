@@ -22,7 +22,7 @@ const PEERS = {
 /** Restores sshd's default key exchange. Test hosts use a cheaper one, but the login is most of what `ssh` costs. */
 const DEFAULT_KEYS = "sed -i /^KexAlgorithms/d /etc/ssh/sshd_config && systemctl reload ssh";
 
-/** `against`: the source of another version, which checks the same hosts in turns with this one. */
+/** `against` is the source tree of another version of Quorate. The two versions check the same hosts alternately. */
 export async function steady(rounds = 5, against?: string): Promise<readonly Row[]> {
   await provide(PEERS);
   await using lab = await labUp({ name: "bench-steady", hosts: 3 * SERVICES });

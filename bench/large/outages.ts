@@ -24,8 +24,8 @@ export class Outages {
     private readonly program: readonly string[],
     private readonly dir: string,
   ) {
-    // `deadAfter` is short, because it is a deliberate wait. The deadline is the default one, because a large cluster has to
-    // meet it.
+    // `deadAfter` is zero, so that this deliberate wait is not measured. The deadline keeps its default, because a large
+    // cluster has to meet it.
     const backup = { keep: 1, dir: `${dir}/snapshots` };
     const policy = { deadAfter: "0s", deadline: undefined, replaceLimit: 1000, backup };
     this.#config = subject.site.config(THREE, { policy });

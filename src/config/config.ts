@@ -19,7 +19,7 @@ export interface Config {
   readonly path: string;
   /** The top-level settings. Each node's `ssh` already includes them. */
   readonly ssh: SshSettings;
-  /** Where several managers keep their leases. Left out: there is only one manager. */
+  /** Where several managers keep their leases. If omitted, there is only one manager. */
   readonly lock?: LockSettings;
   /** In config order. */
   readonly nodes: readonly NodeConfig[];
@@ -68,18 +68,18 @@ export interface ServiceConfig {
   readonly own?: Own;
   /** The desired members, in config order. */
   readonly members: readonly HostNode[];
-  /** The nodes that may replace a dead member. Left out: none. */
+  /** The nodes that may replace a dead member. Default: none. */
   readonly spares?: readonly HostNode[];
-  /** Where the client addresses are published. Left out: they are not published. */
+  /** Where the client addresses are published. If omitted, they are not published. */
   readonly publish?: readonly Publication[];
-  /** The format of the inventory. Left out: `defaultInventory`. */
+  /** The format of the inventory. Default: `defaultInventory`. */
   readonly inventory?: InventoryFormat;
   readonly provision?: Provision;
   /** The version that all members should run. */
   readonly version?: string;
   /** Validated against the plugin's spec, so its `bind` accepts them. */
   readonly options: Options;
-  /** The options that differ on single nodes, by node. Left out: none. */
+  /** The options that differ on single nodes, by node. Default: none. */
   readonly nodeOptions?: Readonly<Record<string, Options>>;
   readonly policy: Policy;
   /** The operator's own playbook instead of the plugin's. */

@@ -19,7 +19,7 @@ export interface ConfigFormat {
 export interface PolicySection<Written = unknown> {
   readonly key: string;
   readonly schema: v.GenericSchema<unknown, Written>;
-  /** The value that applies if the config lacks the key. Left out: the feature is off. */
+  /** The value that applies if the config lacks the key. If omitted, the feature is off. */
   readonly fallback?: unknown;
   /** `placed` resolves a path against the folder of the config. */
   read(written: Written, placed: (path: string) => string): Partial<Policy>;

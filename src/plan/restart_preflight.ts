@@ -96,8 +96,9 @@ function rejoinPreflight(service: Service, node: HostNode, seen: Observation): S
 }
 
 /**
- * `service` is placed on the node. Before a stop, `purpose` has the settings that the change writes. A read-only check, as in an audit,
- * does not load an edited unit, and ends before the test start.
+ * The command that checks whether the member could start again. `service` must be the result of `placedOn` for that node.
+ * Before a stop, `purpose` has the settings that the change will write. A read-only check, as in an audit, does not load an
+ * edited unit file, and omits the test start.
  */
 export function restartPreflightCommand(
   service: Service,

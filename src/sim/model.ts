@@ -23,7 +23,7 @@ export type Feature = "preflight" | "ports" | "comparison" | "rebuild" | "recove
 export interface Model {
   /** The versions that behave differently. Each schedule picks one at random. */
   readonly versions: readonly string[];
-  /** Values that `version:` may get while managers work; left out: none. */
+  /** Values that `version:` may get while managers work. Default: none. */
   readonly wanted?: readonly string[];
   /** The URLs as the member list has them. */
   readonly peerUrl: (node: HostNode) => string;
@@ -113,7 +113,7 @@ export abstract class Cluster<P extends SimulatedPeer = SimulatedPeer> {
   elected(peer: P): void {
     this.world.elected(peer);
   }
-  /** How long its supervisor waits before it restarts a process that has exited. Left out: a second. */
+  /** How long its supervisor waits before it restarts a process that has exited. Default: a second. */
   restartDelayMs?(host: Host): number;
   /** The data that a starting process finds or creates in the host's volume, or the error with which it exits. */
   abstract open(host: Host): Disk | string;

@@ -48,7 +48,7 @@ export interface ObservedCommand {
 interface WatchOptions {
   /** Ends the wait for an effect. No command is sent afterwards, including those that are already queued. */
   readonly stop?: AbortSignal;
-  /** Selects the differences that are reported. Left out: all. */
+  /** Selects the differences that are reported. Default: all. */
   readonly counts?: (difference: Difference, comparison: ObservedCommand) => boolean;
 }
 

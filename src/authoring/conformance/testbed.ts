@@ -53,7 +53,7 @@ export interface TestbedResult {
 }
 
 export interface Testbed {
-  /** Left out: the hosts are simulated. */
+  /** If omitted, the hosts are simulated. */
   readonly isReal?: true;
   readonly hosts: readonly string[];
   readonly service: string;
@@ -71,7 +71,7 @@ export interface Testbed {
   run(args: readonly string[]): Promise<TestbedResult>;
   /** Kills `apply` when this step is done. */
   killAfter?(step: string): Promise<void>;
-  /** Makes the due changes, and compares each command with its declared effect. Left out: effects are not checked. */
+  /** Makes the due changes, and compares each command with its declared effect. If omitted, effects are not checked. */
   readonly watchChanges?: ((most: number) => Promise<readonly WatchedChange[]>) | undefined;
   /** From now on another management node runs the commands. It has no stored state. */
   switchManager(): void;

@@ -27,7 +27,7 @@ export interface Traits<Step> {
   readonly deviations?: readonly RegExp[];
   /** The options without which a dead host is not replaced. */
   readonly toReplaceDeadHost?: object;
-  /** A member that has lost its data returns with its former id. Left out: either is accepted. */
+  /** A member that has lost its data returns with its former id. If omitted, either is accepted. */
   readonly keepsIds?: boolean;
   /**
    * For a member whose process does other work too. It checks a former member, which is neither fenced nor has its data set

@@ -34,7 +34,7 @@ interface Definitions {
   readonly others: readonly string[];
 }
 
-/** Splits shell text into its functions. Undefined: it has a syntax error. */
+/** Splits shell text into its functions. Returns undefined if the text has a syntax error. */
 export function definitionsIn(shell: string): Definitions | undefined {
   const { commands, errors = [] } = parse(shell);
   if (errors.length > 0) return undefined;

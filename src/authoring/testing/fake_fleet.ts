@@ -22,7 +22,7 @@ import { FakeHostState, nodeOf, urlOf } from "./host.ts";
 import { bound, type Subject } from "./subject.ts";
 
 export interface FakeFleetOptions extends Subject {
-  /** False: the cluster was never bootstrapped. @default true */
+  /** False if the cluster was never bootstrapped. @default true */
   readonly formed?: boolean;
 }
 

@@ -24,7 +24,7 @@ export interface Unitless {
   readonly pid: string;
   /** The name for its new unit. */
   readonly unit: string;
-  /** The file of variables that the plugin expects the unit to read. Left out: a new one. */
+  /** The file of variables that the plugin expects the unit to read. Default: a new one. */
   readonly envFile?: string | undefined;
   /** Corrects the arguments of the process for a unit. */
   readonly forUnit?: (args: readonly string[]) => readonly string[];

@@ -57,7 +57,7 @@ export interface Discovered {
   readonly problems: readonly SetupProblem[];
   /**
    * The addresses of all voters, as the files of these hosts list them. Without a quorum, Quorate checks those hosts, and
-   * takes them for the members if no disk has a member list. Left out: only the service's own member lists are used.
+   * takes them for the members if no disk has a member list. If omitted, only the service's own member lists are used.
    */
   readonly peers?: readonly string[];
   /** The names of the hosts whose settings rule out any peer. Each of them has data of its own. */
@@ -78,7 +78,7 @@ export interface Discovery {
   readonly needsAnswer?: true;
   /**
    * Advice, in whole sentences, on how a node joins after it has been stopped and the data of another cluster has been moved aside.
-   * Left out: the first `apply` lets it join.
+   * If omitted, the first `apply` lets it join.
    */
   readonly rejoin?: string;
   /** The options that leave the settings of existing members alone. `init` sets them if another tool generates the settings file. */

@@ -66,9 +66,9 @@ export interface Plugin {
   readonly defragments?: true;
   /** It has the commands for `policy.backup.every` and `quorate backup`. */
   readonly backup?: true;
-  /** How `quorate init --from` adopts an existing cluster. Left out: it cannot. */
+  /** How `quorate init --from` adopts an existing cluster. If omitted, the plugin cannot adopt one. */
   readonly adopt?: Adopt | undefined;
-  /** Reads the metadata of a snapshot file. Left out: the contents of snapshots are unknown. */
+  /** Reads the metadata of a snapshot file. If omitted, the contents of snapshots are unknown. */
   readonly readSnapshot?: ((file: SnapshotBytes) => Promise<SnapshotSight>) | undefined;
   /** Why these options forbid changes, whatever the hosts have. `validate` reports that as an error. */
   unsupportedOptions?(to: Binding): Refusal | undefined;
@@ -83,7 +83,7 @@ export interface Capabilities {
   readonly readiness?: ReadinessCapability;
   readonly recovery?: Partial<RecoveryCapability>;
   readonly runbook?: Partial<Pick<RunbookCapability, "probeShell">> & {
-    /** Undefined: the runbook shows the current value, or a word that the operator has to replace. */
+    /** If undefined, the runbook shows the current value, or a word that the operator has to replace. */
     readonly lateShell?: (...args: Parameters<Service["lateShell"]>) => string | undefined;
   };
 }

@@ -37,7 +37,7 @@ interface Occasions {
 
 type Occasion = keyof Occasions;
 
-/** Builds a test for one node. Undefined: the test does not apply there. */
+/** Builds a test for one node. Returns undefined if the test does not apply there. */
 export type TestOn<When extends Occasion> = (
   node: HostNode,
   seen: Observation,
@@ -150,7 +150,7 @@ export type SettingsAnswer =
 /** How a member would behave after failures, according to its settings. */
 export interface Outlook {
   /**
-   * What the member does on an empty disk without the start guard. Left out: it exits if the service has no `dataFiles`, and
+   * What the member does on an empty disk without the start guard. If omitted, it exits if the service has no `dataFiles`, and
    * is unknown otherwise.
    */
   readonly emptyStart?: EmptyStart;

@@ -148,11 +148,11 @@ export interface Service
     RunbookCapability {
   /** `provision:` of the config. */
   readonly provision?: Provision;
-  /** The file or directory whose size a backup of this member has at most. Left out: the plugin has no backups. */
+  /** The file or directory whose size a backup of this member has at most. If omitted, the plugin has no backups. */
   backupData?(source: Omit<SourceFacts<never>, "options">): string | undefined;
   /** The plugin cannot verify a backup; see `BackupCommands`. */
   readonly cannotVerify?: true;
-  /** The command with which a drill restores a copy on this member's node. Left out: the plugin has none. */
+  /** The command with which a drill restores a copy on this member's node. If omitted, the plugin has none. */
   backupReadBack?(source: Omit<SourceFacts<never>, "options">, revision: string): Command | undefined;
 }
 
@@ -169,7 +169,7 @@ export interface ServiceCore {
   readonly logDir?: string | undefined;
   /**
    * Shell patterns of files that a member cannot do without, relative to `dataDir` and to `logDir`. A latched member does not
-   * start unless each pattern matches a file. Left out: the service itself refuses to start on an empty disk.
+   * start unless each pattern matches a file. If omitted, the service itself refuses to start on an empty disk.
    *
    * With `sharesDir`, `data` is the plain name of the one file that has all data. Only that file and its hidden companions
    * (`.NAME.*`) are set aside, and only a process that uses it counts as the service's.
@@ -179,33 +179,33 @@ export interface ServiceCore {
     | undefined;
   /**
    * Matches the paths in `dataDir` that may hold a member's data. With such a file, a member's directory never counts as wiped,
-   * whatever `read` says. Left out: every file that is neither hidden nor empty.
+   * whatever `read` says. Default: every file that is neither hidden nor empty.
    */
   readonly dataPattern?: RegExp;
   /**
    * The unit and the directories on one node, if they differ between nodes. `unit` and `dataDir` are then only used in
-   * messages. Left out: all nodes have the same.
+   * messages. If omitted, all nodes have the same.
    */
   placeOn?(node: HostNode): Placement;
   /** The service's process as `/proc/PID/comm` names it. */
   readonly process: string;
   /** What identifies the service in units and processes, if the name of its process does not. */
   readonly launch?: Launch;
-  /** Names of all hosts of the config: no step runs anywhere else. Left out: that is not checked. */
+  /** Names of all hosts of the config: no step runs anywhere else. If omitted, that is not checked. */
   readonly hosts?: ReadonlySet<string>;
   /** Binaries that a node needs, besides sh, coreutils, flock and systemctl. */
   readonly programs: readonly string[];
-  /** The binaries that the playbook installs on a node that has none of them. Left out: an operator installs all of them. */
+  /** The binaries that the playbook installs on a node that has none of them. If omitted, an operator installs all of them. */
   readonly brings?: readonly string[];
   /** Shell functions (POSIX sh) that this plugin's checks and commands call; sent along where they are called. */
   readonly shell: string;
   /**
    * Functions of `shell` that the check of a healthy member does not call. The first check of a node is sent without them, and is
    * repeated in full if it calls one. Such a call exits only its own subshell, so never list a function whose failure or empty output
-   * permits something. Left out: every check is sent in full.
+   * permits something. If omitted, every check is sent in full.
    */
   readonly rareFunctions?: readonly string[];
-  /** What runs the process. Left out: systemd. */
+  /** What runs the process. Default: systemd. */
   readonly supervisor?: Supervisor;
   /**
    * Lines of shell text that run before this command of a step or a task, such as those that put its tools on the PATH. `isReadOnly`:
@@ -219,11 +219,11 @@ export interface ServiceCore {
    */
   check(node: HostNode, reads?: boolean): string;
   read(asks: Asks, node: HostNode): NodeReading;
-  /** Each check tests that the members store writes (`durable`). Left out: Quorate never reports that a write has committed. */
+  /** Each check tests that the members store writes (`durable`). If omitted, Quorate never reports that a write has committed. */
   readonly testsWrites?: true;
   /** How much longer than the usual 8 seconds `check` and `askPeers` may take, in milliseconds. */
   readonly extraCheckMs?: number;
-  /** How long an election may take with a member's settings. Until then, no lost quorum is reported. Left out: 5000. */
+  /** How long an election may take with a member's settings. Until then, no lost quorum is reported. Default: 5000. */
   electionMs?(settings: Readonly<Record<string, string>>): number;
   /**
    * Whether the entry in the member list points at this node, usually by its peer URL. S3 uses this only if no id shows
@@ -233,7 +233,7 @@ export interface ServiceCore {
   /** Why this change must not be made now, for example because of a fault in the service's version (S22). */
   forbids(change: Change, seen: Observation): Objection | undefined;
 
-  /** The functions that its author would have to add for each command. Left out: messages name those of `definePlugin`. */
+  /** The functions that its author would have to add for each command. If omitted, messages name those of `definePlugin`. */
   readonly lacks?: Readonly<Record<"restore" | "recover", readonly string[]>>;
 
   /** Samples of the shell text that its commands pass to another shell, by the function that returns each. `check` tests their syntax. */
@@ -242,14 +242,14 @@ export interface ServiceCore {
   /** The files of settings that its steps write on a node. `check --on` restores them. */
   readonly writtenFiles?: (node: HostNode) => readonly string[];
 
-  /** Its tests on a node. Left out: only the unit, the folders and the free space are tested. */
+  /** Its tests on a node. If omitted, only the unit, the folders and the free space are tested. */
   readonly nodeTests?: readonly NodeTest[];
 
   /** A derived value of the newest observation, or undefined while it does not exist. */
   derived(key: string, seen: Observation, desired: readonly HostNode[]): string | undefined;
   /** The tasks of its playbook. */
   readonly tasks?: readonly ServiceTask[];
-  /** The names of the hooks that its playbook has. Left out: it has none. */
+  /** The names of the hooks that its playbook has. If omitted, it has none. */
   readonly hooks?: readonly string[];
   /** The steps of a change. */
   steps(change: Change, context: StepContext): readonly Step[];

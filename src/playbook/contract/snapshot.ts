@@ -9,7 +9,7 @@ import type { RecordedMember } from "../../model/node.ts";
 export interface SnapshotSight {
   /** The newest revision of the data. */
   readonly revision: bigint | undefined;
-  /** That revision as the service's own tools write it. Left out: `revision N`. */
+  /** That revision as the service's own tools write it. Default: `revision N`. */
   readonly called?: string | undefined;
   /** Lower-case hex SHA-256 of the data. */
   readonly hash: string | undefined;

@@ -34,5 +34,5 @@ export type StopFacts<O> = LeaveFacts<O> & { readonly isHealthy: boolean };
 /** The member that serves again. */
 export type StartFacts<O> = JoinFacts<O> & { readonly name: string };
 
-/** The change that is complete. `node` is the node that it is about, if the config has it. `seen` is the state before the change. */
+/** The argument of `afterChange`. `node` is the changed node, if the config has it. `seen` is the state before the change. */
 export type ChangeFacts<O> = CaseContext<O> & CompletedChange & { readonly node: HostNode | undefined };

@@ -90,7 +90,7 @@ export const withInputText = (text: string, of: string, on: string): string =>
 export interface Retry {
   readonly forMs: number;
   readonly everyMs: number;
-  /** Only an error with this text is retried, such as etcd's "unhealthy cluster". Left out: every error is. */
+  /** Only an error with this text is retried, such as etcd's "unhealthy cluster". If omitted, every error is retried. */
   readonly when?: string;
   /** The step also waits up to `forMs` for a quorum. Other steps wait about 10 s, and an election may take longer. */
   readonly unserved?: true;

@@ -49,7 +49,7 @@ export interface Task<O> extends TaskTraits {
   readonly every: string;
   /** A command that only reads, and ends within 3 s. It runs on each node in every check; `$pid` is the service's process. */
   check?(on: Pick<TaskFacts<O>, "service" | "options" | "node">): Command;
-  /** Why it is due on this member; undefined if it is not. Left out: it is due whenever `every` has passed. */
+  /** Why it is due on this member; undefined if it is not. If omitted, it is due whenever `every` has passed. */
   due?(facts: TaskFacts<O>): string | Refusal | undefined;
   steps(facts: Changes["task"] & CaseContext<O>): readonly Step[];
 }
@@ -79,7 +79,7 @@ export interface BackupFacts<O>
 
 /** How a plugin takes a backup, and proves that it can be restored. Neither command may affect the running member. */
 export interface BackupCommands<O> {
-  /** The titles of the steps for `take` and `verify`. Left out: general titles, which do not claim that anything is checked. */
+  /** The titles of the steps for `take` and `verify`. Default: general titles, which do not claim that anything is checked. */
   readonly titles?: { readonly take: string; readonly verify: string; readonly contents?: string };
   /** `verify` is not run, and no backup counts as verified. */
   readonly cannotVerify?: true;
@@ -94,7 +94,7 @@ export interface BackupCommands<O> {
   verify(facts: BackupFacts<O>): Command;
   /**
    * The same for a drill, where `dir` has only `file`, which any member may have taken. The data must reach `revision`, the decimal
-   * revision of `readSnapshot`. The last line of the output goes into the report. Left out: a drill only checks the file.
+   * revision of `readSnapshot`. The last line of the output goes into the report. If omitted, a drill only checks the file.
    */
   readBack?(facts: BackupFacts<O>, revision: string): Command;
 }

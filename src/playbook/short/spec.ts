@@ -120,9 +120,9 @@ export interface RaftData<O = BaseOptions> {
   readonly file: string;
   /** `file` is all of the data, and the rest of `dir` belongs to others. */
   readonly sharesDir?: true;
-  /** Prints the id of the cluster. Left out: Quorate records it in a hidden file beside the data. */
+  /** Prints the id of the cluster. If omitted, Quorate records it in a hidden file beside the data. */
   readonly clusterId?: DataCommand<O>;
-  /** Prints the id of the member. Left out: Quorate records it in a hidden file beside the data. */
+  /** Prints the id of the member. If omitted, Quorate records it in a hidden file beside the data. */
   readonly memberId?: DataCommand<O>;
   /** Prints `TERM INDEX` of the last log entry, from a writable copy. `recover` needs it. */
   readonly logEnd?: DataCommand<O>;
@@ -158,16 +158,16 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   readonly envFile?: string;
   /** The service reports no cluster id, so Quorate assigns one. */
   readonly hasClusterId?: false;
-  /** The id of a node's member, if its settings choose it. Left out: the service generates a new id at each join. */
+  /** The id of a node's member, if its settings choose it. If omitted, the service generates a new id at each join. */
   idOf?(node: Endpoint): string;
-  /** Every member of a new cluster runs `create`. Left out: the first one does, and the others `join` it. */
+  /** Every member of a new cluster runs `create`. If omitted, the first one does, and the others `join` it. */
   readonly createsTogether?: true;
 
   /** Asks the member on this node. It must also answer without a quorum. */
   status(on: OnNode<O>): Command;
   /** Reads the output of a `status` that has succeeded. If it throws, the member's state is unknown. */
   parse(output: string, on: OnNode<O>): RaftStatus;
-  /** Succeeds only if a majority confirms a request through this member. Left out: `isInContact` proves the quorum. */
+  /** Succeeds only if a majority confirms a request through this member. If omitted, `isInContact` proves the quorum. */
   quorumRead?(on: OnNode<O>): Command;
   /**
    * Succeeds only if a majority commits a harmless write, and the member on this node has stored it. It runs in every check. Left
@@ -187,7 +187,7 @@ export interface RaftService<S extends OptionsSpec = Record<never, never>, O = B
   join(on: OnJoiningNode<O>): Command | FirstStart;
   /**
    * The settings of a member that list its peers. Quorate writes them on every member after each change of the member list,
-   * without a restart. Left out: a member keeps the settings of its `join`.
+   * without a restart. If omitted, a member keeps the settings of its `join`.
    */
   peerSettings?(on: OnNewNode<O>): Pick<FirstStart, "env" | "files">;
   remove(on: OnVoter<O>): Command;

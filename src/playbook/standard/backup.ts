@@ -48,7 +48,7 @@ export const standardBackup = ({ steps }: BackupSubject): BackupSubject["steps"]
 
 /** The part of the policy that the steps depend on. */
 export interface BackupSettings {
-  /** False: the snapshot is not test-restored. */
+  /** If false, the snapshot is not test-restored. */
   readonly verify?: boolean | undefined;
   /** The time limit of each step, in milliseconds. */
   readonly timeoutMs?: number | undefined;

@@ -27,7 +27,7 @@ export interface NewCluster<Id extends string> {
    * chosen that data.
    */
   readonly steps: readonly Step<Id>[];
-  /** Left out: the unit is started as it is. */
+  /** If omitted, the unit is started as it is. */
   readonly start?: Command;
 }
 

@@ -50,7 +50,7 @@ export interface SshEndpoint {
   readonly proxy: string | undefined;
   /** The settings of the config. They must be passed to `ssh`, which reads only ssh_config. */
   readonly given: SshSettings;
-  /** The login name if neither the config nor ssh_config sets one. Undefined: the local user's name. */
+  /** The login name if neither the config nor ssh_config sets one. Default: the local user's name. */
   readonly userElse: string | undefined;
   /** The connection only carries one large file. */
   readonly isForTransfer?: true;
@@ -242,7 +242,7 @@ function hop(
   };
 }
 
-/** `IdentityAgent` of ssh_config: a path, `none`, or a variable by its name; left out: `$SSH_AUTH_SOCK`. */
+/** `IdentityAgent` of ssh_config: a path, `none`, or a variable by its name. Default: `$SSH_AUTH_SOCK`. */
 function agentSocket(
   value: string | undefined,
   local: LocalEnvironment,

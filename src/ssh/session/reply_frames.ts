@@ -24,7 +24,7 @@ export interface PartialAnswer {
   readonly stdout: Uint8Array;
   readonly stderr: Uint8Array;
   readonly tooLong: boolean;
-  /** False: the `begin` line has not arrived. */
+  /** False if the `begin` line has not arrived. */
   readonly begun: boolean;
 }
 

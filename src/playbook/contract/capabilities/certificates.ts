@@ -3,12 +3,12 @@ import type { Command } from "../../dsl/command.ts";
 
 /** Describes the PEM files of a service, so that Quorate can list them and, with `issue`, keep them valid. */
 export interface CertificatesCapability {
-  /** The service's PEM files. Left out: the service has no TLS. */
+  /** The service's PEM files. If omitted, the service has no TLS. */
   readonly certificates?: Certificates | undefined;
 }
 
 export interface Certificates {
-  /** The signer of new certificates. Undefined: Quorate writes no certificate. */
+  /** The signer of new certificates. If undefined, Quorate writes no certificate. */
   readonly issue: Issue | undefined;
   /** If two entries name the same file, the first one counts. */
   readonly leaves: readonly Leaf[];

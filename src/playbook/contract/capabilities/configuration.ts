@@ -7,25 +7,25 @@ import type { SettingsTest } from "../node_tests.ts";
 
 /** Keeps the settings of members in line with the config. */
 export interface ConfigurationCapability {
-  /** Compares a member's settings with the config. Left out: no setting is managed. */
+  /** Compares a member's settings with the config. If omitted, no setting is managed. */
   drift(facts: NodeFacts, node: HostNode, member: Member, seen: Observation): Drift;
   /**
    * Whether the files have changed since the process was started, so that a restart may make it serve. Only asked while no
-   * member serves. Left out: never.
+   * member serves. Default: never.
    */
   outdated?(facts: NodeFacts): boolean;
   /**
    * What a check would find on a node after a change has started or restarted its process. A plan needs it to show settings that
-   * change in several rounds. Left out, or undefined: the plan expects no further drift on that node.
+   * change in several rounds. If omitted or undefined, the plan expects no further drift on that node.
    */
   forecast?(start: PlannedStart): Forecast | undefined;
   /**
-   * The settings that a change writes on this node, for `plan` to show those that differ from `NodeFacts.settings`. Left out: those
+   * The settings that a change writes on this node, for `plan` to show those that differ from `NodeFacts.settings`. Default: those
    * of `drift`.
    */
   writes?(change: Change, node: HostNode, seen: Observation): Settings;
   /**
-   * Reads the settings that a running member uses, to compare them before and after a change. Left out: only its sockets and
+   * Reads the settings that a running member uses, to compare them before and after a change. If omitted, only its sockets and
    * its advertised addresses are compared.
    */
   readonly effective?: EffectiveSettingsReader;

@@ -9,13 +9,13 @@ import type { DamageTests } from "../node_tests.ts";
 
 /** Checks that go beyond the health of one member: the network, the data, and the cause of a failed start. */
 export interface InspectionCapability {
-  /** The ports that a member on this node listens on. Left out: the network between the members is not checked (S28). */
+  /** The ports that a member on this node listens on. If omitted, the network between the members is not checked (S28). */
   ports?(node: HostNode): readonly ServicePort[];
   /** Where the settings of `source` list the member on `target`, as `HOST:PORT`. Asked if `source` has no member list. */
   listedAt?(source: NodeFacts, target: NodeFacts): readonly string[] | undefined;
   /**
    * Shell text that connects from a member's node to a peer's `HOST:PORT`, with the member's own credentials, within 4 s. It exits with
-   * 1 if the handshake or the login fails, and says why on standard error. Left out: the PEM files of `certificates` are tested.
+   * 1 if the handshake or the login fails, and says why on standard error. If omitted, the PEM files of `certificates` are tested.
    */
   peerHandshake?(from: NodeFacts, endpoint: string): string | undefined;
   /** What the plugin knows about the service's elections, so that they are counted more exactly (S30). */
@@ -33,7 +33,7 @@ export interface InspectionCapability {
   };
   /** The service's own client configuration, which this node may have. Its list counts for S31 without any connection. */
   newClient?(node: HostNode): NewClient | undefined;
-  /** Compares the members' data thoroughly (S27). Left out: only the fingerprints of the ordinary check are compared. */
+  /** Compares the members' data thoroughly (S27). If omitted, only the fingerprints of the ordinary check are compared. */
   readonly comparison?: Comparison;
   readonly diagnostics?: Diagnostics;
   /**
@@ -52,7 +52,7 @@ export interface InspectionCapability {
   stopCheck?(node: HostNode, seen: Observation): Command | undefined;
   /** Decides from the output of a `judged` command, whatever its exit code. `question` is the one that the command was made with. */
   judge?(question: object, output: Asked): Judgement;
-  /** Finds the fatal line in the end of the journal of a failed start. Left out: the last line is quoted, and proves nothing. */
+  /** Finds the fatal line in the end of the journal of a failed start. If omitted, the last line is quoted, and proves nothing. */
   fatalLine?(log: string): FatalLine | undefined;
   /** @deprecated Use an entry of `nodeTests` with `when: "rebuild"`. */
   damageTests?(node: HostNode, seen: Observation, error: string): DamageTests | undefined;

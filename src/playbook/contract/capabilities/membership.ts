@@ -9,7 +9,7 @@ import type { Version } from "../../formats/version.ts";
 export interface MembershipCapability {
   /**
    * Whether a node may join with this release, whose minor version is older than that of every member. "no" refuses every join.
-   * "unknown" refuses a new member, but not a repair. Left out: only `forbids` judges versions.
+   * "unknown" refuses a new member, but not a repair. If omitted, only `forbids` judges versions.
    */
   admitsOlder?(installed: Version, seen: Observation): Tri;
   /**
@@ -21,12 +21,12 @@ export interface MembershipCapability {
   readonly joinsAs?: "learner" | "voter";
   /**
    * Member ids are names, which can be reused. A node that leaves and comes back has the same id, and its old data is pruned
-   * like that of any former member. Left out: no id is reused, and old data of a current member is kept.
+   * like that of any former member. If omitted, no id is reused, and old data of a current member is kept.
    */
   readonly namesMembers?: true;
   /**
    * Says when a node gets an id that no earlier disk has: `always`, or `onJoin` if `repairWiped` keeps the id. With it,
-   * Quorate repairs reinstalled hosts, and replaces a member whose line in the config was replaced. Undefined, or left out:
+   * Quorate repairs reinstalled hosts, and replaces a member whose line in the config was replaced. If omitted or undefined,
    * an operator has to do both.
    */
   newIds?(seen: Observation): "always" | "onJoin" | undefined;
@@ -41,27 +41,27 @@ export interface MembershipCapability {
   };
   /**
    * For a service that lists a member by only a part of the id on its disk: the complete id, from the facts of all nodes. Any other
-   * id is returned as it is. Left out: listed ids are complete.
+   * id is returned as it is. If omitted, listed ids are complete.
    */
   completeId?(listed: Identity, nodes: readonly NodeFacts[]): string;
   /** For a cluster id that has several parts: a sentence on what two different ids share, and how that can happen. */
   compareClusterIds?(one: string, other: string): string | undefined;
   /**
-   * Parses the new member list from the output of a command that changed it, which saves a check. Undefined, or left out:
+   * Parses the new member list from the output of a command that changed it, which saves a check. If omitted or undefined,
    * the output has no list. `before` is the list before the command, for output that only names the change.
    */
   recordIn?(output: string, before?: readonly RecordedMember[]): readonly RecordedMember[] | undefined;
-  /** The ids with which an installer configures members, for the inventory and for `provision`. Left out: their names. */
+  /** The ids with which an installer configures members, for the inventory and for `provision`. Default: their names. */
   readonly installerIds?: {
     of(member: Member): string;
     /** The id that a node is going to join with, if it is known. `replaced`: the member whose place it takes. */
     toJoin(node: HostNode, seen: Observation, replaced: Member | undefined): string | undefined;
   };
-  /** The `diskId` of its `ServiceLayout`. Left out: the service cannot have `provision`. */
+  /** The `diskId` of its `ServiceLayout`. If omitted, the service cannot have `provision`. */
   readonly diskId?: string;
   /**
    * Shell text that runs on the node of a healthy member, and asks about members whose own nodes cannot be reached (S4).
-   * Left out: the health of those members is unknown.
+   * If omitted, the health of those members is unknown.
    */
   askPeers(members: readonly RecordedMember[], from: HostNode): string;
   /** Set by `definePlugin` if the plugin has left `askPeers` out. */

@@ -9,7 +9,7 @@ import type { Beginning } from "../../../model/change.ts";
 
 /** Brings a service back after it has lost its quorum for good (S19). */
 export interface RecoveryCapability {
-  /** How the nodes are checked before an operator gives the cluster up (S19). Undefined: `recover` is not supported. */
+  /** How the nodes are checked before an operator gives the cluster up (S19). If undefined, `recover` is not supported. */
   readonly survey: Survey | undefined;
   /**
    * Why this snapshot cannot be restored on a node. Undefined instead of a function: `restore` is not supported. With `isLimit`,
@@ -90,13 +90,13 @@ export interface Survey {
   read(asks: Asks, silent: readonly HostNode[]): Surveyed;
   /** `read` only estimates. With this, `recover` lets the service itself read each usable disk before anything is stopped. */
   readonly load?: DiskLoad;
-  /** The time limit of `ask`. Left out: 5 minutes. */
+  /** The time limit of `ask`. Default: 5 minutes. */
   readonly timeoutMs?: number;
 }
 
 /** The step `load:NODE` of `recover`. */
 export interface DiskLoad {
-  /** The time limit of `command`. Left out: an hour. */
+  /** The time limit of `command`. Default: an hour. */
   readonly timeoutMs?: number;
   /**
    * Starts the service's binary on a whole copy of the node's data, where no client or member can reach it. Deletes the copy, and

@@ -5,8 +5,8 @@ import type { Probe } from "../../dsl/probe.ts";
 
 /** Turns a plan into shell commands that an operator can run without Quorate. */
 export interface RunbookCapability {
-  /** How a runbook reads a late value: a shell expression without quotes, e.g. `etcdctl … | awk …`. Left out: its current value. */
+  /** How a runbook reads a late value: a shell expression without quotes, e.g. `etcdctl … | awk …`. Default: its current value. */
   lateShell(late: Late, seen: Observation, desired: readonly HostNode[]): string;
-  /** How a runbook evaluates a probe: a command whose exit status is the answer. Undefined: the operator has to check. */
+  /** How a runbook evaluates a probe: a command whose exit status is the answer. If undefined, the operator has to check. */
   probeShell(probe: Probe, seen: Observation, desired: readonly HostNode[]): string | undefined;
 }

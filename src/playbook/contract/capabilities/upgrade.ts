@@ -7,13 +7,13 @@ import type { Refusal } from "../../../model/refusal.ts";
 export interface UpgradeCapability {
   /**
    * Whether the binary on this node was replaced, and the former one can be put back. An unhealthy member with the new
-   * binary is repaired like one that has exited, because systemd may not notice that it hangs. Left out: no binary counts as
+   * binary is repaired like one that has exited, because systemd may not notice that it hangs. If omitted, no binary counts as
    * replaced.
    */
   exchanged?(facts: NodeFacts): boolean;
   /**
    * The members to upgrade next on the way to `version`, which is `version:` of the config as it is written. A refusal if
-   * this version cannot be reached. `mayGoBack`: downgrades are allowed. Left out: the service cannot be upgraded.
+   * this version cannot be reached. `mayGoBack`: downgrades are allowed. If omitted, the service cannot be upgraded.
    */
   upgrades?(version: string, seen: Observation, mayGoBack: boolean): readonly Upgrade[] | Refusal;
 }

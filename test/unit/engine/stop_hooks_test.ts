@@ -6,7 +6,7 @@ import { hooksState } from "../../../src/features/hooks/protection.ts";
 import { caseNames } from "../../../src/model/change.ts";
 import type { FailedHook, FailedHooks } from "../../../src/model/failed_hook.ts";
 import { restarts } from "../../../src/playbook/dsl/effect.ts";
-import { isCases } from "../../../src/playbook/dsl/playbook.ts";
+import { type Cases, isCases } from "../../../src/playbook/dsl/playbook.ts";
 import { cluster } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World, world } from "./world.ts";
@@ -42,7 +42,7 @@ class BalancedWorld extends World {
         caseNames.map((name) => [name, () => fakeService.steps(change, context)]),
       );
       assert.ok(isCases(base));
-      const playbook = withHooks({
+      const cases: Cases<unknown> = {
         ...base,
         restartMember: ({ node: host }) => [
           step(`restart:${host.name}`, run(sh`restart ${host.name}`), {
@@ -51,8 +51,8 @@ class BalancedWorld extends World {
             idempotent: true,
           }),
         ],
-      }, this.hooks);
-      return stepsOf(playbook, change, { ...context, service: "kv", options: {} });
+      };
+      return stepsOf(withHooks(cases, this.hooks), change, { ...context, service: "kv", options: {} });
     };
     return {
       service: { ...fakeService, steps, hooks: Object.keys(this.hooks) },

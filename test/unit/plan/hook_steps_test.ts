@@ -112,7 +112,7 @@ Deno.test("the end of a maintenance has afterStart, whichever management node ha
   const { change, seen } = sampleCase(target, "task");
   assert.ok(change.case === "task");
   const hold = { token: "t", by: "ops", why: "", cluster: "1", untilMs: 0 };
-  const marked = { ...seen, maintenance: { n3: { seq: 1, hold, copies: 3, expired: false } } };
+  const marked = { ...seen, maintenance: { n3: { seq: 1, hold, copies: 3 } } };
   const mark = (entry: { seq: number; hold?: typeof hold }): Change => ({
     ...change,
     disturbs: false,

@@ -72,12 +72,33 @@ onHost.test("the check lists the directories that were set aside, the oldest fir
     "database.quorate-20260101T120000Z-c1-a1",
   ];
   for (const name of names) host.write(`${name}/x`, "");
+  host.write(`${names[0]}/older`, "");
+  for (
+    const [file, seconds] of [[`${names[0]}/older`, 100], [`${names[0]}/x`, 300], [
+      `${names[1]}/x`,
+      200,
+    ]] as const
+  ) {
+    Deno.utimeSync(host.path(file), seconds, seconds);
+  }
   host.write("data.quorate-20260401T120000Z-c1-f1", "a file");
   const { facts } = await look(host);
   const root = Deno.realPathSync(host.root);
   assert.deepEqual(facts.aside, [
-    { path: `${root}/${names[1]}`, at: "20260201T120000Z", clusterId: "c1", memberId: "b2" },
-    { path: `${root}/${names[0]}`, at: "20260301T120000Z", clusterId: "c1", memberId: "a1" },
+    {
+      path: `${root}/${names[1]}`,
+      at: "20260201T120000Z",
+      clusterId: "c1",
+      memberId: "b2",
+      writtenMs: 200_000,
+    },
+    {
+      path: `${root}/${names[0]}`,
+      at: "20260301T120000Z",
+      clusterId: "c1",
+      memberId: "a1",
+      writtenMs: 300_000,
+    },
   ]);
   const named = await look(host, { namesMembers: true });
   assert.deepEqual(named.facts.aside.map((a) => a.named), [true, true]);

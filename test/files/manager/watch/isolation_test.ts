@@ -6,10 +6,12 @@ import { nodeChecks } from "../../../../src/engine/facts/node_checks.ts";
 import { clock, compose, type Composed } from "../../../../src/manager/compose.ts";
 import { Manager } from "../../../../src/manager/manager.ts";
 import type { Work } from "../../../../src/features/job.ts";
-import { configFormat } from "../../../../src/manager/registry.ts";
+import { configFormat, loadPlugins } from "../../../../src/manager/registry.ts";
 import type { Fleet, Reply } from "../../../../src/model/fleet.ts";
 import { limit } from "../../../../src/ssh/limit.ts";
 import { runPasses } from "../../../../src/manager/watch/passes.ts";
+
+await loadPlugins();
 
 const CONFIG = `{ version: 1, nodes: { n1: { host: n1.invalid } }, services: {
   kv: { plugin: etcd, members: [n1] }, zk: { plugin: zookeeper, members: [n1] } } }`;

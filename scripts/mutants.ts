@@ -3,8 +3,8 @@
  * planner check, or a unit or golden test. Usage: `deno task mutants [SEEDS [JOBS]]`. Exits with 1 if a bug is not caught.
  *
  * `deno task mutants 300 2 S6 S7 static` plants only the bugs of these rules and of this service's playbook: etcd, zookeeper
- * or static. `lasting` selects the bugs about diverged data, damaged data and blocked paths, and `blind` those
- * that need a blinded observer.
+ * or static. `lasting` selects the bugs about diverged data, damaged data and blocked paths, `blind` those
+ * that need a blinded observer, and `bystander` those that need a second cluster.
  *
  * @module
  */
@@ -14,6 +14,7 @@ import { lastingMutants } from "../test/sim/lasting_mutants.ts";
 import { Copy } from "../test/sim/plant.ts";
 import { type Detection, readDetections, writeDetections } from "../test/sim/detections.ts";
 import { reportFigures } from "../test/figures.ts";
+import { bystanderMutants } from "../test/sim/bystander/mutants.ts";
 import { blindMutants } from "../test/sim/blind/mutants.ts";
 
 const [count = "300", processes = String(navigator.hardwareConcurrency), ...only] = Deno.args;
@@ -33,6 +34,7 @@ const playbooks = {
   static: staticMutants,
   lasting: lastingMutants,
   blind: blindMutants,
+  bystander: bystanderMutants,
 };
 const asked = (name: string): boolean => only.length === 0 || only.includes(name);
 const noticed = new Map([

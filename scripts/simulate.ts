@@ -1,12 +1,14 @@
 /**
  * Plays a range of seeds on several processes and prints a summary: `deno task sim FIRST LAST [JOBS]
- * [--service passwords|pods|zookeeper|static|pausing|worst|disks|tls|adopted|ceph-mon|kafka-kraft] [--lost recover|restore]`. With `--lost` a majority of the hosts
- * is lost, and a person runs that command. The first seed that violates an invariant is told with the end of its timeline, and
+ * [--service passwords|pods|zookeeper|static|pausing|worst|disks|tls|adopted|ceph-mon|kafka-kraft] [--lost recover|restore] [--bystander]`.
+ * With `--lost` a majority of the hosts is lost, and a person runs that command. With `--bystander` a second cluster has the same
+ * service name. The first seed that violates an invariant is printed with the end of its timeline, and
  * ends the script with 1.
  *
  * @module
  */
 import { type PlayedSchedule, playSchedule } from "../src/sim/scenario.ts";
+import { playBeside, playLossBeside } from "../test/sim/bystander/schedule.ts";
 import { playLoss } from "../test/sim/loss_schedule.ts";
 import { noTally, rowsOf, type Tally, tallyOf, together } from "../src/sim/tally.ts";
 import { isSubject, leastAsDesired, subjects } from "../test/sim/subject.ts";
@@ -22,8 +24,9 @@ interface Played {
 
 const service = Deno.args.find(isSubject) ?? "etcd";
 const way = (["recover", "restore"] as const).find((name) => Deno.args.includes(name));
+const hasBystander = Deno.args.includes("--bystander");
 const [first = 1, last = 1000, jobs = navigator.hardwareConcurrency] = Deno.args
-  .filter((a) => !["--part", "--service", "--lost", service, way].includes(a)).map(Number);
+  .filter((a) => !["--part", "--service", "--lost", "--bystander", service, way].includes(a)).map(Number);
 if (![first, last, jobs].every((n) => Number.isInteger(n) && n > 0) || last < first) {
   console.error("Name the first and the last seed, and how many processes: deno task sim 1 100000 2");
   Deno.exit(64);
@@ -49,10 +52,10 @@ async function play(
   seed: number,
 ): Promise<Pick<PlayedSchedule, "violation" | "trace"> & { readonly tally: Tally }> {
   if (way === undefined) {
-    const schedule = await playSchedule(subject, seed);
+    const schedule = await (hasBystander ? playBeside : playSchedule)(subject, seed);
     return { ...schedule, tally: tallyOf(schedule) };
   }
-  const loss = await playLoss(subject, seed, way);
+  const loss = await (hasBystander ? playLossBeside : playLoss)(subject, seed, way);
   const end = loss.begun ? `began again by ${way}` : "the old cluster came back before that";
   return { ...loss, tally: { ...noTally, schedules: 1, writes: loss.writes, outcomes: { [end]: 1 } } };
 }
@@ -113,6 +116,7 @@ async function part(from: number, to: number): Promise<Played> {
       String(to),
       service,
       ...way === undefined ? [] : [way],
+      ...hasBystander ? ["--bystander"] : [],
     ],
     stderr: "piped",
   }).output();

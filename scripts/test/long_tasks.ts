@@ -92,6 +92,16 @@ export function simulatedSeeds(share: number, processes = ""): Tasks {
       "etcd zookeeper static ceph-mon kafka-kraft",
       (name) => `${RUN} test/sim/blind/schedule.ts ${name} ${many}`,
     ),
+    ...each(
+      "seeds/bystander",
+      "etcd zookeeper static ceph-mon kafka-kraft",
+      (name) => `task sim ${few}${processes} --service ${name} --bystander`,
+    ),
+    ...each(
+      "seeds/bystander/lost",
+      "recover restore",
+      (way) => `task sim ${few}${processes} --lost ${way} --bystander`,
+    ),
     "seeds/certificates": `task sim:certs ${many}`,
     "seeds/configs": `${TEST} test/sim/generated_configs_test.ts -- ${few}`,
     "seeds/planned-starts": `${TEST} test/sim/planned_starts_test.ts -- ${few}`,

@@ -7,7 +7,7 @@ import { chooseRecovery, recoveryRuledOut } from "../classify/recovery.ts";
 import { applyService } from "../engine/apply.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { runRecovery } from "../engine/recover_and_restore.ts";
-import { recoveryChange, type RecoveryMethod } from "../engine/recovery_proposal.ts";
+import { recoveryChange, type RecoveryMethod, type SuccessionJudge } from "../engine/recovery_proposal.ts";
 import type { ApplyResult } from "../engine/run_lock.ts";
 import type { Happening } from "../model/event.ts";
 
@@ -23,6 +23,7 @@ export async function runCommand(
   run: ServiceRun,
   args: readonly string[],
   emit: (happening: Happening) => void,
+  succession?: SuccessionJudge,
 ): Promise<ApplyResult> {
   const { signal } = new AbortController();
   const [command, , node] = args;
@@ -46,7 +47,8 @@ export async function runCommand(
   const known = await run.outside.store.readMemory();
   const options = { gone: valuesOf(args, "--gone"), known, ...(from === undefined ? {} : { from }) };
   const method: RecoveryMethod = {
-    judge: (seen, surveyed) => chooseRecovery(run, seen, surveyed, options),
+    judge: (seen, surveyed, gone = options.gone) => chooseRecovery(run, seen, surveyed, { ...options, gone }),
+    succession,
     change: (source, token) => {
       if (source.kind === "snapshot") throw new TypeError("Cannot recover from a snapshot");
       return recoveryChange(source, token);

@@ -54,7 +54,7 @@ export class Host {
   /** Undefined: the host reports no machine, so the latches have no roster. */
   machineId: string | undefined;
   /** This data was written at another address, because the machine was renumbered or cloned. */
-  moved: { readonly disk: Disk | undefined; readonly from: string } | undefined;
+  moved: { readonly disk: Disk | undefined; readonly from: string; readonly isClone?: true } | undefined;
   /** Powered on; a frozen one is on and does nothing. */
   up = true;
   frozen = false;

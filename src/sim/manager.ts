@@ -35,16 +35,23 @@ const lucks = {
   twice: "a command is run twice",
 } as const;
 
-/** A management host. Its stored state outlives its processes. */
-export class SimulatedManager {
+/** What a state directory has about the service. */
+export class StoredState {
   memory: Memory = { attempts: {} };
-  clockMs = 1_700_000_000_000;
+  /** A process holds the local lock. */
   busy = false;
-  /** Its newest verified snapshot, by the true time and by its own clock. */
+  /** The newest verified snapshot, by the true time and by the manager's clock. */
   stored: { readonly at: number; readonly wallMs: number } | undefined;
+}
+
+/** A management host. Its stored state outlives its processes. */
+export class SimulatedManager extends StoredState {
+  clockMs = 1_700_000_000_000;
   /** The failed runs for each change since the cluster was last healthy. */
   readonly failed = new Map<string, number>();
-  constructor(readonly name: string) {}
+  constructor(readonly name: string) {
+    super();
+  }
 }
 
 /** One process on a management host: one run. */
@@ -53,6 +60,7 @@ export class Run {
   dead = false;
   #moves = 0;
   readonly #sessions = new Set<SimSession>();
+  readonly #states = new Set<StoredState>();
   /** The number of lost replies in 1000 commands. */
   lossPerMille = 0;
   /** The number of the action at which it is killed. */
@@ -80,7 +88,7 @@ export class Run {
     this.dead = true;
     this.#died.resolve(undefined);
     this.world.time.wakes();
-    this.manager.busy = false;
+    for (const state of this.#states) state.busy = false;
     this.world.tell(this.manager.name, "is killed");
     this.world.count("a manager is killed");
     for (const session of this.#sessions) session.abandon();
@@ -115,10 +123,12 @@ export class Run {
     return world.responds(to);
   }
 
-  outside(): Outside {
+  /** `state`: another state directory than the manager's first one. */
+  outside(state: StoredState = this.manager): Outside {
     const { world, manager } = this;
+    this.#states.add(state);
     const store: Store = {
-      readMemory: () => Promise.resolve(manager.memory),
+      readMemory: () => Promise.resolve(state.memory),
       writeMemory: (memory) => {
         const text = JSON.stringify(memory);
         if (memoryOf(text) === undefined) throw new Error(`The next run could not read this memory: ${text}`);
@@ -129,15 +139,15 @@ export class Run {
             `${manager.name}: ${JSON.stringify(rollback)}`,
           );
         }
-        manager.memory = memory;
+        state.memory = memory;
         return Promise.resolve();
       },
       lock: () => {
-        if (manager.busy) return Promise.resolve(undefined);
-        manager.busy = true;
+        if (state.busy) return Promise.resolve(undefined);
+        state.busy = true;
         return Promise.resolve({
           [Symbol.asyncDispose]: () => {
-            manager.busy = false;
+            state.busy = false;
             return Promise.resolve();
           },
         });
@@ -157,7 +167,7 @@ export class Run {
           write: () => Promise.resolve(),
           sha256: () => EMPTY_SHA256,
           keep: () => {
-            manager.stored = {
+            state.stored = {
               at: this.history.storedAt = world.time.now,
               wallMs: manager.clockMs + world.time.now,
             };
@@ -165,7 +175,7 @@ export class Run {
           },
           drop: () => Promise.resolve(),
         }),
-      newestSnapshot: () => Promise.resolve(manager.stored?.wallMs),
+      newestSnapshot: () => Promise.resolve(state.stored?.wallMs),
     };
     const fleet: Fleet = {
       run: (node, script, options) =>

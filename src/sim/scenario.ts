@@ -29,6 +29,7 @@ import type { Model } from "./model.ts";
 import { World } from "./world.ts";
 import { failDuringStep, killAndEdit } from "./faults/worst_moment.ts";
 import { NOTICE_MS } from "./time.ts";
+import type { EngineWork, SimulatedSurroundings, Surround } from "./surroundings.ts";
 
 /** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
 export interface SimulatedService {
@@ -76,8 +77,12 @@ const FALSE_DAMAGE_PERCENT = 15;
 const APPLY = ["apply"];
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
-export async function playSchedule(subject: SimulatedService, seed: number): Promise<PlayedSchedule> {
-  const played = new Played(subject, seed);
+export async function playSchedule(
+  subject: SimulatedService,
+  seed: number,
+  surround?: Surround,
+): Promise<PlayedSchedule> {
+  const played = new Played(subject, seed, surround);
   await played.play();
   return played.result();
 }
@@ -94,6 +99,9 @@ class Played {
   readonly #world: World;
   readonly #managers = [new SimulatedManager("manager"), new SimulatedManager("another")] as const;
   readonly #config: EditedConfig;
+  readonly #surroundings: SimulatedSurroundings | undefined;
+  /** When the schedule's own events begin. */
+  #startsAt = 0;
   #calls: readonly Refusal[] = [];
   #last: Result = { outcome: "failed", refusals: [] };
   #runs = 0;
@@ -106,7 +114,7 @@ class Played {
   readonly #failedOnce = new Set<string>();
   readonly #rules = new Map<string, number>();
 
-  constructor(readonly subject: SimulatedService, readonly seed: number) {
+  constructor(readonly subject: SimulatedService, readonly seed: number, surround?: Surround) {
     this.#random = new Random(seed);
     const { model, service, target } = subject;
     const version = this.#random.pick(model.versions) ?? "";
@@ -115,12 +123,16 @@ class Played {
     if (service.newIds !== undefined) this.#world.hosts.forEach((host) => host.machineId = host.name);
     this.#target = target;
     this.#config = new EditedConfig(this.#world, this.#random, target.desired);
+    this.#surroundings = surround?.(this.#world, this.#config);
   }
 
   async play(): Promise<void> {
     const random = this.#random;
     const world = this.#world;
-    begin(world, random, this.#config.desired);
+    const usual = (): void => begin(world, random, this.#config.desired);
+    if (this.#surroundings === undefined) usual();
+    else await this.#surroundings.begin(usual);
+    this.#startsAt = world.time.now;
     const faulty = this.#faulty = !random.percent(10);
     this.#writeOn();
     if (!await world.settle(1_500)) return;
@@ -142,21 +154,28 @@ class Played {
     for (let i = 0; i < edits; i++) world.time.after(random.int(0, FAULTS_MS), edit);
     this.#wantVersions();
     while (world.time.now < end) {
-      const [one, other] = this.#managers;
       // An operator may ask to rebuild any member at any time, also a healthy one.
       const suspect = lasting && luck.percent(15) ? luck.pick(this.#config.desired) : undefined;
-      const runs = [this.#run(one, faulty, suspect && ["rebuild", this.#target.service, suspect.name])];
-      if (random.percent(15)) {
-        world.count("two managers at once");
-        runs.push(this.#run(other, faulty));
-      }
-      if (!await this.#until(runs) || !await world.settle(random.int(1_000, 20_000))) return;
+      const round = (): Promise<boolean> => this.#round(suspect);
+      const holds = await (faulty && this.#surroundings ? this.#surroundings.round(round) : round());
+      if (!holds || !await world.settle(random.int(1_000, 20_000))) return;
     }
     world.tell("-", "the faults end");
     world.begins = undefined;
     this.#config.paused = false;
     for (const reverse of [...world.reversals]) reverse();
     await this.#finish();
+  }
+
+  /** One run of the timer, or a `rebuild` of `suspect`, sometimes beside the run of another manager. */
+  #round(suspect: HostNode | undefined): Promise<boolean> {
+    const [one, other] = this.#managers;
+    const runs = [this.#run(one, this.#faulty, suspect && ["rebuild", this.#target.service, suspect.name])];
+    if (this.#random.percent(15)) {
+      this.#world.count("two managers at once");
+      runs.push(this.#run(other, this.#faulty));
+    }
+    return this.#until(runs);
   }
 
   async playStandingFaults(): Promise<void> {
@@ -264,7 +283,8 @@ class Played {
     const world = this.#world;
     const again = (): void => {
       world.write();
-      world.time.after(world.time.now > FAULTS_MS ? 20_000 : world.random.int(300, 1_500), again);
+      const isCalm = world.time.now > this.#startsAt + FAULTS_MS;
+      world.time.after(isCalm ? 20_000 : world.random.int(300, 1_500), again);
     };
     world.time.after(500, again);
   }
@@ -301,7 +321,6 @@ class Played {
       run.lossPerMille = random.pick([0, 0, 20, 100]) ?? 0;
       if (random.percent(30)) run.diesAt = random.int(1, random.percent(50) ? 60 : 600);
     }
-    const outside = run.outside();
     const before = new Set(world.registered);
     let undone = false;
     let stalled = false;
@@ -335,7 +354,9 @@ class Played {
       run.follow(happening);
     };
     const deadlineAt = world.time.now + policy.deadlineMs;
-    const applied = runCommand({ service: this.subject.service, target, outside }, args, emit);
+    const work: EngineWork = (bound, succession) => runCommand(bound, args, emit, succession);
+    const applied = this.#surroundings?.manage(run, args, work) ??
+      work({ service: this.subject.service, target, outside: run.outside() });
     const end = await Promise.race([applied, run.death]);
     if (end === undefined) return more(this.#ends, "killed");
     this.#changes += end.changed;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { judgeStartOfCopy } from "./checks/copies.ts";
 import * as judge from "./checks/node_changes.ts";
 import type { Host } from "./host.ts";
 import { failed, ok, type ShellResult } from "./shell.ts";
@@ -27,8 +28,7 @@ export async function systemctl(world: World, host: Host, words: readonly string
       await stopToRestart(world, host);
       return await startAndWait(world, host);
     case "start":
-      if (flag === "--no-block") judge.starts(world, host);
-      if (flag === "--no-block") return world.start(host) ? ok : failed("assertion failed");
+      if (flag === "--no-block") return start(world, host) ? ok : failed("assertion failed");
       return await startAndWait(world, host);
     default:
       return ok;
@@ -77,8 +77,7 @@ function isUp(world: World, host: Host): boolean {
 
 /** Starts the unit, and waits up to `forMs`. After a timeout the start continues in the background. */
 export async function startAndWait(world: World, host: Host, forMs = 45_000): Promise<ShellResult> {
-  judge.starts(world, host);
-  if (!world.start(host)) return failed("Assertion failed on job for the unit.");
+  if (!start(world, host)) return failed("Assertion failed on job for the unit.");
   if (!world.cluster.notifies) return ok;
   for (const until = world.time.now + forMs; world.time.now < until;) {
     await world.time.sleep(100);
@@ -88,6 +87,12 @@ export async function startAndWait(world: World, host: Host, forMs = 45_000): Pr
     }
   }
   return failed("", 124);
+}
+
+function start(world: World, host: Host): boolean {
+  judge.starts(world, host);
+  if (!host.fence) judgeStartOfCopy(world, host);
+  return world.start(host);
 }
 
 export function stop(world: World, host: Host, what: string): void {

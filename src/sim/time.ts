@@ -14,6 +14,7 @@ export class Time {
   readonly #queue: { readonly at: number; readonly happen: () => void }[] = [];
   /** A promise was resolved, and its continuation has not run yet. */
   #woken = false;
+  readonly #holds: Promise<unknown>[] = [];
 
   /** Schedules an event in `ms`. Events with the same time run in the order in which they were scheduled. */
   after(ms: number, happen: () => void): void {
@@ -35,11 +36,17 @@ export class Time {
     this.#woken = true;
   }
 
+  /** Time stands still until this has resolved, so that the speed of real files cannot change the order of events. */
+  hold(until: Promise<unknown>): void {
+    this.#holds.push(until);
+  }
+
   /** Advances the time until `over` is true. Returns false if `until` is reached first. */
   async pass(over: () => boolean, until: number): Promise<boolean> {
     this.#woken = true;
     for (;;) {
       if (this.#woken) await drained();
+      while (this.#holds.length > 0) await Promise.all(this.#holds.splice(0)).then(drained);
       this.#woken = false;
       if (over()) return true;
       if ((this.#queue.at(-1)?.at ?? Infinity) > until) {

@@ -5,6 +5,7 @@
  */
 import type { HostNode, RecordedMember } from "../model/node.ts";
 import type { Effect } from "../playbook/dsl/effect.ts";
+import { judgeBoot } from "./checks/copies.ts";
 import { Host } from "./host.ts";
 import type { Cluster, Feature, Model } from "./model.ts";
 import { type Entry, holds, type SimulatedPeer } from "./peer.ts";
@@ -15,7 +16,6 @@ import { Time } from "./time.ts";
 export const DAMAGE_ERROR = "checksum mismatch";
 
 export class World {
-  readonly time = new Time();
   readonly cluster: Cluster;
   readonly hosts: ReadonlyMap<string, Host>;
   readonly trace: string[] = [];
@@ -55,6 +55,8 @@ export class World {
     readonly model: Model,
     version: string,
     readonly dataDir: string,
+    /** Worlds that exist side by side share it. */
+    readonly time = new Time(),
   ) {
     this.hosts = new Map(nodes.map((node, i) => [node.name, new Host(node, `f5${i}`)]));
     this.cluster = model.members(this, version);
@@ -267,6 +269,7 @@ export class World {
     const found = this.cluster.open(host);
     if (typeof found === "string") return this.#exits(host, found);
     this.tell(host.name, `runs as member ${found.memberId} of ${found.realm}`);
+    judgeBoot(this, host, found);
     this.cluster.change(() => {
       host.peer = this.cluster.run(host, found);
       host.unit = { ...host.unit, active: "activating" };

@@ -6,6 +6,7 @@ import { cephMutants, playbookMutants, staticMutants, zookeeperMutants } from ".
 import { edited } from "../sim/plant.ts";
 import { ruleMutants } from "../sim/rule_mutants.ts";
 import { blindMutants } from "../sim/blind/mutants.ts";
+import { bystanderMutants } from "../sim/bystander/mutants.ts";
 
 const bugs = [
   ...ruleMutants,
@@ -14,6 +15,7 @@ const bugs = [
   ...staticMutants,
   ...lastingMutants,
   ...blindMutants,
+  ...bystanderMutants,
 ];
 
 for (const mutant of [...bugs, ...cephMutants]) {

@@ -1,11 +1,13 @@
 /**
  * Plays seeds until an invariant is violated, and prints what was found as one line of JSON: for copies of the source in
- * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind]`. With an invariant,
- * violations of other ones do not count. With `--lost`, the cluster loses its majority. With `--blind`, Quorate loses its view.
+ * which a bug was planted. `deno run -A hunt.ts FIRST COUNT [SERVICE [INVARIANT]] [--lost|--blind|--bystander]`. With an
+ * invariant, violations of other ones do not count. With `--lost`, the cluster loses its majority. With `--blind`, Quorate loses its
+ * view. With `--bystander`, a second cluster has the same service name.
  */
 import { playSchedule } from "../../src/sim/scenario.ts";
 import { isSubject, subjects } from "./subject.ts";
 import { playLoss } from "./loss_schedule.ts";
+import { playBeside } from "./bystander/schedule.ts";
 import { playBlinded } from "./blind/schedule.ts";
 
 export interface Hunted {
@@ -18,7 +20,8 @@ if (import.meta.main) {
   const [from = "1", seeds = "1", service = "etcd", wanted] = Deno.args.filter((arg) =>
     !arg.startsWith("--")
   );
-  const play = Deno.args.includes("--lost") ? playLoss : playSchedule;
+  const playAlone = Deno.args.includes("--lost") ? playLoss : playSchedule;
+  const play = Deno.args.includes("--bystander") ? playBeside : playAlone;
   const [first, count] = [Number(from), Number(seeds)];
   const subject = subjects[isSubject(service) ? service : "etcd"]();
   let found: Hunted = { seed: undefined, invariant: undefined, story: undefined };

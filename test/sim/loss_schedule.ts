@@ -9,7 +9,12 @@
  */
 import { applyService } from "../../src/engine/apply.ts";
 import { runRecovery } from "../../src/engine/recover_and_restore.ts";
-import { recoveryChange, type RecoveryMethod, restoreChange } from "../../src/engine/recovery_proposal.ts";
+import {
+  recoveryChange,
+  type RecoveryMethod,
+  restoreChange,
+  type SuccessionJudge,
+} from "../../src/engine/recovery_proposal.ts";
 import type { ApplyResult } from "../../src/engine/run_lock.ts";
 import type { ServiceRun } from "../../src/engine/outside.ts";
 import type { Happening } from "../../src/model/event.ts";
@@ -24,6 +29,7 @@ import { SimulatedManager } from "../../src/sim/manager.ts";
 import { holds } from "../../src/sim/peer.ts";
 import { Random } from "../../src/sim/random.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
+import type { EngineWork, SimulatedSurroundings, Surround } from "../../src/sim/surroundings.ts";
 import { World } from "../../src/sim/world.ts";
 import { isolate, switchOff } from "../../src/sim/faults/random_faults.ts";
 import { finished, newRun, switchOn } from "./runs.ts";
@@ -46,8 +52,13 @@ const SNAPSHOT = { path: "snapshot", sha256: "0".repeat(64) };
 export type Way = "recover" | "restore";
 
 /** Plays one seed to its end. The same seed gives the same trace, byte for byte. */
-export async function playLoss(subject: SimulatedService, seed: number, way: Way = "recover"): Promise<Loss> {
-  const played = new Played(subject, seed, way);
+export async function playLoss(
+  subject: SimulatedService,
+  seed: number,
+  way: Way = "recover",
+  surround?: Surround,
+): Promise<Loss> {
+  const played = new Played(subject, seed, way, surround);
   await played.play();
   const { world } = played;
   return {
@@ -64,11 +75,12 @@ class Played {
   readonly world: World;
   readonly #random: Random;
   readonly #manager = new SimulatedManager("manager");
+  readonly #surroundings: SimulatedSurroundings | undefined;
   #target: Target;
   #deciding = false;
   lostAgain = false;
 
-  constructor(readonly subject: SimulatedService, seed: number, readonly way: Way) {
+  constructor(readonly subject: SimulatedService, seed: number, readonly way: Way, surround?: Surround) {
     this.#random = new Random(seed);
     const { target, model, service } = subject;
     // In a restore, the last host joins late.
@@ -81,6 +93,7 @@ class Played {
     };
     const version = this.#random.pick(model.versions) ?? "";
     this.world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
+    this.#surroundings = surround?.(this.world, { desired: this.#target.desired });
   }
 
   async play(): Promise<void> {
@@ -97,6 +110,7 @@ class Played {
     }
     if (this.way === "restore" && !await this.#snapshotIsKept()) return;
     if (!await this.#until(this.#apply(), "steady") || !await world.settle(5_000)) return;
+    await this.#surroundings?.begin(() => {});
     const members = this.#target.desired.map((n) => world.host(n.name));
     const { needed } = quorumOf(members.length, 0);
     const most = this.way === "restore" ? members.length : members.length - 1;
@@ -250,7 +264,7 @@ class Played {
   // ---- runs --------------------------------------------------------------------------------------------------------
 
   #apply(calm = true): Promise<string> {
-    return this.#run(calm, applyService);
+    return this.#run(calm, ["apply"], (run, emit, stop) => applyService(run, emit, stop));
   }
 
   /** A person's yes is given; what is not up is said to be gone. */
@@ -260,7 +274,8 @@ class Played {
     const snapshot = world.snapshots.at(-1);
     if (way === "restore") world.restored = snapshot;
     this.#deciding = true;
-    return this.#run(false, (run, emit, stop) => {
+    const args = [way, this.#target.service, ...gone.flatMap((name) => ["--gone", name])];
+    return this.#run(false, args, (run, emit, stop, succession) => {
       const how: RecoveryMethod = {
         judge: (seen, surveyed) =>
           way === "recover"
@@ -268,6 +283,7 @@ class Played {
             : judgeRestore(run.target, seen, surveyed, { gone }),
         change: (begins, token) =>
           begins.kind === "snapshot" ? restoreChange(begins, token, SNAPSHOT) : recoveryChange(begins, token),
+        succession,
         watching: () => {},
         confirm: () => Promise.resolve(true),
       };
@@ -279,7 +295,13 @@ class Played {
 
   async #run(
     calm: boolean,
-    work: (run: ServiceRun, emit: (happening: Happening) => void, stop: AbortSignal) => Promise<ApplyResult>,
+    args: readonly string[],
+    work: (
+      run: ServiceRun,
+      emit: (happening: Happening) => void,
+      stop: AbortSignal,
+      succession?: SuccessionJudge,
+    ) => Promise<ApplyResult>,
   ): Promise<string> {
     const { world } = this;
     const random = this.#random.fork();
@@ -288,11 +310,11 @@ class Played {
       run.lossPerMille = random.pick([0, 0, 20]) ?? 0;
       if (random.percent(50)) run.diesAt = random.int(1, 150);
     }
-    const around = { service: this.subject.service, target: this.#target, outside: run.outside() };
-    const end = await Promise.race([
-      work(around, (h) => run.follow(h), new AbortController().signal),
-      run.death,
-    ]);
+    const inEngine: EngineWork = (bound, succession) =>
+      work(bound, (h) => run.follow(h), new AbortController().signal, succession);
+    const managed = this.#surroundings?.manage(run, args, inEngine) ??
+      inEngine({ service: this.subject.service, target: this.#target, outside: run.outside() });
+    const end = await Promise.race([managed, run.death]);
     return end?.outcome ?? "killed";
   }
 

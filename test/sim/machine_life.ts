@@ -12,9 +12,12 @@ import { switchOff } from "../../src/sim/faults/random_faults.ts";
 const copyOf = (disk: Disk | undefined): Disk | undefined =>
   disk && Object.assign(Object.create(Object.getPrototypeOf(disk)), disk);
 
-/** Takes an image of the host's disk. Returns the function that puts it on a host: a rollback, or a clone. */
-export function takeImage(world: World, source: Host): (target: Host) => void {
-  world.cluster.catchUp();
+/**
+ * Takes an image of the host's disk. Returns the function that puts it on a host: a rollback, or a clone, which
+ * may be in another world.
+ */
+export function takeImage(sourceWorld: World, source: Host): (target: Host, world?: World) => void {
+  sourceWorld.cluster.catchUp();
   const disk = copyOf(source.own.disk);
   const dataFiles = new Map(source.own.files);
   const marks = structuredClone(source.marks);
@@ -22,7 +25,7 @@ export function takeImage(world: World, source: Host): (target: Host) => void {
   const unit = { ...source.unit };
   const { fsUuid, mount } = source.own;
 
-  return (target) => {
+  return (target, world = sourceWorld) => {
     switchOff(world, target);
     target.install(fsUuid, mount);
     target.own.disk = copyOf(disk);
@@ -31,9 +34,16 @@ export function takeImage(world: World, source: Host): (target: Host) => void {
     settings.forEach((value, key) => target.env.set(key, value));
     target.unit = { ...unit, active: "inactive" };
     if (target === source) return world.fault(target.name, "is rolled back", "a host is rolled back");
-    target.moved = { disk: target.own.disk, from: source.node.address };
+    target.moved = { disk: target.own.disk, from: source.node.address, isClone: true };
     world.fault(target.name, `is a clone of ${source.name}`, "a host is cloned");
   };
+}
+
+/** The host gets a new operating system, and empty disks in the same places. */
+export function reinstall(world: World, host: Host): void {
+  switchOff(world, host);
+  host.install(`${host.name}-${world.time.now}`, host.own.mount);
+  world.fault(host.name, "is reinstalled", "a host is reinstalled");
 }
 
 /** The host gets another address. The config has the same node, so it follows. */

@@ -12,6 +12,8 @@ export interface Mutant {
   readonly invariant?: string;
   /** The schedules of a blinded observer notice it. */
   readonly isBlinded?: true;
+  /** The schedules beside a bystander notice it. */
+  readonly hasBystander?: true;
   /** The tests that notice it where the first seeds do not. */
   readonly tests?: readonly string[];
   /** Which service's seeds notice it; etcd's if left out. */

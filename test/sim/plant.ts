@@ -69,7 +69,7 @@ export class Copy implements Disposable {
 
   /** Plays seeds until an invariant is violated: the one that the bug names, or any. */
   async hunt(
-    { service, invariant, way, isBlinded }: Mutant & { readonly way?: "recover" },
+    { service, invariant, way, isBlinded, hasBystander }: Mutant & { readonly way?: "recover" },
     seeds: number,
     first = 1,
   ): Promise<Hunted> {
@@ -80,6 +80,7 @@ export class Copy implements Disposable {
       invariant ?? [],
       way ? "--lost" : [],
       isBlinded ? "--blind" : [],
+      hasBystander ? "--bystander" : [],
     ].flat().map(String);
     const { code, out, err } = await this.deno("run", "-A", "--no-check", "test/sim/hunt.ts", ...args);
     if (code !== 0) throw new Error(err);

@@ -10,6 +10,7 @@ import { lastingMutants } from "./lasting_mutants.ts";
 import { Copy, edited } from "./plant.ts";
 import { ruleMutants } from "./rule_mutants.ts";
 import { furtherTest } from "../lab/scope.ts";
+import { bystanderMutants } from "./bystander/mutants.ts";
 import { blindMutants } from "./blind/mutants.ts";
 
 const detections = readDetections();
@@ -41,6 +42,7 @@ const bugs = [
   ...staticMutants,
   ...lastingMutants,
   ...blindMutants.filter(({ tests }) => tests === undefined),
+  ...bystanderMutants,
 ];
 
 Deno.test("every planted bug still applies to the source", () => {

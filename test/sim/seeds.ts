@@ -6,11 +6,11 @@
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";
 import type { PlayedSchedule, SimulatedService } from "../../src/sim/scenario.ts";
-import { isSubject, subjects } from "./subject.ts";
+import { isSubject, type Subject, subjects } from "./subject.ts";
 import { reportFigures } from "../figures.ts";
 
 type Played = Pick<PlayedSchedule, "violation" | "trace">;
-type Play<T> = (subject: SimulatedService, seed: number) => Promise<T>;
+type Play<T, S = Subject> = (subject: S, seed: number) => Promise<T>;
 
 export const upTo = (count: number, first = 1): readonly number[] =>
   Array.from({ length: count }, (_, i) => first + i);
@@ -19,9 +19,9 @@ export const upTo = (count: number, first = 1): readonly number[] =>
 export const freshSeeds = (count: number): readonly number[] => upTo(count, runSeed());
 
 /** Plays these seeds, and throws if one violates an invariant. The results have no traces. */
-export async function allHold<T extends Played>(
-  play: Play<T>,
-  subject: SimulatedService,
+export async function allHold<T extends Played, S extends SimulatedService>(
+  play: Play<T, S>,
+  subject: S,
   seeds: readonly number[],
 ) {
   const all: T[] = [];

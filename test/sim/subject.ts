@@ -6,13 +6,21 @@ import type { EtcdOptions } from "../../plugins/etcd/options.ts";
 import { kafkaKraft } from "../../plugins/kafka-kraft/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../plugins/zookeeper/options.ts";
+import type { ServiceConfig } from "../../src/config/config.ts";
 import { modelOf } from "../../src/manager/simulator_models.ts";
 import type { Policy, Target } from "../../src/model/observation.ts";
+import type { Service } from "../../src/playbook/contract/plugin.ts";
 import { withoutInput } from "../../src/sim/input.ts";
 import { onDefaultModel } from "../../src/sim/raft/declared_effects.ts";
 import type { SimulatedService } from "../../src/sim/scenario.ts";
-import { bound } from "../../src/authoring/testing/subject.ts";
+import { bound, withDefaults } from "../../src/authoring/testing/subject.ts";
 import { target } from "../unit/core_samples.ts";
+
+/** A simulated service, with what its config would say. */
+export interface Subject extends SimulatedService, Pick<ServiceConfig, "plugin" | "options"> {
+  /** Fits the plugin's service for another config to the model. Left out: it fits as it is. */
+  fit?(service: Service, target: Target): Service;
+}
 
 export const etcdOptions = {
   unit: "etcd.service",
@@ -39,17 +47,18 @@ const onFive = (more: Partial<Policy> = {}): Target =>
     backup: { keep: 2 },
   });
 
-const etcdAs =
-  (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): SimulatedService => {
-    // Where passwords are asked for, a config that names an earlier version is refused.
-    const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
-    const options = { ...etcdOptions, ...more };
-    return {
-      service: etcd.bind({ name: t.service, options, nodes: t.nodes }),
-      target: t,
-      model: modelOf({ plugin: etcd, options }) ?? assert.fail(),
-    };
+const etcdAs = (more: { readonly ctlEnv?: string; readonly manifest?: string } = {}) => (): Subject => {
+  // Where passwords are asked for, a config that names an earlier version is refused.
+  const t = onFive(more.ctlEnv === undefined ? { upgrade: { downgrade: true } } : {});
+  const options = { ...etcdOptions, ...more };
+  return {
+    plugin: etcd,
+    options,
+    service: etcd.bind({ name: t.service, options, nodes: t.nodes }),
+    target: t,
+    model: modelOf({ plugin: etcd, options }) ?? assert.fail(),
   };
+};
 export const etcdOnFive = etcdAs();
 /** With authentication on. */
 export const passwordsOnFive = etcdAs({ ctlEnv: "/etc/etcdctl.env" });
@@ -79,10 +88,12 @@ const zookeeperAs = (
   membership: "dynamic" | "static",
   more: Partial<ZooKeeperOptions> = {},
 ) =>
-(): SimulatedService => {
+(): Subject => {
   const t = onFive();
   const options = { ...zookeeperOptions, ...more, membership };
   return {
+    plugin: zookeeper,
+    options,
     service: zookeeper.bind({ name: t.service, options, nodes: t.nodes }),
     target: t,
     model: modelOf({ plugin: zookeeper, options }) ?? assert.fail(),
@@ -92,7 +103,7 @@ export const zookeeperOnFive = zookeeperAs("dynamic");
 /** Its list of servers stands in their files. */
 export const staticOnFive = zookeeperAs("static");
 /** The same, and its hosts fail just when a change needs them. */
-export const worstOnFive = (): SimulatedService => {
+export const worstOnFive = (): Subject => {
   const { target: t, ...subject } = staticOnFive();
   return { ...subject, target: { ...t, desired: t.nodes.slice(0, 4) }, worst: true };
 };
@@ -117,17 +128,24 @@ export const cephOptions = {
   ),
 } as const satisfies CephMonOptions;
 
-export const monitorsOnFive = (): SimulatedService => {
+export const monitorsOnFive = (): Subject => {
   const t = onFive();
   return {
+    plugin: cephMon,
+    options: cephOptions,
+    fit: withoutInput,
     service: withoutInput(cephMon.bind({ name: t.service, options: cephOptions, nodes: t.nodes })),
     target: t,
     model: modelOf({ plugin: cephMon, options: cephOptions }) ?? assert.fail(),
   };
 };
 
-const controllersOnFive = (): SimulatedService =>
-  onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive());
+const controllersOnFive = (): Subject => ({
+  plugin: kafkaKraft,
+  options: withDefaults(kafkaKraft.options, {}),
+  fit: (service, target) => onDefaultModel(service, target).service,
+  ...onDefaultModel(bound({ plugin: kafkaKraft, spares: ["n4", "n5"] }).service, onFive()),
+});
 
 /** By the name of the plugin; `passwords` and `pods` are other ways of etcd's, `static`, `pausing`, `worst`, `disks`, `tls` and `adopted` are ZooKeeper's. */
 export const subjects = {

@@ -66,7 +66,7 @@ export function bound(of: Subject): { readonly service: Service; readonly target
   };
 }
 
-function withDefaults(spec: OptionsSpec, given: Options): Options {
+export function withDefaults(spec: OptionsSpec, given: Options): Options {
   const filled = Object.entries(spec).flatMap(
     ([name, option]): readonly (readonly [string, OptionValue])[] => {
       const value = given[name];

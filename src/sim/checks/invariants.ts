@@ -91,9 +91,10 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.successor = kind === "replace" || kind === "repairWiped" ? subject.split("→").at(-1) : undefined;
   by.joiner = kind === "add" ? subject : by.successor;
   by.initial = initialStateOf(world, by);
-  by.fencesImpostor = kind === "retire" && world.host(subject).volume.disk?.pristine === true &&
-    world.cluster.isImpostor !== undefined;
-  by.retires = kind === "retire" && !by.fencesImpostor ? world.host(subject).volume.disk : undefined;
+  // A host outside the config may be in another world.
+  const retired = kind === "retire" ? world.hosts.get(subject)?.volume.disk : undefined;
+  by.fencesImpostor = retired?.pristine === true && world.cluster.isImpostor !== undefined;
+  by.retires = by.fencesImpostor ? undefined : retired;
   by.snapshot = by.promoted = by.owesSnapshot = false;
   by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);
 }

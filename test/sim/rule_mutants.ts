@@ -218,7 +218,7 @@ export const ruleMutants: readonly RuleMutant[] = [
       "if (waiting === undefined) return undefined;",
       'if (waiting === undefined || node !== "") return undefined;',
     ),
-    edit("src/classify/finders.ts", "  findUnfinishedJoins,\n", ""),
+    edit("src/classify/finders.ts", "BeforeJoin,\n  findUnfinishedJoins,\n", "BeforeJoin,\n"),
   ),
   mutant(
     "S8",
@@ -464,7 +464,7 @@ export const ruleMutants: readonly RuleMutant[] = [
     ["test/unit/machines"],
     edit(
       "src/manager/former_hosts/fleet.ts",
-      "hasLatch && machineIdIn(answer) === known.machine",
+      "hasLatch && hasMachineId",
       "hasLatch",
     ),
   ),

@@ -11,8 +11,8 @@ import type { Way } from "../model/way.ts";
 import { pointOf } from "../node/mount_proof.ts";
 import { quote } from "../playbook/dsl/render.ts";
 import type { Input } from "./input.ts";
-import { restartOrLost } from "./lost_quorum.ts";
-import { wayOut } from "./way_out/way_out.ts";
+import { type CandidateWay, isOpen } from "./way_out/candidate.ts";
+import { newClusters } from "./way_out/new_cluster.ts";
 
 /** One directory that was set aside. */
 interface SetAsideData {
@@ -130,7 +130,7 @@ const copyCommand = (directory: string, suffix: string, isInside: boolean): stri
     : `cp -aT ${quote(directory + suffix)} ${quote(directory)}`;
 
 /** The recovery that the rules permit once the data is back. Undefined: the operator checks the cluster again. */
-function recoveryAfterCopy(input: Input, { facts, place, aside }: SetAsideData): Way | undefined {
+function recoveryAfterCopy(input: Input, { facts, place, aside }: SetAsideData): CandidateWay | undefined {
   const identity = { clusterId: aside.clusterId, memberId: aside.memberId };
   const copied: NodeFacts = {
     ...facts,
@@ -144,5 +144,5 @@ function recoveryAfterCopy(input: Input, { facts, place, aside }: SetAsideData):
     nodes: { ...input.seen.nodes, [facts.node]: copied },
   } as const;
   const afterwards = { ...input, seen, mayWait: false };
-  return wayOut(afterwards, restartOrLost(afterwards)).ways.find(({ command }) => command?.[0] === "recover");
+  return newClusters(afterwards, {}, false).filter(isOpen).find(({ command }) => command?.[0] === "recover");
 }

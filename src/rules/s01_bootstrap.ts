@@ -60,10 +60,14 @@ export function bootstrapObjections(
     }];
   }
   if (traces.length > 0 || memory.clusterId === undefined || isOwnBootstrap) return traces;
+  const hasOldData = Object.values(seen.nodes).some(({ aside }) =>
+    aside.some(({ clusterId }) => clusterId === memory.clusterId)
+  );
+  const finding = hasOldData ? "only data that was set aside is left" : "no host has any trace of it";
   return [{
     ...bootstrapRefusal(
       { kind: "vanished", cluster: memory.clusterId },
-      `${target.service} existed before (cluster ${memory.clusterId}), but now no host has any trace of it`,
+      `${target.service} existed before (cluster ${memory.clusterId}), but now ${finding}`,
       `find out where the data went${orRestore}. If the cluster was ` +
         `destroyed on purpose, run \`quorate forget ${target.service} --cluster-id ${memory.clusterId}\`. ` +
         "For a second cluster beside it, choose another service name",

@@ -64,3 +64,11 @@ Deno.test("assess() names no package's default, and nothing while a member has i
   assert.ok(!waysWith({ aside: [{ ...aside, clusterId: "default" }] }).some(isSetAside));
   assert.ok(!waysWith({ aside: [aside] }, undefined, down).some(isSetAside));
 });
+
+Deno.test("assess() names the recovery too if all hosts were retired, and have no latch", () => {
+  const retired = cluster(three, "", { nodes: { n3: { aside: [aside] } } });
+  const base = input(three, retired);
+  const { problems, ways } = assess({ ...base, memory: { ...base.memory, clusterId }, mayWait: false });
+  assert.match(problems[0]?.evidence ?? "", /only data that was set aside is left/);
+  assert.deepEqual([ways[0]?.source, ways[0]?.command], ["setAside", ["recover", "kv"]]);
+});

@@ -94,6 +94,9 @@ function usableDisks(
   const damaged = survivors.filter(({ replayable }) => replayable).map(({ node }) => node.name);
   return survivors.flatMap(({ node }) => seen.nodes[node.name] ?? []).filter((facts) => {
     if (facts.data.state !== "present") return false;
+    // No `apply` starts a possible copy (S3), unless only a test of its recorded address is missing.
+    const copy = facts.possibleCopy;
+    if (copy !== undefined && (copy.machine !== "same" || copy.original === "answers")) return false;
     // The survey has tested the data, whether or not the check has caught the member's error.
     if (damaged.includes(facts.node) && hasFailed(facts)) return false;
     // The host has lost the member's address, and the member has already failed to return without it.

@@ -1,10 +1,10 @@
-/** docs/recovery.md as a person follows it: the disks of a majority are gone, and the cluster begins again. */
+/** docs/restore-by-hand.md as a person follows it: the disks of a majority are gone, and the cluster begins again. */
 import assert from "node:assert/strict";
 import { shellOf } from "../docs.ts";
 import { DATA, Site } from "./kit.ts";
 import { furtherTest } from "./scope.ts";
 
-const page = await Deno.readTextFile(new URL("../../docs/recovery.md", import.meta.url));
+const page = await Deno.readTextFile(new URL("../../docs/restore-by-hand.md", import.meta.url));
 const typed = (heading: string): string => {
   const found = shellOf(page).find((s) => s.heading === heading);
   assert.ok(found, `a block under ${heading}`);

@@ -70,11 +70,10 @@ export function notesOf(
 function noteNameAndUnit(notes: Notes, name: string | undefined): void {
   if (name !== undefined) {
     notes.add(
-      "a ZooKeeper ensemble has no id of its own, so `ensemble` gives the ensemble a name. The number after the name is the " +
-        `highest server id known to have been used, ${
-          name.split(" ")[1]
-        }. The first apply stores the name and the number in the znode /quorate. Server ids up to that number are never used again`,
-      "if the ensemble ever had a server with a higher id, replace the number with that id before the first apply",
+      `the first apply names the ensemble in the znode /quorate. Server ids up to ${
+        name.split(" ")[1]
+      } are then never used again`,
+      "if a former server had a higher id, first put that id at the end of `ensemble`",
     );
   }
   notes.addWhere(
@@ -107,13 +106,13 @@ function noteServerList(notes: Notes, name: string | undefined, wishes: Wishes):
       `allow the four-letter word conf: add settings: { ${WORDS}: "${
         withConf(notes.servers.map(({ zk }) => zk.words))
       }" } to the options in this config. An apply then sets it on one server at a time`,
+      OPTIONAL,
     );
     if (wishes.auth === undefined && name !== undefined && !notes.servers.some(({ zk }) => needsLogin(zk))) {
       notes.add(
-        "without the auth option, the first apply creates the znode /quorate with write access for every client (world:anyone:rw). Later " +
-          "this znode holds the list of servers that goes into every zoo.cfg",
-        "choose a user name and a password before the first apply. On every current and future member, put `digest NAME:PASSWORD` into a file that " +
-          "only root can read. Pass the file with --option auth=/PATH. The servers need no change",
+        "without the auth option, every client may write to /quorate, from which the list of servers goes into each zoo.cfg",
+        "before the first apply, put `digest NAME:PASSWORD`, with a new name and password, into a file that only root can read, " +
+          "on every member. Pass it with --option auth=/PATH",
       );
     }
   }
@@ -143,6 +142,7 @@ function noteMissingRights(notes: Notes, wishes: Wishes): void {
       `the four-letter command 'hash' is not allowed on ${names}, so Quorate compares only the number of znodes between the ` +
       "servers, not their contents",
     `to compare digests, add hash to ${WORDS} under options.settings; an apply then changes that setting on one server at a time`,
+    OPTIONAL,
   );
   const mayReconfigure = notes.servers.every(({ zk }) => zk.session?.mayReconfigure === "yes");
   const lacksRights = wishes.auth === undefined && notes.servers.every(({ zk }) => hasDynamicList(zk)) &&

@@ -7,6 +7,7 @@
 import type { Assessment, Availability } from "../model/assessment.ts";
 import { causesIn } from "../model/causes.ts";
 import type { Change, Verdict } from "../model/change.ts";
+import { loggedDamageText } from "../model/member_process.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import {
   distinct,
@@ -81,10 +82,11 @@ export function knownCauses({ seen }: Input, [problem]: readonly Problem[]): Pic
   const concerned = Object.entries(seen.nodes).filter(([node]) =>
     seen.state !== "held" || nodesOf(problem).includes(node)
   );
-  const known = causesIn({ nodes: Object.fromEntries(concerned) });
-  return known === undefined
-    ? {}
-    : { causes: [{ evidence: known.evidence, certainty: "probable", unblock: known.cure }] };
+  const nodes = Object.fromEntries(concerned);
+  const known = causesIn({ nodes });
+  const evidence = known?.evidence ?? loggedDamageText(Object.values(nodes));
+  if (evidence === undefined) return {};
+  return { causes: [{ evidence, certainty: "probable", ...known && { unblock: known.cure } }] };
 }
 
 /** The part of the assessment that no verdict changes. A run reports it after each check, for the alerts. */

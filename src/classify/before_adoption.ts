@@ -61,7 +61,7 @@ export function assessUnmanaged(
     availability,
     ...causes.length > 0 && { causes },
     problems: urgent === undefined ? down : [...down, urgent],
-    next: urgent ?? causes[0] ?? down[0],
+    next: urgent ?? causes.find(({ unblock }) => unblock !== undefined) ?? down[0],
     later: judged.filter((obstacle) => obstacle !== urgent),
   };
 }

@@ -11,7 +11,7 @@ import type { Verdict } from "../model/change.ts";
 import { failedChanges, namedBy } from "../model/change_key.ts";
 import { findCause } from "../model/diagnosis.ts";
 import { serves } from "../model/member_lists.ts";
-import { hasMoved, isMute, logsDamage, movedText } from "../model/member_process.ts";
+import { hasMoved, isMute, loggedDamageText, movedText } from "../model/member_process.ts";
 import { formerClusters } from "../model/observation.ts";
 import { quorumOf } from "../model/quorum.ts";
 import type { Reason } from "../model/reason.ts";
@@ -139,8 +139,8 @@ function lostQuorumRefusal(
     ...[...count.unable, ...count.further].map(({ why }) => why),
     ...running.filter(hasMoved).map(movedText),
   ];
-  const damaged = running.filter(logsDamage).map(({ node }) => node);
-  if (damaged.length > 0) evidence.push(`the log on ${damaged.join(", ")} reports damaged data`);
+  const damage = loggedDamageText(running);
+  if (damage !== undefined) evidence.push(damage);
   const mute = running.filter(isMute).map(({ node }) => node);
   if (mute.length === 1) evidence.push(`${mute[0]} runs but does not answer`);
   if (mute.length > 1) evidence.push(`${mute.join(", ")} run but do not answer`);

@@ -23,7 +23,9 @@ export function withTestedCauses(
   const causes = unmet.filter(explainsProblem).map((cause) => judgeAdvice(input, cause));
   if (causes.length === 0) return assessment;
   // What the plugin knows is more specific: the loopback address in a monitor's map, for example, also closes its port.
-  if (known.length > 0) return { ...assessment, causes: [...known, ...causes] };
+  if (known.some(({ unblock }) => unblock !== undefined)) {
+    return { ...assessment, causes: [...known, ...causes] };
+  }
 
   const text = causes.map(({ unblock }) => unblock).join("; and ");
   const way: Way = {
@@ -34,5 +36,5 @@ export function withTestedCauses(
     remedies: [],
     loses: lossInSameCluster(input),
   };
-  return { ...assessment, causes, ways: [way, ...ways] };
+  return { ...assessment, causes: [...causes, ...known], ways: [way, ...ways] };
 }

@@ -60,3 +60,9 @@ export const damageError = (facts: NodeFacts | undefined): string | undefined =>
 export const logsDamage = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" &&
   (facts.activity?.damage !== undefined || facts.notices.some(({ isDamage }) => isDamage));
+
+/** Undefined if none of these members logs damage. */
+export function loggedDamageText(members: readonly NodeFacts[]): string | undefined {
+  const damaged = members.filter(logsDamage).map(({ node }) => node);
+  return damaged.length === 0 ? undefined : `the log on ${damaged.join(", ")} reports damaged data`;
+}

@@ -56,8 +56,9 @@ export function emphasisOf({ from, text, thrown }: LogEntry): number {
 
 const NO_ANSWER =
   /timed? ?out|deadline exceeded|connection (refused|reset|closed)|no route to host|unreachable|broken pipe|\bEOF|could not be established|disconnected|socket closed/i;
-/** What a member logs about its requests and threads while it has no leader, whatever the cause is. */
-const SIDE_EFFECT = /slow ops|took too long|not running|closed the socket|interrupted|assign global_id/i;
+/** What a member logs about its requests and threads while it has no leader or exits, whatever the cause is. */
+const SIDE_EFFECT =
+  /slow ops|took too long|not running|closed the socket|interrupted|exiting JVM|assign global_id/i;
 const OBJECTION = /mismatch|reject|wrong|unknown|unexpected|\bbad\b|\bnot\b/i;
 const ADDRESS = /(?<![\w-])[a-z][\w.-]*:\d{2,5}\b|\]:\d{2,5}\b|\b\d+(\.\d+){3}\b/;
 const FILE = /(?<![\w/:.])\/[A-Za-z][\w.@+-]*\/[\w.@+-]/;

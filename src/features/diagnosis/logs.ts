@@ -51,7 +51,7 @@ export function quotesOf(
   const usual = usualLines(own, peers, secrets, healthy);
   const lines = recentLines(own).map((line) => ({ ...line, text: secrets.scrub(line.text) }));
   const entries = withExceptions(lines.filter(({ from, text }) => from !== "log" || !STACK_FRAME.test(text)));
-  const groups = groupsOf(entries, usual, service.process, own.nowMs);
+  const groups = groupsOf(entries, usual, service.process, own);
   const quotes = groups.map(({ quote }) => quote);
 
   if (wasStopped(own, lines)) {
@@ -136,7 +136,7 @@ function groupsOf(
   entries: readonly LogEntry[],
   usual: UsualLines,
   process: string,
-  nowMs: number,
+  own: Gathered,
 ): readonly Group[] {
   const hasOwnError = entries.some((entry) =>
     entry.from === "log" && scoreOf(entry, process) >= ERROR_SCORE && !usual.has(entry)
@@ -157,9 +157,9 @@ function groupsOf(
     const score = baseScore + emphasisOf(best) + recency + repeats - (isUsual ? USUAL_PENALTY : 0);
     const text = lineOf(best);
     const count = variants.reduce((sum, { omitted = 0 }) => sum + 1 + omitted, 0);
-    const error = isUsual
-      ? undefined
-      : { writer: WRITERS[best.from], kind: kindOf(best, { text, count }, nowMs), text, count };
+    // Each start repeats its warnings, so only the repeats of a running process count.
+    const kind = kindOf(best, { text, count: hasExited(own) ? 1 : count }, own.nowMs);
+    const error = isUsual ? undefined : { writer: WRITERS[best.from], kind, text, count };
     return { variants, quote: { ...quoteOf(best, text, score, isUsual), error } };
   });
 }

@@ -43,7 +43,7 @@ function screenOf(
 ): string {
   const nodes = Object.fromEntries(THREE.split(" ").map((node) => [node, factsOf(node)]));
   const given = input(
-    target(THREE, THREE, { existing }),
+    target(THREE, THREE, existing ? { existing } : {}),
     cluster(target(THREE), "", { nodes, state: "lost" }),
     {
       mayWait: false,
@@ -81,7 +81,7 @@ Deno.test("if a majority logs damage, the advice names the intact disk", () => {
     ...damaged.includes(node) && { notices },
   });
   const screen = screenOf(damagedOn("n1", "n2"));
-  assert.match(screen, /log on n1, n2 reports damaged data/);
+  assert.match(screen, /^Cause +The log on n1, n2 reports damaged data\.$/m);
   assert.match(screen, /quorate recover kv --from n3/);
   assert.doesNotMatch(screenOf(damagedOn("n1")), /recover|rebuild/);
 });

@@ -43,7 +43,7 @@ async function causesOf({ state, sockets = [], ageMs = 60_000 }: Case): Promise<
   };
   const cells = await withRequiredPorts(run, seen, [cell]);
   return pathProblems({ nodes: ["n1", "n2"], cells }, seen)
-    .flatMap(({ evidence, unblock }) => [evidence, unblock]);
+    .flatMap(({ evidence, unblock = "" }) => [evidence, unblock]);
 }
 
 // https://github.com/confluentinc/cp-ansible/issues/263

@@ -18,12 +18,15 @@ import { startReader } from "../supervisors/start/mod.ts";
 import { systemd } from "../supervisors/systemd/mod.ts";
 import backupScratch from "./shell/backup_scratch.sh" with { type: "text" };
 import base from "./shell/base.sh" with { type: "text" };
+import binaryFiles from "./shell/binary_files.sh" with { type: "text" };
 import boot from "./shell/boot.sh" with { type: "text" };
 import restartPreflight from "./shell/restart_preflight.sh" with { type: "text" };
 import cephOsds from "./shell/ceph_osds.sh" with { type: "text" };
 import damageTests from "./shell/damage_tests.sh" with { type: "text" };
 import data from "./shell/data.sh" with { type: "text" };
+import dataListing from "./shell/data_listing.sh" with { type: "text" };
 import dependents from "./shell/dependents.sh" with { type: "text" };
+import envFiles from "./shell/env_files.sh" with { type: "text" };
 import files from "./shell/files.sh" with { type: "text" };
 import guard from "./shell/guard.sh" with { type: "text" };
 import javaFlags from "./shell/java_flags.sh" with { type: "text" };
@@ -33,7 +36,9 @@ import marks from "./shell/marks.sh" with { type: "text" };
 import mounts from "./shell/mounts.sh" with { type: "text" };
 import network from "./shell/network.sh" with { type: "text" };
 import paths from "./shell/paths.sh" with { type: "text" };
+import preparedData from "./shell/prepared_data.sh" with { type: "text" };
 import processes from "./shell/processes.sh" with { type: "text" };
+import prune from "./shell/prune.sh" with { type: "text" };
 import quoting from "./shell/quoting.sh" with { type: "text" };
 import readiness from "./shell/readiness.sh" with { type: "text" };
 import runner from "./shell/runner.sh" with { type: "text" };
@@ -77,12 +82,15 @@ quorate_secret_scan() {
 const core = [
   backupScratch,
   base,
+  binaryFiles,
   boot,
   restartPreflight,
   cephOsds,
   damageTests,
   data,
+  dataListing,
   dependents,
+  envFiles,
   files,
   guard,
   javaFlags,
@@ -93,7 +101,9 @@ const core = [
   mounts,
   network,
   paths,
+  preparedData,
   processes,
+  prune,
   quoting,
   readiness,
   runner,

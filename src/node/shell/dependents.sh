@@ -1,34 +1,51 @@
-# Records the units that stop together with a service's unit, and starts them again (S29).
+# When systemd stops a unit, it also stops the units that require it, and it does not start them again. So Quorate records those
+# dependent units in the mark `dependents` before a stop, and starts them once the member runs again (S29).
 
-# UNIT…: the released name of sv_dependents.
+# UNIT…: the name that sv_dependents had in earlier releases.
 quorate_dependents() {
 	sv_dependents "$@"
 }
 
-# SERVICE UNIT: records the units that a stop of UNIT is about to stop. Call it before each stop of a member.
+# SERVICE UNIT: records the active units that a stop of UNIT would stop too. Call it before each stop of a member.
 quorate_note_dependents() (
-	units=$(sv_dependents "$2") || exit 0
-	[ -n "$units" ] || exit 0
-	earlier=$(sed -n 's/^units=//p' -- "/var/lib/quorate/$1/dependents" 2>/dev/null)
+	service=$1 unit=$2
+	active_units=$(sv_dependents "$unit") || exit 0
+	[ -n "$active_units" ] || exit 0
+
+	# The units of an earlier stop may not have been started yet, so they stay in the mark.
+	recorded=$(sed -n 's/^units=//p' -- "/var/lib/quorate/$service/dependents" 2>/dev/null)
 	set -f
-	for one in $units; do
-		case " $earlier " in *" $one "*) ;; *) earlier=${earlier:+$earlier }$one ;; esac
+	for dependent in $active_units; do
+		case " $recorded " in
+		*" $dependent "*) ;;
+		*) recorded=${recorded:+$recorded }$dependent ;;
+		esac
 	done
-	quorate_mark "$1" dependents "unit=$2" "units=$earlier"
+	quorate_mark "$service" dependents "unit=$unit" "units=$recorded"
 )
 
-# SERVICE: starts the recorded units again, once the service's unit is active. A unit that cannot be started is reported.
+# SERVICE: starts the recorded units, if the service's own unit is active again. If one of them cannot be started, this fails,
+# and the mark stays for the next run.
 quorate_start_dependents() (
-	mark=/var/lib/quorate/$1/dependents
+	service=$1
+	mark=/var/lib/quorate/$service/dependents
 	[ -e "$mark" ] || exit 0
-	case $(sv_state "$(sed -n 's/^unit=//p' -- "$mark")") in active | reloading) ;; *) exit 0 ;; esac
+	case $(sv_state "$(sed -n 's/^unit=//p' -- "$mark")") in
+	active | reloading) ;;
+	*) exit 0 ;;
+	esac
+
 	set -f
 	failed=''
-	# shellcheck disable=SC2013
-	for one in $(sed -n 's/^units=//p' -- "$mark"); do
-		case $(sv_value "$one" LoadState) in masked | not-found) continue ;; esac
-		sv_launch "$one" || failed="$failed $one"
+	# shellcheck disable=SC2013 # The line is a list of words.
+	for dependent in $(sed -n 's/^units=//p' -- "$mark"); do
+		# An operator may have masked or deleted the unit since.
+		case $(sv_value "$dependent" LoadState) in masked | not-found) continue ;; esac
+		sv_launch "$dependent" || failed="$failed $dependent"
 	done
-	[ -z "$failed" ] || { quorate_fail "cannot start$failed again"; exit; }
-	quorate_unmark "$1" dependents
+	if [ -n "$failed" ]; then
+		quorate_fail "cannot start$failed again"
+		exit
+	fi
+	quorate_unmark "$service" dependents
 )

@@ -1,12 +1,24 @@
-# Writes and deletes the marks in /var/lib/quorate/SERVICE, which marks.ts reads.
+# Writes and deletes marks: small files in /var/lib/quorate/SERVICE that record what has happened on this node. marks.ts reads them.
+#   intent    a bootstrap is about to start the service here
+#   started   the service was started here, so missing data is lost data
+#   latch     which member's data this node holds, and where that data is stored
+#
+# IDFN is the name of a plugin's function that reads the ids from a data directory. It exits with 0 and prints "CLUSTER MEMBER",
+# with 1 if there is no data, and with 2 or 3 if it cannot read the ids.
 
-# SERVICE KEY LINE…: writes a mark durably.
+# SERVICE KEY LINE…: writes the mark KEY with these lines, so that it survives a power cut.
 quorate_mark() (
-	umask 022
-	dir=/var/lib/quorate/$1 key=$2 text=quorate=1
+	dir=/var/lib/quorate/$1 key=$2
 	shift 2
-	# If a mark exists, its folder has already been synced.
-	[ -e "$dir/$key" ] || { mkdir -p -- "$dir" && quorate_sync "${dir%/*/*}" "${dir%/*}"; } || { quorate_fail "cannot make $dir"; exit; }
+	umask 022
+	# If the mark exists, its folder has already been synced.
+	if [ ! -e "$dir/$key" ]; then
+		if ! mkdir -p -- "$dir" || ! quorate_sync "${dir%/*/*}" "${dir%/*}"; then
+			quorate_fail "cannot make $dir"
+			exit
+		fi
+	fi
+	text=quorate=1
 	for line; do
 		text="$text
 $line"
@@ -14,80 +26,125 @@ $line"
 	quorate_replace "$dir/$key" 644 "$text"
 )
 
-# SERVICE KEY DIR LINE…: writes a mark that also says where DIR is stored now (mount_proof.ts).
+# SERVICE KEY DIR LINE…: writes a mark that also says on which file system DIR is stored now (mount_proof.ts).
 # Reads: quorate_lines (from quorate_place).
 quorate_mark_place() {
-	quorate_place "$3" || return
-	quorate_as=$1 quorate_key=$2
+	place_mark_service=$1 place_mark_key=$2 place_mark_dir=$3
+	quorate_place "$place_mark_dir" || return
 	shift 3
-	quorate_mark "$quorate_as" "$quorate_key" "$quorate_lines" "$@"
+	quorate_mark "$place_mark_service" "$place_mark_key" "$quorate_lines" "$@"
 }
 
-# SERVICE KEY…: deletes marks durably.
+# SERVICE KEY…: deletes these marks, so that they stay deleted after a power cut.
 quorate_unmark() (
-	cd "/var/lib/quorate/$1" 2>/dev/null || exit 0
+	service=$1
 	shift
+	cd "/var/lib/quorate/$service" 2>/dev/null || exit 0
 	rm -f -- "$@" && quorate_sync .
 )
 
-# SERVICE DIR MEMBER IDFN LINE…: records where the data of this member is, installs its start guard, and removes what an
-# interrupted fence has left. The place is read before the owner of the data, so that a disk that goes away in between
-# is not latched as the empty folder below it.
-# If the caller has set no roster or history, as in a runbook, the latch keeps its own.
+# SERVICE DIR MEMBER IDFN LINE…: writes the latch for the data of MEMBER in DIR. It also installs the start guard, and cleans up
+# after an interrupted fence.
+# The manager passes the cluster's roster and history in $quorate_roster and $quorate_history (src/engine/steps/send.ts).
+# A runbook passes neither, and then the latch keeps those that it has.
 # Reads: quorate_lines (from quorate_place).
 quorate_latch() {
-	quorate_place "$2" && quorate_holds "$2" "$3" "$4" && quorate_guard "$2" || return
-	quorate_as=$1
+	latch_service=$1 latch_dir=$2 latch_member=$3 latch_read_ids=$4
 	shift 4
-	quorate_roster=${quorate_roster:-$(sed -n 's/^roster=//p' "/var/lib/quorate/$quorate_as/latch" 2>/dev/null || :)}
-	[ -z "$quorate_roster" ] || set -- "$@" "roster=$quorate_roster"
-	quorate_history=${quorate_history:-$(sed -n 's/^history=//p' "/var/lib/quorate/$quorate_as/latch" 2>/dev/null || :)}
-	[ -z "$quorate_history" ] || set -- "$@" "history=$quorate_history"
-	quorate_mark "$quorate_as" latch "$quorate_lines" "$@" && quorate_spare "$quorate_as" && quorate_start_dependents "$quorate_as"
+	# The order matters. If the disk is unmounted between these two calls, the second one fails. In the other order, the latch
+	# would record the empty folder below the disk.
+	quorate_place "$latch_dir" || return
+	quorate_holds "$latch_dir" "$latch_member" "$latch_read_ids" || return
+	quorate_guard "$latch_dir" || return
+
+	quorate_roster=${quorate_roster:-$(quorate_latch_value "$latch_service" roster)}
+	if [ -n "$quorate_roster" ]; then set -- "$@" "roster=$quorate_roster"; fi
+	quorate_history=${quorate_history:-$(quorate_latch_value "$latch_service" history)}
+	if [ -n "$quorate_history" ]; then set -- "$@" "history=$quorate_history"; fi
+	quorate_mark "$latch_service" latch "$quorate_lines" "$@" || return
+
+	quorate_spare "$latch_service" && quorate_start_dependents "$latch_service"
 }
 
-# DIR MEMBER IDFN: fails unless this member's data is in DIR. Otherwise the empty mount point of an unmounted disk could be
-# latched, which would later count as proof that the data is lost.
-quorate_holds() {
-	ids=$("$3" "$1")
-	# IDFN exits with 0 and prints "CLUSTER MEMBER", or with 1 if there is no data. With 2 or 3 the ids cannot be read, which is accepted.
-	case $?/$ids/ in
-	1/*) quorate_fail "there is no data in $1: is a disk not mounted?" ;;
-	0/*\ blank/) quorate_fail "the log in $1 holds nothing: is a disk not mounted?" ;;
-	0/*\ "$2"[/\ ]* | [23]/*) ;;
-	*) quorate_fail "$1 holds the data of member ${ids#* }, not of $2" ;;
+# SERVICE KEY: prints the value of KEY in the latch, or nothing.
+quorate_latch_value() {
+	sed -n "s/^$2=//p" "/var/lib/quorate/$1/latch" 2>/dev/null || :
+}
+
+# DIR MEMBER IDFN: fails if DIR has no data, or that of another member. Without this test, the latch could record the empty mount
+# point of an unmounted disk, and that would later count as proof that the data is lost. Ids that cannot be read are accepted.
+quorate_holds() (
+	dir=$1 member=$2 read_ids=$3
+	ids=$("$read_ids" "$dir")
+	status=$?
+	case $status/$ids/ in
+	1/*) quorate_fail "there is no data in $dir: is a disk not mounted?" ;;
+	0/*\ blank/) quorate_fail "the log in $dir holds nothing: is a disk not mounted?" ;;
+	0/*\ "$member"[/\ ]*) ;;
+	2/* | 3/*) ;;
+	*) quorate_fail "$dir holds the data of member ${ids#* }, not of $member" ;;
 	esac
-}
-
-# DIR MEMBER: prints the cluster of the latch that names this directory and this member, or "unknown".
-quorate_latched_cluster() {
-	for quorate_latch_file in /var/lib/quorate/*/latch; do
-		grep -qsxF -- "dataPath=$1" "$quorate_latch_file" && grep -qsxF -- "memberId=$2" "$quorate_latch_file" &&
-			sed -n 's/^clusterId=//p' -- "$quorate_latch_file" && return
-	done
-	echo unknown
-}
-
-# SERVICE CLUSTER UNIT PROCESS DIR: deletes the marks of a destroyed cluster, if the latch is of that cluster and nothing runs.
-# The latch goes last, so that an interrupted call can be repeated.
-quorate_forget() (
-	[ -e "/var/lib/quorate/$1/latch" ] || exit 0
-	grep -qxF "clusterId=$2" "/var/lib/quorate/$1/latch" || { quorate_fail "the latch is not of cluster $2"; exit; }
-	quorate_stopped "$3" "$4" "$5" || exit
-	quorate_unguard && quorate_unmark "$1" started intent && quorate_unmark "$1" latch
 )
 
-# SERVICE UNIT DIR IDFN PROCESS: checks that the intent is there, that this node was never started, and that it has no data and no
-# process; then writes the mark `started`. From then on, that mark without data means that acknowledged data was lost (S1).
+# DIR MEMBER: prints the cluster id from the latch that names this directory and this member, or "unknown".
+quorate_latched_cluster() (
+	dir=$1 member=$2
+	for latch in /var/lib/quorate/*/latch; do
+		if grep -qsxF -- "dataPath=$dir" "$latch" && grep -qsxF -- "memberId=$member" "$latch"; then
+			sed -n 's/^clusterId=//p' -- "$latch" && exit
+		fi
+	done
+	echo unknown
+)
+
+# SERVICE CLUSTER UNIT PROCESS DIR: deletes the marks and the start guard of a destroyed cluster. It fails if the latch is of
+# another cluster, or if the service still runs.
+quorate_forget() (
+	service=$1 cluster=$2 unit=$3 process=$4 dir=$5
+	latch=/var/lib/quorate/$service/latch
+	[ -e "$latch" ] || exit 0
+	if ! grep -qxF "clusterId=$cluster" "$latch"; then
+		quorate_fail "the latch is not of cluster $cluster"
+		exit
+	fi
+	quorate_stopped "$unit" "$process" "$dir" || exit
+
+	quorate_unguard || exit
+	quorate_unmark "$service" started intent || exit
+	# The latch is deleted last, so that an interrupted call can be repeated.
+	quorate_unmark "$service" latch
+)
+
+# SERVICE UNIT DIR IDFN PROCESS: prepares the very first start on this node. It checks that a bootstrap is under way, and that the
+# node has never run the service. Then it writes the mark `started`. From then on, missing data counts as lost (S1).
 quorate_first() {
-	marks=/var/lib/quorate/$1
-	[ -e "$marks/intent" ] || { quorate_fail "the intent of the bootstrap is gone"; return 1; }
-	[ ! -e "$marks/started" ] || { quorate_fail "$5 was started here before"; return 1; }
-	[ ! -e "$marks/latch" ] || { quorate_fail "a latch lies here: the service was formed before"; return 1; }
-	"$4" "$3" >/dev/null 2>&1
-	# Only exit code 1 of IDFN proves that there is no data.
-	[ $? -eq 1 ] || { quorate_fail "$3 holds data"; return 1; }
-	pids=$(quorate_pids "$5" "$2" "$3") || return 1
-	[ -z "$pids" ] || { quorate_fail "$5 runs already (pid $pids)"; return 1; }
-	quorate_unguard && quorate_mark_place "$1" started "$3" || return 1
+	first_service=$1 first_unit=$2 first_dir=$3 first_read_ids=$4 first_process=$5
+	first_marks=/var/lib/quorate/$first_service
+	if [ ! -e "$first_marks/intent" ]; then
+		quorate_fail "the intent of the bootstrap is gone"
+		return 1
+	fi
+	if [ -e "$first_marks/started" ]; then
+		quorate_fail "$first_process was started here before"
+		return 1
+	fi
+	if [ -e "$first_marks/latch" ]; then
+		quorate_fail "a latch lies here: the service was formed before"
+		return 1
+	fi
+
+	"$first_read_ids" "$first_dir" >/dev/null 2>&1
+	# Only the exit status 1 proves that there is no data.
+	if [ $? -ne 1 ]; then
+		quorate_fail "$first_dir holds data"
+		return 1
+	fi
+	first_pids=$(quorate_pids "$first_process" "$first_unit" "$first_dir") || return 1
+	if [ -n "$first_pids" ]; then
+		quorate_fail "$first_process runs already (pid $first_pids)"
+		return 1
+	fi
+
+	quorate_unguard || return 1
+	quorate_mark_place "$first_service" started "$first_dir" || return 1
 }

@@ -30,7 +30,7 @@ export interface SupervisorCapabilities {
 
 /** Runs the process of a service. `test/unit/supervisors/contract.ts` tests an implementation. */
 export interface Supervisor {
-  /** POSIX sh that defines the `sv_*` functions; `src/supervisors/systemd/primitives.sh` specifies them. */
+  /** POSIX sh that defines the `sv_*` functions; `primitives.sh` and `queries.sh` in `src/supervisors/systemd` specify them. */
   readonly shell: string;
   /**
    * What the supervisor supports. Left out: Quorate calls the functions of the start guard and the restart preflight, and

@@ -1,56 +1,79 @@
-# Finds, renames and edits the manifest of a static pod.
-# shellcheck shell=sh disable=SC2154 # pod_settings (mod.ts) sets these variables.
+# Finds, moves and edits the manifest of a static pod. The kubelet runs the pod as long as the manifest is in its directory. The
+# function pod_settings (mod.ts) sets the manifest's three possible paths:
+#   pod_live       in the kubelet's directory: the pod runs
+#   pod_stopped    outside it: the pod is stopped, and Quorate may start it
+#   pod_disabled   outside it: the pod is disabled or fenced
+# shellcheck shell=sh disable=SC2154
 
-# Sets pod_file to the manifest. One in the kubelet's folder is newer than one that was moved out of it.
+# Sets pod_file to the path of the manifest. If there are several, the one in the kubelet's directory is the newest.
 # Reads: pod_disabled, pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts).
 pod_find_manifest() {
 	pod_settings
-	for pod_file in "$pod_live" "$pod_stopped" "$pod_disabled"; do [ ! -e "$pod_file" ] || return 0; done
+	for pod_file in "$pod_live" "$pod_stopped" "$pod_disabled"; do
+		if [ -e "$pod_file" ]; then return 0; fi
+	done
 	quorate_fail "there is no manifest $pod_live"
 }
 
+# Prints the manifest.
 # Reads: pod_file (from pod_find_manifest).
 pod_manifest() {
 	pod_find_manifest && cat -- "$pod_file"
 }
 
-# Prints the other files from which the kubelet would start the same pod. It reads all files, whatever their extension.
+# Prints the other files from which the kubelet would start the same pod, such as an editor's backup. The kubelet reads all files in
+# its directory, whatever their extension.
 # Reads: pod_live, pod_pattern (from src/supervisors/static_pod/mod.ts).
 pod_strays() (
 	pod_settings
 	set --
 	for file in "${pod_live%/*}"/*; do
-		[ ! -f "$file" ] || [ "$file" = "$pod_live" ] || set -- "$@" "$file"
+		if [ -f "$file" ] && [ "$file" != "$pod_live" ]; then set -- "$@" "$file"; fi
 	done
-	[ $# = 0 ] || grep -lE -e "$pod_pattern" -- "$@"
+	if [ $# -gt 0 ]; then grep -lE -e "$pod_pattern" -- "$@"; fi
 )
 
-# With a copy in the folder, the pod would return after a stop, and an edit would have no effect.
+# Fails if there is such a file. With it, the pod would return after a stop, and an edit of the manifest would have no effect.
 pod_has_no_strays() {
-	pod_copies=$(pod_strays)
-	[ -z "$pod_copies" ] || quorate_fail "the kubelet also starts this pod from $pod_copies: move that file out of the folder"
+	pod_stray_files=$(pod_strays)
+	if [ -n "$pod_stray_files" ]; then
+		quorate_fail "the kubelet also starts this pod from $pod_stray_files: move that file out of the folder"
+	fi
 }
 
-# PATH: moves the manifest to PATH, and deletes outdated copies. Updates its modification time, which separates the
-# logs of the next start from older ones.
+# PATH: moves the manifest to PATH, and deletes outdated copies outside the kubelet's directory. A move also updates the manifest's
+# modification time, which separates the logs of the next start from older ones.
 # Reads: pod_disabled, pod_stopped (from src/supervisors/static_pod/mod.ts); pod_file (from pod_find_manifest).
 pod_move() {
+	pod_move_target=$1
 	pod_find_manifest || return
-	[ "$pod_file" = "$1" ] || { touch -- "$pod_file" && mv -f -- "$pod_file" "$1"; } || return
-	for pod_other in "$pod_stopped" "$pod_disabled"; do [ "$pod_other" = "$1" ] || rm -f -- "$pod_other"; done
-	quorate_sync "${1%/*}"
+	if [ "$pod_file" != "$pod_move_target" ]; then
+		touch -- "$pod_file" || return
+		mv -f -- "$pod_file" "$pod_move_target" || return
+	fi
+	for pod_move_outdated in "$pod_stopped" "$pod_disabled"; do
+		if [ "$pod_move_outdated" != "$pod_move_target" ]; then rm -f -- "$pod_move_outdated"; fi
+	done
+	quorate_sync "${pod_move_target%/*}"
 }
 
-# COMMAND…: passes the manifest through this filter. If that changes it, the pod is stopped first, and stays stopped: the kubelet
-# would restart it at a time that nobody has checked. The former text is kept among the marks.
+# COMMAND…: passes the manifest through this filter. If that changes it, the pod is stopped first, and stays stopped. Otherwise the
+# kubelet would restart the pod at a time that no rule has judged. The previous text is kept as the file manifest-before.
 # Reads: pod_file (from pod_find_manifest); pod_live, pod_marks, pod_stopped (from src/supervisors/static_pod/mod.ts).
 pod_edit() (
-	before=$(pod_manifest) && after=$(printf '%s\n' "$before" | "$@") || exit
-	[ "$after" != "$before" ] || exit 0
+	before=$(pod_manifest) || exit
+	after=$(printf '%s\n' "$before" | "$@") || exit
+	if [ "$after" = "$before" ]; then exit 0; fi
+
 	pod_settings
-	pod_can_start && mkdir -p -- "$pod_marks" && quorate_replace "$pod_marks/manifest-before" 600 "$before" &&
-		pod_stop "$pod_stopped" 30 && pod_find_manifest || exit
-	[ "$pod_file" != "$pod_live" ] && [ "$(pod_manifest)" = "$before" ] ||
-		{ quorate_fail "another tool has written $pod_live during the edit"; exit; }
+	pod_can_start || exit
+	mkdir -p -- "$pod_marks" || exit
+	quorate_replace "$pod_marks/manifest-before" 600 "$before" || exit
+	pod_stop "$pod_stopped" 30 || exit
+	pod_find_manifest || exit
+	if [ "$pod_file" = "$pod_live" ] || [ "$(pod_manifest)" != "$before" ]; then
+		quorate_fail "another tool has written $pod_live during the edit"
+		exit
+	fi
 	quorate_replace "$pod_file" 600 "$after"
 )

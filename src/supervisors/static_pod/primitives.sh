@@ -1,5 +1,8 @@
-# The functions that every supervisor defines, for a static pod; ../systemd/primitives.sh specifies them. Units named quorate-*
-# are the temporary instances of recoveries and backups, which systemd runs on these hosts too.
+# The functions that every supervisor defines, for a static pod. ../systemd/primitives.sh and queries.sh specify them.
+#
+# The pod's manifest is in one of three places: $pod_live (the kubelet runs it), $pod_stopped, or $pod_disabled. Starting and
+# stopping mean moving it (manifest.sh). Units named quorate-* are not pods: they are the temporary instances of recoveries and
+# backups, which systemd runs on these hosts too.
 # shellcheck shell=sh disable=SC2034,SC2154 # pod_settings (mod.ts) and the node check share variables with these functions.
 
 # Reads: pod_pid, pod_state (from pod_read_state).
@@ -14,7 +17,7 @@ sv_check() {
 	ask fence 0 sv_fenced "$1"
 }
 
-# Prints all properties that it knows. A missing manifest counts as disabled: an operator has moved it away.
+# Prints the pod's state as the properties of a systemd unit. A missing manifest counts as disabled: an operator has moved it away.
 # Reads: pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts); pod_pid, pod_state (from pod_read_state).
 sv_show() {
 	pod_read_state
@@ -36,37 +39,55 @@ sv_state() {
 	echo "$pod_state"
 }
 
+# UNIT: starts the pod, and waits for it. $quorate_waited is above 0 if an earlier call has already begun this start.
 # Reads: quorate_waited (from src/engine/steps/step_context.ts).
 sv_start() {
-	[ "${quorate_waited:-0}" -gt 0 ] || sv_launch "$1" || return
+	if ! [ "${quorate_waited:-0}" -gt 0 ]; then
+		sv_launch "$1" || return
+	fi
 	pod_await_start
 }
 
+# UNIT: stops the pod, and then starts it as sv_start does. A pod that could not start again is not stopped.
 # Reads: quorate_waited (from src/engine/steps/step_context.ts).
 sv_restart() {
-	[ "${quorate_waited:-0}" -gt 0 ] || { pod_can_start && sv_stop "$1" 30; } || return
+	if ! [ "${quorate_waited:-0}" -gt 0 ]; then
+		pod_can_start || return
+		sv_stop "$1" 30 || return
+	fi
 	sv_start "$1"
 }
 
-# Stopping a pod that has failed ends the kubelet's back-off.
+# UNIT [SECONDS]: begins a start, unless the pod runs. With SECONDS, it also waits, but ignores the result.
 # Reads: pod_live (from src/supervisors/static_pod/mod.ts); pod_state (from pod_read_state).
 sv_launch() {
-	! sv_fenced "$1" || { quorate_fail "the pod is fenced"; return; }
+	launch_unit=$1
+	if sv_fenced "$launch_unit"; then
+		quorate_fail "the pod is fenced"
+		return
+	fi
 	pod_read_state
-	[ "$pod_state" = active ] && [ -e "$pod_live" ] || { pod_can_start && sv_stop "$1" 30 && pod_move "$pod_live"; } || return
-	[ $# -lt 2 ] || pod_await_start || :
+	if [ "$pod_state" != active ] || [ ! -e "$pod_live" ]; then
+		pod_can_start || return
+		# Stopping a pod that has failed ends the kubelet's back-off.
+		sv_stop "$launch_unit" 30 || return
+		pod_move "$pod_live" || return
+	fi
+	if [ $# -ge 2 ]; then pod_await_start || :; fi
 }
 
-# The probes in the manifest decide how long a start may take.
+# Does nothing: the probes in the manifest decide how long a start may take.
 sv_extend() {
 	:
 }
 
+# UNIT SECONDS: stops the pod or a temporary instance, and waits at most SECONDS.
 # Reads: pod_stopped (from src/supervisors/static_pod/mod.ts).
 sv_stop() {
-	case $1 in
-	quorate-*) timeout "$2" systemctl stop -- "$1" ;;
-	*) pod_settings && pod_stop "$pod_stopped" "$2" ;;
+	stop_unit=$1 stop_seconds=$2
+	case $stop_unit in
+	quorate-*) timeout "$stop_seconds" systemctl stop -- "$stop_unit" ;;
+	*) pod_settings && pod_stop "$pod_stopped" "$stop_seconds" ;;
 	esac
 }
 
@@ -78,15 +99,19 @@ sv_reset() {
 	:
 }
 
-# A manifest in the kubelet's folder starts both now and at boot. So `enable` only allows Quorate to start a stopped pod, and
-# `disable` stops a running one.
+# enable|disable|check UNIT: sets or tests whether the pod may start. A manifest in the kubelet's folder starts both now and at
+# boot. So `enable` only allows Quorate to start a stopped pod, and `disable` also stops a running one.
 # Reads: pod_disabled, pod_live, pod_stopped (from src/supervisors/static_pod/mod.ts).
 sv_boot() {
+	at_boot_verb=$1 at_boot_unit=$2
 	pod_settings
-	case $1 in
+	case $at_boot_verb in
 	check) [ -e "$pod_live" ] || [ -e "$pod_stopped" ] ;;
-	enable) sv_boot check "$2" || pod_move "$pod_stopped" ;;
-	disable) pod_stop "$pod_disabled" 30 && { [ ! -e "$pod_stopped" ] || pod_move "$pod_disabled"; } ;;
+	enable) sv_boot check "$at_boot_unit" || pod_move "$pod_stopped" ;;
+	disable)
+		pod_stop "$pod_disabled" 30 || return
+		if [ -e "$pod_stopped" ]; then pod_move "$pod_disabled"; fi
+		;;
 	esac
 }
 
@@ -94,14 +119,15 @@ sv_fence() {
 	sv_boot disable "$1"
 }
 
-# The caller of sv_fence has written the mark. A manifest that kubeadm writes later ends the fence.
+# UNIT: succeeds if the pod is fenced: it has the mark that the caller of sv_fence writes, it is disabled, and the kubelet's folder
+# has no other manifest for it. So a manifest that kubeadm writes later ends the fence.
 # Reads: pod_marks (from src/supervisors/static_pod/mod.ts).
 sv_fenced() {
 	pod_settings
 	[ -e "$pod_marks/fenced" ] && ! sv_boot check "$1" && [ -z "$(pod_strays)" ]
 }
 
-# The caller deletes the mark, and the pod stays disabled.
+# Does nothing: the caller deletes the mark, and the pod stays disabled.
 sv_unfence() {
 	:
 }
@@ -118,7 +144,8 @@ sv_logs() {
 	esac
 }
 
-# If the copies cannot be updated, falls back to an older copy or to a tool of the host.
+# SECONDS TOOL ARGUMENT…: runs a tool that was copied out of the pod's image (programs.sh). If that copy cannot be updated, it uses
+# an older copy or the host's own tool.
 # Reads: pod_why (from pod_check_tools).
 sv_exec() {
 	pod_check_tools || quorate_find_tool "$2" || { quorate_fail "$pod_why"; return; }

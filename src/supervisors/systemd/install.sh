@@ -1,74 +1,104 @@
-# Installs packages on a node while the service keeps running.
+# Installs packages on a node while the service keeps running. Package scripts often restart a service, which could cost the
+# quorum. So systemd is told to refuse that during the installation.
+#
+# The installation is a job: a unit of its own with two generated scripts, so that a lost connection does not interrupt it.
 
-# UNIT FILE HOW: installs the packages in the folder HOW, or runs the command HOW. Meanwhile systemd refuses to start or stop UNIT,
-# and FILE keeps its content. The installation runs in a unit of its own, so a lost connection does not interrupt it.
+# UNIT FILE HOW: installs the packages in the directory HOW, or else runs HOW as a command. Meanwhile systemd refuses to start or
+# stop UNIT. FILE is the service's config file, which gets its present content back afterwards.
 quorate_install() (
-	unit=$1 file=$2 command=$3 job=quorate-install-$(printf '%s\n' "$1" | tr @ -) work=/var/lib/quorate/.install/$1
+	unit=$1 file=$2 how=$3
+	job=quorate-install-$(printf '%s\n' "$unit" | tr @ -)
+	work=/var/lib/quorate/.install/$unit
 	quorate_installed "$unit" || exit
-	[ ! -d "$3" ] || command=$(quorate_packages "$3") || exit
-	owners=$(quorate_owners "$unit") || { quorate_fail "systemd does not say which units $unit is part of"; exit; }
+	command=$how
+	if [ -d "$how" ]; then
+		command=$(quorate_packages "$how") || exit
+	fi
+	if ! owners=$(quorate_owners "$unit"); then
+		quorate_fail "systemd does not say which units $unit is part of"
+		exit
+	fi
+
 	umask 022
 	rm -rf -- "$work"
-	mkdir -p -- "$work" /run/systemd/system && : >"$work/log" && exec 7<"$work/log" || exit
-	[ ! -e "$file" ] || (umask 077 && quorate_read "$file" >"$work/kept") || exit
-	printf '%s\n' "$file" >"$work/file" && quorate_install_begins >"$work/run" && quorate_install_ends >"$work/over" || exit
+	mkdir -p -- "$work" /run/systemd/system || exit
+	# The job deletes its directory at the end, so its log is kept open as descriptor 7.
+	: >"$work/log" || exit
+	exec 7<"$work/log" || exit
+	if [ -e "$file" ]; then
+		(umask 077 && quorate_read "$file" >"$work/kept") || exit
+	fi
+	printf '%s\n' "$file" >"$work/file" || exit
+	quorate_install_begins >"$work/run" || exit
+	quorate_install_ends >"$work/over" || exit
 	printf '%s\n' '[Unit]' 'CollectMode=inactive-or-failed' '[Service]' 'Type=oneshot' 'TimeoutStartSec=900' \
-		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" "ExecStopPost=-/bin/sh $(quorate_unit_word "$work/over")" \
-		>"/run/systemd/system/$job" || exit
+		"ExecStart=/bin/sh $(quorate_unit_word "$work/run")" \
+		"ExecStopPost=-/bin/sh $(quorate_unit_word "$work/over")" >"/run/systemd/system/$job" || exit
+
 	systemd_reload
-	systemctl start -- "$job" 2>/dev/null && exit 0
-	quorate_fail "$(tail -n 8 <&7)"
+	if ! systemctl start -- "$job" 2>/dev/null; then
+		quorate_fail "$(tail -n 8 <&7)"
+	fi
 )
 
-# UNIT: prints the targets and services whose stop or restart systemd passes on to this unit by PartOf= or BindsTo=, directly or
-# through others. Each is in single quotes: names of units have backslashes, and no quotes.
+# UNIT: prints the targets and services whose stop or restart would also stop UNIT, through PartOf= or BindsTo=, directly or
+# indirectly. Each name is in single quotes, for a script: unit names may have backslashes, but no quotes.
 quorate_owners() (
 	set -f
-	visited=" $1 " next=$1
-	while [ -n "$next" ]; do
-		# shellcheck disable=SC2086
-		shown=$(timeout 10 systemctl show -p PartOf -p BindsTo -- $next) || exit
-		next=''
-		for owner in $(printf '%s\n' "$shown" | sed -nE 's/^(PartOf|BindsTo)=//p' | tr -d '"' | sed 's/\\\\/\\/g'); do
+	visited=" $1 " to_visit=$1
+	while [ -n "$to_visit" ]; do
+		# shellcheck disable=SC2086 # It is a list of words.
+		properties=$(timeout 10 systemctl show -p PartOf -p BindsTo -- $to_visit) || exit
+		to_visit=''
+		# systemctl puts a name with backslashes in double quotes, and doubles those backslashes.
+		for owner in $(printf '%s\n' "$properties" | sed -nE 's/^(PartOf|BindsTo)=//p' | tr -d '"' | sed 's/\\\\/\\/g'); do
 			case $visited in *" $owner "*) continue ;; esac
 			case $owner in *.target | *.service) printf "'%s' " "$owner" ;; esac
-			visited="$visited$owner " next="$next $owner"
+			visited="$visited$owner "
+			to_visit="$to_visit $owner"
 		done
 	done
 )
 
-# DIR: prints what installs the packages in it, also over a newer version. Both package managers see whether all that a package
-# needs is there before they change anything, and download nothing: apt-get is given no sources.
-quorate_packages() {
-	for quorate_package in "$1"/*; do
-		case $quorate_package in
+# DIR: prints the command that installs the packages in DIR, also over a newer version. Both package managers check the
+# dependencies before they change anything. Neither downloads anything: apt-get is given no sources.
+quorate_packages() (
+	folder=$1
+	for package in "$folder"/*; do
+		case $package in
 		*.deb)
 			echo "apt-get -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold" \
 				"-o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=/dev/null" \
 				"--no-remove --no-install-recommends --allow-downgrades --allow-change-held-packages" \
-				"--reinstall install '$1'/*.deb"
-			return
+				"--reinstall install '$folder'/*.deb"
+			exit
 			;;
-		*.rpm) echo "rpm -U --oldpackage --replacepkgs '$1'/*.rpm"; return ;;
+		*.rpm)
+			echo "rpm -U --oldpackage --replacepkgs '$folder'/*.rpm"
+			exit
+			;;
 		esac
 	done
-	quorate_fail "there is no package in $1"
-}
+	quorate_fail "there is no package in $folder"
+)
 
-# UNIT: waits until the installation of an earlier run has ended.
+# UNIT: waits up to ten minutes for an installation job that an earlier run has started for this unit.
 quorate_installed() {
-	set -- "quorate-install-$(printf '%s\n' "$1" | tr @ -)"
-	quorate_tries=0
-	while [ "$(sv_state "$1")" = activating ]; do
-		quorate_tries=$((quorate_tries + 1))
-		[ "$quorate_tries" -le 600 ] || { quorate_fail "$1 has not ended: \`systemctl status $1\` shows what it waits for"; return; }
+	installed_job=quorate-install-$(printf '%s\n' "$1" | tr @ -)
+	installed_seconds=0
+	while [ "$(sv_state "$installed_job")" = activating ]; do
+		installed_seconds=$((installed_seconds + 1))
+		if [ "$installed_seconds" -gt 600 ]; then
+			quorate_fail "$installed_job has not ended: \`systemctl status $installed_job\` shows what it waits for"
+			return
+		fi
 		sleep 1
 	done
 }
 
-# The refusal is systemd's own, so it also holds for scripts of packages, and for what looks for services with old libraries. A
-# service that crashes is started again all the same. It does not hold for a stop that comes from a unit that this one is part of, so
-# those refuse too: a script of Ceph's packages stops ceph.target.
+# Prints the job's main script. It makes systemd refuse to start or stop the unit, verifies that, and runs the command.
+# The refusal holds for package scripts and for tools such as needrestart, but a unit that crashes is still restarted. It does not
+# hold if the stop comes from one of the unit's owners, so those refuse a stop too: a script of Ceph's packages stops ceph.target.
 # Reads: command, job, owners, unit, work (from quorate_install).
 quorate_install_begins() {
 	cat <<-end
@@ -88,7 +118,8 @@ quorate_install_begins() {
 	printf '%s\n' "$command"
 }
 
-# A package may replace a file of settings that is not the one it brought.
+# Prints the script that runs after the job, also if that has failed. It restores the config file, which a package may have
+# replaced, and removes the refusals and the job.
 # Reads: job, owners, unit, work (from quorate_install).
 quorate_install_ends() {
 	quorate_print_writer
@@ -105,72 +136,4 @@ quorate_install_ends() {
 		rmdir /var/lib/quorate/.install 2>/dev/null
 		systemctl daemon-reload
 	end
-}
-
-# The functions below change the version of a service. Their arguments:
-#
-# - NAME is the product, such as ZooKeeper. UNIT, FILE and HOW are those of quorate_install.
-# - READER is a function, and `READER PLACE` prints the installed version.
-#
-# The mark `former` has the previous version, from before the installation until the upgrade has ended.
-
-# SERVICE NAME UNIT FILE READER PLACE VERSION HOW FROM HOWFROM [TEST…]: installs VERSION without a restart, and runs the command TEST.
-# If either fails, HOWFROM installs the running version FROM again.
-quorate_begin_upgrade() (
-	service=$1 name=$2 unit=$3 file=$4 reader=$5 place=$6 version=$7 how=$8 from=$9 how_from=${10}
-	shift 10
-	quorate_installed "$unit" && pid=$(sv_value "$unit" MainPID) || exit
-	# The plugin may have written the mark, with further lines.
-	grep -qsxF "version=$from" "/var/lib/quorate/$service/former" || quorate_mark "$service" former "version=$from" || exit
-	if error=$(quorate_ensure_version "$name" "$unit" "$file" "$reader" "$place" "$version" "$how" 2>&1); then
-		quorate_has_same_process "$name" "$unit" "$pid" "$version" || exit
-		if [ $# = 0 ] || error=$("$@" 2>&1); then exit 0; fi
-	fi
-	# After a restart, the new version may have converted the data, so it stays installed.
-	# Otherwise FROM is installed even if READER still reports it: a failed installation may have replaced some files.
-	quorate_has_same_process "$name" "$unit" "$pid" "$version" &&
-		quorate_install_version "$name" "$unit" "$file" "$from" "$how_from" &&
-		quorate_verify_version "$name" "$reader" "$place" "$from" &&
-		quorate_has_same_process "$name" "$unit" "$pid" "$from" &&
-		quorate_clear_upgrade "$service" "$name"
-	quorate_fail "$error"
-)
-
-# NAME UNIT FILE READER PLACE VERSION HOW: installs VERSION unless it is installed, and verifies the result.
-quorate_ensure_version() (
-	name=$1 unit=$2 file=$3 reader=$4 place=$5 version=$6 how=$7
-	quorate_installed "$unit" || exit
-	if [ "$("$reader" "$place" 2>/dev/null)" = "$version" ]; then exit 0; fi
-	quorate_install_version "$name" "$unit" "$file" "$version" "$how" && quorate_verify_version "$name" "$reader" "$place" "$version"
-)
-
-# NAME UNIT FILE VERSION HOW: installs VERSION. HOW is empty, or a missing folder, if the config no longer has that version.
-quorate_install_version() (
-	name=$1 unit=$2 file=$3 version=$4 how=$5
-	case $how in
-	'' | /var/lib/quorate/*-"$version")
-		[ -d "$how" ] ||
-			quorate_fail "the config does not say how to install $name $version again: name it in options.archives or options.installCommands" || exit
-		;;
-	esac
-	quorate_install "$unit" "$file" "$how"
-)
-
-# NAME READER PLACE VERSION: fails unless VERSION is installed.
-quorate_verify_version() (
-	name=$1 reader=$2 place=$3 version=$4
-	found=$("$reader" "$place")
-	[ "$found" = "$version" ] || quorate_fail "after the installation of $name $version, ${place:-the node} has ${found:-no release}"
-)
-
-# NAME UNIT PID VERSION: fails unless PID, from before the installation of VERSION, is still the unit's process.
-quorate_has_same_process() {
-	[ "$(sv_value "$2" MainPID)" = "$3" ] ||
-		quorate_fail "$2 exited or was restarted during the installation of $1 $4, which only Quorate may do: unless it crashed," \
-			"correct the packages' scripts, or the command"
-}
-
-# SERVICE NAME: deletes the mark of an upgrade, and the packages that were copied to the node.
-quorate_clear_upgrade() {
-	quorate_unmark "$1" former && rm -rf -- "/var/lib/quorate/$1/$(printf %s "$2" | tr '[:upper:]' '[:lower:]')"-[0-9]*
 }

@@ -9,6 +9,7 @@ import { terse } from "../../playbook/dsl/render.ts";
 import { standaloneReader } from "../start/mod.ts";
 import boot from "./boot.sh" with { type: "text" };
 import { exitText } from "./exit.ts";
+import failureLog from "./failure_log.sh" with { type: "text" };
 import guard from "./guard.sh" with { type: "text" };
 import guardScript from "./guard_script.sh" with { type: "text" };
 import hiddenUnit from "./hidden_unit.sh" with { type: "text" };
@@ -17,10 +18,12 @@ import install from "./install.sh" with { type: "text" };
 import ownership from "./ownership.sh" with { type: "text" };
 import preflight from "./preflight.sh" with { type: "text" };
 import primitives from "./primitives.sh" with { type: "text" };
+import queries from "./queries.sh" with { type: "text" };
 import slowStart from "./slow_start.sh" with { type: "text" };
 import stoppedUnits from "./stopped_units.sh" with { type: "text" };
 import unitless from "./unitless.sh" with { type: "text" };
 import units from "./units.sh" with { type: "text" };
+import upgrade from "./upgrade.sh" with { type: "text" };
 
 /** The functions of the guard's script are indented, so that none of their braces ends the function that prints them. */
 const guardFunctions = terse(standaloneReader + guardScript).trimEnd().replace(/^/gm, "\t");
@@ -30,12 +33,15 @@ const guardPrinter =
 export const systemd: Supervisor = {
   shell: [
     primitives,
+    queries,
     units,
+    failureLog,
     boot,
     slowStart,
     guard,
     preflight,
     install,
+    upgrade,
     stoppedUnits,
     hold,
     hiddenUnit,

@@ -1,70 +1,34 @@
-# The functions that every supervisor defines, implemented with systemd. Their comments are the contract.
+# The functions that every supervisor defines to start, stop and fence a unit, implemented with systemd. Their comments are the
+# contract. queries.sh has the functions that only read.
+#
+# systemd_require_own (ownership.sh) fails unless the unit is proven to be this service's own, so that no other service is stopped.
 
-# UNIT: the supervisor's part of the node check. Asks `unit` (for Supervisor.read), `fence` (exit code 0: it is on the disk), and
-# optionally `dependents`, `at-boot` and `last-log` (of a failed start). Sets $main, the main process or nothing, and $cgroup.
-# Reads: dir (from etcd_check_data).
-sv_check() {
-	ask unit 3 systemctl show -p Id -p LoadState -p ActiveState -p UnitFileState -p NRestarts -p Result -p MainPID \
-		-p ControlGroup -p FragmentPath -p DropInPaths -p EnvironmentFiles -p InvocationID -p RequiredBy -p BoundBy \
-		-p ConsistsOf -p ExecStartPre -p ExecMainCode -p ExecMainStatus -p User -p Group -p SupplementaryGroups -- "$1"
-	main='' cgroup='' id='' started_as='' has_failed='' needed_by='' is_enabled=''
-	while IFS='=' read -r key value; do
-		case $key=$value in
-		Id=*) id=$value ;;
-		UnitFileState=enabled) is_enabled=yes ;;
-		MainPID=*) main=${value#0} ;;
-		FragmentPath=/etc/*) systemd_check_hidden "$value" ;;
-		ControlGroup=*) cgroup=$value ;;
-		InvocationID=*) started_as=$value ;;
-		ActiveState=failed | ActiveState=activating) has_failed=yes ;;
-		RequiredBy=?* | BoundBy=?* | ConsistsOf=?*) needed_by=yes ;;
-		esac
-	done <unit.out
-	systemd_check_owner "${id:-$1}" "$main" "$dir"
-	[ -z "$needed_by" ] || ask dependents 0 sv_dependents "$1"
-	[ -z "$is_enabled" ] || [ -e "/etc/systemd/system/multi-user.target.wants/${id:-$1}" ] || ask at-boot 0 systemd_at_boot "${id:-$1}"
-	[ -z "$has_failed" ] || [ -z "$started_as" ] || [ -n "$main" ] || ask last-log 0 systemd_last_log "$started_as"
-	[ ! -e last-log.out ] || ask changed-since-exit 0 systemd_changed_since_exit "$1" "$dir"
-	# 0.1.0 fenced an alias under the name of the alias.
-	ask fence 0 test -e "/etc/systemd/system/${id:-$1}.d/quorate-fence.conf" -o -e "/etc/systemd/system/$1.d/quorate-fence.conf"
-}
-
-# SECONDS UNIT PROPERTY…: prints lines PROPERTY=VALUE, in systemd's names and values. A supervisor has to know Id, LoadState,
-# ActiveState, UnitFileState, MainPID, User and ControlGroup; it leaves out what it does not know.
-sv_show() {
-	sv_seconds=$1 sv_unit=$2
-	shift 2
-	for sv_property; do shift && set -- "$@" -p "$sv_property"; done
-	timeout "$sv_seconds" systemctl show "$@" -- "$sv_unit"
-}
-
-# UNIT PROPERTY: prints the value of one property.
-sv_value() {
-	timeout 10 systemctl show -p "$2" --value -- "$1"
-}
-
-# UNIT: prints active, activating, deactivating, inactive or failed; nothing if the supervisor does not answer.
-sv_state() {
-	timeout 10 systemctl is-active -- "$1" 2>/dev/null
-}
-
-# UNIT: starts it, and waits until it is up. 1: it failed, and the end of its log is printed. 75: it is still starting, and the run
-# calls again with $quorate_waited (src/engine/steps/slow_start.ts). The supervisor ends a start after $quorate_patience seconds.
+# UNIT: starts the unit, and waits until it is ready. Returns 1 if the start has failed, and prints the end of its log.
+# Returns 75 if the unit is still starting; the manager then calls again, with $quorate_waited (src/engine/steps/slow_start.ts).
+# The supervisor aborts a start after $quorate_patience seconds.
 sv_start() {
 	quorate_up start "$1"
 }
 
-# UNIT: the same after a stop.
+# UNIT: stops the unit, and then starts it as sv_start does.
 sv_restart() {
 	systemd_require_own "$1" && quorate_up restart "$1"
 }
 
-# UNIT [SECONDS]: begins a start, and waits at most SECONDS. Fails only if the start never began: the next check sees its result.
+# UNIT [SECONDS]: begins a start, and waits for it at most SECONDS. It fails only if the start never began. The next check sees
+# the result of the start.
 sv_launch() {
-	quorate_forgets_fence "$1" || return
-	sv_reset "$1"
-	[ $# -gt 1 ] || { timeout 30 systemctl start --no-block -- "$1"; return; }
-	timeout "$2" systemctl start -- "$1" || [ "$(sv_state "$1")" != inactive ] || quorate_fail "systemd does not start $1"
+	launch_unit=$1
+	quorate_forgets_fence "$launch_unit" || return
+	sv_reset "$launch_unit"
+	if [ $# -le 1 ]; then
+		timeout 30 systemctl start --no-block -- "$launch_unit"
+		return
+	fi
+	launch_seconds=$2
+	if ! timeout "$launch_seconds" systemctl start -- "$launch_unit" && [ "$(sv_state "$launch_unit")" = inactive ]; then
+		quorate_fail "systemd does not start $launch_unit"
+	fi
 }
 
 # UNIT SECONDS: lets a start that has begun take SECONDS more.
@@ -72,168 +36,93 @@ sv_extend() {
 	quorate_limit "$1" "$2"
 }
 
-# UNIT SECONDS: stops it, and waits at most SECONDS.
+# UNIT SECONDS: stops the unit, and waits at most SECONDS.
 sv_stop() {
-	systemd_require_own "$1" && timeout "$2" systemctl stop -- "$1"
+	stop_unit=$1 stop_seconds=$2
+	systemd_require_own "$stop_unit" && timeout "$stop_seconds" systemctl stop -- "$stop_unit"
 }
 
-# UNIT: kills its processes.
+# UNIT: kills all processes of the unit.
 sv_kill() {
 	systemd_require_own "$1" && timeout 10 systemctl kill -s KILL -- "$1" 2>/dev/null
 }
 
-# UNIT: clears its failed state and its count of restarts.
+# UNIT: clears the unit's failed state, and its count of restarts.
 sv_reset() {
 	timeout 10 systemctl reset-failed -- "$1" 2>/dev/null
 }
 
-# enable|disable|check UNIT: whether it starts at boot. `check` is cheap, and may fail for a unit that is enabled.
+# enable|disable|check UNIT: sets or tests whether the unit starts at boot. `check` is cheap, and may fail for an enabled unit.
 sv_boot() {
-	case $1 in
-	check) quorate_linked "$2" ;;
-	enable) { quorate_linked "$2" || quorate_boot enable "$2"; } && quorate_knows "$2" UnitFileState enabled ;;
+	at_boot_verb=$1 at_boot_unit=$2
+	case $at_boot_verb in
+	check) quorate_linked "$at_boot_unit" ;;
+	enable)
+		if ! quorate_linked "$at_boot_unit"; then
+			quorate_boot enable "$at_boot_unit" || return
+		fi
+		quorate_knows "$at_boot_unit" UnitFileState enabled
+		;;
 	disable)
-		case $(timeout 10 systemctl is-enabled -- "$2" 2>/dev/null) in
-		enabled* | alias) quorate_boot disable "$2" && quorate_knows "$2" UnitFileState disabled ;;
+		case $(timeout 10 systemctl is-enabled -- "$at_boot_unit" 2>/dev/null) in
+		enabled* | alias) quorate_boot disable "$at_boot_unit" && quorate_knows "$at_boot_unit" UnitFileState disabled ;;
 		esac
 		;;
 	esac
 }
 
-# UNIT: fails if it must not be fenced, and changes nothing. Optional.
+# UNIT: fails if the unit must not be fenced. It changes nothing. A supervisor need not define this function.
 sv_can_fence() {
 	systemd_require_own "$1"
 }
 
-# UNIT: prevents every start, also after a reboot, and then stops it. The caller proves that no process is left.
+# UNIT: prevents every start of the unit, also after a reboot, and then stops it. The caller proves that no process is left.
+# The fence is an assertion that always fails. That holds against an operator's start and against dependencies, wherever the unit
+# file is. `systemctl mask` would not work for a unit file in /etc/systemd/system.
 # Reads: quorate_name (from quorate_name).
 sv_fence() {
-	sv_can_fence "$1" || return
-	# A drop-in of an alias has no effect once that alias is deleted.
-	quorate_name "$1"
-	sv_drop=/etc/systemd/system/$quorate_name.d/quorate-fence.conf
-	# An assertion that fails holds against a reboot, an operator's start and a dependency, wherever the unit file is. `mask`
-	# cannot be used for a file in /etc/systemd/system.
-	systemd_write_drop_in "$sv_drop" "# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
+	fence_unit=$1
+	sv_can_fence "$fence_unit" || return
+	# The drop-in belongs to the unit's real name. That of an alias would have no effect once the alias is deleted.
+	quorate_name "$fence_unit"
+	fence_text="# Quorate fenced this unit: its data must not be served. Quorate takes this file away again.
 [Unit]
-AssertPathExists=!/" || return
-	quorate_boot disable "$1" >/dev/null 2>&1
-	# Before it is stopped, so that no timer, socket or person starts it again. Once it is, systemd mostly forgets a unit that nothing
-	# wants, and needs no reload when the fence goes.
-	quorate_knows "$1" DropInPaths '*/quorate-fence.conf*' || return
-	sv_stop "$1" 30 >/dev/null 2>&1 || sv_kill "$1"
-	sv_reset "$1"
-	systemd_give_up_first_start "$1"
+AssertPathExists=!/"
+	systemd_write_drop_in "/etc/systemd/system/$quorate_name.d/quorate-fence.conf" "$fence_text" || return
+	quorate_boot disable "$fence_unit" >/dev/null 2>&1
+	# systemd has to load the fence before the stop, or a timer, a socket or an operator could start the unit again.
+	quorate_knows "$fence_unit" DropInPaths '*/quorate-fence.conf*' || return
+
+	sv_stop "$fence_unit" 30 >/dev/null 2>&1 || sv_kill "$fence_unit"
+	sv_reset "$fence_unit"
+	systemd_give_up_first_start "$fence_unit"
 }
 
-# UNIT: succeeds if its fence is on the disk.
+# UNIT: succeeds if the unit's fence is on the disk.
 # Reads: quorate_name (from quorate_name).
 sv_fenced() {
 	quorate_name "$1"
 	[ -e "/etc/systemd/system/$quorate_name.d/quorate-fence.conf" ]
 }
 
-# UNIT: removes its fence, if it has one.
+# UNIT: removes the unit's fence, if it has one.
 # Reads: quorate_name (from quorate_name).
 sv_unfence() (
-	quorate_name "$1"
-	# 0.1.0 fenced an alias under the name of the alias.
-	for name in "$1" "$quorate_name"; do
-		drop=/etc/systemd/system/$name.d/quorate-fence.conf
-		[ -e "$drop" ] || continue
-		rm -f -- "$drop" && quorate_sync "${drop%/*}" || exit
-		rmdir -- "${drop%/*}" 2>/dev/null
+	unit=$1
+	quorate_name "$unit"
+	# Release 0.1.0 put the fence of an alias under the alias's name.
+	for name in "$unit" "$quorate_name"; do
+		drop_in=/etc/systemd/system/$name.d/quorate-fence.conf
+		[ -e "$drop_in" ] || continue
+		rm -f -- "$drop_in" || exit
+		quorate_sync "${drop_in%/*}" || exit
+		rmdir -- "${drop_in%/*}" 2>/dev/null
 	done
-	# Also if an earlier call was interrupted before the reload.
-	case $(sv_value "$1" DropInPaths 2>/dev/null || echo "$drop") in *quorate-fence.conf*) systemd_reload ;; esac
+	# Reload if systemd still has the fence loaded, or does not answer. An earlier call may have been interrupted before its reload.
+	case $(sv_value "$unit" DropInPaths 2>/dev/null || echo "$drop_in") in
+	*quorate-fence.conf*) systemd_reload ;;
+	esac
 )
-
-# UNIT…: prints the active units that depend on these, directly or through others, one a line.
-sv_dependents() (
-	set -f
-	visited=" $* " next=$* depth=0
-	while [ -n "$next" ]; do
-		# shellcheck disable=SC2086
-		shown=$(timeout 5 systemctl show -p Id -p ActiveState -p RequiredBy -p BoundBy -p ConsistsOf -- $next) || exit
-		next='' id='' state='' by=''
-		while IFS='=' read -r key value; do
-			case $key in
-			Id) id=$value ;;
-			ActiveState) state=$value ;;
-			RequiredBy | BoundBy | ConsistsOf) by="$by $value" ;;
-			'')
-				# A target runs nothing; the units that it stops are listed themselves.
-				case $depth/$id/$state in 0/* | *.target/*) ;; */active | */activating | */reloading) printf '%s\n' "$id" ;; esac
-				for one in $by; do
-					case $visited in *" $one "*) ;; *) visited="$visited$one " next="$next $one" ;; esac
-				done
-				id='' state='' by=''
-				;;
-			esac
-		done <<-END
-			$shown
-
-		END
-		depth=$((depth + 1))
-	done
-)
-
-# UNIT [INVOCATION]: prints the end of the log of its last start, or of that one.
-sv_logs() {
-	set -- "${2-$(sv_value "$1" InvocationID)}"
-	quorate_last_words "_SYSTEMD_INVOCATION_ID=$1" + "INVOCATION_ID=$1"
-}
-
-# [reload]: after quorate_can_return, refuses with quorate_stays if it could not start $unit again. Optional.
-# Reads: trial_name, trial_own (from quorate_unit_fits); unit (from the caller).
-sv_can_start() (
-	# An edit of the unit counts from the next reload on, which may come at any time. So it is loaded and tested before a stop.
-	[ "${1-}" != reload ] || ! systemd_is_edited "$unit" || systemd_reload || exit
-	trial_shown=$(start_show 10 "$unit" -p Id -p LoadState -p ExecStartPre -p User \
-		-p DynamicUser -p RootDirectory -p RootImage -p RuntimeDirectory -p StateDirectory -p CacheDirectory -p LogsDirectory -p FragmentPath \
-		-p Requires -p Requisite -p BindsTo) ||
-		{ quorate_fail "systemctl show $unit failed"; exit; }
-	state=$(printf '%s\n' "$trial_shown" | sed -n 's/^LoadState=//p') path=$(printf '%s\n' "$trial_shown" | sed -n 's/^FragmentPath=//p')
-	[ "$state" = loaded ] && [ -e "${path:-/}" ] || { quorate_stays "the file of $unit is missing or unusable (LoadState=$state)" "correct the unit"; exit; }
-	quorate_unit_fits && systemd_has_requirements && systemd_meets_conditions && systemd_passes_guard "$trial_name" || exit
-	case $trial_own in Root*) exit 0 ;; esac
-	printf '%s\n' "$trial_shown" | sed -nE 's/^ExecStart(Pre)?=\{ path=([^;]*) ; .* ; ignore_errors=no .*/\2/p' | while IFS= read -r program; do
-		case $program in /*) [ -x "$program" ] ;; *) command -v "$program" >/dev/null ;; esac ||
-			{ quorate_stays "$unit runs $program, which is missing or not executable" "install it again, or correct the unit"; exit; }
-	done
-)
-
-# The units that the one in trial_shown requires exist, and are not masked. systemd quotes escaped names, which are those of devices and mounts.
-# Reads: trial_shown (from sv_can_start); unit (from the caller).
-systemd_has_requirements() {
-	# shellcheck disable=SC2046
-	set -- $(printf '%s\n' "$trial_shown" | sed -nE 's/^(Requires|Requisite|BindsTo)=//p' | tr ' ' '\n' | grep -v '["\\*?]')
-	[ $# -gt 0 ] || return 0
-	for state in $(timeout 10 systemctl show -p LoadState --value -- "$@"); do
-		case $state in
-		not-found | masked | bad-setting) quorate_stays "$unit requires $1, whose LoadState is $state" "correct either unit" || return ;;
-		esac
-		shift
-	done
-}
-
-# With a failed condition on a path, systemd stops the unit and skips its start. A list that is reset, or has specifiers, is not judged.
-# Reads: unit (from the caller).
-systemd_meets_conditions() {
-	conditions=$(systemctl cat -- "$unit" 2>/dev/null | grep -E '^(Condition|Assert)(Path|File|Directory)[A-Za-z]*=') || return 0
-	! printf '%s\n' "$conditions" | grep -qE '%|=[[:space:]]*$' || return 0
-	failed=$(printf '%s\n' "$conditions" | tr '\n' '\000' | xargs -0 systemd-analyze condition 2>&1) ||
-		! failed=$(printf '%s\n' "$failed" | grep -oE '(Condition|Assert)[A-Za-z]+=.* failed') ||
-		quorate_stays "in $unit, $(printf '%s\n' "$failed" | tail -n 1)" "put that path back, or correct the unit"
-}
-
-# UNIT: after sv_check, prints the last lines that the running process has logged. Optional.
-# If the service keeps crashing, it may also ask `crash-log`: the end of the log of the process that exited last.
-# Reads: started_as (from sv_check).
-sv_recent_log() {
-	! grep -qE '^NRestarts=([2-9]|[1-9][0-9])' unit.out || (ask crash-log 0 systemd_crash_log)
-	[ -z "$started_as" ] || timeout 2 journalctl -q -n 200 --no-pager -o cat "_SYSTEMD_INVOCATION_ID=$started_as" | cut -c 1-1000
-}
 
 # SECONDS COMMAND…: replaces this shell with one of the service's own tools, wherever those are installed. Root runs it only
 # if nobody else can replace it.

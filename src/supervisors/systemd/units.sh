@@ -1,4 +1,4 @@
-# Unit files, aliases, drop-ins, transient units and the journal.
+# Enables and disables units, writes unit files and drop-ins, and reloads systemd when it needs that.
 
 # UNIT: sets quorate_name to the unit's real name. systemd is queried only if the unit or its template is a link, as an alias is.
 quorate_name() {
@@ -11,71 +11,102 @@ quorate_name() {
 	done
 }
 
-# VERB UNIT: enables or disables the unit on disk, without a reload. The first attempt skips the SysV links, which systemd ignores
-# if there is a unit, and which take half a second on Debian. It uses the real name, because systemd does not enable an alias.
+# enable|disable UNIT: changes the unit's links on the disk, without a reload of systemd, and flushes them.
 # Reads: quorate_name (from quorate_name).
 quorate_boot() {
-	quorate_name "$2"
-	if [ "$1" = disable ] && [ -L "/etc/systemd/system/$2" ]; then
-		# systemd would delete this link, too: an alias, or the unit itself where its file lies elsewhere.
-		for quorate_link in /etc/systemd/system/*.wants /etc/systemd/system/*.requires; do
-			rm -f -- "$quorate_link/$quorate_name" "$quorate_link/$2" || return
+	boot_verb=$1 boot_unit=$2
+	# systemd does not enable an alias, so the unit's real name is needed.
+	quorate_name "$boot_unit"
+	if [ "$boot_verb" = disable ] && [ -L "/etc/systemd/system/$boot_unit" ]; then
+		# That link is an alias, or leads to a unit file elsewhere. `systemctl disable` would delete it too.
+		for boot_folder in /etc/systemd/system/*.wants /etc/systemd/system/*.requires; do
+			rm -f -- "$boot_folder/$quorate_name" "$boot_folder/$boot_unit" || return
 		done
 	else
-		set -- "$1" /etc/systemd/system/*.service
-		SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" 2>/dev/null ||
-			timeout 30 systemctl "$1" -q --no-reload -- "$quorate_name" || return
-		[ "$1" != enable ] || systemd_check_new_aliases "$quorate_name" " $* " || return
+		systemd_change_links "$boot_verb" "$quorate_name" || return
 	fi
-	# systemctl does not flush its links. A member that a power cut leaves disabled would count as stopped by an operator.
+
+	# systemctl does not flush its links. If a power cut left a member disabled, it would count as stopped by an operator.
 	set -- /etc/systemd/system
-	for quorate_link in "$1"/*.wants "$1"/*.requires; do [ ! -d "$quorate_link" ] || set -- "$@" "$quorate_link"; done
+	for boot_folder in /etc/systemd/system/*.wants /etc/systemd/system/*.requires; do
+		if [ -d "$boot_folder" ]; then set -- "$@" "$boot_folder"; fi
+	done
 	quorate_sync "$@"
 }
 
-# UNIT FORMER: FORMER lists the unit files before UNIT was enabled. Another unit may name a new alias, as Debian's ovn-northd does, and
-# systemd then has it loaded as a missing unit. At the next reload, systemd 252 may give the running unit that one's state, and later
-# crash. So a running unit does not get such an alias, and a stopped one is reloaded at once.
+# enable|disable UNIT: runs that systemctl command. The first try skips the SysV links, which take half a second on Debian, and
+# which systemd ignores if there is a unit.
+systemd_change_links() {
+	links_verb=$1 links_unit=$2
+	set -- /etc/systemd/system/*.service
+	links_files_before=" $* "
+	if ! SYSTEMCTL_SKIP_SYSV=1 timeout 30 systemctl "$links_verb" -q --no-reload -- "$links_unit" 2>/dev/null; then
+		timeout 30 systemctl "$links_verb" -q --no-reload -- "$links_unit" || return
+	fi
+	if [ "$links_verb" = enable ]; then
+		systemd_check_new_aliases "$links_unit" "$links_files_before"
+	fi
+}
+
+# UNIT FILES_BEFORE: handles the aliases that enabling UNIT has created. FILES_BEFORE lists the earlier unit files, between spaces.
+# Another unit may already name such an alias, as Debian's ovn-northd does, so that systemd has loaded it as a missing unit. At the
+# next reload, systemd 252 may then give a running unit the state of the missing one, and later crash. So the alias of a running
+# unit is deleted, and for a stopped unit systemd is reloaded at once.
 systemd_check_new_aliases() {
-	for quorate_link in /etc/systemd/system/*.service; do
-		case $2 in *" $quorate_link "*) continue ;; esac
-		[ -L "$quorate_link" ] && [ -n "$(timeout 10 systemctl list-units --all --no-legend --state=not-found -- "${quorate_link##*/}")" ] || continue
-		case $(sv_state "$1") in inactive | failed) systemd_reload ;; *) rm -f -- "$quorate_link" ;; esac || return
+	alias_unit=$1 alias_files_before=$2
+	for alias_link in /etc/systemd/system/*.service; do
+		case $alias_files_before in *" $alias_link "*) continue ;; esac
+		[ -L "$alias_link" ] || continue
+		[ -n "$(timeout 10 systemctl list-units --all --no-legend --state=not-found -- "${alias_link##*/}")" ] || continue
+		case $(sv_state "$alias_unit") in
+		inactive | failed) systemd_reload || return ;;
+		*) rm -f -- "$alias_link" || return ;;
+		esac
 	done
 }
 
-# UNIT: succeeds if a .wants folder links to the unit. One that is enabled in another way is enabled again, which is harmless.
+# UNIT: succeeds if a .wants directory links to the unit. A unit that is enabled in another way is enabled again, which is harmless.
 quorate_linked() {
-	for quorate_link in /etc/systemd/system/*.wants/"$1"; do [ ! -e "$quorate_link" ] || return 0; done
+	for wants_link in /etc/systemd/system/*.wants/"$1"; do
+		if [ -e "$wants_link" ]; then return 0; fi
+	done
 	return 1
 }
 
-# UNIT PROPERTY PATTERN: reloads systemd unless the property matches the pattern. A reload takes an eighth of a second, and is
-# often needless, because systemd reads the current files of a unit that it has not loaded yet.
+# UNIT PROPERTY PATTERN: reloads systemd, unless the unit's property already matches the pattern. A reload takes an eighth of a
+# second. It is often needless, because systemd reads the current files of a unit that it has not loaded yet.
 quorate_knows() {
-	# shellcheck disable=SC2254
-	case $(sv_value "$1" "$2" 2>/dev/null) in
-	$3) ;;
+	knows_unit=$1 knows_property=$2 knows_pattern=$3
+	# shellcheck disable=SC2254 # The pattern is meant as one.
+	case $(sv_value "$knows_unit" "$knows_property" 2>/dev/null) in
+	$knows_pattern) ;;
 	*) systemd_reload ;;
 	esac
 }
 
-# UNIT: reloads systemd if the removal of a fence was interrupted. The mark is then still there, and systemd may still have the
-# deleted drop-in loaded, which would fail every start.
+# UNIT: reloads systemd if the removal of a fence was interrupted. The mark `fenced` is then still there, and systemd may still
+# have the deleted drop-in loaded, which would fail every start.
 quorate_forgets_fence() {
-	for quorate_left in /var/lib/quorate/*/fenced; do
-		[ ! -e "$quorate_left" ] || quorate_knows "$1" NeedDaemonReload no || return
+	for fence_mark in /var/lib/quorate/*/fenced; do
+		if [ -e "$fence_mark" ]; then
+			quorate_knows "$1" NeedDaemonReload no || return
+		fi
 	done
 }
 
-# UNIT: its files differ from what systemd has loaded. NeedDaemonReload misses the drop-ins of a new folder (seen on systemd 252).
+# UNIT: succeeds if the unit's files differ from what systemd has loaded.
 systemd_is_edited() (
-	[ "$(sv_value "$1" NeedDaemonReload 2>/dev/null)" != yes ] || exit 0
-	loaded=$(sv_value "$1" DropInPaths 2>/dev/null) name=${1%.service}
+	unit=$1
+	if [ "$(sv_value "$unit" NeedDaemonReload 2>/dev/null)" = yes ]; then exit 0; fi
+
+	# NeedDaemonReload misses the drop-ins of a new directory (seen on systemd 252), so the files are compared too.
+	loaded_drop_ins=$(sv_value "$unit" DropInPaths 2>/dev/null)
+	name=${unit%.service}
 	for folder in "$name.service.d" "${name%%@*}@.service.d" service.d; do
 		for file in /etc/systemd/system/"$folder"/*.conf /run/systemd/system/"$folder"/*.conf; do
-			# A drop-in hides others of the same name.
-			case "$loaded " in *"/${file##*/} "*) ;; *) [ ! -e "$file" ] || exit 0 ;; esac
+			# Only the file's name is compared, because a drop-in hides others of the same name.
+			case "$loaded_drop_ins " in *"/${file##*/} "*) continue ;; esac
+			if [ -e "$file" ]; then exit 0; fi
 		done
 	done
 	exit 1
@@ -86,98 +117,55 @@ systemd_reload() {
 	timeout 30 systemctl daemon-reload || quorate_fail "systemctl daemon-reload failed"
 }
 
-# FILE TEXT: writes a drop-in durably, and its folder too.
+# FILE TEXT: writes a drop-in durably. It creates the directory if that is missing.
 systemd_write_drop_in() {
-	[ -d "${1%/*}" ] || { mkdir -p -- "${1%/*}" && quorate_sync "${1%/*/*}"; } || return
-	quorate_replace "$1" 644 "$2"
+	drop_in_file=$1 drop_in_text=$2
+	drop_in_folder=${drop_in_file%/*}
+	if [ ! -d "$drop_in_folder" ]; then
+		mkdir -p -- "$drop_in_folder" || return
+		quorate_sync "${drop_in_folder%/*}" || return
+	fi
+	quorate_replace "$drop_in_file" 644 "$drop_in_text"
 }
 
-# FILE: deletes a drop-in, if it exists.
+# FILE: deletes a drop-in durably if it exists, and then reloads systemd. Its directory is deleted if it has become empty.
 systemd_remove_drop_in() {
 	[ -e "$1" ] || return 0
-	rm -f -- "$1" && quorate_sync "${1%/*}" || return
+	rm -f -- "$1" || return
+	quorate_sync "${1%/*}" || return
 	rmdir -- "${1%/*}" 2>/dev/null
 	systemd_reload
 }
 
-# Prints the folder for a unit of Quorate: the last one in which systemd searches. A unit of the same name that a package or an installer
-# adds later replaces or overrides it, wherever that is put. Nobody can add one to a read-only /usr.
+# Prints the directory for a unit that Quorate writes: the one that systemd searches last. So a unit of the same name that a
+# package or an installer adds later always wins. If /usr is read-only, /etc is used, and no package can add a unit either.
 systemd_unit_folder() {
 	for systemd_folder in /usr/lib/systemd/system /lib/systemd/system /etc/systemd/system; do
-		[ ! -w "$systemd_folder" ] || break
+		if [ -w "$systemd_folder" ]; then break; fi
 	done
 	printf '%s\n' "$systemd_folder"
 }
 
-# UNIT USER CONTENT HOME: writes a unit, and creates its user, unless another tool has added that unit since the last check.
+# UNIT USER CONTENT HOME: writes a unit file, and creates its user. If another tool has added that unit since the last check, its
+# file stays.
 systemd_write_unit() {
-	set -- "$1" "$2" "$3" "$4" "$(systemd_unit_folder)/$1"
-	for systemd_file in "/etc/systemd/system/$1" "/usr/local/lib/systemd/system/$1" "$5"; do
-		[ ! -f "$systemd_file" ] || grep -qF '(kept by Quorate)' -- "$systemd_file" || { quorate_knows "$1" LoadState loaded; return; }
+	new_unit_name=$1 new_unit_user=$2 new_unit_content=$3 new_unit_home=$4
+	new_unit_file=$(systemd_unit_folder)/$new_unit_name
+	for new_unit_other in "/etc/systemd/system/$new_unit_name" "/usr/local/lib/systemd/system/$new_unit_name" "$new_unit_file"; do
+		if [ -f "$new_unit_other" ] && ! grep -qF '(kept by Quorate)' -- "$new_unit_other"; then
+			quorate_knows "$new_unit_name" LoadState loaded
+			return
+		fi
 	done
-	id -u "$2" >/dev/null 2>&1 || useradd --system --user-group --home-dir "$4" --no-create-home --shell /usr/sbin/nologin "$2" || return 1
-	printf '%s' "$3" | quorate_write "$5" 644 && systemd_reload || return
-	case $(sv_value "$1" LoadState) in
-	bad-setting | error | masked) quorate_fail "systemd does not load the unit that was written: see \`systemctl status $1\`" ;;
+
+	if ! id -u "$new_unit_user" >/dev/null 2>&1; then
+		useradd --system --user-group --home-dir "$new_unit_home" --no-create-home --shell /usr/sbin/nologin "$new_unit_user" || return 1
+	fi
+	printf '%s' "$new_unit_content" | quorate_write "$new_unit_file" 644 || return
+	systemd_reload || return
+	case $(sv_value "$new_unit_name" LoadState) in
+	bad-setting | error | masked)
+		quorate_fail "systemd does not load the unit that was written: see \`systemctl status $new_unit_name\`"
+		;;
 	esac
-}
-
-# MATCH…: the end of a log, without the stack traces of Go and Java: they would hide what went wrong.
-quorate_last_words() {
-	timeout 10 journalctl -q -n 500 --no-pager -o cat "$@" |
-		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 8 | quorate_hide_secrets
-}
-
-# INVOCATION: the end of the journal of a failed start, without stack traces. Lines from before the last change of the data
-# say nothing about the data that is there now: an operator may have repaired it since.
-# Reads: dir (from etcd_check_data); quorate_log_dir (from src/node/shell.ts).
-systemd_last_log() {
-	changed=0
-	for time in $(quorate_change_times "$dir" ${quorate_log_dir:+"$quorate_log_dir"/*/*}); do
-		[ "$time" -le "$changed" ] || changed=$time
-	done
-	timeout 2 journalctl -q -n 500 --no-pager -o cat --since "@$((changed > 2 ? changed - 2 : 0))" "_SYSTEMD_INVOCATION_ID=$1" |
-		sed -e '/^goroutine [0-9].*\[/,$d' -e '/^[[:space:]]*at [^ ]*(.*)$/d' | tail -n 60 | cut -c 1-2000
-}
-
-# UNIT DATA_DIR: prints a file of the unit's start that has changed since the unit failed. It compares the time of the inode, because
-# packages keep the time of the content. A time in the future comes from a wrong clock.
-systemd_changed_since_exit() (
-	state=$(TZ=UTC timeout 2 systemctl show -p SubState -p StateChangeTimestamp -- "$1")
-	case $state in *SubState=failed* | *SubState=auto-restart*) ;; *) exit 1 ;; esac
-	exited=$(printf '%s\n' "$state" | sed -n 's/^StateChangeTimestamp=//p' | grep .) && exited=$(date -d "$exited" +%s) || exit
-	# shellcheck disable=SC2013 # The paths have no blanks.
-	for file in $(sed -n 's/^DropInPaths=//p' unit.out); do
-		case ${file##*/} in *quorate*) ;; *.conf) [ -e "$file" ] || exec echo "$file" ;; esac
-	done
-	etc=/etc/${1%%[-@.]*}
-	files=$({ timeout 2 systemctl cat -- "$1"; cat unit.out; echo "$etc"/*.conf "$etc"/conf/*.cfg; } | systemd_start_files "$2")
-	# A wrapper or an environment file may name the binary and the settings.
-	# shellcheck disable=SC2086 # The paths have no blanks.
-	files="$files $(timeout 1 grep -hI '^[^#]*/' $files </dev/null | systemd_start_files "$2")"
-	# After a reload, a deleted drop-in shows only in a folder that is newer than its files. In /run, each start of Quorate deletes one.
-	for name in "${1%.service}" "${1%@*}@"; do
-		folder=/etc/systemd/system/$name.service.d
-		stat -c %Z "$folder" "$folder"/* | awk 'NR == 1 { time = $1; next } $1 + 1 >= time { exit 1 }' && files="$files $folder"
-	done
-	# shellcheck disable=SC2086
-	timeout 1 stat -L -c '%Z %n' -- $files | awk -v exited="$exited" -v now="$(date +%s)" '$1 > exited && $1 <= now { print $2; exit }'
-)
-
-# DATA_DIR: prints the settings, units and binaries among the paths on standard input. Quorate's drop-ins and marks change around
-# each start, and correct nothing.
-systemd_start_files() {
-	# shellcheck disable=SC2016
-	grep -oE '/[[:alnum:]_.@+/-]+' | grep -vF "$1/" | grep -vE 'quorate[^/]*[.]conf$|^/var/lib/quorate/' | sort -u |
-		timeout 1 xargs sh -c 'find -L "$@" -maxdepth 0 -type f -regextype posix-extended \( -perm /111 -o -regex "$0" \)' \
-			'/etc/.*|.*[.](service|conf|cfg|properties|ya?ml|toml|ini|env|jar)'
-}
-
-# Prints the end of the log of the previous start. 1: systemd has not restarted the unit twice in the last ten minutes.
-# The message id is SD_MESSAGE_UNIT_RESTART_SCHEDULED, which systemd logs under the invocation that has exited.
-systemd_crash_log() {
-	# shellcheck disable=SC2046
-	set -- $(timeout 2 journalctl -q -b -r -n 2 --no-pager -o export --output-fields=INVOCATION_ID _PID=1 \
-		"UNIT=$(sed -n 's/^Id=//p' unit.out)" MESSAGE_ID=5eb03494b6584870a536b337290809b3 --since=-10min | sed -n 's/^INVOCATION_ID=//p')
-	[ $# = 2 ] && systemd_last_log "$1"
 }

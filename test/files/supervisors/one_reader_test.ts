@@ -15,7 +15,7 @@ const EXCEPTIONS: Readonly<Record<string, number>> = {
   // It writes the properties of the service in a container, for the reader.
   "src/supervisors/container/command.sh": 3,
   // The node check has only one call of systemctl, which also fetches the names of the files.
-  "src/supervisors/systemd/primitives.sh": 1,
+  "src/supervisors/systemd/queries.sh": 1,
 };
 
 Deno.test("no file outside the reader reads a command line, an environment or a unit's variables", () => {

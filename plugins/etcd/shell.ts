@@ -11,9 +11,13 @@ import sources from "./settings/sources.sh" with { type: "text" };
 import knownObstacles from "./preflight/known_obstacles.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
+import binaries from "./upgrade/binaries.sh" with { type: "text" };
 import install from "./upgrade/install.sh" with { type: "text" };
+import rollback from "./upgrade/rollback.sh" with { type: "text" };
+import v2Check from "./upgrade/v2_check.sh" with { type: "text" };
 import survey from "./recovery/survey.sh" with { type: "text" };
 import recovery from "./recovery/recovery.sh" with { type: "text" };
+import replay from "./recovery/replay.sh" with { type: "text" };
 import clients from "./recovery/clients.sh" with { type: "text" };
 import load from "./recovery/load.sh" with { type: "text" };
 import leases from "./recovery/leases.sh" with { type: "text" };
@@ -36,12 +40,16 @@ export const etcdShell: string = [
   learner,
   survey,
   recovery,
+  replay,
   clients,
   load,
   leases,
   logRecords,
   revision,
+  binaries,
   install,
+  rollback,
+  v2Check,
   tls,
   tools,
   damageTests,

@@ -1,22 +1,32 @@
 # Writes the unit of etcd, prepares a node, and starts a new cluster.
 
-# UNIT USER CONTENT: writes the unit and creates its user, unless a package has brought its own unit since.
-etcd_unit() {
-	[ "$(sv_value "$1" LoadState 2>/dev/null)" != loaded ] || return 0
-	systemd_write_unit "$1" "$2" "$3" /var/lib/etcd
-}
+# UNIT USER CONTENT: writes the unit file and creates its user, unless a package has installed its own unit since the last check.
+etcd_unit() (
+	unit=$1 user=$2 content=$3
+	if [ "$(sv_value "$unit" LoadState 2>/dev/null)" != loaded ]; then
+		systemd_write_unit "$unit" "$user" "$content" /var/lib/etcd
+	fi
+)
 
-# SERVICE UNIT DIR BINARY: quorate_stage, if etcd is installed.
+# SERVICE UNIT DIR BINARY: checks that etcd is installed, sets aside what a failed start has left, and prepares the unit and the
+# directories for a start.
 # Reads: quorate_log_dir (from src/node/shell.ts).
 etcd_stage() {
-	command -v "$4" >/dev/null || { quorate_fail "there is no $4 here: install etcd"; return 1; }
-	quorate_clear_remains "$3" etcd_disk_id "$2" etcd 'member/*' || return
-	[ -z "${quorate_log_dir-}" ] || etcd_log_folders "$2" || return
-	quorate_stage "$1" "$2" "$3"
+	etcd_stage_service=$1 etcd_stage_unit=$2 etcd_stage_dir=$3 etcd_stage_binary=$4
+	if ! command -v "$etcd_stage_binary" >/dev/null; then
+		quorate_fail "there is no $etcd_stage_binary here: install etcd"
+		return
+	fi
+	quorate_clear_remains "$etcd_stage_dir" etcd_disk_id "$etcd_stage_unit" etcd 'member/*' || return
+	if [ -n "${quorate_log_dir-}" ]; then
+		etcd_log_folders "$etcd_stage_unit" || return
+	fi
+	quorate_stage "$etcd_stage_service" "$etcd_stage_unit" "$etcd_stage_dir"
 }
 
 # SERVICE UNIT DIR: starts a member of a new cluster. All members start at the same time, and none is ready before a majority runs.
-# It waits briefly for that, so that the next check finds them up.
-etcd_start_new() {
-	quorate_start_new "$1" "$2" "$3" etcd_disk_id etcd 5
-}
+# It waits five seconds for that, so that the next check usually finds the members up.
+etcd_start_new() (
+	service=$1 unit=$2 dir=$3
+	quorate_start_new "$service" "$unit" "$dir" etcd_disk_id etcd 5
+)

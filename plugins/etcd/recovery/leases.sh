@@ -74,33 +74,3 @@ etcd_parse_lease_pages() {
 	}
 	END { if (pages != expected) exit 2 }'
 }
-
-# UNIT COPY BINARY [snapshot]: as etcd_replay, until the database has no lease of at most $etcd_expired_seconds. The leases of a disk
-# are known only after its log is replayed. A snapshot has no log, so one start usually suffices.
-# Reads: etcd_expired_seconds (from plugins/etcd/recovery/clients.ts).
-# Reads: etcd_lease_count, etcd_requests, etcd_short_count (from etcd_revoke_in_log).
-etcd_replay_without_expired() {
-	if [ -z "${4-}" ] || [ -z "${etcd_expired_seconds-}" ]; then
-		etcd_replay "$@" && quorate_reclaim "$2" && etcd_whole "$2" "$1" || return
-	fi
-	[ -n "${etcd_expired_seconds-}" ] || return 0
-	etcd_revoke_in_log "$2" "$etcd_expired_seconds" || return
-	etcd_due=$etcd_short_count etcd_total=$etcd_lease_count
-	if [ "$etcd_short_count" != 0 ]; then
-		# Record the revision first, so that the revocations are not counted as writes of the old cluster.
-		etcd_loaded_revision=${etcd_loaded_revision:-$(etcd_database_revision "$2/member/snap/db")}
-	fi
-	if [ "$etcd_short_count" != 0 ] || [ -n "${4-}" ]; then
-		# The alarm CORRUPT blocks the revocations, until the first start has cleared it.
-		for _ in 1 2; do
-			etcd_replay "$@" && quorate_reclaim "$2" && etcd_revoke_in_log "$2" "$etcd_expired_seconds" || return
-			[ "$etcd_short_count" != 0 ] || break
-		done
-	fi
-	if [ "$etcd_short_count" != 0 ]; then
-		# Older releases, such as 3.4.16, do not load a lease with a negative id, which takes ten bytes. Its keys never expire.
-		! printf '%s\n' "$etcd_requests" | grep -qv '^74 11 ' || { quorate_fail "etcd has not revoked $etcd_short_count expired leases"; return; }
-		quorate_warn "this etcd ignores $etcd_short_count expired leases with negative ids, so their keys stay"
-	fi
-	[ "$etcd_total" = 0 ] || echo "revoked $((etcd_due - etcd_short_count)) of $etcd_total leases: those of at most $etcd_expired_seconds s"
-}

@@ -1,191 +1,215 @@
-# Prepares the data of a new cluster from one member's disk or from a snapshot (S19); see steps.ts.
+# Prepares the data of a new cluster from one member's disk, or from a snapshot (S19); see steps.ts. The member's own data is only
+# read. The result is built in the directory $quorate_next, and src/node/shell/prepared_data.sh later puts it in place.
+#
+# NODE, URL and TOKEN are the name, the peer URL and the cluster token of the new cluster's only member. While the data is built,
+# $quorate_next is private to root, and open as /proc/self/fd/6.
 
-# UNIT DIR BINARY NODE URL TOKEN: beside the data of this member lies then, ready to take its place, all that its log holds,
-# as a cluster of this node alone with ids of its own.
+# UNIT DIR BINARY NODE URL TOKEN: prepares the new cluster from all that the stopped member's log holds.
 # Reads: quorate_next (from quorate_next).
 etcd_ready_disk() (
-	dir=$(quorate_real_path "$2") && quorate_next "$dir" && quorate_stopped "$1" etcd "$dir" || exit
-	if [ -e "$quorate_next/.made-of" ] && {
-		etcd_made_of "$dir" "$@" | cmp -s - "$quorate_next/.made-of" || etcd_made_of_log "$dir" "$@" | cmp -s - "$quorate_next/.made-of"
-	}; then
-		quorate_enter "$quorate_next" && rm ./.made-of && quorate_sync .
-		exit
+	unit=$1
+	dir=$(quorate_real_path "$2") || exit
+	quorate_next "$dir" || exit
+	quorate_stopped "$unit" etcd "$dir" || exit
+
+	# The result of the rehearsal is used if it was made from the same data, with the same arguments.
+	origin_file=$quorate_next/.made-of
+	if [ -e "$origin_file" ]; then
+		if etcd_made_of "$dir" "$@" | cmp -s - "$origin_file" || etcd_made_of_log "$dir" "$@" | cmp -s - "$origin_file"; then
+			quorate_enter "$quorate_next" && rm ./.made-of && quorate_sync .
+			exit
+		fi
 	fi
 	etcd_make_ready "$@"
 )
 
-# UNIT DIR BINARY NODE URL TOKEN: the same before anything is fenced, so that it is known to work. Its member may still run:
-# without a quorum it applies nothing, so its database can be copied. That copy is kept only if nothing was committed meanwhile.
+# UNIT DIR BINARY NODE URL TOKEN: rehearses etcd_ready_disk before anything is fenced, to prove that it works. The file .made-of
+# then describes the source data, so that the result can be reused.
+# The member may still run. Without a quorum it applies nothing, so its database can be copied. If the database has changed all the
+# same, the result gets no such file.
 # Reads: quorate_next (from quorate_next).
 etcd_rehearse() (
-	dir=$(quorate_real_path "$2") && quorate_next "$dir" || exit
-	commits=$(etcd_database_commits "$dir/member/snap/db" 2>/dev/null) || commits=unknown
-	if quorate_stopped "$1" etcd "$dir" 2>/dev/null; then
-		commits=''
-		made_of=$(etcd_made_of "$dir" "$@") || exit
+	unit=$1
+	dir=$(quorate_real_path "$2") || exit
+	quorate_next "$dir" || exit
+	database=$dir/member/snap/db
+	commits_before=$(etcd_database_commits "$database" 2>/dev/null) || commits_before=unknown
+	if quorate_stopped "$unit" etcd "$dir" 2>/dev/null; then
+		commits_before=''
+		origin=$(etcd_made_of "$dir" "$@") || exit
 	else
-		made_of=$(etcd_made_of_log "$dir" "$@") || made_of=''
+		origin=$(etcd_made_of_log "$dir" "$@") || origin=''
 	fi
-	etcd_make_ready "$@" || { rm -rf --one-file-system -- "$quorate_next"; exit 1; }
-	[ -z "$commits" ] || [ "$(etcd_database_commits "$dir/member/snap/db" 2>/dev/null)" = "$commits" ] || made_of=''
-	[ -z "$made_of" ] || quorate_replace "$quorate_next/.made-of" 600 "$made_of"
+
+	if ! etcd_make_ready "$@"; then
+		rm -rf --one-file-system -- "$quorate_next"
+		exit 1
+	fi
+
+	if [ -n "$commits_before" ] && [ "$(etcd_database_commits "$database" 2>/dev/null)" != "$commits_before" ]; then origin=''; fi
+	if [ -n "$origin" ]; then
+		quorate_replace "$quorate_next/.made-of" 600 "$origin"
+	fi
 )
 
-# DIR WORD…: the same as etcd_made_of for a member that runs, whose votes change its files. In Raft, two logs whose last entries
-# have the same term and index are equal. A leader's snapshot adds no entry, but a file that is named after its term and index.
-# Reads: etcd_end_index, etcd_end_term (from etcd_read_end).
-etcd_made_of_log() {
-	etcd_read_end "$1" 2>/dev/null && printf '%s\n' "$*" "log $etcd_end_term $etcd_end_index" "$1"/member/snap/*.snap
-}
-
-# DIR WORD…: what a cluster is made of: these words, and the data as it is on the disk now.
+# DIR WORD…: describes the data of a stopped member. It prints the words, and the name, size, time and inode of each file.
 # Reads: quorate_log_dir (from src/node/shell.ts).
-etcd_made_of() {
-	(cd -- "$1" && shift && printf '%s\n' "$*" && stat -c '%n %s %.9Y %i' -- member/*/* ${quorate_log_dir:+"$quorate_log_dir"/*.wal}) ||
-		quorate_fail "cannot read the data in $1"
-}
+etcd_made_of() (
+	dir=$1
+	shift
+	if cd -- "$dir" && printf '%s\n' "$*" && stat -c '%n %s %.9Y %i' -- member/*/* ${quorate_log_dir:+"$quorate_log_dir"/*.wal}; then
+		exit 0
+	fi
+	quorate_fail "cannot read the data in $dir"
+)
 
-# UNIT DIR BINARY NODE URL TOKEN: the data itself is only read: etcd replays a copy of it, where nobody can reach it and it can
-# reach nobody.
+# DIR WORD…: describes the data of a running member, whose votes keep changing its files. In Raft, two logs are equal if their last
+# entries have the same term and index. A snapshot from the leader adds no entry, but a file that is named after its position.
+# Reads: etcd_end_index, etcd_end_term (from etcd_read_end).
+etcd_made_of_log() (
+	dir=$1
+	etcd_read_end "$dir" 2>/dev/null || exit
+	printf '%s\n' "$*" "log $etcd_end_term $etcd_end_index" "$dir"/member/snap/*.snap
+)
+
+# UNIT DIR BINARY NODE URL TOKEN: copies the member's data, lets a confined etcd apply the whole log, and builds the new cluster from
+# the resulting database.
 etcd_make_ready() (
-	dir=$(quorate_real_path "$2") && quorate_next "$dir" || exit
-	etcd_disk_id "$dir" >/dev/null || { quorate_fail "there is no data in $dir"; exit; }
+	unit=$1 binary=$3 node=$4 url=$5 token=$6
+	dir=$(quorate_real_path "$2") || exit
+	quorate_next "$dir" || exit
+	if ! etcd_disk_id "$dir" >/dev/null; then
+		quorate_fail "there is no data in $dir"
+		exit
+	fi
+	etcd_restorer || exit
+	etcd_next_empty || exit
+
 	copy=/proc/self/fd/6/replay
-	etcd_restorer && etcd_next_empty || exit
-	etcd_copy_for_replay "$dir" "$copy" "$(quorate_used_kib "$dir/member/snap/db")" &&
-		(quorate_log_dir='' && etcd_commit_all "$copy") || exit
+	# There has to be room for a second database too, which the restore writes.
+	etcd_copy_for_replay "$dir" "$copy" "$(quorate_used_kib "$dir/member/snap/db")" || exit
+	# Mark the whole log as committed, because the other members may have acknowledged its end. The copy has its log inside.
+	(quorate_log_dir='' && etcd_commit_all "$copy") || exit
+
+	# A damaged database was not copied, and the replay builds a new one from the log.
 	damaged_revision=''
-	[ -e "$copy/member/snap/db" ] || damaged_revision=$(etcd_database_revision "$dir/member/snap/db" 2>/dev/null)
-	etcd_replay_without_expired "$1" "$copy" "$3" || exit
-	# An operator may have copied a database into this member, or deleted its .snap files.
+	if [ ! -e "$copy/member/snap/db" ]; then
+		damaged_revision=$(etcd_database_revision "$dir/member/snap/db" 2>/dev/null)
+	fi
+	etcd_replay_without_expired "$unit" "$copy" "$binary" || exit
+	# The log may be incomplete, if an operator has copied a database into this member, or deleted its .snap files.
 	if [ -n "$damaged_revision" ] && ! [ "$(etcd_database_revision "$copy/member/snap/db")" -ge "$damaged_revision" ]; then
 		quorate_fail "the log lacks writes of the damaged database, which has revision $damaged_revision: use \`quorate restore\`"
 		exit
 	fi
-	etcd_ready "$dir" "$copy/member/snap/db" "$4" "$5" "$6" --skip-hash-check
+	etcd_ready "$dir" "$copy/member/snap/db" "$node" "$url" "$token" --skip-hash-check
 )
 
-# DIR COPY: copies the files that etcd reads at its start. The copy has its log inside.
-# Reads: etcd_wal (from etcd_find_log).
-etcd_copy_data() {
-	mkdir -p -- "$2/member/snap" "$2/member/wal" && etcd_find_log "$1" || return
-	for etcd_file in "$1"/member/snap/db "$1"/member/snap/*.snap "$1"/member/snap/*.snap.db "$etcd_wal"/*.wal; do
-		case $etcd_file in *.wal) etcd_copy=$2/member/wal ;; *) etcd_copy=$2/member/snap ;; esac
-		[ ! -e "$etcd_file" ] || quorate_copy "$etcd_file" "$etcd_copy/${etcd_file##*/}" || return
-	done
-}
-
-# DIR UNIT: etcd took nothing off the log. A record that a power failure left torn, it takes off with all that follows: with
-# it would go what says that all is committed, and with that acknowledged writes.
-etcd_whole() {
-	for etcd_broken in "$1"/member/wal/*.broken; do
-		[ -e "$etcd_broken" ] || continue
-		quorate_fail "the end of the log is torn: \`systemctl start --no-block $2\` repairs it, without a quorum too; then run this again"
-		return
-	done
-}
-
-# UNIT DIR FILE NODE URL TOKEN [BUMP]: the same from a snapshot, which $etcd_temporary_binary loads first.
+# UNIT DIR FILE NODE URL TOKEN [BUMP]: prepares the new cluster from the snapshot FILE, and deletes that file. If the plugin has set
+# $etcd_temporary_binary, that etcd first loads the snapshot, and ends its expired leases. revision.sh explains BUMP.
 # Reads: etcd_temporary_binary (from plugins/etcd/recovery/steps.ts); quorate_next (from quorate_next).
 etcd_ready_snapshot() (
-	etcd_bump=${7-}
-	quorate_data_dir "$1" "$2" && dir=$(quorate_real_path "$2") && quorate_next "$dir" && etcd_restorer && etcd_next_empty || exit
-	file=$3 unhashed=''
-	# A copy of a member's database has no checksum at its end, so all its pages are checked.
+	unit=$1 file=$3 node=$4 url=$5 token=$6 etcd_bump=${7-}
+	quorate_data_dir "$unit" "$2" || exit
+	dir=$(quorate_real_path "$2") || exit
+	quorate_next "$dir" || exit
+	etcd_restorer || exit
+	etcd_next_empty || exit
+
+	# A real snapshot ends with a checksum of 32 bytes. A plain copy of a member's database has none, so all its pages are checked.
+	hash_flag=''
 	if [ $(($(stat -c %s -- "$file") % 512)) = 0 ]; then
-		why=$(etcd_test_database 0 "$file" 2>&1) || case $? in
-		125) quorate_fail "$why"; exit ;;
-		*) quorate_fail "the database is damaged: $(echo "$why" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)"; exit ;;
-		esac
-		unhashed=yes
+		etcd_require_intact "$file" || exit
+		hash_flag=--skip-hash-check
 	fi
-	database=$file copy=/proc/self/fd/6/replay
+
+	database=$file
 	if [ -n "${etcd_temporary_binary-}" ]; then
-		etcd_restore_alone "$file" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} && mv -T -- /proc/self/fd/6/restored/data "$copy" &&
-			rm -r -- /proc/self/fd/6/restored && etcd_replay_without_expired "$1" "$copy" "$etcd_temporary_binary" snapshot ||
-			{ rm -rf --one-file-system -- "$quorate_next"; exit 1; }
-		database=$copy/member/snap/db unhashed=yes
-		# No more than two copies exist at a time.
+		copy=/proc/self/fd/6/replay
+		if ! etcd_restore_alone "$file" "$node" "$url" "$token" ${hash_flag:+"$hash_flag"} ||
+			! mv -T -- /proc/self/fd/6/restored/data "$copy" ||
+			! rm -r -- /proc/self/fd/6/restored ||
+			! etcd_replay_without_expired "$unit" "$copy" "$etcd_temporary_binary" snapshot; then
+			rm -rf --one-file-system -- "$quorate_next"
+			exit 1
+		fi
+		database=$copy/member/snap/db hash_flag=--skip-hash-check
+		# Deleting the snapshot now keeps the number of copies at two.
 		rm -f -- "$file"
 	fi
-	etcd_ready "$dir" "$database" "$4" "$5" "$6" ${unhashed:+--skip-hash-check} || { rm -rf --one-file-system -- "$quorate_next"; exit 1; }
+
+	if ! etcd_ready "$dir" "$database" "$node" "$url" "$token" ${hash_flag:+"$hash_flag"}; then
+		rm -rf --one-file-system -- "$quorate_next"
+		exit 1
+	fi
 	rm -f -- "$file"
 )
 
-# DATABASE NODE URL TOKEN [FLAG…]: writes the data of a cluster of this node alone to /proc/self/fd/6/restored/data.
-# Reads: etcd_tool (from etcd_restorer).
-etcd_restore_alone() (
-	db=$1 node=$2 url=$3 token=$4
-	shift 4
-	etcd_needs_room /proc/self/fd/6 "$(quorate_used_kib "$db")" || exit
-	why=$(etcd_restore "$db" /proc/self/fd/6/restored --name "$node" --initial-cluster "$node=$url" --initial-advertise-peer-urls "$url" \
-		--initial-cluster-token "$token" "$@" 2>&1) || quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$why" | tail -n 1)"
+# DATABASE: fails unless all pages of the database can be read.
+etcd_require_intact() (
+	output=$(etcd_test_database 0 "$1" 2>&1)
+	case $? in
+	0) ;;
+	# The test could not run.
+	125) quorate_fail "$output" ;;
+	*) quorate_fail "the database is damaged: $(echo "$output" | grep -m 1 -E '^(Error|panic)' | cut -c 1-300)" ;;
+	esac
 )
 
-# Creates quorate_next as the private directory /proc/self/fd/6.
-# Reads: quorate_next (from quorate_next).
-etcd_next_empty() {
-	rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next" || quorate_fail "cannot make $quorate_next"
-}
-
-# UNIT DIR BINARY [snapshot]: etcd applies the log to the database, in a private network, and is then queried (clients.sh). It
-# reports READY when all is applied.
-# Reads: etcd_short_count (from etcd_revoke_in_log).
-# Reads: etcd_temporary_cert, etcd_temporary_client (from plugins/etcd/recovery/clients.ts).
-# Reads: etcd_tls_flags (from etcd_temporary_tls); quorate_become (from quorate_user_for or quorate_unit_user).
-# Reads: quorate_next (from quorate_next); quorate_runner_pid (from quorate_runner_start).
-etcd_replay() {
-	here=127.83.79.83 quorate_service_unit=$1 quorate_recovers=yes
-	etcd_url=http${etcd_temporary_cert:+s}://$here:2379
-	quorate_service_user "$3"
-	etcd_temporary_tls "$2" && quorate_give "$2" || return
-	etcd_replay_unit=quorate-replay-${1%.service} etcd_replay_log=/run/quorate-replay-${1%.service}.log
-	trap 'quorate_runner_stop "$etcd_replay_unit"; rm -f -- "$etcd_replay_log"' EXIT
-	trap 'exit 1' HUP INT PIPE TERM
-	# etcd would flush its database after each revocation. etcd_ready flushes the result; an older etcd ignores that variable.
-	etcd_flush_option=''
-	[ "${etcd_short_count:-0}" = 0 ] || etcd_flush_option=--setenv=ETCD_UNSAFE_NO_FSYNC=true
-	# shellcheck disable=SC2086
-	quorate_runner_start "$etcd_replay_unit" "$quorate_next/${2##*/}" "$etcd_replay_log" --replay "$(etcd_memory_option "$2")" \
-		--service-type=notify --property=TimeoutStartSec=900 --setenv=ETCD_UNSUPPORTED_ARCH=arm64 $etcd_flush_option \
-		$quorate_become "$3" --log-outputs=stderr \
-		--data-dir=/proc/self/cwd --force-new-cluster --quota-backend-bytes=-1 --listen-client-urls="$etcd_url" \
-		--advertise-client-urls="$etcd_url" --listen-peer-urls=http://$here:2380 --heartbeat-interval=20 --election-timeout=100 $etcd_tls_flags || return
-	quorate_runner_wait true || {
-		[ $? = 1 ] || return 1
-		quorate_runner_last_lines 8 >&2
-		[ -z "${4-}" ] || { quorate_fail "etcd cannot load this snapshot: choose another one with --snapshot"; return; }
-		quorate_fail "etcd cannot replay its log: try \`quorate restore\`, with a backup, or with a copy of the member's file member/snap/db as --snapshot"
-		return
-	}
-	etcd_network=$quorate_runner_pid
-	[ -z "${etcd_temporary_client-}" ] || etcd_query_temporary
-	etcd_status=$? etcd_network=''
-	# Only a regular stop writes the last changes to the database.
-	quorate_runner_wait true || { quorate_fail "the temporary etcd has exited early: $(quorate_runner_last_lines 1)"; return; }
-	quorate_runner_stop "$etcd_replay_unit" && return "$etcd_status"
-}
-
-# DIR DATABASE NODE URL TOKEN [FLAG]: ids of its own keep members of the cluster of then away, and clients that have seen
-# more than is left must not take what comes now for what they know (revision.sh).
+# DIR DATABASE NODE URL TOKEN [FLAG]: builds the new cluster's data from DATABASE, with the owner of DIR. FLAG is passed to the restore.
+# The cluster gets new ids, so that members of the old one cannot join it. It also gets a higher revision, so that clients which have
+# seen lost writes notice the recovery (revision.sh).
 # Reads: etcd_loaded_revision (from etcd_replay_without_expired); quorate_log_dir (from src/node/shell.ts).
 etcd_ready() (
-	dir=$1 db=$2 node=$3 url=$4 token=$5
+	dir=$1 database=$2 node=$3 url=$4 token=$5
 	shift 5
-	last=$(etcd_database_revision "$db") && next=$(etcd_next_revision "$last") ||
-		{ quorate_fail "the revision of the database cannot be read"; exit; }
+	if ! old_revision=$(etcd_database_revision "$database") || ! new_revision=$(etcd_next_revision "$old_revision"); then
+		quorate_fail "the revision of the database cannot be read"
+		exit
+	fi
 	case $(etcd_restore_flags) in
-	*--mark-compacted*) set -- "$@" --bump-revision $((next - last)) --mark-compacted ;;
+	*--mark-compacted*) set -- "$@" --bump-revision $((new_revision - old_revision)) --mark-compacted ;;
 	*)
-		etcd_mark_compacted "$db" "$next" || { quorate_fail "the revision of the database cannot be raised"; exit; }
+		# This older tool cannot raise the revision, so Quorate edits the database.
+		if ! etcd_mark_compacted "$database" "$new_revision"; then
+			quorate_fail "the revision of the database cannot be raised"
+			exit
+		fi
 		set -- "$@" --skip-hash-check
 		;;
 	esac
+
 	work=/proc/self/fd/6
-	etcd_restore_alone "$db" "$node" "$url" "$token" "$@" || exit
+	etcd_restore_alone "$database" "$node" "$url" "$token" "$@" || exit
 	rm -rf --one-file-system -- "$work/replay"
-	[ -z "${quorate_log_dir-}" ] || : >"$work/restored/data/member/wal/.quorate-move" || exit
-	chown -R --reference="$dir" -- "$work/restored" && sync -f "$work/" || exit
-	mv -T -- "$work/restored/data/member" "$work/member" && rm -r -- "$work/restored" && quorate_sync "$work/" || exit
-	echo "its data ends at revision ${etcd_loaded_revision:-$last}; the new cluster starts at revision $next"
+	if [ -n "${quorate_log_dir-}" ]; then
+		# See ../settings/separate_log.sh.
+		: >"$work/restored/data/member/wal/.quorate-move" || exit
+	fi
+	chown -R --reference="$dir" -- "$work/restored" || exit
+	sync -f "$work/" || exit
+	# With this rename, the data counts as prepared.
+	mv -T -- "$work/restored/data/member" "$work/member" || exit
+	rm -r -- "$work/restored" || exit
+	quorate_sync "$work/" || exit
+	echo "its data ends at revision ${etcd_loaded_revision:-$old_revision}; the new cluster starts at revision $new_revision"
 )
+
+# DATABASE NODE URL TOKEN [FLAG…]: runs `snapshot restore` for a cluster of this node alone, into /proc/self/fd/6/restored/data.
+# Reads: etcd_tool (from etcd_restorer).
+etcd_restore_alone() (
+	database=$1 node=$2 url=$3 token=$4
+	shift 4
+	etcd_needs_room /proc/self/fd/6 "$(quorate_used_kib "$database")" || exit
+	if ! output=$(etcd_restore "$database" /proc/self/fd/6/restored --name "$node" --initial-cluster "$node=$url" \
+		--initial-advertise-peer-urls "$url" --initial-cluster-token "$token" "$@" 2>&1); then
+		quorate_fail "${etcd_tool##*/} cannot restore it: $(echo "$output" | tail -n 1)"
+	fi
+)
+
+# Recreates $quorate_next as an empty directory that only root can enter, and opens it as /proc/self/fd/6.
+# Reads: quorate_next (from quorate_next).
+etcd_next_empty() {
+	if rm -rf --one-file-system -- "$quorate_next" && quorate_private_dir "$quorate_next"; then return 0; fi
+	quorate_fail "cannot make $quorate_next"
+}

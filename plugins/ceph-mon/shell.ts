@@ -17,7 +17,10 @@ import position from "./check/position.sh" with { type: "text" };
 import proof from "./check/proof.sh" with { type: "text" };
 import settings from "./settings/effective.sh" with { type: "text" };
 import newName from "./settings/new_name.sh" with { type: "text" };
-import steps from "./steps.sh" with { type: "text" };
+import commands from "./commands.sh" with { type: "text" };
+import join from "./join.sh" with { type: "text" };
+import storeClone from "./store_clone.sh" with { type: "text" };
+import archive from "./tasks/archive.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
 import preflight from "./preflight/preflight.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
@@ -32,7 +35,10 @@ export const cephMonShell: string = [
   provesDamageShell,
   settings,
   comparison,
-  steps,
+  commands,
+  join,
+  storeClone,
+  archive,
   newName,
   isolatedMonitor,
   monitorCopy,

@@ -152,7 +152,7 @@ ceph_log_end() { echo 5 0; }
 ceph_fsid() { echo 9b34; }
 ceph_ciphers_of() { :; }
 ceph_give_key() { :; }
-ceph_agree() { : >"$next.map"; ${agree}; }
+ceph_agree() { : >"$1.map"; ${agree}; }
 ceph_force_full_sync() { :; }
 ceph_alone() { :; }
 ceph_ready n1 '[v2:10.0.0.11:3300]'`,

@@ -28,11 +28,14 @@ import loadShell from "./recovery/load.sh" with { type: "text" };
 import { controllerLoad } from "./recovery/recovery.ts";
 import { damageTestsOf, fatalLine } from "./recovery/damage.ts";
 import damageShell from "./recovery/damage_tests.sh" with { type: "text" };
+import logDumpShell from "./recovery/log_dump.sh" with { type: "text" };
 import recoveryShell from "./recovery/recovery.sh" with { type: "text" };
+import votersBatchShell from "./recovery/voters_batch.sh" with { type: "text" };
 import surveyShell from "./recovery/survey.sh" with { type: "text" };
 import { controllerSurvey } from "./recovery/survey.ts";
 import { controllerDrift, settingsCheck } from "./settings/drift.ts";
 import { controllerEffective, controllerSettingsTest } from "./settings/inspection.ts";
+import propertiesShell from "./settings/properties.sh" with { type: "text" };
 import knownKeysShell from "./settings/known_keys.sh" with { type: "text" };
 import { shareableCheck, withShareable } from "./settings/like_peers.ts";
 import { controllerWrites } from "./settings/steps.ts";
@@ -44,6 +47,7 @@ import featuresShell from "./upgrade/features.sh" with { type: "text" };
 import { readsMetadata } from "./upgrade/features.ts";
 import installShell from "./upgrade/install.sh" with { type: "text" };
 import { upgradeOf } from "./upgrade/steps.ts";
+import usersShell from "./users.sh" with { type: "text" };
 import { wireShell } from "./wire/shell.ts";
 
 export { kafkaKraftPhases, kafkaKraftTable, kafkaKraftTasks } from "./operations.ts";
@@ -60,10 +64,14 @@ const shell = [
   readinessShell,
   damageShell,
   recoveryShell,
+  logDumpShell,
+  votersBatchShell,
   brokersShell,
   loadShell,
   surveyShell,
   stepsShell,
+  usersShell,
+  propertiesShell,
   featuresShell,
   installShell,
   wireShell,

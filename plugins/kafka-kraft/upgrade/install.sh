@@ -1,42 +1,61 @@
 # Installs another release of Kafka. The mark `former` exists from before the installation until the controller has been healthy.
+#
+# HOME is Kafka's installation, and FILE its properties. src/supervisors/systemd/upgrade.sh explains HOW and HOWFROM.
 
-# HOME: prints the installed releases.
+# HOME: prints the installed releases on one line. An interrupted installation may leave two.
 kafka_installed() {
 	printf '%s\n' "$1"/libs/kafka-clients-*.jar | sed -nE 's/.*kafka-clients-([0-9]+\.[0-9]+\.[0-9]+)\.jar$/\1/p' | sort -u | xargs
 }
 
-# UNIT HOME: fails if another Kafka server uses this installation. Its next start would upgrade it unwatched.
+# UNIT HOME: refuses if another Kafka server uses this installation. Its next start would upgrade it, and nobody would watch that.
 kafka_alone() (
-	own=$(sv_value "$1" ControlGroup) real=$(readlink -m -- "$2")
+	unit=$1 home=$2
+	own_cgroup=$(sv_value "$unit" ControlGroup)
+	real_home=$(readlink -m -- "$home")
 	for pid in $(quorate_pids_with_word kafka.Kafka); do
-		# Skips a process that names no file of this installation, or that is in the unit's own control group.
-		quorate_process_words "$pid" | grep -qF -e "$2/" -e "$real/" && ! grep -qsF ":${own:-none}" "/proc/$pid/cgroup" || continue
-		quorate_refuse "another Kafka server (/proc/$pid) uses $2 too" "give the controller its own \`home\`, or remove \`version:\` and upgrade Kafka with \`quorate maintain NODE -- COMMAND\`"
+		# Skip a process that names no file of this installation, and the unit's own process.
+		quorate_process_words "$pid" | grep -qF -e "$home/" -e "$real_home/" || continue
+		if grep -qsF ":${own_cgroup:-none}" "/proc/$pid/cgroup"; then continue; fi
+		quorate_refuse "another Kafka server (/proc/$pid) uses $home too" \
+			"give the controller its own \`home\`, or remove \`version:\` and upgrade Kafka with \`quorate maintain NODE -- COMMAND\`"
 		exit
 	done
 )
 
-# UNIT HOME FILE VERSION HOW: installs VERSION unless it is there, without a restart.
+# UNIT HOME FILE VERSION HOW: installs VERSION unless it is installed already. It fails if the unit restarts meanwhile.
 kafka_install() (
-	pid=$(sv_value "$1" MainPID) && quorate_ensure_version Kafka "$1" "$3" kafka_installed "$2" "$4" "$5" || exit
-	quorate_has_same_process Kafka "$1" "$pid" "$4"
+	unit=$1 home=$2 file=$3 version=$4 how=$5
+	pid=$(sv_value "$unit" MainPID) || exit
+	quorate_ensure_version Kafka "$unit" "$file" kafka_installed "$home" "$version" "$how" || exit
+	quorate_has_same_process Kafka "$unit" "$pid" "$version"
 )
 
 # SERVICE UNIT HOME FILE VERSION HOW FROM HOWFROM: begins an upgrade. If the installation fails, FROM is installed again.
-kafka_upgrade() {
-	[ -n "$(kafka_installed "$3")" ] || { quorate_refuse "$3/libs has no release of Apache Kafka" "remove \`version:\`, and upgrade this installation with \`quorate maintain NODE -- COMMAND\`"; return; }
-	kafka_alone "$2" "$3" && quorate_begin_upgrade "$1" Kafka "$2" "$4" kafka_installed "$3" "$5" "$6" "$7" "$8"
-}
+kafka_upgrade() (
+	service=$1 unit=$2 home=$3 file=$4 version=$5 how=$6 from=$7 how_from=$8
+	if [ -z "$(kafka_installed "$home")" ]; then
+		quorate_refuse "$home/libs has no release of Apache Kafka" \
+			"remove \`version:\`, and upgrade this installation with \`quorate maintain NODE -- COMMAND\`"
+		exit
+	fi
+	kafka_alone "$unit" "$home" || exit
+	quorate_begin_upgrade "$service" Kafka "$unit" "$file" kafka_installed "$home" "$version" "$how" "$from" "$how_from"
+)
 
-# SERVICE UNIT HOME FILE VERSION HOW: ends an upgrade with VERSION installed, and deletes the packages.
-kafka_end_upgrade() {
-	kafka_install "$2" "$3" "$4" "$5" "$6" && quorate_clear_upgrade "$1" Kafka
-}
+# SERVICE UNIT HOME FILE VERSION HOW: finishes an upgrade. It makes sure that VERSION is installed, and deletes the mark and the packages.
+kafka_end_upgrade() (
+	service=$1 unit=$2 home=$3 file=$4 version=$5 how=$6
+	kafka_install "$unit" "$home" "$file" "$version" "$how" && quorate_clear_upgrade "$service" Kafka
+)
 
-# SERVICE UNIT HOME FILE VERSION HOW PROGRAM: restarts the controller with the former VERSION, and records that PROGRAM did not work.
+# SERVICE UNIT HOME FILE VERSION HOW PROGRAM: restarts the controller with the previous VERSION. It records PROGRAM, which identifies
+# the new version and its packages, as failed.
 kafka_roll_back() (
-	# The failed release may keep restarting meanwhile, so its process is not compared.
-	quorate_ensure_version Kafka "$2" "$4" kafka_installed "$3" "$5" "$6" && quorate_mark "$1" failed "program=$7" || exit
+	service=$1 unit=$2 home=$3 file=$4 version=$5 how=$6 failed_program=$7
+	# The failed release may keep restarting during the installation, so this does not use kafka_install.
+	quorate_ensure_version Kafka "$unit" "$file" kafka_installed "$home" "$version" "$how" || exit
+	quorate_mark "$service" failed "program=$failed_program" || exit
+	# Without this variable, the restart waits for its result in this one call.
 	unset quorate_waited
-	quorate_restart "$2"
+	quorate_restart "$unit"
 )

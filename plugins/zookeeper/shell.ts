@@ -18,6 +18,9 @@ import ownLine from "./settings/wildcard_address.sh" with { type: "text" };
 import txnLog from "./recovery/txn_log.sh" with { type: "text" };
 import list from "./static/server_list.sh" with { type: "text" };
 import restart from "./restart.sh" with { type: "text" };
+import configFile from "./settings/config_file.sh" with { type: "text" };
+import stage from "./stage.sh" with { type: "text" };
+import superUser from "./super_user.sh" with { type: "text" };
 import steps from "./steps.sh" with { type: "text" };
 import upgrade from "./upgrade/install.sh" with { type: "text" };
 import restartPreflight from "./preflight/restart.sh" with { type: "text" };
@@ -34,6 +37,9 @@ export const zookeeperShell: string = [
   damageTests,
   comparison,
   position,
+  stage,
+  superUser,
+  configFile,
   steps,
   restart,
   preflight,

@@ -5,41 +5,62 @@
 # was never purged. It also shows which snapshot was loaded, which matters because ZooKeeper does not check that the
 # later logs are complete.
 
-# COMMAND…: repeats COMMAND while it returns 4, which means that a snapshot was rejected. zk_rejected counts the
-# rejections.
+# COMMAND…: repeats COMMAND while it returns 4, which means that ZooKeeper has rejected a snapshot. It returns 3, for damaged data, after
+# 100 rejections. COMMAND finds their number so far in zk_rejected.
 zk_with_fallback() {
 	zk_rejected=0
 	while [ "$zk_rejected" -lt 100 ]; do
 		("$@")
-		zk_outcome=$?
-		[ "$zk_outcome" = 4 ] || return "$zk_outcome"
+		fallback_status=$?
+		[ "$fallback_status" = 4 ] || return "$fallback_status"
 		zk_rejected=$((zk_rejected + 1))
 	done
 	return 3
 }
 
-# DIR: sets zk_bridged to the zxid of the last rejected snapshot, if there is one. 3: no snapshot is left to try.
+# DIR: returns 3 if no snapshot is left to try in DIR. Sets zk_bridged to the zxid of the last rejected snapshot, or to nothing. The
+# logs since the older snapshot have to reach that zxid. `zk_snapshot N` prints the snapshot that has N newer ones.
 # Reads: zk_rejected (from zk_with_fallback).
 zk_next_snapshot() {
+	fallback_folder=$1/version-2
 	zk_bridged=''
 	[ "$zk_rejected" -gt 0 ] || return 0
-	(cd -- "$1/version-2" && zk_snapshot "$zk_rejected") >/dev/null ||
-		{ quorate_fail "ZooKeeper does not start from any snapshot of this data"; return 3; }
-	zk_bridged=$(cd -- "$1/version-2" && zk_zxid "$(zk_snapshot $((zk_rejected - 1)))")
+	if ! (cd -- "$fallback_folder" && zk_snapshot "$zk_rejected") >/dev/null; then
+		quorate_fail "ZooKeeper does not start from any snapshot of this data"
+		return 3
+	fi
+	zk_bridged=$(cd -- "$fallback_folder" && zk_zxid "$(zk_snapshot $((zk_rejected - 1)))")
 }
 
-# FILE DIR: unpacks a backup into a private directory, and keeps only the snapshot that is tried next.
+# BACKUP DIR: unpacks a backup into the private directory DIR, and keeps only the snapshot that is tried next.
 # Reads: zk_bridged (from zk_next_snapshot); zk_rejected (from zk_with_fallback).
 zk_unpack_backup() (
+	backup=$1 target=$2
+	# A backup has its logs beside its snapshots.
 	quorate_log_dir=''
-	quorate_runner_room_to_unpack "$2" "$1" || exit
-	why=$(tar -xzf "$1" -C "$2" 2>&1) || { quorate_fail "cannot unpack the snapshot: ${why##*: }"; exit; }
-	# Debian's myid is a link, and a backup has it as one.
-	rm -f -- "$2/myid" && quorate_reclaim "$2" && zk_next_snapshot "$2" && cd -- "$2/version-2" || exit
-	kept=$(zk_snapshot "$zk_rejected") || { quorate_fail "the backup has no complete snapshot file"; exit; }
-	for file in snapshot.*; do [ "$file" = "$kept" ] || rm -f -- "$file" || exit; done
+	quorate_runner_room_to_unpack "$target" "$backup" || exit
+	if ! error=$(tar -xzf "$backup" -C "$target" 2>&1); then
+		quorate_fail "cannot unpack the snapshot: ${error##*: }"
+		exit
+	fi
+	# Debian's myid is a link, and a backup has it as one. quorate_reclaim accepts no link.
+	rm -f -- "$target/myid" || exit
+	quorate_reclaim "$target" || exit
+
+	zk_next_snapshot "$target" || exit
+	cd -- "$target/version-2" || exit
+	if ! snapshot_to_try=$(zk_snapshot "$zk_rejected"); then
+		quorate_fail "the backup has no complete snapshot file"
+		exit
+	fi
+	for snapshot in snapshot.*; do
+		if [ "$snapshot" != "$snapshot_to_try" ]; then
+			rm -f -- "$snapshot" || exit
+		fi
+	done
 	[ -n "$zk_bridged" ] || exit 0
-	# An older snapshot is only usable if its logs reach the rejected one without a gap. `end` is `EPOCH ZXID`.
-	end=$(zk_log_end "$2") && [ "${end#* }" -ge "$zk_bridged" ] && ! zk_log_gap "$2" >/dev/null ||
-		quorate_fail "the newest snapshot file of this backup is damaged, and the logs since the one before it are incomplete"
+
+	# An older snapshot is usable only if the logs reach the rejected one without a gap. zk_log_end prints `EPOCH ZXID`.
+	if log_end=$(zk_log_end "$target") && [ "${log_end#* }" -ge "$zk_bridged" ] && ! zk_log_gap "$target" >/dev/null; then exit 0; fi
+	quorate_fail "the newest snapshot file of this backup is damaged, and the logs since the one before it are incomplete"
 )

@@ -1,5 +1,5 @@
 # Installs packages on a node while the service keeps running. Package scripts often restart a service, which could cost the
-# quorum. So systemd is told to refuse that during the installation.
+# quorum. So a drop-in makes systemd refuse that during the installation.
 #
 # The installation is a job: a unit of its own with two generated scripts, so that a lost connection does not interrupt it.
 

@@ -1,5 +1,5 @@
 /**
- * A simulated host: what a node check can see of one, and what systemd does with the service's unit.
+ * A simulated host: the state that a node check can see, and the state of the service's systemd unit.
  *
  * @module
  */
@@ -9,14 +9,14 @@ import type { Disk, Entry, SimulatedPeer } from "./peer.ts";
 
 /** A file system that a data directory can be on. */
 interface Volume {
-  /** What is mounted, and where. */
+  /** The mounted device and its mount point. */
   readonly mount: string;
-  /** Another one after the disk was replaced. */
+  /** The id of the file system. It changes when the disk is replaced. */
   fsUuid: string;
   disk: Disk | undefined;
   /** Files that are in the data directory before there is any data, and are lost with it. */
   readonly files: Map<string, string>;
-  /** What was set aside beside it, the newest last. */
+  /** The data directories that were set aside on this file system, the newest last. */
   aside: readonly SetAside[];
 }
 
@@ -34,8 +34,8 @@ interface SetAside {
 }
 
 /**
- * The place of the data, as a mark records it. The id is a device number, as on XFS. All volumes have the same one, because a
- * boot can give a number to another device.
+ * The place of the data, as a mark records it. The id is a device number, as on XFS. All simulated volumes have the same id,
+ * because a boot can give a number to another device.
  */
 export const placeOf = ({ mount, fsUuid }: Volume): DataPlace => ({
   dataPath: "data",
@@ -45,17 +45,17 @@ export const placeOf = ({ mount, fsUuid }: Volume): DataPlace => ({
 });
 
 export type Mark = ReadonlyMap<string, string>;
-/** How long a unit gives a start, if nobody says otherwise: less than `policy.joinTimeout`, as on real hosts. */
+/** The unit's default time limit for a start. It is shorter than `policy.joinTimeout`, as on real hosts. */
 export const UNIT_LIMIT_MS = 40_000;
 type Restart = "on-abnormal" | "always" | "no";
 
 export class Host {
   readonly name: string;
-  /** Undefined: the host reports no machine, so the latches have no roster. */
+  /** If undefined, the host reports no machine, so the latches have no roster. */
   machineId: string | undefined;
   /** This data was written at another address, because the machine was renumbered or cloned. */
   moved: { readonly disk: Disk | undefined; readonly from: string; readonly isClone?: true } | undefined;
-  /** Powered on; a frozen one is on and does nothing. */
+  /** The host is powered on. A frozen host is on, but does nothing. */
   up = true;
   frozen = false;
   /** A signal has stopped the process of the service. The host itself works. */
@@ -65,7 +65,7 @@ export class Host {
   told: ReadonlyMap<string, string> | undefined;
   readonly env = new Map<string, string>();
   readonly marks = new Map<string, Mark>();
-  /** Files outside of the data directory, and the newest entry that a snapshot in one holds. */
+  /** The snapshots outside the data directory, by path, each with the newest entry that it holds. */
   readonly files = new Map<string, Entry>();
   volume: Volume;
   /** The host's data disk. It differs from `volume` while it is not mounted. */
@@ -73,11 +73,11 @@ export class Host {
   /** The data that a recovery has prepared, and not yet activated. */
   next: Disk | undefined;
   full = false;
-  /** How often a fault has edited its settings. */
+  /** How often a fault has edited the service's settings on this host. */
   edits = 0;
   /** Why the service exits at each start, such as an unreadable key. A running process is not affected. */
   broken: string | undefined;
-  /** That fault is a limit which a start on empty data stays within. */
+  /** The fault in `broken` is a resource limit, and a start on empty data stays within that limit. */
   startsEmpty = false;
   /** A manager has seen the unit start on empty data, so it cannot know of a later fault. */
   wasStartedEmpty = false;
@@ -85,12 +85,12 @@ export class Host {
   passedRestartPreflight = false;
   /** Why the last start has failed. */
   lastError: string | undefined;
-  /** Since when a firewall lets no connection in but SSH. Connections that the host opens work. */
+  /** Since when a firewall has blocked all incoming connections except SSH. Outgoing connections still work. */
   closedSince: number | undefined;
   fence = false;
   /** The content of the service's lock file. */
   lockLine = "";
-  /** By node: when a manager has noted here that its member has returned. Lost with the power. */
+  /** By node: when a manager noted on this host that the node's member has returned. A power failure erases these notes. */
   readonly returnNotes = new Map<string, number>();
   unit: {
     loaded: boolean;
@@ -106,27 +106,30 @@ export class Host {
   loadsMs = 0;
   /** When the present process has loaded its data. */
   loadedAt = 0;
-  /** When the unit was last started, how often systemd has done so since somebody else did, and after how long it gives up. */
+  /**
+   * When the unit was last started, how often systemd has restarted it automatically since then, and the time limit of a
+   * start.
+   */
   startedAt = -Infinity;
   restarts = 0;
   limitMs = UNIT_LIMIT_MS;
-  /** The start that was last given more time, by its turn. */
+  /** The `turn` of the last start whose time limit was extended. */
   lifted = -1;
-  /** When a person stopped and disabled the unit, until that is taken back. */
+  /** When an operator stopped and disabled the unit. Undefined once the unit is enabled again. */
   stoppedByPerson: number | undefined;
-  /** Counts how often its disk lost its data. */
+  /** How often the host's disk has lost its data. */
   losses: number;
-  /** When that was last. */
+  /** When the disk last lost its data. */
   lostAt = -Infinity;
-  /** Counts how often it was switched on. */
+  /** How often the host was powered on. */
   boots = 0;
-  /** Counts starts and stops: what was begun before the last of them is void. */
+  /** Counts the starts and stops of the unit. A scheduled event of an earlier start or stop is ignored. */
   turn = 0;
   lock: { readonly holder: string; readonly by: RunHistory } | undefined;
 
   constructor(readonly node: HostNode, fsUuid: string) {
     this.name = node.name;
-    // Hosts differ in whether the first loss takes the disk with it.
+    // Every second loss also replaces the disk. On half of the hosts, that is the first loss.
     this.losses = Number(/\d*$/.exec(node.name)?.[0] ?? 0) % 2;
     this.own = this.volume = { mount: "/ /data", fsUuid, disk: undefined, files: new Map(), aside: [] };
   }
@@ -140,13 +143,13 @@ export class Host {
   get awake(): boolean {
     return this.up && !this.frozen;
   }
-  /** Its process has ended, and systemd starts it again in a moment. */
+  /** Whether the process has exited, and systemd is about to restart it. */
   get returns(): boolean {
     const { active, restart, result } = this.unit;
     return this.up && active === "failed" &&
       (restart === "always" || (restart === "on-abnormal" && (result === "signal" || result === "timeout")));
   }
-  /** Any process of the service lives. */
+  /** Whether any process of the service is running. */
   get process(): boolean {
     return this.peer !== undefined || this.unit.active === "activating";
   }

@@ -1,6 +1,6 @@
 /**
- * A simulated management host, which gives the engine its outside world, with faults. Connections fail before, during and
- * after commands, and the manager may be killed between any two of its actions.
+ * A simulated management host. It implements the engine's `Outside`, with faults: connections fail before, during and after
+ * commands, and the manager may be killed between any two of its actions.
  *
  * @module
  */
@@ -63,7 +63,7 @@ export class Run {
   readonly #states = new Set<StoredState>();
   /** The number of lost replies in 1000 commands. */
   lossPerMille = 0;
-  /** The number of the action at which it is killed. */
+  /** The run is killed at the action with this number. */
   diesAt = Infinity;
 
   constructor(
@@ -153,7 +153,7 @@ export class Run {
         });
       },
       trouble: () => Promise.resolve(undefined),
-      // What it holds goes with the world, not through commands.
+      // The file is empty. The simulator passes a snapshot's content through the world, not through commands.
       open: () =>
         Promise.resolve({
           size: 1,
@@ -330,7 +330,10 @@ export class Run {
     return this.lossPerMille > 0 && this.random.percent(this.lossPerMille / 10);
   }
 
-  /** Whether a command's connection goes away before it, in the middle of it or after it, or it is run twice. */
+  /**
+   * Draws the fate of a command: its connection is lost before, during or after it, or the command runs twice. Undefined:
+   * nothing goes wrong.
+   */
   bad(): "before" | "during" | "after" | "twice" | undefined {
     const luck = this.#unlucky()
       ? this.random.pick(["before", "during", "after", "twice"] as const)

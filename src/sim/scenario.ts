@@ -31,7 +31,7 @@ import { failDuringStep, killAndEdit } from "./faults/worst_moment.ts";
 import { NOTICE_MS } from "./time.ts";
 import type { EngineWork, SimulatedSurroundings, Surround } from "./surroundings.ts";
 
-/** What is simulated: a service of a config, its nodes in memory instead of its hosts. */
+/** The subject of a simulation: a service of a config, with simulated hosts in place of its real ones. */
 export interface SimulatedService {
   readonly service: Service;
   readonly target: Target;
@@ -45,12 +45,12 @@ export interface PlayedSchedule {
   readonly violation: { readonly invariant: string; readonly story: string } | undefined;
   readonly outcome: Outcome;
   readonly refusals: readonly Refusal[];
-  /** The refusals that outlasted the faults beside a leader, before the operator acted. */
+  /** The refusals that remained after the faults although the cluster had a leader, before the operator acted. */
   readonly calls?: readonly Refusal[];
   readonly runs: number;
   /** How often each kind of thing went wrong. */
   readonly faults: Readonly<Record<string, number>>;
-  /** How many runs ended so. */
+  /** How many runs ended with each outcome. */
   readonly ends: Readonly<Record<string, number>>;
   /** Rules that ended runs, with how many runs each. */
   readonly rules: Readonly<Record<string, number>>;
@@ -60,19 +60,22 @@ export interface PlayedSchedule {
 }
 
 const FAULTS_MS = 150_000;
-/** Pauses between the runs after the faults; the last one, longer than any backoff between tries, comes again. */
+/**
+ * The pauses between the runs after the faults have ended. LAST_PAUSE_MS follows them repeatedly, and is longer than any
+ * back-off.
+ */
 const PAUSES_MS = [5_000, 15_000, 15_000, 30_000, 60_000, 120_000, 240_000, 480_000];
 /** The same after an operator has followed advice. */
 const ADVISED_PAUSES_MS = [20_000];
 const LAST_PAUSE_MS = 700_000;
-/** Each of several changes may be tried in vain, one after the other. */
+/** The limit on runs. It is high, because each of several changes may fail all its tries, one change after the other. */
 const MOST_RUNS = 30;
 const RUN_MS = 3_600_000;
-/** So many of 100 schedules with faults also have faults that last. */
+/** The percentage of schedules with faults that also have permanent faults. */
 const LASTING_PERCENT = 40;
-/** Of the other schedules with faults, so many have one that a running member hides. */
+/** The percentage of the other schedules with faults that have a fault which a running member hides. */
 const LATENT_PERCENT = 20;
-/** Of the rest, so many have a fault of a host that logs damage. */
+/** The percentage of the remaining schedules that have a fault of a host which looks like damaged data. */
 const FALSE_DAMAGE_PERCENT = 15;
 const APPLY = ["apply"];
 
@@ -108,7 +111,7 @@ class Played {
   #changes = 0;
   #faulty = false;
   #hasStandingFaults = false;
-  /** Of the last run. */
+  /** The desired members and the policy of the last run. */
   #target: Target;
   readonly #ends = new Map<string, number>();
   readonly #failedOnce = new Set<string>();
@@ -119,7 +122,7 @@ class Played {
     const { model, service, target } = subject;
     const version = this.#random.pick(model.versions) ?? "";
     this.#world = new World(this.#random.fork(), target.nodes, model, version, service.dataDir);
-    // As on real hosts, only a service that uses the roster asks for the machine.
+    // As on real hosts, the check reads the machine id only for a service that uses rosters.
     if (service.newIds !== undefined) this.#world.hosts.forEach((host) => host.machineId = host.name);
     this.#target = target;
     this.#config = new EditedConfig(this.#world, this.#random, target.desired);
@@ -140,7 +143,8 @@ class Played {
     const luck = new Random(this.seed ^ 0x5bd1e995);
     const lasting = faulty && this.subject.worst !== true && luck.percent(LASTING_PERCENT);
     if (faulty && this.subject.worst === true) world.begins = (...step) => failDuringStep(world, ...step);
-    // A manager does not answer for what has just happened, so half of these schedules have no other faults of hosts.
+    // A manager is not responsible for faults that have just happened. So half of the schedules with permanent faults have
+    // no other faults of hosts.
     else if (faulty && !(lasting && luck.percent(50))) this.#misfortune(end);
     if (lasting) planLastingFaults(world, luck, this.#config, FAULTS_MS);
     else if (faulty && this.subject.worst !== true && luck.percent(LATENT_PERCENT)) {
@@ -195,13 +199,13 @@ class Played {
     );
   }
 
-  /** Has random numbers of its own, so that the rest of a seed's schedule stays the same. */
+  /** Schedules edits of `version:`. It has its own random numbers, so that the rest of a seed's schedule stays the same. */
   #wantVersions(): void {
     const { wanted = [] } = this.subject.model;
     const random = new Random(-1 - this.seed);
     if (wanted.length === 0 || !random.percent(15)) return;
     for (let left = random.int(1, 2); left > 0; left--) {
-      // Mostly upgrades.
+      // Most of these edits are upgrades.
       const version = random.pick(random.percent(80) ? wanted.slice(-2) : wanted) ?? "";
       this.#world.time.after(random.int(0, FAULTS_MS), () => this.#config.setVersion(version));
     }
@@ -224,7 +228,7 @@ class Played {
     };
   }
 
-  /** The timer runs on, and an operator follows the advice of a refusal that stays. */
+  /** Lets the timer continue after the faults, and lets an operator follow the advice of a refusal that remains. */
   async #finish(): Promise<void> {
     const terminal: Terminal = {
       run: async (args) => await this.#runAlone(args) ? this.#last : undefined,
@@ -253,21 +257,22 @@ class Played {
       if (!await this.#runAlone(APPLY)) return undefined;
       const leaders = leadersIn(world);
       if (!await world.settle(pause)) return undefined;
-      // A disk may be mounted late, under a member that then ends. And who was removed may get its data only now.
+      // The state may still change after a run. A disk may be mounted late, which ends its member's process, and a removed
+      // member may get its data only now.
       const isQuiet = changes === this.#changes && fault === world.lastFault && data === dataIn(world);
       // A member that is still being elected reports no version.
       if (this.#last.outcome === "steady" && isQuiet && election === world.lastElection) break;
       const said = this.#last.refusals.map(keyOf).join("\n");
       // A start that hangs may take all of `policy.joinTimeout`.
       const isStarting = this.#last.refusals.some((r) => r.rule === "S3" && r.reason?.kind === "runs");
-      // The same refusal after the longest pause stays, unless a start that hung has ended meanwhile.
+      // A refusal that is the same after the longest pause is final, unless a hung start has ended meanwhile.
       if (
         pause === LAST_PAUSE_MS && said !== "" && changes === this.#changes && said === before &&
         leaders === leadersIn(world) && !isStarting
       ) break;
       before = said;
     }
-    // The oracle of refusals assumes that the hosts work.
+    // The check of refusals assumes that the hosts work, so it is skipped while a host has a standing fault.
     const isHindered = this.#hasStandingFaults && [...world.hosts.values()].some(hasStandingFault);
     if (!isHindered) judgeEnd(this.#truth(), this.#last);
     return world.violation === undefined ? this.#last : undefined;
@@ -277,7 +282,7 @@ class Played {
     return { world: this.#world, target: this.#target, failed: manager.failed };
   }
 
-  // ---- what happens ------------------------------------------------------------------------------------------------
+  // ---- runs and faults ---------------------------------------------------------------------------------------------
 
   #writeOn(): void {
     const world = this.#world;
@@ -326,7 +331,7 @@ class Played {
     let stalled = false;
     let refusals: readonly Refusal[] = [];
     let change = "";
-    // A manager that is killed right after a failure may have remembered it.
+    // Failures are counted as they happen, because a manager that is killed right after a failure may have recorded it.
     let failed = false;
     let failedOn: string | undefined;
     const fails = (): void => {
@@ -343,7 +348,7 @@ class Played {
         // A run may go on after a failed change, and fail at the next one too.
         failed = false;
       }
-      // Its start is ended first, and that alone takes nothing back.
+      // The undo of a start only stops the process. It does not remove the learner, so it does not count.
       undone ||= happening.event === "undone" && (!happening.ok || !happening.step.startsWith("start-"));
       stalled ||= happening.event === "stepFailed" && happening.failure.stalled === true;
       if (happening.event === "stepDone") this.#judgeSync(happening.step.id);
@@ -365,9 +370,9 @@ class Played {
     more(this.#ends, end.outcome);
     for (const rule of new Set(refusals.map((r) => r.rule))) more(this.#rules, rule);
     if (end.outcome === "steady") this.#managers.forEach((member) => member.failed.clear());
-    // A join that is still under way stays if the repair of another member fails.
+    // If the repair of another member fails, a join that is still in progress is not undone.
     const isRepair = change.startsWith("repairCrashed:");
-    // A member that makes no progress keeps its place, and fails each try, until `policy.joinTimeout` is over.
+    // A member that makes no progress stays in the member list, and each try fails, until `policy.joinTimeout` is over.
     const hasFailed = end.outcome === "failed" && !stalled;
     if (hasFailed && !undone && !isRepair && run.lossPerMille === 0) this.#judgeUndo(before);
     if (hasFailed && !faulty && this.subject.model.isIdeal) this.#judgeFailure(change);
@@ -379,7 +384,10 @@ class Played {
     }
   }
 
-  /** S8 would still hold the promotion back, so only the end of the wait itself shows that a playbook does not wait. */
+  /**
+   * Checks that a learner is in sync when the wait for that ends. S8 would hold back an early promotion anyway, so only this
+   * check finds a playbook that does not wait.
+   */
   #judgeSync(step: string): void {
     const [id, name = ""] = step.split(":");
     const host = this.#world.hosts.get(name);
@@ -396,13 +404,13 @@ class Played {
     this.#failedOnce.add(change);
   }
 
-  /** S13: whoever fails and can still reach everybody takes back what it has registered. */
+  /** S13: after a failed join, a run that can still reach every host must remove the learner that it has registered. */
   #judgeUndo(before: ReadonlySet<string>): void {
     const world = this.#world;
     const all = [...world.hosts.keys()];
     if (!all.every((a) => this.#managers.every((member) => world.linked(a, member.name)))) return;
-    // One that runs well beside what has failed stays: the next run goes on with it.
-    // Nor does one go whose id the others count: it has taken that of a dead member over.
+    // A learner that runs well stays, and the next run continues its join. A learner whose id the others count as a voter
+    // stays too, because it has taken over the id of a dead member.
     const left = world.record()?.find((member) =>
       member.role === "learner" && world.registered.has(member.id) && !before.has(member.id) &&
       [...world.cluster.peers].every((peer) =>
@@ -414,10 +422,14 @@ class Played {
     }
   }
 
-  /** Where nothing goes wrong nothing is refused, and nothing fails but for want of a host that never could start its service. */
+  /**
+   * In a schedule without faults, no run may be refused. A run may fail only because of a host that could never start its
+   * service.
+   */
   #judgeSmooth(manager: SimulatedManager, outcome: Outcome, failedOn: string | undefined): void {
     if (outcome === "failed" && this.#wantsBroken(manager, failedOn)) return;
-    // The default of `policy.restartAfter` outlasts that delay, but a shorter one need not.
+    // The other members may have ignored the new member for a while. The default of `policy.restartAfter` outlasts that
+    // delay, but a shorter value need not.
     const joiner = outcome === "failed" ? this.#world.hosts.get(failedOn ?? "") : undefined;
     if (joiner !== undefined && this.#world.cluster.wasIgnored?.(joiner)) return;
     const { refusals } = this.#last;
@@ -426,20 +438,20 @@ class Played {
     if (outcome === "unfinished" && refusals.length === 0 && removalWindowMs >= deadlineMs) return;
     const wrong = refusals.map((r) => untrue(r, this.#truth(manager))).find((why) => why !== undefined);
     if (refusals.length > 0 && wrong === undefined) return;
-    // Only etcd sees before each join that it would fail.
+    // Only etcd has a preflight before every join. Other services find a broken host only by failing.
     const { hosts, cluster } = this.#world;
     if (!cluster.notifies && [...hosts.values()].some((host) => host.broken !== undefined)) return;
     this.#world.violate("without faults every run reaches the config", `${outcome}, ${wrong ?? ""}`);
   }
 
-  /** A step failed on a host that cannot start its service, or the others are no quorum without it. */
+  /** Whether a step failed on a host that cannot start its service, or the other hosts are no quorum without that host. */
   #wantsBroken(manager: SimulatedManager, failedOn: string | undefined): boolean {
     const { hosts } = this.#world;
     return hosts.get(failedOn ?? "")?.broken !== undefined ||
       ([...hosts.values()].some((host) => host.broken !== undefined) && lost(this.#truth(manager)));
   }
 
-  /** Who has to do with the service, or had when the manager may have looked. */
+  /** Whether a run may act on this host: it belongs to the service, or did so when the manager may last have checked. */
   #mayTouch(host: Host, desired: readonly HostNode[]): boolean {
     const { model, recorded, time } = this.#world;
     return desired.some((node) => node.name === host.name) || host.own.disk !== undefined ||

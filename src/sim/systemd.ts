@@ -35,7 +35,7 @@ export async function systemctl(world: World, host: Host, words: readonly string
   }
 }
 
-/** A restart skips a unit that an operator has stopped and disabled since the last check. */
+/** Fails a restart if an operator has stopped and disabled the unit since the last check. */
 export const heldNow = (host: Host): ShellResult | undefined =>
   host.unit.active === "inactive" && !host.unit.enabled ? failed("an operator disabled it") : undefined;
 

@@ -5,12 +5,12 @@
  * @module
  */
 
-/** The end of the microtask queue: whatever a resolved promise leads to has happened by then. */
+/** Resolves when the microtask queue is empty, so after all continuations of resolved promises have run. */
 const drained = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export class Time {
   now = 0;
-  /** Sorted with the next event last. */
+  /** The scheduled events, sorted so that the next one is last. */
   readonly #queue: { readonly at: number; readonly happen: () => void }[] = [];
   /** A promise was resolved, and its continuation has not run yet. */
   #woken = false;
@@ -62,7 +62,7 @@ export class Time {
 }
 
 /**
- * The greatest age of the facts behind a command: the observation, the way to the node, and the time in which the command
- * may start.
+ * The greatest age of the facts on which a command relies. It covers the observation, the delivery to the node, and the time
+ * within which the command may start.
  */
 export const NOTICE_MS = 15_000;

@@ -20,14 +20,14 @@ export class World {
   readonly hosts: ReadonlyMap<string, Host>;
   readonly trace: string[] = [];
   violation: { readonly invariant: string; readonly story: string } | undefined;
-  /** One direction of a path each, "a>b", and since when it is cut. */
+  /** The network paths that are cut, each in one direction as "a>b", with the time of the cut. */
   readonly #cut = new Map<string, number>();
-  /** The newest entry that a client was told to be safe. */
+  /** The newest entry that was acknowledged to a client. */
   acknowledged: Entry | undefined;
   acknowledgedIn: string | undefined;
   /** A test has put older data on the disks. Only then may a manager report a rollback (S32). */
   wasRolledBack = false;
-  /** Clusters that a person gave up for another one. */
+  /** The clusters that an operator has replaced by a recovery. */
   readonly givenUp = new Set<string>();
   /** The last entry of each downloaded snapshot, the newest last; and that of the snapshot which is restored. */
   readonly snapshots: Entry[] = [];
@@ -37,16 +37,16 @@ export class World {
   readonly latched = new Set<string>();
   /** Peer URLs that were ever recorded. */
   readonly recorded = new Set<string>();
-  /** Members by id that managers registered. */
+  /** The ids of the members that managers have registered. */
   readonly registered = new Set<string>();
-  /** Faults that last, each to be taken back. */
+  /** A function for each active fault, which ends that fault. */
   readonly reversals = new Set<() => void>();
   /** The times of the last fault of a host, the last end of a fault, the last fault of a manager, and the last election. */
   lastFault = -Infinity;
   lastRepair = -Infinity;
   lastCut = -Infinity;
   lastElection = -Infinity;
-  /** Learns of each step with an effect when it begins. */
+  /** Is called when a step with an effect begins. */
   begins: ((host: Host, effect: Effect) => void) | undefined;
 
   constructor(
@@ -87,7 +87,7 @@ export class World {
     this.tell("!", `${invariant}: ${story}`);
     this.violation ??= { invariant, story };
   }
-  /** Traces and counts a fault that may have taken away something that votes. */
+  /** Traces and counts a fault that may have cost a vote. */
   fault(who: string, what: string, kind: string): void {
     this.tell(who, what);
     this.count(kind);
@@ -107,7 +107,7 @@ export class World {
 
   // ---- network -----------------------------------------------------------------------------------------------------
 
-  /** One direction of the path between two hosts, or a host and a manager. */
+  /** Whether the path from one host or manager to another is open in this direction. */
   open(from: string, to: string): boolean {
     return from === to || !this.#cut.has(`${from}>${to}`);
   }
@@ -137,7 +137,7 @@ export class World {
   count(fault: string): void {
     this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
   }
-  /** The host or the manager works, whatever the service's process does. */
+  /** Whether the host or the manager is running, whatever the state of the service's process. */
   responds(name: string): boolean {
     return this.hosts.get(name)?.awake ?? true;
   }
@@ -145,7 +145,7 @@ export class World {
     const host = this.hosts.get(name);
     return host === undefined || (host.awake && !host.suspended);
   }
-  /** They can exchange messages: one of them can connect to the other. */
+  /** Whether two hosts can exchange messages, because one of them can connect to the other. */
   linked(first: string, second: string): boolean {
     const isSsh = !this.hosts.has(first) || !this.hosts.has(second);
     const bothWork = isSsh
@@ -154,7 +154,7 @@ export class World {
     return bothWork && this.open(first, second) && this.open(second, first) &&
       (first === second || !this.#isClosed(first) || !this.#isClosed(second));
   }
-  /** One host can open a connection to a port of the service on the other. */
+  /** Whether one host can open a connection to a port of the service on the other. */
   connects(from: string, to: string): boolean {
     return this.linked(from, to) && (from === to || !this.#isClosed(to));
   }
@@ -167,7 +167,7 @@ export class World {
     return this.hosts.get(name)?.closedSince !== undefined;
   }
 
-  // ---- what the members tell ---------------------------------------------------------------------------------------------
+  // ---- what the members report ---------------------------------------------------------------------------------------
 
   elected(peer: SimulatedPeer): void {
     this.tell(peer.host, `leads ${peer.disk.realm} in term ${peer.disk.term}`);
@@ -190,7 +190,7 @@ export class World {
       );
     }
   }
-  /** The disk holds everything that a client was told to be safe. */
+  /** Whether the host's disk holds every acknowledged write. */
   isCopy(host: Host): boolean {
     const { disk } = host.volume;
     const safe = this.acknowledged;
@@ -200,7 +200,7 @@ export class World {
 
   // ---- processes ---------------------------------------------------------------------------------------------------
 
-  /** What systemd does when it is told to start the unit. */
+  /** Starts the unit, as systemd would. */
   start(host: Host): boolean {
     if (host.fence || !host.unit.loaded || !host.up) return false;
     if (host.process) return true;
@@ -234,7 +234,7 @@ export class World {
     });
   }
 
-  /** The process is gone, and systemd knows why. */
+  /** Ends the process, and records the result that systemd reports for it. */
   end(host: Host, result: "success" | "exit-code" | "signal" | "timeout"): void {
     const turn = ++host.turn;
     this.cluster.change(() => {
@@ -287,7 +287,7 @@ export class World {
       peer.reigns && !peer.disk.pristine && this.awake(peer.host)
     );
   }
-  /** The record: what the most advanced leader says. */
+  /** The member list, as the most advanced leader has it. */
   record(): readonly RecordedMember[] | undefined {
     this.cluster.catchUp();
     return [...this.leaders()].sort((first, second) => second.disk.term - first.disk.term)[0]?.members;

@@ -1,5 +1,5 @@
 /**
- * What an author tests: a plugin, optionally with another playbook, on nodes that exist only by name.
+ * The subject of an author's test: a plugin, optionally with another playbook, on sample nodes.
  *
  * @module
  */

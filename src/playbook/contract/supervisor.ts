@@ -14,7 +14,7 @@ export interface UnitReading {
   readonly id: string | undefined;
   /** The supervisor has loaded the unit without a fence, so a fence on the disk has no effect yet. */
   readonly ignoresFence: boolean;
-  /** How the process of a failed unit has exited, such as `exit code 2`. Left out: unknown. */
+  /** How the process of a failed unit has exited, such as `exit code 2`. Default: unknown. */
   readonly exit?: string | undefined;
 }
 
@@ -33,7 +33,7 @@ export interface Supervisor {
   /** POSIX sh that defines the `sv_*` functions; `primitives.sh` and `queries.sh` in `src/supervisors/systemd` specify them. */
   readonly shell: string;
   /**
-   * What the supervisor supports. Left out: Quorate calls the functions of the start guard and the restart preflight, and
+   * What the supervisor supports. If omitted, Quorate calls the functions of the start guard and the restart preflight, and
    * those that are not defined do nothing.
    */
   readonly capabilities?: SupervisorCapabilities;
@@ -41,9 +41,9 @@ export interface Supervisor {
   readonly overrides?: string;
   /** The programs that these shell functions need on a node. */
   readonly programs: readonly string[];
-  /** Where an operator finds the log of the service. Left out: in the journal of its unit. */
+  /** Where an operator finds the log of the service. Default: in the journal of its unit. */
   readonly logs?: string;
-  /** The systemd unit of a supervisor that itself starts the process after every exit and boot. Left out: it has none. */
+  /** The systemd unit of a supervisor that itself starts the process after every exit and boot. If omitted, it has none. */
   readonly ownUnit?: string;
   /** Parses the answers of `sv_check`. A missing answer must be read as unknown. */
   read(asks: Asks): UnitReading;

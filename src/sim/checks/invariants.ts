@@ -26,9 +26,9 @@ export class RunHistory {
   initial: InitialState | undefined;
   /** The data that the change retires. */
   retires: Disk | undefined;
-  /** The change only stops an empty cluster, which needs no majority of the locks. */
+  /** The change only stops an empty cluster that has started in place of a member. That needs no majority of the locks. */
   fencesImpostor = false;
-  /** In this change: a snapshot was fetched, a member was promoted. */
+  /** Whether this change has fetched a snapshot, and whether it has promoted a member. */
   snapshot = false;
   promoted = false;
   /** In this change the members were changed without a snapshot, so one has to follow. */
@@ -38,14 +38,14 @@ export class RunHistory {
   /** When its manager last stored a snapshot, in this run or an earlier one. */
   storedAt = -Infinity;
   removed = 0;
-  /** The id of the voter whose removal it last requested, unless it has added a voter since. */
+  /** The id of the voter whose removal the run last requested, unless the run has added a voter since. */
   lastRemoved: string | undefined;
   voters = 0;
   /** When the run last checked a host. */
   checkedAt = -Infinity;
-  /** By host: when an answer from there was last missing. */
+  /** By host: when the run last got no answer from that host. */
   readonly missed = new Map<string, number>();
-  /** Some host had a latch at one of its steps. */
+  /** At one of the run's steps, some host had a latch. */
   latched = false;
   /** The node whose member an operator has asked to rebuild. */
   rebuilds: string | undefined;
@@ -72,11 +72,11 @@ const disturbing: readonly Case[] = [
   "repairWiped",
 ];
 
-/** No fault or repair is so recent that a manager could have missed it. */
+/** Whether a manager can know the true state, because no fault or repair is so recent that it could have been missed. */
 export const known = (world: World): boolean =>
   world.time.now - Math.max(world.lastFault, world.lastRepair) > NOTICE_MS;
 
-/** A run begins a change. Its subject names the nodes; a joining node is the last one. */
+/** Is called when a run begins a change. `subject` names the nodes; a joining node is the last one. */
 export function begins(world: World, by: RunHistory, kind: Case, subject: string): void {
   // To start a member that has stopped takes no vote away, and must not wait.
   const isStart = kind === "restart" || kind === "repairCrashed";
@@ -99,7 +99,7 @@ export function begins(world: World, by: RunHistory, kind: Case, subject: string
   by.voters = Math.max(by.voters, votersOf(world.record() ?? []).length);
 }
 
-/** A run has completed a change. */
+/** Is called when a run has completed a change. */
 export function completes(world: World, by: RunHistory): void {
   if (by.case !== undefined && disturbing.includes(by.case)) by.disturbed = world.time.now;
   judgeProgress(world, by, `the change ${by.case}`);
@@ -115,7 +115,7 @@ export function completes(world: World, by: RunHistory): void {
   by.case = by.initial = undefined;
 }
 
-/** A step with an effect starts on a node. */
+/** Is called when a step with an effect starts on a node. */
 export function acts(world: World, by: RunHistory, step: string, effect: Effect): void {
   if (effect.does === "nothing") return;
   const { paused, readOnly } = by.target.policy;
@@ -125,7 +125,8 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
   if (
     (irreversible(effect) || changesMembership(effect)) && 2 * locked <= nodes.length && nodes.length > 0 &&
     known(world) && !by.fencesImpostor &&
-    // The maintenance mark protects this work instead. Its cost for the quorum is judged when the command runs.
+    // Work on a host in maintenance needs no locks, because the maintenance mark protects it. Its cost for the quorum is
+    // judged when the command runs.
     effect.does !== "maintains"
   ) {
     world.violate(
@@ -133,7 +134,7 @@ export function acts(world: World, by: RunHistory, step: string, effect: Effect)
       `${by.who} begins ${step} with the lock on ${locked} of ${nodes.length} nodes`,
     );
   }
-  // A latch makes the cluster this service's own.
+  // Once a host has a latch, the cluster belongs to this service.
   by.latched ||= [...world.hosts.values()].some((host) => host.marks.has("latch"));
   const mine = nodes.filter((node) => by.target.desired.some((stored) => stored.name === node.name)).length;
   // A bootstrap may found the cluster on one node, and add the others later.

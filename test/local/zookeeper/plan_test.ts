@@ -9,8 +9,9 @@ import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import type { ZooKeeperOptions } from "../../../plugins/zookeeper/options.ts";
 import { RESTART } from "../../../plugins/zookeeper/static/server_list.ts";
 import { caseNames, type Change } from "../../../src/model/change.ts";
-import type { Observation, Target } from "../../../src/model/observation.ts";
+import { type Observation, stepContext, type Target } from "../../../src/model/observation.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
+import { withFinalWait } from "../../../src/plan/final_wait.ts";
 import { sampleCluster, samplesOf } from "../../../src/plan/sample.ts";
 import { badOrder } from "../../../src/rules/order.ts";
 import { target as targetOf } from "../../unit/core_samples.ts";
@@ -298,7 +299,11 @@ Deno.test("no change is begun through servers that Quorate cannot log in to, or 
 Deno.test("the steps of every ZooKeeper case are in the order that the rules require", () => {
   for (const kind of caseNames) {
     for (const { about, seen, change } of samplesOf(target, kind)) {
-      const steps = stepsOf(change, seen, options);
+      // ZooKeeper cannot transfer leadership, so its case `task` has only the wait that Quorate adds.
+      const steps = withFinalWait(stepsOf(change, seen, options), {
+        change,
+        context: stepContext(target, seen),
+      });
       assert.ok(steps.length > 0 || kind === "repairConfig", `${kind} ${about}`);
       assert.equal(badOrder(steps, seen.state === "held"), undefined, `${kind} ${about}`);
     }

@@ -88,6 +88,7 @@ export default extend(etcdPlaybook, {
     |                   ^^^^^^
   expected: one of try, snapshot, fetch-snapshot, stage, register-learner, configure, start-existing, wait-in-sync, seal, promote, wait-all, latch, unit, fence, set-aside
   did you mean: promote?
+  hint: \`extend\` takes the ids of steps, not the names of phases. \`quorate playbook\` prints both: the ids are in parentheses after each phase
 `,
   },
   {

@@ -53,9 +53,20 @@ export const gateFiles: readonly string[] = [
   "exe/compile",
   "local/cli/completion_shells",
   // Features that change a node.
+  "conformance/metad",
+  "exe/bare_host",
+  "exe/unattended",
   "lab/container",
+  "lab/crash",
   "lab/drill",
+  "lab/leases",
+  "lab/recover_command",
+  "lab/restore",
   "lab/task",
+  // The test hosts themselves. Every other test on hosts depends on most of this.
+  "lab/hosts",
+  "lab/hosts_cleanup",
+  "lab/hosts_etcd",
   // One life of each service with its real client.
   "lab/clients/ceph",
   "lab/clients/kafka",

@@ -97,7 +97,9 @@ export async function frozenManagers(options: FrozenOptions): Promise<void> {
   const freezes: Freeze[] = [];
   for (let round = 1; round <= rounds; round++) {
     const config = round % 2 === 1 ? "four" : "three";
-    const [sleeper, other]: readonly [Manager, Manager] = random.percent(50) ? ["m1", "m2"] : ["m2", "m1"];
+    // A manager that is always frozen until the takeover would never make a change.
+    const isFirstFrozen = frozenMs === undefined ? round % 2 === 1 : random.percent(50);
+    const [sleeper, other]: readonly [Manager, Manager] = isFirstFrozen ? ["m1", "m2"] : ["m2", "m1"];
     await using sleeping = await leased(sleeper, config);
     if (frozenMs !== undefined) await pause(random.int(0, 2_200)); // as long as a run takes from there
     await lab.freeze(sleeper);

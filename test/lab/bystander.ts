@@ -1,6 +1,6 @@
 /**
- * A second cluster beside the one under test, as staging is beside production. It has the same service name, and the manager's SSH
- * key opens its host. No config of the test names that host, so nothing on it may change.
+ * A second cluster beside the one under test, as staging is beside production. It has the same service name and the same
+ * manager, with one state directory. No config of the test names its host, so nothing there may change.
  *
  * @module
  */
@@ -26,15 +26,19 @@ function sameService(site: Managed, lab: Lab): Managed {
 export class Bystander {
   readonly #config: string;
   #before = "";
+  /** The state directory of its latest `apply`. */
+  #state: string;
 
-  private constructor(readonly site: Managed) {
+  private constructor(readonly site: Managed, readonly tested: Managed) {
+    // A manager that remembers a cluster of this name forms no second one (S1).
+    this.#state = `${site.lab.dir}/state-bystander`;
     const options = site instanceof Controllers ? { ids: { [HOST]: "3009" } } : {};
     this.#config = site.config([HOST], { options });
   }
 
   /** Boots one more host, on which Quorate forms a cluster of one member. */
   static async beside(tested: Managed): Promise<Bystander> {
-    const bystander = new Bystander(sameService(tested, await tested.lab.addApart(HOST)));
+    const bystander = new Bystander(sameService(tested, await tested.lab.addApart(HOST)), tested);
     mustExit(await bystander.#apply(), 0, "the bystander's apply");
     await until("the bystander acknowledges a write", () => bystander.site.note(HOST, KEY));
     bystander.#before = await bystander.#fingerprint();
@@ -42,8 +46,7 @@ export class Bystander {
   }
 
   #apply(): Promise<Ran> {
-    const { lab } = this.site;
-    return runTool(lab, ["apply", "-c", this.#config, "--state", `${lab.dir}/state-bystander`]);
+    return runTool(this.site.lab, ["apply", "-c", this.#config, "--state", this.#state]);
   }
 
   async #fingerprint(): Promise<string> {
@@ -51,8 +54,12 @@ export class Bystander {
     return [await site.memberId(HOST), await site.revisions(), ...await site.noted(HOST)].join("\n");
   }
 
-  /** It serves, with the same member, process, files and data. */
+  /** It serves, with the same member, process, files and data. If the tested cluster has a new manager, that one also gets its config. */
   async mustBeUnchanged(): Promise<void> {
+    if (this.#state !== this.tested.state) {
+      this.#state = this.tested.state;
+      mustExit(await this.#apply(), 0, "the bystander's apply");
+    }
     await this.site.mustBe(HOST);
     assert.equal(await this.#fingerprint(), this.#before, "the bystander has changed");
   }

@@ -37,7 +37,7 @@ const families = {
   ],
   quorate_voters_unproven: [
     "gauge",
-    "The healthy voters that the margin does not count. The metric is absent if there are none.",
+    "The healthy voters that do not count towards the fault tolerance. The metric is absent if there are none.",
   ],
   quorate_voters_needed: ["gauge", "Voters that make a quorum."],
   quorate_writes_refused: ["gauge", "1 while the service itself refuses every write."],

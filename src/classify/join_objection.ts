@@ -69,7 +69,7 @@ function occupied(input: Input, node: HostNode, facts: NodeFacts): Refusal | und
 function toCheckData(service: string, { node, data, latch, started }: NodeFacts): string {
   // Each of these marks records where the data was.
   const marks: string[] = [];
-  if (typeof latch === "object") marks.push("the latch");
+  if (typeof latch === "object") marks.push("the file `latch`");
   if (typeof started === "object") marks.push("the file `started`");
   if (data.identity === "none" && marks.length > 0) {
     return "mount the data disk, or correct the service's options. If the data is gone for good, " +

@@ -101,5 +101,5 @@ function whyRolledBack({ seen }: Input, facts: NodeFacts): string | undefined {
   if (typeof latch !== "object" || latch.clusterId !== seen.clusterId) return undefined;
   if (dataOwner(facts) !== latch.memberId || memberById(seen, latch.memberId) !== undefined) return undefined;
   // Nothing on this host shows whether it was rolled back, or the majority was. S32 detects the second case.
-  return `its machine has the data and the latch of member ${latch.memberId}, which the cluster does not list`;
+  return `its machine has the data and the identity record of member ${latch.memberId}, which the cluster does not list`;
 }

@@ -31,8 +31,8 @@ export function quorumOf(voters: number, healthy: number): Quorum {
   return { voters, healthy, needed, margin: healthy - needed };
 }
 
-/** Formats a quorum, for example "2 of 3 voters healthy, 2 needed, margin 0". */
+/** Formats a quorum, for example "2 of 3 voters healthy, 2 needed". */
 export const quorumText = (quorum: Quorum): string =>
   quorum.voters === 0
     ? "no member seen"
-    : `${quorum.healthy} of ${quorum.voters} voters healthy, ${quorum.needed} needed, margin ${quorum.margin}`;
+    : `${quorum.healthy} of ${quorum.voters} voters healthy, ${quorum.needed} needed`;

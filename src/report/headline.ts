@@ -24,7 +24,7 @@ const SETUP_FAULTS: ReadonlyMap<string, string> = new Map([
   ["strayGuard", "the start guard is on another service's unit"],
   ["startNeverEnds", "the start of a member does not finish"],
   ["temporaryOverride", "a member runs with temporary settings"],
-  ["misplacedData", "a member's data is not where its latch says"],
+  ["misplacedData", "a member's data is not where Quorate has recorded it"],
 ]);
 
 /** What is wrong, such as "n3 is down"; undefined if a rule only forbids a change. */

@@ -79,7 +79,7 @@ function whyOf(change: Change): string {
         ...(change.peerUrl === undefined ? [] : ["the peer URL"]),
       ];
       return keys.length === 0
-        ? `the latch on ${change.node.name} is missing or outdated`
+        ? `the identity record on ${change.node.name} is missing or outdated`
         : `settings differ from the config: ${keys.join(", ")}`;
     }
     case "upgrade":

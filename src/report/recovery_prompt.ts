@@ -85,7 +85,7 @@ export function statement(
   return lines;
 }
 
-const VOTERS_UNKNOWN = "no disk or latch lists the members of the old cluster. " +
+const VOTERS_UNKNOWN = "no disk or identity record lists the members of the old cluster. " +
   "If it had members that are not under `nodes:`, check first that they do not serve";
 const REPLACED =
   "it is stopped only on the hosts that Quorate reaches; its data there is renamed, not deleted";

@@ -118,7 +118,7 @@ function tracesOn(
   if (typeof facts.latch !== "string") {
     return [bootstrapRefusal(
       { kind: "latched", node: node.name, member: facts.latch.memberId, cluster: facts.latch.clusterId },
-      `${node.name} was member ${facts.latch.memberId} of cluster ${facts.latch.clusterId} (according to its latch)`,
+      `${node.name} was member ${facts.latch.memberId} of cluster ${facts.latch.clusterId} (according to its identity record)`,
       "start the old members again; or, if that cluster was destroyed on purpose, run " +
         `\`quorate forget ${service} --cluster-id ${facts.latch.clusterId}\``,
     )];
@@ -242,7 +242,7 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
   if (typeof latch === "string") return undefined;
   return bootstrapRefusal(
     { kind: "latched", node: other, member: latch.memberId, cluster: latch.clusterId },
-    `${node} would start as a member of a new cluster, although cluster ${latch.clusterId} exists (the latch on ${other} says so)`,
+    `${node} would start as a member of a new cluster, although cluster ${latch.clusterId} exists (according to the identity record on ${other})`,
     "change the playbook to start the member as `existing`, so that the member joins the cluster or uses its own data",
   );
 }

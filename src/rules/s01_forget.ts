@@ -72,7 +72,7 @@ function remainsOn(facts: NodeFacts, clusterId: string): Refusal | undefined {
   if (facts.latch === "unknown") {
     return {
       rule: "S24",
-      evidence: `the latch on ${node} cannot be read`,
+      evidence: `the identity record on ${node} (the file \`latch\` in /var/lib/quorate) cannot be read`,
       unblock: INSPECT_HOST,
       reason: { kind: "unreadable", node, what: "latch" },
     };

@@ -73,7 +73,7 @@ export function sameIdsOtherData(
         `${others.join(", ")}. Either ${name} started on an empty disk, or it was restored by hand`,
       unblock: `if the data disk of ${name} was mounted too late, restart the service there. ` +
         `Otherwise ${movingDataAside(name)}. If you restored ${name} on purpose, delete the ` +
-        "latch in /var/lib/quorate on all nodes instead, and " +
+        "file `latch` in /var/lib/quorate on all nodes instead, and " +
         movingDataAside(others.join(", ")),
       reason: { kind: "twoClusters", clusters: [identity.clusterId], nodes: [name, ...others] },
     }];
@@ -87,7 +87,9 @@ const unprovenRemoval = (node: string, others: readonly string[]): Refusal => ({
     `${node} started on an empty disk`,
   unblock:
     `run the command again, because a busy database may change during the read. If that does not help, check that ${node} has your data. ` +
-    `Then delete the latch in /var/lib/quorate on all nodes, and ${movingDataAside(others.join(", "))}`,
+    `Then delete the file \`latch\` in /var/lib/quorate on all nodes, and ${
+      movingDataAside(others.join(", "))
+    }`,
   reason: { kind: "unreadable", node, what: "data" },
 });
 
@@ -99,7 +101,7 @@ export const twoNodesOneMember = (member: RecordedMember, nodes: readonly string
     ` matches more than one node: ${nodes.join(", ")}`,
   unblock:
     "if both nodes are the same machine, remove one of them from `nodes:`. Otherwise, find out which node is a " +
-    `copy. Then ${movingDataAside("that node")}, and also its latch (in /var/lib/quorate)`,
+    `copy. Then ${movingDataAside("that node")}, and also its file \`latch\` in /var/lib/quorate`,
   reason: { kind: "memberTwice", member: member.id, nodes },
 });
 
@@ -124,7 +126,7 @@ export function selfContradiction(facts: NodeFacts): readonly Refusal[] {
         facts.node,
         running ? "the running service" : "the data on its disk",
         own,
-        "the latch",
+        "the identity record",
         latch,
       ),
     );
@@ -152,7 +154,7 @@ function twoIdentities(
       `${node} has two identities: ${firstSource} is member ${first.memberId} of cluster ${first.clusterId}, ` +
       `${secondSource} is member ${second.memberId} of cluster ${second.clusterId}`,
     unblock:
-      `${restoreId}find out which identity is right. If the latch is wrong, move it out of /var/lib/quorate on ${node}. ` +
+      `${restoreId}find out which identity is right. If the identity record is wrong, move the file \`latch\` out of /var/lib/quorate on ${node}. ` +
       `If the data is wrong, ${movingDataAside(node)}`,
     reason: {
       kind: "contradicts",
@@ -210,16 +212,17 @@ export function foreignData(
       evidence: `the nodes hold the data of two clusters: ${own} on ${nodesWith(own)}; ` +
         `${cluster} on ${nodesWith(cluster)}`,
       unblock: `${FIND_OWN_DATA}. Yours may be one that has no quorum now. ` +
-        `Then, unless another service needs that data, ${discard}, and also its latch in /var/lib/quorate`,
+        `Then, unless another service needs that data, ${discard}, and also its file \`latch\` in /var/lib/quorate`,
       reason,
     }];
   }
   return [{
     rule: "S3",
-    evidence: `${node} holds data or a latch of cluster ${cluster}, but this service is cluster ${own}`,
+    evidence:
+      `${node} has data or an identity record of cluster ${cluster}, but this service is cluster ${own}`,
     unblock: latchAdvice ??
       `if ${node} belongs to another service, remove the node from this service. If the other cluster is gone for ` +
-        `good, ${movingDataAside(node)}, and also its latch in /var/lib/quorate`,
+        `good, ${movingDataAside(node)}, and also its file \`latch\` in /var/lib/quorate`,
     reason,
   }];
 }
@@ -293,6 +296,6 @@ function dataOrLatch(
   const alike = splits.filter((other) => other.held === own.held && other.latched === own.latched)
     .map((other) => other.node).join(", ");
   return `${FIND_OWN_DATA}. If it is ${own.held}, for example after a rebuild ` +
-    `by hand, keep the data, and move only this service's latch in /var/lib/quorate away on ${alike}. If it is ${own.latched}, ` +
-    `keep the latch: ${movingDataAside(alike)}`;
+    `by hand, keep the data, and move only this service's file \`latch\` in /var/lib/quorate away on ${alike}. If it is ${own.latched}, ` +
+    `keep that file: ${movingDataAside(alike)}`;
 }

@@ -50,7 +50,7 @@ function toChooseData({ service, members, nodes }: Observation): string {
     "if a member is down, bring it back, so that there is a majority. Otherwise find out which member has the right data. " +
     `Then run ${disable} on all members, and run \`quorate recover ${service} --from NODE\``;
   if (Object.values(nodes).some(({ latch }) => typeof latch === "object")) return advice;
-  return `${advice}. If it cannot identify the data, because no member has a latch yet, see S27 in docs/refusals.md`;
+  return `${advice}. If it cannot identify the data, because no member has an identity record yet, see S27 in docs/refusals.md`;
 }
 
 function minorityDiffers(seen: Observation, minority: readonly string[], comparison: string): Refusal {

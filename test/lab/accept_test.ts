@@ -32,7 +32,7 @@ releaseTest("an operator accepts the objection that was shown, and no other", as
   await test.step("without a terminal or a confirmation, nothing is passed", async () => {
     assert.match(
       await site.prints(config, 3, "maintain n1 --accept S7"),
-      /is ignored[^]*S7 .*lower the margin/,
+      /is ignored[^]*S7 .*lower the number of tolerated failures/,
     );
     assert.equal((await atTerminal(site, config, "maintain n1 --accept S7", no)).code, 3);
     assert.equal((await atTerminal(site, config, "maintain n1 --accept S6")).code, 3);

@@ -110,7 +110,7 @@ export abstract class Theirs implements AsyncDisposable {
     assert.deepEqual(rest, [], "every line of the page is typed here");
     const made = await this.type(init, ...more);
     assert.equal(made.code, 0, made.err);
-    assert.match(made.err, /the first `quorate apply` would only latch n\d, n\d, n\d\b/);
+    assert.match(made.err, /the first `quorate apply` would only record the identity of n\d, n\d, n\d\b/);
     assert.equal(await this.traces(THREE), before, "init leaves nothing behind");
 
     const planned = JSON.parse((await this.type(plan, "-o", "json")).out);

@@ -99,7 +99,7 @@ systemctl daemon-reload`,
     await site.lab.must("n3", "systemctl start ssh");
     assert.equal(partly.code, 0, partly.err);
     assert.match(partly.out, /^ {2}gamma: .*NOT CHECKED/m);
-    assert.match(partly.err, /only latch n\d, n\d, which/);
+    assert.match(partly.err, /only record the identity of n\d, n\d on/);
 
     const pod = "mkdir -p /etc/kubernetes/manifests && touch /etc/kubernetes/manifests/etcd.yaml && " +
       "systemd-run -q --slice=kubepods-burstable.slice /usr/bin/etcd --data-dir=/tmp/etcd && pgrep etcd";

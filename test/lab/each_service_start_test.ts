@@ -88,7 +88,10 @@ for (const { name, up, setting: [file, key], flags = [], needsNoGuard } of SUBJE
         await serves();
         await onHost(`cat /run/former >${file}`);
         const { out } = await site.exits(config, 3, "status --check");
-        assert.ok(out.replaceAll(/\s+/g, " ").includes(`serves from ${other}, but its latch`), out);
+        assert.ok(
+          out.replaceAll(/\s+/g, " ").includes(`serves from ${other}, but Quorate has recorded`),
+          out,
+        );
         await site.apply(config, 3);
       },
     );
@@ -111,7 +114,7 @@ for (const { name, up, setting: [file, key], flags = [], needsNoGuard } of SUBJE
       await switchToPrintedUnit(lab, "n1", err);
       await serves();
       const adopted = await search("init", "-");
-      assert.match(adopted.err, /would only latch n1/);
+      assert.match(adopted.err, /would only record the identity of n1/);
     });
   });
 }

@@ -87,7 +87,7 @@ function unsealedNotes(hosts: readonly string[]): readonly SetupProblem[] {
     evidence:
       `if a disk is lost on ${names}, the kubelet starts etcd there without its data, or as a second, empty cluster`,
     unblock:
-      "with three or more members, the first apply seals these manifests, so that etcd exits on an empty disk. Sealing restarts the members one at a time. " +
+      "with three or more members, the first apply edits these manifests, so that etcd exits on an empty disk. That restarts the members one at a time. " +
       "To leave the manifests unchanged, set configureMembers: false",
   }];
 }

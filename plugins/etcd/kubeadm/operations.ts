@@ -133,7 +133,7 @@ const reconfigure = (node: HostNode, context: Context) => [seal(`restart:${node.
 
 const seal = (id: string, host: HostNode, { options }: Context) =>
   step(id, run(sh`etcd_pod_seal ${options.unit}`), {
-    title: `seal the manifest on ${host.name} so that etcd exits on an empty disk; this restarts etcd`,
+    title: `edit the manifest on ${host.name} so that etcd exits on an empty disk; this restarts etcd`,
     on: node(host),
     effect: effect("restarts", host),
     idempotent: true,

@@ -138,7 +138,7 @@ export const release = (node: HostNode, context: Context) =>
     `leave-latch:${node.name}`,
     run(sh`${dropOwnVote(context)} && kafka_release ${context.service}`),
     {
-      title: `delete the recorded member id on ${node.name} (latch); its broker keeps running`,
+      title: `delete the recorded member id on ${node.name}; its broker keeps running`,
       on: q.node(node),
       effect: q.effect("unlatches", node),
       idempotent: true,

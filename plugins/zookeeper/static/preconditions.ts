@@ -47,7 +47,7 @@ export function earlyLatchForbids(options: ZooKeeperOptions, seen: Observation):
       `it is not known yet whether ${
         late.node ?? `server ${late.id}`
       } uses the list of servers recorded in /quorate, ` +
-      "so Quorate cannot write a latch yet",
+      "so Quorate cannot record its identity yet",
     unblock: "the next run continues once that server uses the recorded list",
     ...withholdsList(seen, late) && confByHand(options, seen),
     reason: { kind: "listNotSeen", member: late.id },

@@ -30,7 +30,7 @@ export const hostLine = ({ name, node }: TestHost, reserved: readonly string[]):
 ];
 
 export const proposalLines = (file: string, hosts: readonly TestHost[]): readonly Line[] => [
-  ["These hosts have no data, latch or process of the service:"],
+  ["These hosts have no data, identity record or process of the service:"],
   ...hosts.map((host) => hostLine(host, [host.service.unit, ...host.directories])),
   ...paragraph(
     `The check runs the commands of ${file} there as root, and forms a cluster. It kills members, and deletes all that is written to ` +

@@ -49,7 +49,7 @@ async function forget(cli: Cli, flags: ForgetFlags, name: string): Promise<numbe
   const { clusterId } = flags;
   if (!/^[\w.-]{1,128}$/.test(clusterId)) {
     throw new UsageError(
-      `${clusterId} is not a cluster id: copy the id from a refusal, \`quorate status\` or a latch`,
+      `${clusterId} is not a cluster id: copy the id from a refusal or from \`quorate status\``,
     );
   }
   const asks = cli.ask !== undefined && !flags.noInput;
@@ -116,7 +116,7 @@ const remainsText = (service: string, { nodes, memory }: Remains): string =>
   [
     ...(nodes.length === 0
       ? []
-      : [`latch, started and intent in /var/lib/quorate/${service} on ${nodes.join(", ")}`]),
+      : [`the files latch, started and intent in /var/lib/quorate/${service} on ${nodes.join(", ")}`]),
     ...(memory ? ["this manager's memory of the cluster"] : []),
   ].join("; ") || "nothing";
 
@@ -138,8 +138,8 @@ function report(cli: Cli, flags: ForgetFlags, service: string, end: Forgotten): 
       ]);
     case "nothing": {
       const others = end.others.length === 0
-        ? "no node has a latch"
-        : `latches are of ${end.others.join(", ")}`;
+        ? "no node has an identity record"
+        : `the nodes' identity records are of ${end.others.join(", ")}`;
       return good([`there is no record of cluster ${id}: ${others}`]);
     }
     case "refused":

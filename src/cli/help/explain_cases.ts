@@ -14,7 +14,7 @@ export const cases: Readonly<Record<Case, CaseDescription>> = {
   bootstrap: {
     when: "every host proves that there is no cluster yet, or an earlier bootstrap was interrupted",
     does:
-      "starts all members as a new cluster, waits until they are healthy, and writes a latch on each node",
+      "starts all members as a new cluster, waits until they are healthy, and records each member's identity on its node",
   },
   restart: {
     when: "the quorum is lost because the processes are down, and the members still have their data",

@@ -105,7 +105,7 @@ export function provisionalConfigs(
       service: serviceName(plugin.name, wishes),
       plugin: plugin.file ?? plugin.name,
       remarks: [{ kind: "readOnly", evidence: "the cluster cannot be adopted", unblock: "" }],
-      unconfirmed: "the settings or latches on the hosts",
+      unconfirmed: "the settings or identity records on the hosts",
       options: withOverrides(candidate, wishes),
       nodeOptions: withoutOverridden(nodeOptions?.[index] ?? {}, wishes),
     })

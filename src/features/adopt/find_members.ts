@@ -142,7 +142,7 @@ async function withoutQuorum(
     if (refused !== undefined) return { ...refused, remarks: refused.remarks.map(withOutdatedAddress) };
     // If the operator has named several hosts, and no setting or latch names another, a wider search would find nothing.
     const areMembersGuessed = namedCount === 1 || hosts.length > namedCount;
-    const unconfirmed = "the settings or latches on the hosts";
+    const unconfirmed = "the settings or identity records on the hosts";
     return { hosts, notes, areMembersGuessed, doubts: [ONLY_SETTINGS], unconfirmed };
   }
   const { members, nodes } = stored;
@@ -155,7 +155,7 @@ async function withoutQuorum(
 /** No login helps if the address now belongs to someone else's machine. */
 const withOutdatedAddress = (remark: SetupProblem): SetupProblem => ({
   ...remark,
-  unblock: `${remark.unblock}. The address comes from settings or a latch, and may be outdated. ` +
+  unblock: `${remark.unblock}. The address comes from settings or an identity record, and may be outdated. ` +
     "If no member has it now, write the config yourself, with `existing: true`",
 });
 
@@ -221,7 +221,7 @@ function servesWithout(named: readonly ProbedHost[], members: readonly Member[])
     kind: "stop",
     comesFirst: true,
     evidence:
-      `the member list, settings or latches on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
+      `the member list, settings or identity records on ${given} lead to ${serving}, where a cluster serves that has no member on ${given}`,
     unblock:
       `check with the service's own client whether the cluster on ${serving} has your data. If so, give one of its hosts as --from. ` +
       `If it was started by mistake and no client needs it, stop the service on ${serving}, and repeat this command`,

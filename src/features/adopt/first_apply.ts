@@ -36,9 +36,7 @@ export function firstApplyText(plan: ServicePlan): string {
     ),
   );
   return [
-    `the first \`quorate apply\` would only latch ${
-      [...names].join(", ")
-    }, which records each node's member ID on that node`,
+    `the first \`quorate apply\` would only record the identity of ${[...names].join(", ")} on those nodes`,
     ...(keys.size === 0 ? [] : [`set ${[...keys].join(", ")} there for the next start`]),
     ...others,
   ].join("; ") + "; nothing is restarted";

@@ -78,7 +78,8 @@ export function unconfirmedNotes(seen: Observation, adopt: Discovery): readonly 
 /** Settings often name only the members that a cluster had when this one joined. */
 export const ONLY_SETTINGS: SetupProblem = {
   kind: "note",
-  evidence: "no member list could be read, so the members are a guess from the settings or latches. " +
+  evidence:
+    "no member list could be read, so the members are a guess from the settings or identity records. " +
     "The cluster may have other members, and they may still serve",
   unblock:
     "before you start a new cluster, repeat this command with a further --from for each other reachable host that may be a member. " +

@@ -151,7 +151,9 @@ export const diskLoss = (situation: AuditInput): readonly AuditFinding[] =>
     const inactive = cannotAct(situation, "rejoin");
     const unready = notReady(situation, "repair", (name) => name === node.name);
     const gap = inactive ??
-      (facts.latch === "none" ? { evidence: "it has no latch yet", unblock: "quorate apply" } : undefined) ??
+      (facts.latch === "none"
+        ? { evidence: "Quorate has not recorded its identity yet", unblock: "quorate apply" }
+        : undefined) ??
       lacks(
         planAfter(situation, after),
         (change) => change.case === "repairWiped" && change.node.name === node.name,

@@ -23,7 +23,7 @@ function kindOf({ planned, unstable, lostMs, reducedMs, entries }: Incident): st
   if (planned) return "planned change";
   if (lostMs > 0 || entries.some(({ kind, failed }) => kind === "quorum" && failed)) return "quorum lost";
   if (unstable) return "unstable";
-  return reducedMs > 0 ? "margin reduced" : "quorum unknown";
+  return reducedMs > 0 ? "fault tolerance reduced" : "quorum unknown";
 }
 
 function factsOf(incident: Incident): readonly (readonly [string, string])[] {
@@ -34,7 +34,7 @@ function factsOf(incident: Incident): readonly (readonly [string, string])[] {
   const noLoss = unknownMs > 0 || incident.unstable ? "no loss of quorum seen" : "quorum held";
   const impact = [
     lostMs > 0 ? `quorum lost for ${lengthText(lostMs)}` : noLoss,
-    ...reducedMs > 0 ? [`margin reduced for ${lengthText(reducedMs)}`] : [],
+    ...reducedMs > 0 ? [`fault tolerance reduced for ${lengthText(reducedMs)}`] : [],
     ...unknownMs > 0 ? [`unknown for ${lengthText(unknownMs)}`] : [],
   ];
   return [

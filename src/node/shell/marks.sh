@@ -104,7 +104,7 @@ quorate_forget() (
 	latch=/var/lib/quorate/$service/latch
 	[ -e "$latch" ] || exit 0
 	if ! grep -qxF "clusterId=$cluster" "$latch"; then
-		quorate_fail "the latch is not of cluster $cluster"
+		quorate_fail "the identity record is not of cluster $cluster"
 		exit
 	fi
 	quorate_stopped "$unit" "$process" "$dir" || exit
@@ -129,7 +129,7 @@ quorate_first() {
 		return 1
 	fi
 	if [ -e "$first_marks/latch" ]; then
-		quorate_fail "a latch lies here: the service was formed before"
+		quorate_fail "this node has an identity record, so the service was formed before"
 		return 1
 	fi
 

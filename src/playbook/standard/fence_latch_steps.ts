@@ -192,7 +192,7 @@ export function latch(node: HostNode, layout: ServiceLayout, former: readonly st
   const formerLine = former.length === 0 ? sh`` : sh` ${`former=${former.join(",")}`}`;
   const command = sh`quorate_latch ${service} ${dataDir} ${id} ${diskId} ${lines}${formerLine}`;
   return step(`latch:${node.name}`, run(command), {
-    title: `record the member id on ${node.name} (latch)`,
+    title: `record the member id on ${node.name}`,
     on: onNode(node),
     effect: effect("latches", node),
     idempotent: true,
@@ -206,7 +206,7 @@ export function latch(node: HostNode, layout: ServiceLayout, former: readonly st
 export const clearLatch = (node: HostNode, seen: Observation, layout: ServiceLayout) =>
   given(typeof seen.nodes[node.name]?.latch === "object", () => [
     step(`leave-latch:${node.name}`, run(sh`quorate_unmark ${layout.service} latch`), {
-      title: `delete the recorded member id on ${node.name} (latch)`,
+      title: `delete the recorded member id on ${node.name}`,
       on: onNode(node),
       effect: effect("unlatches", node),
       idempotent: true,

@@ -50,7 +50,7 @@ export const hostCases = {
         sh`quorate_forget ${change.service} ${change.cluster} ${change.unit} ${change.process} ${change.dataDir}`,
       ),
       {
-        title: `delete the latch of cluster ${change.cluster} on ${change.node.name}`,
+        title: `delete the identity record of cluster ${change.cluster} on ${change.node.name}`,
         on: onNode(change.node),
         effect: { does: "forgets", node: change.node.name, cluster: change.cluster },
         idempotent: true,

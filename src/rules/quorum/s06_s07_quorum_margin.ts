@@ -56,7 +56,10 @@ export function quorumOrMarginLoss(
   const { unhealthy, from, to, isCertain } = loss;
   return {
     rule: "S7",
-    evidence: `${what} ${isCertain ? "would" : "could"} lower the margin from ${from} to ${to} while ` +
+    evidence:
+      `${what} ${
+        isCertain ? "would" : "could"
+      } lower the number of tolerated failures from ${from} to ${to} while ` +
       `${namesOf(unhealthy)} ${unhealthy.length === 1 ? "is" : "are"} unhealthy`,
     unblock: `first repair ${namesOf(unhealthy)}`,
     reason: { kind: "marginAtRisk", ...about, members: unhealthy.map((member) => member.id) },

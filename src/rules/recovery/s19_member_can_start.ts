@@ -29,7 +29,7 @@ export function cannotRun(seen: Observation, node: Pick<HostNode, "name">): stri
     return `${node.name} holds data of cluster ${clusterId}, which was replaced in an earlier recovery`;
   }
   if (typeof facts.latch !== "string" && !isLatchedAs(memberId)) {
-    return `the data on ${node.name} is from member ${memberId}, but the node's latch names member ${facts.latch.memberId}`;
+    return `the data on ${node.name} is from member ${memberId}, but the node's identity record names member ${facts.latch.memberId}`;
   }
   if (facts.process === "yes") return undefined;
   const laterHistory = whyHistoryForbidsStart(seen, node.name);

@@ -74,7 +74,7 @@ export function servesNow(seen: Observation, replaced: readonly string[] = []): 
   const unblock = hasOnlyUnstartedSuccessor(seen, id)
     ? "a recovery was interrupted before its new cluster started. To finish the recovery, " +
       `stop the old cluster on ${names} and run this command again. That loses all writes since the recovery began. To keep the old ` +
-      "cluster, delete the latch of the new cluster, then run quorate apply to bring all members back"
+      "cluster, delete the new cluster's file /var/lib/quorate/SERVICE/latch, then run quorate apply to bring all members back"
     : "this cluster was replaced in an earlier recovery, and lacks all writes since. Bring the hosts of the new cluster " +
       `back. If those hosts are gone for good, stop the service on ${names}, and run this command again`;
   return { ...problem, unblock, preconditions: stoppedOn(nodes) };
@@ -231,7 +231,7 @@ function unreadableHost(
   if (facts.latch === "unknown") {
     return {
       rule: "S24",
-      evidence: `the latch on ${node} cannot be read`,
+      evidence: `the identity record on ${node} (the file \`latch\` in /var/lib/quorate) cannot be read`,
       unblock: `look at /var/lib/quorate on ${node}`,
       reason: { kind: "unreadable", node, what: "latch" },
     };

@@ -17,7 +17,7 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
   const nodes = found.map(({ node }) => node);
   const byPaths = Map.groupBy(
     found,
-    ({ used, latched }) => `${used}, but its latch says that the data is in ${latched}`,
+    ({ used, latched }) => `${used}, but Quorate has recorded that the data is in ${latched}`,
   );
   // A majority may have begun another history, which a member with the former data must not join.
   const wayBack = nodes.length >= seen.quorum.needed

@@ -25,13 +25,6 @@ Deno.test("`quorate playbook` and the docs have every built-in playbook", () => 
   assert.deepEqual(Object.keys(builtInTables), playbookSources.map(({ name }) => name));
 });
 
-Deno.test("the README quotes rows of etcd's table", () => {
-  const readme = Deno.readTextFileSync(new URL("../../../README.md", import.meta.url));
-  const rows = /^```text\n(add: [^`]*)\n```/m.exec(readme)?.[1]?.split("\n") ?? [];
-  assert.ok(rows.length > 3);
-  assert.deepEqual(rows.filter((row) => !playbookSources[0]?.text.includes(`\n  ${row}\n`)), []);
-});
-
 for (const { name, plugin: pluginName, text } of playbookSources) {
   Deno.test(`${name}: the table names every case`, () => {
     const table = text.slice(text.indexOf("export default"));

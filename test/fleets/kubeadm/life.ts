@@ -32,7 +32,7 @@ export async function audit(site: KubeadmSite): Promise<void> {
 /** Quorate adopts the cluster, and seals its manifests. */
 export async function adopt(site: KubeadmSite): Promise<void> {
   const before = await site.traces(THREE);
-  await site.says(2, /the first apply seals these manifests/, "init", "--from", "n1");
+  await site.says(2, /the first apply edits these manifests/, "init", "--from", "n1");
   await site.says(0, /3 of 3 voters healthy.* is not sealed/, "status");
   assert.equal(await site.traces(THREE), before, "init and status change nothing");
   await site.edit(...THREE);
@@ -129,7 +129,7 @@ export const stages: Stages = {
     );
     await site.says(3, /kubeadm is running on n1/, "apply");
     await lab.must("n1", "echo >/run/config; rm /run/config; while pgrep -x kubeadm; do sleep 0.1; done");
-    assert.match((await site.apply()).err, /seal the manifest on n2/);
+    assert.match((await site.apply()).err, /edit the manifest on n2/);
   },
 
   async "a stray copy of the manifest is reported, and blocks a fence"(site) {
@@ -159,7 +159,7 @@ export const stages: Stages = {
     await site.apply();
     await site.plane.phases("n3", "etcd local");
     await servesAlone(site, "n3");
-    await site.says(5, /fence n3.* n3 holds data or a latch of cluster/, "apply", "-v");
+    await site.says(5, /fence n3.* n3 has data or an identity record of cluster/, "apply", "-v");
     assert.ok(!await site.runsEtcd("n3"));
     await site.lab.must("n3", "rm -r /var/lib/etcd/member");
     await site.set("members", THREE);

@@ -187,7 +187,7 @@ onHost.test("quorate_forget takes away the marks of the cluster that it was give
   const marks = ["fenced", "latch", "started"];
   for (const mark of marks) host.write(`state/metadata/${mark}`, "quorate=1\nclusterId=c1\nmemberId=a1\n");
   const other = await forget("c");
-  assert.deepEqual([other.code, other.err], [1, "the latch is not of cluster c\n"]);
+  assert.deepEqual([other.code, other.err], [1, "the identity record is not of cluster c\n"]);
   host.unit({ ActiveState: "active" });
   assert.match((await forget("c1")).err, /etcd\.service is not stopped/);
   assert.deepEqual(host.list("state/metadata"), marks);

@@ -22,7 +22,7 @@ Deno.test("quorumOf() counts how many more failures are tolerated", () => {
   for (const [voters, healthy, needed, margin] of table) {
     assert.deepEqual(quorumOf(voters, healthy), { voters, healthy, needed, margin });
   }
-  assert.equal(quorumText(quorumOf(3, 2)), "2 of 3 voters healthy, 2 needed, margin 0");
+  assert.equal(quorumText(quorumOf(3, 2)), "2 of 3 voters healthy, 2 needed");
 });
 
 Deno.test("three-valued and, or and not yield unknown only if the known values do not decide", () => {

@@ -241,7 +241,10 @@ Deno.test("S3: the leftovers of a failed join are not called another cluster, an
     /stop the service on n4, n5, keep it stopped, and move/,
   );
   const latched = { ...stopped, ...latch(identity) };
-  assert.match(foreignData(clusterId, [latched])[0]?.evidence ?? "", /holds data or a latch of cluster ffff/);
+  assert.match(
+    foreignData(clusterId, [latched])[0]?.evidence ?? "",
+    /has data or an identity record of cluster ffff/,
+  );
 });
 
 // https://ceph.io/en/news/blog/2026/mon-recovery-from-osds/
@@ -252,9 +255,9 @@ Deno.test("S3: with data of one cluster and a latch of another, only one of the 
     const advice = foreignData(serving, nodes)[0]?.unblock ?? "";
     assert.match(
       advice,
-      new RegExp(`If it is ${clusterId}, [^.]* keep the data, [^.]* latch [^.]* on n1, n2\\.`),
+      new RegExp(`If it is ${clusterId}, [^.]* keep the data, [^.]* .latch. [^.]* on n1, n2\\.`),
     );
-    assert.match(advice, /If it is ffff, keep the latch: stop .* move all its data aside$/);
+    assert.match(advice, /If it is ffff, keep that file: stop .* move all its data aside$/);
   }
 });
 

@@ -291,7 +291,7 @@ Deno.test("restore accounts for the voters on a disk, and replaces the cluster t
     judgeRestore(t, look({ n1: blank }), { n1: bare, n4: bare }, { gone: ["n2", "n3"], known });
   assert.match(shown(restored({ clusterId: "c2", former: ["c1"] })), /cluster c2, c1: it is stopped only on/);
   assert.doesNotMatch(shown(restored({ clusterId: "c2" })), /unconfirmed/);
-  assert.match(shown(restored({})), /unconfirmed +no disk or latch lists the members/);
+  assert.match(shown(restored({})), /unconfirmed +no disk or identity record lists the members/);
 });
 
 Deno.test("a second loss after a finished recovery is not taken for an interrupted recovery", () => {

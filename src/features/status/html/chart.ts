@@ -27,7 +27,7 @@ const STATES = {
   learner: "no vote",
   unknown: "unknown",
   maintenance: "maintenance",
-  reduced: "margin reduced",
+  reduced: "fault tolerance reduced",
   noQuorum: "without quorum",
   unhealthy: "unhealthy",
   unreachable: "unreachable",

@@ -38,7 +38,7 @@ function impactHtml({ lostMs, reducedMs, unknownMs, unstable }: Incident): strin
   const parts = [
     lostMs > 0 ? `<b class="red">quorum lost for ${duration(lostMs)}</b>` : "",
     unstable ? "<span>unstable</span>" : "",
-    reducedMs > 0 ? `<span>margin reduced for ${duration(reducedMs)}</span>` : "",
+    reducedMs > 0 ? `<span>fault tolerance reduced for ${duration(reducedMs)}</span>` : "",
     unknownMs > 0 ? `<span>unknown for ${duration(unknownMs)}</span>` : "",
   ];
   return `<span class="impact">${parts.filter((part) => part !== "").join(", ")}</span>`;

@@ -35,7 +35,7 @@ Deno.test("init reports what the first apply writes besides the latches", () => 
   assert.equal(onlyLatches(plan), true);
   assert.equal(
     firstApplyText(plan),
-    "the first `quorate apply` would only latch n2, n3, n1, which records each node's member ID on that node; " +
+    "the first `quorate apply` would only record the identity of n2, n3, n1 on those nodes; " +
       "set ETCD_INITIAL_CLUSTER, ETCD_INITIAL_CLUSTER_STATE there for the next start; nothing is restarted",
   );
   assert.equal(firstApplyText(planOf({}, true)), "the first `quorate apply` would change nothing");

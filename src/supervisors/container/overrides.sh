@@ -64,7 +64,7 @@ sv_restart() {
 # Every start begins with this. A container that has exited still holds the name.
 sv_reset() {
 	case $(sv_state "$1") in
-	inactive | failed) ! container_is "$1" || container_daemon_stopped || [ -n "$(container_pid 2>/dev/null || echo unknown)" ] || container_remove ;;
+	inactive | failed) ! container_is "$1" || container_daemon_stopped || [ -n "$(container_pid 2>/dev/null || echo unknown)" ] || container_remove 0 ;;
 	esac
 	plain_sv_reset "$1"
 }

@@ -201,6 +201,19 @@ Deno.test("a stopped unit proves nothing while the runtime reports its container
   assert.equal(await stopped(), "");
 });
 
+Deno.test("before a start, a container is removed only if the runtime reports that it has exited", async () => {
+  await using host = new Host();
+  const pid = await host.start();
+  for (
+    const [answer, isRemoved] of [["echo 0", true], [`echo ${pid}`, false], ["exit 125", false]] as const
+  ) {
+    const calls = host.write("podman-calls", "");
+    host.program("podman", `echo "$*" >>${calls}; ${answer}`);
+    await run(host, `${PODMAN} kv:1`, "sv_reset kv.service");
+    assert.equal(host.read("podman-calls").includes("rm --force kv\n"), isRemoved, answer);
+  }
+});
+
 Deno.test("what is not supported in containers is refused", () => {
   const bootstrap: Change = { case: "bootstrap", nodes: [n1], token: "t" };
   const seen = cluster(target("n1"), "n1");

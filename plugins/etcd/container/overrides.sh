@@ -40,7 +40,7 @@ etcd_join() {
 }
 
 # etcd exits if a setting is both a flag and a variable, so each one comes in the form that the unit uses.
-# Reads: etcd_flags (from etcd_stand_in).
+# Reads: etcd_flags (from etcd_unit_flags).
 etcd_once() {
 	etcd_unit=$1
 	shift

@@ -47,7 +47,7 @@ etcd_preflight_skipped() {
 
 # KEY=VALUE…: writes what the test start needs.
 # Reads: client, file, peer (from the caller); dir, unit (from etcd_try); etcd_also (from etcd_start_alone).
-# Reads: etcd_flags, etcd_mounts (from etcd_stand_in); name (from quorate_trial_text); nl (from etcd_read_unit).
+# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); etcd_mounts (from etcd_stand_in); name (from quorate_trial_text); nl (from etcd_read_unit).
 # Reads: quorate_host (from quorate_endpoint); quorate_log_dir (from src/node/shell.ts); trial_dir (from quorate_trial).
 etcd_preflight_files() {
 	quorate_trial_files || return
@@ -75,7 +75,7 @@ $etcd_mounts" "$quorate_host" "$etcd_named"
 }
 
 # KEY=VALUE…: with these changes, the election timeout is at least five heartbeats and at most 50 s (embed.Config.Validate).
-# Reads: etcd_flags (from etcd_stand_in); nl (from etcd_read_unit); value (from etcd_pick).
+# Reads: etcd_flags (from etcd_data_there or etcd_start_alone); nl (from etcd_read_unit); value (from etcd_pick).
 etcd_has_valid_times() (
 	strongest=$nl
 	for pair; do strongest=$strongest$pair$nl; done

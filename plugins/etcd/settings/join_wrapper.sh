@@ -7,14 +7,14 @@
 etcd_stand_in() {
 	etcd_program
 	[ -n "$etcd_program" ] || { quorate_cannot="nothing tells which program the unit starts as etcd" && quorate_fail "$quorate_cannot"; return; }
-	etcd_dir=$1 etcd_as=$1/bin/$2 etcd_keys='' etcd_flags='' etcd_yaml='' etcd_json=''
+	etcd_dir=$1 etcd_as=$1/bin/$2 etcd_keys='' etcd_added_flags='' etcd_yaml='' etcd_json=''
 	shift 2
 	etcd_names=$(for etcd_pair; do printf '%s ' "${etcd_pair%%=*}"; done | tr A-Z_ a-z-)
 	for etcd_pair; do
 		etcd_key=${etcd_pair%%=*} etcd_wanted=${etcd_pair#*=} etcd_flag=${etcd_names%% *}
 		etcd_flag=${etcd_flag#etcd-} etcd_names=${etcd_names#* }
 		case $etcd_wanted in *[\"\'\\\$\`]*) quorate_fail "$etcd_key holds a quote"; return ;; esac
-		etcd_keys="$etcd_keys $etcd_key" etcd_flags="$etcd_flags '--$etcd_flag=$etcd_wanted'"
+		etcd_keys="$etcd_keys $etcd_key" etcd_added_flags="$etcd_added_flags '--$etcd_flag=$etcd_wanted'"
 		case $etcd_key in
 		ETCD_HEARTBEAT_INTERVAL | ETCD_ELECTION_TIMEOUT) ;;
 		ETCD_LOG_OUTPUTS) etcd_wanted="[\"$etcd_wanted\"]" ;;
@@ -37,7 +37,7 @@ $etcd_flag: $etcd_wanted" etcd_json="$etcd_json, \"$etcd_flag\": $etcd_wanted"
 			--config-file=* | -config-file=*) quorate_file=\${quorate_word#*=} ;;
 			esac
 		done
-		[ -n "\$quorate_file" ] || exec '$etcd_as' "\$@"$etcd_flags
+		[ -n "\$quorate_file" ] || exec '$etcd_as' "\$@"$etcd_added_flags
 		quorate_text=\$(cat -- "\$quorate_file") || exit
 		case \$(printf '%s' "\$quorate_text" | tr -d ' \t\n' | head -c 1) in
 		'{') quorate_text=\${quorate_text%'}'*}'$etcd_json}' ;;
@@ -103,7 +103,7 @@ etcd_is_place() {
 }
 
 # KEY=VALUE…: after etcd_unit_flags, the next start of $unit gets the name and the cluster among these, through the wrapper if need be.
-# Reads: etcd_flags (from etcd_stand_in); nl (from etcd_read_unit); unit (from etcd_join or etcd_first_start).
+# Reads: etcd_flags (from etcd_unit_flags); nl (from etcd_read_unit); unit (from etcd_join or etcd_first_start).
 # Reads: value (from etcd_pick).
 etcd_tell_cluster() {
 	etcd_read_unit || return

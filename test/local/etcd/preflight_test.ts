@@ -157,6 +157,14 @@ Deno.test("S12: a join that must override the unit's flags is refused before sys
   assert.match(no ?? "", /which cluster to join, and it cannot be told otherwise: that takes systemd 240$/);
 });
 
+Deno.test("S12: such a join is also refused if systemd cannot mount the wrapper in the test start", async () => {
+  const flags = {
+    ExecStart: "{ path=/etcd ; argv[]=/etcd --initial-cluster-state=new ; ignore_errors=no ; pid=0 }",
+  };
+  const { no } = await tries({ shown: flags, code: 1, says: "quorate-ended exit-code 226\n" });
+  assert.match(no ?? "", /cannot be told otherwise: systemd cannot mount anything for a unit there$/);
+});
+
 Deno.test("S12: what is known to fail is reported without a test start", async () => {
   using taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr;

@@ -13,7 +13,12 @@ quorate_private_dir() {
 
 # DIR MODE OWNER: creates a directory and those above it, or sets the mode and the owner (USER:GROUP) of an existing one.
 quorate_make_dir() (
-	real=$(quorate_real_path "$1") && (umask 022 && mkdir -p -- "$real") && quorate_enter_real "$real" && chmod -- "$2" . && chown -- "$3" .
+	dir=$1 mode=$2 owner=$3
+	real_dir=$(quorate_real_path "$dir") || exit
+	(umask 022 && mkdir -p -- "$real_dir") || exit
+	# From inside the directory, nobody can replace it with a link any more.
+	quorate_enter_real "$real_dir" || exit
+	chmod -- "$mode" . && chown -- "$owner" .
 )
 
 # PATH…: gives these files and directories, which are in a directory of root, to the chosen user.

@@ -1,7 +1,9 @@
-# What differs from systemd if the unit runs a container. The container's process is no child of the unit: it survives a killed
-# client, so stops, fences and the search for processes also ask the runtime.
+# Replaces those functions of systemd that differ if the unit runs a container. Each original stays available with the prefix `plain_`.
+#
+# The container's process is no child of the unit: it survives a killed client. So stops, fences and the search for processes also
+# ask the container runtime.
 
-# UNIT: it is the service's own unit and runs a container, which container_read has now read.
+# UNIT: succeeds if UNIT is the service's own unit, and runs a container. The container_* variables then describe that container.
 # Reads: container_unit (from src/supervisors/container/mod.ts); unit (from the caller).
 container_is() {
 	[ "$1" = "${container_unit:-$unit}" ] && container_read "$1"
@@ -44,35 +46,50 @@ quorate_pids() (
 	exit "$code"
 )
 
+# UNIT SECONDS: stops the unit, and then removes its container.
 sv_stop() {
 	plain_sv_stop "$@" || return
-	! container_is "$1" || container_remove 20
+	if container_is "$1"; then container_remove 20; fi
 }
 
+# UNIT: kills the unit and its container.
 sv_kill() {
 	plain_sv_kill "$1"
-	! container_is "$1" || container_remove 0
+	if container_is "$1"; then container_remove 0; fi
 }
 
-# A container that has outlived its unit would keep the new one from starting.
-# Reads: quorate_waited (from src/engine/steps/step_context.ts).
+# UNIT: restarts the unit. A container that has outlived its unit would keep the new one from starting, so it is stopped first.
 sv_restart() {
-	[ "${quorate_waited:-0}" -gt 0 ] || [ "$(sv_state "$1")" = active ] || sv_stop "$1" 60 || return
+	if quorate_is_first_call && [ "$(sv_state "$1")" != active ]; then
+		sv_stop "$1" 60 || return
+	fi
 	plain_sv_restart "$1"
 }
 
-# Every start begins with this. A container that has exited still holds the name.
+# UNIT: clears the unit's failed state. Every start begins with this, so it also removes an exited container, which still holds the name.
 sv_reset() {
 	case $(sv_state "$1") in
-	inactive | failed) ! container_is "$1" || container_daemon_stopped || [ -n "$(container_pid 2>/dev/null || echo unknown)" ] || container_remove 0 ;;
+	inactive | failed)
+		if container_is "$1" && container_has_exited; then container_remove 0; fi
+		;;
 	esac
 	plain_sv_reset "$1"
 }
 
+# Succeeds if the runtime answers, and reports no process for the container.
+container_has_exited() {
+	! container_daemon_stopped && [ -z "$(container_pid 2>/dev/null || echo unknown)" ]
+}
+
+# UNIT: fails if the runtime would restart the container by itself, and cannot be told to remove it now.
 # Reads: container_restart, container_runtime (from container_read).
 sv_can_fence() {
-	! container_is "$1" || [ -z "$container_restart" ] || { ! container_daemon_stopped && container_pid >/dev/null; } ||
-		{ quorate_fail "$container_runtime does not answer, and would restart the container later (--restart=$container_restart): start it"; return; }
+	if container_is "$1" && [ -n "$container_restart" ]; then
+		if container_daemon_stopped || ! container_pid >/dev/null; then
+			quorate_fail "$container_runtime does not answer, and would restart the container later (--restart=$container_restart): start it"
+			return
+		fi
+	fi
 	plain_sv_can_fence "$1"
 }
 
@@ -103,11 +120,14 @@ quorate_can_try() {
 	return 1
 }
 
+# UNIT DIR: creates the data directory. A new, empty one is given to the user of the container.
 quorate_data_dir() {
+	owned_unit=$1 owned_dir=$2
 	plain_quorate_data_dir "$@" || return
-	[ -O "$2" ] && quorate_is_bare "$2" && container_is "$1" || return 0
-	container_uid=$(container_owner) || return
-	[ -z "$container_uid" ] || (quorate_enter "$2" && chown -- "$container_uid" .)
+	if [ -O "$owned_dir" ] && quorate_is_bare "$owned_dir" && container_is "$owned_unit"; then
+		container_uid=$(container_owner) || return
+		if [ -n "$container_uid" ]; then (quorate_enter "$owned_dir" && chown -- "$container_uid" .); fi
+	fi
 }
 
 # The unit's user only runs the runtime's client, and cannot read the copy of the image.
@@ -116,17 +136,25 @@ quorate_unit_user() {
 	return 1
 }
 
-# Settings name paths as the container sees them.
+# FILE KEY=VALUE…: writes settings, with each path translated into the one that the container sees.
 # Reads: container_of (from container_read); container_unit (from src/supervisors/container/mod.ts); unit (from the caller).
 quorate_set_keys() (
-	container_read "${container_unit:-$unit}" || { quorate_fail "$(container_obstacle "${container_unit:-$unit}" | head -n 1)"; exit; }
 	file=$1
 	shift
+	if ! container_read "${container_unit:-$unit}"; then
+		quorate_fail "$(container_obstacle "${container_unit:-$unit}" | head -n 1)"
+		exit
+	fi
+	# Each turn takes one pair from the front of the arguments, and appends its translation.
 	for pair; do
 		shift
+		path=${pair#*=}
 		case $pair in
 		*_FILE=/* | *_DIR=/* | *Dir=/* | *.location=/*)
-			[ ! -e "${pair#*=}" ] || container_sees "${pair#*=}" || { quorate_fail "$container_of does not mount ${pair#*=} into its container"; exit; }
+			if [ -e "$path" ] && ! container_sees "$path"; then
+				quorate_fail "$container_of does not mount $path into its container"
+				exit
+			fi
 			;;
 		esac
 		case $pair in *=/*) pair=$(printf '%s\n' "$pair" | container_paths inside) ;; esac

@@ -31,16 +31,11 @@ container_pid() (
 # SECONDS: removes the container, which its unit recreates at each start. A running container gets SECONDS to exit.
 # Reads: container_name (from container_read or container_preflight); container_runtime (from container_read).
 container_remove() (
+	seconds=$1
 	exec >/dev/null 2>&1
-	! container_daemon_stopped || exit 0
-	pid=$(container_pid) tries=$((5 * $1))
-	[ -z "$pid" ] || [ "$tries" = 0 ] || case $container_runtime in
-	*ctr)
-		container_cli 10 task kill "$container_name"
-		while [ "$tries" -gt 0 ] && grep -qs '^State:.[^ZX]' "/proc/$pid/status"; do tries=$((tries - 1)) && sleep 0.2; done
-		;;
-	*) container_cli $(($1 + 10)) stop -t "$1" "$container_name" ;;
-	esac
+	if container_daemon_stopped; then exit 0; fi
+	pid=$(container_pid)
+	if [ -n "$pid" ] && [ "$seconds" != 0 ]; then container_stop "$pid" "$seconds"; fi
 	case $container_runtime in
 	*ctr)
 		container_cli 20 task delete --force "$container_name"
@@ -49,6 +44,24 @@ container_remove() (
 	*) container_cli 30 rm --force "$container_name" ;;
 	esac
 	exit 0
+)
+
+# PID SECONDS: asks the container to stop, and waits at most SECONDS for its process to exit.
+# Reads: container_name (from container_read or container_preflight); container_runtime (from container_read).
+container_stop() (
+	pid=$1 seconds=$2
+	case $container_runtime in
+	*ctr)
+		# ctr only sends the signal, so this waits until the process is gone or a zombie.
+		container_cli 10 task kill "$container_name"
+		tries=$((5 * seconds))
+		while [ "$tries" -gt 0 ] && grep -qs '^State:.[^ZX]' "/proc/$pid/status"; do
+			tries=$((tries - 1))
+			sleep 0.2
+		done
+		;;
+	*) container_cli $((seconds + 10)) stop -t "$seconds" "$container_name" ;;
+	esac
 )
 
 # PROCESS DIR: prints the processes of this name that have DIR mounted, or a directory above it.
@@ -218,8 +231,11 @@ container_amend() (
 	} | sed 's/[\\"]/\\&/g;s/[%$]/&&/g;s/.*/"&"/' | tr '\n' ' ')
 	# The amended command bypasses the unit's script. Its variables go into a file, because all users can read a unit's properties.
 	variables=$(container_all script-env | sed 's/[\\"$`]/\\&/g;s/=\(.*\)/="\1"/') file=''
-	[ -z "$variables" ] || file=${drop%/*}.quorate-env
-	mkdir -p -- "${drop%/*}" && { [ -z "$file" ] || quorate_replace "$file" 600 "$variables"; } || exit
+	mkdir -p -- "${drop%/*}" || exit
+	if [ -n "$variables" ]; then
+		file=${drop%/*}.quorate-env
+		quorate_replace "$file" 600 "$variables" || exit
+	fi
 	quorate_replace "$drop" 600 "# Quorate amends the command for one start. This file is deleted when that start ends.
 [Service]
 Restart=no

@@ -37,9 +37,9 @@ sv_state() {
 	if init_script_died "$1"; then echo failed && return 3; else plain_sv_state "$1"; fi
 }
 
-# Every start begins with this. systemd does nothing to start a unit that is active.
+# UNIT: every start begins with this. systemd would not start a unit that counts as active, so one whose process has died is stopped.
 sv_reset() {
-	! init_script_died "$1" || sv_stop "$1" 60
+	if init_script_died "$1"; then sv_stop "$1" 60; fi
 	plain_sv_reset "$1"
 }
 

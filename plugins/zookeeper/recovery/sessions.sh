@@ -1,26 +1,35 @@
-# Ends the sessions that would have expired since the data was current. A server gives every stored session a new timeout at its start.
-# Its client could then resume it, and would hold locks and caches again that it had lost: no watch reports data that went back.
+# During a recovery, ends the client sessions that would have expired since the data was written.
+#
+# At its start, a server gives every stored session a new timeout. A client could then resume its old session, and would hold locks
+# and caches again that it had lost: no watch reports that data went back.
 
 # DIR: prints the seconds since the last write to a log. A server writes snapshots also when it only restarts.
 zk_log_age() (
 	cd -- "$(zk_logs_of "$1")/version-2" && zk_file_age "$(zk_newest log | head -n 1)"
 )
 
-# DIR: raises zk_age_ms to the age of the logs there. The operator may have taken long to confirm, and a backup file may have been copied.
+# DIR: raises zk_age_ms, the age of the data, to the age of the logs in DIR. The operator may have taken long to confirm the recovery.
+# The age 0 means "unknown", and stays. The age is never lowered, because a backup that was copied has a newer time.
 zk_update_age() {
-	[ "${zk_age_ms:-0}" != 0 ] || return 0
-	zk_age_seconds=$(zk_log_age "$1" 2>/dev/null) || { zk_age_ms=0 && return; }
+	if [ "${zk_age_ms:-0}" = 0 ]; then return 0; fi
+	if ! zk_age_seconds=$(zk_log_age "$1" 2>/dev/null); then
+		zk_age_ms=0
+		return 0
+	fi
 	zk_age_ms=$((zk_age_seconds * 1000 > zk_age_ms ? zk_age_seconds * 1000 : zk_age_ms))
 }
 
 # SNAPSHOT AGE: prints the ids of the sessions whose timeout is at most AGE milliseconds, as eight decimal bytes each. With the unknown
 # age 0, it prints all. A snapshot has a header of 16 bytes, the number of sessions (4), and for each its id (8) and its timeout (4).
 zk_expired_sessions() (
-	[ "$(head -c 4 -- "$1")" = ZKSN ] && count=$(od -An -j 16 -N 4 -tu4 --endian=big -- "$1") ||
-		{ quorate_fail "cannot read the sessions in ${1##*/}"; exit; }
+	snapshot=$1 age_ms=$2
+	if [ "$(head -c 4 -- "$snapshot")" != ZKSN ] || ! count=$(od -An -j 16 -N 4 -tu4 --endian=big -- "$snapshot"); then
+		quorate_fail "cannot read the sessions in ${snapshot##*/}"
+		exit
+	fi
 	# od prints one session on each line: fields 1 to 8 are its id, and 9 to 12 its timeout.
-	od -An -v -j 20 -N $((count * 12)) -w12 -tu1 -- "$1" |
-		awk -v age="$2" 'NF == 12 && (age == 0 || (($9 * 256 + $10) * 256 + $11) * 256 + $12 <= age) { print $1, $2, $3, $4, $5, $6, $7, $8 }'
+	od -An -v -j 20 -N $((count * 12)) -w12 -tu1 -- "$snapshot" |
+		awk -v age="$age_ms" 'NF == 12 && (age == 0 || (($9 * 256 + $10) * 256 + $11) * 256 + $12 <= age) { print $1, $2, $3, $4, $5, $6, $7, $8 }'
 )
 
 # ZXID: prints a log (see txn_log.sh) that begins at ZXID, and closes the sessions on standard input. Such a transaction is a header
@@ -46,18 +55,25 @@ zk_closing_log() {
 	}' | while read -r zk_escaped; do printf "$zk_escaped"; done
 }
 
-# AGE: closes those sessions in the running replay. ZooKeeper has no command for that, so the replay restarts with a log that does it.
-# The snapshot that it writes at each start shows which sessions it has.
+# AGE: closes the expired sessions in the temporary server that replays the data (recovery.sh). ZooKeeper has no command for that.
+# So the server is restarted with a further log that closes them. The snapshot that it writes at each start shows what is left.
 # Reads: replay (from zk_replay_empty); unit (from zk_ready).
 zk_end_sessions() {
+	sessions_age_ms=$1
 	for _ in 1 2 3 4; do
-		zk_sessions=$(cd -- "$replay/version-2" && zk_expired_sessions "$(zk_newest snapshot | grep -m 1 -v '\..*\.')" "$1") || return
-		[ -n "$zk_sessions" ] || return 0
-		zk_replay_stop "$unit" && quorate_reclaim "$replay" && zk_drop_superseded "$replay" &&
-			zk_first=$(quorate_log_dir='' && zk_log_end "$replay") || return
+		# The grep skips compressed snapshots, whose names have a second dot.
+		sessions_expired=$(cd -- "$replay/version-2" &&
+			zk_expired_sessions "$(zk_newest snapshot | grep -m 1 -v '\..*\.')" "$sessions_age_ms") || return
+		if [ -z "$sessions_expired" ]; then return 0; fi
+
+		zk_replay_stop "$unit" || return
+		quorate_reclaim "$replay" || return
+		zk_drop_superseded "$replay" || return
 		# The end of the log is `EPOCH ZXID`. The new log begins with the next zxid.
-		zk_first=$((${zk_first#* } + 1))
-		printf '%s\n' "$zk_sessions" | zk_closing_log "$zk_first" >"$replay/version-2/log.$(printf %x "$zk_first")" && zk_replay_start || return 1
+		sessions_log_end=$(quorate_log_dir='' && zk_log_end "$replay") || return
+		sessions_zxid=$((${sessions_log_end#* } + 1))
+		printf '%s\n' "$sessions_expired" | zk_closing_log "$sessions_zxid" >"$replay/version-2/log.$(printf %x "$sessions_zxid")" || return 1
+		zk_replay_start || return 1
 	done
 	quorate_fail "ZooKeeper has not closed the sessions that have expired"
 }

@@ -7,7 +7,8 @@
 const OMISSION = "[…]";
 /** A single sentence may be this long. Only a dump of an object is longer. */
 const LONGEST_SENTENCE = 700;
-const SENTENCE_BREAK = /(?<=[.!?]) (?=[A-Z])/;
+
+export const sentencesOf = (text: string): readonly string[] => text.split(/(?<=[.!?]) (?=[A-Z])/);
 
 /**
  * The first sentences of a text, as many as fit into `length` characters, and at least one. A cut within a sentence could separate
@@ -15,7 +16,7 @@ const SENTENCE_BREAK = /(?<=[.!?]) (?=[A-Z])/;
  */
 export function wholeSentences(text: string, length: number): string {
   if (text.length <= length) return text;
-  const [first = "", ...others] = text.split(SENTENCE_BREAK);
+  const [first = "", ...others] = sentencesOf(text);
   // The end of a chain of errors names the cause.
   const half = LONGEST_SENTENCE / 2;
   let kept = first.length <= LONGEST_SENTENCE

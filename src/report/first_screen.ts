@@ -7,6 +7,7 @@
 import { UNKNOWN_LOSS } from "../classify/way_out/loss.ts";
 import type { Assessment, Availability } from "../model/assessment.ts";
 import type { Diagnosis } from "../model/diagnosis.ts";
+import { sentencesOf } from "../model/log_text.ts";
 import type { Observation } from "../model/observation.ts";
 import { nodesOf, type Problem } from "../model/problem.ts";
 import type { Quorum } from "../model/quorum.ts";
@@ -191,10 +192,9 @@ export function sectionLines(
   };
   const quoted = ({ heading, text }: Quotation): readonly string[] => {
     const width = (columns ?? Infinity) - LABEL_WIDTH - QUOTE_MARK.length;
-    return [
-      ...prose(heading),
-      ...wrap(text, width).flatMap((line) => pieces(line, width)).map((line) => QUOTE_MARK + line),
-    ];
+    // Each sentence begins a line, so that a condition stands beside its advice.
+    const lines = sentencesOf(text).flatMap((one) => wrap(one, width)).flatMap((line) => pieces(line, width));
+    return [...prose(heading), ...lines.map((line) => QUOTE_MARK + line)];
   };
   return [
     ...paragraphs.flatMap(prose),

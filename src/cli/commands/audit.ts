@@ -8,6 +8,7 @@ import { auditOf, withPresentState } from "../../features/audit/audit.ts";
 import { testHosts } from "../../features/audit/host_tests.ts";
 import { assessRemark } from "../../classify/before_adoption.ts";
 import { remarkLinesFor } from "../../features/adopt/report.ts";
+import { startsNewCluster } from "../../model/way.ts";
 import { ONLY_SETTINGS } from "../../features/adopt/unconfirmed.ts";
 import type { SetupProblem } from "../../playbook/contract/adopt.ts";
 import { COLUMNS } from "../../report/wrap.ts";
@@ -144,10 +145,10 @@ async function auditFrom(cli: Cli, flags: AuditFlags, [name]: readonly string[])
     ),
   ];
   await report(cli, flags, audits, invocation);
-  // A guess about a member's data bears on the way back. Further members do not matter to a way that loses nothing.
-  const keepsData = audits[0]?.assessment.ways[0]?.loses === null;
+  // A guess about a member's data bears on the way back. The guess about further members bears only on a new cluster.
+  const keepsCluster = !audits[0]?.assessment.ways.some((way) => startsNewCluster(way) && !way.isLastResort);
   const bearsOnAdvice = (remark: SetupProblem): boolean =>
-    found.doubts.includes(remark) && !(remark === ONLY_SETTINGS && keepsData);
+    found.doubts.includes(remark) && !(remark === ONLY_SETTINGS && keepsCluster);
   const remarks = isVerbose(flags) ? found.remarks : found.remarks.filter(bearsOnAdvice);
   if (remarks.length > 0) {
     say(

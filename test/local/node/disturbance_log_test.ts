@@ -1,23 +1,28 @@
 import assert from "node:assert/strict";
 import type { Logged } from "../../../src/model/stability.ts";
 import shell from "../../../src/node/disturbance_log.sh" with { type: "text" };
+import leaderless from "../../../src/node/leaderless_log.sh" with { type: "text" };
 import { readDisturbances } from "../../../src/node/disturbance_log.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 
-/** Runs the function on a host two hours east of UTC, whose process has the file `server.log` open. */
-async function logged(journal: string, file: string): Promise<Logged> {
+/** Runs the command on a host two hours east of UTC, whose process has the file `server.log` open. */
+async function printed(command: string, journal: string, file: string): Promise<string> {
   using dir = tempFolder();
   Deno.writeTextFileSync(`${dir.path}/journalctl`, `#!/bin/sh\ncat <<'END'\n${journal}\nEND\n`, {
     mode: 0o755,
   });
   Deno.writeTextFileSync(`${dir.path}/server.log`, file);
-  const script = `${shell}\nPATH=$PWD:$PATH; exec 7<server.log; disturbance_log 900 'became leader' kv $$`;
+  const script = `${shell}\n${leaderless}\nPATH=$PWD:$PATH; exec 7<server.log; ${command}`;
   const { stdout } = await new Deno.Command("sh", {
     args: ["-c", script],
     cwd: dir.path,
     env: { TZ: "EET-2" },
   }).output();
-  const answer = new TextDecoder().decode(stdout);
+  return new TextDecoder().decode(stdout);
+}
+
+async function logged(journal: string, file: string): Promise<Logged> {
+  const answer = await printed("disturbance_log 900 'became leader' kv $$", journal, file);
   return readDisturbances({ n1: answer }, 1000 * Number(answer.split(/\s/)[1]));
 }
 
@@ -45,4 +50,14 @@ became leader
 2999-01-01 00:00:00 became leader
 `;
   assert.deepEqual(await logged("", file), { electionsMs: [1_000, 2_000, 3_000], exits: [] });
+});
+
+Deno.test("a member has had no leader since the last loss in any log, or else since its first search", async () => {
+  const atSecond100 = 'date() { if [ "$1" = +%s ]; then echo 100; else command date "$@"; fi; }';
+  const seconds = (journal: string, file = "") =>
+    printed(`${atSecond100}; leaderless_seconds lost searches kv $$`, journal, file);
+  assert.equal(await seconds("10.0 lost\n60.0 lost\n70.0 searches"), "39\n");
+  assert.equal(await seconds("70.0 searches\n80.0 searches"), "29\n");
+  assert.equal(await seconds("10.0 lost", "1970-01-01T00:01:30Z lost\n"), "9\n");
+  assert.equal(await seconds("10.0 serves"), "");
 });

@@ -30,16 +30,17 @@ interface Permissions {
 /** Without `policy.allow`, every kind is permitted. */
 export const allows = ({ allow }: Permissions, kind: WorkKind): boolean => allow?.includes(kind) ?? true;
 
-/** The policy of a run for which an operator has approved these kinds too. */
+/** Returns the policy with `kinds` also allowed, for a run in which an operator has approved that work. */
 export const approving = <Policy extends Permissions>(
   policy: Policy,
   kinds: readonly WorkKind[] = workKinds,
 ): Policy =>
   policy.allow === undefined ? policy : { ...policy, allow: [...new Set([...policy.allow, ...kinds])] };
 
-/** A request approves its own kinds of work for its run, on any node. */
+/** The kinds of work that an operator approves by making this request. The approval covers every node, for one run. */
 export function approvedBy(request: Request | undefined): readonly WorkKind[] {
-  // An unattended reboot starts the member that it has stopped. Data that was lost meanwhile needs `rejoin`.
+  // After an unattended reboot, the run may start the member that it stopped. If the data was lost meanwhile,
+  // `policy.allow` must permit `rejoin`.
   if (request?.do === "resume" && request.unattended) return ["reboot", "restart"];
   if (isExclusive(request)) return request.do === "maintain" && request.unattended ? [] : workKinds;
   switch (request?.do) {

@@ -23,13 +23,16 @@ export interface Assessment {
   readonly verdict: Verdict;
   /** What is wrong now, the most urgent first. It includes what the pending change will repair. */
   readonly problems: readonly Problem[];
-  /** Why members do not serve, as far as a test or the plugin has found that. Left out: no cause is known. */
+  /** Why members do not serve, as far as a test or the plugin has found out. Omitted if no cause is known. */
   readonly causes?: readonly Problem[];
   /** What could go wrong later, or deserves attention. */
   readonly warnings: readonly Warning[];
-  /** The ways out for the whole cluster. The first is the one next action. Empty if there is nothing to do. */
+  /**
+   * The ways to bring the cluster back to health. The first is the recommended next action. Empty if there is nothing
+   * to do.
+   */
   readonly ways: readonly Way[];
-  /** The report of a quorum that is proven lost, also if `apply` can start the members. */
+  /** The report of the outage. Set whenever the quorum is proven lost, even if `apply` can start the members again. */
   readonly outage?: Refusal | undefined;
   /** The problems that exist whatever the verdict is: alarms, hosts that cannot be managed, and expiring certificates. */
   readonly standing: readonly Refusal[];
@@ -37,7 +40,10 @@ export interface Assessment {
   readonly lastFailure?: Refusal | undefined;
 }
 
-/** A problem that has not caused a failure yet. Its evidence does not repeat its nodes. Good news is not `actionable`. */
+/**
+ * A problem that has not caused a failure yet. `evidence` does not repeat the names in `nodes`. A warning that only
+ * reports good news has `actionable: false`.
+ */
 export interface Warning extends Problem, Pick<Notice, "code" | "minor" | "about"> {
   readonly nodes: readonly string[];
 }

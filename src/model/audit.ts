@@ -25,7 +25,10 @@ export const auditEvents = [
 ] as const;
 export type AuditEvent = typeof auditEvents[number];
 
-/** The worst first. `dangerous`: the set-up makes the event worse, with lost writes, a second cluster or an outage. */
+/**
+ * The possible outcomes of a failure, the worst first. `dangerous`: the set-up makes the failure worse, with lost
+ * writes, a second cluster or an outage.
+ */
 export const auditOutcomes = [
   "dangerous",
   "unprotected",
@@ -59,7 +62,7 @@ export interface AuditRow {
   readonly event: AuditEvent;
   /** The outcome of the first finding. */
   readonly outcome: AuditOutcome;
-  /** The worst first. */
+  /** The findings of this row, the worst first. */
   readonly findings: readonly AuditFinding[];
 }
 
@@ -67,12 +70,15 @@ export interface AuditRow {
 export interface DataCopy {
   readonly node: string;
   readonly state: "newest" | "older" | "damaged" | "none" | "unknown";
-  /** Where its log ends, or why that is not known. */
+  /** Where the log of this copy ends, or why that is not known. */
   readonly text: string;
 }
 
 export interface WayBack extends Pick<Way, "rung" | "text" | "preconditions"> {
-  /** The acknowledged writes that this way may lose, or "unknown". Left out: it is proven to lose none. */
+  /**
+   * The acknowledged writes that this way out of the outage may lose, or "unknown". Omitted if it is proven to lose
+   * none.
+   */
   readonly loses?: string;
   /** What to run on the management node, in this order, once the preconditions are met. */
   readonly commands: readonly string[];
@@ -83,7 +89,7 @@ export interface Outage {
   readonly problems: readonly string[];
   readonly diagnoses: readonly Diagnosis[];
   readonly copies: readonly DataCopy[];
-  /** The safest first. */
+  /** The ways out of the outage, the safest first. */
   readonly ways: readonly WayBack[];
 }
 
@@ -97,18 +103,21 @@ export interface Audit {
   readonly diagnoses?: readonly Diagnosis[];
   /** What manages the service today. */
   readonly management: string;
-  /** The files that another tool owns, and what follows from that. Left out: none was recognized. */
+  /** The files that another tool owns, and the consequences for Quorate. Omitted if no such tool was recognized. */
   readonly otherOwner?: readonly Problem[];
   /** False if some checks could not run, because a member is unhealthy or a host did not answer. */
   readonly complete: boolean;
   readonly rows: readonly AuditRow[];
   /** The next command towards unattended operation. Omitted if the set-up is complete. */
   readonly next?: string | undefined;
-  /** Left out: the service accepts writes, or has never existed. */
+  /** Omitted if the service accepts writes, or has never existed. */
   readonly outage?: Outage;
 }
 
-/** 4: the quorum is lost. 3: a row is dangerous. 1: the audit is incomplete. 2: a row is unprotected. */
+/**
+ * The exit code of `audit`: 4 if a quorum is lost, 3 if a row is dangerous, 1 if the audit is incomplete, and 2 if a
+ * row is unprotected.
+ */
 export function auditExitCode(audits: readonly Audit[]): number {
   const hasOutcome = (outcome: AuditOutcome): boolean =>
     audits.some(({ rows }) => rows.some((row) => row.outcome === outcome));

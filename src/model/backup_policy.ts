@@ -8,11 +8,11 @@ import type { Refusal } from "./refusal.ts";
 /** `policy.backup`. */
 export interface BackupPolicy {
   readonly dir?: string;
-  /** How many snapshots before changes are kept. */
+  /** How many of the snapshots that Quorate takes before a change are kept. */
   readonly keep: number;
   /** The interval of scheduled backups. Omitted if there is no schedule. */
   readonly everyMs?: number;
-  /** False: backups are not restored as a test. */
+  /** If false, backups are not verified with a test restore. */
   readonly verify?: boolean;
   readonly retain?: Retention;
   readonly copyTo?: readonly CopyTarget[];
@@ -32,7 +32,10 @@ export interface Retention {
 
 export const RETENTION_DEFAULTS: Retention = { last: 4, daily: 7, weekly: 4 };
 
-/** A directory, `ssh://HOST/PATH` or `s3://BUCKET/PREFIX`. The other fields are for S3. */
+/**
+ * A destination for copies of backups. `url` is a directory, `ssh://HOST/PATH` or `s3://BUCKET/PREFIX`. The other
+ * fields are for S3.
+ */
 export interface CopyTarget {
   readonly url: string;
   readonly endpoint?: string;
@@ -44,11 +47,11 @@ export interface CopyTarget {
 
 /** The state of a service's backups on this manager. Times are in milliseconds since 1970. */
 export interface BackupStatus {
-  /** When the newest backup was taken, and the newest one that was verified. */
+  /** When the newest backup was taken, and when the newest verified backup was taken. */
   readonly newestMs: number | undefined;
   readonly verifiedMs: number | undefined;
   /** For each target, when the newest backup that was copied there was taken. */
   readonly copies: readonly { readonly url: string; readonly takenMs: number | undefined }[];
-  /** What is overdue, or has failed. */
+  /** The backups and copies that are overdue or have failed. */
   readonly problems: readonly Refusal[];
 }

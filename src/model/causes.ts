@@ -8,11 +8,14 @@ import type { Observation } from "./observation.ts";
 interface Causes {
   readonly evidence: string;
   readonly cure: string;
-  /** What the cures are known to discard. */
+  /** The acknowledged writes that the fixes in `cure` are known to discard. */
   readonly loses?: string;
 }
 
-/** Summarizes the notices that have a cure. Undefined if there are none. */
+/**
+ * Summarizes the node notices that explain a missing quorum, which are those with a fix in `cure`. Undefined if there
+ * are none.
+ */
 export function causesIn({ nodes }: Pick<Observation, "nodes">): Causes | undefined {
   const found = Object.values(nodes).flatMap(({ node, notices }) =>
     notices.flatMap(({ text, cure, loses }) => cure === undefined ? [] : [{ node, text, cure, loses }])

@@ -35,8 +35,11 @@ export const expiredOn = ({ notices }: NodeFacts): readonly string[] => [
 ];
 
 /**
- * The advice if expired certificates, which Quorate does not issue, explain why members that can run have no quorum. `surplus`: how
- * many of these members the quorum does not need. `missing`: the members that cannot run.
+ * The advice to renew expired certificates that Quorate does not issue. Undefined unless they explain the missing
+ * quorum.
+ *
+ * @param surplus How many more members can run than the quorum needs.
+ * @param missing The nodes whose members cannot run.
  */
 export function toRenew(
   seen: Observation,
@@ -62,7 +65,10 @@ export function toRenew(
 
 const sortedSet = (texts: readonly string[]): readonly string[] => [...new Set(texts)].sort();
 
-/** By node and use: the first expiry, in milliseconds since 1970. Undefined for a service without certificates. */
+/**
+ * The earliest expiry of a certificate, by node and by use, in milliseconds since 1970. Undefined for a service without
+ * certificates.
+ */
 export function expiryTimes(
   seen: Observation,
 ): Readonly<Record<string, Readonly<Record<string, number>>>> | undefined {
@@ -76,7 +82,10 @@ export function expiryTimes(
   );
 }
 
-/** One problem for the CAs and one for the members' certificates, so that each is alerted once before and once after its expiry. */
+/**
+ * Reports expiring certificates as one problem for the CAs and one for the members' certificates, so that each group
+ * causes one alert before its expiry and one after.
+ */
 export function expiring(seen: Observation): readonly Refusal[] {
   const due = expiriesIn(seen).filter(({ state }) => state !== "valid");
   const byOwner = Map.groupBy(due, ({ use }): Owner => use === "ca" ? "ca" : "member");

@@ -1,5 +1,6 @@
 /**
- * The difference between what is desired and what is recorded, as one change of a named case.
+ * A change: one difference between the members in the config and the actual cluster. Its case is the kind of
+ * difference.
  *
  * @module
  */
@@ -8,9 +9,9 @@ import type { Member } from "./observation.ts";
 import type { Refusal } from "./refusal.ts";
 import type { RequestedWork } from "./request.ts";
 
-/** What each case is about. */
+/** The fields of a change, for each case. */
 export interface Changes {
-  /** Forms a cluster, or finishes a bootstrap. `token` is new, or that of the intent on the nodes. */
+  /** Forms a cluster, or finishes an interrupted bootstrap. `token` is new, or comes from the intent file on the nodes. */
   readonly bootstrap: { readonly nodes: readonly HostNode[]; readonly token: string };
   /**
    * Starts stopped members on their own data while there is no quorum. `later`: the members that wait for the election
@@ -18,7 +19,7 @@ export interface Changes {
    */
   readonly restart: { readonly nodes: readonly HostNode[]; readonly later?: readonly HostNode[] };
   readonly add: { readonly node: HostNode };
-  /** `why`: the config still asks for its node, which joins again afterwards. */
+  /** Removes a member. `why` is set if the config still lists the member's node, which then joins again afterwards. */
   readonly remove: {
     readonly member: Member;
     readonly node?: HostNode;
@@ -26,7 +27,10 @@ export interface Changes {
     /** The node was reinstalled, so a fence there does not keep the member's former disk from starting. */
     readonly diskMayReturn?: true;
   };
-  /** A `dead` member leaves before the node joins, and a healthy one afterwards. */
+  /**
+   * Replaces `member` with a member on `node`. A `dead` member is removed before the node joins, and a healthy member
+   * afterwards.
+   */
   readonly replace: {
     readonly member: Member;
     readonly oldNode?: HostNode;
@@ -34,17 +38,21 @@ export interface Changes {
     readonly dead: boolean;
   };
   /**
-   * The node holds data or an enabled unit of this cluster, and its id (where known) is no current member. `impostor`: the node
-   * runs a cluster of its own in place of its member. It is only fenced; `repairWiped` follows.
+   * Takes a node out of service that still has data or an enabled unit of this cluster, but is not a current member.
+   * `impostor`: the node runs a separate cluster in place of its member. Such a node is only fenced, and `repairWiped`
+   * follows.
    */
   readonly retire: { readonly node: HostNode; readonly staleId?: string; readonly impostor?: true };
-  /** `stalled`: its process runs and does not serve. Quorate kills that process before the steps of the playbook. */
+  /**
+   * Starts a member that is down. `stalled`: its process runs but does not serve, so Quorate kills it before the
+   * playbook's steps.
+   */
   readonly repairCrashed: { readonly member: Member; readonly node: HostNode; readonly stalled?: true };
   readonly repairWiped: { readonly member: Member; readonly node: HostNode };
   /**
-   * The data of a current member is set aside while the other members hold the quorum, because it is damaged or because an
-   * operator has `requested` it. Without that request, the damage is tested first. `repairWiped` follows. With `why`, the
-   * operator has decided that with another command.
+   * Sets the data of a current member aside while the other members hold the quorum; `repairWiped` follows. Either the
+   * data is damaged, which is tested first, or an operator has `requested` the rebuild. `why` is set if the operator
+   * has decided it with another command.
    */
   readonly rebuild: {
     readonly member: Member;
@@ -55,46 +63,49 @@ export interface Changes {
   readonly repairConfig: {
     readonly member: Member;
     readonly node: HostNode;
-    /** What differs: key → the value that it should have. */
+    /** The settings that differ from the config, each with the value that it should have. */
     readonly settings: Readonly<Record<string, string>>;
-    /** The peer URL that the record should name, where it names another. */
+    /** The peer URL that the member list should have. Only set if the list has a different URL. */
     readonly peerUrl?: string;
-    /** The latch is missing, or a setting that only matters at a first start differs: nothing restarts. */
+    /**
+     * The change needs no restart: only the latch is missing, or the setting that differs matters only at a first
+     * start.
+     */
     readonly latchOnly: boolean;
     /**
      * The restart may stop the service: the member serves no clients, or the service was just recovered and still grows to
      * its full size (S19).
      */
     readonly mayStop?: true;
-    /** The restart is a part of a repair, or a repair needs it first (S30). */
+    /** The restart is part of a repair, or must happen before a repair (S30). */
     readonly repairs?: true;
   };
   /** A member runs an earlier version than `version:` of the config asks for. */
   readonly upgrade: VersionChange;
-  /** A member runs a later version than that, and `policy.upgrade` allows downgrades. */
+  /** A member runs a later version than `version:` of the config asks for, and `policy.upgrade` allows downgrades. */
   readonly downgrade: VersionChange;
   /** The node has more data set aside than `policy.backup.keep` allows (S14). */
   readonly prune: { readonly node: HostNode; readonly paths: readonly string[] };
   /** Recurring work that is not a difference in membership; see `src/playbook/dsl/task.ts`. */
   readonly task: Due & {
     readonly task: string;
-    /** Set for an operator's request. Then no task has this name. */
+    /** Set if an operator has requested this work. `task` is then not the name of a playbook's task. */
     readonly requested?: RequestedWork;
-    /** Its steps affect a running member. */
+    /** True if the task's steps affect a running member. */
     readonly disturbs: boolean;
-    /** The alarm that it ends. */
+    /** The alarm that the task clears. */
     readonly cures?: string;
   };
   /** An operator replaces a cluster that has lost its quorum with a new one, from the disk of one node (S19). */
   readonly recover: Beginning & {
-    /** Whose data it is. */
+    /** The id of the member whose data is on that disk. */
     readonly memberId: string;
     /** The usable disks that the service has not loaded yet. */
     readonly toLoad?: readonly HostNode[];
     /** Where the log of `node` ends, once the service has loaded that disk. */
     readonly loadedEnd?: LogEnd;
   };
-  /** Like `recover`, but from a snapshot. There need not be a cluster to replace. */
+  /** Like `recover`, but from a snapshot. It also works if there is no cluster to replace. */
   readonly restore: Beginning & {
     readonly snapshot: KeptSnapshot;
     /** The owner of the data on the node: a member id, or `pristine`. Left out: the node has no data. */
@@ -107,19 +118,19 @@ export interface Changes {
 export interface Due {
   readonly member: Member;
   readonly node: HostNode;
-  /** The measured reason, for the plan: "etcd uses 2300 MiB". */
+  /** The measurement that makes the task due, as the plan shows it: "etcd uses 2300 MiB". */
   readonly why: string;
 }
 
-/** A member gets another version: that of the config, or one on the way there. */
+/** An upgrade or downgrade of one member, to the version in the config or to an intermediate version. */
 export interface VersionChange {
   readonly member: Member;
   readonly node: HostNode;
-  /** The version that it runs, as the service writes it. */
+  /** The version that the member runs now, as the service prints it. */
   readonly from: string;
-  /** The version that it runs next. */
+  /** The version that the member will run. */
   readonly to: string;
-  /** It is the last member with the former version, which cannot start after this upgrade. */
+  /** This is the last member on the old version. After its upgrade, the old version can no longer start. */
   readonly last?: true;
   /** A member cannot return to the former version. */
   readonly noWayBack?: true;
@@ -135,9 +146,11 @@ export interface Beginning {
   /** The node's latch already names the new cluster, so only the prepared data remains to be activated. */
   readonly decided: boolean;
   /**
-   * The data lacks acknowledged writes, or may lack some. It was current at least `ageMs` milliseconds ago; 0 if nothing shows
-   * when. Unless `isExact`, that age comes from the time of a file, and may be far too low.
-   * Leases and sessions that would have expired since must end before a client can connect.
+   * Set if the data lacks, or may lack, acknowledged writes. Leases and sessions that would have expired in the
+   * meantime must end before a client can connect.
+   *
+   * `ageMs` is a lower bound for the age of the data, or 0 if the age is unknown. Unless `isExact` is set, it comes
+   * from a file's modification time, and may be far too low.
    */
   readonly behind?: { readonly ageMs: number; readonly isExact?: boolean } | undefined;
 }
@@ -147,9 +160,9 @@ export interface KeptSnapshot {
   readonly path: string;
   /** Lower-case hex SHA-256 of the whole file. */
   readonly sha256: string;
-  /** How long ago it was taken, in milliseconds. */
+  /** The age of the snapshot, in milliseconds. */
   readonly ageMs?: number;
-  /** `ageMs` comes from the time of the file, which a copy renews. */
+  /** `ageMs` comes from the file's modification time, which is reset when the file is copied. */
   readonly isFileTime?: boolean;
   /** The manager's clock, in milliseconds since 1970. */
   readonly nowMs?: number;
@@ -159,15 +172,18 @@ export interface KeptSnapshot {
 
 export type Case = keyof Changes;
 
-/** What the engine has to know of a case. There are no defaults: a new case needs a decision for each trait. */
+/**
+ * What the engine needs to know about a case. There are no defaults, so the author of a new case must decide each
+ * trait.
+ */
 interface CaseTraits {
-  /** Every playbook has it. The others came after the first release. */
+  /** Every playbook must implement this case. The optional cases were added after the first release. */
   readonly required: boolean;
-  /** It affects running members, so the cluster must stay healthy for a while afterwards (S7). */
+  /** The change affects running members, so the cluster must stay healthy for a while afterwards (S7). */
   readonly disturbs: boolean;
-  /** The node no longer has its former data afterwards, so the members' data is compared first (S27). */
+  /** The change replaces or discards the node's data, so the members' data is compared first (S27). */
   readonly renewsData: boolean;
-  /** A healthy voter on the node proves that earlier failures are over. */
+  /** Earlier failures of this change are forgotten once the node has a healthy voter. */
   readonly provenByHealth: boolean;
 }
 
@@ -209,7 +225,7 @@ export const disturbs = (change: Change): boolean =>
     ? change.disturbs
     : TRAITS[change.case].disturbs && !(change.case === "repairConfig" && change.latchOnly);
 
-/** One change: its case, and what the case is about. */
+/** One change: its case, and the fields of that case. */
 export type Change = { readonly [K in Case]: { readonly case: K } & Changes[K] }[Case];
 
 /** No operator has asked for this rebuild, so the damage has to be proven. */
@@ -255,7 +271,7 @@ export function subjectOf(change: Change): string {
 export interface NamedChange {
   readonly case: string;
   readonly subject: string;
-  /** A `repairConfig` that only writes the latch. */
+  /** Set for a `repairConfig` change that only writes the latch. */
   readonly latchOnly?: true;
 }
 
@@ -265,7 +281,7 @@ export const namedChange = (change: Change): NamedChange => ({
   ...change.case === "repairConfig" && change.latchOnly && { latchOnly: true },
 });
 
-/** Only the fields that name the change, such as those of an event. */
+/** Copies only the fields that name a change from a larger object, such as an event. */
 export const nameIn = ({ case: kind, subject, latchOnly }: NamedChange): NamedChange => ({
   case: kind,
   subject,

@@ -20,7 +20,7 @@ interface Named {
 export const caseKey = (kind: Case, subject: string): string => `${kind}:${subject}`;
 export const joinKey = (member: string): string => `join:${member}`;
 
-/** The key under which the tries of a change are counted. Adding the new half of a replacement counts as adding. */
+/** The key under which the tries of a change are counted. A replacement uses the key for adding its new node. */
 export const tryKey = (change: Change): string =>
   change.case === "replace" ? caseKey("add", change.node.name) : caseKey(change.case, subjectOf(change));
 

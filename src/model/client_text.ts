@@ -25,7 +25,10 @@ export function originText({ origin, files, isLocal, isRunning }: ListedMembers)
     : "assumed: the members when first seen or last updated";
 }
 
-/** Clients with the same list share a clause. */
+/**
+ * Describes the clients that are left with too few members in their address lists. Clients with the same list share one
+ * clause.
+ */
 export function strandedText(stranded: Stranding["stranded"]): string {
   const groups = Map.groupBy(stranded, (client) => {
     const [member] = client.members;
@@ -38,10 +41,13 @@ export function strandedText(stranded: Stranding["stranded"]): string {
 
 export const updatedCommand = (service: string): string => `\`quorate apply ${service} --clients-updated\``;
 
-/** Quorate sees the update of a list that it can read. Only the operator knows about the others. */
+/**
+ * The advice to update the clients' address lists. Quorate notices the update of a list that it can read. For other
+ * lists, the operator has to tell it.
+ */
 export function updateAdvice(service: string, { stranded, endpoints }: Stranding): string {
   const list = endpoints === undefined ? ` from \`quorate endpoints ${service}\`` : `: \`${endpoints}\``;
-  // Patroni takes a scheme for a part of the host name.
+  // Patroni would treat a URL scheme as part of the host name.
   const scheme = /^\w+:\/\//.exec(endpoints ?? "")?.[0];
   const form = scheme === undefined ? "" : ` (without \`${scheme}\` if the old list has none)`;
   const them = stranded.length === 1 ? "it" : "them";

@@ -13,7 +13,7 @@ export interface Connections {
   readonly incoming: readonly string[];
   /** True if there are more connections than the check lists. */
   readonly isTruncated: boolean;
-  /** The addresses that are logged in over SSH. */
+  /** The remote addresses of the host's SSH sessions. */
   readonly logins: readonly string[];
   /** The connections of processes other than the member and Quorate. `program` is the unit, or else the name of the process. */
   readonly outgoing: readonly {
@@ -24,13 +24,16 @@ export interface Connections {
   }[];
   /** The checksum of the service's client configuration. Omitted if the host has none. */
   readonly configChecksum?: string;
-  /** Reading that file did not finish, so its checksum is unknown. */
+  /** Reading the client configuration did not finish, so its checksum is unknown. */
   readonly isConfigHung?: true;
 }
 
 /** The addresses with which a client starts. */
 export interface StartList {
-  /** `assumed`: the voters when the client was first seen, or the members when an operator said that it was updated. */
+  /**
+   * `assumed`: the list could not be read. Quorate assumes the voters at the time when it first saw the client, or the
+   * members at the time when an operator reported the client as updated.
+   */
   readonly origin: "read" | "assumed";
   /** Host names and IP addresses. A name is followed by what it resolves to. */
   readonly hosts: readonly string[];
@@ -43,14 +46,14 @@ export interface StartList {
 /** A systemd unit on a managed host that uses the service. */
 export interface ClientUnit {
   readonly unit: string;
-  /** `retired`: it is stopped, and does not start at boot. */
+  /** `retired`: the unit is stopped, and does not start at boot. */
   readonly state: "running" | "failed" | "stopped" | "retired";
   readonly list: StartList | undefined;
   readonly process?: ProcessReading | undefined;
 }
 
 export interface ProcessReading {
-  /** `PID/START`, which changes with each start. */
+  /** The process id and start time, as `PID/START`. It changes with each start. */
   readonly id: string;
   /** The list that the process started with. Undefined if none was found, or if its file has changed since. */
   readonly hosts: readonly string[] | undefined;
@@ -61,13 +64,15 @@ export interface RunningList {
   readonly id: string;
   readonly hosts: readonly string[];
   /**
-   * - `read`: it started with them.
-   * - `assumed`: its file had changed before it was read, so these come from an earlier reading, or from its connections.
-   * - `updated`: a connection or the operator has shown that it has loaded a newer list.
-   * - `follows`: it learns of new members, so `hosts` is no limit.
+   * Where `hosts` comes from:
+   * - `read`: the process started with these addresses.
+   * - `assumed`: its file had changed before Quorate read it, so the addresses come from an earlier reading, or from
+   *   its connections.
+   * - `updated`: a connection or the operator has shown that the process has loaded a newer list.
+   * - `follows`: the process discovers new members, so it is not limited to `hosts`.
    */
   readonly origin: "read" | "assumed" | "updated" | "follows";
-  /** Since when another process of its unit has been connected to a member outside `hosts`. */
+  /** Since when another process of the client's unit has been connected to a member that is not in `hosts`. */
   readonly outsideSinceMs?: number | undefined;
 }
 
@@ -79,38 +84,38 @@ export type ConnectResult =
 interface ConfigState {
   /** The result of the last attempt to connect with this configuration. */
   readonly result?: ConnectResult | undefined;
-  /** True if its host is unreachable, or if the configuration is only for a member that is not serving. */
+  /** True if the configuration's host is unreachable, or if the configuration only names a member that is not serving. */
   readonly isIgnored?: boolean | undefined;
 }
 
 /** A program or a client configuration on a managed host, or the address of any other host. */
 export interface Client {
-  /** Its identity: `patroni.service on n1`, or an IP address. */
+  /** Identifies the client: `patroni.service on n1`, or an IP address. */
   readonly name: string;
   readonly node?: string | undefined;
   readonly unit?: string | undefined;
-  /** The members that it was connected to at the last check. */
+  /** The members that the client was connected to at the last check. */
   readonly connectedTo: readonly string[];
   readonly firstSeenMs: number;
   /** When the client last changed between connected and disconnected. */
   readonly sinceMs: number;
-  /** It has stayed connected for a while. */
+  /** The client has stayed connected long enough to count as a regular client. */
   readonly isRegular?: boolean | undefined;
-  /** It has not been connected since an outage, or since the removal of a member. */
+  /** The client has not reconnected since an outage, or since the removal of a member. */
   readonly isMissing?: boolean | undefined;
   readonly hasFailed?: boolean | undefined;
-  /** Its unit has been asked for its list. */
+  /** Quorate has already tried to read the address list from the client's unit. */
   readonly isSurveyed?: boolean | undefined;
   /** The list that the client will use at its next start. */
   readonly list: StartList;
   readonly running?: RunningList | undefined;
   /** Set if this is a client configuration, which stands for every new client on its host. */
   readonly config?: ConfigState | undefined;
-  /** It was seen on a member that is newer than its assumed list. */
+  /** The client was seen connected to a member that joined after its list was assumed. */
   readonly knowsNewerMember?: boolean | undefined;
-  /** The config has `publish:`, and nothing shows that this client has another list. */
+  /** The config has `publish:`, and the client is assumed to use the published list, because nothing shows otherwise. */
   readonly followsPublished?: boolean | undefined;
-  /** The most voters that this list has named at one time. */
+  /** The highest number of voters that the client's list has named at one time. */
   readonly mostListed: number;
   /** A dead member on this list was removed, possibly without an operator having seen the plan. */
   readonly lostDeadMember?: boolean | undefined;
@@ -120,7 +125,7 @@ export interface Client {
 export interface VoterAddress {
   readonly name: string;
   readonly hosts: readonly string[];
-  /** Identifies its process. */
+  /** Identifies the voter's current process. */
   readonly run?: string | undefined;
   readonly isDead?: boolean | undefined;
 }
@@ -131,9 +136,9 @@ export interface ClientRecord {
   readonly voters: readonly VoterAddress[];
   /** By node: its address in the config, and the IP addresses that it was seen to use. */
   readonly addresses: Readonly<Record<string, readonly string[]>>;
-  /** By node: the checksum of the client configuration that was tested since the voters last changed. */
+  /** By node: the checksum of the client configuration, if it has been tested since the voters last changed. */
   readonly testedConfigs?: Readonly<Record<string, string>> | undefined;
-  /** A check has found the quorum lost, and none has found it held since. */
+  /** A check has found the quorum lost, and no later check has found it restored. */
   readonly isDown?: boolean | undefined;
   /** When a check first found the quorum held after the last outage. */
   readonly returnedMs?: number | undefined;
@@ -151,10 +156,10 @@ export interface ListedMembers {
   readonly members: readonly string[];
 }
 
-/** The clients that a change leaves with one member or none. */
+/** The clients whose address lists would name at most one member after a change. */
 export interface Stranding {
   readonly stranded: readonly (ListedMembers & { readonly name: string })[];
-  /** The list that they need. Left out: the members have no usable client address. */
+  /** The address list that these clients need. Omitted if the members have no usable client address. */
   readonly endpoints?: string;
 }
 
@@ -184,7 +189,7 @@ export function listedMembers(client: Client, members: readonly VoterAddress[]):
   return running.members.length < next.members.length || isBetterKnown ? running : next;
 }
 
-/** Undefined if no process is known to depend on a list. */
+/** The members that the client's running process knows. Undefined if no process is known to depend on a fixed list. */
 export function listedByProcess(
   { running }: Client,
   members: readonly VoterAddress[],

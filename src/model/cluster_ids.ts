@@ -1,5 +1,5 @@
 /**
- * The cluster ids that nodes show.
+ * Collects the cluster ids from the nodes' processes, data and latches.
  *
  * @module
  */
@@ -16,8 +16,9 @@ export const clusterIdsOn = ({ view, data, latch }: NodeFacts): readonly string[
   );
 
 /**
- * Which of these clusters is this service, if none serves: the one with the most latched data, then with the most data, then the
- * first. The advice calls the data of the other one disposable.
+ * Guesses which of several clusters is the real one, when none of them serves. It prefers the cluster with the most
+ * nodes that have both its data and its latch, then the most nodes with its data, then the first in the list. The
+ * advice treats the data of the other clusters as disposable.
  */
 export function likeliestCluster(
   nodes: readonly NodeFacts[],

@@ -1,6 +1,7 @@
 /**
- * The flags of the commands whose arguments the advice computes. Each command declares its flags with these types, so the compiler
- * rejects advice with a flag that the command lacks. `test/files/cli/printed_commands_test.ts` covers the commands in fixed text.
+ * The flags of the `quorate` commands that appear in computed advice. Each command declares its flags with these types,
+ * so the compiler rejects advice with a flag that the command lacks. `test/files/cli/printed_commands_test.ts` covers
+ * the commands in fixed text.
  *
  * @module
  */
@@ -18,7 +19,7 @@ export interface CommandFlags {
 
 type FlagValue = string | boolean | readonly string[] | undefined;
 
-/** The words after `quorate`. */
+/** The arguments of a `quorate` command line: the command's name, the service and the flags. */
 export function commandWords<Name extends keyof CommandFlags>(
   name: Name,
   service: string,

@@ -8,9 +8,9 @@
 export interface DefragPolicy {
   /** A member is defragmented when at least this share of its database file is unused. */
   readonly unusedPercent: number;
-  /** Smaller files are left alone. */
+  /** A database file below this size is not defragmented. */
   readonly minSizeMiB: number;
-  /** Such as `02:00-05:00`, in UTC. Left out: at any time. */
+  /** The time window for defragmentation, such as `02:00-05:00` (UTC). Omitted if any time is allowed. */
   readonly window?: string;
   /** The history may be compacted when the database is full. */
   readonly compact: boolean;

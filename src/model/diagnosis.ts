@@ -7,19 +7,23 @@
 
 /** One line of evidence. */
 export interface DiagnosisFinding {
-  /** `differs`: from its peers, or from the host's last healthy state. `says`: the member, its supervisor or the kernel. */
+  /**
+   * `differs`: the host differs from its peers, or from its last healthy state. `says`: a message of the member, its
+   * supervisor or the kernel.
+   */
   readonly kind: "differs" | "says";
   /** The class of facts, such as `unit`, `route` or `log`. */
   readonly topic: string;
   /** One line that can stand alone. */
   readonly text: string;
-  /** When it changed or was logged, as ISO 8601 in UTC. Left out: the host does not know. */
+  /** When the fact changed or the message was logged, as ISO 8601 in UTC. Omitted if the host does not know. */
   readonly time?: string;
 }
 
 /**
- * How much an error says, the most first. `fatal`: the process has exited with it. `specific`: it names a file or a certificate.
- * `connection`: it names an address that does not answer. `vague`: a mere timeout, or a single warning.
+ * The kinds of logged error, the most informative first. `fatal`: the process has exited with this error. `specific`:
+ * it names a file or a certificate. `connection`: it names an address that does not answer. `vague`: a mere timeout, or
+ * a single warning.
  */
 export const ERROR_KINDS = ["fatal", "specific", "other", "connection", "vague"] as const;
 
@@ -28,7 +32,7 @@ export interface LoggedError {
   readonly writer: "member" | "supervisor" | "kernel";
   readonly kind: typeof ERROR_KINDS[number];
   readonly text: string;
-  /** How often the last process has logged it in the last ten minutes of its log. */
+  /** How often the member's latest process logged this error in the last ten minutes of its log. */
   readonly count: number;
 }
 
@@ -38,35 +42,35 @@ export interface Lead {
   readonly suspect?: string;
   /** `suspect` is about several nodes, and names them. */
   readonly namesNodes?: true;
-  /** What the supervisor reports, if that says more than the logs. */
+  /** The state that the supervisor reports. Only set if it is more informative than the logs. */
   readonly state?: string;
-  /** The most telling line of the logs. */
+  /** The most informative line of the logs. */
   readonly error?: string;
   /** The process has failed after `error`. */
   readonly isFatal?: true;
-  /** A settings file or a binary that has changed since the failure, so that `error` has expired. */
+  /** A settings file or a binary that has changed since the failure, so `error` may no longer apply. */
   readonly changedSinceExit?: string;
 }
 
 export type Resource = "disk" | "CPU" | "memory" | "network" | "JVM" | "process";
 
-/** A rate in which one member is much worse than its peers. */
+/** A measurement in which one member is much worse than its peers. */
 export interface Bottleneck {
   readonly resource: Resource;
   /** Such as "the disk of n2". */
   readonly subject: string;
-  /** The value, with those of the peers. */
+  /** The member's value and the values of its peers, as text. */
   readonly evidence: string;
-  /** More work, or another program on the host, may cause the same value. */
+  /** The value is weak evidence: a higher load, or another program on the host, may also cause it. */
   readonly isIndirect?: true;
 }
 
-/** One rate of all members. */
+/** One measurement, with its value on each member. */
 export interface MeasuredRate {
   readonly name: string;
   readonly resource: Resource;
   readonly label: string;
-  /** A share is between 0 and 1. */
+  /** `share`: the values are fractions between 0 and 1. */
   readonly unit: "share" | "ms";
   /** A node is left out if its value is unknown. */
   readonly byNode: Readonly<Record<string, number>>;
@@ -77,9 +81,9 @@ export interface MeasuredRate {
 /** How one member compares with the others over the same interval. */
 export interface Rates {
   readonly seconds: number;
-  /** The members that may be running, including this one. */
+  /** The nodes of all members that may be running, including the diagnosed member. */
   readonly nodes: readonly string[];
-  /** Empty in the events of a run. */
+  /** All measurements. The list is left empty in the events of a run. */
   readonly values: readonly MeasuredRate[];
   /** The likeliest cause first. Empty: this member does not stand out. */
   readonly bottlenecks: readonly Bottleneck[];
@@ -89,11 +93,11 @@ export interface Diagnosis {
   readonly node: string;
   /** The most likely cause first. The order is a guess; each finding is a fact. */
   readonly findings: readonly DiagnosisFinding[];
-  /** The distinct errors of the present fault, the most telling first. Left out: there are none. */
+  /** The distinct errors of the present fault, the most informative first. Left out: there are none. */
   readonly errors?: readonly LoggedError[];
   /** Left out: no finding points to a cause. */
   readonly lead?: Lead;
-  /** Left out: there was no symptom, or the member does not run. */
+  /** Omitted if the member showed no symptom of slowness, or does not run. */
   readonly rates?: Rates;
   /** The healthy peers that the host was compared with. In an outage, a finding names the unhealthy ones. */
   readonly peers: readonly string[];
@@ -109,5 +113,8 @@ export const SUMMARY_LINES = 3;
 export const summaryOf = ({ findings }: Diagnosis): readonly string[] =>
   findings.slice(0, SUMMARY_LINES).map(({ text }) => text);
 
-/** The advice where the cause is unknown. That command quotes the logs, so no message has to send the operator to them. */
+/**
+ * The advice if the cause is unknown. `quorate explain` quotes the logs, so no message has to tell the operator to read
+ * them.
+ */
 export const findCause = (node: string): string => `find the cause with \`quorate explain ${node}\``;

@@ -4,7 +4,10 @@
  * @module
  */
 
-/** Longer than any valid name. The distance of two words takes the product of their lengths. */
+/**
+ * A limit above the length of any valid name. It bounds the cost of the edit distance, which is the product of the two
+ * lengths.
+ */
 const LONGEST = 70;
 
 /** The single nearest candidate within two edits, or within one for a short name. */
@@ -17,7 +20,7 @@ export function nearest(name: string, candidates: Iterable<string>): string | un
     if (Math.abs(candidate.length - name.length) > mostEdits) continue;
     const edits = distance(name.toLowerCase(), candidate.toLowerCase());
     if (edits > fewestEdits || edits > mostEdits) continue;
-    // Two that are equally near (n1 and n2 for n9) would be a guess.
+    // If two candidates are equally near (n1 and n2 for n9), suggest neither.
     found = edits < fewestEdits ? candidate : undefined;
     fewestEdits = edits;
   }

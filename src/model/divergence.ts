@@ -11,8 +11,9 @@ import { quorumOf } from "./quorum.ts";
 export type Fingerprints = Readonly<Record<string, readonly Fingerprint[]>>;
 
 /**
- * The difference between the members' data, or undefined if all comparable fingerprints agree. A member is only compared at
- * points of the history that another member reports too. `hashes`: those of the fingerprints that cover all data, and were taken last.
+ * The difference between the members' data, or undefined if all comparable fingerprints agree. A member is only
+ * compared at points of the history that another member reports too. `hashes` are the most recent fingerprints that
+ * cover all data.
  */
 export function divergenceOf(
   members: readonly Pick<RecordedMember, "id" | "role">[],
@@ -69,7 +70,10 @@ function pointsOf(
   });
 }
 
-/** The voters whose complete fingerprints link them to a majority of the voters. */
+/**
+ * The voters whose data is proven equal to that of a majority of the voters, directly or through a chain of equal
+ * hashes.
+ */
 export function provenEqual(voters: readonly string[], hashes: Fingerprints): readonly string[] {
   const complete = (id: string) => (hashes[id] ?? []).filter(({ partial }) => partial === undefined);
   const agree = (one: string, other: string): boolean =>
@@ -94,7 +98,7 @@ function allAgree(fingerprints: Fingerprints): boolean {
   return true;
 }
 
-/** What is left of a difference among these members; undefined once the members that differed have left. */
+/** Restricts a divergence to the given members. Undefined once the members that differed have left the cluster. */
 export function amongMembers(
   divergence: Divergence | undefined,
   members: readonly Pick<RecordedMember, "id">[],

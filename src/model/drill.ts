@@ -13,20 +13,21 @@ export interface DrillPolicy {
   readonly identity?: string;
 }
 
-/** What a drill tests. Only `--live` has the last two. */
+/** The parts of a drill. `leadership` and `rebuild` run only with `--live`. */
 export const drillParts = ["restore", "spare", "certificate", "alert", "leadership", "rebuild"] as const;
 export type DrillPart = typeof drillParts[number];
 
 /**
- * `unproven`: it is configured, but the test could not be completed. `refused`: a safety rule forbids the test now. `unused`: the
- * config does not use it. `unsupported`: the plugin lacks it.
+ * The possible results of a drill's test. `unproven`: the feature is configured, but the test could not be completed.
+ * `refused`: a safety rule forbids the test now. `unused`: the config does not use the feature. `unsupported`: the
+ * plugin lacks the feature.
  */
 export const drillResults = ["passed", "failed", "unproven", "refused", "unused", "unsupported"] as const;
 
 /** One test of a drill. If it has passed, `evidence` is the only field of `Problem` that is set. */
 export interface DrillCheck extends Problem {
   readonly part: DrillPart;
-  /** A destination, a spare, a CA or an alert channel; empty if there is none. */
+  /** What was tested: a backup destination, a spare, a CA or an alert channel. Empty if the test has no such subject. */
   readonly subject: string;
   readonly result: typeof drillResults[number];
   /** How long the test took. */

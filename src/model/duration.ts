@@ -15,7 +15,7 @@ export const millis = (written: string): number | undefined =>
     ? Number.parseInt(written, 10) * (UNITS[written.replace(/^[0-9]+/, "")] ?? NaN)
     : undefined;
 
-/** A duration as a config would have it, in the largest unit that fits: 90,000 is "90s". */
+/** Formats a duration as in a config, in the largest unit that divides it: 90,000 ms is "90s". */
 export function durationText(ms: number): string {
   const [unit, size] = Object.entries(UNITS).findLast(([, size]) => ms >= size && ms % size === 0) ??
     ["ms", 1];
@@ -45,7 +45,10 @@ const SPELLINGS: readonly (readonly [RegExp, number])[] = [
   [/^(?:y|years?)$/i, 365 * 86_400_000],
 ];
 
-/** How to write an invalid duration such as `1y`, `1h30m` or `2`; undefined if its meaning is unclear. */
+/**
+ * A hint on how to correct an invalid duration such as `1y`, `1h30m` or `2`. Undefined if the intended value is
+ * unclear.
+ */
 export function durationHint(written: string): string | undefined {
   if (/^\d{1,9}$/.test(written)) return `add a unit, such as ${written}s, ${written}m or ${written}h`;
   if (DURATION.test(written) || !/^(?:\d{1,9}(?:\.\d{1,3})? ?[a-z]{1,12} ?){1,4}$/i.test(written)) {

@@ -5,7 +5,7 @@
  */
 
 interface Endpoint {
-  /** An IPv6 address has no brackets. */
+  /** A host name or IP address. An IPv6 address is stored without brackets. */
   readonly host: string;
   readonly ports: readonly number[];
 }

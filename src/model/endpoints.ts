@@ -7,12 +7,12 @@ import type { Member } from "./observation.ts";
 
 interface Listing {
   readonly service: string;
-  /** In a stable order. */
+  /** The members with their client URLs, in a stable order. */
   readonly members: readonly { readonly name: string; readonly urls: readonly string[] }[];
 }
 
 const firstUrls = ({ members }: Listing): readonly string[] => members.flatMap(({ urls }) => urls[0] ?? []);
-/** Without the scheme of etcd, and without the protocol of Ceph. */
+/** Reduces a client URL to `HOST:PORT`, by removing etcd's scheme (`https://`) or Ceph's protocol (`v2:`) and nonce. */
 const withoutScheme = (url: string): string => url.replace(/^(?:[a-z]+:\/\/|v\d:)/, "").replace(/\/\d*$/, "");
 const json = (value: unknown): string => JSON.stringify(value, undefined, 2);
 
@@ -48,7 +48,7 @@ export const endpointFormats: readonly EndpointFormat[] = Object.keys(FORMATS).f
   (name): name is EndpointFormat => Object.hasOwn(FORMATS, name),
 );
 
-/** The formats that only suit one kind of address. */
+/** The URL prefix that a format requires. Formats that are not listed accept any address. */
 const SCHEMES: Partial<Record<EndpointFormat, RegExp>> = {
   etcdctl: /^https?:/,
   "kube-apiserver": /^https?:/,
@@ -62,9 +62,11 @@ export const noEndpoints = (format: EndpointFormat): string =>
 const LOCAL = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|\[::1?\])(?::\d+)?$/;
 
 /**
- * The voters' addresses, whatever their health is: clients fail over by themselves, and a list that followed health would
- * reload them at every reboot. Undefined if a voter has no address that a client can use, since the list would be incomplete.
- * `addressOf` gives a node's address, for members that only advertise a local one.
+ * Formats the client addresses of all voters, healthy or not. Clients fail over automatically, and a list that followed
+ * the members' health would reload the clients at every reboot.
+ *
+ * Undefined if a voter has no address that a client can use, since the list would be incomplete. `addressOf` gives a
+ * node's address, for members that advertise only a local address.
  */
 export function endpointsText(
   service: string,
@@ -83,7 +85,10 @@ export function endpointsText(
   return isComplete ? `${FORMATS[format]({ service, members: listed })}\n` : undefined;
 }
 
-/** The URLs that other hosts can use. If there is none, the first one gets the node's address. */
+/**
+ * The URLs that other hosts can use. If all URLs are local, returns the first URL with the node's `address` as its
+ * host.
+ */
 function remoteUrls(urls: readonly string[], address: string | undefined): readonly string[] {
   const remote = urls.filter((url) => !LOCAL.test(withoutScheme(url)));
   const [first] = urls;
@@ -94,10 +99,10 @@ function remoteUrls(urls: readonly string[], address: string | undefined): reado
 
 /** One entry of `publish:`. */
 export interface Publication {
-  /** `ansible`: the inventory of the members. */
+  /** The output format. `ansible` writes an Ansible inventory of the members. */
   readonly format: EndpointFormat | "ansible";
   /** An absolute path on the management node. */
   readonly file?: string;
-  /** Gets the list on its standard input, after the file is written. */
+  /** A command that runs after the file is written. It gets the list on its standard input. */
   readonly command?: readonly string[];
 }

@@ -1,5 +1,5 @@
 /**
- * The environment of every script, whatever the login on its host sets.
+ * The environment variables that Quorate sets for every script, regardless of the login's own environment.
  *
  * @module
  */
@@ -13,10 +13,12 @@ export const VARIABLES =
   'export LC_ALL=C PATH="${PATH:+$PATH:}/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"';
 
 /**
- * The same for a node. Under a login's umask of 027 or 077 the user of a service could not enter the folders that a step
- * makes. The management node has no such folders: there the umask of the timer, 077, keeps what a step writes secret.
+ * Shell text in front of every script on a node: `VARIABLES`, a umask and TMPDIR.
  *
- * Before 5.1, bash writes each here-document to a file in TMPDIR, and /tmp may be full. The variable is not exported, because the
- * user of a service cannot write to /run.
+ * Under a login's umask of 027 or 077, the service's user could not enter the directories that a step creates. The
+ * management node keeps the timer's umask of 077, so that the files which a step writes there stay private.
+ *
+ * Before 5.1, bash writes each here-document to a file in TMPDIR, and /tmp may be full. TMPDIR is not exported, because
+ * the service's user cannot write to /run.
  */
 export const ENVIRONMENT = `${VARIABLES}; umask 022; : "\${TMPDIR:=/run}"`;

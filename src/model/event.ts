@@ -12,7 +12,7 @@ import type { Quorum } from "./quorum.ts";
 import type { ServiceState, VoterFaults } from "./service_state.ts";
 import type { SettingChange } from "./settings.ts";
 
-/** One event; `time` is ISO 8601 in UTC, `run` the same for all events of one run, durations in milliseconds. */
+/** One event. `time` is ISO 8601 in UTC, `run` is the same for all events of one run, and durations are in milliseconds. */
 export type Event = {
   readonly time: string;
   readonly run: string;
@@ -22,9 +22,9 @@ export type Event = {
 /** The state in which a run has left its service. */
 export interface Assessed {
   readonly seen: Observation;
-  /** Has the spares that stand in for members. */
+  /** The desired state, including the spares that currently replace members. */
   readonly target: Target;
-  /** Its verdict has the refusals with which the run ended. */
+  /** The final assessment. Its verdict contains the refusals with which the run ended. */
   readonly assessment: Assessment;
 }
 
@@ -47,7 +47,7 @@ export type Happening =
     /** The user of the process, such as `alice@mgmt`, and its command line without secrets. Left out by earlier releases. */
     readonly user?: string;
     readonly command?: string;
-    /** How the service's config differs from that of the run before. Left out: it does not. */
+    /** How the service's config differs from the config of the previous run. Omitted if it is unchanged. */
     readonly configChanges?: readonly SettingChange[];
   }
   | {
@@ -64,19 +64,22 @@ export type Happening =
     readonly faults?: VoterFaults;
     /** By node and use: when the first certificate expires, in milliseconds since 1970. Left out: none was read. */
     readonly expiries?: Readonly<Record<string, Readonly<Record<string, number>>>>;
-    /** What needs a person although nothing has to be changed. */
+    /** The problems that need an operator although no change is due. */
     readonly troubles?: readonly Refusal[];
-    /** The quorum is lost, whatever the run does about it. Left out: it is held, or this may be an election. */
+    /**
+     * Set if the quorum is lost, even if the run is repairing that. Omitted if the quorum is held, or if an election
+     * may be in progress.
+     */
     readonly outage?: Refusal;
   }
   | {
     readonly event: "changeStarted";
     readonly case: string;
     readonly subject: string;
-    /** A `repairConfig` that only writes the latch. */
+    /** Set for a `repairConfig` change that only writes the latch. */
     readonly latchOnly?: true;
     readonly steps: readonly { readonly id: string; readonly title: string }[];
-    /** The alarm that this task ends. */
+    /** The alarm that this task clears. */
     readonly cures?: string;
   }
   | { readonly event: "stepStarted"; readonly step: StepName; readonly on: string; readonly command?: string }
@@ -84,11 +87,11 @@ export type Happening =
     readonly event: "stepSkipped";
     readonly step: StepName;
     readonly why: string;
-    /** Its work is not done: it is optional and has failed, or it is a hook that runs later. */
+    /** The step's work is not done: the step is optional and has failed, or it is a hook that will run later. */
     readonly unfinished?: true;
   }
   | { readonly event: "stepWaiting"; readonly step: StepName; readonly why: string }
-  /** A step copies data. It is reported at most once a second, and is not written to the journal. */
+  /** The progress of a step that copies data. It is reported at most once a second, and is not written to the journal. */
   | {
     readonly event: "stepProgress";
     readonly step: StepName;
@@ -107,11 +110,14 @@ export type Happening =
     readonly latchOnly?: true;
     readonly ms: number;
   }
-  /** The change continues, but an operator should know this. */
+  /** A warning for the operator. The change continues. */
   | {
     readonly event: "warned";
     readonly text: string;
-    /** The plan did not show this, as with altered settings or a failed optional step. So the run's alert includes it. */
+    /**
+     * The plan did not predict this warning, as with altered settings or a failed optional step, so the run's alert
+     * includes it.
+     */
     readonly unplanned?: true;
     /** The operator has accepted this risk. */
     readonly accepted?: Risk;
@@ -121,7 +127,10 @@ export type Happening =
   | { readonly event: "quorumLost"; readonly refusal: Refusal }
   /** This manager holds the service's lease. The token rises each time that the lease is taken. */
   | { readonly event: "leased"; readonly token: string }
-  /** The lease is stored in this very service, which does not answer. Only the node locks protect the run. */
+  /**
+   * The lease is stored in the service that this run manages, and that service does not answer. Only the node locks
+   * protect the run.
+   */
   | { readonly event: "leaseless"; readonly why: string }
   /** Another manager is active, so this run ends without an alert. */
   | { readonly event: "yielded"; readonly holder: string }
@@ -131,15 +140,21 @@ export type Happening =
     readonly changed: number;
     readonly ms: number;
     readonly why?: string;
-    /** About the members that the run leaves unhealthy, and the node of a failed step. Left out: none. */
+    /**
+     * The diagnoses of the members that are still unhealthy after the run, and of the node of a failed step. Omitted if
+     * there are none.
+     */
     readonly diagnoses?: readonly Diagnosis[];
-    /** The state after a step that no `observed` has followed. Left out: the config has no alerts, or there was no time to check. */
+    /**
+     * The state in which the run leaves the service, if no `observed` event has followed the last step. Omitted if the
+     * config has no alerts, or if there was no time to check.
+     */
     readonly leaves?: ServiceState;
     /** Left out in the journal, and if the run ended before it classified the service. */
     readonly [ASSESSED]?: Assessed;
   };
 
-/** The event as programs read it: each refusal has its preconditions written out. */
+/** Prepares an event for JSON output: adds to each refusal the preconditions that its reason implies. */
 export function withAllPreconditions(happening: Happening): Happening {
   if (happening.event === "refused") {
     return { ...happening, refusals: happening.refusals.flatMap(eachOf).map(withPreconditions) };
@@ -152,15 +167,18 @@ export function withAllPreconditions(happening: Happening): Happening {
     : happening;
 }
 
-/** The outage after one more check. While the run works on it, a check that might be an election does not end it. */
+/**
+ * Updates the current outage with a new `observed` event. While the run is repairing an outage, a check that finds no
+ * quorum keeps the outage open, even if it might be an election.
+ */
 export const outageAfter = (
   before: Refusal | undefined,
   { state, case: verdict, outage }: Extract<Happening, { readonly event: "observed" }>,
 ): Refusal | undefined => outage ?? (state === "lost" && verdict !== "refused" ? before : undefined);
 
 /**
- * How a step failed. The first four are results of its command. With the next two, the command succeeded without the
- * declared effect. The last two end a wait.
+ * How a step failed. The first four values are results of the step's command. The next two mean that the command
+ * succeeded without its declared effect. The last two are failures of a step that waits.
  */
 type FailureCause =
   | "exited"
@@ -175,7 +193,7 @@ type FailureCause =
 /** A failed step: its node, its command, its output, and what the operator can do. */
 export interface Failure {
   readonly on: string;
-  /** `what` as data. */
+  /** The machine-readable form of `what`. */
   readonly cause?: FailureCause;
   /** The member makes no progress. It may still succeed, so its join is not undone. */
   readonly stalled?: true;
@@ -193,4 +211,4 @@ export type Outcome =
   | "failed" // 1
   | "refused" // 3
   | "quorumLost" // 4
-  | "unfinished"; // 5: changed something and has not converged
+  | "unfinished"; // exit code 5: the run changed something, but the cluster does not match the config yet

@@ -14,6 +14,6 @@ export const exitCodeOf: Readonly<Record<Outcome, number>> = {
   quorumLost: 4,
   unfinished: 5,
 };
-/** Several services: 4 before 3 before 1 before 5 before 0. */
+/** The overall exit code for several services. The order of precedence is 4, 3, 1, 5, 0. */
 export const worstExit = (codes: readonly number[]): number =>
   [4, 3, 1, 5].find((c) => codes.includes(c)) ?? 0;

@@ -1,6 +1,6 @@
 /**
- * The record of a hook that is outstanding after a change. The nodes do not show that, so without this record no later run
- * would notice it.
+ * The record of a playbook's hook that has not succeeded after a change. The nodes show no trace of a failed hook, so
+ * without this record no later run would notice it.
  *
  * @module
  */
@@ -23,17 +23,20 @@ export interface FailedHooks {
 export const hookText = ({ hook, node, change }: HookCall): string =>
   `${hook} for ${change === undefined ? node : `"${change.title}"`}`;
 
-/** For an outstanding `afterStart`. */
+/** The warning for a node whose `afterStart` hook has not succeeded. */
 export const drainedText = ({ node, why }: FailedHook): string =>
   `${node} may still be drained, because its hook afterStart has not succeeded: ${why}`;
 
-/** The name by which hooks know a member. */
+/** The name that is passed to hooks for a member: its node, or else its name or id. */
 export const hookSubjectOf = (member: Member): string => member.node ?? (member.name || member.id);
 
 export const memberOfHook = ({ node }: Pick<HookCall, "node">, seen: Observation): Member | undefined =>
   seen.members.find((member) => hookSubjectOf(member) === node);
 
-/** The node has left since its join, or has returned since it left. The hook would now report the opposite of what is true. */
+/**
+ * Whether the member has left since its join, or has returned since it left. The pending hook would then report the
+ * opposite of what is true.
+ */
 export function isObsolete(call: HookCall, seen: Observation): boolean {
   if (seen.state !== "held" || call.hook === "afterChange") return false;
   const isMember = memberOfHook(call, seen) !== undefined;

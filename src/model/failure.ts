@@ -5,7 +5,7 @@
  */
 import type { Failure } from "./event.ts";
 
-/** PagerDuty's summary has 1,024 characters, and the advice comes after the error. */
+/** PagerDuty limits a summary to 1,024 characters, and the advice must still fit after the error. */
 const LONGEST_ERROR = 400;
 
 /** The lines that systemd logs after a failed start. They would crowd out the service's own error. */

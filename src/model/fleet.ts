@@ -5,7 +5,7 @@
  * @module
  */
 
-/** Why no command could be sent to a node. `detail` is for a person; `unblock` says what to do. */
+/** Why no command could be sent to a node. `detail` is the error text for the operator; `unblock` says what to do. */
 export interface Trouble {
   readonly code:
     | "unreachable" // no route, refused, timed out while connecting, name not found
@@ -14,7 +14,7 @@ export interface Trouble {
     | "hostKeyRevoked"
     | "authRefused"
     | "keyUnusable" // a key file that is missing, unreadable, of an unsupported kind, or needs a passphrase
-    | "becomeRefused"; // sudo asks for a password, or the user may not
+    | "becomeRefused"; // sudo asks for a password, or the user may not use sudo
   readonly detail: string;
   readonly unblock: string;
 }
@@ -25,23 +25,32 @@ export type Reply = Outcome & {
   readonly of?: { readonly on: string; readonly text: string };
 };
 type Outcome =
-  /** It ran to its end. Output is byte-exact. */
+  /** The script ran to its end. The output is byte-exact. */
   | {
     readonly kind: "exited";
     readonly code: number;
     readonly stdout: Uint8Array;
     readonly stderr: Uint8Array;
-    /** Set if the management node has failed, not the node: what the operator has to do there. */
+    /**
+     * Set if the failure is on the management node, and not on the target node. It says what the operator has to do
+     * there.
+     */
     readonly here?: string;
   }
-  /** It was ended on the node when its deadline passed. */
+  /** The script was killed on the node when its deadline passed. */
   | { readonly kind: "timedOut"; readonly stdout: Uint8Array; readonly stderr: Uint8Array }
   /** Nothing was sent: the node was not touched. */
   | { readonly kind: "unreachable"; readonly trouble: Trouble }
-  /** The connection went away after the script was sent: whether it ran is unknown (S13: observe, then decide). */
+  /**
+   * The connection was lost after the script was sent, so it is unknown whether the script ran. The node must be
+   * checked before the next decision (S13).
+   */
   | { readonly kind: "lost"; readonly detail: string };
 
-/** The step of a script, and its declared effect. A simulated node applies that effect if it does not know the command. */
+/**
+ * The step that a script belongs to, and the step's declared effect. A simulated node applies that effect if it does
+ * not know the command.
+ */
 export interface About {
   readonly step: string;
   readonly effect: { readonly does: string };
@@ -52,11 +61,11 @@ export interface Session {
   readonly node: string;
   /** The line in the lock file before this session took it; empty if there was none. */
   readonly found: string;
-  /** False as soon as the connection is known to be gone; the lock may then be somebody else's. */
+  /** False as soon as the connection is known to be lost. Another manager may then hold the lock. */
   readonly held: boolean;
   /**
-   * Runs a script as a child of the session that holds the lock. It does not start after `notAfterMs` from now by
-   * the node's own clock, so a command that wakes up late does nothing (S16); then the reply is `timedOut`.
+   * Runs a script as a child of the session that holds the lock. The script does not start later than `notAfterMs` from
+   * now, measured on the node's clock, so a delayed command does nothing (S16). The reply is then `timedOut`.
    */
   run(
     script: string,
@@ -64,7 +73,7 @@ export interface Session {
       readonly timeoutMs: number;
       readonly notAfterMs?: number;
       readonly about?: About;
-      /** The bytes of output that are kept, in place of the fleet's limit. */
+      /** The maximum number of output bytes to keep. It overrides the fleet's limit. */
       readonly maxOutput?: number;
     },
   ): Promise<Reply>;
@@ -78,7 +87,7 @@ export interface Session {
 
 export type SessionReply =
   | { readonly kind: "held"; readonly session: Session }
-  /** Somebody else holds the lock; `holder` is what they wrote into it ("host:pid since …"), or "". */
+  /** Another process holds the lock. `holder` is the line that it wrote into the lock file ("host:pid since …"), or "". */
   | { readonly kind: "busy"; readonly holder: string }
   | { readonly kind: "failed"; readonly reply: Reply };
 
@@ -86,13 +95,13 @@ export interface RunOptions {
   readonly timeoutMs: number;
   /** The script only waits for an event, so it does not count towards the limit of scripts on one node. */
   readonly isIdle?: boolean;
-  /** The script may be sent a second time, so it can use a shell that was started in advance. */
+  /** It is safe to send the script twice, so it can use a shell that was started in advance. */
   readonly isRepeatable?: boolean;
   /** Set for a step that runs without a lock. */
   readonly about?: About;
 }
 
-/** A shell on a node that answers questions. */
+/** A long-lived shell on a node that answers each line of input with one line of output. */
 export interface Dialog {
   /** Sends one line, and waits for the answer without a deadline; undefined if the shell is gone. One question at a time. */
   ask(line: string): Promise<string | undefined>;
@@ -101,15 +110,15 @@ export interface Dialog {
 
 /** All nodes of a config. Each node gets one connection at its first use, which stays open until `close`. */
 export interface Fleet {
-  /** Forgets failed lookups and the known host keys. Open connections stay. */
+  /** Clears the cached host keys and failed name lookups. Open connections stay open. */
   renew?(): void;
-  /** Runs a POSIX sh script on a node, as root, its text sent on standard input. */
+  /** Runs a POSIX sh script on a node as root. The script is sent on standard input. */
   run(node: string, script: string, options: RunOptions): Promise<Reply>;
   /** Opens a shell on a node that holds `flock` on `lockPath` (made if missing) without waiting for it. */
   lock(node: string, lockPath: string): Promise<SessionReply>;
   /**
-   * Reads a file on a node as root and hands it on in pieces; resolves when every piece has been taken. A piece is valid only
-   * until the sink is done with it. `isLarge`: the file is worth a connection of its own.
+   * Reads a file on a node as root, and passes it to `sink` in pieces. Resolves when `sink` has processed every piece.
+   * A piece is valid only until `sink` is done with it. `isLarge`: use a separate connection for the transfer.
    */
   fetch(
     node: string,
@@ -134,5 +143,5 @@ export interface Fleet {
   close(): Promise<void>;
 }
 
-/** From this size on, a transfer saves more time than a further login costs. */
+/** From this file size on, a separate connection saves more time than its login costs. */
 export const LARGE_FILE = 32 * 1024 ** 2;

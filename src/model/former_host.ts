@@ -8,7 +8,10 @@ import { hasTrustedList } from "./member_lists.ts";
 import type { FormerHost, HostNode, Latch, NodeFacts } from "./node.ts";
 import { memberById, type Observation, originalClusters } from "./observation.ts";
 
-/** Why the cluster's own records do not permit a change of this host, as a clause. A manager's record may be a copy. */
+/**
+ * Why the latches on the cluster's nodes do not permit a change of this former host, as a clause. The manager's own
+ * record is not enough, because it may have been copied from another manager.
+ */
 export function whyNotPermitted(
   nodes: readonly HostNode[],
   seen: Observation,
@@ -29,13 +32,17 @@ export function whyNotPermitted(
   return isInRoster ? undefined : "the members have no record of it";
 }
 
-/** Why what runs on this host is not, or not only, the recorded member, as a clause. */
+/**
+ * Why this former host seems to be in use for something other than its recorded member, as a clause. Undefined if
+ * nothing shows that.
+ */
 export function whyInOtherUse(seen: Observation, former: FormerHost, facts: NodeFacts): string | undefined {
   if (!facts.reached) return undefined;
   const other = clusterIdsOn(facts).find((id) => id !== former.clusterId);
   if (other !== undefined) return `it has a member of another cluster, ${other}`;
   if (facts.foreignUnit !== undefined || facts.data.isElsewhere) return "its unit now runs with other data";
-  // The members of a cluster that was given up may have a quorum again. That is why they are fenced.
+  // The members of a cluster that a recovery has replaced may have a quorum again. That is no objection: it is the
+  // reason to fence them.
   if (former.isGivenUp || seen.state !== "held" || facts.view === undefined) return undefined;
   const isListed = memberById(seen, former.memberId) !== undefined;
   return hasTrustedList(facts.view) && !isListed ? "it serves in another quorum" : undefined;

@@ -4,15 +4,15 @@
  * @module
  */
 
-/** The change that `afterChange` follows. */
+/** The completed change for which the hook `afterChange` runs. */
 export interface CompletedChange {
-  /** Its case, such as `replace`. */
+  /** The case of the change, such as `replace`. */
   readonly case: string;
-  /** Its name in the journal, such as "replace n1→n4". */
+  /** The title of the change in the journal, such as "replace n1→n4". */
   readonly title: string;
 }
 
-/** `node` is the member's own name if the config has no node for it. */
+/** One call of a hook for a node. If the config has no node for the member, `node` is the member's own name. */
 export interface HookCall {
   readonly hook: "afterJoin" | "afterLeave" | "beforeStop" | "afterStart" | "afterChange";
   readonly node: string;

@@ -22,15 +22,18 @@ export interface InventoryHost {
 export interface Provision {
   /** A program and its arguments. */
   readonly command: readonly string[];
-  /** The folder in which it runs. */
+  /** The working directory of the command. */
   readonly folder: string;
   readonly timeoutMs: number;
   readonly inventory: InventoryFormat;
-  /** The file that keeps its output. Left out: a temporary one. */
+  /** The file for the command's output. If omitted, a temporary file is used. */
   readonly log?: string;
 }
 
-/** Ansible warns about group names with other characters. */
+/**
+ * The default inventory format. The group's name is sanitized, because Ansible warns about special characters in group
+ * names.
+ */
 export const defaultInventory = (service: string): InventoryFormat => ({
   groups: [service.replace(/\W/g, "_").replace(/^(?=\d|(?:all|ungrouped)$)/, "_")],
   hostname: "{node}",
@@ -46,7 +49,7 @@ const PLACEHOLDERS: Readonly<Record<string, (host: InventoryHost) => string | un
 };
 export const placeholders: readonly string[] = Object.keys(PLACEHOLDERS);
 
-/** Jinja's `{{name}}` is left to Ansible. */
+/** Matches `{name}`, but not Jinja's `{{name}}`, which Ansible expands. */
 const PLACEHOLDER = /(?<!\{)\{(\w+)\}/g;
 export const placeholdersIn = (template: string): readonly string[] =>
   [...template.matchAll(PLACEHOLDER)].map(([, name = ""]) => name);
@@ -57,7 +60,10 @@ const filled = (template: string, host: InventoryHost): string =>
 export const hostnameOf = ({ hostname }: InventoryFormat, host: InventoryHost): string =>
   filled(hostname, host);
 
-/** An id comes from the cluster, and Ansible evaluates the templates in its variables on the management node. */
+/**
+ * The ids that are safe to put in an inventory. Ids come from the cluster, and Ansible would evaluate a template in
+ * them on the management node.
+ */
 const HARMLESS = /^\w[\w.@:-]*$/;
 const NUMBER = /^(?:0|[1-9]\d{0,14})$/;
 
@@ -86,8 +92,8 @@ function flawOf(format: InventoryFormat, hosts: readonly InventoryHost[]): strin
 }
 
 /**
- * A YAML inventory, or why there is none. Hosts with numeric ids are sorted by id, because installers derive ids, and the order
- * of their server lists, from the position. Other hosts keep their order.
+ * Returns a YAML inventory, or the reason why none can be written. Hosts with numeric ids are sorted by id, because
+ * installers derive ids, and the order of their server lists, from a host's position. Other hosts keep their order.
  */
 export function inventoryText(
   format: InventoryFormat,
@@ -101,7 +107,8 @@ export function inventoryText(
     const value = filled(template, host);
     return `      ${JSON.stringify(name)}: ${NUMBER.test(value) ? value : JSON.stringify(value)}`;
   };
-  // Templates often bind the service to ansible_host. If SSH needs another name, Ansible fails before it changes anything.
+  // Templates often bind the service to ansible_host, so it defaults to the member's address. If SSH needs another
+  // name, Ansible fails before it changes anything.
   const variables = Object.entries({ ansible_host: "{address}", ...format.vars });
   return [
     "# Written by Quorate from the member list of the cluster.",

@@ -8,18 +8,21 @@ import type { Latch, NodeFacts } from "./node.ts";
 import { type Member, type Observation, takesPart, voters } from "./observation.ts";
 import type { LatchHistory, Position } from "./position.ts";
 
-/** A latch keeps this many removed ids. */
+/** The maximum number of removed member ids that a latch records. */
 const REMOVED_LIMIT = 16;
 
-/** The serial number of the acceptance that was current when the node's member last served, or 0. */
+/** The serial number of the last accepted rollback (S32) that the node's latch records, or 0. */
 export const latchedAcceptance = ({ latch }: NodeFacts): number =>
   typeof latch === "object" ? latch.history?.acceptance ?? 0 : 0;
 
-/** The highest serial number of an acceptance that any node has, or 0. */
+/** The highest serial number of an accepted rollback that any node records, or 0. */
 export const acceptanceOnNodes = ({ nodes }: Observation): number =>
   Math.max(0, ...Object.values(nodes).flatMap((facts) => [facts.acceptance ?? 0, latchedAcceptance(facts)]));
 
-/** The node's latch was written after the newest acceptance, so its member has served the accepted history. */
+/**
+ * Whether the node's latch was written after the last accepted rollback, which means that its member has served the
+ * accepted history.
+ */
 export const hasAcceptedHistory = (facts: NodeFacts, seen: Observation): boolean =>
   latchedAcceptance(facts) >= acceptanceOnNodes(seen);
 
@@ -35,14 +38,18 @@ function runsOnOwnData({ id, node = "" }: Member, { nodes }: Observation): boole
   return nodes[node]?.process === "yes" && typeof identity === "object" && identity.memberId === id;
 }
 
-/** The voters that were running when a latch was written. Each of them got a latch of its own then. */
+/** The ids of the voters that the latches record as having run. Each of those voters got its own latch at that time. */
 export const servedMemberIds = (seen: Observation): readonly string[] =>
   servingLatches(seen).flatMap(({ history }) => history?.served ?? []);
 
-/** Whether the history in the latch of a healthy member needs no update. Its position alone is no reason for a write. */
+/**
+ * Whether the history in a healthy member's latch is up to date. A newer committed position alone does not require a
+ * rewrite.
+ */
 export function hasCurrentHistory(facts: NodeFacts, seen: Observation): boolean {
   if (!hasAcceptedHistory(facts, seen)) return false;
-  // Only a service that has a roster repairs a reinstalled host without an operator.
+  // The list `served` only matters for repairing a reinstalled host automatically, which needs a service that records
+  // machine ids.
   if (facts.machine === undefined) return true;
   const served = typeof facts.latch === "object" ? facts.latch.history?.served ?? [] : [];
   return healthyVoterIds(seen).every((id) => served.includes(id));
@@ -55,10 +62,10 @@ export function knownMemberIds(seen: Observation): readonly string[] {
   return [...new Set([...inRosters, ...latches.flatMap(({ history }) => history?.removed ?? [])])];
 }
 
-/** What a latch that is written now records. */
+/** The history to record in a latch that is written now. */
 export function historyOf(seen: Observation, position: Position, wallMs: number): LatchHistory {
   const removed = knownMemberIds(seen).filter((known) => seen.members.every(({ id }) => id !== known));
-  // The latches after a join are written before the new member is seen healthy.
+  // After a join, the latches are written before the new member is seen healthy, so count running voters too.
   const running = voters(seen).filter((member) => runsOnOwnData(member, seen)).map(({ id }) => id);
   const served = [...running, ...healthyVoterIds(seen), ...servedMemberIds(seen)];
   return {

@@ -5,7 +5,7 @@
  */
 
 const OMISSION = "[…]";
-/** A single sentence may be this long. Only a dump of an object is longer. */
+/** The maximum length of a single sentence. In practice, only a dump of an object is longer. */
 const LONGEST_SENTENCE = 700;
 
 export const sentencesOf = (text: string): readonly string[] => text.split(/(?<=[.!?]) (?=[A-Z])/);
@@ -17,7 +17,7 @@ export const sentencesOf = (text: string): readonly string[] => text.split(/(?<=
 export function wholeSentences(text: string, length: number): string {
   if (text.length <= length) return text;
   const [first = "", ...others] = sentencesOf(text);
-  // The end of a chain of errors names the cause.
+  // Keep both ends of an overlong sentence, because the end of a chain of errors names the cause.
   const half = LONGEST_SENTENCE / 2;
   let kept = first.length <= LONGEST_SENTENCE
     ? first
@@ -29,7 +29,7 @@ export function wholeSentences(text: string, length: number): string {
   return kept;
 }
 
-/** Lines that differ only in numbers, and in the names of these hosts, have the same shape. */
+/** Normalizes a log line, so that lines which differ only in numbers and in these host names become equal. */
 export function shapeOf(text: string, hostNames: readonly string[] = []): string {
   const longestFirst = hostNames.toSorted((a, b) => b.length - a.length).map((name) => RegExp.escape(name));
   const neutral = hostNames.length === 0

@@ -4,13 +4,16 @@
  * @module
  */
 
-/** The operator, the reason and the end of a maintenance. */
+/** One maintenance of a node: who started it, why, and when it expires. */
 export interface Hold {
-  /** Identifies the request, so that it can continue after a crash and no other request takes the mark for its own. */
+  /**
+   * Identifies the request that set the mark. The request uses it to resume after a crash, and no other request
+   * mistakes the mark for its own.
+   */
   readonly token: string;
   readonly by: string;
   readonly why: string;
-  /** The cluster whose quorum it protects. It ends when `recover` or `restore` replaces that cluster. */
+  /** The id of the cluster. The maintenance ends when `recover` or `restore` replaces that cluster. */
   readonly cluster: string;
   /** When the maintenance expires, in milliseconds since 1970 on the nodes' clocks. */
   readonly untilMs: number;
@@ -24,10 +27,10 @@ export interface MaintenanceEntry {
   readonly expired?: true;
 }
 
-/** The newest entry of each node, and how many members' nodes have it. */
+/** By node: the newest maintenance entry, and the number of members' nodes that have a copy of that entry. */
 export type Maintenance = Readonly<Record<string, MaintenanceEntry & { readonly copies: number }>>;
 
-/** "n2 is in maintenance until 2026-01-31T04:00Z (set by ops@mgmt: new disk)" */
+/** Formats a maintenance, for example "n2 is in maintenance until 2026-01-31T04:00Z (set by ops@mgmt: new disk)". */
 export function holdText(node: string, { untilMs, by, why }: Hold): string {
   const until = new Date(untilMs).toISOString().slice(0, 16);
   const reason = why && `: ${why}`;

@@ -1,42 +1,46 @@
 /**
- * Work by hand. Advice declares its effect, so that the rules can judge it. Before a cluster is observed no rule can, so advice also
- * states the conditions under which it is safe. test/files/manual_work_test.ts enforces that.
+ * Advice for manual work. Such advice declares its effect on the members, so that the safety rules can judge it. The
+ * rules cannot do that before the cluster has been observed, so the advice also states the conditions under which it is
+ * safe. test/files/manual_work_test.ts enforces this.
  *
  * @module
  */
 
-/** What advice for work by hand does to members. */
+/** What happens to members if an operator follows a piece of advice. */
 export interface ManualEffect {
   readonly does: "restarts" | "stops";
-  /** One at a time. Left out: the node of a notice, or else all members. */
+  /** The affected nodes, which are handled one at a time. Defaults to the node of the notice, or else to all members. */
   readonly nodes?: readonly string[];
-  /** The part of the advice that helps without this effect. It remains if the rules forbid the effect. */
+  /** The part of the advice that needs no stop or restart. Only this part is shown if the rules forbid the effect. */
   readonly otherwise?: string;
-  /** The plugin may refuse Quorate's own restarts until this work is done, so the advice names no command of Quorate. */
+  /**
+   * The advice must not suggest a `quorate` command, because the plugin may refuse Quorate's own restarts until this
+   * work is done.
+   */
   readonly byHand?: true;
   /** Quorate sets this once the rules have judged the effect. */
   readonly isPermitted?: boolean;
 }
 
-/** S6: ends a sentence that stops or restarts working members. `command` shows their health. */
+/** The caution that ends advice to stop or restart working members (S6). `command` is a command that shows their health. */
 export const oneAtATime = (command?: string): string =>
   `one member at a time, and only while ${
     command === undefined ? "all others are healthy" : `\`${command}\` shows all others as healthy`
   }`;
 
-/** S7, S8: follows advice to change the member list. */
+/** The caution that follows advice to change the member list (S7, S8). */
 export const CHANGING_MEMBERS =
   "Add or remove one voter at a time, and only while the others hold the quorum. A node that joins must have no earlier data";
 
-/** S3: follows advice to start a member whose data Quorate has not identified. */
+/** The caution that follows advice to start a member whose data Quorate has not identified (S3). */
 export const ONLY_ON_OWN_DATA =
   "Start a member only on the data that it last used in this cluster: with other data it could overwrite the other members' data";
 
-/** S15, S17: advice to take the data of these nodes away. It is renamed, and nothing starts in its place. */
+/** The advice to remove the data of these nodes safely: rename it, and keep the service stopped (S15, S17). */
 export const movingDataAside = (nodes: string): string =>
   `stop the service on ${nodes}, keep it stopped, and move all its data aside`;
 
-/** For advice that no rule can judge, because the cluster has not been observed. */
+/** Adds the safety conditions to advice that no rule can judge, because the cluster has not been observed. */
 export function withCaution<
   Advised extends { readonly unblock: string; readonly effect?: ManualEffect | undefined },
 >(

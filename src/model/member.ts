@@ -7,25 +7,34 @@ export interface Member {
   /** The service's own id, as text: etcd ids are 64-bit. */
   readonly id: string;
   readonly name: string;
-  /** Its node in the config, if that is proven (S3). */
+  /** The member's node in the config. Undefined unless the match is proven (S3). */
   readonly node: string | undefined;
   readonly role: "voter" | "learner" | "observer";
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly leader: boolean;
-  /** S5: `healthy` needs both signals. `unknown`: neither its node nor a peer could report its state (S4). */
+  /**
+   * `healthy` needs both a linearizable read and a local status that names a leader (S5). `unknown`: neither the
+   * member's node nor a peer could report its state (S4).
+   */
   readonly health: "healthy" | "unhealthy" | "unknown";
-  /** A learner that is in sync in this very observation. */
+  /** Whether the member is a learner that this observation has found in sync with the leader. */
   readonly caughtUp: Tri;
   readonly version: string | undefined;
-  /** S27: its data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may lead. */
+  /**
+   * S27: the member's data differs from that of a majority. It counts as unhealthy, although it runs and votes, and may
+   * lead.
+   */
   readonly diverged?: true;
-  /** S5: it cannot acknowledge a write. It counts as unhealthy, although it runs and votes, and may lead. */
+  /** S5: the member cannot acknowledge a write. It counts as unhealthy, although it runs and votes, and may lead. */
   readonly writeFault?: WriteFault;
-  /** S5: it is a healthy voter as far as is known, but its own node has not proven that. The margin is counted without it. */
+  /**
+   * S5: the member seems to be a healthy voter, but the check of its own node has not proven that. The margin does not
+   * count it.
+   */
   readonly unproven?: Unproven;
-  /** Its health is unknown, and the plugin has no `askPeers` with which the other members could be asked (S4). */
+  /** The member's health is unknown, and the plugin has no `askPeers` function to ask the other members about it (S4). */
   readonly needsAskPeers?: true;
-  /** Its node is in maintenance. It counts as unhealthy, although it may run and vote. */
+  /** The member's node is in maintenance. It counts as unhealthy, although it may run and vote. */
   readonly maintenance?: true;
 }

@@ -11,11 +11,14 @@ import { movingDataAside, oneAtATime } from "./manual_work.ts";
 import type { ServiceView } from "./node.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** The member has just served a linearizable read. A package's unused default instance does not count. */
+/**
+ * Whether the member has just served a linearizable read. The unused default instance that a package installs does not
+ * count.
+ */
 export const serves = (view: ServiceView | undefined): boolean =>
   view?.linearizable === "yes" && view.pristine !== "yes";
 
-/** The member list of this view can be trusted. */
+/** Whether the member list in this view can be trusted. */
 export const hasTrustedList = (view: ServiceView): boolean =>
   view.linearizable === "yes" && view.identity !== undefined && view.members !== undefined &&
   view.members.some((member) => member.id === view.identity?.memberId);
@@ -26,15 +29,19 @@ const listKey = (view: ServiceView): string =>
   (view.members ?? []).map((member) => `${member.id} ${member.role} ${[...member.peerUrls].sort().join(",")}`)
     .sort().join("\n");
 
-/** A leader's id alone is no proof, because each ZooKeeper ensemble has a server 1. */
+/**
+ * A key for the leader that this view follows: its id, term and peer URLs. The id alone is ambiguous, because every
+ * ZooKeeper ensemble has a server 1.
+ */
 function leaderOf({ leaderId, term, members }: ServiceView): string | undefined {
   const urls = members?.find(({ id }) => id === leaderId)?.peerUrls;
   return urls && `${leaderId} ${term} ${urls.toSorted()}`;
 }
 
 /**
- * What an operator does about lists that stay different. A member that gets the list of another cluster joins it with its own data.
- * So the lists may only be made equal where all members are seen to follow one leader.
+ * The advice for member lists that keep differing. A member that is given the list of another cluster would join that
+ * cluster with its own data. So the advice is to make the lists equal only if all members are seen to follow one
+ * leader.
  */
 export function toEqualLists(
   views: TrustedViews,

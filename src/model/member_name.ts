@@ -5,10 +5,10 @@
  */
 const SUFFIX = /_gen(\d+)$/;
 
-/** A name, or a path that ends with one, without its generation. */
+/** Removes the generation suffix, such as `_gen2`, from a member name or from a path that ends with one. */
 export const firstName = (name: string): string => name.replace(SUFFIX, "");
 
-/** 1 for a name without a suffix. */
+/** The generation in a member name: 2 for `n3_gen2`, and 1 for a name without a suffix. */
 export const generationOf = (name: string): number => Number(SUFFIX.exec(name)?.[1] ?? 1);
 
 export const nextName = (name: string): string => `${firstName(name)}_gen${generationOf(name) + 1}`;

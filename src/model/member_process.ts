@@ -16,11 +16,11 @@ export const isStarting = (facts: NodeFacts): boolean =>
 export const keepsFailingToStart = (facts: NodeFacts): boolean =>
   isStarting(facts) && (facts.unit.restarts ?? 0) > 0;
 
-/** The member says that it has a leader. */
+/** Whether the member reports that it has a leader. */
 export const reportsLeader = ({ view }: NodeFacts): boolean =>
   view?.local === "yes" || view?.leaderless === "no";
 
-/** The check has found a process between two crashes. */
+/** Whether the member is in a crash loop, although the check happened to find a running process. */
 export const isBetweenCrashes = (facts: NodeFacts): boolean =>
   keepsFailingToStart(facts) || (facts.activity?.crashLoop !== undefined && !reportsLeader(facts));
 
@@ -29,10 +29,16 @@ export const hasFailed = (facts: NodeFacts): boolean =>
   facts.unit.active === "failed" || (facts.process === "no" && facts.unit.active === "activating") ||
   isBetweenCrashes(facts);
 
-/** The last error of a process that was stopped or killed. A JVM then exits with 128 plus the signal's number. */
+/**
+ * Matches the last error of a process that was stopped or killed by a signal. A JVM then exits with 128 plus the
+ * signal's number.
+ */
 const BY_SIGNAL = /(killed with SIG(HUP|INT|KILL|TERM)[^()]*|exit code (129|130|137|143))\)?$/;
 
-/** The error with which a member has failed, or keeps crashing. A start that has timed out may only have waited for a quorum. */
+/**
+ * The error with which a member has failed, or keeps crashing. A start that has timed out does not count, because the
+ * member may only have been waiting for a quorum.
+ */
 export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
   if (facts === undefined || facts.unit.result === "timeout") return undefined;
   if (facts.changedSinceExit !== undefined) return undefined;
@@ -44,7 +50,7 @@ export function ownErrorOf(facts: NodeFacts | undefined): string | undefined {
 export const isMute = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" && facts.view?.local === "unknown";
 
-/** The member has an address that its host no longer has. */
+/** Whether the member is configured with an address that its host no longer has. */
 export const hasMoved = (facts: NodeFacts | undefined): boolean => facts?.staleAddress !== undefined;
 
 export const movedText = ({ node, staleAddress }: NodeFacts): string =>
@@ -61,7 +67,7 @@ export const logsDamage = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" &&
   (facts.activity?.damage !== undefined || facts.notices.some(({ isDamage }) => isDamage));
 
-/** Undefined if none of these members logs damage. */
+/** Describes the members that log damaged data. Undefined if none does. */
 export function loggedDamageText(members: readonly NodeFacts[]): string | undefined {
   const damaged = members.filter(logsDamage).map(({ node }) => node);
   return damaged.length === 0 ? undefined : `the log on ${damaged.join(", ")} reports damaged data`;

@@ -15,13 +15,16 @@ export interface Path {
   readonly address: string;
   readonly port: number;
   readonly use: "peer" | "client";
-  /** Set if `address` and `port` are from the member list, and are not the node's: its address in the config. */
+  /**
+   * The node's address in the config. Only set if `address` and `port` come from the member list, and differ from the
+   * node's own.
+   */
   readonly configured?: string;
 }
 
 /** A path on which no connection can be opened, or no large write arrives. */
 export interface BlockedPath extends Path {
-  /** What the attempt ended with, such as `timed out`. */
+  /** The error of the attempt, such as `timed out`. */
   readonly why: string;
   /** One end is the leader and the other follows it, so they exchange messages over connections in the other direction. */
   readonly bridged?: true;
@@ -29,13 +32,13 @@ export interface BlockedPath extends Path {
   readonly onlyLarge?: true;
 }
 
-/** "n1 cannot reach n4 at 10.0.0.14, peer port 2380 (timed out)". */
+/** Formats a blocked path, for example "n1 cannot reach n4 at 10.0.0.14, peer port 2380 (timed out)". */
 export const pathText = ({ from, to, address, port, use, why, onlyLarge }: BlockedPath): string =>
   onlyLarge
     ? `large packets from ${from} to ${to} at ${address} are lost`
     : `${from} cannot reach ${to} at ${address}, ${use} port ${port} (${why})`;
 
-/** A member advertises another address only after a restart. */
+/** The effect of following `pathAdvice`: a member whose advertised address is wrong needs a restart to change it. */
 export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem, "effect"> {
   const recorded = paths.filter((path) => path.configured !== undefined && !path.onlyLarge);
   if (recorded.length === 0) return {};
@@ -44,7 +47,7 @@ export function effectOfPathAdvice(paths: readonly BlockedPath[]): Pick<Problem,
   return { effect: { does: "restarts", nodes, ...otherwise !== "" && { otherwise } } };
 }
 
-/** What opens these paths. */
+/** The advice on how to unblock these paths. */
 export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): string {
   const blocked = all.filter((path) => !path.onlyLarge);
   const toAdvertised = blocked.filter((path) => path.configured !== undefined);
@@ -63,7 +66,10 @@ export function pathAdvice(all: readonly BlockedPath[], mayRestart = true): stri
   return advice.filter((text) => text !== "").join("; ");
 }
 
-/** The member list has another address for the node `to` than the config, and that address cannot be reached. */
+/**
+ * The advice if the member list has an unreachable address for the node `to`, which differs from its address in the
+ * config.
+ */
 function advertisedAddressAdvice(to: string, paths: readonly Path[], mayRestart: boolean): string {
   const listOf = (field: (path: Path) => string | undefined): string =>
     [...new Set(paths.map(field))].join(", ");
@@ -77,7 +83,7 @@ function advertisedAddressAdvice(to: string, paths: readonly Path[], mayRestart:
   return choices.join(", or ");
 }
 
-/** "open TCP port 2380 and 2379 of n4 for n1, n2". */
+/** The advice to open blocked ports, for example "open TCP port 2380 and 2379 of n4 for n1, n2". */
 function openPorts(blocked: readonly Path[]): string {
   const targets = [...Map.groupBy(blocked, (p) => p.to)].map(([to, paths]) => {
     const ports = new Set(paths.map(({ port }) => port));
@@ -88,8 +94,8 @@ function openPorts(blocked: readonly Path[]): string {
 }
 
 /**
- * Counts the quorum of these members, for every rule and every output. An unproven voter may hold the quorum now, but no tolerated
- * failure rests on it.
+ * Counts the quorum of these members. All rules and all output use this count. An unproven voter counts for the present
+ * quorum, but not for the number of tolerated failures.
  */
 export function quorumOver(members: readonly Member[], blocked: readonly BlockedPath[] = []): Quorum {
   const quorum = countOf(members, blocked);
@@ -118,8 +124,9 @@ function countOf(members: readonly Member[], blocked: readonly BlockedPath[]): Q
 }
 
 /**
- * How many voters are sure to get a large write. Votes and heartbeats pass a path that loses only large packets, so a leader that
- * cannot replicate may keep leading. Without a healthy leader, any voter may win the election.
+ * How many voters are sure to receive a large write. Votes and heartbeats still get through a path that loses only
+ * large packets, so a leader that cannot replicate may stay leader. Without a healthy leader, any voter may win the
+ * election.
  */
 function votersWithLargeWrites(
   voters: readonly Member[],
@@ -135,7 +142,7 @@ function votersWithLargeWrites(
 const isCut = (cuts: readonly Path[], one: string, other: string): boolean =>
   cuts.some(({ from, to }) => (from === one && to === other) || (from === other && to === one));
 
-/** The size of the largest set of these nodes without a cut between any two of them. */
+/** The size of the largest set of these nodes in which no path between two nodes is blocked. */
 function largestGroup([first, ...rest]: readonly string[], cuts: readonly Path[]): number {
   if (first === undefined) return 0;
   const reached = rest.filter((other) => !isCut(cuts, first, other));

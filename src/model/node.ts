@@ -23,25 +23,31 @@ export interface HostNode {
   /** The address in the member's peer and client URLs. */
   readonly address: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Set for a host that the config no longer has (S17): the name that it had there. */
+  /** Only for a host that was deleted from the config (S17): the name that it had in the config. */
   readonly formerName?: string;
-  /** The id of the member that such a host had. */
+  /** Only for a host that was deleted from the config: the id of its member. */
   readonly formerId?: string;
-  /** The manager's record of such a host. S33 decides whether a run may change it. */
+  /**
+   * Only for a host that was deleted from the config: the manager's record of it. S33 decides whether a run may change
+   * the host.
+   */
   readonly former?: FormerHost;
 }
 
 /** What a manager has recorded about the member on a host. */
 export interface FormerHost extends Identity {
   readonly machine: string;
-  /** The operator has given the host up in the `recover` or `restore` that replaced its cluster. */
+  /** The operator has declared the host lost in the `recover` or `restore` that replaced its cluster. */
   readonly isGivenUp: boolean;
 }
 
 /** A member's data that is not at the member's recorded address, and is not proven to be on the member's machine. */
 export interface PossibleCopy extends Identity {
   readonly recordedAt: string;
-  /** The node's machine, compared with the roster. `shared`: the ids are equal, but another voter has that id too. */
+  /**
+   * How the node's machine id compares with the member's recorded one. `shared`: the ids are equal, but another voter
+   * has that id too.
+   */
   readonly machine: "same" | "shared" | "other" | "unknown";
   /** Whether the member's port answers at the recorded address. */
   readonly original: "answers" | "silent" | "untested";
@@ -52,26 +58,26 @@ export interface DataPlace {
   readonly dataPath: string;
   /** `stat -f -c %i`: the id of the file system that holds the data directory. Some file systems give the device's number. */
   readonly fsId: string;
-  /** `ROOT POINT`, as `/proc/self/mountinfo` has them: what of the file system is mounted, and where. */
+  /** `ROOT POINT` from `/proc/self/mountinfo`: the directory of the file system that is mounted, and its mount point. */
   readonly mount?: string;
-  /** Undefined for a file system without one, and where the node cannot tell. */
+  /** The UUID of the file system. Undefined if it has none, or if the node cannot read it. */
   readonly fsUuid?: string;
-  /** Where the log was, for a service whose log has its own directory. */
+  /** The location of the log, for a service that keeps its log in a separate directory. */
   readonly log?: Omit<DataPlace, "log">;
 }
 
-/** The place of one directory whose mount is known. */
+/** The location of a directory whose mount point is known. */
 export type MountedDisk = Omit<DataPlace, "log"> & { readonly mount: string };
 
-/** The machine of a node. */
+/** What identifies the machine of a node: its id and its disks. */
 export interface Machine {
   /** Undefined if the host has no usable id. */
   readonly id: string | undefined;
   /** Set if the firmware has only a placeholder for its UUID. Records of release 0.6.0 have this value, or none, in place of `id`. */
   readonly placeholderId?: string;
-  /** The place of the data, and then that of a separate log. */
+  /** The location of the data directory, followed by that of the log if it has a separate directory. */
   readonly disks: readonly MountedDisk[];
-  /** The places of other data of the member's process, such as a Kafka broker's topics. */
+  /** The locations of other data of the member's process, such as a Kafka broker's topics. */
   readonly otherDisks?: readonly (MountedDisk & { readonly isUnused?: true })[];
   /** The data directory is a symbolic link. */
   readonly hasLinkedData?: true;
@@ -89,9 +95,12 @@ export interface RosterEntry {
   readonly otherDisks?: readonly MountedDisk[];
 }
 
-/** The mark that Quorate writes on a node when it first finds a healthy member there (S3). */
+/**
+ * The file that Quorate writes on a node when it first finds a healthy member there (S3). It records the member's ids
+ * and disk.
+ */
 export interface Latch extends Identity, DataPlace {
-  /** The voters' nodes when the latch was written: evidence of the size of a cluster that does not answer. */
+  /** The voters' nodes when the latch was written. They show the size of the cluster even if it does not answer. */
   readonly voters: readonly string[];
   readonly roster?: readonly RosterEntry[];
   readonly history?: LatchHistory;
@@ -107,7 +116,10 @@ export interface Latch extends Identity, DataPlace {
   readonly outdated?: true;
 }
 
-/** What Quorate writes on every node before a bootstrap touches any of them. */
+/**
+ * The file that Quorate writes on every node before a bootstrap changes any of them. An interrupted bootstrap resumes
+ * from it.
+ */
 export interface Intent {
   readonly token: string;
   /** Node names, in config order. */
@@ -115,7 +127,7 @@ export interface Intent {
 }
 
 export interface UnitFacts {
-  /** As systemd calls the unit. Left out: unknown, or another supervisor. */
+  /** The unit's name in systemd. Omitted if it is unknown, or if the supervisor is not systemd. */
   readonly name?: string;
   readonly load: "loaded" | "masked" | "not-found" | "unknown";
   readonly active: "active" | "activating" | "deactivating" | "inactive" | "failed" | "unknown";
@@ -127,34 +139,39 @@ export interface UnitFacts {
   readonly mainPid: number | undefined;
   /** Active units that systemd stops together with this one, directly or through another unit. Left out: none. */
   readonly dependents?: readonly string[];
-  /** Why it does not start at boot, and what enables it. Under systemd, only for an enabled unit whose target is disabled. */
+  /**
+   * Why the service does not start at boot (`what`), and how to enable it (`now`). Under systemd, it is only set for an
+   * enabled unit whose target is disabled.
+   */
   readonly disabled?: { readonly what: string; readonly now: string };
   /** The file with which Quorate has overridden the member's settings for one start only. Left out: there is none. */
   readonly temporaryOverride?: string;
-  /** The command with which an operator stops the member and keeps it stopped. Left out: that of systemd. */
+  /** The command with which an operator stops the member and keeps it stopped. Defaults to the systemd command. */
   readonly stopCommand?: string;
 }
 
 export interface DataFacts {
   /**
-   * `pristine`: a package's own default, never written to; counts as empty, and is set aside all the same (S1).
-   *
-   * `blank`: the ids of a member are there, but its data is not. Either the member was started on a wiped disk, or it has
-   * lost one of its two disks. It must not start under its old id: it could vote a second time, because it has forgotten its
-   * votes.
-   *
-   * `damaged`: the data is there, and an error says that the service cannot use it. If the data no longer
-   * says whose it is, `identity` comes from the latch.
+   * The state of the data directory.
+   * - `pristine`: the default data of a package, never written to. It counts as empty, but is still set aside (S1).
+   * - `blank`: the ids of a member are there, but its data is not. Either the member was started on a wiped disk, or it
+   *   has lost one of its two disks. It must not start under its old id, because it has forgotten its votes and could
+   *   vote twice.
+   * - `damaged`: the data is there, but an error says that the service cannot use it. If the ids in the data are
+   *   unreadable, `identity` comes from the latch.
    */
   readonly state: "present" | "empty" | "pristine" | "blank" | "damaged" | "unknown";
-  /** Read from the disk itself; `none` where there is no data, `unknown` where it cannot be read. */
+  /** The cluster id and member id on the disk. `none` if there is no data, and `unknown` if the ids cannot be read. */
   readonly identity: Identity | "none" | "unknown";
-  /** These ids are those of any package's default, so they are no proof of a copy. */
+  /**
+   * Every default installation of the package has these same ids, so finding them on two nodes does not prove that data
+   * was copied.
+   */
   readonly common?: true;
   readonly place: DataPlace | undefined;
   /** `state` is unknown only because the files cannot be read: they are there, and in the right place. */
   readonly unreadable?: true;
-  /** `state` is damaged only by an error in a log, which a fault of the host can cause too. */
+  /** `state` is `damaged` only because of an error in a log, which a fault of the host could also cause. */
   readonly suspected?: true;
   /** `state` is unknown because the service uses another directory than the config names. */
   readonly isElsewhere?: true;
@@ -166,42 +183,48 @@ export interface DataFacts {
 interface FreeLock {
   /** The line that the last holder wrote into it; empty if nobody has held it since the boot. */
   readonly line: string;
-  /** For how long it had been free, by the node's own clock. */
+  /** How long the lock had been free, on the node's own clock. */
   readonly freeMs: number;
 }
 
-/** Data that was set aside on a node (S14), by the name that it was given then. */
+/** A data directory that was set aside on a node (S14). The ids and the time are parsed from the directory's name. */
 export interface Aside extends Identity {
   readonly path: string;
-  /** When, in UTC, e.g. `20260101T120000Z`: sorts by age. */
+  /** When the data was set aside, in UTC, such as `20260101T120000Z`. This format sorts by age. */
   readonly at: string;
-  /** When its newest file was written, by the node's clock. Only read on a node without other data. */
+  /** When the newest file in the directory was written, on the node's clock. Only read on a node without other data. */
   readonly writtenMs?: number;
-  /** The member id is a reusable name, of which the path has only the letters and digits. */
+  /** The member id is a reusable name, and the path contains only the letters and digits of that name. */
   readonly named?: true;
 }
 
-/** Tells a process that hangs from one that loads its data or catches up. */
+/**
+ * Measurements of a member's process. They distinguish a process that hangs from one that is loading its data or
+ * catching up.
+ */
 export interface Activity {
   /** Changes with every start of the process. */
   readonly run: string;
-  /** The bytes that it has read or received. What it writes may be only its log. */
+  /** The bytes that the process has read or received. Writes are not counted, because they may be only log output. */
   readonly workBytes: number;
-  /** Its resident memory. */
+  /** The resident memory of the process. */
   readonly memoryBytes?: number;
-  /** The size of its data on disk. Only read while it does not serve. */
+  /** The size of the member's data on disk. Only read while the member does not serve. */
   readonly storedBytes?: number;
-  /** For how long it has run, in milliseconds. */
+  /** How long the process has been running, in milliseconds. */
   readonly ageMs?: number;
-  /** How long the check took on its node, in milliseconds. That includes its answers. */
+  /** How long the check took on the node, in milliseconds, including the time that the member took to answer. */
   readonly checkMs?: number;
-  /** A signal has stopped it. */
+  /** A signal, such as SIGSTOP, has suspended the process. */
   readonly stopped?: true;
-  /** The error that its log repeats most often. Only read while it does not serve. */
+  /** The most frequent error in the member's log. Only read while the member does not serve. */
   readonly error?: string;
-  /** The log of this very process suggests that its data is damaged. */
+  /** An error that the current process has logged, and that suggests damaged data. */
   readonly damage?: string;
-  /** The process is young, and its supervisor has just restarted it repeatedly. `line`: why the process before it exited. */
+  /**
+   * Set if the process has only just started, after repeated restarts by its supervisor. `line`: why the previous
+   * process exited.
+   */
   readonly crashLoop?: { readonly line?: string; readonly damaged: boolean };
 }
 
@@ -209,7 +232,7 @@ export interface Activity {
 export interface LogEnd {
   readonly term: bigint;
   readonly index: bigint;
-  /** As the service's own tools write it; left out: `term T, index I`. */
+  /** The position as the service's own tools print it. Defaults to `term T, index I`. */
   readonly called?: string;
 }
 
@@ -223,36 +246,45 @@ export interface NodeFacts {
   /** The login is not root's, so Quorate can check the node but not change it. */
   readonly notRoot?: true;
   readonly unit: UnitFacts;
-  /** Why that unit is not the service's own, as a clause. */
+  /** Set if `unit` belongs to something other than this service: the evidence, as a clause. */
   readonly foreignUnit?: string;
-  /** The units that have this service's start guard from an earlier release, and are not its own. */
+  /** Units that do not belong to this service, but on which an earlier release has installed its start guard. */
   readonly strayGuards?: readonly string[];
-  /** The member serves, but not from the directory in its latch. Without `used`, its files are gone from there. */
+  /**
+   * The member serves, but not from the data directory that its latch records. `used` is the directory that it uses,
+   * and is omitted if its files have disappeared from the recorded directory.
+   */
   readonly misplaced?: { readonly latched: string; readonly used?: string };
-  /** Any process of this service is alive. */
+  /** Whether any process of this service is running. */
   readonly process: Tri;
   readonly data: DataFacts;
   /** The last fatal log line of a service that has failed, shortened. */
   readonly lastError?: string;
-  /** A settings file or a binary that has changed since the service failed. The errors of that start have expired. */
+  /**
+   * A settings file or a binary that has changed since the service failed. The errors of the failed start may no longer
+   * apply.
+   */
   readonly changedSinceExit?: string;
-  /** Left out: the host could not list them. */
+  /** The TCP connections on the service's ports. Omitted if the host could not list them. */
   readonly connections?: Connections;
-  /** What the running process does. */
+  /** Measurements that show whether the running process makes progress. */
   readonly activity?: Activity;
   /**
-   * The IP addresses of the host without loopback, and those of them that the node's address resolves to if it is a name. Not read
-   * beside a latched member that serves.
+   * `all`: the host's IP addresses, except loopback. `named`: those of them to which the node's configured host name
+   * resolves. Not read on a node whose member has a latch and serves.
    */
   readonly addresses?: {
     readonly all: readonly string[];
     readonly named: readonly string[];
-    /** The name resolves to a loopback address there, as Debian's /etc/hosts has it for the host's own name. */
+    /** On this host, the node's name resolves to a loopback address, as it does with Debian's default /etc/hosts. */
     readonly isNameLoopback?: true;
   };
   /** An address that the member is configured or recorded with, and that its host no longer has. */
   readonly staleAddress?: string;
-  /** Set by the observation, after tests from several nodes (S3). */
+  /**
+   * Set if the node's data may be a copy of another member's data (S3). `src/observe` sets it after tests from several
+   * nodes.
+   */
   readonly possibleCopy?: PossibleCopy;
   /** Despite `staleAddress`, the member serves at the node's address once the playbook has started it. */
   readonly startsAtNewAddress?: true;
@@ -264,59 +296,74 @@ export interface NodeFacts {
   /** The data that was set aside, the oldest first. */
   readonly aside: readonly Aside[];
   readonly latch: Latch | "none" | "unknown";
-  /** Only read for a service that has `newIds`. */
+  /** The machine's id and disks. Only read for a service that has the capability `newIds`. */
   readonly machine?: Machine;
   readonly intent: Intent | "none" | "unknown";
   /** Where the data was when a bootstrap first started the member. */
   readonly started: DataPlace | "none" | "unknown";
   /** Quorate has fenced this node. */
   readonly fenced: Tri;
-  /** The fence is that of a `provision` command which has not succeeded yet. */
+  /** The node is fenced because its `provision` command has not succeeded yet. */
   readonly provisioning?: true;
   /** The node has the mark of an unfinished join. Its unit is enabled only after the join. */
   readonly joining?: true;
   /** The name that the node's member has in place of the configured one (`member_name.ts`). */
   readonly newName?: string;
-  /** The process also does other work. Without a member it keeps running on its data, and may join with that data. */
+  /**
+   * The process also has another role, such as a Kafka broker. It keeps running on its data after its member is
+   * removed, and may join again with that data.
+   */
   readonly sharesProcess?: true;
-  /** The node has the id of a lost member. */
+  /** Set if the node has taken over the id of a lost member. */
   readonly tookOver?: Succession;
   /**
-   * A recovery has fenced the node (S19). This names the node of the new cluster, whose latch shows whether the recovery
-   * finished.
+   * Set if a recovery has fenced this node (S19): the node on which the new cluster starts. That node's latch shows
+   * whether the recovery finished.
    */
   readonly decider?: string | undefined;
   readonly lock: FreeLock | "held" | "unknown";
   readonly view: ServiceView | undefined;
-  /** The end of its log, if the check has read it. Without a quorum, `status` ranks the nodes by it. */
+  /** The end of the member's log, if the check has read it. Without a quorum, `status` ranks the nodes by it. */
   readonly logEnd?: LogEnd;
-  /** Read from the disk of a member that does not serve. A difference prevents a start without a quorum, so each must be exact (S27). */
+  /**
+   * Fingerprints of the data on the disk of a member that does not serve. They must be exact, because a difference
+   * prevents a start without a quorum (S27).
+   */
   readonly storedFingerprints?: readonly Fingerprint[];
-  /** The first position in its newest log file, and the last position on its disk. They order the starts (S27). */
+  /**
+   * The first position in the member's newest log file, and the last position on its disk. They decide in which order
+   * stopped members start (S27).
+   */
   readonly newestLog?: { readonly first: bigint; readonly last: bigint };
-  /** Read from the disk of a member that does not serve. Every later reading of the cluster must reach each of them (S32). */
+  /**
+   * The committed positions on the disk of a member that does not serve. If the cluster later reports a lower position,
+   * it was rolled back (S32).
+   */
   readonly storedPositions?: readonly Position[];
-  /** The member list on its disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
+  /** The member list on the member's disk, if the check has read it. Without a quorum, it shows which disks have a vote. */
   readonly storedMembers?: readonly RecordedMember[];
   /** The service's own settings on the node, for `repairConfig`. */
   readonly settings: Readonly<Record<string, string>> | undefined;
-  /** What else the plugin has read there, in a type of its own (`PluginDetails`). */
+  /** Any other facts that the plugin has read on the node, in the plugin's own type (`PluginDetails`). */
   readonly details?: object | undefined;
-  /** Version of the installed program, e.g. "3.5.16". */
+  /** The version of the installed binary, such as "3.5.16". */
   readonly installed: string | undefined;
   /** Changes with every boot of the host. Only read for a service that has tasks. */
   readonly boot?: string;
   /** This node's copy of the mark `maintenance`, by the node that each entry is about. */
   readonly maintenanceMark?: Readonly<Record<string, MaintenanceEntry>>;
-  /** The serial number in the mark `accepted` (S32). */
+  /** The serial number of the last accepted rollback, from the node's mark `accepted` (S32). */
   readonly acceptance?: number;
-  /** The ids of the data on this node whose history that acceptance has given up. */
+  /** The ids of this node's data, if the accepted rollback has discarded the later history that this data contains. */
   readonly givenUp?: Identity;
-  /** This node is in maintenance, by the copies of all members. */
+  /** Set if this node is in maintenance, according to the copies of the mark on all members' nodes. */
   readonly hold?: Hold;
   /** A directory whose disk is too full for Quorate's marks and drop-ins. */
   readonly noRoomIn?: string;
-  /** A directory of the data in which the running process cannot create files. It serves only through the files that it has open. */
+  /**
+   * A data directory in which the running process cannot create files. The member still serves only because its files
+   * are already open.
+   */
   readonly unwritable?: string;
   /** A shutdown of the host is scheduled, as by `shutdown -r +60`. */
   readonly shutdownScheduled?: true;
@@ -324,7 +371,10 @@ export interface NodeFacts {
   readonly rebootPending?: true;
   /** The name of a tool that runs on the node now, takes no lock, and may restart or change members. */
   readonly otherTool?: string;
-  /** The service keeps its data in a place that each stop erases, such as its container: the situation, and what helps. */
+  /**
+   * Set if the service keeps its data where each stop erases it, such as inside its container. `what` is the situation,
+   * and `now` the fix.
+   */
   readonly volatile?: { readonly what: string; readonly now: string };
   /** Why the check of a task has failed, by the name of the task. */
   readonly taskErrors?: Readonly<Record<string, string>>;
@@ -334,7 +384,7 @@ export interface NodeFacts {
   readonly toolsPending?: true;
   /** Tools that are missing on the node. */
   readonly missing: readonly string[];
-  /** The node's clock minus ours, in milliseconds. */
+  /** The node's clock minus the manager's clock, in milliseconds. */
   readonly clockOffsetMs: number | undefined;
   readonly disk:
     | {
@@ -343,9 +393,12 @@ export interface NodeFacts {
       readonly readOnly: boolean;
       /** The file system has no inode left. `freeBytes` is 0 then, because no file can be created. */
       readonly noInodes?: true;
-      /** More free space, which only root may use. Left out: the process is not root's. */
+      /** The additional free space that is reserved for root. Omitted if the member's process does not run as root. */
       readonly reservedBytes?: number;
-      /** What the disk holds; left out: the data. Of two disks, the one that is read-only or has less room is reported. */
+      /**
+       * Set if this is the disk of the log, and not of the data. If a member has two disks, the one that is read-only
+       * or has less free space is reported.
+       */
       readonly holds?: "log";
       /** The directory whose file system was measured. It may not exist yet. */
       readonly path?: string;
@@ -358,7 +411,10 @@ export interface NodeFacts {
 export const runsWithoutData = (facts: NodeFacts | undefined): boolean =>
   facts?.process === "yes" && (facts.data.state === "empty" || facts.volatile !== undefined);
 
-/** The peer URLs of a member's former hosts, which a static member list may still have, and that of its present host. */
+/**
+ * A member id that has moved to another host. `from`: the peer URLs of its former hosts, which a static member list may
+ * still contain. `to`: the peer URL of its present host.
+ */
 export interface Succession {
   readonly from: readonly string[];
   readonly to: string;

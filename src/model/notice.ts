@@ -6,7 +6,7 @@
 import type { Problem } from "./problem.ts";
 import type { IsStrict } from "./refusal.ts";
 
-/** Only the notices of custom plugins and tests may leave out their certainty, which is then unknown. */
+/** A notice must state its certainty. Only custom plugins and tests may omit it, and it is then unknown. */
 type StatedCertainty = IsStrict extends true ? Required<Pick<Problem, "certainty">>
   : Pick<Problem, "certainty">;
 
@@ -33,7 +33,7 @@ export interface Notice extends Pick<Problem, "effect">, StatedCertainty {
     | "coldStart"
     | "backup";
   readonly text: string;
-  /** Nothing is wrong: only `--verbose` shows it. */
+  /** The notice reports no fault, so only `--verbose` shows it. */
   readonly minor?: true;
   /** The node only passes on what the service reports, so the fault may be on another host. */
   readonly relayed?: true;
@@ -63,7 +63,7 @@ export interface Expiry {
   readonly untilMs: number;
   /** The state according to the node's clock. `expiring` means that an operator has to act within 30 days. */
   readonly state: "valid" | "expiring" | "expired";
-  /** The service has a signer. */
+  /** The config has a signer for the service, so Quorate renews the certificate. */
   readonly managed: boolean;
 }
 
@@ -72,6 +72,6 @@ interface Alarm {
   readonly name: string;
   /** What an operator has to do, including the commands. */
   readonly unblock: string;
-  /** These commands as a script that root can run on this node. Left out: they need an operator's judgment. */
+  /** The commands of `unblock`, as a script that root can run on this node. Omitted if they need an operator's judgment. */
   readonly script?: string;
 }

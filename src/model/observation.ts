@@ -37,19 +37,22 @@ export interface Observation {
   readonly nodes: Readonly<Record<string, NodeFacts>>;
   /** Contradictions between the nodes (S3), and facts that are missing. Each forbids every change. */
   readonly conflicts: readonly Refusal[];
-  /** S27. Left out: no difference was found in the members' data. */
+  /** Set if the members' data differs (S27). */
   readonly divergence?: Divergence;
-  /** S32. Left out: none is known. `hasBackups`: the plugin can restore a backup. */
+  /** Set if the cluster is known to have lost committed writes (S32). `hasBackups`: the plugin can restore a backup. */
   readonly rollback?: Rollback & { readonly hasBackups: boolean };
-  /** S32: the nodes that still have a later history than the one that an operator has accepted. Left out: none. */
+  /**
+   * S32: the nodes whose data still has the later history that an operator discarded by accepting a rollback. Omitted
+   * if there are none.
+   */
   readonly givenUp?: readonly string[];
-  /** S28. Left out: no blocked path was found, or the network was not checked. */
+  /** The blocked network paths between the nodes (S28). Omitted if none was found, or if the network was not checked. */
   readonly blocked?: readonly BlockedPath[];
-  /** S28. Only before a planned stop: the paths between voters on which no test of large packets had a result. */
+  /** The paths between voters on which the test of large packets had no result (S28). Only set before a planned stop. */
   readonly unprovenPaths?: readonly Path[];
-  /** Left out: no node was ever in maintenance. */
+  /** The maintenance state of each node. Omitted if no node was ever in maintenance. */
   readonly maintenance?: Maintenance;
-  /** S30. Left out: elections and exits were not counted. */
+  /** The recent elections and process exits (S30). Omitted if they were not counted. */
   readonly stability?: Stability;
   /** The nodes of healthy members that the diagnosis has measured as slow. Only `status` and `audit` set it, and no rule reads it. */
   readonly slow?: readonly string[];
@@ -67,7 +70,7 @@ export interface Observation {
 export interface Divergence {
   /** The point in the history, such as `index 32`. */
   readonly at: string;
-  /** Member ids by what they report there, the largest group first. */
+  /** The member ids, grouped by the fingerprint that the members report at that point. The largest group is first. */
   readonly groups: readonly { readonly is: string; readonly members: readonly string[] }[];
   /** The members that disagree with a majority of the voters. Empty: no group is a majority. */
   readonly minority: readonly string[];
@@ -82,11 +85,11 @@ export interface Target {
   readonly spares?: readonly HostNode[];
   /** Every host under `nodes:`. */
   readonly nodes: readonly HostNode[];
-  /** S17, by member id: why the deletion of its host from the config does not count as a replacement. */
+  /** By member id: why deleting the member's host from the config does not count as replacing the member (S17). */
   readonly notReplaced?: Readonly<Record<string, string>>;
-  /** S33: the recorded hosts outside the config that `apply` may change, now or when they answer. */
+  /** The recorded hosts outside the config that `apply` may change, now or as soon as they are reachable (S33). */
   readonly outsideHosts?: readonly OutsideHost[];
-  /** S33: set if the manager's record says that this cluster is a copy. */
+  /** The name of the copy, if the manager's record says that this cluster is a copy of another cluster (S33). */
   readonly recordedCopyName?: string;
   /** `version:` of the config: what all members should run. `3.6` means any 3.6.x. Left out: members keep their version. */
   readonly version?: string;
@@ -96,7 +99,7 @@ export interface Target {
 /** A host that the config no longer has. */
 export interface OutsideHost {
   readonly name: string;
-  /** Its name or address for SSH. */
+  /** The name or address for SSH. */
   readonly host: string;
   readonly why: "formerMember" | "givenUp";
 }
@@ -116,9 +119,9 @@ export interface Policy {
   readonly paused: boolean;
   /** What may happen without an operator (S23). Left out: everything. */
   readonly allow?: readonly WorkKind[];
-  /** Why Quorate may only observe this service, and take backups (S23). Left out: it may change it. */
+  /** Why Quorate may only check this service and take backups (S23). Omitted if Quorate may change the service. */
   readonly readOnly?: string;
-  /** S9: the limit on removals holds for this long, over all runs. Left out: for one run. */
+  /** The period over which the limit on removals applies, across runs (S9). If omitted, the limit applies to each run. */
   readonly removalWindowMs?: number;
   /** How long a member must be down before a spare replaces it, and how many are replaced in 24 hours. */
   readonly replaceAfterMs?: number;
@@ -127,7 +130,7 @@ export interface Policy {
   readonly moveAll: boolean;
   /** S1: the key `existing` of the service. The cluster may have no latches, and is never bootstrapped. */
   readonly existing?: true;
-  /** S33: the name of the copy that the config's targets and hooks are meant for. */
+  /** The name of the cluster copy for which the config's backup targets and hooks are confirmed (S33). */
   readonly confirmedCopy?: string;
   /** S17: a member may be removed although the config lacks its host. */
   readonly removeUnfenced: boolean;
@@ -151,9 +154,9 @@ export interface Policy {
   };
 }
 
-/** What this manager remembers between runs: it may forbid or delay, never permit (S4). */
+/** What this manager remembers between runs. The memory can forbid or delay a change, but never permit one (S4). */
 export interface Memory {
-  /** The cluster that this manager once saw formed (S1). */
+  /** The id of the cluster that this manager has seen running. It forbids another bootstrap (S1). */
   readonly clusterId?: string;
   /** The clusters that a recovery has replaced (S19). */
   readonly former?: readonly string[];
@@ -161,13 +164,19 @@ export interface Memory {
   readonly diverged?: true;
   /** The last position that the quorum was seen to have committed (S32). */
   readonly committed?: PositionRecord;
-  /** When each task was last completed on each node, by the key of its tries. */
+  /** When each task was last completed on each node. The keys are those of `tryKey`. */
   readonly done?: Readonly<Record<string, number>>;
-  /** The reboot that was sent for a change which is not complete: the key of its tries, and the boot id before it. */
+  /**
+   * Set if an unfinished change has sent a reboot: the change's key (`tryKey`), and the host's boot id before the
+   * reboot.
+   */
   readonly reboot?: { readonly change: string; readonly boot: string; readonly atMs: number };
-  /** The removals of the last run that made any, and the wall clock at its start (S9). */
+  /** The removals of the last run that removed a member, and the wall-clock time at which that run started (S9). */
   readonly removals?: Removals & { readonly sinceMs: number };
-  /** By node: for how long its member has been seen down, the wall clock of the first and of the last such check, and the count of long gaps. */
+  /**
+   * By node: how long its member has been seen down, the wall-clock times of the first and the last check that saw it
+   * down, and the number of long gaps between checks.
+   */
   readonly down?: Readonly<
     Record<
       string,
@@ -185,24 +194,24 @@ export interface Memory {
   readonly outages?: Readonly<Record<string, MemberOutage>>;
   /** The term and the restarts at the last check, and the recent elections and exits (S30). */
   readonly counters?: Counters;
-  /** By node: what its member last ran with. */
+  /** By node: the settings with which its member last ran. */
   readonly settings?: Readonly<Record<string, SettingsRecord>>;
   /** By node and key: the settings that Quorate has corrected. */
   readonly written?: Readonly<Record<string, Readonly<Record<string, WrittenSetting>>>>;
   /** The clients of the service, and the addresses that they have (S31). */
   readonly clients?: ClientRecord;
-  /** The wall clock of each recent replacement by a spare. */
+  /** The wall-clock time of each recent replacement by a spare. */
   readonly replaced?: readonly number[];
-  /** It holds back changes until `apply --retry` (S13). */
+  /** Set if a step had an effect that it did not declare. That blocks further changes until `apply --retry` (S13). */
   readonly undeclared?: UndeclaredEffect;
   /** The failed tries by change, such as "repairCrashed:n2". */
   readonly attempts: Readonly<Record<string, Attempts>>;
 }
 
-/** Something has changed during a step that the step does not declare. */
+/** The record of a step that changed the cluster in a way that the step did not declare. */
 export interface UndeclaredEffect {
   readonly clusterId: string;
-  /** The key of the change's tries, and the id of the step. */
+  /** The key of the change (`tryKey`), and the id of the step. */
   readonly change: string;
   readonly step: string;
   readonly text: string;
@@ -210,24 +219,24 @@ export interface UndeclaredEffect {
 
 export interface Attempts {
   readonly count: number;
-  /** The wall clock of the last try. */
+  /** The wall-clock time of the last try. */
   readonly lastMs: number;
   /** The error of the last try, and the node that had it. Left out: the connection failed. */
   readonly error?: string;
   readonly node?: string;
-  /** The change is a rebuild, and its tests have not allowed it. `error` says what they found. */
+  /** The change is a rebuild, and the tests have not confirmed that the data is damaged. `error` says what they found. */
   readonly unproven?: true;
 }
 
 export interface MemberOutage {
-  /** The outages that have followed each other closely. */
+  /** The number of outages in close succession. */
   readonly count: number;
-  /** The wall clock of a recent check that found the voter down, or of the first that found it healthy again. */
+  /** The wall-clock time of a recent check that found the voter down, or of the first check that found it healthy again. */
   readonly atMs: number;
   readonly isDown?: true;
 }
 
-/** Removals that no replacement has made up for, and the number of voters before them (S9). */
+/** The number of removed voters that have not been replaced, and the number of voters before those removals (S9). */
 export interface Removals {
   readonly done: number;
   readonly votersAtStart: number;
@@ -239,14 +248,14 @@ export const memberOn = (seen: Observation, node: string): Member | undefined =>
   seen.members.find((member) => member.node === node);
 export const memberById = (seen: Observation, id: string): Member | undefined =>
   seen.members.find((member) => member.id === id);
-/** It answers, and takes part in elections, whether or not it counts as healthy. */
+/** Whether the member answers and takes part in elections, even if it does not count as healthy. */
 export const takesPart = (member: Member): boolean =>
   member.health === "healthy" || member.diverged === true || member.writeFault !== undefined;
-/** Registered and never started (S25). */
+/** Whether the member was added to the member list, but has never started (S25). */
 export const neverStarted = (member: Member): boolean => member.name === "";
 /**
- * Whether the latch has the present ids and voters. It may name further nodes, because a voter matches no node if the
- * config has a wrong host for it.
+ * Whether the latch records the current ids and voters. The latch may name additional nodes, because a voter matches no
+ * node if the config has a wrong host for it.
  */
 export function latchHolds(latch: Latch, member: Member, seen: Observation): boolean {
   const all = voters(seen);
@@ -257,13 +266,19 @@ export function latchHolds(latch: Latch, member: Member, seen: Observation): boo
 }
 
 const COPY_OF = "copy-of:";
-/** The entry among a latch's former clusters which says that this cluster is only a copy of `original` (docs/design/copies.md). */
+/**
+ * The marker in a latch's list of former clusters which says that this cluster is a copy of `original`
+ * (docs/design/copies.md).
+ */
 export const copyMark = (original: string): string => COPY_OF + original;
-/** The ids that the copy marks in a list of former clusters name. */
+/** The ids of the original clusters that the copy markers in a latch's list of former clusters name. */
 const originalsIn = (former: readonly string[]): readonly string[] => [
   ...new Set(former.filter((id) => id.startsWith(COPY_OF)).map((id) => id.slice(COPY_OF.length))),
 ];
-/** The ids in such a list that were really given up. Entries that begin with `copy-` are marks. */
+/**
+ * The ids in a latch's list of former clusters that were really replaced. It omits the `copy-` markers, and the
+ * originals that they name.
+ */
 export const replacedClusters = (former: readonly string[]): readonly string[] =>
   former.filter((id) => !id.startsWith("copy-") && !former.includes(copyMark(id)));
 const latchedFormer = (nodes: Observation["nodes"]): readonly string[] =>
@@ -273,8 +288,9 @@ export const originalClusters = (nodes: Observation["nodes"]): readonly string[]
   originalsIn(latchedFormer(nodes));
 
 /**
- * The clusters that a recovery has replaced, according to the latches (S19), and the copy marks. A copy replaces its original only
- * on the hosts that its recovery has fenced. If any other host has the original, the two count as separate clusters.
+ * The clusters that a recovery has replaced, according to the latches (S19), and the copy markers. A copy replaces its
+ * original only on the hosts that its recovery has fenced. If any other host has the original, the two count as
+ * separate clusters.
  */
 export function formerClusters(nodes: Observation["nodes"]): ReadonlySet<string> {
   const former = latchedFormer(nodes);
@@ -291,10 +307,10 @@ export function formerClusters(nodes: Observation["nodes"]): ReadonlySet<string>
 /** The name of a member in messages: its node, or else its name and id. */
 export const memberText = (member: Member): string =>
   member.node ?? (member.name === "" ? `member ${member.id}` : `${member.name} (${member.id})`);
-/** What a playbook gets to write the steps of a change. */
+/** The context that a playbook receives when it plans the steps of a change. */
 export const stepContext = ({ desired, policy }: Target, seen: Observation) =>
   ({ seen, desired, backup: policy.backup !== false, joinTimeoutMs: policy.joinTimeoutMs }) as const;
 
-/** A cluster was formed, and no member was seen to serve. Only the state `lost` proves that none does. */
+/** Whether the cluster exists, but no member was seen to serve. Only the state `lost` proves that no member serves. */
 export const showsNoQuorum = ({ state, unseen }: Observation): boolean =>
   state === "lost" || unseen !== undefined;

@@ -4,16 +4,19 @@
  * @module
  */
 
-/** A host of the old cluster that is no node of the config. */
+/** A host of the old cluster that is not a node in the config. */
 export interface OldHost {
   readonly name: string;
-  /** Its address, and its name for SSH if that differs. */
+  /** The host's address, and its name for SSH if that differs. */
   readonly addresses: readonly string[];
-  /** `serves`: its own check shows a quorum. `answers`: its member runs, and may serve. `silent`: no sign of either. */
+  /**
+   * `serves`: the check of the host shows a quorum. `answers`: its member runs, and may serve. `silent`: there is no
+   * sign of either.
+   */
   readonly state: "serves" | "answers" | "silent";
   /** False for a member that was removed earlier. */
   readonly isVoter: boolean;
-  /** This manager can reach and identify it, and so can fence it. */
+  /** This manager has a record with which it can reach and identify the host, so it can fence the host. */
   readonly isRecorded: boolean;
 }
 
@@ -21,11 +24,14 @@ export interface OldHost {
 export interface OldCluster {
   /** Undefined if only a snapshot shows that cluster. */
   readonly clusterId: string | undefined;
-  /** The nodes of the config that are its voters' own hosts. */
+  /** The nodes of the config that are the original hosts of the old cluster's voters. */
   readonly ownHosts: readonly string[];
-  /** The nodes that have a voter's machine id at another address. Clones may have that too. */
+  /**
+   * The nodes that have a voter's machine id, but another address. Such a node is either the voter's host or a clone of
+   * it.
+   */
   readonly renumbered: readonly string[];
-  /** Some nodes have a voter's data, and are not proven to be its machine. */
+  /** True if some nodes have a voter's data, but are not proven to be that voter's machine. */
   readonly hasClones: boolean;
   readonly outside: readonly OldHost[];
   /** Set if the old cluster is itself a copy. */
@@ -36,7 +42,7 @@ export type Lineage =
   & {
     /** The id of the old cluster, if it is known. */
     readonly oldId: string | undefined;
-    /** Set for a copy, and for the successor of a copy. */
+    /** The name of the copy. Set if the new cluster is a copy, or replaces a cluster that was a copy. */
     readonly copyName: string | undefined;
   }
   & (
@@ -52,5 +58,5 @@ export type Lineage =
     }
   );
 
-/** "n3 (10.0.0.13)". */
+/** Formats a host, for example "n3 (10.0.0.13)". */
 export const oldHostText = ({ name, addresses }: OldHost): string => `${name} (${addresses.join(", ")})`;

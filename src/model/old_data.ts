@@ -5,7 +5,7 @@
  */
 import type { Aside } from "./node.ts";
 
-/** The directories beyond the newest `keep` of each cluster, the oldest first. */
+/** The set-aside directories that may be deleted: all but the newest `keep` of each cluster, the oldest first. */
 export function surplus(aside: readonly Aside[], keep: number): readonly Aside[] {
   return aside.filter((directory) => newerThan(directory, aside).length >= Math.max(1, keep));
 }

@@ -6,7 +6,10 @@
 import type { NodeFacts } from "./node.ts";
 import { memberOn, type Observation } from "./observation.ts";
 
-/** A settings file that another tool writes. Its next run would undo an edit, and may restart the member for that. */
+/**
+ * A settings file that another tool generates. That tool's next run would undo an edit by Quorate, and may restart the
+ * member.
+ */
 export interface Generated {
   readonly file: string;
   /** The name of the tool: "Ansible", or "another tool". */
@@ -27,7 +30,7 @@ export interface OwnerDetails {
 const ownerDetailsOf = (facts: Pick<NodeFacts, "details"> | undefined): Partial<OwnerDetails> =>
   facts?.details ?? {};
 
-/** "Ansible generates /etc/zoo.cfg on n1, n2". */
+/** Describes a generated file, for example "Ansible generates /etc/zoo.cfg on n1, n2". */
 export const generatedText = ({ file, by, isMarked }: Generated, nodes: readonly string[]): string =>
   isMarked
     ? `${by} generates ${file} on ${nodes.join(", ")}`
@@ -50,7 +53,7 @@ export const memberFacts = (seen: Observation): readonly NodeFacts[] =>
     memberOn(seen, node) !== undefined || data.state === "present"
   );
 
-/** The certificates that several members have, each with its path on the first of them. */
+/** The certificates that several members share, each with its path on the first of those members. */
 export function sharedCertificates(
   seen: Observation,
 ): readonly { readonly path: string; readonly nodes: readonly string[] }[] {

@@ -11,9 +11,12 @@ interface PortResult {
   readonly use: "peer" | "client";
   /** `closed`: the host answers, but no process listens there. */
   readonly state: "open" | "closed" | "blocked" | "unknown";
-  /** How a blocked attempt ended, such as `timed out`. */
+  /** The error of a blocked attempt, such as `timed out`. */
   readonly why?: string;
-  /** The port is closed although the member should have it open. These are the sockets on which its process listens. */
+  /**
+   * Set if the port is closed although the member should have it open: the sockets on which the member's process
+   * listens instead.
+   */
   readonly listensOn?: readonly string[];
 }
 
@@ -21,7 +24,10 @@ export type TestedPath = Path & PortResult;
 
 /** The result of the largest packets that TCP would send on a path. */
 interface FullSizeResult {
-  /** `lost`: small packets are answered, and these never are. `unknown`: no probe was answered, or none could be sent. */
+  /**
+   * `lost`: small packets are answered, but full-size packets never are. `unknown`: no probe was answered, or none
+   * could be sent.
+   */
   readonly state: "ok" | "lost" | "unknown";
   /** The size of the IP packet. */
   readonly bytes?: number;
@@ -33,7 +39,10 @@ export interface PathCell {
   readonly to: string;
   /** The name or IP address at which the members connect to `to`. */
   readonly address: string;
-  /** The IP address that `from` resolves it to. Null: the name does not resolve. Left out: unknown. */
+  /**
+   * The IP address to which the node `from` resolves `address`. Null if the name does not resolve, and omitted if the
+   * result is unknown.
+   */
   readonly resolved?: string | null;
   /** The IP address that other nodes resolve the name to. Only set if `resolved` is not an address of `to`. */
   readonly expected?: string;
@@ -49,7 +58,7 @@ export interface PathMatrix {
   readonly cells: readonly PathCell[];
 }
 
-/** The possible faults of a path. Each one can cause those after it. */
+/** The possible faults of a path. Each fault can cause the faults that follow it in this list. */
 export const PATH_FAULTS = ["name", "route", "blocked", "closed", "size"] as const;
 export type PathFault = typeof PATH_FAULTS[number];
 

@@ -17,52 +17,58 @@ export interface CheckResult {
   readonly seen: Observation;
   readonly verdict: Verdict;
   readonly assessment?: Assessment;
-  /** Has the spares that stand in for members. Left out: the target of the config. */
+  /** The desired state, including the spares that currently replace members. Defaults to the state in the config. */
   readonly target?: Target;
   readonly memory: Memory;
-  /** By node: what it lacks to join. */
+  /** By node: why the node cannot join yet. */
   readonly lacking?: Readonly<Record<string, Refusal>>;
   /** The connections that the network check has tried (S28). */
   readonly testedPaths?: readonly TestedPath[];
-  /** The wall clock of the check, in milliseconds since 1970. */
+  /** The wall-clock time of the check, in milliseconds since 1970. */
   readonly wallMs: number;
 }
 
 export interface PlannedStep {
   readonly id: string;
   readonly title: string;
-  /** The node on which it is expected to run, or "management". */
+  /** The node on which the step is expected to run, or "management". */
   readonly on: string;
-  /** One word for what it does ("registersLearner", "nothing", "waits", …). */
+  /** The step's effect in one word, such as "registersLearner", "nothing" or "waits". */
   readonly effect: string;
-  /** The exact command; a value that does not exist yet stands as `<id of n4>`. */
+  /** The exact command. A value that does not exist yet appears as a placeholder, such as `<id of n4>`. */
   readonly command?: string;
-  /** The command for an operator's shell: it includes its functions, and computes its late values. */
+  /**
+   * The command in a form that an operator can run: it defines the shell functions that it calls, and computes values
+   * such as member ids.
+   */
   readonly runbook?: string;
   /** The node on which an operator runs `runbook`, if that differs from `on`. */
   readonly runbookOn?: string;
-  /** Why doing it twice is safe: "unless n4 is recorded", "idempotent". */
+  /** Why it is safe to repeat the step: "unless n4 is recorded", or "idempotent". */
   readonly guard?: string;
   /** Active units that systemd stops or restarts together with the service in this step (S29). */
   readonly stops?: readonly string[];
-  /** It stops the running process on its node, and starts it again. */
+  /** The step stops the running process on its node, and starts it again. */
   readonly restarts?: true;
-  /** The guard says that it is already done. */
+  /** True if the step's guard shows that the step is already done. */
   readonly skip: boolean;
 }
 
 export interface PlannedChange {
   readonly change: Change;
-  /** True for the first change: it is what runs now. Later ones follow from what is expected. */
+  /**
+   * True for the first change, which is planned from the observed state. Later changes are planned from a predicted
+   * state.
+   */
   readonly exact: boolean;
-  /** The state that is expected when it begins. */
+  /** The state that is expected when this change begins. */
   readonly before?: Observation;
   readonly steps: readonly PlannedStep[];
-  /** The settings that it writes for an existing member. Left out: none. */
+  /** The settings that this change writes for an existing member. Omitted if there are none. */
   readonly settings?: readonly SettingChange[];
-  /** What to change in another tool that owns files of the members. Left out: nothing. */
+  /** What the operator must also change in another tool that owns files of the members. Omitted if there is nothing. */
   readonly otherOwner?: readonly string[];
-  /** Left out: it leaves every known client with enough addresses (S31). */
+  /** The clients that this change would leave with too few member addresses (S31). Omitted if there are none. */
   readonly clients?: Stranding;
   readonly quorumAfter: Quorum;
 }
@@ -77,6 +83,6 @@ export interface ServicePlan {
   readonly assessment?: Assessment | undefined;
   readonly changes: readonly PlannedChange[];
   readonly refusals: readonly Refusal[];
-  /** `apply` may make further changes, which cannot be planned before these are made. */
+  /** `apply` may make further changes, which cannot be planned until the listed changes are done. */
   readonly isPartial?: true;
 }

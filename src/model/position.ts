@@ -18,19 +18,19 @@ export const isCounter = (value: unknown): value is string =>
 
 /** Evidence that a serving cluster has lost writes that it had committed. */
 export interface Rollback {
-  /** The name of the counter that shows it. */
+  /** The name of the counter that shows the rollback. */
   readonly counter: string;
-  /** The value that was committed, and the wall clock of the last check before the rollback. */
+  /** The value that was committed, and the wall-clock time of the last check before the rollback. */
   readonly committed: string;
   readonly committedMs: number;
   /** The lower value that was found. Left out: the counter was higher, but the members' logs lack the committed value. */
   readonly found?: string;
   /** The id of an earlier cluster that is serving again. Its counters cannot be compared with the recorded ones. */
   readonly earlierCluster?: string;
-  /** A member that was removed, and that the cluster has again. */
+  /** A member that was removed earlier, and is now in the member list again. */
   readonly removedMember?: string;
   readonly foundMs: number;
-  /** Left out: the manager's record has shown it. */
+  /** The node whose disk or latch shows the rollback. Omitted if the manager's own record shows it. */
   readonly shownBy?: { readonly node: string; readonly source: "disk" | "latch" };
   /** The nodes that are proven to have a later history. Their members are not started. */
   readonly holders?: readonly string[];
@@ -39,9 +39,9 @@ export interface Rollback {
 /** The line `history` of a latch: the state of the cluster when the latch was written (`latch_history.ts`). */
 export interface LatchHistory {
   readonly clusterId: string;
-  /** Empty if it was unknown. */
+  /** The committed position. Empty if it was unknown. */
   readonly position: Position;
-  /** The manager's wall clock. */
+  /** When the latch was written, on the manager's wall clock. */
   readonly atMs: number;
   /** The highest serial number of an accepted rollback, or 0. */
   readonly acceptance: number;
@@ -55,7 +55,7 @@ export interface LatchHistory {
 export interface PositionRecord {
   readonly clusterId: string;
   readonly position: Position;
-  /** The wall clock of the check that has read `position`. */
+  /** The wall-clock time of the check that has read `position`. */
   readonly atMs: number;
   /** The highest serial number of an accepted rollback that this manager has seen, or 0. */
   readonly acceptance: number;
@@ -63,7 +63,10 @@ export interface PositionRecord {
   readonly earlierIds?: readonly string[];
   /** The number of runs in which too few nodes answered when their logs were searched for `position`. */
   readonly failedSearches?: number;
-  /** Kept until an operator decides, because new writes soon carry the cluster past the recorded position. */
+  /**
+   * A detected rollback. It is kept until an operator decides, because new writes soon carry the cluster past the
+   * recorded position.
+   */
   readonly rollback?: Rollback;
 }
 

@@ -1,20 +1,20 @@
 /**
- * Preconditions: what has to be true before Quorate can go on, and what no command of Quorate can bring about. They are data, like
- * remedies, so that a program can meet them and a test can check them.
+ * Preconditions: what has to be true before Quorate can continue, and what no `quorate` command can make true. They are
+ * data, like remedies, so that a program can meet them and a test can check them.
  *
  * @module
  */
 import type { Reason, ReasonKind, Reasons } from "./reason.ts";
 
-/** Each kind of precondition, with its figures. */
+/** Each kind of precondition, with its parameters. */
 interface Preconditions {
   /** The host runs, and Quorate can log in. */
   readonly hostUp: { readonly node: string };
-  /** The file system of `path` (left out: of the data) has at least `bytes` free. */
+  /** The file system of `path` has at least `bytes` free. `path` defaults to the data directory. */
   readonly freeSpace: { readonly node: string; readonly bytes: number; readonly path?: string | undefined };
   readonly freeInodes: { readonly node: string; readonly path?: string | undefined };
   readonly diskWritable: { readonly node: string };
-  /** The disk with the member's data is mounted at its former place. */
+  /** The disk with the member's data is mounted at its former mount point. */
   readonly dataMounted: { readonly node: string };
   readonly readable: { readonly node: string; readonly what: Reasons["unreadable"]["what"] };
   /** These programs, or the service in this version, are installed. Without `node`: on all members. */
@@ -30,19 +30,25 @@ interface Preconditions {
   /** The host has this address. */
   readonly hasAddress: { readonly node: string; readonly address: string };
   readonly certificateValid: { readonly node?: string | undefined; readonly paths?: readonly string[] };
-  /** The cause that keeps the service from working on this node, or as this member, is removed. Neither: on all members. */
+  /**
+   * The fault that keeps the service from working on `node`, or as `member`, is fixed. If both are omitted, this
+   * applies to all members.
+   */
   readonly serviceWorks: { readonly node?: string | undefined; readonly member?: string | undefined };
   readonly serviceStopped: { readonly node: string };
   /** An operator has found out whose data the node has. Data that is not this member's is moved away, with its latch. */
   readonly foreignDataRemoved: { readonly node: string };
-  /** A setting that Quorate does not manage has `value`; null: it is removed. Without `node`: on all members. */
+  /**
+   * A setting that Quorate does not manage has `value`, or is removed if `value` is null. Without `node`, this applies
+   * to all members.
+   */
   readonly hostSetting: {
     readonly node?: string | undefined;
     readonly setting?: string | undefined;
     readonly value?: string | null | undefined;
     readonly file?: string | undefined;
   };
-  /** This key of the config has a value that only the operator can choose. It is written as in a `set` remedy. */
+  /** The operator has chosen a value for this key of the config. `key` has the same format as in a `set` remedy. */
   readonly configured: { readonly key: string };
   /** The config has a host that is not a member yet. */
   readonly freeNode: Readonly<Record<never, never>>;
@@ -52,18 +58,21 @@ interface Preconditions {
   readonly managerAccess: { readonly to: "state" | "lease" | "backups" | "publish" | "alerts" | "timer" };
   /** The command is run without these arguments. */
   readonly withoutArguments: { readonly args: readonly string[] };
-  /** A custom playbook or plugin is corrected, or what its step asks for holds. */
+  /** A custom playbook or plugin is corrected, or the condition that its step requires is true. */
   readonly playbookAllows: { readonly place: string };
-  /** A limit: Quorate does not make this change, so an operator has to. `what` is a word of the plugin. */
+  /** An operator has made a change that Quorate does not support. `what` is the plugin's keyword for that change. */
   readonly changedByHand: { readonly what: string; readonly node?: string | undefined };
 }
 
-/** One thing that has to be true: its `kind`, the node, and figures. */
+/** One precondition: its `kind`, and the parameters of that kind. */
 export type Precondition = {
   readonly [K in keyof Preconditions]: { readonly kind: K } & Preconditions[K];
 }[keyof Preconditions];
 
-/** Less free space counts as a full disk: a service may serve from it for a while, and fails at one of its next writes. */
+/**
+ * A disk with less free space than this counts as full. A service may keep serving from it for a while, but will soon
+ * fail on a write.
+ */
 export const FULL_BYTES = 1024 ** 2;
 
 const hostUp = ({ node }: { readonly node: string }): readonly Precondition[] => [{ kind: "hostUp", node }];
@@ -86,7 +95,7 @@ const allows = ({ step }: { readonly step: string }): readonly Precondition[] =>
   { kind: "playbookAllows", place: step },
 ];
 
-/** The reasons that imply their preconditions. */
+/** For each kind of reason that implies preconditions, the function that derives them. */
 const IMPLIED = {
   unreachable: hostUp,
   reachedByOthers: hostUp,
@@ -150,10 +159,10 @@ const IMPLIED = {
   fileFault: ({ place }) => allows({ step: place }),
 } as const satisfies { readonly [K in ReasonKind]?: (reason: Reasons[K]) => readonly Precondition[] };
 
-/** A reason that implies what has to be true, such as a host that cannot be reached. */
+/** A reason that implies a precondition. For example, an unreachable host implies that the host must be up. */
 export type PhysicalReason = Reason<keyof typeof IMPLIED>;
 
-/** The preconditions that follow from a reason; none if it is not a physical one. */
+/** The preconditions that follow from a reason. Empty if the reason is not in `IMPLIED`. */
 export function impliedBy<K extends ReasonKind>(reason: Reason<K> | undefined): readonly Precondition[] {
   const table: { readonly [One in ReasonKind]?: (reason: Reasons[One]) => readonly Precondition[] } = IMPLIED;
   return (reason && table[reason.kind]?.(reason)) ?? [];

@@ -18,7 +18,7 @@ export interface Problem {
   readonly nodes?: readonly string[];
   /** What was seen, in one or two sentences that name nodes, ids and values. */
   readonly evidence: string;
-  /** `evidence` as data. Custom playbooks and plugins may leave it out. */
+  /** The machine-readable form of `evidence`. Custom playbooks and plugins may omit it. */
   readonly reason?: Reason;
   /** Defaults to the certainty of `reason`, or to `unknown` if there is no reason. */
   readonly certainty?: Certainty;

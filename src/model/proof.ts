@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The first part of the proof that a healthy voter lacks. */
+/** Why a healthy voter is not counted in the margin: the first piece of evidence that is missing. */
 export interface Unproven {
   readonly lacks: "check" | "newFile" | "disk" | "write" | "stability";
   /** A clause about the member, such as "its disk could not be measured". */
@@ -20,7 +20,7 @@ export interface Stall {
   /** The peak size of its data in memory and on disk. */
   readonly memoryBytes?: number;
   readonly storedBytes?: number;
-  /** For how long it has been busy since its data on disk last grew, and what it has read in that time. */
+  /** How long the process has been busy since its data on disk last grew, and how many bytes it has read in that time. */
   readonly busyMs?: number;
   readonly busyBytes?: number;
 }

@@ -1,5 +1,6 @@
 /**
- * The state of a protection: something that a config sets up now, so that a later failure does no harm.
+ * The state of a protection: a safeguard that the config sets up against later failures, such as backups, spares or
+ * alerts.
  *
  * @module
  */
@@ -24,9 +25,9 @@ export type ProtectionName =
 
 /** One reason why a protection does not work. `unblock` is the fix. */
 export type ProtectionProblem = Refusal & {
-  /** Distinguishes it from the protection's other problems, and stays the same while it lasts. */
+  /** Distinguishes this problem from the protection's other problems. It stays the same while the problem lasts. */
   readonly subject: string;
-  /** The hosts that it is about, so that other reports need not repeat it. */
+  /** The hosts that have the problem, so that other reports need not repeat it for them. */
   readonly nodes?: readonly string[];
   /** The problem often clears without an operator, so its alert waits for `policy.alertAfter`. */
   readonly mayPass?: true;
@@ -39,7 +40,10 @@ export interface SpareUse {
   readonly inUse: readonly { readonly spare: string; readonly member: string; readonly isDown: boolean }[];
 }
 
-/** `evidence` is one line that says what was found. `unknown` neither opens nor ends an incident. */
+/**
+ * The state of one protection. `evidence` is one line that says what was found. The state `unknown` neither opens nor
+ * closes an incident.
+ */
 export type ProtectionState =
   & {
     readonly evidence: string;
@@ -57,7 +61,7 @@ export const working = (evidence: string): ProtectionState => ({ state: "working
 export const unknown = (evidence: string): ProtectionState => ({ state: "unknown", evidence });
 export const notConfigured = (evidence: string): ProtectionState => ({ state: "notConfigured", evidence });
 
-/** `situation` is a short headline, such as "no spare is left". */
+/** The state of a protection that does not work. `situation` is a short headline, such as "no spare is left". */
 export const broken = (situation: string, problems: readonly ProtectionProblem[]): ProtectionState => ({
   state: "broken",
   evidence: situation,

@@ -6,18 +6,21 @@
  */
 import type { Problem } from "./problem.ts";
 
-/** `verify` is the test restore of a backup, `repair` that of a wiped member, and `replace` the replacement by a spare. */
+/**
+ * The kinds of emergency work. `verify` is the test restore of a backup, `repair` is the repair of a wiped member, and
+ * `replace` is the replacement by a spare.
+ */
 export const emergencies = ["backup", "verify", "repair", "replace", "recover", "restore"] as const;
 export type Emergency = typeof emergencies[number];
 
-/** One requirement on one node. */
+/** The result of testing one requirement on one node. */
 export type ReadinessResult =
   & {
     /** The id of a test, or `rule:` and the name of the safety rule that would refuse; `rules` if none would. */
     readonly check: string;
     readonly node: string;
     readonly neededFor: readonly Emergency[];
-    /** The node is a spare, and the result is about the replacement of this member. */
+    /** Set if the node is a spare: the member whose replacement was tested. */
     readonly replaces?: string;
   }
   & (

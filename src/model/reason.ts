@@ -1,6 +1,7 @@
 /**
  * The reason of a refusal, as data. Rules and alerts use it instead of the text, which may be reworded. Names, ids and
- * paths are strings; counts and times are numbers. A problem keeps its identity while only its numbers change.
+ * paths are strings; counts and times are numbers. Two reasons that differ only in their numbers count as the same
+ * problem.
  *
  * @module
  */
@@ -12,20 +13,20 @@ export interface Reasons {
 
   /** No answer came from the node; `trouble` says why, where that is known. */
   readonly unreachable: { readonly node: string; readonly trouble?: Trouble["code"] | undefined };
-  /** Something on the node cannot be read, so it is not known. */
+  /** Something on the node cannot be read, so its state is unknown. */
   readonly unreadable: {
     readonly node: string;
     readonly what: "data" | "owner" | "latch" | "marks" | "processes";
   };
   /** No node of the service answers, so the fault may be in the management node's network. */
   readonly reachesNobody: { readonly nodes: readonly string[] };
-  /** The login on the node works, and has no root rights. */
+  /** The login on the node works, but has no root privileges. */
   readonly notRoot: { readonly node: string };
   /** Programs that the node needs are not installed. */
   readonly lacksPrograms: { readonly node: string; readonly programs: readonly string[] };
   readonly diskReadOnly: { readonly node: string };
   readonly diskFull: { readonly node: string };
-  /** A person masked the unit, or stopped and disabled it. */
+  /** An operator has masked the unit, or has stopped and disabled it. */
   readonly heldByPerson: { readonly node: string; readonly unit: "masked" | "disabled" };
   readonly inMaintenance: { readonly node: string };
   /** The client addresses could not be published. */
@@ -40,9 +41,9 @@ export interface Reasons {
   };
   /** A removal would stop these units for good. */
   readonly stopsDependents: { readonly node: string; readonly units: readonly string[] };
-  /** `node` is the last member in the lists of these clients. */
+  /** `node` is the only remaining member in the address lists of these clients. */
   readonly lastAddress: { readonly node: string; readonly clients: readonly string[] };
-  /** Removals have left clients with one member in their lists, or none. */
+  /** After removals, the address lists of some clients name at most one member. */
   readonly clientStranded: Readonly<Record<never, never>>;
   /** A new client cannot connect with the client configuration of a host. */
   readonly clientCannotConnect: Readonly<Record<never, never>>;
@@ -57,46 +58,46 @@ export interface Reasons {
 
   readonly holdsData: {
     readonly node: string;
-    /** Left out where the data does not tell whose it is. */
+    /** Omitted if the data does not show which member it belongs to. */
     readonly member?: string | undefined;
     readonly cluster?: string | undefined;
   };
-  /** The latch on the node says that it was this member. */
+  /** The node's latch records that the node has run this member. */
   readonly latched: { readonly node: string; readonly member: string; readonly cluster: string };
-  /** A process of the service runs on the node, or may. */
+  /** A process of the service runs on the node, or may be running. */
   readonly runs: { readonly node: string; readonly cluster?: string | undefined };
   /** Something answers at the service's address on the node, and no process of the service runs there. */
   readonly answers: { readonly node: string };
   /** A cluster without latches answers, but on too few of the desired nodes. */
   readonly notThisService: { readonly nodes: readonly string[]; readonly cluster?: string | undefined };
-  /** This manager has seen the service formed, or the config says that it exists, and no host shows a trace of it. */
+  /** No host shows a trace of the cluster, although this manager has seen it running, or the config says that it exists. */
   readonly vanished: { readonly cluster?: string };
   /** Members with one cluster id follow different leaders. `nodes`: those that do not follow the leader of the largest group. */
   readonly twoLeaders: { readonly nodes: readonly string[] };
   readonly twoClusters: { readonly clusters: readonly string[]; readonly nodes: readonly string[] };
-  /** One member id on several nodes. */
+  /** Several nodes have the same member id. */
   readonly memberTwice: { readonly member: string; readonly nodes: readonly string[] };
   /** The node has this member's data at another address, and may not be the member's machine. */
   readonly possibleCopy: { readonly node: string; readonly member: string };
-  /** What runs on a node, its data and its latch name different members. */
+  /** The node's process, data and latch do not all name the same member. */
   readonly contradicts: {
     readonly node: string;
     readonly members: readonly [string, string];
     readonly clusters: readonly [string, string];
   };
-  /** Data or a latch of another cluster than this service's own. */
+  /** The node has data or a latch of a different cluster. */
   readonly foreignData: {
     readonly node: string;
     readonly cluster: string;
     readonly own?: string | undefined;
   };
-  /** The node of a member holds the data of another one. */
+  /** The node of one member holds the data of another member. */
   readonly wrongData: {
     readonly node: string;
     readonly member: string;
     readonly holds?: string | undefined;
   };
-  /** The data of a member is not where it was, and nothing proves that it is gone. */
+  /** The data of a member is not at its recorded location, and nothing proves that it is lost. */
   readonly dataMissing: { readonly node: string; readonly member: string };
   /** The member cannot use its data, and is not rebuilt automatically. */
   readonly dataDamaged: { readonly node: string };
@@ -118,7 +119,7 @@ export interface Reasons {
 
   // ---- a bootstrap ---------------------------------------------------------------------------------------------------
 
-  /** No host has data of the service, but it has backups, or places for backups cannot be listed. */
+  /** No host has data of the service, but backups exist, or some backup locations cannot be listed. */
   readonly backupsExist: { readonly newest?: string | undefined; readonly unlisted: readonly string[] };
   readonly twoBootstraps: { readonly tokens: readonly string[] };
   /** A bootstrap has begun with other members than the config names. */
@@ -128,7 +129,7 @@ export interface Reasons {
 
   // ---- members and the quorum ------------------------------------------------------------------------------------------
 
-  /** Nodes give different lists of members. */
+  /** Nodes report different member lists. */
   readonly listsDiffer: { readonly nodes: readonly string[] };
   /** The node of a member cannot be reached, and no other member says that it serves. */
   readonly memberSilent: { readonly member: string; readonly node?: string | undefined };
@@ -140,11 +141,14 @@ export interface Reasons {
     readonly needed: number;
     readonly voters: number;
   };
-  /** Nothing proves that a quorum is held, and nothing that it is lost. */
+  /** The quorum is proven neither held nor lost. */
   readonly quorumUnknown: { readonly nodes: readonly string[] };
-  /** The quorum is held, and nobody could read who the members are. */
+  /** The quorum is held, but the member list could not be read on any node. */
   readonly membersUnread: { readonly nodes: readonly string[] };
-  /** After a step fewer voters would be healthy than the quorum needs. `of`: the node or the member that it is about. */
+  /**
+   * After a step, fewer voters would be healthy than the quorum needs. `of` is the node or member that the step
+   * affects.
+   */
   readonly quorumAtRisk: {
     readonly step: string;
     readonly of: string;
@@ -166,29 +170,35 @@ export interface Reasons {
   readonly notInSync: { readonly node: string; readonly member: string };
   /** A change has failed too often. `change` is its key, such as `add:n4`. */
   readonly triedInVain: { readonly change: string; readonly tries: number };
-  /** Something changed during this step that it does not declare. */
+  /** During this step, the cluster changed in a way that the step does not declare. */
   readonly undeclaredEffect: { readonly change: string; readonly step: string };
   /** Something has undone Quorate's value of this setting twice. */
   readonly reverted: { readonly node: string; readonly setting: string };
-  /** The next try is due in `waitMs`. */
+  /** The change has just failed. Its next try is due in `waitMs`. */
   readonly triedJustNow: { readonly change: string; readonly tries: number; readonly waitMs: number };
   /** The service has had too many elections or exits. It counts as stable in `waitMs`, unless another follows. */
   readonly unstable: { readonly elections: number; readonly exits: number; readonly waitMs: number };
-  /** A planned stop would depend on this voter, which counts again in `waitMs` if it stays healthy. */
+  /**
+   * A planned stop would depend on this voter, which has only just recovered. It counts again after `waitMs` if it
+   * stays healthy.
+   */
   readonly justRecovered: { readonly node: string; readonly outages: number; readonly waitMs: number };
-  /** The limit on removals is reached, so `of` waits for a later run. */
+  /** The limit on removals is reached, so the removal of the member `of` waits for a later run. */
   readonly enoughRemoved: { readonly of: string; readonly removed: number; readonly voters: number };
   readonly keepsNobody: { readonly members: readonly string[] };
   readonly leaderStays: { readonly member: string };
-  /** The member is on no node of the config. */
+  /** The member matches no node of the config, so Quorate cannot fence it. */
   readonly cannotFence: { readonly member: string };
 
-  /** The service serves reads and refuses writes. `alarm` is its own word for why: NOSPACE, CORRUPT. */
+  /**
+   * The service serves reads, but refuses writes. `alarm` is the service's name for the cause, such as NOSPACE or
+   * CORRUPT.
+   */
   readonly refusesWrites: { readonly alarm: string };
 
   // ---- recovery and restore ------ ---------------------------------------------------------------------------------------
 
-  /** Nodes have returned with the data of a cluster that `own` has replaced. */
+  /** Nodes have returned with the data of `cluster`, which a recovery has replaced with the cluster `own`. */
   readonly givenUpIsBack: {
     readonly cluster: string;
     readonly own?: string | undefined;
@@ -202,7 +212,7 @@ export interface Reasons {
   readonly notFenced: { readonly node: string };
   /** The node was named with `--gone`, but it answers. */
   readonly notGone: { readonly node: string };
-  /** Other hosts reach the node, and this one does not. */
+  /** Other hosts reach the node, but the management node does not. */
   readonly reachedByOthers: { readonly node: string; readonly by: readonly string[] };
   readonly noData: { readonly node?: string | undefined };
   /** The database of a member that cannot start has writes that the newest snapshot, or the newest usable disk, lacks. */
@@ -213,7 +223,7 @@ export interface Reasons {
 
   // ---- this manager, its config, the files of an author -------------------------------------------------------------------
 
-  /** A majority of the locks is not held, or this node's cannot be taken. */
+  /** This manager does not hold the locks of a majority of the nodes, or cannot take the lock of `node`. */
   readonly notLocked: { readonly node?: string | undefined };
   readonly leaseUnknown: Readonly<Record<never, never>>;
   readonly paused: Readonly<Record<never, never>>;
@@ -221,7 +231,7 @@ export interface Reasons {
   readonly readOnly: Readonly<Record<never, never>>;
   /** A change is due and safe, and `policy.allow` lacks these kinds of work. `work`: the change in words. */
   readonly notAllowed: { readonly work: string; readonly kinds: readonly string[] };
-  /** The node has the last member with the former version, and `policy.upgrade` asks for a person. */
+  /** The node has the last member on the old version, and `policy.upgrade` pauses for an operator before that member. */
   readonly upgradePaused: { readonly node: string; readonly version: string };
   /** A backup, or its copy to `target`, has failed or is overdue. */
   readonly backupMissing: { readonly target?: string | undefined };
@@ -243,7 +253,7 @@ export interface Reasons {
 
   // ---- what only one service knows ----------------------------------------------------------------------------------------
 
-  /** Versions or settings do not allow it. `what` is a word of the plugin. */
+  /** The service's version or settings do not allow the change. `what` is the plugin's keyword for the limitation. */
   readonly unsupported: {
     readonly what: string;
     readonly node?: string | undefined;
@@ -253,28 +263,31 @@ export interface Reasons {
     /** The version that was asked for. */
     readonly version?: string | undefined;
   };
-  /** Servers count the votes of `members`, and fewer than `needed` of them would serve without `without`. */
+  /**
+   * Running servers count the votes of `members`. If the server `without` stopped, fewer than `needed` of those members
+   * would serve.
+   */
   readonly serverNeeded: {
     readonly members: readonly string[];
     readonly needed: number;
     readonly healthy: number;
-    /** Left out: any one of them. */
+    /** The server that would stop. If omitted, the problem applies to the stop of any one of `members`. */
     readonly without?: string | undefined;
   };
-  /** Servers that go by these two lists need not share a majority. */
+  /** Servers that use these two member lists could form majorities that do not overlap. */
   readonly listsApart: { readonly lists: readonly [readonly string[], readonly string[]] };
-  /** Whether a server has the recorded list is not known. */
+  /** It is unknown whether this server uses the current member list. */
   readonly listNotSeen: { readonly member: string };
-  /** Servers still count one that is no member any more. */
+  /** Running servers still count the vote of a server that is no longer a member. */
   readonly stillCounted: { readonly node: string };
-  /** The file of a server names another list than the one that it works with. */
+  /** A server's config file has a different member list than its running process uses. */
   readonly listEdited: { readonly member: string; readonly node?: string | undefined };
   readonly leaderNotSeen: Readonly<Record<never, never>>;
 }
 
 export type ReasonKind = keyof Reasons;
 
-/** One reason: its `kind`, and what was seen. */
+/** One reason: its `kind`, and the facts that belong to that kind. */
 export type Reason<K extends ReasonKind = ReasonKind> = {
   readonly [One in K]: { readonly kind: One } & Reasons[One];
 }[K];

@@ -1,6 +1,6 @@
 /**
- * A refusal is data: which rule, why, and whether a person is needed. `evidence` and `unblock` say it to people: no code
- * reads them.
+ * A refusal is data: the rule, the reason, and whether an operator is needed. `evidence` and `unblock` are text for the
+ * operator, and no code parses them.
  *
  * @module
  */
@@ -17,18 +17,18 @@ export { type RuleName, ruleNames } from "./rule_name.ts";
 export type Refusal = Problem & {
   readonly rule: RuleName;
   readonly unblock: string;
-  /** The objection protects only availability, so an operator may pass it with `--accept`. */
+  /** Set if the objection protects only availability, so that an operator may override it with `--accept`. */
   readonly risk?: Risk;
 } & (IsStrict extends true ? Advice : unknown);
 
 export const isRefusal = (problem: Problem): problem is Refusal => "rule" in problem;
 
-/** At least one. */
+/** An array with at least one element. */
 type Some<T> = readonly [T, ...T[]];
 
 /**
- * Every refusal needs one of these: a remedy, a precondition, a reason that implies one, or the statement that it ends
- * without an operator.
+ * Every refusal must have one of these: a remedy, a precondition, a reason that implies a precondition, or `actionable:
+ * false` if it clears without an operator.
  */
 type Advice =
   | { readonly remedies: Some<Remedy> }
@@ -36,7 +36,10 @@ type Advice =
   | { readonly reason: PhysicalReason }
   | { readonly actionable: false };
 
-/** What is being compiled; see `src/cli/strict_refusals.ts`. */
+/**
+ * Other files add a key to this interface to say what is being compiled, which decides `IsStrict`. See
+ * `src/cli/strict_refusals.ts`.
+ */
 // deno-lint-ignore no-empty-interface
 export interface Compiled {}
 export type IsStrict = "tests" extends keyof Compiled ? false
@@ -47,17 +50,17 @@ export type IsStrict = "tests" extends keyof Compiled ? false
 export const keyOf = ({ rule, reason, evidence }: Refusal): string =>
   JSON.stringify([rule, reason ?? evidence]);
 
-/** These objections and those that they combine, each once. */
+/** Flattens objections that `allObjections` has combined, and removes the duplicates. */
 export function distinct(all: readonly (Objection | undefined)[]): readonly Objection[] {
   const found = all.flatMap(eachOf);
   return found.filter((refusal, at) => found.findIndex((one) => keyOf(one) === keyOf(refusal)) === at);
 }
 
-/** What an operator has to make true, whether the refusal says it or its reason implies it. */
+/** The preconditions that an operator has to meet: those that the refusal states, or else those that its reason implies. */
 export const preconditionsOf = (refusal: Refusal): readonly Precondition[] =>
   needsOperator(refusal) ? refusal.preconditions ?? impliedBy(refusal.reason) : [];
 
-/** The refusal as programs read it, with its preconditions written out. */
+/** Prepares a refusal for JSON output: adds the preconditions that its reason implies. */
 export function withPreconditions(refusal: Refusal): Refusal {
   const [first, ...others] = preconditionsOf(refusal);
   return first === undefined ? refusal : { ...refusal, preconditions: [first, ...others] };
@@ -74,7 +77,7 @@ export function adviceOf(
 
 const isSome = <T>(list: readonly T[]): list is Some<T> => list.length > 0;
 
-/** A person has to do something about it. */
+/** Whether an operator has to do something about this problem. */
 export const needsOperator = (problem: Problem): boolean => problem.actionable !== false;
 
 /** A short summary of the service's state, such as "refuses writes". */
@@ -92,13 +95,19 @@ export const RULED_OUT = "refused by a safety rule";
 
 /** Why a change must not be made now. */
 export type Objection = Refusal & {
-  /** It usually ends within seconds, so Quorate checks again before it reports it. @default false */
+  /** The objection usually clears within seconds, so Quorate checks again before reporting it. @default false */
   readonly passes?: boolean;
   /** An operator can make the new node ready only after the dead member has been removed. @default false */
   readonly needsRemovalFirst?: boolean;
-  /** It is a limit of the service, not a fault of a node. So a healthy cluster reports it, but sends no alert. @default false */
+  /**
+   * The objection is a limitation of the service, not a fault of a node. On a healthy cluster it is reported without an
+   * alert. @default false
+   */
   readonly isLimit?: boolean;
-  /** It states what only an operator can know, and ends with `quorate rebuild --yes` for the node of the change. @default false */
+  /**
+   * The objection concerns something that only an operator can know. `quorate rebuild --yes` for the change's node
+   * clears it. @default false
+   */
   readonly untilConfirmed?: boolean;
   /** Further objections to the same change; see `allObjections`. */
   readonly also?: readonly Objection[];
@@ -114,7 +123,7 @@ export const plain = (
   }: Objection,
 ): Refusal => refusal;
 
-/** Like `plain`, but it keeps the further objections. */
+/** Converts an objection to a refusal, as `plain` does, but keeps the combined objections in `also`. */
 export const allPlain = (objection: Objection): Refusal =>
   allObjections(eachOf(objection).map(plain)) ?? objection;
 

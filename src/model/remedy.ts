@@ -15,7 +15,7 @@ export type Remedy =
   | { readonly do: "run"; readonly node: string; readonly command: string; readonly needsQuorum?: true }
   /** Run `systemctl VERB` for the service's unit on a node. */
   | { readonly do: "unit"; readonly node: string; readonly verb: "unmask" | "enable" | "restart" | "stop" }
-  /** Remove a node from `members:` of the service. `replace`: put any free node in its place. */
+  /** Remove a node from `members:` of the service. `replace`: also add any free node in its place. */
   | { readonly do: "removeMember"; readonly node: string; readonly replace?: true }
   /** Set a key of the config. `key` is a path below the service, such as `policy.moveAll`, or starts with `nodes.` or `ssh.`. */
   | { readonly do: "set"; readonly key: string; readonly value: string | boolean | readonly string[] };

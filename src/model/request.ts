@@ -13,12 +13,15 @@ interface Requests {
     readonly node: string;
     readonly forMs: number;
     readonly extend?: boolean;
-    /** `policy.reboot` asks for it, not an operator. */
+    /** Set if `policy.reboot` has made this request, and not an operator. */
     readonly unattended?: true;
-    /** What follows on the host, so that a plan can show it. */
+    /** The work that will be done on the host during the maintenance, so that a plan can show it. */
     readonly work?: HostWork | undefined;
   };
-  /** Ends the maintenance of `node`. `token`: only that of this request. */
+  /**
+   * Ends the maintenance of `node`. With `token`, it does so only if the request with that token started the
+   * maintenance.
+   */
   readonly resume: { readonly node: string; readonly token?: string | undefined; readonly unattended?: true };
   readonly restart: Since;
   readonly moveLeader: Since & { readonly to?: string | undefined };
@@ -26,7 +29,7 @@ interface Requests {
   readonly rebuild: { readonly node: string; readonly confirmed?: boolean };
   /** Accepts the data that the cluster serves now, although it lacks earlier writes (S32). */
   readonly acceptRollback: Since;
-  /** Puts the configured members in place of the spares. */
+  /** Replaces the spares that are in use with the configured members again. */
   readonly failback: unknown;
   readonly defrag: Since;
   readonly backup: unknown;
@@ -39,7 +42,7 @@ interface Requests {
 }
 
 interface Since {
-  /** The wall clock of the request. What was completed since then is not repeated. */
+  /** The wall-clock time of the request. Work that was completed since then is not repeated. */
   readonly sinceMs: number;
 }
 
@@ -47,7 +50,10 @@ export type Request<K extends keyof Requests = keyof Requests> = {
   readonly [One in K]: { readonly do: One } & Requests[One];
 }[K];
 
-/** A request that changes nothing but what it is about. The others also make the changes that `apply` would make. */
+/**
+ * A request whose run does only the requested work. With any other request, the run also makes the changes that `apply`
+ * would make.
+ */
 export type ExclusiveRequest = Request<"maintain" | "resume" | "restart" | "moveLeader" | "acceptRollback">;
 
 export const isExclusive = (request: Request | undefined): request is ExclusiveRequest =>
@@ -59,9 +65,9 @@ export const toRebuild = (request: Request | undefined): string | undefined =>
   request?.do === "rebuild" ? request.node : undefined;
 
 interface HostWorks {
-  /** `boot`: the id of the boot that is to end. `forUpdate`: an update on the host requires the reboot. */
+  /** Reboots the host. `boot`: its boot id before the reboot. `forUpdate`: an update on the host requires the reboot. */
   readonly rebootHost: { readonly boot: string; readonly forUpdate?: boolean };
-  /** `command`: a line for the shell. */
+  /** Runs a shell command line on the host. */
   readonly runOnHost: { readonly command: string; readonly timeoutMs: number };
   /** Runs one hook alone, for the node or former member `name`. */
   readonly hook: Omit<HookCall, "node"> & { readonly name: string };
@@ -72,7 +78,10 @@ interface HostWorks {
     readonly process: string;
     readonly dataDir: string;
   };
-  /** `steps`: those that `src/features/certs` has found due on these nodes. The model knows only their ids. */
+  /**
+   * Changes certificates. `steps` are the steps that `src/features/certs` has found due on these nodes. This folder
+   * knows only their ids.
+   */
   readonly certificates: {
     readonly nodes: readonly HostNode[];
     readonly steps: readonly { readonly id: CertificateStepId }[];
@@ -97,18 +106,18 @@ export type HostWork<K extends keyof HostWorks = keyof HostWorks> = {
 /** The name of the task that runs the config's `provision` command. */
 export const PROVISION = "provision";
 
-/** What that command gets besides the node itself. */
+/** The input of the `provision` command, apart from the node itself. */
 export interface ProvisionWork {
   readonly do: typeof PROVISION;
   readonly id: string;
-  /** The node's name in `inventory`, which has the members as they will be. */
+  /** The node's name in `inventory`. That inventory lists the members as they will be after the change. */
   readonly hostname: string;
   readonly inventory: string;
-  /** The node whose member is going to leave for it. */
+  /** The node whose member the new node will replace. */
   readonly replaces: string | undefined;
 }
 
-/** What one change of a request does. */
+/** The work that one change does on behalf of an operator's request. */
 export type RequestedWork =
   | HostWork
   | ProvisionWork
@@ -125,7 +134,10 @@ export type RequestedWork =
     readonly givenUp?: Readonly<Record<string, Identity>>;
   }
   | {
-    /** `stop`: stop the member first. `await`: wait until it is healthy afterwards. */
+    /**
+     * Writes the maintenance mark. `stop` also stops the member first, and `await` also waits afterwards until the
+     * member is healthy.
+     */
     readonly do: "stop" | "mark" | "await";
     readonly entries: Readonly<Record<string, MaintenanceEntry>>;
     /** The nodes that get a copy of the maintenance mark. */

@@ -1,14 +1,19 @@
 /**
- * What each rule protects, and the risks that an operator may accept with `--accept`. `docs/refusals.md` shows this table.
+ * What each rule protects, and the risks that an operator may accept with `--accept`. `docs/refusals.md` shows this
+ * table.
  *
- * A quorum that is lost for good counts as a danger to data, because only `recover` ends that. So an objection may be passed
- * only if every member keeps its data and its identity, and starts alone bring the quorum back.
+ * A permanent loss of the quorum counts as a danger to data, because only `recover` can repair it. So an operator may
+ * override an objection only if every member keeps its data and identity, and starting members is enough to restore the
+ * quorum.
  *
  * @module
  */
 import type { RuleName } from "./rule_name.ts";
 
-/** `applies`: the objection, for the manual; `mayHappen`: what the operator reads before the confirmation. */
+/**
+ * The texts of each risk. `applies` describes the objection in the manual. `mayHappen` is shown to the operator before
+ * the confirmation.
+ */
 export const riskTexts = {
   outage: {
     applies: "a stop or restart that loses the quorum",
@@ -54,12 +59,15 @@ export const riskTexts = {
 } as const;
 export type RiskName = keyof typeof riskTexts;
 
-/** `prerequisite`: the change cannot work, or a fact is missing; `decision`: the operator's own, which the operator can change. */
+/**
+ * What a rule protects. `prerequisite`: the change cannot work, or a fact is missing. `decision`: a choice that the
+ * operator has made, and can change.
+ */
 type Protected = "data" | "identity" | "availability" | "prerequisite" | "decision";
 
 interface RuleKind {
   readonly protects: readonly Protected[];
-  /** Its objections that protect only availability. Left out: none may be accepted. */
+  /** The objections of this rule that protect only availability, and so may be accepted. Omitted if there are none. */
   readonly risks?: readonly RiskName[];
 }
 
@@ -115,14 +123,14 @@ export interface Risk {
   readonly name: RiskName;
   /** `stop`, or the effect of the step. */
   readonly step: string;
-  /** The node that the step is about; the service, if it is about all. */
+  /** The node that the step affects, or the service if the step affects all nodes. */
   readonly of: string;
   readonly voters: readonly string[];
   /** What else is wrong, such as unhealthy voters and blocked paths. */
   readonly faults: readonly string[];
 }
 
-/** Whether `now` is the objection that was accepted, in a situation that is no worse. */
+/** Whether the accepted risk covers the present one: the objection is the same, and the situation is no worse. */
 export const covers = (accepted: Risk, now: Risk): boolean =>
   accepted.rule === now.rule && accepted.name === now.name && accepted.step === now.step &&
   accepted.of === now.of && accepted.voters.join() === now.voters.join() &&
@@ -136,7 +144,10 @@ export class Acceptances {
     this.risks = [...this.risks, risk];
   }
 
-  /** A stop is accepted once. Returns whether one was. */
+  /**
+   * Uses up the acceptance of a stop of `node`, which is valid for one stop only. Returns whether there was such an
+   * acceptance.
+   */
   spendStopOf(node: string): boolean {
     const before = this.risks;
     this.risks = before.filter(({ step, of }) => step !== "stop" || of !== node);

@@ -8,10 +8,10 @@ import { generationOf } from "./member_name.ts";
 import type { Latch, Machine, NodeFacts, RosterEntry } from "./node.ts";
 import { type Member, type Observation, voters } from "./observation.ts";
 
-/** The roster keeps this many members that have left. */
+/** The maximum number of former members that the roster keeps. */
 const DEPARTED_LIMIT = 8;
 
-/** The entries in the latches of the voters. A member occurs once for each latch that has it. */
+/** The roster entries in the latches of all voters. A member occurs once for each latch that lists it. */
 export const recordedEntries = (seen: Observation): readonly RosterEntry[] =>
   voters(seen).flatMap(({ node = "" }) => {
     const latch = seen.nodes[node]?.latch;
@@ -35,11 +35,17 @@ function removedEntries(seen: Observation): readonly RosterEntry[] {
 const hasJoinedAgain = (seen: Observation, { peerUrl }: RosterEntry): boolean =>
   seen.members.some(({ peerUrls }) => peerUrls.includes(peerUrl));
 
-/** The members that have left, the latest first. One whose host has joined again under a new id has not left. */
+/**
+ * The roster entries of the members that have left, the latest first. It omits members whose host has joined again
+ * under a new id.
+ */
 export const departedEntries = (seen: Observation): readonly RosterEntry[] =>
   removedEntries(seen).filter((entry) => !hasJoinedAgain(seen, entry));
 
-/** What a latch that is written now records. It keeps the names that Quorate has given, so that none is given twice. */
+/**
+ * The roster to record in a latch that is written now. It keeps the member names that Quorate has assigned, so that no
+ * name is used twice.
+ */
 export function rosterOf(seen: Observation): readonly RosterEntry[] {
   const kept = removedEntries(seen).filter((entry) =>
     !hasJoinedAgain(seen, entry) || generationOf(entry.member) > 1
@@ -47,14 +53,20 @@ export function rosterOf(seen: Observation): readonly RosterEntry[] {
   return [...currentEntries(seen), ...kept.slice(0, DEPARTED_LIMIT)];
 }
 
-/** Whether the latch agrees with every voter that was seen. Managers that reach different voters must not undo each other's work. */
+/**
+ * Whether the latch's roster is correct for every voter that was checked. Other entries are ignored, so that managers
+ * which reach different voters do not undo each other's updates.
+ */
 export function hasCurrentRoster({ roster = [] }: Latch, seen: Observation): boolean {
   const recorded = roster.map(locationOf);
   return voters(seen).flatMap((voter) => measuredEntry(seen, voter) ?? [])
     .every((entry) => recorded.includes(locationOf(entry)));
 }
 
-/** Clones of one image may share their machine id. An id that another voter has too proves nothing. */
+/**
+ * Whether the node is proven to be the machine in this roster entry. Clones of one image may share a machine id, so an
+ * id that another voter also has proves nothing.
+ */
 export function isSameMachine(seen: Observation, entry: RosterEntry, facts: NodeFacts | undefined): boolean {
   if (entry.machine === undefined || entry.machine !== facts?.machine?.id) return false;
   return currentEntries(seen).every(({ member, machine }) =>
@@ -69,7 +81,10 @@ export function isSameMachine(seen: Observation, entry: RosterEntry, facts: Node
 export const hasPlaceholder = (machine: Machine | undefined, recordedId: string | undefined): boolean =>
   machine?.placeholderId !== undefined && (recordedId === undefined || recordedId === machine.placeholderId);
 
-/** Undefined unless the member's own data is seen on its node now. */
+/**
+ * The member's roster entry, built from the current facts. Undefined unless the check has found the member's own data
+ * on its node.
+ */
 export function measuredEntry(
   seen: Observation,
   { id, node = "", peerUrls }: Member,
@@ -79,7 +94,8 @@ export function measuredEntry(
     data.identity.memberId === id;
   if (machine === undefined || !hasOwnData || possibleCopy !== undefined) return undefined;
   const { disks, otherDisks } = machine;
-  // Its disk may be unmounted, and the roster must not record the file system below.
+  // An unused directory may be the mount point of an unmounted disk. The roster must not record the file system
+  // underneath it.
   if (otherDisks?.some(({ isUnused }) => isUnused)) return undefined;
   return {
     member: id,
@@ -91,7 +107,10 @@ export function measuredEntry(
   };
 }
 
-/** `fsId` is left out, because it may be a device number that changes with a boot. */
+/**
+ * A key for comparing the machine and disks of roster entries. It omits `fsId`, which may be a device number that
+ * changes with a reboot.
+ */
 const locationOf = ({ member, machine, disks, otherDisks = [] }: RosterEntry): string =>
   JSON.stringify([
     member,

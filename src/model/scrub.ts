@@ -1,5 +1,5 @@
 /**
- * Removes the secrets that their form reveals from text that a host has written.
+ * Masks secrets in text from a host. Secrets are recognized by their form, such as `password=…`.
  *
  * @module
  */
@@ -16,7 +16,7 @@ const BEFORE_SECRET = [
 ];
 const ASSIGNED = new RegExp(`(${BEFORE_SECRET.join("|")})("[^"]*"|'[^']*'|[^\\s,;]+)`, "gi");
 
-/** Kafka calls the type of a request its `apiKey`. */
+/** Kafka logs the type of a request as `apiKey`, which is not a secret. */
 const REQUEST_TYPE = /^apiKey=[A-Z_]+, apiVersion=/;
 
 /** Hides values that are assigned to the name of a secret, and the login and the query of a URL. */

@@ -13,14 +13,17 @@ export const HIDDEN_VALUE = "(secret)";
 /** Words that mark a secret, both in names and in running text. */
 export const SECRET_WORD =
   "passwd|password|passphrase|passcode|secret|token|digest|api[_-]?key|credentials?|license|jaas[._]config|user[._]info";
-/** These also occur in sentences and in other words, so they count only as the whole last part of a name. */
+/**
+ * Short words that mark a secret. They also occur in sentences and inside other words, so they count only as the whole
+ * last part of a name.
+ */
 export const SHORT_WORD = "key|pass|pwd?|pin|salt";
 /** In JAAS, the value of `user_NAME` is that user's password. */
 export const JAAS_USER = "user_[a-z0-9_.@-]+";
 
-/** The end of the name of a secret. */
+/** Matches the end of a setting's name if the setting is a secret. */
 export const SECRET_KEY = `(${SECRET_WORD}|(^|[._/-])(${SHORT_WORD})|(^|/)${JAAS_USER})`;
-/** A name inside a value, such as that of a flag or of a JAAS option. */
+/** Matches the name of a secret inside a value, such as a command-line flag or a JAAS option. */
 export const INNER_KEY = `(${SECRET_WORD}|[._](${SHORT_WORD})| ${JAAS_USER})`;
 /** A value that contains an assignment of a secret, or a URL with a login. */
 export const SECRET_VALUE = `${INNER_KEY} *=|://[^/ ]*@`;
@@ -51,7 +54,7 @@ const isSwitch = matcher(SWITCH);
 export const isSecret = (key: string, value = ""): boolean =>
   value === HIDDEN_VALUE || isSecretName(key) || containsSecret(value);
 
-/** Whether a setting may hold a secret, or was masked on its node. A switch, a duration or a path is no secret. */
+/** Whether a setting may hold a secret, or was masked on its node. A boolean, a duration or a path is not a secret. */
 export function mayBeSecret(name: string, value: string): boolean {
   if (containsSecret(value) || value.includes("***") || value.includes(HIDDEN_VALUE)) return true;
   return !isSwitch(value) && (isSecretName(name) || (isSuspectName(name) && !isAboutSecret(name)));

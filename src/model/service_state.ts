@@ -9,10 +9,13 @@ import { type Observation, voters } from "./observation.ts";
 import type { Quorum } from "./quorum.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** `unhealthy`: its process runs. `unreachable`: it may be running. */
+/**
+ * Why a voter is not healthy. `unhealthy`: its process runs. `unreachable`: its node does not answer, so the process
+ * may be running.
+ */
 export type VoterFault = "down" | "unreachable" | "unhealthy" | "maintenance";
 
-/** By node, or by the member's name if it has no node. */
+/** The fault of each unhealthy voter, keyed by its node, or by the member's name if it has no node. */
 export type VoterFaults = Readonly<Record<string, VoterFault>>;
 
 export interface ServiceState {

@@ -6,7 +6,7 @@
 import type { Position } from "./position.ts";
 import type { Tri } from "./tri.ts";
 
-/** Which member of which cluster: both ids as the service prints them (etcd: lower-case hex). */
+/** The cluster id and the member id, as the service prints them. For etcd, that is lower-case hex. */
 export interface Identity {
   readonly clusterId: string;
   readonly memberId: string;
@@ -15,7 +15,7 @@ export interface Identity {
 /** An entry in the service's own member list. */
 export interface RecordedMember {
   readonly id: string;
-  /** Empty: it was registered and never started (S25). */
+  /** Empty if the member was added, but has never started (S25). */
   readonly name: string;
   readonly role: "voter" | "learner" | "observer";
   readonly peerUrls: readonly string[];
@@ -31,9 +31,15 @@ export interface Fingerprint {
   readonly at: string;
   /** The data at that point, such as `revision 22`. */
   readonly is: string;
-  /** The two parts may have been read a moment apart. A difference proves nothing, and only starts a thorough comparison. */
+  /**
+   * `at` and `is` may have been read a moment apart. A difference then proves nothing, and only triggers a thorough
+   * comparison.
+   */
   readonly approximate?: true;
-  /** Why it does not cover all data. A difference counts, but equality does not prove that two members belong together. */
+  /**
+   * Set if the fingerprint does not cover all data: the reason. A difference still counts, but equal fingerprints do
+   * not prove equal data.
+   */
   readonly partial?: string;
 }
 
@@ -49,9 +55,9 @@ export interface WriteFault {
 export interface ServiceView {
   /** The ids that the process reports for itself. */
   readonly identity: Identity | undefined;
-  /** S5, first signal: a linearizable read through this member. */
+  /** Whether a linearizable read through this member has succeeded. This is the first of the two health signals (S5). */
   readonly linearizable: Tri;
-  /** S5, second signal: its local status answers and names a leader. */
+  /** Whether the member's local status answers and names a leader. This is the second of the two health signals (S5). */
   readonly local: Tri;
   /**
    * S19: `yes` if the member itself has answered, in this check, that it has no leader. A query that was refused, timed out or
@@ -67,16 +73,17 @@ export interface ServiceView {
   /** The option that `toQuery` asks for, if it is not set and takes a path. The suggested command then includes it. */
   readonly missingPathOption?: string;
   /**
-   * S5, the proof: whether this process has stored a write during the check, or seconds before it. Omit it if the
-   * plugin cannot test that; Quorate then relies on the member's own answer.
+   * Whether this process has stored a write during the check, or seconds before it (S5). Omit it if the plugin cannot
+   * test that; Quorate then relies on the member's own answer.
    */
   readonly durable?: Tri;
   /**
-   * For a service whose proof of the quorum involves no write. `probe`: `durable` is the result of a write that a majority must
-   * commit. `index`: nothing is written, so the member counts for the margin only if it has reached the leader's index.
+   * How the member proves that it can store data, for a service whose quorum check involves no write. `probe`:
+   * `durable` is the result of a write that a majority must commit. `index`: nothing is written, so the member counts
+   * for the margin only if it has reached the leader's index.
    */
   readonly storageProof?: "probe" | "index";
-  /** The member list that it reported. `linearizable` decides whether the list is trusted (S2). */
+  /** The member list that this member has reported. `linearizable` decides whether the list is trusted (S2). */
   readonly members: readonly RecordedMember[] | undefined;
   /**
    * For a service in which one linearizable read covers the whole quorum: the ids of the members in the quorum when
@@ -84,20 +91,29 @@ export interface ServiceView {
    */
   readonly inQuorum?: readonly string[];
   /**
-   * This member itself, if it is a learner that no command has registered, and that no member list names. It counts as a member
-   * while the quorum is held, until the list has its id.
+   * Set if this member is a learner that needs no registration, and so appears in no member list. While the quorum is
+   * held, Quorate counts it as a member until its id appears in the list.
    */
   readonly learner?: RecordedMember;
   /** By member id: members that this one knows to be unable to acknowledge or serve a write, itself included. */
   readonly writeFaults?: Readonly<Record<string, WriteFault>>;
-  /** It was not asked for a linearizable read, since another member reads for all; see `check` of a plugin's service. */
+  /**
+   * This member was not asked for a linearizable read, because another member reads for the whole quorum. See the
+   * plugin's `check`.
+   */
   readonly couldRead?: true;
   readonly leaderId: string | undefined;
   readonly role: "voter" | "learner" | "observer" | undefined;
-  /** Raft term and applied index (ZooKeeper: epoch and zxid), for "caught up" and for ranking survivors. */
+  /**
+   * The Raft term and applied index (ZooKeeper: epoch and zxid). They show whether a member has caught up, and rank the
+   * survivors of an outage.
+   */
   readonly term: bigint | undefined;
   readonly index: bigint | undefined;
-  /** S32: what the quorum has committed. It counts only if `linearizable` is `yes`. Left out: a rollback is not noticed. */
+  /**
+   * The position that the quorum has committed (S32). It counts only if `linearizable` is `yes`. If it is omitted,
+   * Quorate cannot detect a rollback.
+   */
   readonly committed?: Position;
   readonly fingerprints?: readonly Fingerprint[];
   readonly version: string | undefined;
@@ -107,9 +123,12 @@ export interface ServiceView {
   readonly alarms: readonly string[];
   /** Whether this is an unused installation: one member, only localhost URLs, and nothing ever written (S1). */
   readonly pristine: Tri;
-  /** Its data has never listed another member, not even a removed one. `unknown`: it lists none now, and its data could not be read. */
+  /**
+   * True if the member's data has never listed another member, not even a removed one. `unknown`: it lists no other
+   * member now, but its data could not be read.
+   */
   readonly alwaysAlone?: true | "unknown";
-  /** It has never been in a quorum, so its cluster id may be a provisional one. Only changes the advice of S3. */
+  /** The member has never been in a quorum, so its cluster id may be provisional. This only affects the advice of S3. */
   readonly neverJoined?: true;
   /** The error, if a query failed. */
   readonly trouble: string | undefined;

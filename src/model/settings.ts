@@ -9,7 +9,10 @@ export { HIDDEN_VALUE, isSecret };
 
 export type Settings = Readonly<Record<string, string>>;
 
-/** One setting before and after. A side is left out if the setting is not set there; both are left out for a secret. */
+/**
+ * The change of one setting. `from` is omitted if the setting was not set, and `to` if it is removed. Both are omitted
+ * for a secret.
+ */
 export interface SettingChange {
   readonly key: string;
   readonly from?: string;
@@ -19,11 +22,11 @@ export interface SettingChange {
 
 /** The settings and addresses that a running member actually uses. */
 export interface EffectiveSettings {
-  /** Secrets are {@linkcode HIDDEN_VALUE}. Left out: the plugin cannot read them. */
+  /** The settings, with secrets replaced by {@linkcode HIDDEN_VALUE}. Omitted if the plugin cannot read them. */
   readonly values?: Settings;
-  /** Its listening TCP sockets, as `ADDRESS:PORT`. `*` stands for all addresses. */
+  /** The member's listening TCP sockets, as `ADDRESS:PORT`. `*` stands for all addresses. */
   readonly sockets: readonly string[];
-  /** Its peer URLs and client URLs in the member list. */
+  /** The member's peer URLs and client URLs in the member list. */
   readonly advertised: readonly string[];
 }
 
@@ -43,9 +46,9 @@ export interface SettingsRecord {
 /** A setting that Quorate has written on a node. */
 export interface WrittenSetting {
   readonly value: string;
-  /** How often it was reverted before the last write. */
+  /** How often something else had reverted the setting before Quorate last wrote it. */
   readonly reverts: number;
-  /** A check has found it in place since the last write. So if it differs now, something has reverted it. */
+  /** A check has found the written value since the last write. So if the setting differs now, something has reverted it. */
   readonly wasInPlace?: true;
 }
 

@@ -8,12 +8,12 @@
 export interface Disturbance {
   readonly kind: "election" | "exit";
   readonly count: number;
-  /** They happened between these two times, which are equal if a log has given the time. */
+  /** The events happened between `sinceMs` and `untilMs`. The two times are equal if a log has given the exact time. */
   readonly sinceMs: number;
   readonly atMs: number;
   /** The node whose member has exited. */
   readonly node?: string;
-  /** How it exited, such as "killed with SIGKILL". Left out: unknown. */
+  /** How the process exited, such as "killed with SIGKILL". Omitted if that is unknown. */
   readonly how?: string;
 }
 
@@ -42,22 +42,28 @@ export interface ElectionTraits {
    * show how long an outage has lasted. Left out: `status` and `audit` wait for the time of an election.
    */
   readonly lostLine?: string;
-  /** The same for the lines that it repeats while it has no leader. They may have pushed a `lostLine` out of the log. */
+  /**
+   * An extended regular expression for the lines that a member repeats while it has no leader. They may have pushed a
+   * `lostLine` out of the log.
+   */
   readonly searchLine?: string;
   /** Whether a member with this version and these settings keeps raising its term while it is cut off. */
   lacksPreVote?(version: string, settings?: Readonly<Record<string, string>>): boolean;
 }
 
-/** What the members' logs show, the oldest first. An empty list proves nothing, because a service may not log these lines. */
+/**
+ * The elections and exits in the members' logs, the oldest first. An empty list proves nothing, because a service may
+ * not log them.
+ */
 export interface Logged {
   readonly electionsMs: readonly number[];
   readonly exits: readonly { readonly node: string; readonly atMs: number; readonly how: string }[];
 }
 
-/** The counters at a check that found a quorum. The next check compares its own with them. */
+/** The election and restart counters at a check that found a quorum. The next check compares its counters with these. */
 export interface Counters {
   readonly clusterId: string;
-  /** While nothing changes, this time is renewed only once a minute. */
+  /** The time of the check. While the counters stay the same, it is updated only once a minute. */
   readonly atMs: number;
   /** The election term, in decimal. Omitted if no serving member has reported it. */
   readonly term?: string;
@@ -75,15 +81,15 @@ export interface Counters {
 export interface VoterCounters {
   readonly id: string;
   readonly isHealthy: boolean;
-  /** Changes with every start of its process. Left out: no process was seen. */
+  /** Identifies the voter's process, and changes with every start. Omitted if no process was seen. */
   readonly run?: string;
   /** The automatic restarts since the last manual start. Left out: its supervisor does not count them. */
   readonly restarts?: number;
-  /** The line that the last manager has left in the lock file of its node. */
+  /** The line that the last manager wrote into the lock file on the voter's node. */
   readonly lock?: string;
 }
 
-/** Disturbances count together within this time, and a service is stable again after this time without any. */
+/** Disturbances within this period are added up. A service is stable again after this period passes without any. */
 export const WINDOW_MS = 15 * 60_000;
 /** The same threshold as in etcd-mixin's alert `etcdHighNumberOfLeaderChanges`. */
 export const TOO_MANY_ELECTIONS = 4;
@@ -93,7 +99,7 @@ export const TOO_MANY_EXITS = 3;
 export const totalOf = (disturbances: readonly Disturbance[], kind: Disturbance["kind"]): number =>
   disturbances.reduce((sum, disturbance) => disturbance.kind === kind ? sum + disturbance.count : sum, 0);
 
-/** "4 elections", or "1 exit of n2 (killed with SIGKILL)". */
+/** Formats a disturbance, for example "4 elections", or "1 exit of n2 (killed with SIGKILL)". */
 export const disturbanceText = (
   { kind, count, node, how }: Pick<Disturbance, "kind" | "count"> & {
     readonly node?: string | undefined;
@@ -106,7 +112,7 @@ export const disturbanceText = (
   return count === 1 ? `${subject} (${how})` : `${subject} (the last: ${how})`;
 };
 
-/** One entry for the elections, and one for the exits of each member. */
+/** Adds up the disturbances: one entry for all elections, and one entry for the exits of each member. */
 export const sumsOf = (recent: readonly Disturbance[]): readonly Disturbance[] =>
   [...Map.groupBy(recent, ({ node }) => node).values()].flatMap((group) =>
     group.slice(-1).map((last) => ({ ...last, count: totalOf(group, last.kind) }))

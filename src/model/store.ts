@@ -15,9 +15,12 @@ export interface Store {
    * if the lock cannot be created.
    */
   lock(): Promise<AsyncDisposable | undefined>;
-  /** Notes in the local lock, if this store holds it, that a change has begun, such as "add n4". Never throws. */
+  /**
+   * Writes the title of a change that has begun, such as "add n4", into the local lock file, if this store holds the
+   * lock. Never throws.
+   */
   announce?(change: string): void;
-  /** What the holder of the local lock has noted there; undefined if nothing. */
+  /** What the holder of the local lock has written into the lock file. Undefined if it has written nothing. */
   holder?(): LockNote | undefined;
   /** Why a change could not be recorded now, such as a full disk; undefined if it can. */
   trouble(): Promise<string | undefined>;
@@ -26,7 +29,7 @@ export interface Store {
    * deletes the older snapshots beyond the number `keep`. `drop` deletes it.
    */
   snapshot(kind: string): Promise<SnapshotFile>;
-  /** The wall clock of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
+  /** The wall-clock time of the newest verified snapshot of this kind. Undefined if there is none, or it cannot be read. */
   newestSnapshot?(kind: string): Promise<number | undefined>;
   /** Opens a file on the management node for reading. Throws if that fails. */
   open(path: string): Promise<SnapshotBytes & Disposable>;
@@ -56,6 +59,6 @@ export interface SnapshotBytes {
   read(at: number, length: number): Promise<Uint8Array>;
   /** Lower-case hex SHA-256 of the first `length` bytes. */
   sha256(length: number): Promise<string>;
-  /** Only the revision, `landmarks` and `recovered` are wanted, so the reader need not verify the whole file. */
+  /** The caller needs only the revision, `landmarks` and `recovered`, so the plugin need not verify the whole snapshot. */
   readonly skipChecks?: true;
 }

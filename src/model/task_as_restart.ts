@@ -5,6 +5,6 @@
  */
 import type { Change, Changes } from "./change.ts";
 
-/** Undefined if the task does not disturb its member. */
+/** The restart that is equivalent to a task. Undefined if the task does not disturb its member. */
 export const asRestart = ({ member, node, disturbs }: Changes["task"]): Change | undefined =>
   disturbs ? { case: "repairConfig", member, node, settings: {}, latchOnly: false } : undefined;

@@ -4,12 +4,12 @@
  * @module
  */
 
-/** In the order of `Date.prototype.getUTCDay`. */
+/** The weekdays, in the order of `Date.prototype.getUTCDay`. */
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const DAY = "(?:[Mm]on|[Tt]ue|[Ww]ed|[Tt]hu|[Ff]ri|[Ss]at|[Ss]un)";
 const RANGE = `${DAY}(?:-${DAY})?`;
 const TIME = "(?:[01][0-9]|2[0-3]):[0-5][0-9]";
-/** No abbreviations: `EST` would ignore daylight saving time, and `IST` is ambiguous. */
+/** Matches a time zone. Abbreviations are not allowed: `EST` would ignore daylight saving time, and `IST` is ambiguous. */
 const ZONE = "UTC|[A-Za-z]+(?:/[A-Za-z0-9_+-]+)+";
 
 /** The groups are the weekdays, the start, the end and the time zone. */
@@ -18,8 +18,8 @@ export const WINDOW: RegExp = new RegExp(
 );
 
 /**
- * Whether the clocks of the window's time zone, by default UTC, show a time in the window. A window may span midnight, and then
- * belongs to the weekday on which it opens. Without a window, any time is right.
+ * Whether `nowMs` is inside the window, in the window's time zone (by default UTC). A window may span midnight, and
+ * then belongs to the weekday on which it opens. Without a window, any time is right.
  */
 export function inTimeWindow(window: string | undefined, nowMs: number): boolean {
   if (window === undefined) return true;
@@ -31,7 +31,7 @@ export function inTimeWindow(window: string | undefined, nowMs: number): boolean
   return (from <= time && opensOn(day)) || (time < to && opensOn(yesterday));
 }
 
-/** The window with its time zone, also if that is the default. */
+/** Formats a window with its time zone, and adds "UTC" if it names none. */
 export const windowText = (window: string): string => WINDOW.exec(window)?.[4] ? window : `${window} UTC`;
 
 /** For how long the window stays open, in milliseconds. A window of whole days may stay open longer. */
@@ -40,7 +40,10 @@ export function windowLengthMs(window: string): number {
   return (to > from ? to - from : to + DAY_MINUTES - from) * 60_000;
 }
 
-/** The window's time zone and its offset as `date +%z` prints it, by the runtime's own data. Undefined for UTC. */
+/**
+ * The window's time zone and its offset as `date +%z` prints it, according to the runtime's time zone data. Undefined
+ * for UTC.
+ */
 export function zoneOffset(
   window: string,
   nowMs: number,
@@ -49,7 +52,7 @@ export function zoneOffset(
   if (zone === undefined || zone === "UTC") return undefined;
   const local = localTime(nowMs, zone);
   const utc = localTime(nowMs);
-  // -1, 0 or 1, also across the end of the week.
+  // How many days the local date is ahead of UTC: -1, 0 or 1, even across the end of the week.
   const daysAhead = (local.day - utc.day + 8) % 7 - 1;
   const minutes = daysAhead * DAY_MINUTES + minutesIn(local.time) - minutesIn(utc.time);
   const digits = Math.floor(Math.abs(minutes) / 60) * 100 + Math.abs(minutes) % 60;
@@ -72,14 +75,14 @@ export function hasKnownZone(window: string): boolean {
 
 const dayOf = (name: string): number => DAYS.findIndex((one) => one.toLowerCase() === name.toLowerCase());
 
-/** A range may span the end of the week, as `Fri-Mon` does. */
+/** Whether a list of weekdays and ranges includes `day`. A range may span the end of the week, as `Fri-Mon` does. */
 const includesDay = (days: string, day: number): boolean =>
   days.split(/, ?/).some((range) => {
     const [first = 0, last = first] = range.split("-").map(dayOf);
     return (day - first + 7) % 7 <= (last - first + 7) % 7;
   });
 
-/** By time zone. Each holds native memory, so `watch` must not create one in every pass. */
+/** A cache of formatters by time zone. Each formatter holds native memory, so `watch` must not create one in every pass. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 function localTime(ms: number, timeZone = "UTC"): { readonly day: number; readonly time: string } {

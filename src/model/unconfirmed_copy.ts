@@ -1,7 +1,7 @@
 /**
- * S33: a copy of a cluster usually has a copy of the original's config. So it publishes nothing, runs no hook, and writes to no
- * backup target until its config confirms it. The confirmation has a name that only this copy and its successors have, so it does
- * not confirm the next copy that is made with that config.
+ * S33: a copy of a cluster usually runs with a copy of the original's config. So Quorate publishes nothing, runs no
+ * hook, and writes to no backup target for a copy until the config confirms it. The confirmation contains the copy's
+ * unique name, so it is not valid for a further copy that is made with the same config.
  *
  * @module
  */
@@ -12,7 +12,7 @@ const NAME_MARK = "copy-name:";
 /** The name for a new copy. `token` is hexadecimal. The letter keeps YAML from reading the name as a number. */
 export const newCopyName = (token: string): string => `c${token.slice(0, 7)}`;
 
-/** A latch's list of former clusters, for a cluster that is the copy `name`, or no copy. */
+/** Sets the copy's name in a latch's list of former clusters, or removes it if `name` is undefined. */
 export const withCopyName = (former: readonly string[], name: string | undefined): readonly string[] => [
   ...former.filter((entry) => !entry.startsWith(NAME_MARK)),
   ...name === undefined ? [] : [NAME_MARK + name],
@@ -22,7 +22,7 @@ export const withCopyName = (former: readonly string[], name: string | undefined
 export const copyNameIn = (former: readonly string[]): string | undefined =>
   former.find((entry) => entry.startsWith(NAME_MARK))?.slice(NAME_MARK.length);
 
-/** The name in the latches, if the newest cluster on these nodes is a copy. */
+/** The copy's name in the latches, if the newest cluster on these nodes is a copy. */
 export function latchedCopyName(nodes: Observation["nodes"]): string | undefined {
   const latches = Object.values(nodes).flatMap(({ latch }) => typeof latch === "string" ? [] : [latch]);
   const newest = latches.filter(({ clusterId }) =>
@@ -31,7 +31,10 @@ export function latchedCopyName(nodes: Observation["nodes"]): string | undefined
   return copyNameIn(newest.flatMap(({ former = [] }) => former));
 }
 
-/** The name of this copy, unless the config confirms it. Without `seen`, only the manager's record counts. */
+/**
+ * The name of the copy, if this cluster is a copy that the config has not confirmed. Without `seen`, only the manager's
+ * record is consulted.
+ */
 export function unconfirmedCopyName(
   { recordedCopyName, policy }: Pick<Target, "recordedCopyName" | "policy">,
   seen?: Pick<Observation, "nodes">,

@@ -1,11 +1,11 @@
 /**
- * Commands of systemd for advice.
+ * Formats `systemctl` commands for advice.
  *
  * @module
  */
 import type { UnitFacts } from "./node.ts";
 
-/** "`systemctl enable etcd.service`", for the units that the checks have found. */
+/** Formats a command for these units, for example "`systemctl enable etcd.service`". */
 export function systemctl(verb: string, ...units: readonly Pick<UnitFacts, "name">[]): string {
   const names = [...new Set(units.flatMap(({ name }) => name ?? []))];
   if (names.length === 0) return `\`systemctl ${verb}\``;

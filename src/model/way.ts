@@ -1,5 +1,5 @@
 /**
- * Ways out of a broken state, as `src/classify/way_out` computes them.
+ * Ways out: the options for repairing a broken cluster, as `src/classify/way_out` computes them.
  *
  * @module
  */
@@ -11,7 +11,7 @@ import type { Remedy } from "./remedy.ts";
 export const rungs = ["wait", "start", "correct", "rebuild", "replace", "recover", "restore"] as const;
 export type Rung = typeof rungs[number];
 
-/** A way to which no rule objects once its preconditions are met. */
+/** One option for repairing the cluster. No safety rule objects to it once its preconditions are met. */
 export interface Way {
   readonly rung: Rung;
   /** The node whose member is repaired, or whose copy is used. Omitted if there are several, or the command chooses. */
@@ -20,21 +20,33 @@ export interface Way {
   readonly preconditions: readonly Precondition[];
   /** What to run or to edit. These are alternatives. `recover` and `restore` have `--dry-run`. */
   readonly remedies: readonly Remedy[];
-  /** The acknowledged writes that this way may lose, as a noun phrase, or "unknown". Null only with proof that it loses none. */
+  /**
+   * The acknowledged writes that this option may lose, as a noun phrase, or "unknown". Null only with proof that it
+   * loses none.
+   */
   readonly loses: string | null;
-  /** The copy that a new cluster starts from. `awaited`: an operator has to bring it back first. `setAside`: Quorate has renamed it. */
+  /**
+   * The copy of the data that a new cluster starts from. `awaited`: an operator has to bring it back first. `setAside`:
+   * Quorate has renamed it.
+   */
   readonly source?: "disk" | "database" | "snapshot" | "awaited" | "setAside";
-  /** A majority of the members has its data, so a new cluster is unlikely to help. Only verbose output has this way. */
+  /**
+   * Set if a majority of the members still have their data, so a new cluster is unlikely to help. Only verbose output
+   * shows this option.
+   */
   readonly isLastResort?: true;
-  /** The way only lets Quorate see the cluster, so the next command is another check. */
+  /** This option only lets Quorate query the cluster again, so the next command is another check. */
   readonly restoresView?: true;
   /** The next command repeats the search for the cluster with more hosts. */
   readonly widensSearch?: true;
   /** The instruction for the operator, without a full stop. */
   readonly text: string;
-  /** For the first screen: what to do before `command`. Left out: nothing. */
+  /**
+   * What the operator must do before running `command`, as the first screen of the report shows it. Omitted if there is
+   * nothing to do.
+   */
   readonly instruction?: string | undefined;
-  /** When to choose this way, such as "if the data is gone for good". Only set if `command` is all that it takes. */
+  /** When to choose this option, such as "if the data is gone for good". Only set if `command` is all that it takes. */
   readonly condition?: string;
   /** The arguments of the `quorate` command that the rules then permit. Left out: none is known, so check the cluster again. */
   readonly command?: readonly string[] | undefined;
@@ -45,7 +57,7 @@ export interface Way {
 export const startsNewCluster = ({ rung }: Pick<Way, "rung">): boolean =>
   rung === "recover" || rung === "restore";
 
-/** A rung that the rules do not permit, with all their objections. */
+/** A kind of repair that the safety rules do not permit, with all their objections. */
 export interface ClosedWay {
   readonly rung: Rung;
   readonly node?: string;
@@ -53,7 +65,7 @@ export interface ClosedWay {
 }
 
 export interface WayOut {
-  /** The first one is recommended. Empty only if nothing is wrong. */
+  /** The options for repairing the cluster. The first is recommended. Empty only if nothing is wrong. */
   readonly ways: readonly Way[];
   readonly closed: readonly ClosedWay[];
 }

@@ -20,6 +20,7 @@ import {
   step,
   text,
 } from "quorate";
+import { writeUnit } from "../shared_steps.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
 import { endpoints, etcdctl } from "../etcdctl.ts";
@@ -152,6 +153,7 @@ export function repairSettings({ node: host }: Changes["repairCrashed"], context
     ...unshadow(host, facts?.settings, options),
     ...clearForceNewCluster(host, seen, options),
     ...given(lost.length > 0, () => [
+      ...writeUnit(host, context),
       step(`configure:${host.name}`, run(sh`etcd_set_keys ${options.unit} ${options.envFile} ${lost}`), {
         title: `restore the lost settings of ${host.name}`,
         on: node(host),

@@ -9,7 +9,7 @@ import { isBroker } from "../broker/broker.ts";
 import { waitBroker } from "../broker/steps.ts";
 import { type Context, layout } from "../context.ts";
 import { detailsOf } from "../details.ts";
-import { propertiesToJoin } from "../first_start.ts";
+import { propertiesToJoin, writeUnit } from "../first_start.ts";
 import { nodeIdIn } from "../options.ts";
 import { cannotJoin } from "../security/security.ts";
 import { keepsList } from "./bootstrap_servers.ts";
@@ -78,6 +78,8 @@ const restoreLostFile = (node: HostNode, context: Context) =>
     const pairs = Object.entries(lostProperties(node, context)).map(([key, value]) => `${key}=${value}`);
     const servers = q.text`controller.quorum.bootstrap.servers=${q.derived("endpoints")}`;
     return [
+      // A reinstalled host has also lost the unit that Quorate wrote.
+      ...writeUnit(node, context),
       step(`configure:${node.name}`, run(sh`kafka_configure ${context.options.config} ${pairs} ${servers}`), {
         title: `restore the lost properties of ${node.name}`,
         on: q.node(node),

@@ -1,4 +1,4 @@
-/** The arrows between folders, read from the import lines. */
+/** Checks which folders may import which others, according to the import lines. */
 import assert from "node:assert/strict";
 import { codeOf, files, filesIn, type Import, imports } from "./imports.ts";
 
@@ -7,7 +7,9 @@ const folderOf = (path: string): string =>
   /^src\/features\/\w+(?=\/)/.exec(path)?.[0] ?? path.split("/").slice(0, 2).join("/");
 const listed = (list: readonly Import[]): readonly string[] => list.map((i) => `${i.from} imports ${i.to}`);
 
-/** All of our files that these reach, types included. */
+/**
+ * Returns all project files that the files in `from` import, directly or indirectly, including type imports.
+ */
 function reach(from: readonly string[]): ReadonlySet<string> {
   const seen = new Set<string>();
   const visit = (path: string): void => {
@@ -99,7 +101,10 @@ Deno.test("only the executable imports the command line, and only three folders 
   ]);
 });
 
-/** The registry, the list of playbooks, an example in the help, and the former names of shell functions. */
+/**
+ * The files that may name a plugin: the registry, the list of playbooks, a help example, and the former names
+ * of shell functions.
+ */
 const bound = [
   "src/manager/playbook_sources.ts",
   "src/manager/registry.ts",
@@ -107,7 +112,7 @@ const bound = [
   "src/model/endpoints.ts",
   "src/released/shell_functions.ts",
 ];
-/** What `lock:` in the config names is an etcd, whatever the services are. */
+/** These files may mention etcd, because `lock:` in the config always names an etcd cluster. */
 const locks = [
   "src/manager/leases.ts",
   "src/config/checks.ts",
@@ -151,7 +156,8 @@ Deno.test("folders import each other in no cycle, not even through types", () =>
     if (a === b || !files.includes(i.to)) continue;
     next.set(a, (next.get(a) ?? new Set()).add(b));
   }
-  // What is left when folders without imports are removed again and again is in a cycle, or imports one.
+  // Repeatedly remove the folders that import nothing. Each remaining folder is in a cycle, or imports from a
+  // cycle.
   for (let size = -1; size !== next.size;) {
     size = next.size;
     for (const [from, to] of next) if ([...to].every((one) => !next.has(one))) next.delete(from);

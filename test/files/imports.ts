@@ -5,10 +5,10 @@ const root = new URL("../../", import.meta.url).pathname;
 
 export interface Import {
   readonly from: string;
-  /** A path from the root for what is ours, else what stands there. */
+  /** For a project file, its path from the root. Otherwise the import specifier as written. */
   readonly to: string;
   readonly typeOnly: boolean;
-  /** It is imported only when the code gets there. */
+  /** True for a dynamic `import()`. */
   readonly lazy: boolean;
 }
 
@@ -20,7 +20,7 @@ export function filesIn(folder: string): readonly string[] {
   });
 }
 
-/** A file without its comments: examples in them import what the file does not. */
+/** Returns the text of a file without its comments, because examples in comments contain import lines. */
 export const codeOf = (path: string): string =>
   Deno.readTextFileSync(join(root, path)).replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "");
 

@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { files } from "./imports.ts";
 
-/** Each kind of work, by the words that ask for it, and what must stand in the same paragraph of code. */
+/**
+ * For each kind of manual work: a pattern for advice that asks for it, and a pattern for the safety condition
+ * that must be nearby.
+ */
 const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = {
   "changes a member list": [
     /same list|(change|add|remove)s? (the|that|this) (members?|list|monitor|server|voter|controller)\b[^.;]* by hand/i,
@@ -22,7 +25,7 @@ const WORK: Readonly<Record<string, readonly [asks: RegExp, safeIf: RegExp]>> = 
   ],
 };
 
-/** So many lines before and after the words belong to the same advice. */
+/** The number of lines before and after a match that count as part of the same advice. */
 const NEAR = 6;
 
 function unsafeIn(source: string): readonly string[] {

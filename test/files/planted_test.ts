@@ -1,4 +1,7 @@
-/** Planted bugs follow the source: whoever changes a line that one of them edits learns it here, not hours later. */
+/**
+ * Checks that each planted bug still matches the source, so that an edit of such a line fails here and not in
+ * the long tests.
+ */
 import assert from "node:assert/strict";
 import { readDetections } from "../sim/detections.ts";
 import { lastingMutants } from "../sim/lasting_mutants.ts";

@@ -1,4 +1,7 @@
-/** A shell error cannot declare an effect, so its advice to interrupt a member leads through Quorate, or names the outage. */
+/**
+ * The rules cannot check advice in a shell error. So advice to stop a member must name a Quorate command, or
+ * warn of the outage.
+ */
 import assert from "node:assert/strict";
 import { fileURLToPath } from "node:url";
 import { sourceFiles } from "./source_files.ts";

@@ -29,7 +29,7 @@ Deno.test("no two files export a type under the same name", () => {
   assert.deepEqual(repeated, new Set(["Bound", "Context", "Subject"]));
 });
 
-/** What playbooks and plugins import. */
+/** The entry modules, which playbooks and plugins import. */
 const isEntry = (file: string) => /^(mod|src\/authoring\/testing\/mod|plugins\/[^/]+\/mod)\.ts$/.test(file);
 
 Deno.test("every export is public, or named by a file that imports its module", () => {

@@ -1,4 +1,4 @@
-/** The pages in docs/ are what the program says now. */
+/** Checks that the generated pages in docs/ are up to date. */
 import assert from "node:assert/strict";
 import { pages } from "../../scripts/docs.ts";
 import { cases } from "../../src/cli/help/explain_cases.ts";
@@ -73,7 +73,7 @@ Deno.test("the manual's example of a refusal matches a real refusal", () => {
   assert.ok(read("docs/refusals.md").includes(`\`\`\`text\n${golden.trimEnd()}\n\`\`\``));
 });
 
-/** What a heading is called in a link. */
+/** Returns the link anchors of the headings in a Markdown text. */
 const anchors = (text: string): readonly string[] =>
   [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = ""]) =>
     heading.toLowerCase().replace(/[^a-z0-9 _-]/g, "").replaceAll(" ", "-")

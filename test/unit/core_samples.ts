@@ -23,7 +23,7 @@ const words = (text: string): readonly string[] => text.split(" ").filter((w) =>
 
 export const policy: Policy = { ...samplePolicy, backup: false, repairTries: 3 };
 
-/** `target("n1 n2", "n1 n2 n3")`: desired members, and every host. */
+/** Builds a target from the desired members and all hosts, such as `target("n1 n2", "n1 n2 n3")`. */
 export function target(desired: string, all = desired, over: Partial<Policy> = {}): Target {
   const nodes = words(all).map(host);
   return {
@@ -40,7 +40,10 @@ export interface Over {
   readonly state?: Observation["state"];
 }
 
-/** A cluster of these recorded members, the first of them its leader; all healthy unless told otherwise. */
+/**
+ * Returns an observation of the `recorded` members. The first member leads, and all are healthy unless `over`
+ * changes that.
+ */
 export function cluster(target: Target, recorded: string, over: Over = {}): Observation {
   const base = recorded === "" ? sampleNever(target) : sampleCluster(target, words(recorded).map(host));
   return recount({
@@ -64,7 +67,7 @@ export const place = { dataPath: "/var/lib/data", fsId: "1" };
 export const idOf = (seen: Observation, node: string): string =>
   seen.members.find((m) => m.node === node)?.id ?? `no member on ${node}`;
 
-// ---- what a node may look like ----------------------------------------------------------------------------------
+// ---- sample node facts ----
 
 export const down: Partial<NodeFacts> = { process: "no" };
 export const unreachable: Partial<NodeFacts> = {
@@ -98,7 +101,7 @@ export const masked: Partial<NodeFacts> = {
 };
 export const sick: Partial<Member> = { health: "unhealthy" };
 
-// ---- what a service may say ---------------------------------------------------------------------------------------
+// ---- sample answers of a service ----
 
 export const recorded = (id: string, node: string, over: Partial<RecordedMember> = {}): RecordedMember => ({
   id,
@@ -138,7 +141,10 @@ export const input = (target: Target, seen: Observation, over: Partial<Input> = 
   ...over,
 });
 
-/** The rules of refusals of ours, for comparing; and each has to say why, also as data, and what to do. */
+/**
+ * Returns the rule of each refusal. Throws if a refusal lacks its evidence, its structured reason or its
+ * advice.
+ */
 export function rulesOf(refusals: readonly (Refusal | undefined)[]): readonly string[] {
   return refusals.flatMap((refusal) => {
     if (refusal === undefined) return [];

@@ -103,7 +103,7 @@ function stepsOf(change: Change, { seen, joinTimeoutMs }: StepContext): readonly
     case "remove":
       return [...leave(change.member, change.node), step("wait", wait(settled([], rest(change.member.id))))];
     case "replace": {
-      // A node that cannot be reached now is retired when it can.
+      // An unreachable old node is not fenced now. It is retired when it becomes reachable.
       const old = seen.nodes[change.oldNode?.name ?? ""]?.reached ? change.oldNode : undefined;
       const [come, go] = [join(change.node, joinTimeoutMs), leave(change.member, old)];
       return change.dead ? [...go, ...come] : [...come, ...go];

@@ -1,4 +1,4 @@
-/** Hosts and voters for tests that only judge. */
+/** Sample hosts and voters, for tests of pure decisions. */
 import type { HostNode } from "../../src/model/node.ts";
 import type { Member } from "../../src/model/observation.ts";
 

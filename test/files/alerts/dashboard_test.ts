@@ -20,7 +20,7 @@ const exported = [...samplesIn(file).keys()].map((key) => ({
   labels: new Map([...key.matchAll(/(\w+)="([^"]*)"/g)].map(([, label = "", value = ""]) => [label, value])),
 }));
 
-/** Why a query would show nothing, or a wrong legend. */
+/** Returns the reasons why a query would show no data, or a wrong legend. */
 function faultsOf(expr: string, legend = ""): readonly string[] {
   const query = expr.replaceAll("$service", "a").replaceAll("$__rate_interval", "5m");
   const text = ({ from, to }: { readonly from: number; readonly to: number }): string =>

@@ -1,4 +1,4 @@
-/** Runs command lines in a folder of their own: in this process, or as a process of their own where that is the point. */
+/** Runs command lines in a temporary folder, either in this process or in a child process. */
 import { runLine } from "../../../src/cli/main.ts";
 import { aroundNobody, piped } from "../../unit/cli/around.ts";
 
@@ -18,15 +18,15 @@ export interface Ran {
 }
 export interface Folder {
   readonly dir: string;
-  /** In this process. */
+  /** Runs the command in this process. */
   run(...args: readonly string[]): Promise<Ran>;
-  /** As a user does: a process with its rights, its streams and its exit code. */
+  /** Runs the command in a child process, with real permissions, streams and exit code. */
   execute(...args: readonly string[]): Promise<Ran>;
   start(...args: readonly string[]): Deno.ChildProcess;
   write(name: string, text: string): Promise<void>;
 }
 
-/** A folder with nothing in it, and an environment that names no other. */
+/** Runs the test in an empty folder, with an environment that points to no other folder. */
 export async function inFolder(
   test: (folder: Folder) => Promise<void>,
   env: Readonly<Record<string, string>> = {},
@@ -76,7 +76,7 @@ export const emptyFolder = {
     Deno.test(name, () => inFolder(test)),
 };
 
-/** Registers tests that each run in a folder whose quorate.yaml is `unreachable`. */
+/** Registers tests that each run in a folder whose quorate.yaml contains the config `unreachable`. */
 export const withConfig = {
   test: (name: string, test: (folder: Folder) => Promise<void>): void =>
     emptyFolder.test(name, async (folder) => {
@@ -85,7 +85,7 @@ export const withConfig = {
     }),
 };
 
-/** Three nodes that nobody answers for: port 1 of this host is closed. */
+/** A config with three unreachable nodes: they use port 1 of this host, which is closed. */
 export const unreachable = `version: 1
 ssh: { user: nobody, port: 1, connectTimeout: 2s }
 nodes:

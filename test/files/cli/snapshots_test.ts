@@ -1,4 +1,4 @@
-/** `quorate snapshots` on files as they lie in the state directory. */
+/** Tests `quorate snapshots` on the snapshot files in the state directory. */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { emptyFolder, type Folder, unreachable, withConfig } from "./run.ts";

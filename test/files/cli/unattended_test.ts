@@ -14,7 +14,7 @@ const adopted = (name: string): string =>
     "\n---- ",
   )[0] ?? "";
 
-/** An operator who types these lines, and then ends the input. */
+/** Runs the interview, in which the operator types `lines` and then closes the input. */
 async function interviewed(
   dir: string,
   cluster: string,

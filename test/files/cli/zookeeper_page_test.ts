@@ -1,4 +1,7 @@
-/** What docs/zookeeper.md shows is valid. `documented_commands_test.ts` runs its commands. */
+/**
+ * Checks that the examples in docs/zookeeper.md are valid. `documented_commands_test.ts` runs the page's
+ * commands.
+ */
 import assert from "node:assert/strict";
 import { emptyFolder } from "./run.ts";
 

@@ -9,7 +9,7 @@ nodes: { n1: { host: ${hosts}1 }, n2: { host: ${hosts}2 }, n3: { host: ${hosts}3
 services: { ${service}: { plugin: etcd, members: [n1, n2, n3]${more} } }
 `;
 
-/** What a folder with these files is read as. */
+/** Writes these files to a folder, and reads the folder as a config. */
 async function read(files: Readonly<Record<string, string>>) {
   using cwd = tempFolder(files, "conf.d");
   const loaded = await loadConfigs({ path: "conf.d", env: {}, cwd: cwd.path }, configFormat);
@@ -99,7 +99,7 @@ Deno.test("the hosts of a broken config file stay reserved, so no other file tak
     said ?? "",
     /conf.d\/a.yaml also names h1, but that file has errors, so its services on that host are unknown/,
   );
-  // Names that only begin alike are other hosts.
+  // A host whose name only has the same prefix is a different host.
   const [, other] = await read({ "a.yaml": lame, "b.yaml": file("other", "h1") });
   assert.deepEqual(other?.services, ["other"]);
 });

@@ -3,14 +3,17 @@ import { etcdOptions } from "../../../plugins/etcd/options_spec.ts";
 import { etcdPlaybook as playbook } from "../../../plugins/etcd/mod.ts";
 import { definePlugin, type Plugin } from "../../../src/playbook/contract/define_plugin.ts";
 
-/** As one that was written before there were upgrades. */
+/** A playbook without the case `upgrade`, like playbooks that were written before upgrades existed. */
 const { upgrade: _, ...former } = playbook;
 
 const describe = () => {
   throw new Error("reading a config binds nothing");
 };
 
-/** What the config tests read with: etcd's own options, and a plugin that has one option of every kind. */
+/**
+ * The plugins for the config tests: etcd with its real options, and a plugin that has one option of every
+ * kind.
+ */
 export const plugins: readonly Plugin[] = [
   definePlugin({ name: "etcd", options: etcdOptions, playbook, describe }),
   definePlugin({

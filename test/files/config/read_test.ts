@@ -8,7 +8,10 @@ nodes:
   n2: { host: h2 }
   n3: { host: h3 }
 `;
-/** A whole config: a service that says more on line 8, and others from line 9. */
+/**
+ * Returns a complete config. `more` is added to its service on line 8, and `others` are further services from
+ * line 9.
+ */
 const service = (more: string, plugin = "etcd", others = "") =>
   `${NODES}services: {\n  a: { plugin: ${plugin}, members: [n1, n2, n3],\n${more} },\n${others}}\n`;
 
@@ -17,7 +20,7 @@ const seen = (text: string) =>
     `${p.line}:${p.column} ${p.severity}: ${p.message}${p.didYouMean ? ` (${p.didYouMean}?)` : ""}`
   );
 
-/** What is wrong, and the problems that it gives. */
+/** Each row has the description of a mistake, the config text, and the expected problems. */
 const wrong: readonly (readonly [string, string, readonly string[]])[] = [
   ["an empty file", "", ["1:1 error: the file is empty"]],
   ["a file that is one word", "etcd", ["1:1 error: the file cannot be etcd"]],
@@ -358,7 +361,10 @@ Deno.test("parseConfig() reads every kind of option", () => {
   });
 });
 
-/** A second service on the same nodes: only its data directory, on line 10, can be shared. */
+/**
+ * A second service on the same nodes. Only its data directory, on line 10, can conflict with the first
+ * service.
+ */
 const beside = (dataDir: string) =>
   `  b: { plugin: etcd, members: [n1, n2, n3], options: {
     dataDir: ${dataDir}, unit: b.service, envFile: /etc/default/etcd-b, clientPort: 1, peerPort: 2 } }`;

@@ -1,4 +1,4 @@
-/** Files as people save and paste them: each slip is named at its cause, and nothing else is. */
+/** Typical typing and pasting mistakes in a config. Each is reported once, at its cause. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import { configFormat } from "./plugins.ts";
@@ -16,7 +16,10 @@ services:
 const seen = (text: string) => parseConfig(text, "q.yaml", configFormat);
 const NBSP = "\u00a0";
 
-/** What was typed for what, where the problem is, and a word of its message, its hint or the right form. */
+/**
+ * Each row has the mistake, the config text, the expected position, and text that the error or its hint must
+ * contain.
+ */
 const slips: readonly (readonly [what: string, text: string, at: string, says: string])[] = [
   ["a title on top", "My cluster\n" + GOOD, "1:1", "# "],
   ["a title above a comment", "My cluster\n\n# of etcd\n# and more\n" + GOOD, "1:1", "# "],

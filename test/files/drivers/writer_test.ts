@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Running } from "../../../lab/process.ts";
 import { Writer } from "../../drivers/writer.ts";
 
-/** The last line is incomplete, so it is no acknowledgement. */
+/** The last line is incomplete, so it does not count as an acknowledged write. */
 const OUTPUT = "writer/1 1000\n- 1500\nwriter/2 4000\nwriter/3 4";
 const BOTH = ["writer/1", "writer/2"];
 

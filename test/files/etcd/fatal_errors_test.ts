@@ -1,4 +1,7 @@
-/** The end of the log of etcd 3.4 to 3.7, recorded after each kind of damage and after failures that are none (`no-…`). */
+/**
+ * Uses the last log lines of etcd 3.4 to 3.7, recorded after each kind of data damage and after other
+ * failures (`no-…`).
+ */
 import assert from "node:assert/strict";
 import { etcdFatalLine } from "../../../plugins/etcd/check/damage.ts";
 

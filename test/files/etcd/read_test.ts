@@ -55,7 +55,7 @@ for (const version of ["3.4.23", "3.5.30"]) {
     const view = viewIn(`${version}-no-quorum`);
     assert.deepEqual([view.linearizable, view.local, view.leaderId], ["unknown", "no", undefined]);
     assert.equal(view.trouble, "etcdserver: no leader");
-    // 3.4 lists the members from local state, 3.5 waits for a majority.
+    // etcd 3.4 lists the members from local state. In 3.5, the member list needs a quorum.
     assert.equal(view.members?.length, version === "3.4.23" ? 3 : undefined);
   });
 

@@ -1,4 +1,4 @@
-/** Snapshots that etcd made, read without etcd. */
+/** Tests that Quorate reads real etcd snapshots without etcd's tools. */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { createHash } from "node:crypto";
@@ -20,7 +20,7 @@ const recorded = async (name: string): Promise<Uint8Array> =>
 const names = ["3.4.23-empty", "3.4.23-151", "3.5.30-71", "3.6.17-41", "3.7.4-41"] as const;
 const [empty, older, newer, of36, of37] = await Promise.all(names.map(recorded));
 assert.ok(empty && older && newer && of36 && of37);
-/** With a sum that fits, as if etcd had made it so. */
+/** Appends a valid checksum to the data, as etcd does in a snapshot. */
 const summed = (data: Uint8Array): Uint8Array =>
   new Uint8Array([...data, ...Uint8Array.fromHex(hashOf(data))]);
 
@@ -96,7 +96,7 @@ Deno.test("a snapshot with arbitrary bytes and a valid checksum is either read o
       fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 40 }),
       async (bytes, changes) => {
         const data = bytes.slice(0, -32);
-        // The first pages, where all structure is, more often than the rest.
+        // Half of the changes hit the first 512 bytes, which describe the structure of the database.
         changes.forEach(([at, byte], i) => data[at % (i % 2 === 0 ? 512 : data.length)] = byte);
         const { hash, damage, revision } = await readSnapshot(fileOf(summed(data)));
         assert.equal(hash, hashOf(data));

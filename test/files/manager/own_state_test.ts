@@ -21,7 +21,7 @@ import { machine } from "../../unit/machines/samples.ts";
 
 const NAMES = ["n1", "n2", "n3"];
 
-/** `hosts`: one letter for the host of each member. */
+/** Returns a config whose members run on `hosts`, which has one letter for each host name. */
 function configOf(path: string, hosts: string): Chosen {
   const nodes = NAMES.map((name, at) => `${name}: { host: ${hosts[at]}.invalid }`).join(", ");
   const text = `{ version: 1, nodes: { ${nodes} }, services: { kv: { plugin: etcd, members: [${NAMES}] } } }`;
@@ -29,7 +29,7 @@ function configOf(path: string, hosts: string): Chosen {
   return { config, service: config.services[0] ?? assert.fail() };
 }
 
-/** A serving cluster. `machines`: one letter for each. */
+/** Returns an observation of a healthy cluster. `machines` has one letter for each machine id. */
 function serving(id: string, machines: string, former: readonly string[] = []): Observation {
   const nodes = NAMES.map((name, at) => {
     const identity = { clusterId: id, memberId: name };
@@ -64,7 +64,10 @@ function withProduction(title: string, test: (root: string) => void | Promise<vo
   });
 }
 
-/** The same machines after the upgrade from 0.6.0, which has recorded their firmware's placeholders as their ids. */
+/**
+ * Gives each machine a new id, as after the upgrade from 0.6.0. That release recorded the firmware's
+ * placeholder as the id.
+ */
 function withNewMachineIds(seen: Observation): Observation {
   const nodes = Object.values(seen.nodes).map((facts) => {
     const placeholderId = facts.machine?.id ?? "";

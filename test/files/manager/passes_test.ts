@@ -1,4 +1,4 @@
-/** A manager runs many passes, and nothing but its connections outlives one. */
+/** A manager runs many passes, and keeps only its connections from one pass to the next. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import type { Event } from "../../../src/model/event.ts";

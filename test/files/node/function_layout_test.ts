@@ -1,4 +1,7 @@
-/** A function that ends with more than a brace or parenthesis hides the next function, which then is missing on the host. */
+/**
+ * If a function's last line has more than the closing brace or parenthesis, the next function is not found
+ * and is never sent to the host.
+ */
 import assert from "node:assert/strict";
 import { functionNames } from "../../../src/node/shell.ts";
 
@@ -14,7 +17,7 @@ function shellFilesIn(folder: string): readonly string[] {
 Deno.test("every function of a shell file has the layout that lets Quorate send it to a host", () => {
   const missing = ["src", "plugins"].flatMap(shellFilesIn).flatMap((file) => {
     const text = Deno.readTextFileSync(new URL(file, root));
-    // The prefix tells them from the built-in functions of the same name.
+    // The prefix `own_` distinguishes this file's functions from built-in functions of the same name.
     const found = new Set(functionNames(text.replaceAll(/^(?=\w+\(\) [{(]$)/gm, "own_")));
     const defined = text.match(/^\w+(?=\(\) [{(]$)/gm) ?? [];
     return defined.filter((name) => !found.has(`own_${name}`)).map((name) => `${file} ${name}`);

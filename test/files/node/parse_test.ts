@@ -251,7 +251,8 @@ Deno.test("data is damaged only by the service's own error, and only while no pr
   assert.doesNotMatch(edited.lastError ?? "", /crc/);
   const other = facts({ "last-log": answered("starting\npermission denied\n") });
   assert.deepEqual([other.data.state, other.lastError], ["present", "permission denied"]);
-  // Data that no longer names its owner belongs to the latched member, but only on the latched disk.
+  // If damaged data has no readable member id, the id in the latch is used, but only if the latch names the
+  // same disk.
   const mute = { disk: "unknown", damage: "bad table" } as const;
   assert.deepEqual(facts({ latch: latch("/data", "f1") }, mute).data.identity, identity);
   assert.equal(facts({ latch: latch("/data", "f2") }, mute).data.identity, "unknown");

@@ -4,14 +4,17 @@ import { nodesIn } from "../../../src/authoring/load/shell_functions.ts";
 
 export interface ShellFunction {
   readonly name: string;
-  /** The variables that it reads and does not set. */
+  /** The variables that the function reads and does not set. */
   readonly inputs: readonly string[];
   readonly assigned: readonly string[];
-  /** From its lines `# Reads: one, other (from SOURCE).` */
+  /**
+   * The variables that the function declares in comment lines of the form `# Reads: one, other (from
+   * SOURCE).`
+   */
   readonly declared: readonly { readonly variable: string; readonly source: string }[];
 }
 
-/** Names in capitals belong to the environment. */
+/** Upper-case names are environment variables. */
 const isOwnName = (name: string): boolean => /^[a-z]\w*$/.test(name);
 
 function variablesRead(node: SyntaxNode): readonly string[] {

@@ -1,4 +1,4 @@
-/** The tables of the built-in playbooks, as their reader sees them, and the errors of a table that no compiler has checked. */
+/** Tests the phase tables of the built-in playbooks, and the errors for a table that was not type-checked. */
 import assert from "node:assert/strict";
 import { quorumHeld, step, wait } from "quorate";
 import { cephMon, cephMonPhases, cephMonTable } from "quorate/plugins/ceph-mon";

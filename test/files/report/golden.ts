@@ -1,4 +1,4 @@
-/** Golden texts; `UPDATE_GOLDEN=1` writes them anew: read the difference before it is committed. */
+/** Compares text with golden files. `UPDATE_GOLDEN=1` rewrites them; review the diff before you commit it. */
 import assert from "node:assert/strict";
 
 export function golden(name: string, said: string): void {

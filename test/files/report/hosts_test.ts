@@ -16,7 +16,7 @@ const silent = (name: string, trouble: Trouble): HostLook => look(name, { reache
 const only = (one: HostLook) => hostsDocument([one]).hosts[0];
 const full = { freeBytes: 4096, totalBytes: 2 ** 40, readOnly: false };
 
-/** The first evening: a host for each thing that is forgotten. */
+/** A first setup, in which the hosts show typical setup mistakes. */
 const evening: readonly HostLook[] = [
   look("n1"),
   silent("n2", {

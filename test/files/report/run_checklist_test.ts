@@ -8,7 +8,9 @@ import { events, runs } from "../../unit/report/samples.ts";
 const quietly = { verbose: false, unicode: true };
 const big = { columns: 80, rows: 24 };
 const draw = (live: Live, now: number, size = big): string => ink(live.render(now, size), false);
-/** A list that has heard the first events of a converging run from each of these services. */
+/**
+ * Returns a live checklist that has received the first `count` events of a converging run from each service.
+ */
 function after(count: number, services: readonly string[] = ["metadata"], options = quietly): Live {
   const live = liveList(options);
   for (const name of services) {

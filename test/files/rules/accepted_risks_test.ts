@@ -1,4 +1,7 @@
-/** `--accept` passes only an objection about availability, and only the one that the operator has seen. */
+/**
+ * `--accept` overrides only a refusal that protects availability, and only the refusal that the operator has
+ * seen.
+ */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
@@ -18,7 +21,7 @@ const restart = (node: string): Effect => ({ does: "restarts", node });
 const withDown = (names: string, ...down: readonly string[]): Observation =>
   cluster(target(names), names, { members: Object.fromEntries(down.map((node) => [node, sick])) });
 
-/** `later`, after the operator has accepted the objection to `effect` in `shown`. */
+/** Returns the observation `later`, with the risk accepted that `effect` has in the observation `shown`. */
 function accepting(shown: Observation, effect: Effect, later = shown): Observation {
   const risk = forbidsEffect(shown, effect)?.risk;
   assert.ok(risk);
@@ -67,7 +70,10 @@ Deno.test("an accepted objection hides no other", () => {
   );
 });
 
-/** The rules that the operator has to accept in turn, and then the node of the change that follows. */
+/**
+ * Returns the rules that the operator must accept, in order, followed by the node of the change that then
+ * runs.
+ */
 function acceptedUntilChange(first: Input): readonly string[] {
   const path: string[] = [];
   for (let i = first;;) {

@@ -28,7 +28,10 @@ Deno.test("the table of features has each case, and no other", () => {
 
 const gate = releaseStages().flat();
 
-/** `name` is a scenario of a life, a job of the gate's second stage, or a test file without its folder and its ending. */
+/**
+ * `name` is a lifecycle scenario (`life/…`), a job of the gate's second stage, or a test file without its
+ * folder and suffix.
+ */
 function isInGate(name: string): boolean {
   const [, life = "", key = ""] = /^life\/(.+):(.+)$/.exec(name) ?? [];
   if (key !== "") {

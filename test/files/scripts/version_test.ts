@@ -14,7 +14,7 @@ Deno.test("the version is a plain release number only in a release", () => {
   assert.ok(!older.includes(config.version.replace("-dev", "")), "that number is already released");
 });
 
-// A release cannot contain its own commit, so the first change after it adds that.
+// A release cannot contain its own commit hash, so the first change after the release adds the hash.
 Deno.test("the tests of earlier releases include the last one", () => {
   assert.equal(LAST_RELEASE.version, older[0], "see the section Release of ARCHITECTURE.md");
   const { commit } = LAST_RELEASE;

@@ -9,7 +9,10 @@ const filesIn = (folder: string): readonly string[] =>
   );
 const textOf = (path: string): string => Deno.readTextFileSync(`${root}${path}`);
 
-/** A command begins a line, a template, or follows an operator or a deadline; in a message it follows a word or a quote. */
+/**
+ * Matches a call of systemd's tools at the start of a line or template, or after an operator or a timeout. A
+ * mention in a message does not match.
+ */
 const CALL =
   /(?:^\s*|(?:[;&|({!]|\bthen|\bdo|\belse|\bexec|\d\)*) +|\$\(|\bsh`)((?:systemctl|journalctl|systemd-run) +[-\w$]+)/gm;
 const callsIn = (text: string): readonly string[] =>
@@ -33,21 +36,21 @@ Deno.test("plugins and the node's shell call systemd only through the supervisor
   const calls = [...filesIn("plugins"), ...filesIn("src/node")]
     .flatMap((path) => callsIn(textOf(path)).map((call) => `${path}: ${call}`));
   assert.deepEqual(calls.toSorted(), [
-    // In a script that systemd itself runs later, without Quorate's functions.
+    // These calls are in a script that systemd runs later, without Quorate's shell functions.
     "plugins/etcd/settings/join_wrapper.sh: systemctl daemon-reload",
     "plugins/etcd/settings/join_wrapper.sh: systemctl stop",
-    // The text of the unit, to find log files.
+    // This call reads the unit file, to find the log files.
     "plugins/zookeeper/check/damage.sh: systemctl cat",
-    // The units of clients, which the service's supervisor does not run.
+    // This call lists the units of clients, which the service's supervisor does not manage.
     "src/node/client_units.sh: systemctl list-units",
-    // Log lines with their times. Without a journal, only the counters are used.
+    // These calls read log lines with their timestamps. Without a journal, Quorate uses only the counters.
     "src/node/disturbance_log.sh: journalctl -q",
     "src/node/leaderless_log.sh: journalctl -q",
-    // The expiry timer of a backup, and the reboot of the host. Neither is the service's process.
+    // These calls manage the expiry timer of a backup and the reboot of the host, not the service's process.
     "src/node/shell/backup_scratch.sh: systemctl stop",
     "src/node/shell/backup_scratch.sh: systemd-run -q",
     "src/node/shell/boot.sh: systemctl reboot",
-    // The temporary unit that runs a copy of the data, under any supervisor.
+    // These calls manage the temporary unit that runs a copy of the data, under any supervisor.
     "src/node/shell/runner.sh: systemctl reset-failed",
     "src/node/shell/runner.sh: systemctl show",
     "src/node/shell/runner.sh: systemctl stop",
@@ -69,10 +72,11 @@ Deno.test("no shell function is defined twice, so none replaces another unnotice
   assert.ok(defined.length > 300);
   const twice = [...Map.groupBy(defined, ({ name }) => name)].filter(([, all]) => all.length > 1)
     .map(([name, all]) => `${name}: ${all.map(({ path }) => path).toSorted().join(" ")}`);
-  // These are switches: discovery, which has no options yet, sets them from the server's own files.
+  // The `zk_by_*` functions act as flags. The adoption probe has no options yet, so it redefines them from
+  // the server's own files.
   const switches = "plugins/zookeeper/adopt/probe.sh plugins/zookeeper/check/check.sh";
   assert.deepEqual(twice.toSorted(), [
-    // Each is in the start guard of its own service.
+    // Each plugin defines `start_directories` for the start guard of its own service.
     "start_directories: plugins/etcd/launch.sh plugins/kafka-kraft/launch.sh plugins/zookeeper/launch.sh",
     `zk_by_login: ${switches}`,
     `zk_by_tls: ${switches}`,

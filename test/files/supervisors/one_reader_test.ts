@@ -8,11 +8,14 @@ const READER = /^src\/(supervisors\/start\/|playbook\/checks\/start\.ts)/;
 const SOURCE =
   /\/(cmdline|environ)\b|\bin (cmdline|environ)\b|EnvironmentFile[s*]|argv\\?\[\\?\]|(-p|sv_(show|value) .*) Environment\b/;
 
-/** The other files that name these sources, with the number of such lines. None of them parses one. */
+/**
+ * The other files that mention a command line or an environment, with the number of matching lines. None of
+ * them parses one.
+ */
 const EXCEPTIONS: Readonly<Record<string, number>> = {
   // Commands that an operator runs.
   "src/playbook/checks/without_unit.ts": 2,
-  // It writes the properties of the service in a container, for the reader.
+  // This file prints the properties of a containerized service, which src/supervisors/start then parses.
   "src/supervisors/container/command.sh": 3,
   // The node check has only one call of systemctl, which also fetches the names of the files.
   "src/supervisors/systemd/queries.sh": 1,

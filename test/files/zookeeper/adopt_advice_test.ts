@@ -1,4 +1,4 @@
-/** What `init --from` says about servers, and that it judges a setting by its effect. */
+/** Tests the advice of `init --from` for ZooKeeper servers. A setting is judged by its effect. */
 import assert from "node:assert/strict";
 import { adoptZooKeeper } from "../../../plugins/zookeeper/adopt/adopt.ts";
 import type { FoundHost } from "../../../src/playbook/contract/adopt.ts";
@@ -131,7 +131,10 @@ Deno.test("a standalone server is advised to become an ensemble of one, which se
   assert.doesNotMatch(said(host(1, { alone: true }), host(2)), /ensemble of one/, "another server lists it");
 });
 
-/** Server `id` of three, which is stopped and has no data. The list gives its host that id, and has the client ports. */
+/**
+ * Server `id` of three, stopped and without data. The server list assigns `id` to its host, and includes the
+ * client ports.
+ */
 function failed(id: number, myid: string, more: Readonly<Record<string, string>> = {}): FoundHost {
   const { asks = {}, ...rest } = host(id, { session: "" });
   const lists = [1, 2, 3].map((i) => `server.${i}=n${i}:2888:3888:participant;n${i}:2181\n`).join("");

@@ -1,4 +1,7 @@
-/** Lists of servers in files: which share a quorum, what their changes cost, and in which order they are made. */
+/**
+ * Tests static server lists: which lists have overlapping quorums, and which steps change a list in which
+ * order.
+ */
 import assert from "node:assert/strict";
 import { WORDS } from "../../../plugins/zookeeper/manual_advice.ts";
 import { withPause } from "../../../plugins/zookeeper/static/pause.ts";
@@ -98,7 +101,10 @@ Deno.test("the only server that still lists a removed one is restarted with the 
 
 const without4 = list(1, 2, 3);
 const with4 = list(1, 2, 3, 4);
-/** Server 4 has left the record, serves and leads; these still count it. */
+/**
+ * Server 4 was removed from the recorded list, but still runs and leads. The servers in `late` still run with
+ * a list that includes it.
+ */
 const leftBy = (...late: readonly number[]): Observation => {
   const left = withNode(seenOf([1, 2, 3], without4), "n4", {
     process: "yes",
@@ -127,7 +133,7 @@ Deno.test("a restart while a removed server leads needs a majority without that 
     relisted(unwell(leads, "3")) ?? "",
     /^S6: serverNeeded members=1,2,3,4 needed=3 healthy=2 without=4$/,
   );
-  // Server 3 has the recorded list, and finds no leader by it: maybe only because of that.
+  // Server 3 has the recorded list, which lacks the leader. That may be the only reason why it is unhealthy.
   const waits = unwell(
     detail(withNode(leftBy(1, 2), "n3", { process: "yes" }), "n3", { written: without4 }),
     "3",
@@ -165,7 +171,7 @@ Deno.test("lists without a common majority get advice for a manual fix, includin
 Deno.test("an unknown server list is not assumed to equal the recorded list", () => {
   const three = seenOf([1, 2, 3]);
   const { running: _, ...silent } = detailsOf(three.nodes["n3"]);
-  // It is well as the others say, and nothing on its own host can be told.
+  // The other servers report n3 as healthy, but its process and its running list cannot be read.
   const blind = withNode(three, "n3", { details: silent, process: "unknown" });
   assert.match(why(add("n4"), blind) ?? "", /^S24: unreadable node=n3 what=processes$/);
   const four = seenOf([1, 2, 3, 4]);
@@ -201,7 +207,7 @@ Deno.test("a change of a static list is refused if it cannot be finished, or if 
     why(add("n4"), withNode(three, "n2", { details: silent, view: view("2") })) ?? "",
     /^S22: unsupported what=confNotAllowed node=n2$/,
   );
-  // Others said a moment later that it serves.
+  // n2 did not serve when it was checked, but the other servers reported it as healthy a moment later.
   const early = { details: silent, view: { ...view("2"), linearizable: "no" } } as const;
   assert.match(
     why(add("n4"), withNode(three, "n2", early)) ?? "",
@@ -210,7 +216,7 @@ Deno.test("a change of a static list is refused if it cannot be finished, or if 
   const objection = (more: Partial<NodeFacts>) =>
     zookeeperForbids(options, nodes, add("n4"), withNode(three, "n2", more));
   assert.equal(objection(early)?.passes, true, "it will serve in a moment");
-  // What is not let through is not told in a moment, either.
+  // If the whitelist blocks the query, waiting does not help.
   const shut = objection({ details: silent, view: { ...early.view, local: "unknown" } });
   assert.deepEqual([shut?.rule, shut?.passes], ["S22", undefined]);
   assert.match(shut?.unblock ?? "", /4lw\.commands\.whitelist: "srvr,conf" under/);
@@ -241,7 +247,8 @@ Deno.test("a change of a static list is refused if it cannot be finished, or if 
     why(add("n4"), setting(three, "n1", { "weight.1": "2" })) ?? "",
     /^S22: unsupported what=weights node=n1$/,
   );
-  // Without a list in /quorate the servers' own are the record, and a file that was edited is not yet one of them.
+  // Without a list in /quorate, the running lists count as the recorded list. An edited file does not count
+  // until it is loaded.
   const { servers: __, ...own } = detailsOf(three.nodes["n1"]);
   const adopted = ["n1", "n2", "n3"].reduce((seen, name) => withNode(seen, name, { details: own }), three);
   assert.equal(why(add("n4"), adopted), undefined);
@@ -290,7 +297,7 @@ Deno.test("a former server is not stopped while others count it, and nobody is l
   const retire: Change = { case: "retire", node: node("n4"), staleId: "4" };
   assert.match(why(retire, runs) ?? "", /^S7: stillCounted node=n4$/);
   assert.equal(why(retire, detail(runs, "n2", { running: list(1, 2, 3) })), undefined);
-  // Its vote may be what holds the quorum of one whose list nobody can see.
+  // n2 is unreachable, so its list is unknown. Its quorum may still depend on the vote of n4.
   const silent = withNode(runs, "n2", { reached: false, settings: undefined, details: undefined });
   const before = withNode(silent, "n1", { latch: latchOf("n1", ["n1", "n2", "n3", "n4"]) });
   assert.match(why(retire, before) ?? "", /^S7: listNotSeen member=2$/);
@@ -298,7 +305,7 @@ Deno.test("a former server is not stopped while others count it, and nobody is l
   const latch = { ...given(left, 1, {}), latchOnly: true };
   assert.match(why(latch, left) ?? "", /^S7: listNotSeen member=2$/);
   assert.equal(why(latch, seenOf([1, 2, 3])), undefined);
-  // The list cannot be finished before the end of an upgrade that was broken off.
+  // An interrupted upgrade must be finished before the list change can be finished.
   const settled: Change = { ...latch, settings: { [FORMER]: "3.8.0" } };
   assert.equal(why(settled, left), undefined);
   assert.ok(stepsOf(settled, left).every((s) => s.effect.does !== "latches"));
@@ -324,7 +331,8 @@ Deno.test("the cases of a static ensemble keep the order of the rules, and resta
     assert.equal(badOrder(steps, true), undefined, change.case);
     const restarts = steps.filter((s) => s.id.startsWith("reload:")).map((s) => s.id);
     if (restarts.includes("reload:n1")) assert.equal(restarts.at(-1), "reload:n1");
-    // Each has its list before the first restart, so whoever starts for another reason has it too.
+    // All lists are written before the first restart, so a server that restarts for another reason also gets
+    // the new list.
     const lists = steps.filter((s) => s.id.startsWith("list:"));
     assert.equal(lists.length, restarts.length);
     assert.ok(
@@ -339,7 +347,7 @@ Deno.test("the cases of a static ensemble keep the order of the rules, and resta
     leaves.indexOf("reload:n4") < leaves.indexOf("fence:n1"),
     "its vote counts until nobody counts it",
   );
-  // As after server 3 was replaced by one that took its id over.
+  // The members are not in id order, as after a new server has taken over the id 3.
   const unsorted = { ...four, members: [0, 1, 3, 2].flatMap((at) => four.members[at] ?? []) };
   const order = stepsOf(remove(four, 1), unsorted).map((s) => s.id).filter((id) => id.startsWith("reload:"));
   assert.equal(order.at(-1), "reload:n4", "the highest id is elected where all are as far");
@@ -420,7 +428,7 @@ Deno.test("no server is started with other groups or weights than the others run
   assert.equal(why({ ...restart, latchOnly: true }, edited), undefined, "nothing is restarted");
   assert.equal(why({ case: "repairWiped", ...about }, edited), undefined, "its zoo.cfg is corrected");
   assert.equal(why({ ...crashed, member: memberOf(three, 2), node: node("n2") }, edited), undefined);
-  // A server tells each weight, and the ids in order.
+  // A running server reports every weight, and sorts the ids of a group.
   const runs = detail(next({ "group.1": "3:1:2" }), "n2", {
     counts: "group.1=1:2:3 weight.1=1 weight.2=1",
   });

@@ -1,4 +1,7 @@
-/** A config, a playbook or a plugin that does not load. No host answers, which raises no alert within `policy.alertAfter`. */
+/**
+ * Tests the alerts for a config, playbook or plugin that does not load. The hosts are unreachable too, but
+ * that raises no alert before `policy.alertAfter`.
+ */
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { until } from "../../../lab/mod.ts";

@@ -25,7 +25,7 @@ interface Posted {
   readonly payload?: { readonly summary: string; readonly source: string; readonly severity?: string };
 }
 
-/** What a receiver gets from these runs. */
+/** Returns the requests that the receiver gets from these runs. */
 async function posted(
   alerts: Partial<Receivers>,
   ...all: readonly (readonly Happening[])[]

@@ -1,4 +1,4 @@
-/** A loopback server that stands for the receiver of alerts, and for the monitor of heartbeats. */
+/** A loopback server that acts as the alert receiver and as the heartbeat monitor. */
 import type { Message } from "../../../src/alerts/message.ts";
 
 export function monitor(

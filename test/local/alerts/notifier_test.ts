@@ -1,4 +1,7 @@
-/** Signals as a run gives them: a real receiver, a real program, and what goes wrong with either. */
+/**
+ * Tests the alerts of a run with a real webhook receiver and a real alert command, including failures of
+ * both.
+ */
 import assert from "node:assert/strict";
 import type { Alerts } from "../../../src/config/config.ts";
 import type { Happening } from "../../../src/model/event.ts";

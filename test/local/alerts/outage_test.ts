@@ -40,7 +40,7 @@ function manager() {
     alerts: { on, timeoutMs: 30_000, webhook: `http://127.0.0.1:${server.addr.port}/` },
     metrics: { textfile },
   };
-  /** A run whose delayed signals are sent by `pass`. */
+  /** Starts a run. Its delayed alerts are sent when the test calls `pass`. */
   function run() {
     const notifier = signals([config], { dir, host: "mg", version: "1", warn: () => {}, torn: false });
     const timers: (() => void)[] = [];
@@ -73,7 +73,7 @@ function manager() {
       settle,
       pass: () => (timers.splice(0).forEach((wake) => wake()), settle()),
       notifier,
-      /** `last` is `flush` if the runs of other services go on. */
+      /** Ends the run. Pass `flush` as `last` if the runs of other services continue. */
       async end(seconds: number, outcome: Outcome, last: "close" | "flush" = "close") {
         at(seconds, { event: "runEnded", outcome, changed: 0, ms: 1 });
         await live.ended("db");

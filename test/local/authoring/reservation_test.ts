@@ -19,7 +19,7 @@ async function succeeds(ran: ReturnType<typeof run>): Promise<string> {
   return out;
 }
 
-/** A systemctl for which x.service is stopped, and has this relation to y.service, which runs. */
+/** A fake systemctl that shows x.service as stopped, with the given relation to the running y.service. */
 const withNeighbour = (relation: string): string =>
   `case $* in *y.service) all='Id=y.service ActiveState=active' ;; *) all='Id=x.service ActiveState=inactive ${relation}=y.service' ;; esac
   for one in $all; do case $* in *"\${one%=*}"*) case $* in *--value*) echo "\${one#*=}" ;; *) echo "$one" ;; esac ;; esac; done`;

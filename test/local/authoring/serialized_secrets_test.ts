@@ -6,7 +6,9 @@ import { secret } from "../../../src/playbook/dsl/secret.ts";
 
 const token = secret({ file: "token" });
 
-/** The number of findings in a step, and in a script for another shell. */
+/**
+ * Returns how many secrets are found when the command is a step, and when it is a script for another shell.
+ */
 function countsIn(command: Command): readonly number[] {
   const rendered = renderCommand(command, () => "");
   return [rendered, quoteScript(rendered)].map((script) =>

@@ -1,4 +1,4 @@
-/** Stores at the same version are compared by what Paxos replicates, and by nothing else. */
+/** Monitor stores at the same version are compared only by the data that Paxos replicates. */
 import assert from "node:assert/strict";
 import { storeComparison } from "../../../plugins/ceph-mon/check/comparison.ts";
 import { Host, n1 } from "../../unit/node/host.ts";

@@ -30,7 +30,10 @@ const OPEN_FAILED = logged(
   "error opening mon data directory at '/var/lib/ceph/mon/ceph-n1': (22) Invalid argument",
 );
 
-/** A store that the tool cannot open. `also`: what happens meanwhile. */
+/**
+ * Creates a store that Ceph's store tool fails to open with `error`. `also` is shell code that runs during
+ * the attempt.
+ */
 function unopenable(host: Host, error: string, also = ""): string {
   const dir = store(host, "ceph/mon/ceph-n1", {});
   host.write(

@@ -1,4 +1,4 @@
-/** A host of a monitor without Ceph: what its tools would say is given by the test. */
+/** A fake monitor host without Ceph. The test supplies the output of Ceph's tools. */
 import { cephMonShell } from "../../../plugins/ceph-mon/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import type { Host } from "../../unit/node/host.ts";
@@ -14,7 +14,7 @@ export const run = (host: Host, text: string) =>
     }\n${AS_CALLER}\n${text}\n`,
   );
 
-/** A store with these numbers in it, as Ceph's own tool reads them. */
+/** Creates a fake monitor store, for which Ceph's store tool reports these numbers. */
 export function store(host: Host, dir: string, numbers: Readonly<Record<string, bigint>>): string {
   host.write("run/none", "");
   host.write(`${dir}/store.db/CURRENT`, "MANIFEST-000001\n");
@@ -31,7 +31,7 @@ cp "$2/$4-$5" "$7"
   return host.path(dir);
 }
 
-/** The map of the monitors, as Ceph's own tool prints it. */
+/** Installs a fake `monmaptool` that prints a monitor map with this monitor. */
 export const list = (host: Host, monitor: string) =>
   host.program(
     "monmaptool",

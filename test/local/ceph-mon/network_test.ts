@@ -1,4 +1,4 @@
-/** No monitor gets a new address outside `public_network`, however that is set. */
+/** No monitor gets a new address outside `public_network`, wherever that option is set. */
 import assert from "node:assert/strict";
 import type { Asks } from "../../../mod.ts";
 import { badAddress, lacksAddress } from "../../../plugins/ceph-mon/settings/public_network.ts";
@@ -11,7 +11,7 @@ const t = target("n1 n2 n3 n4");
 const options = { ids: {}, createCluster: false, port: 3300, legacyPort: 6789 };
 
 interface Site {
-  /** The address of n4 in the config, and those that its host has. */
+  /** The address of n4 in the config. */
   readonly address?: string;
   readonly has?: string;
   /** What `ceph-conf` prints on n4. */
@@ -19,7 +19,7 @@ interface Site {
   /** `public_network` of the running monitor on n1, and in the config database by section. */
   readonly running?: string;
   readonly stored?: Readonly<Record<string, string>>;
-  /** Where n1 is recorded. */
+  /** The address of n1 in the monitor map. */
   readonly member?: string;
 }
 

@@ -12,7 +12,7 @@ const fragment = (
   bytes: readonly number[],
 ): number[] => [9, 9, 9, 9, bytes.length % 256, bytes.length >> 8, type, ...bytes];
 
-/** The first block ends within the number of the second commit. */
+/** The first block of the log ends in the middle of the second commit's version number. */
 const acrossBlocks = [...commit(9n), ...Array<number>(32_761 - 30 - 23).fill(7), ...commit(522n)];
 
 const logs = [

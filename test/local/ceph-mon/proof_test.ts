@@ -1,4 +1,4 @@
-/** What the node of a monitor measures for its proof. */
+/** Tests the measurements on a monitor's node that prove that the monitor stores writes. */
 import assert from "node:assert/strict";
 import { Host } from "../../unit/node/host.ts";
 import { run } from "./host.ts";

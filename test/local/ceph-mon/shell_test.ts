@@ -1,4 +1,4 @@
-/** What steps do on the host of a monitor, and what they leave there. */
+/** Tests the shell functions of the Ceph steps, and the files that they leave on a monitor's host. */
 import assert from "node:assert/strict";
 import { Host } from "../../unit/node/host.ts";
 import { list, run, store } from "./host.ts";
@@ -10,7 +10,8 @@ Deno.test("a wiped monitor that has a CRUSH location in the map is recreated", a
   list(host, "mon.n1; crush_location {datacenter=a}");
   host.program(
     "ceph-mon",
-    // The fsid of a ceph.conf would be that of the store, whatever the map says.
+    // `--mkfs` must ignore ceph.conf, because an fsid in that file would override the fsid in the monitor
+    // map.
     '[ "$1 $2" = "-c /dev/null" ] && mkdir "$7/store.db" && echo MANIFEST >"$7/store.db/CURRENT" && echo key >"$7/keyring"\n',
   );
   const { code, err } = await run(
@@ -88,7 +89,7 @@ Deno.test("a new first map keeps the key types of the former one", async () => {
   assert.equal(await created("epoch 3\n"), "--create --enable-all-features --fsid F map\n", "before 20.2.4");
 });
 
-/** A disk of 1000 MB with so much free, and stores of 40 MB. */
+/** Fakes a disk of 1000 MB with `free` MB available, on which each store takes 40 MB. */
 const disk = (free: number) =>
   `du() { echo "40\t$3"; }
 stat() { case "$*" in *%b*) echo "1000 * 1048576 / 20971520" ;; *) echo ${free} ;; esac; }
@@ -130,7 +131,7 @@ Deno.test("a monitor that deletes a table while it is packed does not spoil the 
   store(host, "ceph/mon/ceph-n1", {});
   host.write("ceph/mon/ceph-n1/store.db/000050.sst", new Uint8Array(8 << 20));
   const table = host.path("ceph/mon/ceph-n1/store.db/000050.sst");
-  // tar has read the first part of the table when gzip gets it.
+  // The fake gzip deletes the table file after tar has read its first part.
   host.program("gzip", `head -c 1000000; rm -f ${table}; cat`);
   const kept = host.path("kept/store.tgz");
   const { code, err } = await run(

@@ -1,4 +1,4 @@
-/** What a host says of a monitor's store, and what a snapshot of one holds: read without Ceph. */
+/** Tests how Quorate reads a monitor's store and its snapshots, without Ceph. */
 import assert from "node:assert/strict";
 import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { cannotRestore, readSnapshot } from "../../../plugins/ceph-mon/recovery/snapshot.ts";
@@ -162,7 +162,8 @@ Deno.test("a store that cannot be read does not pass for one that was never used
 
 Deno.test("a monitor that was stopped while it copied the others' data is a member all the same", async () => {
   await using host = new Host();
-  // What `ceph-mon` 16.2.15 leaves: its own list is put apart, and neither a write nor its first map is there.
+  // The store that `ceph-mon` 16.2.15 leaves after an interrupted sync: its monitor map is saved under
+  // `mon_sync`, and no commits remain.
   const dir = store(host, "ceph/mon/ceph-n1", { "monitor-joined": 1n, "mon_sync-latest_monmap": 0n });
   list(host, "mon.n1");
   assert.equal(

@@ -1,4 +1,4 @@
-/** When the `provision` command is due, what it gets, and what the inventory lists. */
+/** Tests when the `provision` command runs, which input it gets, and what the inventory lists. */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { classify } from "../../../src/classify/classify.ts";

@@ -1,4 +1,4 @@
-/** What `init --from` says before it has seen any cluster. */
+/** Tests the messages of `init --from` before it has found a cluster. */
 import assert from "node:assert/strict";
 import { readFrom } from "../../../src/cli/from_hosts.ts";
 import { inFolder } from "../../files/cli/run.ts";

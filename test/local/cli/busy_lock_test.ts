@@ -14,7 +14,7 @@ async function changing(dir: string): Promise<AsyncDisposable> {
   return lock;
 }
 
-/** Reads the standard error of a process until it reports that it waits. */
+/** Reads the standard error of a process until the process reports that it is waiting for the lock. */
 async function waiting(child: Deno.ChildProcess): Promise<() => Promise<{ code: number; err: string }>> {
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
   let err = "";
@@ -34,7 +34,7 @@ async function waiting(child: Deno.ChildProcess): Promise<() => Promise<{ code: 
 const LINE = new RegExp(
   `^metadata: another run is changing the service \\(add n4, by \\S+:${Deno.pid} since \\S+\\); .* apply --wait\\n$`,
 );
-/** No host answers, so a run that gets its turn is refused. */
+/** The exit code of a run that has got the lock: no host answers, so the run is refused. */
 const HAD_ITS_TURN = 3;
 
 withConfig.test("apply prints one line and exits with 5 while another process changes the service", async ({ execute, run, dir }) => {

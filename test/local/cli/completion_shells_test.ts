@@ -9,7 +9,7 @@ const PROPOSE = {
   bash: `. ./completion
     read -ra COMP_WORDS <<<"$LINE."; COMP_CWORD=$((\${#COMP_WORDS[@]} - 1)); COMP_WORDS[-1]=\${COMP_WORDS[-1]%.}
     _quorate; printf '%s\\n' "\${COMPREPLY[@]}"`,
-  // The completion system needs a terminal, so its three functions are replaced.
+  // zsh's completion system needs a terminal, so the test replaces the three functions that the script calls.
   zsh: `compdef() { completer=$1 }; _describe() { print -l \${(P)3} }; _files() { : }
     . ./completion
     words=("\${(@s: :)LINE}"); CURRENT=$#words; $completer`,

@@ -1,4 +1,4 @@
-/** The source, with the permissions of the executable. */
+/** Runs Quorate from source, with the Deno permissions of the compiled executable. */
 import assert from "node:assert/strict";
 import { permissions } from "../../../scripts/compile/permissions.ts";
 import { emptyFolder, program, unreachable } from "../../files/cli/run.ts";

@@ -1,13 +1,16 @@
-/** `quorate edit` with a script as the editor, and answers that were written down before. */
+/** Tests `quorate edit`, with a script as the editor and scripted answers to its prompts. */
 import assert from "node:assert/strict";
 import { runLine } from "../../../src/cli/main.ts";
 import { aroundNobody, piped } from "../../unit/cli/around.ts";
 import { emptyFolder, type Folder, type Ran, unreachable, withConfig } from "../../files/cli/run.ts";
 
-/** A config whose hosts refuse at once. */
+/** A config whose hosts refuse connections immediately. */
 const config = unreachable;
 
-/** Runs `edit`; the editor is a shell script that gets the copy as `$1`, one for each time that it is opened. */
+/**
+ * Runs `edit`. `editors` has one shell script for each time that the editor opens, and `$1` is the temporary
+ * copy of the config.
+ */
 async function edit(
   { dir, write }: Folder,
   editors: readonly string[],
@@ -87,7 +90,7 @@ withConfig.test("errors are reported with line and column, and the edit goes on 
   const [copy] = copies(dir);
   assert.ok(second.err.includes(`your text is kept in ${dir}/${copy}`), second.err);
   assert.match(await Deno.readTextFile(`${dir}/${copy}`), /wrong: 2\n$/);
-  // What was kept is no config of a folder.
+  // The saved draft must not be read as one of the folder's configs.
   assert.equal((await folder.run("validate", "-c", ".")).code, 0);
 });
 

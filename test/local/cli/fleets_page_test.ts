@@ -1,4 +1,7 @@
-/** What docs/fleets.md shows can be typed as it stands; only the hosts are some that nobody answers for. */
+/**
+ * Checks that the commands in docs/fleets.md work as written. Only the hosts are replaced, by unreachable
+ * ones.
+ */
 import assert from "node:assert/strict";
 import { shellOf } from "../../docs.ts";
 import { emptyFolder } from "../../files/cli/run.ts";

@@ -12,7 +12,7 @@ emptyFolder.test("a folder of configs: a broken file ends with 78 where the othe
   assert.match(checked.err, /conf\.d\/b\.yaml:\d+:\d+: error: /);
   assert.match(checked.out, /conf\.d\/a\.yaml is valid: 4 nodes, 1 service\n {2}metadata: etcd/);
   assert.doesNotMatch(checked.out, /b\.yaml/);
-  // What a service came to is worse than a slip in a file.
+  // The exit code of a refused service (3) takes precedence over the exit code of a config error (78).
   const applied = await run("apply", "-c", "conf.d");
   assert.equal(applied.code, 3, applied.err);
   assert.match(applied.err, /conf\.d\/b\.yaml:\d+:\d+: error: [\s\S]*metadata: state unknown/);

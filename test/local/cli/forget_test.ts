@@ -1,4 +1,4 @@
-/** What `forget` asks for before it touches anything. */
+/** Tests the confirmation that `forget` requires before it changes anything. */
 import assert from "node:assert/strict";
 import { withConfig } from "../../files/cli/run.ts";
 

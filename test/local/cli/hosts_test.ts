@@ -1,4 +1,4 @@
-/** `quorate hosts` when no host answers; test/unit/report has what it says of those that do. */
+/** Tests `quorate hosts` when no host answers. test/unit/report covers the output for hosts that answer. */
 import assert from "node:assert/strict";
 import type { HostsDocument } from "../../../src/report/hosts_json.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";

@@ -4,7 +4,7 @@ import { configFormat } from "../../../src/manager/registry.ts";
 import { parseConfig } from "../../../src/config/read.ts";
 import { emptyFolder } from "../../files/cli/run.ts";
 
-/** Two services whose nodes nobody answers for; the first one's etcd would listen on port 1, which is closed. */
+/** A config with two services on unreachable nodes. The first service's etcd uses port 1, which is closed. */
 const config = (lock: string): string =>
   `version: 1
 ssh: { user: nobody, port: 1, connectTimeout: 2s }

@@ -1,4 +1,6 @@
-/** What only a process of its own can show: rights, exit codes, files behind its streams. */
+/**
+ * Tests that need a real child process: permissions, exit codes, and streams that are redirected to files.
+ */
 import assert from "node:assert/strict";
 import { program, withConfig } from "../../files/cli/run.ts";
 

@@ -1,4 +1,4 @@
-/** Which snapshot `quorate restore` takes, before it asks any host. */
+/** Tests which snapshot `quorate restore` selects, before it contacts any host. */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
@@ -7,7 +7,7 @@ import { emptyFolder, unreachable } from "../../files/cli/run.ts";
 const packed = await Deno.readFile(new URL("../../unit/etcd/snapshots/3.5.30-71.gz", import.meta.url));
 const own = new Uint8Array(gunzipSync(packed));
 
-/** The same from `otherhost`, with the hash that belongs to it. */
+/** Returns the snapshot with `localhost` replaced by `otherhost`, and with a valid checksum. */
 async function another(): Promise<Uint8Array<ArrayBuffer>> {
   const text = new TextDecoder("latin1").decode(own.subarray(0, -32)).replaceAll("localhost", "otherhost");
   const bytes = Uint8Array.from(text, (c) => c.charCodeAt(0));
@@ -32,7 +32,7 @@ emptyFolder.test("the newest snapshot is taken if it fits; otherwise a person ch
     /otherhost.*or add --snapshot snapshot-20260101T000000000Z\.snapshot to use an older snapshot/s,
   );
   assert.match(await restore("--snapshot", "snapshot-20260101T000000000Z.snapshot"), /S19/);
-  // What cannot be read is no choice.
+  // A damaged snapshot cannot be selected.
   await Deno.writeTextFile(file(1), "damaged");
   assert.match(await restore(), refused);
   assert.match(await restore("--snapshot", file(2)), refused);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
 
 emptyFolder.test("the first interrupt asks a run to stop, and the second exits at once with 130", async ({ start, write }) => {
-  // Hosts that take a connection and never say a word: the run waits for them.
+  // The hosts accept connections but never answer, so the run waits for them.
   using host = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const ssh = `port: ${host.addr.port}, connectTimeout: 60s`;
   await write(
@@ -31,7 +31,7 @@ emptyFolder.test("the first interrupt asks a run to stop, and the second exits a
 
 withConfig.test("a run that is asked to stop while it waits for its turn leaves with 0: nothing was begun", async ({ start }) => {
   const child = start("apply", "--jitter", "1h", "-v");
-  // It says so once it listens for signals.
+  // Quorate prints this message after it has installed its signal handlers.
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
   let said = "";
   while (!said.includes("as --jitter asks")) {

@@ -1,4 +1,4 @@
-/** What the commands say when no node answers: the whole program but for the hosts. */
+/** Tests the output of the commands when no node answers. Everything except the hosts is real. */
 import assert from "node:assert/strict";
 import type { Event } from "../../../src/model/event.ts";
 import { emptyFolder, unreachable, withConfig } from "../../files/cli/run.ts";
@@ -145,7 +145,7 @@ withConfig.test("journal --follow prints what runs write, and ends when nobody r
   const reader = child.stdout.pipeThrough(new TextDecoderStream()).getReader();
   let seen = "";
   const first = reader.read().then(({ value }) => void (seen = value ?? "it has ended"));
-  // Who follows may have begun after a run has ended: then the next one is seen.
+  // The following process may start after a run has ended, so repeat the run until it prints an event.
   while (seen === "") await run("apply", "--state", "followed");
   await first;
   assert.match(seen, /^\{"time":"[^"]+","run":"[^"]+","service":"metadata","event":/);

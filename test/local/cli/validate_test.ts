@@ -1,4 +1,7 @@
-/** `quorate validate` on typical mistakes: which are errors, which are warnings, and that none stops a repair. */
+/**
+ * Tests `quorate validate` on typical mistakes: which are errors and which are warnings. A warning must not
+ * block a repair.
+ */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../src/config/read.ts";
 import { configFormat, plugins } from "../../../src/manager/registry.ts";
@@ -30,7 +33,7 @@ emptyFolder.test("a mistake that breaks one feature is an error for validate, an
     assert.match(checked.err, new RegExp(`^quorate\\.yaml:9:\\d+: error: .*${message.source}`));
     const planned = await run("plan");
     assert.match(planned.err, new RegExp(`warning: .*${message.source}`));
-    // Both get as far as the hosts, which do not answer.
+    // Both `plan` and `apply` accept the config, and fail only because the hosts do not answer.
     assert.deepEqual([planned.code, (await run("apply")).code], [3, 3], service);
   }
 });

@@ -1,4 +1,7 @@
-/** Configs that grow in one direction. Each shape makes the files of a folder, of a size proportional to `n`. */
+/**
+ * Generates large configs. Each shape grows in one dimension, and returns the files of a folder with a size
+ * proportional to `n`.
+ */
 const times = (size: number, one: (index: number) => string, between = ""): string =>
   Array.from({ length: size }, (_, i) => one(i)).join(between);
 

@@ -1,6 +1,7 @@
 /**
- * Prints how much work reading each shape of config takes at two sizes, as JSON. Work is the number of elements and characters
- * that the built-in methods are given, in Quorate and in its libraries. This is a process of its own, because it replaces them.
+ * Prints, as JSON, how much work it takes to read each shape of config at two sizes. Work is the number of
+ * elements and characters that Quorate and its libraries pass to built-in methods. This script runs in its
+ * own process, because it replaces those methods.
  */
 import { together } from "../../../src/config/folder.ts";
 import { parseConfig } from "../../../src/config/read.ts";

@@ -1,4 +1,4 @@
-/** A step whose command only fetches facts ends as the plugin's `judge` decides. */
+/** If a step's command only fetches facts, the plugin's `judge` decides whether the step succeeds. */
 import assert from "node:assert/strict";
 import {
   judged,
@@ -27,7 +27,9 @@ const asking = step("ask:n4", run(fetching("first")), {
   retry: { forMs: 5_000, everyMs: 1_000, when: "waiting: " },
 });
 
-/** n4 joins after that step. The node answers each of its commands with the command's last word. */
+/**
+ * A cluster that n4 joins after the judged step. The node answers each command with the command's last word.
+ */
 function judgedBy(judge: Service["judge"]): World {
   const w = new World(world("n1 n2 n3 n4").target, "n1 n2 n3", {
     ...fakeService,

@@ -1,4 +1,4 @@
-/** What a step gets from another node reaches its command, and nothing else. */
+/** Data that a step fetches from another node is passed to the step's command, and appears nowhere else. */
 import assert from "node:assert/strict";
 import { shown, sourceOf, withInput } from "../../../src/engine/steps/piped_input.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";

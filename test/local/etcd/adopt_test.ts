@@ -1,4 +1,4 @@
-/** What the probe sees on a host, and that it is read. */
+/** Tests what etcd's adoption probe finds on a host, and how its output is parsed. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../plugins/etcd/mod.ts";
 import { probeScript } from "../../../src/node/check.ts";
@@ -6,7 +6,10 @@ import { readDocument } from "../../../src/node/document.ts";
 import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../../unit/node/host.ts";
 
-/** The probe on a host whose "etcd" has a name of its own: the machine may run real ones. */
+/**
+ * Runs the probe on a host whose fake etcd has a unique process name, because real etcd processes may run on
+ * this machine.
+ */
 async function probed(host: Host): Promise<Asks> {
   const text = probeScript([{ name: "etcd", probe: etcd.adopt?.probe ?? "" }])
     .replaceAll("quorate_processes etcd", `quorate_processes ${host.process}`);

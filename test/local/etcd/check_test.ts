@@ -168,7 +168,7 @@ Deno.test("the check notices another data directory in a stopped unit's file or 
 
 Deno.test("the package's default data directory matters only if it is not empty", async () => {
   await using host = new EtcdHost(healthy);
-  // Both words of the fake systemctl's answer are looked through.
+  // The fake systemctl prints this value as two words, and the check must search both for the data directory.
   host.unit({
     LoadState: "loaded",
     ActiveState: "inactive",

@@ -5,7 +5,7 @@ import { Host } from "../../unit/node/host.ts";
 const hex = (text: string): Uint8Array => Uint8Array.from(text.match(/../g) ?? [], (b) => parseInt(b, 16));
 const segment = "data/member/wal/0000000000000000-0000000000000000.wal";
 
-/** First bytes of write-ahead logs that etcd wrote, and the ids that it printed itself. */
+/** The first bytes of real write-ahead logs, with the ids that etcd itself reported for them. */
 const logs = {
   "3.4.23, a package's default": [
     "040000000000008408041000000000002000000000000000080110bb81c7fc051a1608cdd2918bd2b881cf8e0110b298eaf1948386fccd010e00000000000082",
@@ -75,7 +75,7 @@ function frame(record: readonly number[]): number[] {
   return [...length, ...record, ...new Array<number>(padding).fill(0)];
 }
 
-/** A segment as etcd cuts a new one: a checksum that is not zero comes first. */
+/** Returns a WAL segment as etcd writes it after a rotation: the first record is a non-zero checksum. */
 function written(member: bigint, cluster: bigint, crc: bigint): Uint8Array {
   const ids = [8, ...varint(member), 16, ...varint(cluster)];
   return Uint8Array.from([
@@ -84,7 +84,7 @@ function written(member: bigint, cluster: bigint, crc: bigint): Uint8Array {
   ]);
 }
 
-/** A raft entry of this type with this request, as the log holds it; index 200. */
+/** Encodes a Raft entry with this type and request at index 200, in the format of the write-ahead log. */
 function entry(type: number | undefined, request: readonly number[]): number[] {
   const it = [
     ...(type === undefined ? [] : [8, type]),
@@ -99,7 +99,10 @@ function entry(type: number | undefined, request: readonly number[]): number[] {
 }
 const put = [8, ...varint(2n ** 60n), 34, 6, 10, 1, 97, 18, 1, 98];
 
-/** A request as 3.6 and later write it, with a header; 1300 is the cluster's version, 1302 a downgrade. */
+/**
+ * Encodes a request with a header, as etcd 3.6 and later do. Field 1300 sets the cluster version, and 1302
+ * sets a downgrade.
+ */
 const request = (field: number, value: readonly number[]): number[] => [
   ...[162, 6, 2, 8, 5],
   ...varint(BigInt(field * 8 + 2)),
@@ -108,7 +111,7 @@ const request = (field: number, value: readonly number[]): number[] => [
 ];
 for (const version of ["3.4.23", "3.5.30", "3.6.17", "3.7.4"]) {
   const file = new URL(`../../unit/etcd/logs/${version}-default.hex`, import.meta.url);
-  // Written by the package's default over several starts, one of them after a kill.
+  // The log of an etcd package's default instance over several starts, one of them after a kill.
   const log = [...hex(Deno.readTextFileSync(file).replaceAll(/\s/g, ""))].slice(0, -1);
   const words = async (bytes: readonly number[], more?: string): Promise<string> => {
     await using host = new Host();
@@ -134,7 +137,7 @@ for (const version of ["3.4.23", "3.5.30", "3.6.17", "3.7.4"]) {
   });
 }
 
-/** What two starts on a disk that was wiped left, each of which ended in a panic. */
+/** The logs that two starts on a wiped disk left behind. Both starts ended in a panic. */
 const blank = {
   "3.4.23":
     "040000000000008408041000000000001e00000000000082080110b0e3e0a8081a140891fc9e97b2bda3fe6710b089a8938becdfe746" +

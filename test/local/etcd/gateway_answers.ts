@@ -1,4 +1,4 @@
-/** What the gateway and the disk of a healthy etcd member hold. */
+/** Sample responses of the HTTP gateway, and sample disk contents, of a healthy etcd member. */
 import { recorded } from "./host.ts";
 
 export const healthy = await recorded("3.5.30-healthy");
@@ -14,7 +14,7 @@ export const answer = (json: string, head = `Content-Length: ${json.length}\r\n`
 export const first = answer(status) + answer("{}") + answer(status);
 export const all = first + answer(read) + answer(members);
 
-/** A log of the member that was recorded: cluster c8592717c8217af, member c43a67ce07cdef7a. */
+/** A recorded write-ahead log, of member c43a67ce07cdef7a in cluster c8592717c8217af. */
 export const log = Uint8Array.fromHex(
   "040000000000008408041000000000001b00000000000085080110051a1508fa" +
     "deb7bee0f9999dc40110afaf88e497cee4c20c0000000000",

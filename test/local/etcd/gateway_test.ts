@@ -14,7 +14,7 @@ import { detailsOf } from "../../../plugins/etcd/details.ts";
 async function host(gateway?: Gateway): Promise<EtcdHost> {
   const made = new EtcdHost(healthy, gateway);
   made.write("data/member/wal/0000000000000001-0000000000000010.wal", log);
-  // A busy machine may take longer than the deadline of a question.
+  // Replace `timeout`, because a query may exceed its deadline on a busy machine.
   made.program("timeout", `echo "$*" >>${made.path("arguments")}\nshift 3\nexec "$@"\n`);
   await made.run();
   return made;
@@ -33,7 +33,7 @@ Deno.test("a healthy member yields the same facts over HTTP as through etcdctl",
     "3.5.30",
   ]);
   assert.deepEqual(long.asked(), ["status", "alarm list", "get", "member list"]);
-  // etcd answers them in their order: the list is read after the read.
+  // etcd answers the requests in order, so the member list is fetched after the linearizable read.
   const paths = [...(short.requests[0] ?? "").matchAll(/POST \/v3\/(\S+)/g)].map((m) => m[1]);
   assert.deepEqual(paths, [
     "maintenance/status",
@@ -147,7 +147,7 @@ Deno.test("a password is sent once over HTTP, and appears in no process's argume
 
 Deno.test("the check detects authentication by certificate, and falls back to etcdctl", async () => {
   const refused = 'HTTP/1.0 400 Bad Request\r\n\r\n{"error":"etcdserver: user name is empty","code":3}';
-  // Before 3.5.28 the status was told to everybody.
+  // Before 3.5.28, etcd returned the status without authentication.
   for (const said of [refused, first + refused]) {
     await using one = await host(() => said);
     const { details, view } = await one.look();

@@ -1,4 +1,4 @@
-/** A host with an etcd that is made of answers that were recorded. */
+/** A fake host whose etcd replays recorded answers. */
 import { etcdAskPeers, etcdCheck } from "../../../plugins/etcd/check/check.ts";
 import type { EtcdOptions } from "../../../plugins/etcd/options.ts";
 import { readEtcd, readPeers } from "../../../plugins/etcd/check/read.ts";
@@ -14,17 +14,17 @@ import { options } from "../../unit/etcd/options.ts";
 export const recorded = async (name: string): Promise<Asks> =>
   JSON.parse(await Deno.readTextFile(new URL(`../../unit/etcd/asks/${name}.json`, import.meta.url)));
 
-/** What etcd sends back on a connection on which these requests came. */
+/** Returns etcd's response to the requests of one connection. */
 export type Gateway = (requests: string) => string;
 
 /**
- * It listens, and its etcdctl gives the answers that were recorded. Over HTTP the `gateway` answers; one that hangs lets
- * connections wait.
+ * A host whose fake etcdctl replays the recorded answers. `gateway` answers HTTP requests; if it hangs,
+ * connections stay open without a response.
  */
 export class EtcdHost extends Host {
   readonly #listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   readonly port = this.#listener.addr.port;
-  /** What came over HTTP, a connection each. */
+  /** The HTTP requests received, with one entry for each connection. */
   readonly requests: string[] = [];
 
   constructor(answers: Asks, gateway: Gateway | "hangs" = () => "") {
@@ -56,7 +56,7 @@ exit "$(cat answers/$name.code)"
       const decoder = new TextDecoder();
       const buffer = new Uint8Array(65_536);
       let requests = "";
-      // The last request says that it is, and ends with its body.
+      // The last request has the header `Connection: close`, and is complete when its JSON body ends.
       while (!/Connection: close\r\n[^{]*\{.*\}$/.test(requests)) {
         const length = await connection.read(buffer);
         if (length === null) break;
@@ -68,7 +68,7 @@ exit "$(cat answers/$name.code)"
     }
   }
 
-  /** Which questions were put to etcdctl. */
+  /** Returns the etcdctl subcommands that were called. */
   asked(): readonly string[] {
     return this.lines().map((line) => /status|alarm list|get|member list/.exec(line)?.[0] ?? line);
   }
@@ -102,7 +102,7 @@ exit "$(cat answers/$name.code)"
     const { bytes } = await this.sh(checkScript([s], node));
     return readCheck(bytes, s, node, { sentMs: 0, receivedMs: 0 });
   }
-  /** The answers of a look, as they came. */
+  /** Runs the node check, and returns its raw answers. */
   async answers(options = this.options()): Promise<Asks> {
     const s = this.service(options);
     const { bytes } = await this.sh(checkScript([s], n1));

@@ -1,4 +1,7 @@
-/** etcd in kubeadm's static pods: edits of the manifest, and the empty cluster that has the real ids. */
+/**
+ * Tests etcd in kubeadm's static pods: edits of the manifest, and an empty cluster that has the same ids as
+ * the real cluster.
+ */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { flawOf, isSealed, readManifest } from "../../../plugins/etcd/kubeadm/manifest.ts";

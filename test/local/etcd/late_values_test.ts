@@ -1,4 +1,7 @@
-/** Values that steps take from the newest observation, and the same for a person who types the steps. */
+/**
+ * Tests the values that steps take from the latest observation, and the shell commands that compute them in a
+ * runbook.
+ */
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/etcd/late_values.ts";
 import { lateShell } from "../../../plugins/etcd/runbook.ts";

@@ -44,7 +44,8 @@ Deno.test("a member is not restarted unless a voter confirms that it is still a 
 Deno.test("a start that is not a stuck learner's is not repeated, and its exit code is passed on", async () => {
   const results = await Promise.all([
     start("db", 1),
-    // In the order in which etcd creates them: the `.snap` file alone would look like a finished transfer.
+    // The files are in the order in which etcd creates them. The `.snap` file alone would look like a
+    // finished transfer.
     start("db 9.snap.db 1-9.snap", 1),
     start("db 1-9.snap", 1, "quorate_waited=10"),
     start("db 1-9.snap", 1, "sv_state() { echo active; }"),

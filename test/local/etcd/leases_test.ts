@@ -10,7 +10,10 @@ const recorded = (name: string): Uint8Array =>
   gunzipSync(Deno.readFileSync(new URL(`../../unit/etcd/${name}.gz`, import.meta.url)));
 const run = (host: Host, command: string): Promise<Ran> => host.sh(shellFor(command, etcdShell) + command);
 
-/** The log ends at index 50. Both `leases/` have the ids -5 (900 s) and 300 (a day); the further leases last 600 s. */
+/**
+ * Writes a database and a log that ends at index 50. Both databases in `leases/` have the lease ids -5 (900
+ * s) and 300 (a day). All other leases last 600 s.
+ */
 function writeData(host: Host, database: Uint8Array): void {
   host.write("data/member/snap/db", database);
   host.write("data/member/wal/0000000000000000-0000000000000000.wal", recorded("logs/3.5.30-5-50"));

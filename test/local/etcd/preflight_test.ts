@@ -1,4 +1,4 @@
-/** What a node says before it takes a seat: whether etcd would start there, and what to do where it would not (S12). */
+/** Tests the join preflight (S12): whether etcd would start on a new node, and the advice if it would not. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { preflightRefusal } from "../../../src/engine/steps/failed_preflight.ts";
@@ -6,7 +6,7 @@ import { nodeShell } from "../../../src/node/shell.ts";
 import { node, preflightOn, run, sh, step } from "../../../mod.ts";
 import { Host, n1 } from "../../unit/node/host.ts";
 
-/** systemd: what it knows of the unit, and how the test start's unit ends. */
+/** A fake systemctl, which describes the unit and plays the result of the test start. */
 const SYSTEMCTL = {
   "--version": 'exec echo "systemd $(cat $root/version) (deb)"',
   cat: "cat $root/text; [ ! -s $root/warns ] || { sleep 0.5; cat $root/warns >&2; }",
@@ -26,16 +26,16 @@ interface Node {
   /** Lines of the unit, under `[Service]`. */
   readonly text?: string;
   readonly shown?: Readonly<Record<string, string>>;
-  /** What systemd says of the unit's files, beside their text. */
+  /** The warnings that systemd prints about the unit's files. */
   readonly warns?: string;
-  /** What the test start's log holds at its end, and how its start ended. */
+  /** The log output of the test start. */
   readonly says?: string;
   readonly code?: number;
-  /** The peer URLs of members. @default one that answers */
+  /** The peer URLs of the existing members. @default one URL that accepts connections */
   readonly peers?: string;
   readonly settings?: readonly string[];
   readonly port?: number;
-  /** etcd runs there, and so its ports are its own. */
+  /** etcd already runs on the node, so its ports are expected to be in use. */
   readonly runs?: boolean;
 }
 

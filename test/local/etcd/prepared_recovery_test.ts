@@ -1,10 +1,15 @@
-/** What was made ready before the fences is used after them, where it is of the very same data. */
+/**
+ * Recovery data that was prepared before the fences is reused after them, if its source data has not changed.
+ */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 
-/** In place of a real etcd: what it makes ready, and whether a unit runs. */
+/**
+ * Stubs that replace a real etcd. One prepares the recovery data, and the other reports whether the unit is
+ * stopped.
+ */
 const STUBS = `
 etcd_make_ready() { echo made; rm -rf "$2.quorate-next"; mkdir -p "$2.quorate-next/member" && [ "$fails" != yes ]; }
 quorate_stopped() { [ "$runs" != yes ]; }

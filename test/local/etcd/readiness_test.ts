@@ -12,7 +12,7 @@ import { bound } from "../../../src/authoring/testing/subject.ts";
 import { testCa } from "../../files/features/certs/signers.ts";
 import { Host, n1 } from "../../unit/node/host.ts";
 
-/** What one test of a member prints on standard error. */
+/** Runs one readiness test of a member, and returns its standard error. */
 async function said(host: Host, id: string, options: Options = {}): Promise<string> {
   const { service, target } = bound({ plugin: etcd, options });
   const need = service.memberNeeds?.(n1, sampleCluster(target, target.desired)).find((one) => one.id === id);

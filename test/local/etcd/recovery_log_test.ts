@@ -1,4 +1,7 @@
-/** How far a log goes, and that all of it is committed: read and written without etcd, on logs that etcd wrote. */
+/**
+ * Tests how Quorate finds the end of a write-ahead log and marks all its entries as committed, without etcd.
+ * The logs come from real etcd.
+ */
 import assert from "node:assert/strict";
 import { gunzipSync } from "node:zlib";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
@@ -12,7 +15,10 @@ const first = `${folder}/0000000000000000-0000000000000000.wal`;
 const varint = (value: bigint): number[] =>
   value < 128n ? [Number(value)] : [Number(value & 127n) | 128, ...varint(value >> 7n)];
 
-/** CRC-32 with Castagnoli's polynomial, going on from a former one: what etcd keeps of all data in a segment. */
+/**
+ * Continues the CRC-32C checksum `former` over `data`. etcd keeps such a running checksum of all data in a
+ * segment.
+ */
 function sumOf(data: readonly number[], former: number): number {
   let sum = ~former >>> 0;
   for (const byte of data) {
@@ -62,7 +68,7 @@ class Segment {
     );
     return this;
   }
-  /** With the room that etcd sets aside. */
+  /** Returns the segment, followed by the zeros that etcd preallocates. */
   whole(): Uint8Array {
     return Uint8Array.from([...this.bytes, ...new Array<number>(4096).fill(0)]);
   }
@@ -102,7 +108,7 @@ Deno.test("the end of a long log is found, wherever its records begin", async ()
   }
 });
 
-/** Logs that etcd wrote (record.ts): their names say how far they go, as etcd itself said. */
+/** Real logs, recorded by record.ts. Each file name has the last term and index, as etcd reported them. */
 const recorded = [...Deno.readDirSync(new URL("../../unit/etcd/logs", import.meta.url))].map(({ name }) =>
   name
 )

@@ -25,7 +25,8 @@ Deno.test("the revision follows the later of two clocks, unless a known revision
   assert.equal(await next(-1e9, 2e8, 0), 2e13);
   // One clock shows the year 2115.
   assert.deepEqual([await next(3e9, 2e8, 0), await next(2e8, 3e9, 0)], [2e13, 2e13]);
-  // Two restores in a row stay with the clock. A third one that knows of neither is then still ahead.
+  // A second restore in a row adds only a small bump, so the revision stays near the clock. A later restore
+  // that knows of neither still gets a higher revision.
   assert.equal(await next(2e8 + 10, 0, 2e13 + 5), 2e13 + 1e6);
   assert.equal(await next(2e8, 2e8, 3e13), 3e13 + 1e9);
   assert.equal(await next(-5, -5, 0), 50 + 1e9);

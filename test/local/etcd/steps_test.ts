@@ -5,7 +5,7 @@ import { nodeShell } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 
 const member = "713f8a177a8761da";
-/** The first bytes of a write-ahead log that 3.4.23 wrote for that member. */
+/** The first bytes of a write-ahead log that etcd 3.4.23 wrote. */
 const log =
   "040000000000008408041000000000001f00000000000081080110b3b192eb0e1a1508dac39dd4f7c2e29f71108bf8aeb9e1a5c08fa901" +
   "000e00000000000082";

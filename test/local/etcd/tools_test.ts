@@ -1,4 +1,4 @@
-/** The shell function that stands for etcdctl in every step. */
+/** Tests the shell function through which every step calls etcdctl. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { shellFor } from "../../../src/node/shell.ts";

@@ -18,7 +18,10 @@ const { service } = bound({ plugin: kafkaKraft, options: { settings: { "num.io.t
 const CONFIG = "/etc/kafka/controller.properties";
 const ok = (out: string): Asked => ({ code: 0, out, err: "" });
 
-/** `shown` is what systemd says of the unit; `$PWD` in it is the folder of the files. */
+/**
+ * Runs the command in a folder with these files. `shown` is the output of `systemctl show`, in which `$PWD`
+ * stands for that folder.
+ */
 async function ask(command: string, files: Readonly<Record<string, string>>, shown = ""): Promise<Asked> {
   using folder = tempFolder(files);
   const args = [

@@ -8,7 +8,7 @@ export interface MockKafka extends AsyncDisposable {
   readonly port: number;
   /** `HOST:PORT`. */
   readonly address: string;
-  /** In hex, without their sizes. */
+  /** The requests received, in hex and without their size prefix. */
   readonly requests: readonly string[];
 }
 
@@ -16,7 +16,9 @@ export const hexOf = (text: string): string => new TextEncoder().encode(text).to
 export const intOf = (bytes: number, value: number): string =>
   BigInt.asUintN(8 * bytes, BigInt(value)).toString(16).padStart(2 * bytes, "0");
 
-/** `answer` returns the hex of the answer. Undefined closes the connection. */
+/**
+ * Starts a mock Kafka listener. `answer` returns the response in hex, or undefined to close the connection.
+ */
 export function mockKafka(
   answer: (request: string) => string | undefined,
   tls?: Deno.TlsCertifiedKeyPem,

@@ -21,13 +21,13 @@ interface Faults {
   /** Topics with one partition, and its replicas. */
   readonly topics?: Readonly<Record<string, readonly number[]>>;
   readonly folders?: readonly string[];
-  /** The broker that belongs to another cluster. */
+  /** The id of a broker that belongs to another cluster. */
   readonly foreign?: number;
   /** Whether the broker closes the connection, instead of answering this request. */
   readonly closes?: (broker: number, request: string) => boolean;
 }
 
-/** Checks the stop of broker 1 of two. Returns the judgement, and the pauses that were left out. */
+/** Checks whether broker 1 of two may stop. Returns the verdict, and the sleeps that the test skipped. */
 async function judgeStop({ topics = { t: [1, 2] }, folders = [], foreign, closes }: Faults) {
   const metadata = (clusterId: string): string =>
     ANSWER +

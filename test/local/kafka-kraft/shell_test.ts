@@ -89,7 +89,8 @@ Deno.test("a controller's stored vote is deleted only if it is for itself in a l
 });
 
 Deno.test("a torn last batch is cut off, and damage before the end of the index deletes no log", async () => {
-  // 64 bytes: the offset, the length 52, the epoch 3, and the format.
+  // Returns a record batch of 64 bytes, whose header has the offset, the length 52, the epoch 3, and the
+  // format.
   const batch = (offset: number, format = 2) =>
     String.fromCharCode(0, 0, 0, 0, 0, 0, 0, offset, 0, 0, 0, 52, 0, 0, 0, 3, format).padEnd(64, "\0");
   const name = "__cluster_metadata-0/00000000000000000000";

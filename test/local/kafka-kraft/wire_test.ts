@@ -17,15 +17,15 @@ const DESCRIBE = `00370002${HEADER}02135f5f636c75737465725f6d6574616461746102000
 
 const answersOf = ({ quorum }: typeof captured.follower): readonly string[] => quorum.out.trim().split("\n");
 const [FETCH = "", FIRST = "", LAST = ""] = answersOf(captured.follower);
-/** n3 has stopped fetching in these. */
+/** Two recorded quorum responses, from a time when n3 had stopped fetching. */
 const [, BEFORE = "", AFTER = ""] = answersOf(captured.besideDead);
 
-/** It repeats its last answer. */
+/** Starts a mock controller that gives these answers in order, and then repeats the last answer. */
 function answering(...answers: readonly string[]) {
   let next = 0;
   return mockKafka(() => answers[Math.min(next++, answers.length - 1)]);
 }
-/** A controller that names the leader at this port. */
+/** Starts a mock follower, which reports that the leader is at this port. */
 const following = (port: number) =>
   answering(
     FETCH.replace(

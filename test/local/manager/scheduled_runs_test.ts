@@ -7,7 +7,9 @@ import { configFormat } from "../../../src/manager/registry.ts";
 import { asScheduled } from "../../../src/manager/scheduled_runs.ts";
 import { emptyFolder, unreachable } from "../../files/cli/run.ts";
 
-/** The warnings about the last run, as `status` gets them on a machine whose cron applies this folder's config. */
+/**
+ * Returns the warnings of `status` about the last run, on a machine whose cron applies this folder's config.
+ */
 async function lastRunWarnings(dir: string): Promise<readonly string[]> {
   const [path, state] = [`${dir}/quorate.yaml`, "/state"];
   const times = { everyMs: 60_000, limitMs: 60_000 };
@@ -32,7 +34,7 @@ emptyFolder.test("asScheduled() reports a refusal that only the last run has met
   assert.deepEqual(await lastRunWarnings(dir), []);
   assert.equal((await run("apply", "-c", `${dir}/quorate.yaml`)).code, 3);
   assert.match((await lastRunWarnings(dir)).join(), /^the last run, .* ago, was blocked: .*lease/);
-  // A run with nothing to do leaves only this trace.
+  // A run with nothing to do only updates the modification time of its lock file.
   const later = new Date(Date.now() + 60_000);
   Deno.utimeSync(`${dir}/state/locks/metadata`, later, later);
   assert.deepEqual(await lastRunWarnings(dir), []);
@@ -43,7 +45,7 @@ emptyFolder.test("status reports a state directory that cannot be written, and l
   Deno.mkdirSync(`${dir}/state`);
   assert.doesNotMatch((await run("status")).out, /state directory/);
   assert.deepEqual([...Deno.readDirSync(`${dir}/state`)], []);
-  // Not even root can create a file there.
+  // Not even root can create a file under /proc.
   assert.match(
     (await run("status", "--state", "/proc/quorate")).out,
     /Cannot write to the state directory \/proc\/quorate/,

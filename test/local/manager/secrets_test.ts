@@ -25,7 +25,7 @@ function decoded(reply: Reply): { code: number; out: string; err: string } {
 const runIn = async (folder: string, command: Command): Promise<ReturnType<typeof decoded>> =>
   decoded(await hereWithSecrets(folder)(rendered(command), LIMIT));
 
-/** Every node is this machine. */
+/** A fleet that runs the commands of every node on this machine. */
 function localFleet(folder: string, sent: string[] = []): Fleet {
   const unused = (): Promise<never> => Promise.reject(new Error("not used"));
   const run: Fleet["run"] = (_node, script, options) => {

@@ -1,4 +1,7 @@
-/** Data that was made ready takes the place of what lies there, and a crash between any two moves is gone over. */
+/**
+ * Tests how prepared recovery data replaces the old data, and that the replacement resumes after a crash
+ * between any two moves.
+ */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
@@ -40,7 +43,7 @@ onHost.test("activating recovered data writes the latch and sets the old data as
 });
 
 Deno.test("the activation of recovered data resumes after a kill before any of its moves", async () => {
-  // Each of these ends the shell where it would call it; so the moves before it are done, and no other.
+  // Each round replaces one of these commands by a kill of the shell, so only the earlier moves are done.
   const moves = ["quorate_mark_place", "quorate_unmark", "quorate_set_aside", "mv", "rmdir"];
   for (const move of moves) {
     await using host = new Host();

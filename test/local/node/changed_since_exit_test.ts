@@ -1,4 +1,4 @@
-/** Which changed files let the error of a failed start expire. */
+/** Tests which file changes make the error of a failed start obsolete. */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";

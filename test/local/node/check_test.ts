@@ -11,7 +11,7 @@ import { rootTest } from "../../needs.ts";
 
 interface CheckResult {
   readonly facts: NodeFacts;
-  /** What the plugin was given to read. */
+  /** The answers that were passed to the plugin for parsing. */
   readonly asks: Asks;
 }
 
@@ -266,7 +266,10 @@ onHost.test("a node counts as fenced only with its mark, its drop-in and no proc
   assert.equal((await look(host)).facts.fenced, "unknown");
 });
 
-/** A latched host whose data directory is empty, and lies on an XFS disk: its id is the device's number. */
+/**
+ * Returns a host with a latch and an empty data directory on XFS. The id of an XFS file system is its device
+ * number.
+ */
 async function latched(): Promise<Host> {
   const host = new Host();
   host.program(

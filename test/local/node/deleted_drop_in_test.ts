@@ -1,4 +1,4 @@
-/** A deleted drop-in lets the error of a failed start expire. */
+/** Deleting a drop-in makes the error of a failed start obsolete. */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";

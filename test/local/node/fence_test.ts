@@ -3,7 +3,7 @@ import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";
 
-/** Says of a data directory what its file `ids` says. */
+/** A fake `disk_id`, which prints the file `ids` of a data directory. */
 const disk = `disk_id() {
 	[ -e "$1/ids" ] || return 1
 	grep -v broken "$1/ids" && return 0
@@ -207,7 +207,7 @@ onHost.test("quorate_fence remembers data as pristine only once nobody can write
   host.unit({ ActiveState: "active" });
   host.write("stopping", `cp ${host.path("state/metadata/fenced")} ${host.path("then")}\n`);
   const fenced = "quorate=1\nunit=etcd.service\ndecider=n1\n";
-  // Once the fence holds, another one that is broken off forgets nothing.
+  // Once the fence is complete, a repeated fence keeps `pristine` in the mark, even if it is interrupted.
   for (const before of [fenced, `${fenced}pristine=a1\n`]) {
     assert.equal((await fence(host, "decider=n1 pristine=a1")).code, 0);
     assert.equal(host.read("then"), before);
@@ -217,7 +217,7 @@ onHost.test("quorate_fence remembers data as pristine only once nobody can write
 `,
     );
   }
-  // What runs inside a fence may be written to.
+  // A process that runs despite the fence may have accepted writes, so `pristine` is dropped.
   host.unit({ ActiveState: "active" });
   assert.equal((await fence(host, "decider=n1 pristine=a1")).code, 0);
   assert.equal(host.read("then"), fenced);
@@ -288,7 +288,7 @@ onHost.test("quorate_fence fails while a process is left that it may not kill", 
   const { code, err } = await fence(host);
   assert.notEqual(code, 0);
   assert.equal(err, `process ${pid} of etcd.service is left\n`);
-  // The order matters: a fence that could not be finished must not be taken for a person's own stop.
+  // The mark is written first, so that an unfinished fence is not mistaken for a stop by an operator.
   assert.ok(host.list("state/metadata").includes("fenced"));
 });
 

@@ -1,10 +1,16 @@
-/** Programs are installed under a service that goes on running, in a unit that takes all that it needed away. */
+/**
+ * Tests how binaries are installed while the service keeps running. The installation runs in a temporary unit
+ * that cleans up after itself.
+ */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 import { onHost } from "./on_host.ts";
 
-/** As systemd runs a unit of `Type=oneshot`; `RefuseManualStop` is what the drop-in says. */
+/**
+ * A fake systemctl. It runs a unit of `Type=oneshot` as systemd does, and reads `RefuseManualStop` from the
+ * drop-in.
+ */
 const systemctl = {
   start: `
     unit=$root/run/$3

@@ -1,4 +1,7 @@
-/** The runner does not take a lack of memory for a fault of the data, and spares a serving member. */
+/**
+ * The runner of a data copy does not mistake a lack of memory for damaged data, and does not endanger a
+ * serving member.
+ */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { onHost } from "./on_host.ts";

@@ -1,4 +1,6 @@
-/** One table of secrets for every place that hides them, on the manager and on a node. */
+/**
+ * Runs the same table of secrets through all code that masks secrets, on the management node and on a node.
+ */
 import assert from "node:assert/strict";
 import { hideSecrets } from "../../../src/config/secrets.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
@@ -53,7 +55,7 @@ async function asked(host: Host, text: string): Promise<Asks> {
 
 Deno.test("all implementations of masking treat the same names as secret", async () => {
   await using host = new Host();
-  // A number has a harmless form, so only its name can hide it.
+  // The values are plain numbers, so only the name can mark a value as secret.
   const rows = [...SECRET_NAMES, ...OTHER_NAMES].map((name, at) => ({ name, value: String(73100 + at) }));
   const file = host.write("etc/kv.conf", rows.map(({ name, value }) => `${name}=${value}\n`).join(""));
   const asks = await asked(

@@ -147,7 +147,8 @@ onHost.test("quorate_latch records the disk on which it saw the data, even if th
   const fsId = (await run(host, `stat -f -c %i ${host.root}`)).out;
   host.write("by-uuid/u-0", "");
   await host.mount("/srv/my\\040disk", host.path("by-uuid/u-0"));
-  // On another file system than the data, as what a disk that is gone leaves behind.
+  // The data directory is replaced by a link to another file system during the step, as if its disk had been
+  // unmounted.
   const goes = `goes() { echo c1 m1; rm -r "$1" && ln -s /dev/shm "$1"; }`;
   const latch = `${goes}; quorate_latch metadata "${host.root}/data" m1 goes memberId=m1`;
   const { code, err } = await run(host, latch);
@@ -207,7 +208,10 @@ onHost.test("without udev, a disk's UUID is read from the device", async (host) 
   assert.equal(await uuid("tmpfs"), "\n");
 });
 
-/** As uutils 0.8: it writes all disks out if it is given a file, and only says which it is. */
+/**
+ * Installs a `sync` that reports the version of uutils 0.8 and logs its calls. That version flushes all disks
+ * even if it is given one file.
+ */
 const uutils = (host: Host) => {
   host.program(
     "coreutils",

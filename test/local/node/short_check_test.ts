@@ -28,7 +28,10 @@ async function configured(path: string, plugin: string): Promise<readonly [Servi
 const short = (services: readonly Service[], node = n1): string =>
   shortCheckScript(services, node) ?? assert.fail("there is no short check");
 
-/** The most bytes of the first check of a node, of each later one, and of one with all functions. */
+/**
+ * The maximum script size in bytes: for a node's first check, for later checks, and for a check with all
+ * functions.
+ */
 const BUDGETS = [
   { plugin: "etcd", example: "both", first: 45_500, later: 96_000, full: 102_250 },
   { plugin: "zookeeper", example: "both", first: 42_000, later: 84_000, full: 93_500 },
@@ -51,7 +54,10 @@ for (const { plugin, example, first, later, full } of BUDGETS) {
   });
 }
 
-/** Gives the host a running member with data, which no rare function of the core is about. */
+/**
+ * Gives the host a running member with data, so that the check needs none of the core's rarely used
+ * functions.
+ */
 async function runMember(host: Host, env: Readonly<Record<string, string>> = {}): Promise<void> {
   host.unit({ LoadState: "loaded", ActiveState: "active", MainPID: `${await host.start(env)}` });
 }
@@ -120,7 +126,10 @@ onHost.test("a later check is repeated once if it has to read the scripts of a u
   assert.deepEqual(codes, [NEEDS_FULL_CHECK, 0, 0]);
 });
 
-/** Fills a folder with programs that record their name. Nothing has a deadline, because the machine may be busy. */
+/**
+ * Fills a folder with wrappers that log each program call. Timeouts are disabled, because the machine may be
+ * busy.
+ */
 async function recordPrograms(host: Host): Promise<string> {
   const paths = await host.sh(`for one in ${tools.join(" ")} awk bash ls; do command -v "$one"; done`);
   const programs = new Map(
@@ -155,7 +164,7 @@ Deno.test("the check of a healthy etcd member takes one round trip, and starts o
   const { codes, check } = manager(host, { ...etcd, process: host.process }, node, path);
 
   assert.deepEqual([(await check()).view?.linearizable, codes], ["yes", [0]]);
-  // Real etcd costs no readlink: it has several threads, and keeps its log open.
+  // A real etcd needs no readlink calls, because it has several threads and keeps its log open.
   assert.equal(
     host.read("started").trim().split("\n").sort().join(" "),
     "awk base64 bash cat mktemp od readlink readlink readlink rm sed sed sed stat stat stat systemctl timeout timeout timeout timeout",

@@ -1,4 +1,7 @@
-/** The shell of the short form: whose data a directory holds, and what is set aside. */
+/**
+ * Tests the shell functions of short-form plugins: which member owns a data directory, and which data is set
+ * aside.
+ */
 import assert from "node:assert/strict";
 import { type RaftService, raftService, sh } from "quorate";
 import { bound } from "../../../src/authoring/testing/subject.ts";

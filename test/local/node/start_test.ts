@@ -1,9 +1,9 @@
-/** Starts that take long, that fail and that hang: against a systemctl whose start takes as long as a test says. */
+/** Tests slow, failing and hanging starts, against a fake systemctl whose start time the test controls. */
 import assert from "node:assert/strict";
 import { shellFor } from "../../../src/node/shell.ts";
 import { Host } from "../../unit/node/host.ts";
 
-/** As the shell reads it; systemd counts from the same moment. */
+/** The uptime in seconds, as the shell reads it. systemd's monotonic timestamps also count from boot. */
 const uptime = (): number => Math.floor(Number.parseFloat(Deno.readTextFileSync("/proc/uptime")));
 
 /** `start` is what `systemctl start` does; `state` is the unit after it. */
@@ -26,7 +26,7 @@ function starting(start: string, state: Readonly<Record<string, string>> = {}): 
     show: '[ "$4" = --value ] || echo NeedDaemonReload=no',
   });
   host.write("units/multi-user.target.wants/x.service", "");
-  // Nobody waits for a start that takes long, nor between two questions.
+  // Replace `timeout` and `sleep`, so that the test waits neither for a slow start nor between polls.
   host.program("timeout", 'shift; "$@"\n');
   host.program("sleep", "");
   host.program("journalctl", `echo "$*" >${host.root}/journal; echo why it ended\n`);
@@ -107,7 +107,10 @@ Deno.test("the unit's own start timeout is restored after the start", async () =
   assert.deepEqual(changes(host), ["start -- x.service"]);
 });
 
-/** What systemd is told of a start that began so many seconds ago, under a unit with this limit. */
+/**
+ * Returns the timeout settings that Quorate gives systemd for a start that began `age` seconds ago, if the
+ * unit's own timeout is `own`.
+ */
 async function limited(own: string, age: number, more: Readonly<Record<string, string>> = {}) {
   await using host = starting(LONG, {
     TimeoutStartUSec: own,
@@ -254,7 +257,8 @@ Deno.test("data that a recovery prepares inside a mount point does not outdate t
   await using host = new Host();
   host.write("data/member/snap/db", "");
   host.write("data/.quorate-next/member/snap/db", "");
-  // The directory itself and what is prepared in it are newer than the data.
+  // The fake `stat` reports the data directory and the prepared recovery data as newer than the member's
+  // files.
   host.program(
     "stat",
     `shift 3; for path; do case $path in */data | *-next*) echo 900 ;; *) echo 100 ;; esac; done\n`,

@@ -1,4 +1,4 @@
-/** A survey does not take a port that it cannot test for a closed one (S19). */
+/** A survey does not report a port as closed if it could not test the port (S19). */
 import assert from "node:assert/strict";
 import { monitorSurvey } from "../../../plugins/ceph-mon/recovery/survey.ts";
 import { etcdSurvey } from "../../../plugins/etcd/recovery/survey.ts";

@@ -1,4 +1,4 @@
-/** Which user runs a program, and what that user gets from root. Only root can set this up. */
+/** Tests which user runs a program, and what that user inherits from root. The setup needs root. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../plugins/etcd/shell.ts";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";

@@ -1,14 +1,14 @@
-/** Quoting: what is rendered is read by a real shell as the same bytes. */
+/** Tests quoting: a real shell must read each rendered argument back as the same bytes. */
 import assert from "node:assert/strict";
 import fc from "../../fast_check.ts";
 import { type Arg, derived, latesOf, memberId, sh, text } from "../../../src/playbook/dsl/command.ts";
 import { quote, renderCommand } from "../../../src/playbook/dsl/render.ts";
 
-/** What a shell makes of the words of a command. */
+/** Returns the arguments into which a real shell splits the command. */
 async function words(command: string): Promise<readonly string[]> {
   const child = new Deno.Command("sh", { stdin: "piped", stdout: "piped", stderr: "piped" }).spawn();
   const input = child.stdin.getWriter();
-  // As steps reach a node: on standard input, never in argv.
+  // Send the script on standard input and not in argv, which is how steps reach a node.
   await input.write(new TextEncoder().encode(`printf '%s\\0' ${command}\n`));
   await input.close();
   const { code, stdout, stderr } = await child.output();
@@ -23,7 +23,7 @@ const word = fc.oneof(
     maxLength: 8,
   }),
 ).map((w) => w.replaceAll("\0", "").toWellFormed());
-/** Argument and the word that it should be. */
+/** A late value, to be used as one of the test's arguments. */
 const late = derived("value");
 const value = "it's $(late) \n";
 const arg: fc.Arbitrary<readonly [Arg, string]> = fc.oneof(

@@ -1,11 +1,14 @@
-/** Scripts, configs, playbooks and programs that were written for a release go on working with each later one. */
+/**
+ * Checks that scripts, configs, playbooks and programs written for one release keep working with later
+ * releases.
+ */
 import assert from "node:assert/strict";
 import { asText, surface } from "../../unit/released/surface.ts";
 
 const here = new URL("../../unit/released/", import.meta.url);
 const releases = [...Deno.readDirSync(here)].map(({ name }) => name).filter((name) => name.endsWith(".txt"));
 
-/** Each word behind the name that it belongs to: `quorate plan: --output`. */
+/** Splits each line into entries of a name and one word, such as `quorate plan: --output`. */
 const wordsOf = (text: string): readonly string[] =>
   text.trimEnd().split("\n").flatMap((line) => {
     const end = line.indexOf(":") + 1;

@@ -100,7 +100,7 @@ Deno.test("a plan's JSON has no key that the contract does not name", () => {
     ...["schemaVersion", "services", "name", "case", "quorum", "voters", "healthy", "needed", "margin"],
     ...["changes", "node", "member", "exact", "steps", "id", "title", "on", "effect", "command", "skip"],
     ...["quorumAfter", "refusals", "rule", "evidence", "unblock", "actionable"],
-    // The fields of a reason are those of its kind.
+    // The fields of `reason` depend on its `kind`.
     ...["reason", "kind", "of", "removed"],
   ];
   assert.deepEqual([...new Set(keys(planDocument(plans)))].filter((key) => !named.includes(key)), []);

@@ -61,7 +61,7 @@ Deno.test("a negated guard reads as a sentence, and names the node", () => {
 
 Deno.test("the status of five members fits a terminal of 80 by 24, in the order of their names", () => {
   const lines = ink(statusText(fiveMembers), false).trimEnd().split("\n");
-  // The command adds a blank line and the timer's.
+  // `status` adds two more lines: a blank line, and a line about the timer.
   assert.ok(lines.length + 2 <= 24, lines.join("\n"));
   assert.deepEqual(lines.filter((line) => line.length > 80), []);
   const rows = lines.filter((line) => line.includes("healthy  "));

@@ -20,7 +20,10 @@ const service = etcd.bind({
 });
 const generated = { file: "/etc/etcd.env", by: "Ansible", isMarked: true, listsMembers: false };
 
-/** n2 has this value, and the others have that of the config. */
+/**
+ * Returns an observation in which n2 has `value` for the setting, and the other members have the configured
+ * value.
+ */
 function seenWith(value: string, details: (node: string) => object = () => ({ generated })): Observation {
   const nodes = Object.fromEntries(t.nodes.map((node) => [node.name, {
     details: details(node.name),
@@ -50,7 +53,7 @@ Deno.test("a comment at the top of a file names the tool that generates it", asy
   ) {
     const file = host.write("etc/settings", text);
     const { out } = await host.sh(`${ownerShell}\ntell() { printf %s "$2"; }\nquorate_check_owner ${file}`);
-    // This machine may have traces of such a tool.
+    // Ignore the `host` line, because a configuration management tool may be installed on the test machine.
     assert.equal(out.replace(/^host .*/, "").replace(` ${file}`, ""), answer);
   }
 });
@@ -86,7 +89,7 @@ Deno.test("a setting that was reverted twice is not written again, unless an ope
     /ETCD_MAX_WALS on n2 was reverted twice.* set 9, and the node has 5/,
   );
   assert.equal(verdict(round(twice, true)).kind, "change");
-  // Writes that had no effect.
+  // Three writes of the setting, each of which was reverted.
   const failed = [1, 2, 3].reduce<Memory>((memory) => afterCheck(write(memory), service, t, reverted), fresh);
   assert.equal(verdict(failed).kind, "change");
 });

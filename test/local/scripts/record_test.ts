@@ -1,4 +1,4 @@
-/** The record of the long tests in a real git repository, and what follows from it. */
+/** Tests the record of long test runs in a real git repository, and the decisions that are based on it. */
 import assert from "node:assert/strict";
 import { jobsOf } from "../../../scripts/test/jobs.ts";
 import { type Result, resultText, TestRecord } from "../../../scripts/test/record.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { agentKeys } from "../../../src/ssh/builtin/agent.ts";
 
-/** What is read from an agent that gives this answer to every question. */
+/** Returns the keys that Quorate reads from an SSH agent that gives this answer to every request. */
 async function keysFrom(...answer: readonly number[]) {
   const folder = await Deno.makeTempDir();
   const agent = Deno.listen({ transport: "unix", path: `${folder}/agent` });

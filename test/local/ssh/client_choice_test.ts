@@ -9,7 +9,7 @@ import { tempFolder } from "../../unit/temp_folder.ts";
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
 
-/** What is chosen for `db` in a home folder with these files under `.ssh`. */
+/** Returns the SSH client that Quorate chooses for the host `db`, with these files under `~/.ssh`. */
 async function choiceFor(
   files: Readonly<Record<string, string>>,
   options: SshOptions = {},

@@ -1,4 +1,7 @@
-/** A server may say in one piece that a command began, how it ended, and that this is all. */
+/**
+ * An SSH server may send a command's start confirmation, its exit status and the channel close in a single
+ * packet.
+ */
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { NodeSSH } from "node-ssh";
@@ -6,7 +9,10 @@ import { NodeSSH } from "node-ssh";
 import ssh2 from "ssh2";
 import { BuiltIn } from "../../../src/ssh/builtin/client.ts";
 
-/** One in 130 of the keys that ssh2 makes cannot be read by ssh2 itself. */
+/**
+ * Generates a host key. ssh2 cannot parse about 1 in 130 of the keys that it generates, so this function
+ * retries.
+ */
 function hostKey(): string {
   const key = ssh2.utils.generateKeyPairSync("ed25519").private;
   return ssh2.utils.parseKey(key) instanceof Error ? hostKey() : key;

@@ -1,4 +1,4 @@
-/** Logins that are let in and run something else than our program. */
+/** Tests logins that succeed, but run a forced command instead of Quorate's script. */
 import assert from "node:assert/strict";
 import { AnswerReader } from "../../../src/ssh/session/reply_frames.ts";
 import { newTag, runInput } from "../../../src/ssh/session/login_shell_and_sudo.ts";
@@ -7,7 +7,10 @@ import { isTrouble } from "../../../src/ssh/trouble.ts";
 
 const manner = { become: false, maxOutput: 10_000 };
 
-/** What comes of a program whose place another one takes: as sshd does with `command=` in authorized_keys. */
+/**
+ * Runs `command` in place of Quorate's script, as sshd does for `command=` in authorized_keys, and returns
+ * the reply.
+ */
 async function forced(command: string) {
   const tag = newTag();
   const { bytes } = runInput(tag, "echo ran", 5_000);
@@ -41,7 +44,7 @@ Deno.test("a script whose shell was killed is not reported as a refused login", 
   const reader = new AnswerReader(tag, manner.maxOutput);
   reader.stdout(new TextEncoder().encode(`Welcome\n${tag} begin\nhalf`));
   const reply = withoutAnswer({ kind: "exited", code: 137 }, reader.heard(), manner);
-  assert.ok(!isTrouble(reply) && reply.kind === "lost"); // it may still run
+  assert.ok(!isTrouble(reply) && reply.kind === "lost"); // the script may still be running
 });
 
 Deno.test("withoutAnswer() reports an SSH failure if a forced command exits before the script", async () => {

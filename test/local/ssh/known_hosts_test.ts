@@ -7,7 +7,7 @@ import {
   parseKnownHosts,
 } from "../../../src/ssh/builtin/known_hosts.ts";
 
-/** Keys with which nothing can be signed, but which every program takes for keys. */
+/** Returns a well-formed public key that has no private key. */
 const key = (seed: number): string => {
   const type = Buffer.from("ssh-ed25519");
   const length = (value: number) => Buffer.from([0, 0, 0, value]);
@@ -59,7 +59,7 @@ const HOSTS: readonly (readonly [string, number])[] = [
   ["marked", 22],
 ];
 
-/** What ssh-keygen finds for a host: the line numbers. */
+/** Returns the line numbers that `ssh-keygen -F` finds for a host. */
 async function witness(file: string, name: string): Promise<readonly number[]> {
   const { stdout } = await new Deno.Command("ssh-keygen", { args: ["-F", name, "-f", file], stderr: "null" })
     .output();
@@ -148,7 +148,7 @@ Deno.test("plainTypes() lists a host's known key types, but not revoked ones", (
 });
 
 Deno.test("a pattern of many stars is matched quickly", () => {
-  // With backtracking, this would never end.
+  // A matcher that backtracks would never finish on this input.
   assert.equal(matchesPattern("a".repeat(200), `${"*a".repeat(100)}b`), false);
   assert.equal(matchesPattern("abcabc", "*c"), true);
   assert.equal(matchesPattern("a.b", "a?b"), true);

@@ -1,4 +1,4 @@
-/** The command that helps when a host does not take a key yet. */
+/** Tests the command that Quorate suggests when a host does not accept any key yet. */
 import assert from "node:assert/strict";
 import { findEndpoint } from "../../../src/ssh/config/endpoint.ts";
 import { KeyFiles } from "../../../src/ssh/builtin/private_keys.ts";

@@ -1,4 +1,4 @@
-/** What `ssh` itself makes of our arguments, by `ssh -G`. */
+/** Uses `ssh -G` to check how OpenSSH interprets the arguments that Quorate passes. */
 import assert from "node:assert/strict";
 import { findEndpoint, readSurroundings } from "../../../src/ssh/config/endpoint.ts";
 import { masterArgs, masterConfig } from "../../../src/ssh/openssh/arguments.ts";

@@ -12,7 +12,7 @@ import {
 } from "../../../src/ssh/session/login_shell_and_sudo.ts";
 import { tempFolder } from "../../unit/temp_folder.ts";
 
-/** Runs a program as a login shell would, with so much of its bytes. */
+/** Runs the input's command as a login shell would, with `bytes` on standard input. */
 async function run(input: ShellInput, bytes: Uint8Array = input.bytes, env: Record<string, string> = {}) {
   const shell = new Deno.Command("sh", {
     args: ["-c", input.command(false)],
@@ -105,7 +105,7 @@ Deno.test("scripts, files and agents have GNU's time limit where Ubuntu keeps it
       [agent, Buffer.concat([agent.bytes, runFrame(tag, "echo done", 5_000, 0)]), /^done$/m],
     ] as const
   ) assert.match(new TextDecoder().decode((await run(input, bytes, env)).stdout), expected);
-  // The agent also waits for its next frame by it.
+  // The lock agent also uses `timeout` to wait for its next frame.
   assert.equal((await Deno.readTextFile(`${directory.path}/gnu`)).length, "x\n".length * 5);
 });
 

@@ -7,7 +7,7 @@ import {
   sshOptions,
 } from "../../../src/ssh/config/ssh_config.ts";
 
-/** What the OpenSSH client takes from the same text. */
+/** Returns the options that the OpenSSH client reads from this config text. */
 async function witness(text: string, host: string) {
   const file = await Deno.makeTempFile();
   try {
@@ -59,10 +59,10 @@ for (const [name, text] of Object.entries(CONFIGS)) {
       const ours = sshOptions([parseSshConfig(text, () => [])], host);
       const theirs = await witness(text, host);
       for (const keyword of KEYWORDS) {
-        if (ours[keyword] === undefined) continue; // they print defaults, too
+        if (ours[keyword] === undefined) continue; // OpenSSH also prints defaults
         assert.equal(ours[keyword]?.join(" "), theirs[keyword]?.join(" "), `${keyword} of ${host}`);
       }
-      // What they print for a host must be ours, unless it is a default.
+      // Each non-default value that OpenSSH prints for the host must equal Quorate's value.
       const bare = await witness("", host);
       for (const keyword of KEYWORDS) {
         if (theirs[keyword]?.join(" ") === bare[keyword]?.join(" ")) continue;

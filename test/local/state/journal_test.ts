@@ -159,7 +159,7 @@ Deno.test("a run is found in the journal by a prefix of its id, with all its ser
     assert.deepEqual(read.map((r) => r.events), wanted);
   }));
 
-/** Follows while `steps` happen, one at each look; what was seen, in its order. */
+/** Follows the journal, and runs one of `steps` at each poll. Returns the entries seen, in order. */
 async function followed(dir: string, steps: readonly (() => void)[]): Promise<readonly string[]> {
   const stop = new AbortController();
   const left = [...steps];
@@ -190,7 +190,7 @@ Deno.test("following the journal misses no line across any number of rotations",
     const journal = fileJournal(dir);
     const one = (id: string): void =>
       run(id, "a", runs.refused).slice(0, 1).forEach((e) => journal.append(e));
-    // As logrotate does, with `nocreate`.
+    // Rotates the journal as logrotate does with `nocreate`.
     const rotate = (): void => {
       for (let n = 5; n >= 1; n--) {
         const from = n === 1 ? file(dir) : `${file(dir)}.${n - 1}`;

@@ -38,7 +38,7 @@ function assertUntouched(host: Host): void {
 
 const REFUSED = /does not write to \S+ through the link \S+theirs\/\w+, .*chown -h root/;
 
-/** Each way to write returns its error, or "". */
+/** The ways to write a file. Each function returns its error message, or "" on success. */
 const ways: Readonly<Record<string, (host: Host, path: string) => Promise<string>>> = {
   async publish(host, file) {
     const subject = { service: {}, target: target("n1"), format: defaultInventory("kv") };

@@ -174,7 +174,7 @@ Deno.test("an unwritable state file is reported before a change, even if its dir
     assert.match(await store.trouble() ?? "", /^Cannot write \S+\/memory\/\.probe-metadata: /);
   }));
 
-/** A file system of its own with so many KiB, of which nothing stays; needs root. */
+/** Runs the test on a temporary tmpfs of `kib` KiB. Needs root. */
 async function onTmpfs(kib: number, test: (dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   const run = async (program: string, ...args: string[]) => {

@@ -6,7 +6,10 @@ import boot from "../../../src/supervisors/systemd/boot.sh" with { type: "text" 
 import { systemd } from "../../../src/supervisors/systemd/mod.ts";
 import { answered, Host, n1, service } from "../../unit/node/host.ts";
 
-/** `target`: what systemd shows of kv.target, which wants the unit. The unit also wants the target. */
+/**
+ * `target` is the output of `systemctl show` for kv.target, which wants the unit. The unit also wants the
+ * target.
+ */
 async function atBoot(target: string, link?: string): Promise<readonly [number, string]> {
   await using host = new Host();
   if (link !== undefined) host.write(`links/${link}`, "");

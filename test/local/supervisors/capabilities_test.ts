@@ -1,4 +1,7 @@
-/** What Quorate calls under a supervisor follows from its capabilities, and a read-only restart preflight starts nothing. */
+/**
+ * A supervisor's capabilities decide which functions Quorate calls. A read-only restart preflight starts
+ * nothing.
+ */
 import assert from "node:assert/strict";
 import { type Service, sh, type Supervisor } from "../../../mod.ts";
 import { preambleFor } from "../../../src/node/shell.ts";
@@ -12,7 +15,7 @@ import { Host, n1 } from "../../unit/node/host.ts";
 const seen = cluster(target("n1"), "n1");
 const defining = (bodies: Readonly<Record<string, string>>): string =>
   Object.entries(bodies).map(([name, body]) => `${name}() {\n${body}\n}\n`).join("");
-/** Each of these functions prints its name. */
+/** Defines shell functions that each print their own name. */
 const saying = (...names: readonly string[]): string =>
   defining(Object.fromEntries(names.map((name) => [name, `echo ${name}`])));
 const supervisorOf = (shell: string): Supervisor => ({ shell, programs: [], read: systemd.read });

@@ -161,7 +161,8 @@ Deno.test("data inside the container is reported before any obstacle whose fix i
       /^\/data is inside the container.* erases .*\ndo not restart .*--volume \/data:\/data .*\nvolatile\n$/,
     );
   }
-  // https://github.com/etcd-io/etcd/issues/2780: the advised rebuild also needs the host's network.
+  // The advised command to recreate the container must also use the host's network:
+  // https://github.com/etcd-io/etcd/issues/2780
   assert.match(await obstacle("-p 1:1", "/data"), /--volume .* --network=host /);
   assert.doesNotMatch(await obstacle("--network host", "/data"), /--network/);
   assert.match(

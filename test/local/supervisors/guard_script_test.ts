@@ -7,7 +7,10 @@ import { preambleFor } from "../../../src/node/shell.ts";
 import type { Launch } from "../../../src/playbook/contract/launch.ts";
 import { Host, service } from "../../unit/node/host.ts";
 
-/** `~` is the host's folder, and `@` the data directory. The file is `~/env`, `~/start`, `~/zoo.cfg` and `~/a.properties`. */
+/**
+ * A start setup. In its fields, `~` stands for the host's folder, and `@` for the data directory. Its file is
+ * written as `~/env`, `~/start`, `~/zoo.cfg` and `~/a.properties`.
+ */
 interface Setup {
   readonly command: string;
   readonly file?: string;
@@ -39,7 +42,7 @@ async function install(host: Host, launch: Launch): Promise<void> {
   assert.deepEqual([code, err], [0, ""]);
 }
 
-/** Why the guard prevents the start, or nothing. */
+/** Runs the start guard, and returns its error message if it prevents the start. */
 async function objection(host: Host): Promise<string> {
   const { code, err } = await host.sh("sh state/.guard/etcd.service");
   assert.equal(code, err === "" ? 0 : 3, err);

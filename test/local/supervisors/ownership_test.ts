@@ -1,4 +1,4 @@
-/** Whose a stopped unit is. test/lab/own_unit_test.ts has the running ones. */
+/** Tests which service owns a stopped unit. test/lab/own_unit_test.ts covers running units. */
 import assert from "node:assert/strict";
 import { preambleFor } from "../../../src/node/shell.ts";
 import { readAsks } from "../../../src/node/parse.ts";

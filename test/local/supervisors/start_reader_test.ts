@@ -1,4 +1,7 @@
-/** The reader of units and processes. stopped_units_test.ts has its reading of wrappers. */
+/**
+ * Tests how Quorate reads the start command of units and processes. stopped_units_test.ts covers wrapper
+ * scripts.
+ */
 import assert from "node:assert/strict";
 import etcdProbe from "../../../plugins/etcd/adopt/probe.sh" with { type: "text" };
 import { readEnvFile } from "../../../plugins/etcd/settings/envfile.ts";
@@ -20,7 +23,7 @@ for (const { form, text, value } of ENVIRONMENT_SAMPLES) {
     await using host = new Host();
     const printed = await output(host, `start_file_variables '${host.write("my env", text)}'; echo --`);
     assert.equal(parseMemberStart(printed).variables.A, value);
-    // envfile_test.ts has the one intended difference.
+    // Quorate deliberately differs from systemd on this sample; see envfile_test.ts.
     if (form === "a quote that is never closed") return;
     assert.equal(readEnvFile(text).A?.replaceAll("\n", " "), value);
   });

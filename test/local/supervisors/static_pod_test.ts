@@ -8,7 +8,10 @@ import { staticPod } from "../../../src/supervisors/static_pod/mod.ts";
 import { Host, n1, type Ran, service } from "../../unit/node/host.ts";
 import { supervisorContract } from "../../unit/supervisors/contract.ts";
 
-/** Runs `sleep 600` while the manifest is in its folder, or exits at once if the manifest says `crash`. */
+/**
+ * A node with a fake kubelet. Its pod runs `sleep 600` while the manifest is in place, or exits at once if
+ * the manifest contains `crash`.
+ */
 class Node implements AsyncDisposable {
   readonly host = new Host();
   readonly service: Service;

@@ -7,7 +7,10 @@ const ETCD = "^([^ ]*/)?etcd( -| $)";
 const execStart = (argv: string): string =>
   `ExecStart={ path=x ; argv[]=${argv} ; ignore_errors=no ; pid=0 }`;
 
-/** `DIR` stands for the folder that has the files. Undefined if the unit does not run the command. */
+/**
+ * Reads how a stopped unit starts the command, or returns undefined if the unit does not run it. `DIR` stands
+ * for the folder with the files.
+ */
 async function read(shown: string, files: Readonly<Record<string, string>> = {}, command = ETCD) {
   using folder = tempFolder();
   const placed = (text: string): string => text.replaceAll("DIR/", `${folder.path}/`);

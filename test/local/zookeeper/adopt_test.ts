@@ -1,4 +1,4 @@
-/** What the probe sees on a host, and that it is read. */
+/** Tests what ZooKeeper's adoption probe finds on a host, and how its output is parsed. */
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
 import { probeScript } from "../../../src/node/check.ts";
@@ -7,7 +7,10 @@ import type { Asks } from "../../../src/playbook/contract/plugin.ts";
 import { Host } from "../../unit/node/host.ts";
 import { shellFor } from "../../../src/node/shell.ts";
 
-/** The probe on a host whose "java" has a name of its own, and whose servers are its processes of two arguments. */
+/**
+ * Runs the probe on a fake host. The host's `sleep 600` processes, which have a unique name, stand in for
+ * ZooKeeper's JVMs.
+ */
 async function probed(host: Host): Promise<Asks> {
   const text = probeScript([{ name: "zookeeper", probe: zookeeper.adopt?.probe ?? "" }])
     .replace("quorate_processes java", `quorate_processes ${host.process}`)
@@ -78,7 +81,7 @@ Deno.test("ZooKeeper's probe reads the current and former lists and myid, but no
     await run('zk_read_member() { echo "$*"; }\nzk_session_of 77 2; zk_session_of 77 1'),
     "localhost 8\nlocalhost 7\n",
   );
-  // Where clients need TLS, so does the look.
+  // If a server accepts clients only over TLS, the probe must use TLS too.
   host.write("lists.78.out", "server.1=a:1:2\n");
   host.write("config.78.out", "secureClientPort = 9\n");
   host.write("config.79.out", "secureClientPort=9\nclientPort=6\n");

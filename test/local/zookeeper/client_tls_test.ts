@@ -1,4 +1,4 @@
-/** Servers whose clients need TLS: how they are asked, and what is written for them. */
+/** Tests servers that require TLS from clients: how Quorate queries them, and which settings it writes. */
 import assert from "node:assert/strict";
 import { firstSettings } from "../../../plugins/zookeeper/settings/drift.ts";
 import { serverLine, serverSpec } from "../../../plugins/zookeeper/options.ts";
@@ -12,7 +12,9 @@ import { nodes, options } from "../../unit/zookeeper/options.ts";
 
 const secure = { ...options, clientTls: true, clientPort: 2281 };
 
-/** A host whose openssl says this, and fails so. */
+/**
+ * Returns a host whose fake openssl prints `says`, writes `trouble` to standard error, and exits with `code`.
+ */
 function hostWith(says: string, trouble = "", code = 0): Host {
   const host = new Host();
   host.program(

@@ -1,4 +1,7 @@
-/** Shell functions that keep zoo.cfg, on folders of this machine: what an operator wrote there stays. */
+/**
+ * Tests the shell functions that edit zoo.cfg, in local folders. Lines that an operator wrote must be
+ * preserved.
+ */
 import assert from "node:assert/strict";
 import { userInfo } from "node:os";
 import { readProperties } from "../../../plugins/zookeeper/check/member_list.ts";
@@ -13,13 +16,14 @@ import { rootTest } from "../../needs.ts";
 Deno.test("a first start deletes the lists of an earlier membership, and keeps other settings", async () => {
   await using host = new Host();
   host.unit({ User: userInfo().username, ActiveState: "inactive" });
-  // As it lies ready on a new host; ZooKeeper does not start where two files name servers.
+  // A zoo.cfg that is already on a new host. Its server lines must go, because ZooKeeper does not start if
+  // two files list servers.
   const prepared = "server.1 = a\n  group.1=1:2\nweight.1=1\nclientPort 2181\nclientPortAddress=10.0.0.4\n";
   host.write("etc/zoo.cfg", `maxClientCnxns=7\n${prepared}tickTime=3000\n`);
   host.write("etc/zoo.cfg.dynamic.100000009", "server.9=x");
   host.write("data/initialize", "");
   const dirs = `${host.path("data")} ${host.path("etc/zoo.cfg")}`;
-  // The unit's user is all that is asked of systemctl here.
+  // These functions ask systemctl only for the unit's user.
   host.unit({ User: userInfo().username });
   const { code, err } = await run(
     host,
@@ -46,7 +50,8 @@ Deno.test("a lost zoo.cfg that is written in part still counts as lost: dataDir 
     await host.sh(`mkdir -p ${host.path("data")} ${host.path("etc")}`);
     assert.equal((await run(host, `${cutOff}\n${command} ${words}`)).code, 9);
     assert.equal(host.read(`etc/${file}`), "server.1=a\n");
-    // A server that runs without it has to be restarted, also if nobody comes to that now.
+    // A server that is running without its zoo.cfg is marked for a restart, in case this run does not get
+    // that far.
     assert.equal((await run(host, `zk_set kv ${config} && ${command} ${words}`)).code, 0);
     assert.match(host.read("etc/zoo.cfg"), /^dataDir=\/data$/m);
     assert.deepEqual(host.list("state/kv"), ["restart"]);

@@ -1,4 +1,4 @@
-/** What docs/zookeeper.md has a person type on a node, on a folder of this machine. */
+/** Runs the commands that docs/zookeeper.md asks an operator to type on a node, in a local folder. */
 import assert from "node:assert/strict";
 import { readName } from "../../../plugins/zookeeper/check/member_list.ts";
 import { zookeeperOptions } from "../../../plugins/zookeeper/options_spec.ts";
@@ -10,7 +10,10 @@ import { run } from "./host.ts";
 
 const page = await Deno.readTextFile(new URL("../../../docs/zookeeper.md", import.meta.url));
 
-/** The blocks of a section, typed one after the other; all that they write comes to lie in the host's folder. */
+/**
+ * Runs the shell blocks of a section in order. All paths that they write to are redirected into the host's
+ * folder.
+ */
 async function typed(host: Host, heading: string): Promise<void> {
   const blocks = shellOf(page).filter((s) => s.heading === heading);
   assert.equal(blocks.length, 2);

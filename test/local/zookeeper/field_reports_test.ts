@@ -15,7 +15,7 @@ const latchOf = (id: number) => answered(`quorate=1\nmemberId=${id}\n`);
 const ABSENT = answered("", 1);
 const MYID = `${options.dataDir}/myid`;
 
-/** The causes that the check of n2 finds, each with its cure. */
+/** Returns the causes that the check of n2 finds, each with its fix. */
 const causes = (asks: Asks): string =>
   readZooKeeper(asks, options, nodes, n2).notices
     .flatMap(({ text, cure }) => cure === undefined ? [] : `${text} => ${cure}`).join("\n");

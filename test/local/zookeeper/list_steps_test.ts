@@ -1,4 +1,4 @@
-/** Shell functions for lists of servers that stand in files, on folders of this machine. */
+/** Tests the shell functions for static server lists, in local folders. */
 import assert from "node:assert/strict";
 import { Host, type Ran } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
@@ -91,28 +91,28 @@ Deno.test("a static server's first start gets a complete zoo.cfg that includes i
   assert.deepEqual(host.list("data"), ["myid", "quorate-ensemble"], "nobody without data may vote");
 });
 
-// ---- who can be spared -------------------------------------------------------------------------------------------
+// ---- which server may be restarted ----
 
 interface Told {
-  /** Ids of those that serve, and who of them leads. */
+  /** The ids of the servers that are serving. */
   readonly serve: readonly number[];
   readonly leads: number;
   /** The server that runs as an observer. */
   readonly observer?: number;
   /** The server that does not report its mode. */
   readonly silent?: number;
-  /** Who leads once the server of this node has stopped. @default the same */
+  /** The leader after this node's server has stopped. @default the current leader */
   readonly heir?: number;
-  /** What the server of this node says of itself. @default its mode */
+  /** The answer of this node's server to `srvr`. @default its mode */
   readonly srvr?: string;
-  /** Something listens on its port, at whatever address. @default false */
+  /** A process listens on the server's port, on any address. @default false */
   readonly listens?: boolean;
-  /** Lists of the servers that go by another one than 1 to 4. */
+  /** The running list of each server whose list is not servers 1 to 4. */
   readonly lists?: Readonly<Record<number, readonly number[]>>;
-  /** Of those that do not let `conf` through: their lists in /zookeeper/config. */
+  /** The list in /zookeeper/config, for each server whose whitelist blocks `conf`. */
   readonly config?: Readonly<Record<number, readonly number[]>>;
 }
-/** The servers of an ensemble tell this; the one of this node is 1. */
+/** Runs the restart of server 1, which is on this node, in an ensemble whose servers give these answers. */
 async function spared(
   { serve, leads, observer = 0, silent = 0, heir = leads, srvr, listens = false, lists = {}, config = {} }:
     Told,
@@ -158,7 +158,7 @@ Deno.test("a server is restarted with a new list only if the others have a major
     0,
     "restart",
   ]);
-  // Of the four that all count two would be left.
+  // All servers still count four voters, and only two would remain during the restart.
   const one = await spared({ serve: [1, 2, 3], leads: 2 }, 1, list(1, 2, 3));
   assert.deepEqual([one.code, one.out], [1, ""]);
   assert.match(one.err, /not yet spared: without it serve 2 3/);
@@ -213,7 +213,9 @@ Deno.test("a stopped leader starts again after another server leads, if any can 
   assert.equal(await restarted({ lists: { 1: [] } }), "restart", "it does not tell its list");
 });
 
-/** Restarts a leader. From its stop on the other server answers this. */
+/**
+ * Restarts a leader. After the leader's stop, the shell code `heir` gives the answers of the other server.
+ */
 const deposed = (host: Host, heir: string) =>
   run(
     host,
@@ -245,7 +247,7 @@ Deno.test("a leader is killed through its unit without failing it, and later sto
 Deno.test("a leader that was stopped for another one is started again whatever signal ends the session", async () => {
   for (const signal of ["HUP", "INT", "TERM"]) {
     await using host = new Host();
-    // The shell that waits, and the one that called it.
+    // The fake `sleep` sends the signal to the waiting shell and to its parent.
     host.program("sleep", `read -r _ _ _ caller _ </proc/$PPID/stat; kill -${signal} $PPID $caller`);
     await deposed(host, `[ ! -e ${host.path("asked")} ] || echo Mode: leader; : >${host.path("asked")}`);
     assert.deepEqual(host.calls(), RESTARTED, signal);
@@ -304,7 +306,8 @@ Deno.test("a server list is read completely from a session, whatever bytes prece
 });
 
 Deno.test("no server is restarted while a running list is unknown", async () => {
-  // What is shown in a session may be old (`readLists`): it is asked for only where conf is not let through.
+  // The list in /zookeeper/config may be stale (see `readLists`), so it is used only if the whitelist blocks
+  // `conf`.
   const config = { 1: [1, 2, 3], 2: [1, 2, 3], 3: [1, 2, 3] };
   for (const silent of [1, 2, 3]) {
     const lists = { 1: [1, 2, 3], 2: [1, 2, 3], 3: [1, 2, 3], [silent]: [] };
@@ -339,7 +342,10 @@ Deno.test("a leader that is to go is not stopped where the others hold no majori
 
 // ---- /quorate ----------------------------------------------------------------------------------------------------
 
-/** A session's bytes as hexadecimal digits: the hello, /quorate that was written `version` times, and the rest. */
+/**
+ * Returns a session's bytes in hex: the handshake, the znode /quorate with this text and version, and the
+ * remaining answers.
+ */
 function sessionHex(text: string, version: number): string {
   const int = (value: number) => value.toString(16).padStart(8, "0");
   const packet = (body: string) => int(body.length / 2) + body;
@@ -373,7 +379,7 @@ Deno.test("the ACL of /quorate comes from the auth file, or from the unit's supe
     else host.unit(unit);
     const own =
       "zk_running() { echo server.1=a:1:2; echo server.4=b:1:2; }\nzk_name() { printf '%s|' \"$@\"; }\n";
-    // Paths of the state are moved in what is run alone.
+    // The test host redirects /var/lib/quorate only in scripts, so redirect it in the unit too.
     host.write("unit", host.read("unit").replaceAll("/var/lib/quorate", host.path("state")));
     const { code, out } = await run(host, `${own}zk_port=2181\nzk_name_static abc kv zk.service ${acl}`);
     return `${code} ${out}`;

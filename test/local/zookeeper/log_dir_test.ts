@@ -1,4 +1,7 @@
-/** A server whose transaction log has a directory of its own: both parts are one thing, and either can be lost alone. */
+/**
+ * Tests a server with a separate `dataLogDir`. The two directories form one data set, and either can be lost
+ * alone.
+ */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { checkScript } from "../../../src/node/check.ts";
@@ -58,7 +61,7 @@ Deno.test("ZooKeeper's data needs both snapshots and a log, and is blank if one 
         { ...whole, "log/notes": "" },
         "2 /log holds what is not ZooKeeper's: notes; move that out of the directory",
       ],
-      // As it lies ready after a recovery, until the first start.
+      // The data as a recovery leaves it, before the first start.
       [{ ...named, ...snapshot, "data/version-2/log.1": "" }, "0 abc 3"],
     ] as const
   ) {

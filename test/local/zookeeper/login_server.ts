@@ -1,6 +1,6 @@
 /**
- * A server that takes only clients who log in with SASL (DIGEST-MD5), as Apache's release does: it speaks as much of ZooKeeper's
- * protocol as a look needs.
+ * A mock ZooKeeper server that requires SASL (DIGEST-MD5) logins, like Apache's release. It implements only
+ * the part of the protocol that the node check uses.
  *
  * @module
  */
@@ -8,21 +8,24 @@ import { createHash } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 
 export interface LoginServerOptions {
-  /** Names and passwords; without any, it wants Kerberos, unless it is `open`. */
+  /** User names and their passwords. Without users, the server requires Kerberos, unless `open` is set. */
   readonly users: Readonly<Record<string, string>>;
-  /** Who may do everything. */
+  /** The user who has all permissions. */
   readonly superUser?: string;
-  /** Who may write `/zookeeper/config` besides. */
+  /** Another user who may write `/zookeeper/config`. */
   readonly writer?: string;
-  /** Nobody can log in, and nobody has to. */
+  /** The server neither supports nor requires a login. */
   readonly open?: boolean;
-  /** It dies in the middle of a login. */
+  /** The server dies in the middle of a login. */
   readonly dies?: boolean;
-  /** It finds no majority. */
+  /** The server has no quorum. */
   readonly silent?: boolean;
-  /** It hangs up on everybody, as it does on too many clients. */
+  /** The server closes every connection, as ZooKeeper does when it has too many clients. */
   readonly full?: boolean;
-  /** It is slow to open a session, and answers a login that arrives meanwhile first, as ZooKeeper can with Netty. */
+  /**
+   * The server is slow to open a session, and first answers a login that arrives meanwhile. ZooKeeper with
+   * Netty can do that.
+   */
   readonly slow?: boolean;
 }
 
@@ -40,7 +43,7 @@ const text = (value: string): readonly number[] => {
 export class LoginServer implements AsyncDisposable {
   readonly #listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   readonly #ended: Promise<void>;
-  /** All that clients said, as text. */
+  /** Everything that clients have sent, as text. */
   heard = "";
 
   constructor(readonly options: LoginServerOptions) {
@@ -136,7 +139,7 @@ export class LoginServer implements AsyncDisposable {
       : [];
   }
 
-  /** RFC 2831, with what the server itself knows of the password. */
+  /** Verifies a client's DIGEST-MD5 response against the stored password (RFC 2831). */
   #isRight(token: string): boolean {
     const of = (key: string) => new RegExp(`(?:^|,)${key}="?([^",]*)`).exec(token)?.[1] ?? "";
     const name = nameIn(token);
@@ -161,7 +164,7 @@ export class LoginServer implements AsyncDisposable {
 const nameIn = (token: string): string =>
   (/username="((?:[^"\\]|\\.)*)"/.exec(token)?.[1] ?? "").replace(/\\(.)/g, "$1");
 
-/** What a client sends: packets without their length, and a four-letter word as text. */
+/** Yields what a client sends: each packet without its length prefix, or a four-letter word as text. */
 async function* packets(connection: Deno.Conn): AsyncGenerator<Uint8Array<ArrayBuffer> | string, void> {
   let rest = new Uint8Array(0);
   const chunk = new Uint8Array(4096);

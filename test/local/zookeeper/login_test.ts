@@ -1,4 +1,4 @@
-/** Servers whose clients must log in with SASL: how Quorate does, and what it says where it cannot. */
+/** Tests how Quorate logs in to servers that require SASL, and what it reports if it cannot. */
 import assert from "node:assert/strict";
 import { readPeers, readZooKeeper } from "../../../plugins/zookeeper/check/read.ts";
 import { readSession } from "../../../plugins/zookeeper/check/session.ts";
@@ -19,12 +19,12 @@ Client {
   username="${user}" password = "${password}";
 };\n`;
 
-/** All that a login starts. */
+/** All programs that a login runs. */
 const PROGRAMS = "awk bash cat cut dd md5sum mkfifo mktemp od printf rm sed timeout tr".split(" ");
 
 /**
- * What the look of a host at this server says, with this JAAS file. `seen`: what a process list shows of these programs, with the
- * variables of each process.
+ * Runs the node check against this server, with this JAAS file. In the result, `seen` has the arguments and
+ * the environment of each call of `programs`.
  */
 async function look(
   server: LoginServerOptions,

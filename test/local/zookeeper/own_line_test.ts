@@ -69,7 +69,9 @@ Deno.test("a wildcard is resolved from the record or other servers' lists, and s
   );
 });
 
-/** zoo.cfg of server 1 after it got this list. The name `self` resolves to 127.0.1.1. */
+/**
+ * Returns the zoo.cfg of server 1 after `servers` was written to it. The name `self` resolves to 127.0.1.1.
+ */
 async function written(before: string, servers: string, prefix = ""): Promise<string> {
   await using host = new Host();
   host.program("getent", 'case $* in *" self") echo "127.0.1.1 STREAM self" ;; *) exit 2 ;; esac');

@@ -37,7 +37,7 @@ const factsOf = (found: Found) => ({
   settings: Object.fromEntries(KEYS.flatMap((key) => found[key] === undefined ? [] : [[key, found[key]]])),
   details: found,
 });
-/** Three servers of ids 1 to 3, whose nodes tell this. */
+/** Returns an observation of servers 1 to 3, whose nodes all report `found`. */
 function seenWith(found: Found, n4: Partial<NodeFacts> = {}): Observation {
   const seen = sampleCluster(target, nodes.slice(0, 3));
   const members = seen.members.map((m, index) => ({
@@ -52,7 +52,7 @@ function seenWith(found: Found, n4: Partial<NodeFacts> = {}): Observation {
   const facts = Object.entries(seen.nodes).map(([name, f]) => [name, told(name, f)] as const);
   return { ...seen, members, nodes: Object.fromEntries(facts) };
 }
-/** What a refusal finds unsupported. */
+/** Returns the name of the unsupported feature in a refusal. */
 const whatOf = (stop: Refusal | undefined): string | undefined =>
   stop?.reason?.kind === "unsupported" ? stop.reason.what : undefined;
 const named = { highest: "3", listVersion: "100000000", reconfigEnabled: "true" };
@@ -178,7 +178,7 @@ Deno.test("members are not changed where servers run without reconfiguration, or
   assert.equal(why({ ...named, reconfigEnabled: "false" }), "reconfigDisabled");
   assert.equal(why({ reconfigEnabled: "true", listVersion: "1" }), "idsNotWritten");
   assert.equal(why({ ...named, highest: "255" }), "allIdsGiven");
-  // A bootstrap that was broken off has written no ids yet.
+  // An interrupted bootstrap has not recorded any ids yet.
   const begun = seenWith({ listVersion: "1" });
   const remove = { case: "remove", member: first } as const;
   const inFiles = { ...options, membership: "static" } as const;
@@ -324,7 +324,7 @@ Deno.test("an adopted ensemble gets its name once, with the first latch, while a
   const o = { ...options, ensemble: "abc 9" };
   const service = zookeeper.bind({ name: "kv", options: o, nodes });
   const told = seenWith({ unnamed: true, listVersion: "1", reconfigEnabled: "true" });
-  /** The server of a node says who it is. */
+  /** The facts of a node whose server reports this member id. */
   const heard = (memberId: string | undefined): Partial<NodeFacts> => ({
     view: memberId === undefined ? undefined : view({ identity: { clusterId: "abc", memberId } }),
   });

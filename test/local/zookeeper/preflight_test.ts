@@ -1,4 +1,4 @@
-/** What a node says before it takes a dead member's seat: whether ZooKeeper would start there (S12). */
+/** Tests the join preflight (S12): whether ZooKeeper would start on the node that replaces a dead member. */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { preflightRefusal } from "../../../src/engine/steps/failed_preflight.ts";
@@ -6,7 +6,7 @@ import { nodeShell } from "../../../src/node/shell.ts";
 import { node, preflightOn, run, sh, step } from "../../../mod.ts";
 import { Host, n1 } from "../../unit/node/host.ts";
 
-/** systemd: what it knows of the unit, and a service that ends at once. */
+/** A fake systemctl, which describes the unit and starts a service that exits at once. */
 const SYSTEMCTL = {
   "--version": 'exec echo "systemd $(cat $root/version) (deb)"',
   cat: "printf '[Service]\\nExecStart=/bin/java\\n'",
@@ -21,11 +21,11 @@ const SYSTEMCTL = {
 
 interface Node {
   readonly systemd?: number;
-  /** What the service says before it ends. */
+  /** The output of the service before it exits. */
   readonly says?: string;
   readonly config?: string;
   readonly peer?: string;
-  /** What systemd knows of the unit. */
+  /** The unit's properties in `systemctl show`. */
   readonly shown?: Readonly<Record<string, string>>;
 }
 

@@ -117,7 +117,7 @@ Deno.test("where sessions are local, a session proves no majority", () => {
   );
 });
 
-/** The session of a follower, /quorate not being there: error -101 and no data. */
+/** A follower's session in which /quorate does not exist: error -101 and no data. */
 function withoutName(): Asked {
   const hex = hexOf("follower");
   const hello = hex.slice(0, 8 + 2 * parseInt(hex.slice(0, 8), 16));
@@ -145,7 +145,7 @@ Deno.test("only an ensemble that is being formed takes its name from the disk if
   assert.match(hollow.view?.trouble ?? "", /without the znode \/quorate/);
 });
 
-/** A follower's answers as in an ensemble that others built and nobody has named. */
+/** A follower's answers in an ensemble that was built without Quorate, and so has no ensemble name. */
 const unnamedAnswers = (): Asks => ({
   ...answers("follower"),
   read: withoutName(),
@@ -168,7 +168,8 @@ Deno.test("an unnamed ensemble takes its name from the options, unless a server 
     [true, undefined],
     "no id is given by it yet",
   );
-  // Who was told a name once lacks /quorate: S3 must not take a new ensemble for it, or a hollow server for a whole one.
+  // A server that once had an ensemble name must not count as unnamed if /quorate is missing. Otherwise S3
+  // would accept a new ensemble, or a server that has lost its data.
   for (
     const told of [
       { latch: said("quorate=1\n") },
@@ -227,7 +228,7 @@ Deno.test("a truncated, refused or garbled session yields no answer", () => {
     assert.ok(cut === undefined || typeof cut.config === "object" && cut.config.text === config.text);
   }
   assert.equal(readSession("0".repeat(hex.length)), undefined);
-  // Timeout 0: the server lets nobody in.
+  // A session timeout of 0 means that the server has rejected the session.
   assert.equal(readSession(hex.slice(0, 16) + "00000000" + hex.slice(24)), undefined);
   assert.equal(readSession("not hex"), undefined);
 });

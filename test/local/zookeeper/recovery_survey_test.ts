@@ -1,4 +1,7 @@
-/** How far an ensemble's data goes, and what a snapshot of it holds: read without ZooKeeper. */
+/**
+ * Tests how Quorate finds the last transaction on a server's disk, and the contents of a snapshot, without
+ * ZooKeeper.
+ */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../plugins/zookeeper/shell.ts";
 import { cannotRestore, readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
@@ -103,7 +106,10 @@ Deno.test("a survey counts a host as answering unless it is proven that nothing 
   assert.deepEqual(answers.map(ready), ["new", "none", "unknown", "unknown"]);
 });
 
-/** What ZooKeeper is told when it replays data, and who it is from then on. `given`: the id in `/quorate`. */
+/**
+ * Replays data, and returns the commands that ZooKeeper receives and the server's new identity. `given` is
+ * the highest id recorded in `/quorate`.
+ */
 async function replayed(
   { highest = 3, given, own, jvm = "", settings = "reconfigEnabled=true", client = ";0.0.0.0:2181" }: {
     readonly highest?: number;
@@ -175,7 +181,7 @@ Deno.test("a static ensemble without /quorate gets one that the user of options.
     (await replayed({ settings, own: "digest kv:secret\n" })).told,
     `addauth digest kv:secret\ncreate /quorate "new 13 ${list}" world:anyone:r,auth::rwa\n`,
   );
-  // ZooKeeper ends a session whose credentials it cannot read, and here nothing asks for them.
+  // ZooKeeper closes a session whose credentials it cannot parse. None are needed here, so none are sent.
   const dynamic = await replayed({ own: "theirs kv:secret\n" });
   assert.equal(dynamic.told, `create /quorate "new 13" world:anyone:r\n`);
 });
@@ -185,7 +191,7 @@ Deno.test("a static ensemble without /quorate gets one that the user of options.
 const ABOUT =
   "zookeeper=3.8.0\nserver.1=10.90.132.11:2888:3888:participant;0.0.0.0:2181\nversion=100000000\n";
 
-/** Packs what a node has as `zk_backup` does. */
+/** Writes the files on the host, and archives them as `zk_backup` does. */
 async function packed(host: Host, files: Readonly<Record<string, Uint8Array | string>>): Promise<string> {
   for (const [name, content] of Object.entries(files)) host.write(`data/${name}`, content);
   const made = await run(
@@ -231,7 +237,7 @@ Deno.test("a ZooKeeper snapshot yields its zxid, its version and its ensemble", 
 Deno.test("holes of a log are read as zeros, wherever they are", async () => {
   await using host = new Host();
   host.write(`${D}/snapshot.0`, sealed);
-  // A transaction with a hole in its middle, and a whole one behind it.
+  // A transaction with a hole in its middle, followed by an intact transaction.
   host.write(`${D}/log.1`, log(record(1n, 300_000), record(2n, 40)));
   await run(
     host,
@@ -290,7 +296,7 @@ Deno.test("a snapshot of a newer minor version is refused, as far as both are kn
   }
 });
 
-// ---- the list with which an ensemble begins again ------------------------------------------------------------------
+// ---- the server list of a recovered ensemble ----
 
 Deno.test("recovered data replaces the old data with its identity files, even after an interruption", async () => {
   const next = { myid: "13", "quorate-ensemble": "new", "quorate-begin": "0", "version-2/log.1": "new" };
@@ -314,7 +320,7 @@ Deno.test("recovered data replaces the old data with its identity files, even af
     const die = `case "$*" in ${words}) kill -9 $$; exit 9 ;; esac`;
     const killed = await run(host, `${program}() { ${die}; command ${program} "$@"; }\n${succeed}`);
     assert.notEqual(killed.code, 0, move);
-    // A survey tells by this whether there is anything to go on with.
+    // A survey uses `quorate_ready` to find out whether an interrupted recovery can be resumed.
     const ready = await run(host, `quorate_ready ${host.path("data")} zk_disk_id`);
     assert.equal(ready.out, move.startsWith("rm") ? "" : "new 13\n", move);
     assert.deepEqual(await run(host, succeed), { code: 0, out: "", err: "" }, move);
@@ -343,7 +349,7 @@ Deno.test("the list of recovered data is activated once, and never overwrites a 
   const names = () =>
     [...Deno.readDirSync(host.path("etc"))].map((e) => e.name).filter((n) => /dynamic/.test(n));
   assert.deepEqual(names(), ["zoo.cfg.dynamic.3ea00000000"], "nothing of the former one is left");
-  // Cut off before its last move, and the server has changed the list since.
+  // The step was interrupted before its last move, and the server has changed its list since then.
   host.write("data/quorate-begin", begin);
   host.write("etc/zoo.cfg", inForce.replace("3ea00000000", "3ea00000007"));
   assert.equal((await start()).code, 0);

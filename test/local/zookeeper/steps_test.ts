@@ -5,7 +5,7 @@ import { openSnapshot } from "../../../src/state/snapshot_file.ts";
 import { Host, type Ran } from "../../unit/node/host.ts";
 import { run } from "./host.ts";
 
-// ---- whose data lies on a disk -----------------------------------------------------------------------------------
+// ---- the owner of a disk's data ----
 
 const diskId = async (files: Readonly<Record<string, string>>): Promise<string> => {
   await using host = new Host();
@@ -48,7 +48,10 @@ Deno.test("a ZooKeeper data directory that cannot be inspected is not reported a
 
 // ---- changes of the ensemble -------------------------------------------------------------------------------------
 
-/** A node whose server tells this record, and whose shell says this and leaves another record, or the same. */
+/**
+ * A fake node whose server reports the member list `record`. Its ZooKeeper CLI prints `says`, and changes the
+ * list to `after`.
+ */
 class Node extends Host {
   constructor(record: string, says: string, after = record) {
     super();
@@ -65,7 +68,7 @@ class Node extends Host {
     return run(this, `${own}\nzk_with kv 2181 java /zk.jar && ${command}`);
   }
 }
-/** As it comes over the wire: text between bytes that are none. */
+/** Returns a member list as it arrives in a session: text between binary bytes. */
 const record = (name: string, ...servers: readonly string[]): string =>
   `\x02\x01${name}\x01\x03_${servers.map((s) => `server.${s};0.0.0.0:2181\n`).join("")}version=100000005\x02`;
 const [one, two] = ["1=10.0.0.1:2888:3888:participant", "2=10.0.0.2:2888:3888:participant"];
@@ -137,7 +140,7 @@ Deno.test("a late write of an id does not undo ids that were assigned since", as
 Deno.test("the id of a server that a person added is written down before the server leaves the record", async () => {
   const before = record("abc 2", one, two, observer);
   await using node = new Node(before, "");
-  // Each command gets the record that it leaves.
+  // The fake CLI installs the member list that each command would produce.
   node.program(
     "java",
     `cat >typed.now; cat typed.now >>typed
@@ -159,7 +162,7 @@ case $(cat typed.now) in *-remove*) cp removed record ;; *) cp written record ;;
 
 Deno.test("an observer whose promotion is refused is removed, and added again as a voter", async () => {
   await using node = new Node(record("abc 2", one, observer), "");
-  // Refused as an observer; removed; added when it follows.
+  // The fake CLI rejects the promotion of the observer, accepts its removal, and then adds it as a voter.
   node.program(
     "java",
     `cat >typed.now; cat typed.now >>typed
@@ -441,7 +444,7 @@ Deno.test("the installed version is read from the jar's name, through any of its
   host.write("upstream/zookeeper-jute-3.7.0.jar", "");
   host.write("upstream/zookeeper-3.9.2.jar", "");
   assert.equal(await installed(`${host.path("etc")}:${host.path("upstream")}/*`), "3.9.2\n");
-  // So does Debian have it; another version lies beside it.
+  // Debian's layout, with the jar of another version in the same folder.
   host.write("debian/zookeeper.jar", "");
   host.write("debian/zookeeper-3.4.1.jar", "");
   Deno.symlinkSync("zookeeper.jar", host.path("debian/zookeeper-3.8.0.jar"));

@@ -1,4 +1,7 @@
-/** Logs that are damaged in their middle, archives in the pax format, and what else decides where `recover` starts. */
+/**
+ * Tests logs that are damaged in the middle, archives in the pax format, and other inputs that decide which
+ * disk `recover` uses.
+ */
 import assert from "node:assert/strict";
 import { readSnapshot } from "../../../plugins/zookeeper/recovery/snapshot.ts";
 import { zookeeperSurvey } from "../../../plugins/zookeeper/recovery/survey.ts";

@@ -20,7 +20,7 @@ const refusedBy = (...refusals: readonly Refusal[]): RunSummary =>
     { event: "refused", refusals },
     { event: "runEnded", outcome: "refused", changed: 0, ms: 400 },
   ]);
-/** As an author's own playbook says it: in words alone. */
+/** A run that a custom playbook refused, with only a text and no structured reason. */
 const refusedFor = (evidence: string): RunSummary => refusedBy({ rule: "S8", evidence, unblock: "do it" });
 const waits: Refusal = {
   rule: "S8",
@@ -39,7 +39,7 @@ const webhook: AlertOptions = { ...all, channels: ["webhook"] };
 const command: AlertOptions = { ...all, channels: ["command"] };
 const fingerprintOf = (summary: RunSummary): string => problemsOf(summary)[0]?.key ?? "none";
 
-/** The incident in a file with this content. */
+/** Parses the incident from a state file with this content. */
 const stored = (content: object): AlertIncident =>
   v.parse(sentRecordSchema, content).incidents[SERVICE] ?? assert.fail();
 
@@ -220,7 +220,7 @@ Deno.test("all failures of one change count as one problem, whatever the step or
 });
 
 Deno.test("an incident of the first release continues; only a lost quorum is reported again", () => {
-  // As the first version left it in its file.
+  // An incident in the file format of the first release.
   const before = stored({ since: "2026-01-02T03:04:05.000Z", told: { "0123456789abcdef": ["webhook"] } });
   const first = serviceAlerts(before, of("refused"), webhook);
   assert.deepEqual(first.alerts, []);
@@ -261,7 +261,7 @@ Deno.test("the alert record stays bounded if a refusal's text changes in every r
 
 // ---- hosts and the manager's own network --------------------------------------------------------------------------
 
-/** A run that ends so and saw this, `minute` minutes after midnight. */
+/** Returns the run `summary` with these host problems, `minute` minutes after midnight. */
 const at = (minute: number, summary: RunSummary, troubles: readonly Refusal[] = []): RunSummary => ({
   ...summary,
   time: new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString(),

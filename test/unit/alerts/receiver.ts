@@ -44,7 +44,7 @@ export const recovered: readonly Happening[] = [
   { event: "runEnded", outcome: "unfinished", changed: 2, ms: 400, why: down.evidence },
 ];
 
-/** One run that happens now; returns its warnings. */
+/** Reports one run at the current time, and returns its warnings. */
 export async function runWith(
   dir: string,
   alerts: Partial<Receivers>,

@@ -54,7 +54,7 @@ Deno.test("each scenario of the command is one of the conformance suite, and the
   assert.deepEqual(selected(["recover"]).map(({ key }) => key), ["bootstrap", "recover"]);
 });
 
-/** The fields that are reported if a command declares one effect, and has others. */
+/** Returns the fields that are reported if a command declares `effect`, but really has the effects `real`. */
 function blamed(effect: Effect, ...real: readonly Effect[]): string {
   const now = real.reduce(project, seen);
   return differences(project(seen, effect), now, effect)

@@ -1,4 +1,4 @@
-/** What monitors answer, in both spellings of their releases, and what follows from it. */
+/** Tests how monitors' answers are parsed, in the formats of old and new releases. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
 import type { Asked, Asks, HostNode, RecordedMember } from "../../../mod.ts";
@@ -28,7 +28,7 @@ const CREATED = "2026-12-23T16:11:10.262073Z";
 const CLUSTER = "9b346361520e44dfa74ab98a27d6d72eT20261223161110";
 const asked = (out: string, code: Asked["code"] = 0, err = ""): Asked => ({ code, out, err });
 
-/** Until 20.2 some keys end in a colon and a blank. */
+/** Before Ceph 20.2, some JSON keys end in a colon and a space. */
 type Spelling = "removed_ranks: " | "removed_ranks";
 const mons = (names: readonly string[]) =>
   names.map((name, rank) => ({

@@ -1,4 +1,4 @@
-/** What the steps of a case leave on a node wherever they are cut off. */
+/** Tests the state in which the steps of each case leave a node if they are interrupted at any point. */
 import assert from "node:assert/strict";
 import type { Case, Change } from "../../../mod.ts";
 import { cephMon } from "../../../plugins/ceph-mon/mod.ts";
@@ -14,7 +14,10 @@ const service = cephMon.bind({
   nodes,
 });
 
-/** The commands of the case, in their order. `joins`: the node was about to join so many monitors. */
+/**
+ * Returns the commands of the case, in order. If `joins` is set, the node was about to join a cluster with
+ * that many monitors.
+ */
 function commandsOf(kind: Case, state: "empty" | "blank" = "empty", joins = 0): readonly string[] {
   const [sample] = samplesOf(t, kind);
   assert.ok(sample);

@@ -1,4 +1,6 @@
-/** `policy.allow` holds back the work that it does not list, and says what that work is. */
+/**
+ * `policy.allow` blocks the kinds of change that it does not list, and the refusal names the blocked change.
+ */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { approvedBy, approving, type WorkKind, workKinds } from "../../../src/model/allowed_work.ts";

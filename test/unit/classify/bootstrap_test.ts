@@ -1,4 +1,4 @@
-/** Bootstraps, finished and not, and clusters without a quorum. */
+/** Tests finished and unfinished bootstraps, and clusters without a quorum. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
@@ -101,7 +101,7 @@ Deno.test("a member that an operator removed and added again is not bootstrapped
 // ---- without a quorum ----------------------------------------------------------------------------------------------
 
 const stopped = (name: string) => [name, { process: "no" }] as const;
-/** The facts of a stopped member with its own data, whose latch names these voters. */
+/** Returns the facts of a stopped member that has its data, and whose latch names these voters. */
 const latched = (seen: Observation) => (name: string, voters: string, over: Partial<NodeFacts> = {}) => {
   const own = { clusterId, memberId: idOf(seen, name) };
   return { ...seen.nodes[name], ...holds(own), ...latch(own, voters), ...over };
@@ -172,13 +172,13 @@ Deno.test("a member that no latch names yet is started with the others: its vote
   const n4 = at("n4", three, { latch: "none" });
   const nodes = { n1: at("n1", three, runs), n2: empty, n3: at("n3", three, runs), n4 };
   assert.equal(judge("n1 n2 n3 n4", "", { state: "lost", nodes }), "restart n4");
-  // Two of three are enough, and one of the two is that one.
+  // Two of three voters suffice, even if one of them is n4, which no other latch names yet.
   const two = { n1: at("n1", "n1 n3", empty), n3: at("n3", "n1 n3"), n4 };
   assert.equal(judge("n1 n2 n4", "", { state: "lost", nodes: two }), "restart n3,n4");
-  // It may run already, and miss the others.
+  // n4 may already be running, and waiting for the other members.
   const runsLate = { ...two, n4: { ...two.n4, process: "yes" as const } };
   assert.equal(judge("n1 n2 n4", "", { state: "lost", nodes: runsLate }), "restart n3");
-  // One that shares its process also has no latch after its removal.
+  // A member that shares its process with another role has no latch after its removal either.
   const shared = { ...nodes, n4: { ...n4, sharesProcess: true as const } };
   assert.equal(judge("n1 n2 n3 n4", "", { state: "lost", nodes: shared }), "restart n4");
   assert.equal(judge(three, "", { state: "lost", nodes }), "restart n4");
@@ -197,7 +197,7 @@ Deno.test("a latch of a former member, whose data is gone, does not make a stopp
     n4: at("n4", "n1 n2 n3 n4", empty),
   };
   assert.equal(judge("n1 n2 n3", "", { state: "lost", nodes }), "restart n1,n2");
-  // With a disk that is only not mounted it may be a member after all: then these two start, and find no leader.
+  // If the disk of n4 is only unmounted, n4 may still be a member. Then n1 and n2 start, but elect no leader.
   const there = { ...nodes, n4: at("n4", "n1 n2 n3 n4", notMounted) };
   assert.equal(judge("n1 n2 n3", "", { state: "lost", nodes: there }), "restart n1,n2");
 });
@@ -257,16 +257,17 @@ Deno.test("a retired member does not count, although other latches still name it
     n2: { ...seen.nodes["n2"], ...empty, latch: "none", fenced: "yes" },
   } as const;
   assert.equal(judge("n1", "", { state: "lost", nodes }), "restart n1");
-  // It may be about to join with a new id. If its host was reinstalled instead, n1 starts and finds no leader.
+  // The unfenced n2 may be about to join with a new id. If its host was reinstalled instead, n1 starts but
+  // elects no leader.
   const left = { ...nodes, n2: { ...nodes.n2, fenced: "no" } } as const;
   assert.equal(judge("n1", "", { state: "lost", nodes: left }), "restart n1");
-  // A monitor of Ceph knows from its own data that it was removed.
+  // A Ceph monitor's own data shows that the monitor was removed.
   const data = { state: "blank", identity: { clusterId, memberId: "22" }, place } as const;
   assert.equal(
     judge("n1", "", { state: "lost", nodes: { ...left, n2: { ...left.n2, data } } }),
     "restart n1",
   );
-  // With its latch it may as well have lost its disk.
+  // If n2 still has its latch, it may be a member that has lost its disk.
   const wiped = { ...left, n2: { ...left.n2, ...latch({ clusterId, memberId: "22" }, "n1 n2") } };
   assert.match(judge("n1", "", { state: "lost", nodes: wiped }), /^lost/);
 });

@@ -35,7 +35,7 @@ const [four, five] = ["n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
 const id = (number: number) => ({ clusterId, memberId: `a${number}00000000000000` });
 const own = id(2);
 const oldLatch = latch({ clusterId, memberId: "old" });
-/** The latches name the voters, and a learner is none. */
+/** The latches name only the voters, so they omit the learner. */
 const latches = { n1: latch(id(1)), n2: latch(id(2)), n3: latch(id(3)) };
 const blank = { process: "no", data: { state: "blank", identity: own, place } } as const;
 const notMounted = { state: "unknown", identity: "unknown", place, why: "not mounted" } as const;
@@ -342,7 +342,7 @@ Deno.test("a setting whose restart would cost the quorum is refused with advice"
   assert.deepEqual([one?.rule, two?.rule], ["S6", "S6"]);
   const reason = { kind: "restartStopsAll", node: "n1", settings: { A: "b" }, peerUrl: undefined, voters: 1 };
   assert.deepEqual(one?.reason, reason);
-  // Of three with one dead the others cannot be spared, either; that one comes first.
+  // With one of three members down, the other two cannot be restarted. The repair of n3 comes first.
   const t = target(three);
   const beside = classify(input(t, cluster(t, three, crashed("n3")), { judge: differs }));
   assert.equal(text(beside), "repairCrashed n3");
@@ -377,7 +377,7 @@ Deno.test("a node that still carries the latch of its member's former id is not 
 Deno.test("a fenced node with an unmounted disk does not block other changes", () => {
   const data = { ...notMounted, identity: "none" } as const;
   const former = { ...oldLatch, process: "no", data } as const;
-  // What could come back is fenced first.
+  // A former member that could start again is fenced first.
   assert.equal(judge("n1 n2 n3 n5", three, onN4(former)), "retire n4");
   assert.equal(judge("n1 n2 n3 n5", three, onN4({ ...former, fenced: "yes" })), "add n5");
   assert.equal(judge(three, three, onN4({ ...former, fenced: "yes" })), "refused S15");
@@ -395,11 +395,11 @@ Deno.test("a learner that a person stopped is not started by its join; a first s
 Deno.test("a member that was started on an empty disk is repaired as wiped (S3)", () => {
   const seen = (n2: Partial<NodeFacts>) => ({ members: { n2: sick }, nodes: { n2 } });
   assert.equal(judge(three, three, seen({ ...latch(own), ...blank })), "repairWiped n2");
-  // No mark proves that its data was there, and an unmounted disk looks the same.
+  // Without a latch, nothing proves that the data was ever there, and an unmounted disk looks the same.
   assert.equal(judge(three, three, seen({ ...blank, latch: "none" })), "refused S3");
-  // The files that were prepared for its join are there.
+  // The files that were prepared for the join of n2 still exist.
   assert.equal(judge(three, three, seen({ ...blank, latch: "none", joining: true })), "repairWiped n2");
-  // It cannot help to form a quorum.
+  // A member with a blank disk cannot help to form a quorum.
   const nodes = { n1: { process: "no" }, n2: { ...latch(own), ...blank }, n3: unreachable } as const;
   assert.equal(judge(three, three, { state: "lost", nodes }), "lost n2,n3");
 });
@@ -409,7 +409,7 @@ Deno.test("a unit that is enabled only after the join was not disabled by a pers
     judge(three, three, { members: { n2: sick }, nodes: { n2: { ...latch(own), ...n2, unit: disabled } } });
   assert.equal(on(blank), "refused masked");
   assert.equal(on({ ...blank, joining: true }), "repairWiped n2");
-  // It has joined, and its host went down before that was written there.
+  // n2 has joined, but its host went down before the join was recorded on it.
   assert.equal(on({ ...holds(own), joining: true }), "repairCrashed n2");
 });
 

@@ -6,7 +6,10 @@ import { afterPreparation, isDown, nextDue, withDowntime } from "../../../src/cl
 import { memoryOf } from "../../../src/state/memory_format.ts";
 import { cluster, down, input, sick, target } from "../core_samples.ts";
 
-/** A manager that finds n3 down in each check, and reads its memory back from the state file's text. Times are minutes. */
+/**
+ * A manager that finds n3 down in each check, and reloads its memory from the text of the state file. Times
+ * are in minutes.
+ */
 class Checks {
   memory: Memory = { attempts: {} };
   readonly target;

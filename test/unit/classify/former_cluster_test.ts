@@ -70,7 +70,7 @@ Deno.test("a replaced cluster is no conflict, even if it serves with its own maj
     observe(reader, t.nodes, { facts, peers: {}, at: 0 });
   const seen = observed({ n1: one, n4: serving("n4"), n5: serving("n5") });
   assert.deepEqual([seen.clusterId, seen.conflicts, seen.members.map((m) => m.id)], [clusterId, [], ["a1"]]);
-  // Without the word of a latch they are two clusters.
+  // Unless a latch names the other cluster as its predecessor, the two clusters are a conflict.
   const { former: _, ...silent } = typeof one.latch === "string" ? assert.fail() : one.latch;
   const two = observed({ n1: { ...one, latch: silent }, n4: serving("n4") });
   assert.equal(two.conflicts[0]?.rule, "S3");

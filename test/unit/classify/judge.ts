@@ -1,11 +1,14 @@
-/** Verdicts in one line each. */
+/** Formats each verdict as one line, for assertions. */
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";
 import { subjectOf, type Verdict } from "../../../src/model/change.ts";
 import { cluster, down, input, type Over, rulesOf, sick, target } from "../core_samples.ts";
 
 export const hosts = "n1 n2 n3 n4 n5 n6";
-/** "add n4", "replace n3→n4 dead", "refused S4 S7", "wait S24", "lost", "steady". */
+/**
+ * Formats a verdict as one line, such as "add n4", "replace n3→n4 dead", "refused S4 S7", "wait S24", "lost"
+ * or "steady".
+ */
 export function text(verdict: Verdict): string {
   switch (verdict.kind) {
     case "change":

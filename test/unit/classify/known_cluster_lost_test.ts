@@ -1,4 +1,4 @@
-/** A lost quorum of a cluster that this manager has seen, while the config names other nodes by now. */
+/** Tests a known cluster that has lost its quorum, after the config was changed to name other nodes. */
 import assert from "node:assert/strict";
 import { clusterId, down, empty, holds, latch, type Over, unreachable } from "../core_samples.ts";
 import { judge, three } from "./judge.ts";
@@ -10,7 +10,7 @@ Deno.test("a known cluster is lost, and not to be forgotten, whatever nodes the 
   assert.equal(judge("n4 n5 n3", three, seen, { memory }), "lost n1,n2");
   assert.equal(judge("n4 n5 n6", three, seen, { memory }), "lost n1,n2");
   assert.equal(judge("n4 n5 n3", three, seen), "refused S1 S1 S1", "it may be a disk of anybody");
-  // A wiped member joins again while n1 is to give its place to n4.
+  // The wiped member n2 is rejoining as a learner, while the config replaces n1 with n4.
   const joins: Over = {
     state: "lost",
     members: { n1: { health: "unknown" }, n2: { role: "learner" } },

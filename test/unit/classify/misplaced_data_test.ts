@@ -4,7 +4,7 @@ import type { NodeFacts } from "../../../src/model/node.ts";
 import { cluster, input, place, sick, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3");
-/** What a person is told to do about a dead member whose data is not seen. */
+/** Returns the advice for a dead member whose data is not found. */
 const advice = (n3: (now: NodeFacts) => Partial<NodeFacts>): string => {
   const now = cluster(t, "n1 n2 n3").nodes.n3 ?? assert.fail();
   const nodes = { n3: { ...now, process: "no", ...n3(now) } } as const;

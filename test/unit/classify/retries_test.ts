@@ -1,4 +1,7 @@
-/** A change that keeps failing is retried for ever. That must neither hold up other changes nor fill a disk. */
+/**
+ * A change that keeps failing is retried forever. The retries must neither block other changes nor fill a
+ * disk.
+ */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import { subjectOf } from "../../../src/model/change.ts";

@@ -1,4 +1,4 @@
-/** The first screen for members that have their data, and form no cluster. */
+/** Tests the first screen of `status` for members that have their data but do not form a cluster. */
 import assert from "node:assert/strict";
 import { assess } from "../../../src/classify/assess.ts";
 import { withTestedCauses } from "../../../src/classify/tested_causes.ts";

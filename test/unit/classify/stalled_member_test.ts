@@ -73,7 +73,10 @@ Deno.test("loading data, a new process or a lost quorum starts the grace period 
   assert.deepEqual(countStalls(memory, { ...running(), state: "lost" }, 1, wanted.policy), { attempts: {} });
 });
 
-/** The minute in which a member is restarted whose activity is `at` each minute; undefined if it is left alone for two hours. */
+/**
+ * Returns the minute in which the member is restarted, or undefined if that does not happen within two hours.
+ * `at` gives its activity in each minute.
+ */
 function restartMinute(
   at: (minute: number) => Partial<Activity>,
   attempts: Memory["attempts"] = {},

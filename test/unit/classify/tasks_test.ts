@@ -36,7 +36,7 @@ function inputOf(effect: (node: HostNode) => Effect, members = "n1 n2 n3", down?
   return input(t, seen, { tasks, wallMs: 10 * DAY, token: "", removals: { done: 0, votersAtStart: 3 } });
 }
 
-/** The nodes on which the task runs, and the input after that. */
+/** Returns the nodes on which the task runs, and the classifier's input afterwards. */
 function round(input: Input): [string[], Input] {
   const verdict = classify(input);
   if (verdict.kind !== "change" || verdict.change.case !== "task") return [[], input];

@@ -1,4 +1,4 @@
-/** Which member is upgraded next, and what keeps all of them as they are. */
+/** Tests which member is upgraded next, and what blocks an upgrade. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input, Judge } from "../../../src/classify/input.ts";
@@ -6,7 +6,7 @@ import { memberOn } from "../../../src/model/observation.ts";
 import { cluster, input, type Over, sick, target } from "../core_samples.ts";
 import { text } from "./judge.ts";
 
-/** These nodes run an older version. */
+/** Returns an `upgrades` hook which reports that these nodes run an older version. */
 const old = (...names: readonly string[]): Judge["upgrades"] => (_, seen) =>
   names.flatMap((name) => {
     const [member, node] = [memberOn(seen, name), target(name).nodes[0]];

@@ -1,4 +1,4 @@
-/** A passing fault is waited for, and reported when the wait is over. */
+/** Quorate waits for a transient fault to clear, and reports the fault if the wait times out. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input } from "../../../src/classify/input.ts";

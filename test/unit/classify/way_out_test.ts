@@ -1,4 +1,4 @@
-/** The way out: the rungs in order, against all rules. */
+/** Tests the advice for an outage: the remedies come in order, and each is checked against all rules. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Input, Judge } from "../../../src/classify/input.ts";

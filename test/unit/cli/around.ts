@@ -1,15 +1,18 @@
-/** What is around a command line that runs in the test's own process: nothing of the person who runs the test. */
+/**
+ * A fake process environment for commands that run inside the test process. It uses nothing from the real
+ * user's environment.
+ */
 import type { Around } from "../../../src/cli/process/process_env.ts";
 import type { Cli, Stream } from "../../../src/cli/cli.ts";
 
-/** A stream that no terminal reads. */
+/** An output stream that is not a terminal. */
 export const piped = (write: (text: string) => void): Stream => ({
   write,
   terminal: false,
   size: () => ({ columns: 80, rows: 24 }),
 });
 
-/** Nobody answers, no signal comes, no ssh_config is there. */
+/** An environment without input, signals or an ssh_config. */
 export const aroundNobody = (out: Stream, err: Stream, cwd: string, env: Around["env"] = {}): Around => ({
   out,
   err,
@@ -20,7 +23,7 @@ export const aroundNobody = (out: Stream, err: Stream, cwd: string, env: Around[
   ssh: { home: cwd, localUser: "nobody", agent: undefined, options: () => Promise.resolve({}) },
 });
 
-/** The same for a command's own function. */
+/** Wraps the environment as a `Cli`, so that a test can call a command's function directly. */
 export const cliOf = (around: Around): Cli => ({
   ...around,
   process: { stdout: around.out, stderr: around.err },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { confirmed } from "../../../src/cli/confirm.ts";
 
-/** What comes of these answers, and how many questions it took. */
+/** Returns the result of the confirmation for these answers, and the number of questions asked. */
 function given(...answers: readonly (string | null)[]): readonly [boolean, number] {
   let asked = 0;
   const ask = (question: string) => {

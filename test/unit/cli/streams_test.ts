@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { OutputError, streamTo } from "../../../src/cli/process/streams.ts";
 
-/** A file that takes so many bytes a write, or throws. */
+/**
+ * A fake file. Each entry of `answers` is the number of bytes that one write accepts, or the error that it
+ * throws.
+ */
 function target(answers: readonly (number | Error)[]) {
   const taken: string[] = [];
   const left = [...answers];

@@ -1,4 +1,4 @@
-/** The loop, on a fleet that exists only in memory: what runs, what does not, and how a run ends. */
+/** Tests the apply loop on an in-memory fleet: which commands run, and how a run ends. */
 import assert from "node:assert/strict";
 import type { Checks } from "../../../src/engine/facts/node_checks.ts";
 import {
@@ -234,7 +234,8 @@ Deno.test("S3: a conflict that appears between two steps stops the change", asyn
   };
   await ends(w, "unfinished", 0);
   assert.ok(w.refusedBy().includes("S3"), w.refusedBy().join());
-  // A learner that starts takes nothing from anybody; what takes a vote or gives one is judged by a look at everybody.
+  // Starting a learner is harmless. A promotion changes the votes, so it needs a check of all nodes, which
+  // finds the conflict.
   assert.ok(!w.log.some((l) => l.includes("promote")));
 });
 
@@ -275,7 +276,7 @@ Deno.test("S24: a plugin's steps can declare a longer wait for elections", async
     let until = 0;
     w.onRun = (command) => {
       if (command !== "shake") return;
-      // What was seen before is old.
+      // Advance the clock, so that the earlier facts are stale.
       w.now += 6_000;
       [w.electing, until] = [true, w.now + 40_000];
     };
@@ -379,12 +380,12 @@ Deno.test("a change that is due elsewhere does not turn a slow host into a dead 
       return w.check(node);
     },
     late: () => Promise.resolve(),
-    // It has just been started, and listens to nobody yet.
+    // n3 has just been started, so its peers cannot reach it yet.
     peers: () => Promise.resolve({ [w.idOf("n3")]: "no" } as const),
   };
   const ended = await applyService(w.runWith({ checks }), (happening) => {
     events.push(happening);
-    // Later than the look that follows the change.
+    // Let the slow host answer only after the check that follows the change.
     if (happening.event === "changeDone") setTimeout(slow.resolve, 20);
   }, w.stop.signal);
   assert.deepEqual([ended, events.filter((e) => e.event === "refused")], [{

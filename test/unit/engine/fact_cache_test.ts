@@ -1,4 +1,4 @@
-/** When a look is old, and what makes it so. */
+/** Tests when cached facts become stale. */
 import assert from "node:assert/strict";
 import { type Effect, effect, type NodeFacts, removes, setsAside, starts } from "../../../mod.ts";
 import { type AppliedEffect, FactCache, stillSilent } from "../../../src/engine/facts/fact_cache.ts";
@@ -11,7 +11,7 @@ const seen = cluster(t, "n1 n2 n3");
 const clock = { at: 0, now: () => clock.at };
 const MAX_MS = 2_000;
 
-/** All four were just looked at. */
+/** Returns a cache in which all four nodes were just checked. */
 function looked(joinsAs?: "learner" | "voter"): FactCache {
   const cache = new FactCache(clock, joinsAs);
   for (const { name } of [n1, n2, n3, n4]) {
@@ -138,7 +138,7 @@ Deno.test("the member list is read again after a change, unless the reply contai
     cache.current.find((k) => k.facts.node === name)?.facts.view?.members;
   assert.deepEqual([listOn(told, "n2"), listOn(told, "n1")], [members, undefined]);
   assert.equal(after(effect("registersLearner", n4)).knowsRecord("n2", MAX_MS), false);
-  // Somebody else's change, or one of ours whose answer was lost.
+  // The cache is invalidated after a change by another tool, or after a change whose reply was lost.
   told.invalidate();
   assert.deepEqual([told.knowsRecord("n2", MAX_MS), listOn(told, "n2")], [false, undefined]);
 });
@@ -156,7 +156,7 @@ Deno.test("a late answer makes the facts of a silent host stale, but does not re
   const cache = looked();
   const late = cache.beginCheck("n2");
   cache.invalidate();
-  // Another look has found since that SSH answers and lets nobody in: that host may serve (S19).
+  // A later check has found that the host responds but gives no facts, so its member may be serving (S19).
   cache.beginCheck("n2")({ ...stillSilent(n2), heard: true });
   assert.equal(cache.reached("n2"), false);
   late({ ...sampleNode("n2"), process: "yes" });

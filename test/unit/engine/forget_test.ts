@@ -1,4 +1,4 @@
-/** A cluster is forgotten: in which order, under which locks, and what stays when something goes wrong. */
+/** Tests `forget`: the order of its steps, its locks, and what remains after a failure. */
 import assert from "node:assert/strict";
 import { forgetCluster as forgetOf } from "../../../src/engine/forget.ts";
 import type { ServiceRun } from "../../../src/engine/outside.ts";
@@ -8,7 +8,7 @@ import { bound } from "../../../src/authoring/testing/subject.ts";
 import { clusterId, empty, latch, target } from "../core_samples.ts";
 import { World } from "./world.ts";
 
-/** Nothing runs any more, and latches of the cluster lie on these nodes. */
+/** A cluster whose members no longer run, with latches left on the nodes in `latched`. */
 function destroyed(
   latched: readonly string[],
   changed: (node: string, looks: number) => object = () => ({}),

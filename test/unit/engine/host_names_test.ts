@@ -1,4 +1,7 @@
-/** S12: no member gets an address that the others cannot find, as a Host that only ssh_config here knows. */
+/**
+ * S12: no member gets an address that the other members cannot resolve, such as an alias from the local
+ * ssh_config.
+ */
 import assert from "node:assert/strict";
 import { unresolvableAddress } from "../../../src/engine/facts/dns_check.ts";
 import type { Change } from "../../../src/model/change.ts";
@@ -7,7 +10,7 @@ import type { Observation, Target } from "../../../src/model/observation.ts";
 import { cluster, target } from "../core_samples.ts";
 import { ends, World } from "./world.ts";
 
-/** These nodes have a name for an address: n4 is at db4. */
+/** Gives these nodes a host name instead of an IP address. For example, n4 becomes db4. */
 function named(target: Target, ...names: readonly string[]): Target {
   const known = (node: HostNode): HostNode =>
     names.includes(node.name) ? { ...node, address: node.name.replace("n", "db") } : node;
@@ -44,7 +47,7 @@ Deno.test("a healthy member gets a new address only if at least one host may res
   w.luck = nobody;
   assert.equal((await unresolvableAddress(w.run, address, seen))?.rule, "S12");
   assert.deepEqual(asked(w), ["n1: getent ahosts db2", "n3: getent ahosts db2"]);
-  // 127: a host without getent proves nothing.
+  // Exit code 127 means that the host has no getent, which proves nothing about the name.
   for (const code of [0, 127]) {
     w.luck = (_, times) => ({ says: "", code: times % 2 === 0 ? 2 : code });
     assert.equal(await unresolvableAddress(w.run, address, seen), undefined);

@@ -12,7 +12,10 @@ import { World, world } from "./world.ts";
 
 const THREE = "n1 n2 n3";
 
-/** The run of a world in which these nodes' members name themselves as the leader, in the term that `term` gives. */
+/**
+ * Returns a run in which the members on the nodes in `own` each claim to be the leader, in the term that
+ * `term` returns.
+ */
 function ledBy(world: World, own: string, term: () => bigint | undefined) {
   return world.runWith({
     checks: {

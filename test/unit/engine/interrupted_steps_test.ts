@@ -1,4 +1,7 @@
-/** Steps that fail, replies that are lost, runs that are stopped: what is tried again, taken back, or left to the next run. */
+/**
+ * Tests failed steps, lost replies and stopped runs: which steps are retried, undone, or left to the next
+ * run.
+ */
 import assert from "node:assert/strict";
 import { anyVoter, fetch, nothing, step } from "../../../mod.ts";
 import type { Reply } from "../../../src/model/fleet.ts";

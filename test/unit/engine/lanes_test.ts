@@ -1,4 +1,4 @@
-/** Which steps run at the same time: as the playbook says, and never two that touch votes. */
+/** Steps run in parallel as the playbook specifies, but two steps that change votes never do. */
 import assert from "node:assert/strict";
 import {
   type Effect,

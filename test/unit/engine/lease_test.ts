@@ -1,4 +1,6 @@
-/** What a run does with its lease: taken before it looks, asked for before each effect, let go at the end. */
+/**
+ * A run takes its lease before the first check, verifies it before each effect, and releases it at the end.
+ */
 import assert from "node:assert/strict";
 import { type LeaseHold, type Leases, nodeLocksOnly } from "../../../src/engine/lease.ts";
 import type { Refusal } from "../../../src/model/refusal.ts";
@@ -8,7 +10,7 @@ import { World } from "./world.ts";
 const untold: Refusal = { rule: "S20", evidence: "it does not tell", unblock: "mend it" };
 const lost: LeaseHold = { kind: "lost", holder: "other:7" };
 
-/** A lease that is as `hold` says the nth time that somebody asks, from 1. */
+/** A fake lease. `hold(nth)` gives its state at the nth query, counted from 1. */
 function leased(hold: (nth: number) => LeaseHold) {
   const told = { asked: 0, open: 0 };
   const leases: Leases = {
@@ -102,7 +104,7 @@ for (
       leased((nth) => {
         asked = nth;
         if (nth > 100_000) throw new Error("waited for without end");
-        w.now += 5_000; // what was judged before is old each time
+        w.now += 5_000; // makes the previous check stale
         if (nth === 3) ends(w);
         return { kind: "held" };
       }).leases,

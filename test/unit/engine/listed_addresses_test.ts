@@ -42,7 +42,7 @@ for (const { name, service, own } of sources) {
     assert.deepEqual(atListedAddresses(service, { ...held, nodes, members: [] }, configured), [{
       ...configured[0],
       address: "127.0.0.1",
-      // Without this, the source's own member would answer the test.
+      // With the configured address, the member on the testing node itself would answer the test.
       configured: "10.0.0.12",
     }]);
     assert.deepEqual(atListedAddresses(service, { ...held, nodes }, configured), configured);

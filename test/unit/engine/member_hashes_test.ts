@@ -7,7 +7,7 @@ import { world } from "./world.ts";
 
 const HASH: Fingerprint = { at: "revision 1", is: "hash 1" };
 
-/** After the first round, no member lists the members. */
+/** Runs a comparison of the members' hashes. After the first round, no member returns a member list. */
 async function compared({ bytes = 0, hashMs = 0, hashes = [HASH] }) {
   const base = world("n1 n2 n3").runWith({});
   const calls: string[] = [];

@@ -1,4 +1,6 @@
-/** A node that does not answer holds up a look once, and no further one while it is still being asked. */
+/**
+ * A silent node delays one check. Later checks do not wait for it while the first request is still pending.
+ */
 import assert from "node:assert/strict";
 import { nodeChecks } from "../../../src/engine/facts/node_checks.ts";
 import type { Fleet, Reply } from "../../../src/model/fleet.ts";
@@ -8,7 +10,7 @@ import { fakeService } from "../fake_service.ts";
 const trouble = { code: "unreachable", detail: "no route", unblock: "look at it" } as const;
 const silent: Reply = { kind: "unreachable", trouble };
 
-/** Its nodes answer when they are let. */
+/** A fleet whose nodes answer only when the test resolves their replies. */
 function slow(): { readonly fleet: Fleet; readonly replies: PromiseWithResolvers<Reply>[] } {
   const replies: PromiseWithResolvers<Reply>[] = [];
   const run = () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Clock } from "../../../src/engine/outside.ts";
 import { shuffled, sideBySide } from "../../../src/manager/parallel.ts";
 
-/** A clock whose sleepers are woken by hand. */
+/** A fake clock whose sleeps end only when the test ends them. */
 function handClock() {
   const sleepers = new Set<() => void>();
   const clock: Clock = {

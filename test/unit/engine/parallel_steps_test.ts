@@ -1,4 +1,4 @@
-/** Steps in lanes, and members that come back, at the worst moment. */
+/** Tests parallel steps, and members that come back at the worst moment. */
 import assert from "node:assert/strict";
 import { effect, fetch, inLane, node, nothing, removes, run, sh, type Step, step } from "../../../mod.ts";
 import { FactCache } from "../../../src/engine/facts/fact_cache.ts";
@@ -39,7 +39,7 @@ Deno.test("a proven mark is kept when two checks overlap", () => {
   assert.equal(typeof cache.known[0]?.facts.latch, "object");
 });
 
-/** n3 is to be replaced by n4. Its member restarts while the run looks, and its host is slow to answer. */
+/** n4 is to replace n3. The member on n3 restarts during the check, and its host is slow to answer. */
 Deno.test("a member that is back when it is to be removed keeps its vote until the new one has joined", async () => {
   const w = world("n1 n2 n4");
   w.kill("n3");
@@ -54,7 +54,7 @@ Deno.test("a member that is back when it is to be removed keeps its vote until t
         await late.promise;
       }
       const facts = await outside.checks.check(of, n);
-      // Nobody else was at work for long.
+      // The lock has been free for a long time, so no other manager has changed anything.
       return { ...facts, lock: { line: "", freeMs: 1e9 } };
     },
     late: () => Promise.resolve(),
@@ -79,7 +79,7 @@ Deno.test("a successful join is not undone because the former host cannot be fen
     steps: (change, context) => {
       const steps = fakeService.steps(change, context);
       if (change.case !== "replace") return steps;
-      // As etcd's playbook has it: the old host is put away beside the new one's join.
+      // As in etcd's playbook, the old host is fenced while the new member joins.
       return [
         ...steps.filter((s) => s.id === "hand-over" || s.id === "remove"),
         ...lane("old", ["fence", "set-aside"], steps),

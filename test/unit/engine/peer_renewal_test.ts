@@ -17,7 +17,7 @@ const DOCUMENT = JSON.stringify({
 });
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-/** One peer, whose answers the test supplies. */
+/** A fake peer, whose answers the test supplies. */
 function peer() {
   let now = 0;
   let answer: Tri = "no";

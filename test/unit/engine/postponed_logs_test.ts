@@ -1,4 +1,6 @@
-/** The logs that date an exit only explain it, so they are read beside the repair. */
+/**
+ * The logs that show when a member exited are only informative, so they are read in parallel with the repair.
+ */
 import assert from "node:assert/strict";
 import { type Disturbance, totalOf } from "../../../src/model/stability.ts";
 import { world } from "./world.ts";

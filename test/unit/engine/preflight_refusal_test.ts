@@ -1,4 +1,7 @@
-/** S12: a node that sees that it cannot start refuses, and no member gives its seat up for it. */
+/**
+ * S12: if the preflight shows that a new node cannot start, the change is refused before any member is
+ * removed.
+ */
 import assert from "node:assert/strict";
 import { node, preflightOn, run, type Service, sh, step } from "../../../mod.ts";
 import { badOrder } from "../../../src/rules/order.ts";
@@ -13,7 +16,7 @@ const trying = (name: string) =>
     idempotent: true,
   });
 
-/** As the small service, but each node that joins tries first. */
+/** The fake service, with a preflight step before each join. */
 const careful: Service = {
   ...fakeService,
   steps: (change, context) => [

@@ -1,4 +1,7 @@
-/** A service begins again: after a person's yes, under the locks of all that can be reached, and never beside one that serves. */
+/**
+ * Tests recovery. It needs the operator's confirmation and the locks of all reachable nodes, and is refused
+ * while any member serves.
+ */
 import assert from "node:assert/strict";
 import { effect, fenced, node, nothing, run, type Service, sh, type Step, step } from "../../../mod.ts";
 import { runRecovery } from "../../../src/engine/recover_and_restore.ts";
@@ -16,7 +19,7 @@ import { clusterId, host, target, view } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { World } from "./world.ts";
 
-/** `first`: the steps before the fences. */
+/** Returns the fake service with a recovery playbook. The steps in `first` run before the fences. */
 const serviceWith = (first: readonly Step[]): Service => ({
   ...fakeService,
   steps: (change, context) => {
@@ -40,7 +43,7 @@ const serviceWith = (first: readonly Step[]): Service => ({
 });
 const yes = () => Promise.resolve(true);
 
-/** Three of five hosts are gone, and of n1 and n2 the second one's log goes further. */
+/** Three of five hosts are gone. Of the two survivors, n2 has a longer log than n1. */
 function lost(
   confirm: (proposal: Proposal) => Promise<boolean> = yes,
   desired = "n1 n2 n3 n4 n5",
@@ -198,7 +201,8 @@ Deno.test("a quorum that returns during the wait or the prompt ends the recovery
 });
 
 Deno.test("a host that returns between the fences and the commit ends the recovery", async () => {
-  // Also one that the config does not want for a member, where nobody tells that it was one.
+  // This also applies to a host that is not a desired member, and that no other node reports as a former
+  // member.
   for (const desired of ["n1 n2 n3 n4 n5", "n1 n2"]) {
     const { world, go } = lost(yes, desired);
     if (desired === "n1 n2") ["n1", "n2"].forEach((name) => world.kill(name));
@@ -265,7 +269,10 @@ Deno.test("a recovery continues if only the evidence of damage changes meanwhile
   assert.deepEqual(deeds.slice(0, 2), ["n2: rehearse", "n1: fence n1"]);
 });
 
-/** The estimates are 8 for n1 and 9 for n2. `ends`: what the service finds for each estimate. `broken`: the load that fails. */
+/**
+ * The estimated log ends are 8 for n1 and 9 for n2. `ends` maps each estimate to the real end that the
+ * service finds when it loads the data. `broken` names the load that fails.
+ */
 async function loaded(
   ends: Readonly<Record<string, bigint>>,
   { broken = "", confirmations = 2, more = {} }: {

@@ -1,11 +1,13 @@
-/** What was proven or judged before something slow is proven or judged anew before it counts. */
+/** After a slow operation, earlier preflights and rule checks are repeated before Quorate relies on them. */
 import assert from "node:assert/strict";
 import { node, nothing, preflightOn, recorded, run, sh, step } from "../../../mod.ts";
 import { host, target } from "../core_samples.ts";
 import { fakeService } from "../fake_service.ts";
 import { ends, hosts, World, world } from "./world.ts";
 
-/** n3 is dead, and n4 takes its seat once it has proven that it can; `slowMs` pass between the two. */
+/**
+ * n3 is dead, and n4 replaces it after a preflight. `slowMs` pass between the preflight and the replacement.
+ */
 function replacing(slowMs: number, options = {}): World {
   const n4 = host("n4");
   const proves = [
@@ -73,7 +75,10 @@ Deno.test("S12: a node that fails its repeated preflight does not join", async (
   assert.deepEqual([matter(w), w.names], [["try n4", "slow", "try n4"], "n1 n2 n3"]);
 });
 
-/** n1, n2 and n4 each run a preflight of `ms` before n3 is replaced. Commands that overlap share their time. */
+/**
+ * n1, n2 and n4 each run a preflight of `ms` before n3 is replaced. Overlapping commands advance the clock
+ * only once.
+ */
 function withSlowPreflights(ms = 3_000) {
   const preflights = ["n1", "n2", "n4"].map(host).map((n) =>
     step(`try:${n.name}`, run(sh`try ${n.name}`), { on: node(n), effect: preflightOn(n), idempotent: true })
@@ -132,7 +137,8 @@ Deno.test("S13: the rules check an undo again after a wait for its lock", async 
   const fleet: typeof outside.fleet = {
     ...outside.fleet,
     lock: async (name, path) => {
-      // It was lost with the failure; while it is taken again, the member starts and is promoted by hand.
+      // The failed step has lost the lock. While Quorate waits for the lock, the member starts and an
+      // operator promotes it.
       if (w.log.includes("n4: start n4") && !waited) {
         waited = true;
         w.now += 10_000;

@@ -9,7 +9,9 @@ import { World } from "./world.ts";
 const THREE = "n1 n2 n3";
 
 interface Case {
-  /** For how many seconds the log of each member has had no leader. Left out: the log does not tell. */
+  /**
+   * For how many seconds each member's log shows no leader. If omitted, the logs give no such information.
+   */
   readonly logged?: (node: string) => number;
   readonly ageMs?: number;
   readonly electedAtMs?: number;

@@ -1,4 +1,4 @@
-/** Managers share the returns of members through notes on the nodes. */
+/** Managers tell each other that a member has come back by leaving notes on the nodes. */
 import assert from "node:assert/strict";
 import type { ReturnNotes, ServiceRun } from "../../../src/engine/outside.ts";
 import { shareReturns } from "../../../src/engine/shared_returns.ts";

@@ -8,7 +8,9 @@ import { ink } from "../../../src/report/lines.ts";
 import { target } from "../core_samples.ts";
 import { hosts, World } from "./world.ts";
 
-/** The check of n3 ends only with `timeOut`. The other members say `peers` about it. */
+/**
+ * The check of n3 hangs until the test calls `timeOut`. `peers` is whether the other members can reach n3.
+ */
 function slowN3(peers: Tri | Promise<Tri>, replaceAfterMs = 1_000) {
   const t = target("n1 n2 n3", hosts, { replaceAfterMs });
   const w = new World({ ...t, spares: t.nodes.filter(({ name }) => name === "n4") }, "n1 n2 n3");

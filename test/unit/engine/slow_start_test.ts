@@ -1,4 +1,4 @@
-/** Starts that go on: 75 is what `quorate_start` ends with then. */
+/** Tests starts that are still in progress, for which `quorate_start` exits with 75. */
 import assert from "node:assert/strict";
 import { effect, healthy, sh } from "../../../mod.ts";
 import { viewOf } from "../../../src/engine/facts/view.ts";

@@ -1,4 +1,4 @@
-/** S18: a snapshot is kept only where it arrived as it was. */
+/** S18: a downloaded snapshot is kept only if it arrived intact. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { fetch, node, step } from "../../../mod.ts";

@@ -6,7 +6,7 @@ import type { Probe } from "../../../src/playbook/dsl/probe.ts";
 import { effect, node, run, running, sh, step } from "../../../mod.ts";
 import { host } from "../core_samples.ts";
 
-/** The verdict on that step, where the stored facts say that n4 runs, and so do the next `seenIn` checks. */
+/** Returns the guard's verdict when the cached facts, and the next `seenIn` checks, show n4 as running. */
 async function verdict(seenIn: number, active = "inactive"): Promise<string> {
   let checks = 0;
   const view = {

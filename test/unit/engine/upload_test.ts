@@ -1,4 +1,4 @@
-/** What a node gets from the management node has to be what its step names. */
+/** A file that is uploaded to a node must have the hash that its step specifies. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { putFile } from "../../../src/engine/steps/upload.ts";
@@ -7,7 +7,10 @@ import { hashing, world } from "./world.ts";
 const content = new TextEncoder().encode("etcd");
 const hash = createHash("sha256").update(content).digest("hex");
 
-/** What comes of it where the step names this hash, and whether the file got its name on the node. */
+/**
+ * Runs an upload step that specifies this hash. Returns the result, and whether the file was renamed into
+ * place on the node.
+ */
 async function putting(sha256: string) {
   const ran: string[] = [];
   const store = {

@@ -1,4 +1,4 @@
-/** Whom a look waits for. */
+/** Tests which nodes a check waits for. */
 import assert from "node:assert/strict";
 import type { Checks } from "../../../src/engine/facts/node_checks.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
@@ -9,7 +9,10 @@ import { sampleNode } from "../../../src/plan/sample.ts";
 import { recorded, unreachable } from "../core_samples.ts";
 import { world } from "./world.ts";
 
-/** n3 answers only when it is let; the others are asked about it at once, and say this. */
+/**
+ * n3 answers only when the test allows it. The other members report at once whether they reach n3, with the
+ * answer `peers`.
+ */
 function silentN3(peers: Tri) {
   const w = world("n1 n2 n3");
   w.kill("n3");
@@ -263,7 +266,8 @@ Deno.test("a dead member's silent host is checked again right before the removal
   const first = Promise.withResolvers<void>();
   let hangs: Promise<void> | undefined;
   const checks: Partial<Checks> = {
-    // As a real look: while an attempt hangs, the next one hears how the last one ended.
+    // Like the real check: while one attempt hangs, further checks return the result of the last finished
+    // attempt.
     check: async (_, node) => {
       if (node.name === "n3" && w.silent.has("n3") && hangs === undefined) {
         hangs = w.asked.n3 === undefined ? first.promise : new Promise(() => {});

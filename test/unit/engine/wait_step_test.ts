@@ -33,7 +33,8 @@ Deno.test("a wait after a command without a declared effect does not use earlier
     "step" in e && typeof e.step === "object" && e.step.id === "wait-reloaded"
   ).map((e) => e.event);
   assert.deepEqual(events.slice(0, 2), ["stepStarted", "stepWaiting"]);
-  // The goal must not read as a fact. Seen with the outage of https://github.com/ceph/ceph-ansible/issues/1277
+  // The message must not state the goal as if it were a fact. This was seen in the outage of
+  // https://github.com/ceph/ceph-ansible/issues/1277
   assert.match(w.events.find((e) => e.event === "stepWaiting")?.why ?? "", /^until n2 is healthy/);
 });
 

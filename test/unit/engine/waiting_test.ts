@@ -1,4 +1,4 @@
-/** A wait keeps checking the whole service, says what it sees, and ends if nothing progresses. */
+/** A wait keeps checking the whole service, reports what it finds, and ends if there is no progress. */
 import assert from "node:assert/strict";
 import { effect, node, run, settled, sh, step, wait } from "../../../mod.ts";
 import { applyService } from "../../../src/engine/apply.ts";

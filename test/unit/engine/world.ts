@@ -1,4 +1,7 @@
-/** A scripted fleet in memory: a record of members, nodes that run or do not, and bad luck on demand. No real time. */
+/**
+ * A scripted in-memory fleet with a member list, running and stopped nodes, injected failures, and a fake
+ * clock.
+ */
 import assert from "node:assert/strict";
 import type { exitCodeOf } from "../../../src/model/exit_codes.ts";
 import { StateError } from "../../../src/state/state_error.ts";
@@ -47,10 +50,13 @@ export class World {
   leader: string | undefined;
   /** Each leader has a term of its own. */
   term = 2n;
-  /** Whose data lies on a node: a member id. */
+  /** For each node, the id of the member whose data it stores. */
   readonly data = new Map<string, string>();
   readonly running = new Set<string>();
-  /** Until when a node's member loads its data: it runs, and serves nothing. */
+  /**
+   * For each node, the time until which its member loads data. Until then, the member runs but does not
+   * serve.
+   */
   readonly loads = new Map<string, number>();
   readonly fenced = new Set<string>();
   readonly silent = new Set<string>();
@@ -59,27 +65,27 @@ export class World {
   /** When each command may start at the latest, if that is limited. */
   readonly latest = new Map<string, number>();
   readonly drifted = new Set<string>();
-  /** Nodes whose lock somebody holds, and who. */
+  /** For each node whose lock is taken, the holder of the lock. */
   readonly busy = new Map<string, string>();
   readonly open = new Map<string, { held: boolean }>();
   memory: Memory = { attempts: {} };
   localLock = true;
-  /** What of the state directory cannot be written, and why. */
+  /** The parts of the state directory that cannot be written, each with its error. */
   readonly unwritable = new Map<"lock" | "memory" | "journal", string>();
   /** The lease of the service, where a test has several managers. */
   leases: Leases | undefined;
   /** Nodes answer checks, but no lock can be taken on them. */
   unlockable = false;
   electing = false;
-  /** What ran: "n1: register n4". */
+  /** The commands that ran, each in the form "n1: register n4". */
   readonly log: string[] = [];
   readonly events: Happening[] = [];
   looks = 0;
-  /** How often each node was asked. */
+  /** How often each node was checked. */
   readonly asked: Record<string, number> = {};
-  /** What becomes of a command; asked with its count so far. */
+  /** Injects a failure into a command. `times` is how often that command has run so far. */
   luck: (command: string, times: number) => Luck | undefined = () => undefined;
-  /** Called before each look and after each command. */
+  /** Called before each check and after each command. */
   onLook: () => void = () => {};
   onRun: (command: string) => void = () => {};
   readonly stop = new AbortController();
@@ -338,11 +344,11 @@ export class World {
   }
 }
 
-/** Five hosts, with a cluster on the first three unless told. */
+/** The five hosts. By default, the cluster runs on the first three. */
 export const hosts = "n1 n2 n3 n4 n5";
 export const world = (desired: string, members = "n1 n2 n3", policy: Partial<Policy> = {}): World =>
   new World(target(desired, hosts, policy), members);
-/** Applies, and expects this end; every lock is let go. */
+/** Runs `apply`, and asserts that it has this outcome and has released every lock. */
 export const ends = async (
   world: World,
   outcome: keyof typeof exitCodeOf,

@@ -1,4 +1,4 @@
-/** Known faults begin and end with the versions that etcd's changelogs, blog and issues name. */
+/** Checks the version range of each known etcd bug against etcd's changelogs, blog and issues. */
 import { parseVersion, type Version, versionText } from "../../../src/playbook/formats/version.ts";
 import assert from "node:assert/strict";
 import { etcdFaults } from "../../../plugins/etcd/versions/advisories.ts";

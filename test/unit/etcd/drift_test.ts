@@ -214,7 +214,8 @@ Deno.test("a CA is set for clients only where they must show certificates: etcd 
   const open = { ...options, tls: { ...tls, clientCertAuth: false } };
   const { ETCD_TRUSTED_CA_FILE: lax, ETCD_PEER_TRUSTED_CA_FILE: peers } = ownSettings(open, n1);
   assert.deepEqual([lax, peers], [undefined, tls.ca]);
-  // Who runs with it keeps it, and is not restarted, unless the config says so.
+  // A member that already runs with the client CA keeps it and is not restarted, unless the config removes
+  // it.
   const there = { ...ownSettings(open, n1), ETCD_TRUSTED_CA_FILE: tls.ca };
   const peerUrls = ["https://10.9.0.11:2380"];
   assert.deepEqual(drift(there, open, { peerUrls }), { settings: {} });

@@ -1,7 +1,11 @@
 /**
- * Records what versions of etcd write, for the tests here: `deno run -A test/unit/etcd/record.ts 3.6 3.7 …`. Needs what the lab
- * needs. `logs/VERSION-default.hex` is the log of a package's default over several starts, `logs/VERSION-TERM-INDEX.gz` one with
- * writes, `logs/upgraded-TERM-INDEX.gz` one that 3.5, 3.6 and 3.7 wrote, `snapshots/VERSION-REVISION.gz` a snapshot.
+ * Records the logs and snapshots of real etcd versions for the tests in this folder. It needs a lab.
+ * Usage: `deno run -A test/unit/etcd/record.ts 3.6 3.7 …`
+ *
+ * - `logs/VERSION-default.hex`: the log of a package's default instance over several starts.
+ * - `logs/VERSION-TERM-INDEX.gz`: a log with writes.
+ * - `logs/upgraded-TERM-INDEX.gz`: a log that 3.5, 3.6 and 3.7 wrote in turn.
+ * - `snapshots/VERSION-REVISION.gz`: a snapshot.
  *
  * @module
  */
@@ -15,7 +19,7 @@ const store = async (path: string, bytes: Uint8Array<ArrayBuffer>): Promise<void
   await Deno.writeFile(new URL(`${path}.gz`, import.meta.url), packed);
 };
 
-/** A file of a host, without the zeros that follow what is written in it, but one. */
+/** Downloads a file from n1. With `cut`, all trailing zero bytes except one are removed. */
 async function fetched(lab: Lab, file: string, zeros: "kept" | "cut"): Promise<Uint8Array<ArrayBuffer>> {
   const bytes = Uint8Array.fromBase64(await lab.must("n1", `gzip -c ${file} | base64 -w0`));
   const whole = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
@@ -26,7 +30,7 @@ async function fetched(lab: Lab, file: string, zeros: "kept" | "cut"): Promise<U
 const write = (lab: Lab, count: number): Promise<string> =>
   lab.must("n1", `export ETCDCTL_API=3; for i in $(seq ${count}); do etcdctl put key$i "$(seq $i)"; done`);
 
-/** The log of a stopped member, under a name that says how far etcd itself said that it goes. */
+/** Saves the log of a stopped member. The file name has the last term and index, as etcd reported them. */
 async function storeLog(lab: Lab, name: string): Promise<void> {
   const answer = await lab.must("n1", "ETCDCTL_API=3 etcdctl endpoint status -w json");
   const [told] = listOf(parseJson(answer));

@@ -17,6 +17,7 @@ function lastArgument(days: number): string | undefined {
 
 Deno.test("a restore raises the revision by 10^9 for each week of the snapshot's age that has begun", () => {
   assert.deepEqual([8, 14, 365].map(lastArgument), ["2000000000", "2000000000", "53000000000"]);
-  // Without an argument, the shell function takes 10^9. A clock that is behind gives a negative age.
+  // Without an argument, the shell function bumps the revision by 10^9. A clock that is behind gives a
+  // negative age.
   for (const days of [-30, 0, 7]) assert.match(lastArgument(days) ?? "", /<token>/);
 });

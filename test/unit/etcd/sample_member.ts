@@ -1,4 +1,4 @@
-/** The member on n1, and a cluster that holds its quorum while something stands on its node. */
+/** Samples: the member on n1, and a cluster with a quorum in which the test chooses the facts of n1. */
 import type { NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";

@@ -8,7 +8,9 @@ import { quorumOf } from "../../../src/model/quorum.ts";
 import { hostOf, voterOn } from "../members.ts";
 import { sampleNode } from "../../../src/plan/sample.ts";
 
-/** So many voters of one version: the first is silent, the second may be wiped. */
+/**
+ * Returns `count` voters of one version. The first voter is silent, and a test may treat the second as wiped.
+ */
 const members = (count: number, version: string): readonly [Member, Member, ...Member[]] => [
   voterOn("n1", { version, health: "unhealthy" }),
   voterOn("n2", { version }),

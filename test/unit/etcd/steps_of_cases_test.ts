@@ -1,4 +1,4 @@
-/** The order and the words of steps that no rule would notice. */
+/** Tests the order and the commands of those etcd steps in which no rule would notice a mistake. */
 import assert from "node:assert/strict";
 import { must, not, running, type Service, type Step, step } from "../../../mod.ts";
 import { quorumHeld } from "../../../mod.ts";
@@ -33,7 +33,7 @@ Deno.test("S3: a wiped disk is checked again after the snapshot, right before it
   const { steps, seen, change } = stepsOf("repairWiped");
   assert.ok(change.case === "repairWiped");
   const at = (id: string) => steps.findIndex((step: Step) => step.id.startsWith(id));
-  // No rule would notice that the data is back.
+  // No rule would notice that the member's data has come back, so the step itself must check.
   const { node: n, member } = change;
   const facts = seen.nodes[n.name];
   assert.ok(facts);
@@ -96,6 +96,6 @@ Deno.test("a variable of the config with which a healthy member does not start i
   const { command, if: when } = undoFor("healthy") ?? assert.fail();
   assert.match(renderCommand(command, () => ""), / ETCD_HEARTBEAT_INTERVAL= ETCD_MAX_TXN_OPS=128$/);
   assert.deepEqual(when, not(running(change.node)));
-  // Its former settings may be the cause of its trouble.
+  // The previous settings of an unhealthy member may be the cause of its failure, so they are not restored.
   assert.equal(undoFor("unhealthy"), undefined);
 });

@@ -126,7 +126,7 @@ Deno.test("a binary that was replaced under a running member is checked before t
   assert.equal(exchanged(crashed, "3.6.17", "3.5.30"), undefined, "it may have run it before");
 });
 
-/** The same cluster, whose members say this as well. */
+/** Returns the cluster with `details` added to the facts of every node. */
 const saying = (cluster: Observation, details: EtcdDetails): Observation => ({
   ...cluster,
   nodes: Object.fromEntries(Object.entries(cluster.nodes).map(([name, f]) => [name, { ...f, details }])),

@@ -63,7 +63,7 @@ Deno.test("linearizability: an unanswered swap can only have replaced its expect
   const lost = op(2, null, { cas: "a", to: "b" });
   good(op(0, 1, { put: "a" }), lost, op(3, 4, { get: "b" }));
   bad(op(0, 1, { put: "x" }), lost, op(3, 4, { get: "b" }));
-  // Seen only through another that was not answered either.
+  // The unanswered swap is visible only through a second unanswered swap.
   good(op(0, 1, { put: "a" }), lost, op(3, null, { cas: "b", to: "c" }), op(9, 10, { get: "c" }));
 });
 

@@ -1,4 +1,4 @@
-/** The checks of how Quorate waits can fail. Its events are scripted. */
+/** Shows that each of the explorer's checks of Quorate's waits can fail. Quorate's events are scripted. */
 import assert from "node:assert/strict";
 import type { Event, Happening, Outcome } from "../../../src/model/event.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";

@@ -1,4 +1,7 @@
-/** What follows from the answers of real controllers. n2 leads; n3 has rejoined, and is stopped in the later answers. */
+/**
+ * Tests the parsing of answers from real controllers. n2 leads. n3 has rejoined, and is stopped in the later
+ * answers.
+ */
 import assert from "node:assert/strict";
 import type { Asked, Asks, Change, HostNode, NodeFacts } from "quorate";
 import { brokerListeners } from "../../../plugins/kafka-kraft/broker/broker.ts";

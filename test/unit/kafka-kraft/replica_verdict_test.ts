@@ -36,7 +36,10 @@ const WIPED: ReplicaFacts = { ...HEALTHY, listed: [2, 3], answering: [2, 3], run
 const withMinimums = (...values: readonly number[]) => ({ minimums: [PERMITTED, ...values.map(minimum)] });
 const THREE_IS_DOWN = { answering: [1, 2], running: [1, 2] };
 
-/** The situation, how the partition and the facts differ, and the finding. */
+/**
+ * A table row: the situation, the changes to the partition, the changes to the facts, and the expected
+ * finding.
+ */
 type Row = readonly [string, Partial<Partition>, Partial<ReplicaFacts>, string | undefined];
 
 const STOP: readonly Row[] = [

@@ -1,4 +1,4 @@
-/** Which etcd a test host can have, and where it comes from. */
+/** Tests which etcd versions a test host can run, and where each version comes from. */
 import assert from "node:assert/strict";
 import { etcdVersion, laterEtcd } from "../../../lab/versions.ts";
 

@@ -1,4 +1,4 @@
-/** Leases over a keeper that exists only in memory, with a clock of its own. */
+/** Tests leases on an in-memory lease store with a fake clock. */
 import assert from "node:assert/strict";
 import type { LeaseReply } from "../../../src/engine/lease.ts";
 import type { Clock } from "../../../src/engine/outside.ts";
@@ -6,13 +6,13 @@ import type { Owner } from "../../../src/lease/etcd.ts";
 import { EtcdLeases, type Keeper } from "../../../src/lease/leases.ts";
 import { Unreachable } from "../../../src/lease/unreachable.ts";
 
-/** What all managers share. */
+/** The in-memory lease store that all managers share. */
 class Shared {
   now = 0;
   up = true;
-  /** How often it was asked. */
+  /** The number of requests to the store. */
   asked = 0;
-  /** No keys are taken any more. */
+  /** The store is full, and accepts no more keys. */
   full = false;
   revision = 0;
   readonly keys = new Map<string, Owner>();
@@ -28,7 +28,7 @@ class Shared {
   };
   onSleep: () => void = () => {};
 
-  /** As etcd does it when nobody renews. */
+  /** Expires a lease, as etcd does when the lease is not renewed. */
   expire(lease: string): void {
     this.leases.delete(lease);
     for (const [key, owner] of this.keys) if (owner.lease === lease) this.keys.delete(key);
@@ -88,7 +88,7 @@ Deno.test("a lease has one holder, and the next holder gets a greater token", as
   assert.ok(Number(second.token) > Number(first.token));
   assert.deepEqual(await first.holds(), { kind: "lost", holder: "b:2" });
   assert.deepEqual(await second.holds(), { kind: "held" });
-  // Who has lost it takes nothing from who has it.
+  // When the former holder releases its lost lease, the new holder must keep the lease.
   await first[Symbol.asyncDispose]();
   assert.deepEqual(await second.holds(), { kind: "held" });
   await Promise.all([a.close(), b.close()]);

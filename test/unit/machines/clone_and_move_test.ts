@@ -59,7 +59,7 @@ const unstarted = (founders: string): Partial<NodeFacts> => ({
 interface Case {
   readonly state: string;
   readonly facts: Partial<NodeFacts>;
-  /** The nodes whose address in the config is that of their member. */
+  /** The nodes whose configured address equals the address of their member. */
   readonly atAddress?: string;
   readonly isRemoved?: true;
 }

@@ -9,7 +9,7 @@ const LATCH = "clusterId=c\nmemberId=m\n";
 const known = { host: "10.0.0.3", machine: machineIdIn(MACHINE) ?? "", clusterId: "c", memberId: "m" };
 
 const PLACEHOLDER = "firmware=03000200-0400-0500-0006-000700080009\n";
-/** What release 0.6.0 recorded for that firmware. */
+/** The machine id that release 0.6.0 recorded for firmware with a placeholder UUID. */
 const PLACEHOLDER_ID = "d49686084866735d";
 
 const hosts = [

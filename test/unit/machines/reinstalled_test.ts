@@ -47,7 +47,8 @@ const bare: Partial<NodeFacts> = {
 const reinstalled = (seen: Observation, facts: Partial<NodeFacts> = {}): Observation =>
   changed(seen, "n3", { ...bare, ...facts }, sick);
 
-// The verdicts are for services that give new ids always, on a join, and by a new name.
+// Each event has three verdicts, by when the service gives a member a new id: always, on a join, or only with
+// a new name.
 const events = [
   { event: "the same file system is empty", found: machine("n3"), verdicts: [REPAIR, NEW_ID, RENAME] },
   {

@@ -16,7 +16,7 @@ const moved = { ...host("n3"), address: "10.0.0.9" };
 
 interface Edit {
   readonly edit: string;
-  /** The nodes in the place of n3. */
+  /** The nodes that replace n3 in the config. */
   readonly lines: readonly HostNode[];
   readonly seen?: Observation;
   /** The cluster when the config last had n1, n2 and n3. */

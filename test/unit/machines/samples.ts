@@ -1,4 +1,4 @@
-/** Clusters whose latches have a roster. */
+/** Sample clusters whose latches have a roster, which records each voter's machine and disks. */
 import type { Machine, MountedDisk, NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
 import { project, recount } from "../../../src/playbook/projection.ts";

@@ -7,7 +7,7 @@ import { allTri, anyTri, known, notTri, type Tri } from "../../../src/model/tri.
 import { cluster, clusterId, host, idOf, place, target } from "../core_samples.ts";
 
 Deno.test("quorumOf() counts how many more failures are tolerated", () => {
-  // voters, healthy, needed, margin
+  // Each row has: voters, healthy voters, needed voters, margin.
   const table = [[1, 1, 1, 0], [2, 2, 2, 0], [3, 3, 2, 1], [3, 2, 2, 0], [3, 1, 2, -1], [4, 4, 3, 1], [
     5,
     3,

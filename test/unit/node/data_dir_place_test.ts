@@ -1,4 +1,4 @@
-/** Each way in which a data directory can be empty while its data is not gone, and each in which it is. */
+/** Tests when an empty data directory proves that the data is gone, and when it does not. */
 import assert from "node:assert/strict";
 import type { DataPlace } from "../../../src/model/node.ts";
 import { type FoundPlace, whyNotGone } from "../../../src/node/mount_proof.ts";
@@ -7,7 +7,7 @@ interface Disk {
   readonly fsId: string;
   readonly fsUuid?: string;
 }
-/** ext4 makes the id of the UUID; XFS gives the number of the device, here 8:17. */
+/** ext4 derives the file system id from the UUID. XFS uses the device number, here 8:17. */
 const kinds: Readonly<Record<string, { readonly own: Disk; readonly other: Disk }>> = {
   ext4: {
     own: { fsId: "a54265dcdeff6c87", fsUuid: "u-1" },
@@ -17,7 +17,10 @@ const kinds: Readonly<Record<string, { readonly own: Disk; readonly other: Disk 
 };
 const at = { dataPath: "/data/etcd", mount: "/ /data" } as const;
 
-/** An old file system at the same place, on a node that was booted since; both disks are there. */
+/**
+ * Finds `disk` at the recorded path, as an old file system on a node that has rebooted since. All disks are
+ * attached.
+ */
 const found = (disk: Disk, more: Partial<FoundPlace> = {}): FoundPlace => ({
   ...at,
   ...disk,

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
 import { readDocument } from "../../../src/node/document.ts";
 
-/** Reads a document in which one answer has these bytes as its output, and those as its error, if there is a file for that. */
+/**
+ * Parses a document with one answer, whose output is `out`. If `err` is undefined, the answer has no error
+ * file.
+ */
 function read(out: readonly number[], err: readonly number[] | undefined, code = "0\n") {
   const errors = err === undefined ? [] : [["a.err", err.length, 1]];
   const files = [["a.code", code.length, 1], ["a.out", out.length, 1], ...errors, 0];
@@ -27,6 +30,6 @@ Deno.test("each answer of a check document is decoded independently of its neigh
 
 Deno.test("a precomputed answer has no errors, and a question without an error section counts as not asked", () => {
   assert.deepEqual(read([0x61], undefined), { code: 0, out: "a", err: "" });
-  // "There is no data" is such a code.
+  // Exit code 1 can mean "there is no data", so an answer without its error file must not be accepted.
   assert.equal(read([], undefined, "1\n"), undefined);
 });

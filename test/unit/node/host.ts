@@ -1,6 +1,6 @@
 /**
- * A host that is one folder: the paths that the shell functions and the check know are moved into it, and the programs
- * that a test wants to speak for themselves stand first on its PATH.
+ * A fake host in one folder. The paths that the shell functions and the node check use are redirected into
+ * that folder, and a test's fake programs come first on the PATH.
  */
 import type { HostNode, Identity, ServiceView } from "../../../src/model/node.ts";
 import { shellFor } from "../../../src/node/shell.ts";
@@ -18,7 +18,7 @@ export interface Ran {
 
 export class Host implements AsyncDisposable {
   readonly root = Deno.makeTempDirSync({ prefix: "quorate-host-" });
-  /** No longer than a process name may be, and nobody else's. */
+  /** A unique process name, short enough for the kernel's limit on process names. */
   readonly process = `q${crypto.randomUUID().slice(0, 8)}`;
   readonly #running: Deno.ChildProcess[] = [];
 
@@ -47,15 +47,18 @@ export class Host implements AsyncDisposable {
   program(name: string, script: string): void {
     Deno.writeTextFileSync(this.path(`bin/${name}`), `#!/bin/sh\n${script}`, { mode: 0o755 });
   }
-  /** Shell text that `systemctl` runs first, by its first argument. */
+  /** Sets shell code that the fake `systemctl` runs first. The keys are subcommands, such as `start`. */
   onSystemctl(scripts: Readonly<Record<string, string>>): void {
     for (const [verb, script] of Object.entries(scripts)) this.write(`bin/systemctl.${verb}`, script);
   }
-  /** What `systemctl show` says. */
+  /** Sets the properties that `systemctl show` prints. */
   unit(properties: Readonly<Record<string, string>>): void {
     this.write("unit", Object.entries(properties).map(([k, v]) => `${k}=${v}\n`).join(""));
   }
-  /** As if this device were mounted where the host's files are; the kernel's own table has the others. */
+  /**
+   * Fakes a mount of this device at the host's folder. All other mounts come from the kernel's real mount
+   * table.
+   */
   async mount(point: string, device = "none", root = "/", type = "xfs", options = "rw"): Promise<void> {
     this.#mounts = undefined;
     const ask = `${shellFor("quorate_mounted", "")}quorate_mounted ${this.root}; echo "$quorate_mounted"`;
@@ -76,7 +79,10 @@ export class Host implements AsyncDisposable {
     }
   }
 
-  /** A process of the service that runs until the host goes. Resolves when it bears its name. */
+  /**
+   * Starts a process of the service, which runs until the host is disposed. Resolves when the process has its
+   * name.
+   */
   async start(env: Readonly<Record<string, string>> = {}): Promise<number> {
     if (this.#running.length === 0) await Deno.copyFile("/bin/sleep", this.path(this.process));
     const child = new Deno.Command(this.path(this.process), {
@@ -97,7 +103,7 @@ export class Host implements AsyncDisposable {
     return child.pid;
   }
 
-  /** Runs shell text by dash, its text on standard input as SSH gives it. */
+  /** Runs shell text in dash. The text is sent on standard input, as over SSH. */
   async sh(text: string): Promise<Ran> {
     const moved = text.replaceAll("/var/lib/quorate", this.path("state"))
       .replaceAll("/etc/systemd/system", this.path("units"))
@@ -131,7 +137,7 @@ export class Host implements AsyncDisposable {
   }
 }
 
-/** A service of a plugin that asks nothing but what a test tells it to. */
+/** Returns a service whose node check contains only the queries that the test adds. */
 export function service(host: Host, more: Partial<Service> = {}): Service {
   const never = () => {
     throw new Error("not asked in this test");

@@ -1,6 +1,7 @@
 /**
- * The one stand-in for `systemctl`. The properties of the unit are in the file `unit`, and what changes something is recorded in
- * `calls`. A script of `Host.onSystemctl` runs first, with the same arguments and the host's folder in `$root`; it may `exit`.
+ * The fake `systemctl` that all tests share. It reads the unit's properties from the file `unit`, and logs
+ * each call that changes something to `calls`. A script from `Host.onSystemctl` runs first, with the same
+ * arguments and with the host's folder in `$root`. That script may `exit`.
  */
 export const systemctlIn = (root: string): string => `
 root=${root}

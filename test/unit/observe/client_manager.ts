@@ -18,12 +18,12 @@ export interface Scene {
   /** The host of the dead member is unreachable. */
   readonly isOff?: true;
   readonly isLost?: true;
-  /** Differs after a restart of all members. */
+  /** The id of the members' current processes. Change it to simulate a restart of all members. */
   readonly run?: string;
   readonly from?: readonly string[];
-  /** A unit on n1, with the nodes of its list. It is connected while it runs. */
+  /** A client unit on n1: its state, and the nodes in its endpoint list. It is connected while it runs. */
   readonly app?: readonly [SurveyedUnit["state"], string];
-  /** The unit's process, with the list that it is seen to have started with. */
+  /** The process of the client unit: its id, and the endpoint list that it was started with. */
   readonly process?: readonly [id: string, nodes?: string];
   /** The only member that the clients are connected to. */
   readonly on?: string;
@@ -31,7 +31,7 @@ export interface Scene {
   readonly file?: { readonly lists: string; readonly result?: ConnectResult; readonly mayBeLocal?: boolean };
   /** The connection is not that of the unit's main process. */
   readonly byChild?: true;
-  /** Since the previous check. */
+  /** The time since the previous check. */
   readonly afterMs?: number;
   readonly afterRecovery?: true;
 }

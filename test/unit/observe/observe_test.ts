@@ -1,4 +1,4 @@
-/** From what each node says to one observation. */
+/** Tests how the facts of all nodes are combined into one observation. */
 import assert from "node:assert/strict";
 import type { NodeFacts, RecordedMember, ServiceView } from "../../../src/model/node.ts";
 import { memberOn, type Observation } from "../../../src/model/observation.ts";
@@ -116,7 +116,8 @@ Deno.test("a package's default instances count neither as a cluster nor as membe
   };
   const o = seeing({ n1: pristine, n2: pristine, n3: pristine });
   assert.deepEqual([o.state, o.members, o.conflicts], ["never-formed", [], []]);
-  // One of them was written to and has become the service: the others' equal ids are none of its own.
+  // One default instance has received writes, and so has become the cluster. The others have the same default
+  // ids, but are not its members.
   const one = {
     ...pristine,
     ...holds(same),
@@ -204,7 +205,8 @@ Deno.test("S3: one member on two nodes is a conflict that names both", () => {
   const o = seeing({ ...serving, n3: holds(id), n4: holds(id) });
   assert.deepEqual(rulesOf(o.conflicts), ["S3"]);
   assert.deepEqual(o.conflicts[0]?.reason, { kind: "memberTwice", member: "a3", nodes: ["n3", "n4"] });
-  // Whoever moved data away first would take it from the only member there.
+  // If both nodes are the same machine, moving the data away on one would take it from the only member. So
+  // that case comes first.
   const advice = o.conflicts[0]?.unblock ?? "";
   assert.match(advice, /^if both nodes are the same machine, remove one of them from `nodes:`/);
 });

@@ -10,7 +10,10 @@ const { service: kafka, target } = bound({ plugin: kafkaKraft });
 const { admitsOlder: _, ...released } = kafka;
 const custom: Service = { ...released, admitsOlder: () => "unknown" };
 
-/** The kinds of join that n4 is refused, with `installed` on it and `running` on the three members. */
+/**
+ * Returns the kinds of join that are refused for n4, if it has the version `installed` and the three members
+ * run `running`.
+ */
 function refused(
   service: Service,
   installed: string,

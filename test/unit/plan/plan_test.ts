@@ -24,7 +24,7 @@ import {
 import { fakeService } from "../fake_service.ts";
 
 const hosts = "n1 n2 n3 n4 n5 n6";
-/** Writes latches anew after each change, as every playbook has to. */
+/** The fake service, extended to rewrite the latches after each change, as every playbook must. */
 const latching: Service = {
   ...fakeService,
   steps: (change, context) => {
@@ -122,7 +122,7 @@ Deno.test("what comes after the restart of a stopped cluster is planned by its m
     });
   };
   assert.deepEqual(cases(unlisted(true)), ["restart n1,n2,n3", "add n4"]);
-  // Whom nobody names may not be all.
+  // Without a member list or latches, other members may exist, so only the restart is planned.
   assert.deepEqual([cases(unlisted(false)), unlisted(false).refusals], [["restart n1,n2,n3"], []]);
   // No member list is needed to see that the quorum returns.
   assert.deepEqual([true, false].map((latches) => unlisted(latches).changes[0]?.quorumAfter), [

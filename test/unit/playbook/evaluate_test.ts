@@ -1,4 +1,4 @@
-/** Probes: three-valued, and never answered from what is only evidence. */
+/** Tests probes. A probe answers yes, no or unknown, and never decides from facts that are only evidence. */
 import assert from "node:assert/strict";
 import type { Member } from "../../../src/model/observation.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

@@ -1,4 +1,4 @@
-/** The DSL: what the compiler refuses, and what amendments do. */
+/** Tests the playbook DSL: what the compiler rejects, and how `extend` changes a playbook. */
 import assert from "node:assert/strict";
 import {
   type CaseContext,

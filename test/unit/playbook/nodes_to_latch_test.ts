@@ -1,4 +1,4 @@
-/** Which nodes are latched anew after a change. */
+/** Tests which nodes get a new latch after a change. */
 import assert from "node:assert/strict";
 import type { HostNode, NodeFacts } from "../../../src/model/node.ts";
 import type { Observation } from "../../../src/model/observation.ts";

@@ -1,4 +1,7 @@
-/** A service whose units and directories are called after their nodes is looked for, locked and served by those names. */
+/**
+ * If a service's units and directories are named after their nodes, the checks, locks and steps use those
+ * names.
+ */
 import assert from "node:assert/strict";
 import { nodeLocks } from "../../../src/engine/node_locks.ts";
 import { script } from "../../../src/engine/steps/command_text.ts";

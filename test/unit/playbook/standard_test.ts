@@ -1,4 +1,7 @@
-/** The standard cases for kinds of services that no built-in plugin is. The golden plans cover the others. */
+/**
+ * Tests the standard playbook for kinds of service that no built-in plugin covers. The golden plans cover the
+ * built-in plugins.
+ */
 import assert from "node:assert/strict";
 import * as q from "quorate";
 import { planCase } from "quorate/testing";
@@ -18,7 +21,9 @@ const required = {
   configureNew: (node) => [q.configureNewStep(node, layout(), q.sh`format`)],
 } satisfies q.Operations<Metad, Context>;
 
-/** Like the controllers of Kafka: a node is a learner by starting, and n3 is also a broker. */
+/**
+ * A playbook like that of Kafka's controllers: a node becomes a learner by starting, and n3 is also a broker.
+ */
 const kraft = q.standardPlaybook({
   ...required,
   configure: (node) => [q.configureStep(node, layout(), q.sh`format`)],

@@ -1,4 +1,4 @@
-/** Whom a change waits for when it is done. */
+/** Tests which members a change waits for at its end. */
 import assert from "node:assert/strict";
 import type { Observation } from "../../../src/model/observation.ts";
 import { quorumOf } from "../../../src/model/quorum.ts";

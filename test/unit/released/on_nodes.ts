@@ -19,7 +19,9 @@ const textOf = (...folders: string[]) =>
 export const matches = (text: string, pattern: RegExp) =>
   [...new Set([...text.matchAll(pattern)].map((m) => m[1] ?? m[0]))].sort();
 
-/** Marks, drop-ins, locks, and the names of files beside the data. */
+/**
+ * Returns the names that Quorate uses on nodes: marks, drop-ins, locks, and files beside the data directory.
+ */
 export function nodeFiles() {
   const text = textOf("src", "plugins");
   return [

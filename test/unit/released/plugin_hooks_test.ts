@@ -1,4 +1,4 @@
-/** The released hooks of a plugin, and the list of tests that has replaced them. */
+/** Tests the plugin hooks of earlier releases, and the list `nodeTests` that has replaced them. */
 import assert from "node:assert/strict";
 import { type Command, definePlugin, type NodeTest, type Service, sh } from "../../../mod.ts";
 import { etcd, etcdPlaybook } from "../../../plugins/etcd/mod.ts";

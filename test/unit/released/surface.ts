@@ -53,7 +53,7 @@ const RECORDED_TYPES: Readonly<Record<string, string>> = { "src/alerts/message.t
 const recordedName = (module: string, name: string): string =>
   `${RECORDED_AS[module] ?? module} ${RECORDED_TYPES[`${module} ${name}`] ?? name}`;
 
-/** One name a line, and behind it what it has: `plan: --output=json`. */
+/** Returns the public interface as a map from each name to its parts, such as `plan: --output=json`. */
 export async function surface(): Promise<ReadonlyMap<string, readonly string[]>> {
   const types = await Promise.all([
     ...exported.map((module) => typesOf(module)),
@@ -99,7 +99,10 @@ interface TypeReference {
   readonly value?: { readonly typeParams?: readonly TypeReference[] };
 }
 
-/** The exports of a module, each with the fields and the words of its type, and of the types that it extends or renames. */
+/**
+ * Returns the exports of a module, each with the fields and string literals of its type, and of the types
+ * that it extends or aliases.
+ */
 async function typesOf(
   module: string,
   names?: readonly string[],
@@ -126,10 +129,12 @@ async function typesOf(
     .map(({ name }) => [recordedName(module, name), [...new Set(wordsOf(name))]]);
 }
 
-/** Parts of a description in which names are no contract. */
+/** Keys of a type description or schema whose contents are not part of the public interface. */
 const SILENT = ["location", "jsDoc", "params", "typeParams", "description", "title", "$schema", "resolution"];
 
-/** Keys and words anywhere in a JSON Schema, or in what `deno doc` tells of a type. */
+/**
+ * Yields the keys and string literals anywhere in a JSON Schema, or in a type description from `deno doc`.
+ */
 function* found(value: unknown, place: string): Generator<string> {
   if (Array.isArray(value)) { for (const one of value) yield* found(one, place); }
   if (typeof value !== "object" || value === null || Array.isArray(value)) return;

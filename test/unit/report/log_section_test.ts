@@ -1,4 +1,4 @@
-/** From the logs of three members to the part `Log` of the first screen. */
+/** Tests how the logs of three members become the section `Log` of the first screen. */
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../src/model/observation.ts";

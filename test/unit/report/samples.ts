@@ -20,7 +20,10 @@ export const target: Target = {
   policy: samplePolicy,
 };
 
-/** n1, n2, n3 healthy with n1 leading; n4 empty. Anything may be told differently. */
+/**
+ * A sample observation in which n1, n2 and n3 are healthy, n1 leads, and n4 is empty. `change` overrides any
+ * field.
+ */
 export function observation(change: Partial<Observation> = {}): Observation {
   const seen = sampleCluster(target, [host("n1"), host("n2"), host("n3")]);
   return { ...seen, members: seen.members.map((m) => ({ ...m, version: "3.5.16" })), ...change };
@@ -63,7 +66,7 @@ const adding: readonly Happening[] = [
   { event: "stepStarted", step: step(2), on: "n1", command: "etcdctl member add n4 --learner" },
 ];
 
-/** Runs by name; each is what an engine would tell. */
+/** Sample runs by name. Each is the list of events that the engine would emit. */
 export const runs = {
   steady: [
     ...began.slice(0, 1),
@@ -135,7 +138,7 @@ export const runs = {
   ],
 } as const satisfies Readonly<Record<string, readonly Happening[]>>;
 
-/** Adds n4, and after that removes n3; and a plan of each other kind. */
+/** Sample plans: one that adds n4 and then removes n3, and one of each other kind. */
 export const plans: readonly ServicePlan[] = [
   {
     name: "metadata",

@@ -3,7 +3,10 @@ import { liveList } from "../../../src/report/run_checklist.ts";
 import { draw } from "../../../src/report/terminal.ts";
 import { events, runs } from "./samples.ts";
 
-/** A terminal of so many columns that knows the few codes that are used: what is on it, line by line. */
+/**
+ * A fake terminal of the given width. It interprets the few escape codes that Quorate uses, and keeps its
+ * contents line by line.
+ */
 function fakeTerminal(columns: number) {
   let rows: string[] = [""];
   const reflow = (to: number): void => {
@@ -62,7 +65,8 @@ Deno.test("wrapped lines of the checklist are erased after the terminal becomes 
   events("metadata", first).forEach(drawing.onEvent);
   screen.narrow(22);
   events("metadata", rest).forEach((event) => {
-    // What stays may be longer than the terminal is wide; only the list is cut.
+    // Skip the events that print permanent lines. Those lines may be wider than the terminal, because only
+    // the checklist is truncated.
     if (event.event !== "changeDone" && event.event !== "runEnded") drawing.onEvent(event);
   });
   drawing.close();

@@ -1,4 +1,4 @@
-/** S6 to S23: what may be done to what was seen. */
+/** S6 to S23: which changes are allowed for a given observation. */
 import assert from "node:assert/strict";
 import type { Aside, Identity, NodeFacts } from "../../../src/model/node.ts";
 import type { Member, Observation } from "../../../src/model/observation.ts";
@@ -258,7 +258,7 @@ Deno.test("a unit that an operator has masked or disabled is left alone, unlike 
   assert.deepEqual(held({ ...disabled, fenced: "yes" }, "stopped"), [], "a fence disables the unit");
   assert.deepEqual(held(disabled, "masked"), [], "a node that joins is enabled by that");
   assert.deepEqual(held({ unit: { ...unit, enabled: "enabled" } }, "stopped"), []);
-  // A bootstrap that has not come as far as a latch has not enabled the unit either.
+  // A bootstrap that has not yet written a latch has not enabled the unit either.
   const intent = { token: "t1", members: ["n1", "n2", "n3"] };
   assert.deepEqual(held({ ...disabled, intent, latch: "none" }, "stopped"), []);
   assert.deepEqual(held({ ...disabled, intent }, "stopped"), ["masked"]);

@@ -12,7 +12,10 @@ import { text } from "../classify/judge.ts";
 import { cluster, idOf, input, target, view } from "../core_samples.ts";
 
 const voters = (...ids: string[]) => ids.map((id) => ({ id, role: "voter" as const }));
-/** "32=22 h=7": the value at each point of the history. */
+/**
+ * Parses fingerprints from text such as "32=22 h=7". Each word is a point in the history and the value at
+ * that point.
+ */
 const prints = (words: string): Fingerprint[] =>
   words.split(" ").filter((word) => word !== "").map((word) => ({
     at: word.split("=")[0] ?? "",
@@ -105,7 +108,8 @@ Deno.test("while a diverged member has a vote, only that member is removed, repl
   assert.equal(observed("n1 n2 n4", "22 22 14").verdict(), "replace n3→n4 dead");
   assert.equal(observed("n1 n2 n3", "22 22 14").verdict("n3"), "rebuild n3");
   assert.equal(observed("n1 n2 n3", "14 22 22").verdict("n1"), "rebuild n1");
-  // Its removal may be refused, and then nothing else would end the difference.
+  // The diverged member is rebuilt even if it is to be removed. Its removal may be refused, and then it would
+  // stay diverged.
   assert.equal(observed("n1 n2", "22 22 14").verdict("n3"), "rebuild n3");
 });
 

@@ -1,4 +1,7 @@
-/** S6, S7 and the others, asked before one effect; and what an effect leaves behind. */
+/**
+ * Tests S6, S7 and the other rules that are checked before each effect, and the state that each effect
+ * produces.
+ */
 import assert from "node:assert/strict";
 import { type Member, memberOn, type Observation } from "../../../src/model/observation.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
@@ -44,7 +47,10 @@ const moves = (node: string) => (observation: Observation): Effect => ({
 const [three, four, five] = ["n1 n2 n3", "n1 n2 n3 n4", "n1 n2 n3 n4 n5"];
 const behind: Partial<Member> = { role: "learner", caughtUp: "no" };
 
-/** What is done, to which members, which of them are out of order (n1 leads), and which rule forbids it. */
+/**
+ * A table row: the action, the members, the effect, the members that are not healthy (n1 leads), and the rule
+ * that forbids the effect.
+ */
 type Row = readonly [string, string, (observation: Observation) => Effect, Members, string?];
 const table: readonly Row[] = [
   ["removing a healthy one of three", three, removes("n3"), {}],
@@ -182,7 +188,7 @@ Deno.test("writing only a latch is never refused for the quorum's sake", () => {
   assert.equal(forbidsChange(seen, change), undefined);
 });
 
-// ---- what an effect leaves ----------------------------------------------------------------------------------------
+// ---- the state after an effect ----
 
 Deno.test("a promoted learner counts as down unless it was seen in sync", () => {
   const of = (member: Partial<Member>) =>

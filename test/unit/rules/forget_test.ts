@@ -1,4 +1,4 @@
-/** When the latches of a cluster may be taken away, and when not. */
+/** Tests when `forget` may delete the latches of a cluster. */
 import assert from "node:assert/strict";
 import { judgeForget } from "../../../src/rules/s01_forget.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";
@@ -41,7 +41,7 @@ Deno.test("forget is refused while a process runs that may belong to the cluster
   assert.deepEqual(rules({ n4: { ...blank, process: "unknown" } }), ["S1"]);
   assert.deepEqual(rules({ n4: { ...blank, process: "yes", view: view("a9") } }), ["S1"]);
   assert.deepEqual(rules({ n4: { ...blank, view: view("a9", { identity: undefined }) } }), ["S1"]);
-  // Another cluster may run elsewhere, and not where a latch of this one lies.
+  // Another cluster may run on other nodes, but not on a node that has a latch of this cluster.
   const runs = { process: "yes", view: view("b1", { identity: other }) } as const;
   assert.deepEqual(rules({ n4: { ...blank, ...holds(other), ...runs } }), []);
   assert.deepEqual(rules({ n1: { ...destroyed, ...holds(other), ...runs } }), ["S1"]);

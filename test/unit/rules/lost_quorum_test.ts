@@ -1,4 +1,4 @@
-/** S19: what a person is told to do when the quorum is lost. */
+/** S19: the advice for the operator when the quorum is lost. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

@@ -11,7 +11,10 @@ import { crashed } from "../classify/judge.ts";
 import { cluster, idOf, type Over, target } from "../core_samples.ts";
 import { type PathTest, writePathsOf } from "../../../src/engine/facts/write_paths.ts";
 
-/** "n2>n3": a peer port. Paths of n1, which leads, are bridged. */
+/**
+ * Parses blocked paths: "n2>n3" means that n2 cannot reach the port of n3. Paths of the leader n1 still work
+ * in the other direction (`bridged`).
+ */
 const blocked = (words: string, use: BlockedPath["use"] = "peer"): BlockedPath[] =>
   words.split(" ").map((word) => {
     const [from = "", to = ""] = word.split(">");

@@ -1,4 +1,4 @@
-/** S1 to S5: what was seen, and what that proves. */
+/** S1 to S5: what an observation proves. */
 import assert from "node:assert/strict";
 import type { Tri } from "../../../src/model/tri.ts";
 import type { NodeFacts } from "../../../src/model/node.ts";

@@ -1,4 +1,4 @@
-/** S19: when a person may let a service begin again, with which disk, and when not. */
+/** S19: when an operator may recover a cluster, and from which disk. */
 import assert from "node:assert/strict";
 import { classify } from "../../../src/classify/classify.ts";
 import type { Reason } from "../../../src/model/reason.ts";
@@ -32,7 +32,7 @@ import { behindOf } from "../../../src/playbook/survey/lost_writes.ts";
 
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const id = (node: string) => ({ clusterId, memberId: `a${node.slice(1)}` });
-/** A member whose process has ended, with its data and its latch. */
+/** The facts of a stopped member that has its data and its latch. */
 const stopped = (node: string, voters = "n1 n2 n3"): Partial<NodeFacts> => ({
   ...holds(id(node)),
   ...latch(id(node), voters),
@@ -60,7 +60,7 @@ const judged = ({ nodes, logs, gone = "n2 n3", from, on = t, known }: Case) =>
     ...(known === undefined ? {} : { known }),
     ...(from === undefined ? {} : { from }),
   });
-/** "n1 fences n2" or "S19 S24". */
+/** Formats the verdict as one line, such as "disk n1 fences n2", or "S19 S24" for a refusal. */
 const text = (one: Case): string => {
   const found = judged(one);
   if (!("kind" in found)) return rulesOf(found).join(" ");
@@ -72,7 +72,7 @@ const reasons = (one: Case): readonly (Reason | undefined)[] => refusalsOf(judge
 const evidence = (one: Case): string =>
   refusalsOf(judged(one)).map((r) => `${r.evidence}; ${r.unblock}`).join("\n");
 const advice = (found: Found): string => refusalsOf(found).map((r) => r.unblock).join();
-/** What a person is shown before they say yes. */
+/** Returns the text that the operator sees before confirming. */
 const shown = (found: Found): string => "kind" in found ? statement(found).map(plainText).join(" ") : "";
 const noData = [{ kind: "noData" }];
 const notGone = (node: string) => [{ kind: "notGone", node }];
@@ -165,7 +165,7 @@ Deno.test("a recovery is refused while a member serves, or a majority has its da
   const logs = { n2: at(2n, 8n) };
   const enough = { kind: "enoughData", nodes: ["n1", "n2"], voters: 3 };
   assert.deepEqual(reasons({ nodes: { n2: stopped("n2") }, gone: "n3", logs }), [enough]);
-  // A latch of a time before the cluster grew: until that one runs and finds no leader nobody knows.
+  // The latch of n1 predates the growth of the cluster. That shows only once n1 runs and elects no leader.
   const alone = { n1: stopped("n1", "n1"), n4: { ...blank, ...latch({ clusterId, memberId: "a4" }) } };
   assert.deepEqual(reasons({ nodes: alone }), [{ kind: "enoughData", nodes: ["n1"], voters: 1 }]);
   const runs = {
@@ -243,7 +243,7 @@ Deno.test("a typing mistake in the data directory is named, and no disk is said 
   for (const found of [judged({ nodes }), judgeRestore(t, seen, surveyed, asked)]) {
     assert.match(advice(found), /^if .+correct its dataDir[^,]+$/);
   }
-  // No snapshot is put beside data that is only not found, and hosts that are off are still named.
+  // A restore is also refused while the data is merely not found. Unreachable hosts are still reported.
   const four = target("n1 n2 n3 n4", "n1 n2 n3 n4");
   const all = Object.fromEntries(["n1", "n2", "n3"].map((n) => [n, { ...stopped(n), data }]));
   const restored = judgeRestore(four, look(all, four), surveyed, { gone: [] });
@@ -257,7 +257,7 @@ Deno.test("a committed recovery continues, whether or not the old data is still 
   const nodes = { n1: { ...stopped("n1"), ...empty, latch: successor }, n2: stopped("n2") };
   const logs = { n1: { log: "none", answering: [] }, n2: at(2n, 9n) } as const;
   assert.equal(text({ nodes, gone: "n3", logs }), "decided n1 fences n2");
-  // Those that were given up serve again: a person decides.
+  // A member of the abandoned cluster serves again, so an operator must decide.
   const risen = { ...stopped("n2"), process: "yes", view: view("a2") } as const;
   const held = { kind: "quorumHeld", cluster: clusterId, nodes: ["n2"] };
   assert.deepEqual(reasons({ nodes: { ...nodes, n2: risen }, gone: "n3" }), [held]);
@@ -307,7 +307,7 @@ Deno.test("a second loss after a finished recovery is not taken for an interrupt
   const found = judged(lost);
   const former = "kind" in found && found.former;
   assert.deepEqual(former, ["c2", clusterId], "a person types the id of the lost one");
-  // The latch of n1 was not written anew when others joined.
+  // The latch of n1 was not updated when other members joined.
   const early = { ...wiped, ...second("n1", ["n1"]) };
   assert.equal(text({ nodes: { n1: early, n2: left }, gone: "n3", logs }), "disk n2 fences ");
   const none = { n1: wiped, n2: { ...left, ...empty } };
@@ -320,16 +320,16 @@ const again = { ...alone, ...holds({ clusterId: "c2", memberId: "b1" }) } as con
 Deno.test("prepared data distinguishes an interrupted recovery from a single voter that has lost its disk", () => {
   const on = (n1: Partial<NodeFacts>, log: Surveyed): Case => ({ nodes: { n1 }, logs: { n1: log } });
   assert.equal(text(on(alone, { ...bare, ready: "c2" })), "decided n1 fences ");
-  // Before the old data was set aside.
+  // The recovery was interrupted before the old data was set aside.
   const before = { ...stopped("n1"), latch: successor };
   assert.equal(text(on(before, { ...at(2n, 9n), ready: "c2" })), "decided n1 fences ");
   assert.deepEqual(reasons(on(alone, bare)), noData);
-  // What an earlier try has left there is of no use.
+  // Prepared data from an earlier attempt, with another cluster id, cannot be used.
   assert.deepEqual(reasons(on(alone, { ...bare, ready: "c7" })), noData);
-  // The disk is there: a crash, or one that is read-only.
+  // The recovered data is in place, so the member has only crashed, or its disk is read-only.
   const enough = { kind: "enoughData", nodes: ["n1"], voters: 1 };
   assert.deepEqual(reasons(on(again, { ...at(3n, 9n), ready: "none" })), [enough]);
-  // What lies ready never replaces data of the same cluster, which is newer.
+  // Prepared data never replaces live data of the same cluster, because the live data is newer.
   assert.deepEqual(reasons(on(again, { ...at(3n, 9n), ready: "c2" })), [enough]);
 });
 
@@ -340,7 +340,7 @@ Deno.test("the absence of prepared data must be proven, because a restore would 
   assert.deepEqual(reasons(left), [{ kind: "unreadable", node: "n1", what: "data" }]);
   assert.deepEqual(reasons({ ...left, from: "n2" }), [{ kind: "unreadable", node: "n1", what: "data" }]);
   assert.equal(text({ ...left, gone: "n1 n3", from: "n2" }), "disk n2 fences ");
-  // It says nothing of a node that never was to begin anything.
+  // An unknown answer about prepared data does not matter on a node that was never chosen for a recovery.
   assert.equal(text({ logs: { n4: unsaid } }), "disk n1 fences ");
 });
 
@@ -375,14 +375,14 @@ Deno.test("data from before the last recovery is taken only from the node that a
     /ALL WRITES since cluster c1a5700000000000 was replaced/,
   );
   assert.deepEqual(later({ ...left, from: "n3" }), [{ kind: "noData", node: "n3" }]);
-  // The old data was put back where the new one was.
+  // The old data was moved back in place of the recovered data.
   const back = {
     nodes: { n1: { ...stopped("n1"), latch: successor } },
     logs: { n1: { ...at(2n, 9n), ready: "none" } },
   };
   assert.deepEqual(later(back), noData);
   assert.deepEqual(later({ ...back, from: "n1" }), ["n1", ["c2", clusterId], { is: "certain" }]);
-  // Its host is gone with its latch: this manager remembers the cluster.
+  // The host of the recovered cluster is gone with its latch, but this manager remembers that cluster.
   const dead = { nodes: { n1: unreachable, n2: stopped("n2") }, gone: "n1 n3", logs: { n2: logs.n2 } };
   const known = { clusterId: "c2", former: [clusterId] };
   assert.deepEqual(later({ ...dead, known }), noData);
@@ -390,12 +390,12 @@ Deno.test("data from before the last recovery is taken only from the node that a
   const serves = { ...stopped("n2"), process: "yes", view: view("a2") } as const;
   const nodes = { ...dead.nodes, n2: serves };
   assert.match(evidence({ ...dead, known, nodes }), /replaced.*stop the service on n2/);
-  // Another manager knows only whom it was fenced for.
+  // Another manager knows only, from the fence mark, that n2 was fenced for a recovery on n1.
   const fenced = { ...stopped("n2"), fenced: "yes", decider: "n1" } as const;
   const possible = ["n2", [clusterId], { is: "possible", on: "n1" }];
   assert.deepEqual(later({ ...dead, nodes: { ...dead.nodes, n2: fenced } }), possible);
   assert.deepEqual(later(dead), ["n2", [clusterId], undefined]);
-  // That host was installed anew: it is there, and knows nothing.
+  // The host of n1 was reinstalled, so it is reachable but has no record of the recovery.
   const blankAgain = { nodes: { n1: blank, n2: fenced }, gone: "n3", logs: { n1: bare, n2: logs.n2 } };
   assert.deepEqual(later(blankAgain), possible);
   assert.match(

@@ -1,4 +1,4 @@
-/** S26: who keeps a member from its upgrade. */
+/** S26: which members block the upgrade of a member. */
 import assert from "node:assert/strict";
 import { forbidsUpgrade } from "../../../src/rules/s26_upgrade.ts";
 import { cluster, host, target } from "../core_samples.ts";

@@ -143,7 +143,7 @@ Deno.test("Kafka's stored positions have the offset of a snapshot, but never tha
   ]);
 });
 
-/** A line of `zk_last_sessions`. */
+/** Returns a line of the output of `zk_last_sessions`. */
 function header(type: "open" | "close", session: number, counter: number, zxid: number): string {
   const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, "0");
   const fields = [hex(1, 16), hex(48, 8), hex(session, 16), hex(counter, 8), hex(zxid, 16), hex(17e11, 16)];

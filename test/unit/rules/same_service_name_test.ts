@@ -5,7 +5,7 @@ import { namesake } from "../../../src/rules/s03_namesake.ts";
 import { cluster, clusterId, holds, latch, place, target } from "../core_samples.ts";
 
 const t = target("n1 n2 n3");
-/** The latch of the other service; the data directory of this one is not there. */
+/** The node has the latch of the other service, and no data directory for this service. */
 const theirs: Partial<NodeFacts> = {
   ...latch({ clusterId, memberId: "a1" }),
   process: "no",

@@ -1,4 +1,4 @@
-/** What `deno task test` makes of Deno's reports. */
+/** Tests how `deno task test` summarizes Deno's test reports. */
 import assert from "node:assert/strict";
 import { counted } from "../../../scripts/test/report.ts";
 import type { Ended } from "../../../scripts/test/run.ts";

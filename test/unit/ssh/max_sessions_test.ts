@@ -1,4 +1,4 @@
-/** When another connection to the same host is worth a try. */
+/** Tests when Quorate opens another SSH connection to the same host. */
 import assert from "node:assert/strict";
 import { SessionSlots } from "../../../src/ssh/max_sessions.ts";
 

@@ -6,7 +6,7 @@ import { field, fieldAt, MESSAGE, uint32 } from "../../../src/ssh/openssh/wire.t
 const NAMES = new Map(Object.entries(MESSAGE).map(([name, type]) => [type as number, name]));
 const WINDOW = 2 * 1024 * 1024;
 
-/** A server that has opened the channel as its number 7. `room`: how much input it takes. */
+/** A fake server that has opened the channel with the number 7. `room` is its window size in bytes. */
 function opened(room = 1_000_000) {
   const sent: { readonly what: string; readonly message: Buffer }[] = [];
   const heard: string[] = [];

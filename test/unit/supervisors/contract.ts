@@ -9,7 +9,7 @@ import { n1 } from "../node/host.ts";
 /** A node with a unit that is stopped and disabled. Once it is started, its process runs in the data directory. */
 export interface Supervised {
   readonly service: Service;
-  /** Whatever runs also starts at boot, as a static pod does. */
+  /** True if a started service also starts at boot, as a static pod does. */
   readonly startEnables?: true;
   /** Runs shell text on the node. */
   sh(text: string): Promise<{ readonly code: number; readonly out: string; readonly err: string }>;

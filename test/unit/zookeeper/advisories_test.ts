@@ -1,4 +1,4 @@
-/** Known faults begin and end with the releases that ZooKeeper's repository and its security page name. */
+/** Checks the version range of each known ZooKeeper bug against ZooKeeper's repository and security page. */
 import assert from "node:assert/strict";
 import { zookeeperFaults } from "../../../plugins/zookeeper/versions/advisories.ts";
 import { parseVersion } from "../../../src/playbook/formats/version.ts";

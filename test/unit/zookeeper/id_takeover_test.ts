@@ -1,4 +1,7 @@
-/** An id of a dead server that another one takes over, because those that are left cannot be spared for another list. */
+/**
+ * Tests how a new server takes over the id of a dead server, when the remaining servers cannot be restarted
+ * with a new list.
+ */
 import assert from "node:assert/strict";
 import { derive } from "../../../plugins/zookeeper/late_values.ts";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
@@ -60,7 +63,7 @@ Deno.test("the id of a dead server of three is reused only after that server is 
   const away = withNode(dead, "n3", { reached: false });
   assert.match(why(replace(dead, 3, "n4", true), away) ?? "", /^S(6|24)/);
 
-  // What could not be put away, or leaves two ids that nobody has, is not begun.
+  // The takeover is refused if the old server could not be fenced, or if the lists would have two vacant ids.
   const untold = withNode(dead, "n3", { process: "unknown" });
   assert.match(why(replace(untold, 3, "n4", true), untold) ?? "", /^S6/);
   const late = detail(dead, "n2", { running: list(1, 2, 3, 4) });
@@ -77,7 +80,8 @@ Deno.test("the id of a dead server of three is reused only after that server is 
     "reload:n1",
   ]);
 
-  // What is there then: the record without it, lists that count it, and its host fenced.
+  // The state after the removal: server 3 is not recorded, the running lists still include it, and its host
+  // is fenced.
   const left = seenOf([1, 2], list(1, 2, 3));
   const put = { fenced: "yes", process: "no", aside: [aside(left, 3)] } as const;
   assert.equal(vacated(withNode(left, "n3", put), nodes, options), "3");
@@ -98,7 +102,7 @@ Deno.test("the id of a dead server of three is reused only after that server is 
       undefined,
     );
   }
-  // Its own host has been made ready to join: no fence, and nothing that would start it.
+  // The host of server 3 has been prepared to rejoin: it has no fence, and its unit is disabled.
   const staged = withNode(left, "n3", { ...put, fenced: "no", ...boots("disabled") });
   assert.equal(vacated(staged, nodes, options), "3");
   assert.match(derive("registering:n3:3", staged, options, nodes) ?? "", / server\.3=10\.90\.132\.13:/);
@@ -108,19 +112,19 @@ Deno.test("the id of a dead server of three is reused only after that server is 
     / server\.5=10\.90\.132\.14:/,
     "an id is taken over only where that was judged",
   );
-  // Another may have got a list without it before it was put away.
+  // Another server may have got a list without server 3 before server 3 was fenced.
   assert.equal(
     vacated(detail(withNode(left, "n3", put), "n1", { running: list(1, 2) }), nodes, options),
     "3",
   );
-  // A host that cannot be seen may hold what an earlier one that took it over has left.
+  // An unreachable host may hold data from an earlier takeover of the same id.
   assert.equal(
     vacated(withNode(withNode(left, "n3", put), "n4", { reached: false }), nodes, options),
     undefined,
   );
   const hidden = withNode(dead, "n4", { reached: false });
   assert.match(why(replace(hidden, 3, "n4", true), hidden) ?? "", /^S6/);
-  // A run that was broken off while it joined goes on, and nobody is restarted for a list without it.
+  // An interrupted join is resumed, and no server is restarted with a list that lacks the joining server.
   const member = takerOf(left);
   const joins = recount({ ...withNode(left, "n3", put), members: [...left.members, member] });
   const record = list(1, 2);
@@ -176,7 +180,7 @@ Deno.test("a server that reuses an id stays recorded until it is fenced, because
 });
 
 Deno.test("an id is not reused if the running lists would then share no quorum", () => {
-  // n4 had joined when n2 died. Of the others only n3 still has the list from before both.
+  // n4 had joined when n2 died. Only n3 still runs with the list from before both events.
   const left = withNode(seenOf([1, 3, 4]), "n2", {
     fenced: "yes",
     process: "no",

@@ -1,4 +1,7 @@
-/** Lists of servers where nobody can be spared: an ensemble that begins again, and a server that its own list keeps away. */
+/**
+ * Tests server lists when no server can be stopped: in a recovered ensemble, and for a server whose own list
+ * keeps it from joining.
+ */
 import assert from "node:assert/strict";
 import { listOfLeader, listToJoin, SERVERS } from "../../../plugins/zookeeper/static/server_list.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
@@ -23,7 +26,7 @@ import { nodes } from "./options.ts";
 import { view } from "../core_samples.ts";
 import { detailsOf } from "../../../plugins/zookeeper/details.ts";
 
-/** A person let it begin again. */
+/** Marks the ensemble as recovered, by adding a former cluster to the latch of n1. */
 const begun = (seen: Observation): Observation => {
   const latch = seen.nodes["n1"]?.latch;
   assert.ok(typeof latch === "object");
@@ -58,7 +61,7 @@ Deno.test("a second server joins as an observer first, so the first one keeps it
 });
 
 Deno.test("a server that its own list keeps from following the leader joins with the leader's list", () => {
-  // An addition was broken off: n1 leads by the former list, only n2 has the new one and follows.
+  // An addition was interrupted. n1 leads with the old list, and only the follower n2 has the new list.
   const half = [3, 4].reduce(
     (seen, id) => {
       const { running: _, ...left } = detailsOf(seen.nodes[`n${id}`]);
@@ -101,7 +104,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
   const lines = service.derived("led:n3", half, nodes) ?? "";
   assert.deepEqual(lines.split(" ").map((line) => line.split("=")[0]), ["server.1", "server.2", "server.3"]);
 
-  // A third one that follows is a majority of the new list.
+  // With a third healthy server, a majority of the new list is serving.
   const more = {
     ...half,
     members: half.members.map((m) => m.id === "3" ? { ...m, health: "healthy" as const } : m),
@@ -110,7 +113,7 @@ Deno.test("a server that its own list keeps from following the leader joins with
 });
 
 Deno.test("if a removed server still leads, a server that cannot follow it joins with the leader's list", () => {
-  // The removal of n4 was broken off: only n3 was restarted since, and finds no leader in its list.
+  // The removal of n4 was interrupted. Only n3 has restarted since, and its list does not include the leader.
   const former = list(1, 2, 3, 4);
   const stray = withNode(seenOf([1, 2, 3], former), "n4", {
     process: "yes",

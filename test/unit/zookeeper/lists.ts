@@ -1,4 +1,4 @@
-/** Static ensembles for tests: who is recorded, which lists are worked with, and what may be done. */
+/** Helpers for tests of static ensembles: recorded members, running lists, refusals and commands. */
 import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
@@ -18,7 +18,10 @@ export const target: Target = { ...targetOf("n1 n2 n3"), service: "kv", nodes, d
 export const at = (id: number): string => `${id}=10.90.132.1${id}:2888:3888`;
 export const list = (...ids: readonly number[]): string => ids.map(at).join(" ");
 
-/** Servers of these ids on the nodes of the same numbers, all of whom work with this list. */
+/**
+ * Returns an observation of the servers `ids`, each on the node with the same number. All run with the list
+ * `running`.
+ */
 export function seenOf(ids: readonly number[], running = list(...ids)): Observation {
   const seen = sampleCluster(target, nodes.slice(0, ids.length));
   const members = ids.map((id, index): Member => {
@@ -103,7 +106,7 @@ export const replace = (seen: Observation, id: number, by: string, dead: boolean
   node: node(by),
   dead,
 });
-/** "S7: stillCounted node=n4": the rule and the reason of a refusal. */
+/** Returns the rule and the reason that refuse the change, such as "S7: stillCounted node=n4". */
 export const why = (change: Change, seen: Observation): string | undefined => {
   const stop = zookeeperForbids(options, nodes, change, seen);
   if (stop === undefined) return undefined;
@@ -120,7 +123,7 @@ export const stepsOf = (change: Change, seen: Observation, given: ZooKeeperOptio
     backup: true,
     joinTimeoutMs: 1,
   });
-/** The commands of a change, one a line; with `id`, only that of this step. */
+/** Returns the commands of a change, one on each line. With `id`, returns only the command of that step. */
 export const commandsOf = (
   change: Change,
   seen: Observation,

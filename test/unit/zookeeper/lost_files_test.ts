@@ -32,7 +32,7 @@ Deno.test("a new zoo.cfg gets the groups and weights of the other servers", () =
   });
   assert.match(configured(wiped, unwell(weighed, "1")), / group\.1=1:2:3 weight\.1=3$/);
   assert.doesNotMatch(configured(wiped, unwell(three, "1")), /group|weight| $/);
-  // A person may have written others into its zoo.cfg, which no server runs with.
+  // An operator may have written other weights into the zoo.cfg, with which no server runs.
   assert.match(configured(wiped, unwell(weighed, "1")), /^zk_weigh \S+ group\.1=1:2:3 weight\.1=3 && /);
   assert.match(configured(wiped, unwell(three, "1")), /^zk_weigh \S+ && /);
   const untold = ["n2", "n3"].reduce(
@@ -57,7 +57,8 @@ for (const membership of ["static", "dynamic"] as const) {
     const { unit } = three.nodes["n1"] ?? assert.fail();
     const noUnit = withNode(three, "n1", { unit: { ...unit, load: "not-found" } });
     assert.deepEqual(ids(noUnit), ["unit:n1", "start:n1", "wait-all"]);
-    // Loaded and disabled, it would count as stopped by a person if the run ended at any point of this.
+    // The unit is enabled before it is written. If the run ended in between, a disabled unit would look like
+    // a stop by an operator.
     const written = configured(crashed, unwell(noUnit, "1"), o, "unit:n1");
     assert.match(written, /^zk_can_run [^&]*&& zk_super kv && zk_wanted zookeeper\.service && zk_unit /);
     assert.deepEqual(ids(lost), ["stage:n1", "configure:n1", "start:n1", "wait-all"]);

@@ -1,4 +1,7 @@
-/** TLS between servers is turned on and off while they serve: at each moment each of them reaches each other one. */
+/**
+ * Tests turning TLS between servers on and off while they serve. At every moment, each server can reach every
+ * other server.
+ */
 import assert from "node:assert/strict";
 import { zookeeperDrift } from "../../../plugins/zookeeper/settings/drift.ts";
 import { cutOff, toJoin } from "../../../plugins/zookeeper/settings/quorum_tls.ts";
@@ -30,7 +33,7 @@ for (const [way, before, after] of [["on", {}, ON], ["off", ON, OFF]] as const) 
           const { settings } = zookeeperDrift(o, facts, seen);
           if (Object.keys(settings).length === 0) continue;
           assert.equal(why(restart(seen, id, settings), seen), undefined);
-          // One that has lost its data now joins with settings by which the others hear it.
+          // A server that loses its data now must rejoin with settings that let the other servers reach it.
           for (const silent of order.filter((other) => other !== id)) {
             const less = withNode(seen, `n${silent}`, { settings: undefined, details: undefined });
             assert.equal(cutOff(`n${id}`, toJoin(o, `n${id}`, less).settings, seen), undefined);
@@ -61,10 +64,10 @@ Deno.test("a server that runs without its zoo.cfg gets one with which the others
     const own = drift(seen, 1, after ?? {});
     assert.equal(why(restart(seen, 1, own), seen), undefined);
   }
-  // How it talks until then is not known, so no other one is switched over.
+  // The TLS settings of the server without a zoo.cfg are unknown, so no other server is switched.
   assert.deepEqual(drift(lost(ON), 2, ON), {});
   const seen = lost(ON);
-  // It runs, so nobody could bring it back.
+  // n1 is still running, so no repair would restore its zoo.cfg. The restart of n2 is refused.
   assert.equal(why(restart(seen, 2, drift(seen, 2, OFF)), seen), "S22: unsupported what=configLost node=n1");
   const both = detail(seen, "n2", { noConfig: true });
   assert.equal(why(restart(both, 1, drift(both, 1, ON)), both), "S22: unsupported what=configLost node=n2");

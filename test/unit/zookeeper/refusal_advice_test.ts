@@ -1,4 +1,7 @@
-/** Each refusal of a static ensemble names a step that the rules accept, and adopted settings do not defeat Quorate's own. */
+/**
+ * Each refusal for a static ensemble advises a step that the rules accept. Adopted settings do not override
+ * the settings that Quorate needs.
+ */
 import assert from "node:assert/strict";
 import { zookeeperForbids } from "../../../plugins/zookeeper/forbids.ts";
 import { zookeeper } from "../../../plugins/zookeeper/mod.ts";
@@ -30,7 +33,10 @@ import {
 const WORDS = "4lw.commands.whitelist";
 const pausing = { ...options, allowPause: true };
 
-/** All are latched with the current voters, and then the hosts of these servers are lost. */
+/**
+ * Returns an ensemble whose latches name the current voters, after the hosts of the servers in `lost` have
+ * failed.
+ */
 function losing(ids: readonly number[], ...lost: readonly number[]): Observation {
   const seen = seenOf(ids);
   return lost.reduce((s, id) => unwell(withNode(s, `n${id}`, { reached: false }), `${id}`), seen);
@@ -131,7 +137,7 @@ for (
 }
 
 Deno.test("a refused rebuild advises finishing the list by hand only if each voter's list is known", () => {
-  // Server 4 has left the record, but all servers still count it.
+  // Server 4 was removed from the recorded list, but all running lists still include it.
   const halfway = unwell(seenOf([1, 2, 3], list(1, 2, 3, 4)), "3");
   const member = { ...memberOf(halfway, 3), diverged: true } as const;
   const seen = withNode(

@@ -1,4 +1,4 @@
-/** No static server is fenced while another one may need its vote by a list that is unknown. */
+/** No static server is fenced while another server, whose list is unknown, may need its vote. */
 import assert from "node:assert/strict";
 import { zookeeperForecast } from "../../../plugins/zookeeper/settings/forecast.ts";
 import { unknownListForbidsFence } from "../../../plugins/zookeeper/static/quorum_cost.ts";

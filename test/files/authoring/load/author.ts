@@ -1,4 +1,6 @@
-/** Files of an author's own in a folder, and a command that runs in this process over a config that names them. */
+/**
+ * Test helper: a folder with custom playbooks and plugins, and a way to run commands on them in this process.
+ */
 import type { Cli, GlobalFlags } from "../../../../src/cli/cli.ts";
 import { aroundNobody, cliOf, piped } from "../../../unit/cli/around.ts";
 
@@ -9,7 +11,7 @@ export interface Said {
 }
 type Command = (cli: Cli, flags: GlobalFlags) => Promise<number>;
 
-/** A config of four nodes whose service is kept by this playbook, and this plugin. */
+/** Returns a config with four nodes and one service, which uses the given playbook and plugin. */
 export const configOf = (playbook?: string, plugin = "etcd", more = ""): string =>
   `version: 1
 nodes:
@@ -37,7 +39,9 @@ export class Author implements Disposable {
     return path;
   }
 
-  /** Runs a command, over a config of the folder where one is named; the folder's own name does not stand in what is said. */
+  /**
+   * Runs a command, optionally with a config from the folder. The folder's path is removed from the output.
+   */
   async says(command: Command, config?: string): Promise<Said> {
     let out = "";
     let err = "";

@@ -27,7 +27,7 @@ interface Case {
   readonly what: string;
   readonly spoil: (author: Author) => void;
   readonly says: string;
-  /** To give a file away one has to be root. */
+  /** The test needs root, to change the owner of a file. */
   readonly root?: boolean;
 }
 const cases: readonly Case[] = [

@@ -1,4 +1,7 @@
-/** What an author's file does wrong only on real facts ends as a refusal of its own service. */
+/**
+ * If a custom playbook fails only on real facts, Quorate refuses that service and leaves the other services
+ * alone.
+ */
 import assert from "node:assert/strict";
 import { testsFor } from "../../../../src/playbook/contract/node_tests.ts";
 import { baseId, type HostNode, type Service } from "../../../../mod.ts";
@@ -19,7 +22,10 @@ import { Author, configOf } from "./author.ts";
 const head = `import { anyVoter, extend, management, nothing, removes, run, sh, step } from "quorate";
 import { etcdPlaybook } from "quorate/plugins/etcd";
 `;
-/** Throws on n3 that runs a version: sample facts have none. */
+/**
+ * A playbook that throws if the member to remove has a version. Sample facts have no version, so it passes
+ * validation.
+ */
 const late = `${head}export default extend(etcdPlaybook, {
   remove: {
     before: {

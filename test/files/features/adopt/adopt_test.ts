@@ -1,4 +1,7 @@
-/** The order of an adoption: whom it asks, when it stops, which config it takes. Hosts and plans are made up. */
+/**
+ * Tests which hosts an adoption probes, when it stops, and which config it chooses. Hosts and plans are
+ * faked.
+ */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
@@ -20,7 +23,10 @@ import type { SshTarget } from "../../../../src/ssh/config/settings.ts";
 
 const encoder = new TextEncoder();
 
-/** The document of probes, by plugin, from the texts of their answers; all end with 0, but there is no manifest. */
+/**
+ * Builds a host's reply to the adoption probes, from the output of each probe by plugin. Every probe succeeds
+ * except `manifest`.
+ */
 function document(probes: Readonly<Record<string, Readonly<Record<string, string>>>>): Reply {
   const services = [...Object.entries(probes).map(([name, answers]) => partOf(name, answers)), 0];
   const text = JSON.stringify({ quorate: 1, time: "1", begun: "1", ended: "1", missing: [0], services });
@@ -93,11 +99,11 @@ interface World {
   readonly hosts: Readonly<Record<string, Reply>>;
   readonly plan?: (text: string) => ServicePlan | Refused;
   readonly disks?: Readonly<Record<string, Surveyed>>;
-  /** What a person says that it is. */
+  /** The kind of service that the operator specifies. */
   readonly service?: string;
 }
 
-/** What an adoption comes to, and what it did on the way. */
+/** Runs an adoption, and returns its result and a record of its actions. */
 async function adopting(
   { hosts, plan = () => planned({}), readiness, service, disks = {} }: World,
   ...from: readonly string[]
@@ -335,7 +341,7 @@ Deno.test("a follower that cannot prove the quorum leads to its leader, and is n
   assert.doesNotMatch(JSON.stringify(end.remarks), /hold the quorum/);
 });
 
-/** The same etcd, as the probe finds it in a unit that is stopped. */
+/** The probe's reply for an etcd member whose unit is stopped. */
 const stoppedOn = (n: number, peers = ""): Reply => {
   const answers = Object.entries(etcdOn(n, "0")).map(([key, out]) => [key.replace(".77", ".01"), out]);
   const own = {
@@ -372,7 +378,7 @@ Deno.test("without a quorum, a stopped member at a new address is found by its n
   };
   assert.match(textOf(await endWith(at(1, "10.0.9.1"), member(2))), /n1: \{ host: n1\b.*# member n1, a1/);
   assert.equal((await endWith(member(2), member(3))).kind, "unkeepable");
-  // The address counts before the name.
+  // A match by address takes precedence over a match by name.
   assert.match(textOf(await endWith(at(1, "10.0.9.1"), at(2, "10.0.0.11"))), /host: n1\b.*# member n2, a2/);
 });
 

@@ -89,7 +89,7 @@ Deno.test("a wrong key, and a truncated or altered copy, are each refused with t
   assert.match(await m.restore(identity), /it is truncated/);
   Deno.writeFileSync(path, bytes.with(-1, ~(bytes.at(-1) ?? 0)));
   assert.match(await m.restore(identity), /it is altered/);
-  // With another wrapped key in its header, the copy looks like one for another recipient.
+  // Changing the wrapped key in the header makes the copy look as if it were encrypted for another recipient.
   const at = bytes.indexOf(10, bytes.indexOf(10) + 1) + 5;
   Deno.writeFileSync(path, bytes.with(at, bytes[at] === 65 ? 66 : 65));
   assert.match(await m.restore(identity), /it is altered/);

@@ -1,4 +1,4 @@
-/** A manager's backups, with real files and a simulated clock and cluster. */
+/** Test helper: runs the backup job with real files, a simulated clock and a simulated cluster. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import type { SnapshotFile } from "../../../../src/model/store.ts";
@@ -62,7 +62,7 @@ export function manager(policy: Partial<BackupPolicy> = {}) {
         return Promise.resolve(manifest);
       },
     });
-  /** A manual backup whose snapshot arrives as `download` writes it. If that throws, the backup has failed. */
+  /** Takes a manual backup, whose snapshot `download` writes. If `download` throws, the backup fails. */
   const stream = (
     download: (begin: () => Promise<SnapshotFile>) => Promise<void>,
     stop = new AbortController(),

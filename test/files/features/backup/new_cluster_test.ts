@@ -18,7 +18,10 @@ import { DAY, manager } from "./manager.ts";
 const at = (revision: number, more: Contents = {}): Contents => ({ revision: `${revision}`, ...more });
 const first = (at: number, digest: string): Contents => ({ landmarks: { 2: { at, digest } } });
 
-/** Takes a backup a day, and retains one. Returns the revisions that are left, and why `restore` would ask. */
+/**
+ * Takes one backup a day, and retains only the last. Returns the remaining revisions, and the reason why
+ * `restore` would ask for confirmation.
+ */
 async function after(...days: readonly Contents[]) {
   using m = manager({ retain: { last: 1, daily: 0, weekly: 0 } });
   for (const { clusterId = "same", ...contents } of days) {
@@ -97,7 +100,7 @@ Deno.test("a clock that is behind does not choose the default of restore", () =>
   );
   assert.match(doubt([9, 1], [8, 90]) ?? "", /was rebuilt.*before that, add --snapshot s8 /);
   assert.equal(doubt([9, 90], [8, 50]), undefined);
-  // The clock was ahead once, long ago.
+  // The snapshot of day 9 was taken long ago, while the clock was ahead.
   assert.equal(doubt([4, 50], [9, 20]), undefined);
 });
 

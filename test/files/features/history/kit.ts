@@ -1,4 +1,4 @@
-/** Plays runs against a history, with a clock of its own. */
+/** Test helper: records scripted runs in a history, with a fake clock. */
 import assert from "node:assert/strict";
 import { parseConfig } from "../../../../src/config/read.ts";
 import { targetsOf } from "../../../../src/config/targets.ts";
@@ -28,7 +28,10 @@ const usual = configWith();
 
 export const CRASHED: Partial<NodeFacts> = { process: "no", lastError: "panic: boom" };
 
-/** A check of these members. Those with `facts` that say so are unhealthy. */
+/**
+ * Returns an observation of the members in `names`. A member is unhealthy if `facts` shows it as stopped or
+ * unreachable.
+ */
 export function cluster(
   facts: Readonly<Record<string, Partial<NodeFacts>>> = {},
   names: readonly string[] = ["n1", "n2", "n3"],
@@ -72,7 +75,7 @@ export class Night {
     });
   }
 
-  /** A run that checks once. */
+  /** Records a run that checks the cluster once. */
   check(afterS: number, seen = cluster(), outage?: Refusal): HistoryRecorder {
     const run = this.run(afterS);
     run.checked(seen, outage);

@@ -16,7 +16,7 @@ class Fleet implements Disposable {
   readonly warnings: string[] = [];
   readonly withBroker = new Set<string>();
   readonly refused = new Set<string>();
-  /** For how long after a boot no member can start. */
+  /** How long members cannot start after a boot. */
   slowMs = 0;
   isBooting = true;
   isInWindow = true;
@@ -74,7 +74,10 @@ class Fleet implements Disposable {
     });
   }
 
-  /** One call of the policy, ten minutes after the last. Returns the problems that a check then reports. */
+  /**
+   * Applies the reboot policy ten minutes after the previous call. Returns the problems that a check then
+   * reports.
+   */
   async policy(): Promise<readonly string[]> {
     this.world.now += 600_000;
     await rebootUnattended(this.requester, progressFile(this.dir, BY_POLICY), {
@@ -177,7 +180,7 @@ Deno.test("the policy goes on when a member is up that could not start right aft
   assert.deepEqual(fleet.rebooted, ["n2", "n3", "n4", "n1"]);
 });
 
-// The layout of https://github.com/confluentinc/cp-ansible/pull/1273
+// This layout comes from https://github.com/confluentinc/cp-ansible/pull/1273
 Deno.test("a host with a Kafka broker in a unit of its own is rebooted only alone, and by an operator", async () => {
   using fleet = new Fleet();
   fleet.withBroker.add("n2");

@@ -40,7 +40,7 @@ Deno.test("a passed test counts until its node changes, or all tests are due", (
   assert.deepEqual(kept(last, 100.5), ["n2", "n3"]);
   assert.deepEqual(kept(last, 100.5, { n3: "restarted" }), ["n2"]);
   assert.deepEqual(kept(last, 101), []);
-  // An earlier release has written this record.
+  // A record from an earlier release has no node stamps, so none of its results is kept.
   assert.deepEqual(kept(recordOf(...results), 100.5), []);
 });
 

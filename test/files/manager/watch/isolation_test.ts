@@ -24,7 +24,7 @@ const prints = (text: string): Reply => ({
   stderr: new Uint8Array(),
 });
 
-/** Passes that check the one host of both services. The test decides when the commands on that host end. */
+/** Starts `watch` for two services on one host. The test controls when the commands on that host finish. */
 async function watching() {
   const dir = await Deno.makeTempDir();
   const stop = new AbortController();

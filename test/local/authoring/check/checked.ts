@@ -7,7 +7,10 @@ import { targetIn } from "../../../../src/config/targets.ts";
 import { configFormat, plugins, serviceOf } from "../../../../src/manager/registry.ts";
 import { configOf } from "../../../files/authoring/load/author.ts";
 
-/** `isLoaded`: the other commands accept the file. `builtIn` is the plugin of a playbook. */
+/**
+ * Checks a file. `builtIn` names the plugin of a playbook. In the result, `isLoaded` is true if the other
+ * commands accept the file.
+ */
 export async function checked(
   path: string,
   builtIn = "etcd",

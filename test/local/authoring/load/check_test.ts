@@ -41,7 +41,7 @@ const typeError =
     |                                         ^^^
 `;
 
-/** What was checked at one place need not be compiled again. */
+/** Several custom files in one folder, for the tests that do not need the compiler. */
 const author = new Author({
   "playbook.ts": good,
   "other.ts": good,
@@ -104,12 +104,12 @@ Deno.test("check reports type errors with their positions, and marks them as the
   const { code, out, err } = await author.says((cli, flags) => check(cli, flags, "playbook.ts"));
   assert.deepEqual([code, out], [78, ""]);
   assert.equal(err.slice(0, typeError.length), typeError);
-  // Its mark is taken for no hint.
+  // The caret under the error position must not be parsed as a hint.
   assert.match(
     err.slice(typeError.length),
     /^playbook\.ts:10:22: error: Parameter 'f' .* \(TS7006\)\n.*\n.*\n {5}\| {22}\^\n/,
   );
-  // What a compiler cannot say in the words of playbooks.
+  // Quorate's own validation reports this error in playbook terms, which the compiler cannot do.
   assert.match(err, /^playbook\.ts:5:5: error: step tell: its command contains undefined/m);
 });
 
@@ -179,7 +179,8 @@ Deno.test("an author's folder: tsc and deno check take a good playbook and find 
     [],
   );
 
-  // The copy of each built-in playbook, with the phase of its comment; one copy uses that phase in a case that has no node.
+  // Copy each built-in playbook, and enable the example phase in its header comment. wrong.ts uses that phase
+  // in a case that has no node.
   const copies = await Promise.all(playbookSources.map(async ({ name }) => {
     const { out } = await author.says((cli, flags) => playbook(cli, flags, name));
     const text = out.replaceAll(/^\/\/ {3}/gm, "").replace("\n  add: [", "\n  add: [announce, ");

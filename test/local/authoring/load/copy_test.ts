@@ -89,7 +89,7 @@ Deno.test("an unsafe order is rejected with its rule, at its list", async () => 
       "recover: [readdress, rehearse, fenceAll, prepareData, startAlone, activate",
       "S19",
     ],
-    // No sample selects this variant.
+    // The sample facts never select the variant `broker`, but it must still be validated.
     ["kafka-kraft", "broker: [preflight, snapshot, ", "broker: [preflight, ", "S18"],
   ] as const;
   for (const [name, from, to, rule] of mistakes) {

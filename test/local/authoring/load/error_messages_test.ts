@@ -1,4 +1,4 @@
-/** What an author is told about files of their own, word by word. */
+/** Tests the exact text of the error messages about custom playbooks and plugins. */
 import assert from "node:assert/strict";
 import { etcd } from "quorate/plugins/etcd";
 import { planCase } from "quorate/testing";
@@ -14,7 +14,7 @@ import { etcdPlaybook } from "quorate/plugins/etcd";
 interface Wrong {
   readonly what: string;
   readonly files: Readonly<Record<string, string>>;
-  /** All that is said, exactly. */
+  /** The complete expected output. */
   readonly says: string;
 }
 

@@ -1,4 +1,7 @@
-/** The tutorials: their files are written, their commands run in their order, and what they print is compared. */
+/**
+ * Follows each tutorial: writes its files, runs its commands in order, and compares their output with the
+ * page.
+ */
 import assert from "node:assert/strict";
 import { builtBundle } from "../../../../lab/executable.ts";
 
@@ -21,7 +24,10 @@ function blocksOf(page: string): readonly Block[] {
   });
 }
 
-/** A line of only "…" stands for any lines, "…" within a line for any text. */
+/**
+ * Builds a pattern from expected output. A line of only "…" matches any lines, and "…" within a line matches
+ * any text.
+ */
 const patternOf = (prints: readonly string[]): RegExp =>
   new RegExp(
     `^${
@@ -72,7 +78,8 @@ async function follow(blocks: readonly Block[]): Promise<void> {
   const dir = await Deno.makeTempDir({ prefix: "quorate-tutorial-" });
   const bin = await Deno.makeTempDir({ prefix: "quorate-bin-" });
   try {
-    // The bundle has the library that `types` would have to compile. Only the source can check types.
+    // `types` runs from the bundle, whose type library is prebuilt. The other commands run from source,
+    // because the bundle cannot check types.
     const quorate = `#!/bin/sh
       if [ "$1" = types ]; then main='${builtBundle()}/main.js'; else main='${root}src/main.ts'; fi
       exec '${Deno.execPath()}' run -q -A --no-check "$main" "$@"\n`;
@@ -90,7 +97,7 @@ async function follow(blocks: readonly Block[]): Promise<void> {
         stdin: "null",
       }).output();
       const printed = new TextDecoder().decode(stdout).replaceAll(`${dir}/`, "");
-      // The formatter takes blank lines at the end of a block away.
+      // The Markdown formatter removes blank lines at the end of a block, so remove them from the output too.
       const said = `${printed}${code === 0 ? "" : `[exit ${code}]`}`.replace(
         /\n*$/,
         printed === "" ? "" : "\n",

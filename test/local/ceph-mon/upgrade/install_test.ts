@@ -1,9 +1,15 @@
-/** Another release is installed under a monitor that runs, and serves a copy of its store before the monitor gets it. */
+/**
+ * Tests the installation of a new Ceph release beside a running monitor. The release is first tried on a copy
+ * of the store.
+ */
 import assert from "node:assert/strict";
 import { Host, type Ran } from "../../../unit/node/host.ts";
 import { run, store } from "../host.ts";
 
-/** A node with Ceph 16.2.15, whose packages come without systemd. `copy`: what a try of the new release does. */
+/**
+ * Runs the installation on a fake node with Ceph 16.2.15. `copy` is the shell code that replaces the test
+ * start of the new release.
+ */
 function install(host: Host, copy: string, how = "echo 18.2.7"): Promise<Ran> {
   host.write("release", "16.2.15\n");
   host.program("ceph-mon", `echo "ceph version $(cat ${host.path("release")}) (abc) reef (stable)"\n`);

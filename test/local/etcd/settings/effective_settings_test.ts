@@ -1,4 +1,4 @@
-/** A setting counts however it is given, and only if etcd uses it. */
+/** A setting counts whether it comes from a flag, a variable or a file, but only if etcd uses it. */
 import assert from "node:assert/strict";
 import { forbidsOf } from "../../../../plugins/etcd/forbids.ts";
 import { inEffect } from "../../../../plugins/etcd/settings/effective.ts";

@@ -65,7 +65,7 @@ Deno.test("a correction of the environment file is not trusted if another source
     assert.equal(clearForceNewCluster(n1, seen, options).length, 0);
     assert.match(wouldLeave(options, start, seen)?.evidence ?? "", /would remove all other members/);
   }
-  // Of a file that the unit does not read nothing is heard.
+  // The setting has no effect in a file that the unit does not read.
   assert.equal(wouldLeave(options, start, saying({ [FORCE]: "true", [UNREAD]: "/etc/e" })), undefined);
 });
 

@@ -1,10 +1,10 @@
-/** What etcd hears at the one start with which it joins, whatever form its unit has. */
+/** Tests which settings etcd receives at the start with which it joins, for each form of unit. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
 import { Host } from "../../../unit/node/host.ts";
 
-/** In place of etcd: its words, its variables, and the config file that it would read. */
+/** A fake etcd that prints its arguments, its variables, and the config file that it would read. */
 const ETCD = `#!/bin/sh
 printf '%s\\n' "$@"
 env | grep ^ETCD_
@@ -30,11 +30,14 @@ interface Unit {
   readonly systemd?: number;
 }
 
-/** Tells a host's etcd to join. What it hears then if it is started with `words`, and what lies on the host. */
+/**
+ * Writes the join settings on a host, and starts the fake etcd with `words` as arguments. Returns the
+ * settings that etcd receives, and the files written.
+ */
 async function joins(unit: Unit, ...words: readonly string[]) {
   await using host = new Host();
   host.onSystemctl({ "--version": `exec echo systemd ${unit.systemd ?? 252}` });
-  // A program, not a script.
+  // The unit's command must be a binary, not a wrapper script.
   Deno.copyFileSync("/bin/true", host.path("bin/etcd"));
   const file = host.write("etc/etcd.conf", unit.config ?? "");
   const env = unit.env === undefined ? host.path("etc/env") : host.write("etc/env", unit.env);

@@ -8,11 +8,14 @@ interface Unit {
   readonly command: string;
   readonly environment?: string;
   readonly file?: string;
-  /** Another file than the one that is written. */
+  /** The environment file that the unit reads, if it is not the file that the step writes. */
   readonly reads?: string;
 }
 
-/** Writes keys on a host whose unit is this one; what the file says then, or why nothing was written. */
+/**
+ * Writes the keys on a host with this unit. Returns the contents of the file, or the error if nothing was
+ * written.
+ */
 async function set(unit: Unit, ...pairs: readonly string[]) {
   await using host = new Host();
   const env = unit.file === undefined ? host.path("etc/env") : host.write("etc/env", unit.file);

@@ -1,4 +1,4 @@
-/** What a look reads of how etcd is told its settings, by the shell functions that the check calls. */
+/** Tests the shell functions with which the node check finds where etcd gets its settings. */
 import assert from "node:assert/strict";
 import { withGateway } from "../../../../plugins/etcd/check/gateway.ts";
 import { etcdNotices } from "../../../../plugins/etcd/check/warnings.ts";
@@ -17,7 +17,7 @@ const said = (out: string): Asked => ({ code: 0, out, err: "" });
 const read = (env: string, told: string, unit = "") =>
   readTold({ env: said(env), told: said(told), unit: said(unit) }, options);
 
-/** What `etcd_told_process` prints of a process with these variables and words. */
+/** Returns the output of `etcd_told_process` for a process with these variables and arguments. */
 async function process(environ: readonly string[], words: readonly string[]): Promise<string> {
   await using host = new Host();
   const zeros = (all: readonly string[]) => all.map((word) => `${word}\0`).join("");

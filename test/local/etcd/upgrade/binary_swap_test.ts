@@ -1,4 +1,4 @@
-/** Programs take each other's place on a node, and any of it may be broken off. */
+/** Tests how etcd's binaries are swapped on a node, including interruptions at any point. */
 import assert from "node:assert/strict";
 import { etcdShell } from "../../../../plugins/etcd/shell.ts";
 import { shellFor } from "../../../../src/node/shell.ts";
@@ -174,7 +174,7 @@ Deno.test("a version that an operator installed causes a restart only if the uni
       (await of(other)).err,
       /etcd\.service starts \S+\/bin\/etcd, and options\.binary is \S+\/opt\/etcd:/,
     );
-    // The running program is another file by now.
+    // Replace the binary of the running process with a link to the other file.
     Deno.removeSync(host.path("bin/etcd"));
     Deno.symlinkSync(other, host.path("bin/etcd"));
     for (const binary of [other, host.path("bin/etcd")]) assert.equal((await of(binary)).code, 0);
@@ -206,7 +206,7 @@ Deno.test("an install command that retargets links is reverted by the former ver
     await goes(`${etcd}/etcd`, (version) => `ln -sfn ${version} ${etcd}`);
     assert.equal(Deno.readLinkSync(etcd), "3.5.33");
     assert.equal(host.read("opt/3.6.17/etcd"), says("3.6.17"), "the other folder is as it was");
-    // The program is a link to a file that is replaced.
+    // The binary is a link to a file that the installation replaces.
     Deno.removeSync(etcd);
     program("now", "3.5.33");
     Deno.symlinkSync("now/etcd", etcd);

@@ -20,7 +20,10 @@ const { tls: _tls, ctlEnv: _env, ...plain } = options;
 const hash = "0".repeat(64);
 const archives = Object.fromEntries(["3.5.33", "3.6.17", "3.7.4"].map((v) => [v, `${hash}  /srv/${v}`]));
 
-/** n3 goes from one version to the next; `env` is in the config, `file` on the node. */
+/**
+ * Changes n3 between the two versions in `way`. `env` has the variables in the config, and `file` has those
+ * on the node.
+ */
 function changed(way: string, env: Readonly<Record<string, string>>, file = env) {
   const [from = "", to = ""] = way.split(" ");
   const service = etcd.bind({ name: "kv", options: { ...plain, archives, env }, nodes: t.nodes });
@@ -109,7 +112,7 @@ Deno.test("a renamed variable keeps its value, and every other line stays", asyn
 
 Deno.test("a flag with which the other version exits is named before the first member changes", () => {
   const exits = (version: Version, flag: string) => rejectedBy(version, { [flag]: "x" })[0]?.unblock;
-  // Units that once formed a cluster by discovery still pass it.
+  // Units that once formed a cluster by discovery may still pass the discovery flags.
   for (const flag of ["--discovery", "--discovery-proxy"]) {
     assert.equal(exits([3, 6, 17], flag), undefined);
     assert.equal(exits([3, 7, 4], flag), `remove ${flag}`);

@@ -1,4 +1,4 @@
-/** When the former program can take its place again, and when it cannot. */
+/** Tests when an upgrade step can restore the previous binary, and when it cannot. */
 import assert from "node:assert/strict";
 import type { Change } from "../../../../src/model/change.ts";
 import { memberOn } from "../../../../src/model/observation.ts";
@@ -17,7 +17,7 @@ const service = etcd.bind({ name: "kv", options: { ...plain, archives }, nodes: 
 
 const stepsOf = (...of: Parameters<typeof context>) => context(...of).steps;
 
-/** The steps of n3's change; `n1` and `n2` run these versions. */
+/** Returns the context for the steps of a change on n3. `others` has the versions that n1 and n2 run. */
 function context(
   change: "upgrade" | "downgrade" | "repairCrashed" | "repairConfig",
   others: string,

@@ -1,4 +1,7 @@
-/** The probe for other managers, on files in their layout. The managers themselves do not run here. */
+/**
+ * Tests the probe that detects other cluster managers. It runs on copies of their file layouts, not on the
+ * managers themselves.
+ */
 import assert from "node:assert/strict";
 import { adopt, type Adopting } from "../../../../src/features/adopt/adopt.ts";
 import { loadPlugins, plugins } from "../../../../src/manager/registry.ts";
@@ -46,7 +49,7 @@ async function refusal(files: Files, service?: string): Promise<string> {
   );
 }
 
-/** No real process has so high an id. */
+/** The files of a fake process in a pod. Its pid is higher than any real pid. */
 const pod = (uid: string, ...words: readonly string[]): Files => ({
   "proc/5000000/comm": `${words[0]}\n`,
   "proc/5000000/stat": `5000000 (${words[0]}) S\n`,

@@ -22,7 +22,7 @@ async function joined(chunks: Chunks): Promise<Buffer> {
   return Buffer.concat(await Array.fromAsync(chunks, (chunk) => Buffer.from(chunk)));
 }
 
-/** Reuses one buffer, as the producers of a transfer do. */
+/** Yields the bytes in pieces of `size`. It reuses one buffer, as the real producers of a transfer do. */
 function* inPieces(bytes: Uint8Array, size: number): Generator<Uint8Array> {
   const buffer = new Uint8Array(size);
   for (let at = 0; at < bytes.length; at += size) {

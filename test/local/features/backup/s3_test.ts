@@ -1,4 +1,4 @@
-/** What AWS requires and answers, against a mock on loopback. */
+/** Tests the S3 client against a mock on loopback, which enforces the requirements of AWS. */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { bucket } from "../../../../src/features/backup/copy_to_s3.ts";

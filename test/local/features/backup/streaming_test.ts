@@ -10,7 +10,7 @@ import { manager } from "../../../files/features/backup/manager.ts";
 import { error, store } from "./s3_mock.ts";
 
 const MIB = 1024 ** 2;
-/** Six parts of S3, so that its buffers are used again. */
+/** Enough data for six parts of a multipart upload, so that the upload reuses its buffers. */
 const DATA = randomBytes(27 * MIB);
 const SMALL = DATA.subarray(0, 12 * MIB);
 

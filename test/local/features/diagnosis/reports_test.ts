@@ -35,7 +35,7 @@ Deno.test("quotesOf() ranks the errors of a shutdown below the line that has cau
   assert.match(first?.text ?? "", /has been removed/);
 });
 
-/** The differences of a host from peers that are unhealthy too. */
+/** Returns the differences between a host and its peers, when the peers are unhealthy too. */
 function inOutage(own: Gathered, peers: readonly Gathered[], errors = ""): readonly string[] {
   const stateOf = (one: Gathered) => hostStateOf(one, new Secrets([]));
   return differencesOf({

@@ -1,4 +1,4 @@
-/** What a host says about its reboots. */
+/** Tests the shell functions that report a host's boots and whether it needs a reboot. */
 import assert from "node:assert/strict";
 import shell from "../../../../src/features/maintenance/host.sh" with { type: "text" };
 import { shellFor } from "../../../../src/node/shell.ts";

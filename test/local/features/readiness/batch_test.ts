@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { Fleet, Reply } from "../../../../src/model/fleet.ts";
 import { runInTurn } from "../../../../src/engine/facts/batch.ts";
 
-/** A script that kills the shell stands for a timeout. */
+/** A fleet that runs scripts in a local shell. A script that kills the shell is reported as a timeout. */
 function shell(): Pick<Fleet, "run"> & { readonly sent: readonly string[] } {
   const sent: string[] = [];
   const run = async (_node: string, text: string): Promise<Reply> => {

@@ -1,4 +1,7 @@
-/** What `quorate schedule` writes: read by the very programs that it is for, where they are here. */
+/**
+ * Tests the files that `quorate schedule` writes. Where systemd, cron or logrotate is installed, that program
+ * parses them.
+ */
 import assert from "node:assert/strict";
 import { command, CRON_FILE, cronFile, lastRun } from "../../../../src/features/schedule/cron.ts";
 import { logrotate } from "../../../../src/features/schedule/logrotate.ts";
@@ -30,7 +33,7 @@ const odd: Schedule = {
   writes: ["/srv/back up %n"],
 };
 
-/** A folder for a test, of which nothing stays. */
+/** Runs the test in a temporary folder, and removes the folder afterwards. */
 async function inDir(test: (dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
@@ -105,7 +108,9 @@ Deno.test("a percent sign in a path is escaped for cron, and an overlong line is
   assert.match(String(cronFile({ ...usual, config: `/etc/${"x".repeat(900)}` })), /more than cron reads/);
 });
 
-/** Runs the command of cron's line in a shell, with a program that tells what it was given. */
+/**
+ * Runs the command from the cron line in a shell. Quorate is replaced by a script that reports its arguments.
+ */
 async function ran(dir: string, schedule: Schedule, script: string) {
   const [program = ""] = schedule.program;
   await Deno.writeTextFile(program, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
@@ -177,7 +182,7 @@ Deno.test("a schedule refuses paths that it cannot quote, and a systemd timer al
   }
   assert.match(flawOf({ ...usual, config: "/tmp/q.yaml" }, "systemd") ?? "", /temporary folder/);
   assert.equal(flawOf({ ...usual, config: "/tmp/q.yaml" }, "cron"), undefined);
-  // What is written there, a unit with a /tmp of its own would lose.
+  // A unit with a private /tmp would lose the files that it writes to these paths.
   const temporary = [{ writes: ["/srv/backup", "/var/tmp"] }, { writes: ["/tmp"] }, { cache: "/tmp/q" }];
   for (const lost of temporary) {
     assert.match(flawOf({ ...usual, ...lost }, "systemd") ?? "", /temporary folder/, JSON.stringify(lost));

@@ -28,7 +28,10 @@ const cron = [cronFile(schedule)].flatMap((file) => typeof file === "string" ? [
 
 type MachineTest = (machine: ManagementNode, told: string[]) => Promise<void>;
 
-/** A machine in a folder, with a log of what it was told to run. `cron`: what it says of a cron daemon. */
+/**
+ * Runs the test on a fake machine in a folder, which logs the commands that it gets. `daemon` is its answer
+ * to whether a cron daemon runs.
+ */
 async function onMachine(test: MachineTest, daemon = "yes\n"): Promise<void> {
   const root = await Deno.makeTempDir();
   const told: string[] = [];
@@ -152,7 +155,7 @@ Deno.test("only a cron daemon that runs on this machine is detected", async () =
     return new TextDecoder().decode(stdout);
   };
   try {
-    // The name of a process is that of its file.
+    // A process is named after its executable, so copy `sleep` to `crond`.
     await Deno.copyFile("/bin/sleep", `${dir}/crond`);
     using _daemon = ended(new Deno.Command(`${dir}/crond`, { args: ["600"] }).spawn());
     assert.equal(await runsCron({ root: "", sh }), true);

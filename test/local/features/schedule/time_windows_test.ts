@@ -1,4 +1,7 @@
-/** Windows that no run falls into, and time zones that the runtime and the machine disagree on. */
+/**
+ * Tests time windows in which no scheduled run occurs, and time zones on which the runtime and the machine
+ * disagree.
+ */
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
 import { here } from "../../../../src/manager/local_exec.ts";
@@ -67,7 +70,7 @@ Deno.test("a time zone is reported if the machine has another offset for it", as
     /offset -0800 for America\/Vancouver, but .* has -0700/,
   );
   assert.equal(await problems(dir.path, window, sh), "");
-  // The machine's own `date`, on the data of another zone.
+  // Run the machine's real `date` with the rules of a different time zone.
   assert.match(
     await problems(dir.path, window, (line) => sh(line.replaceAll("Vancouver", "Denver"))),
     /has -0700/,

@@ -1,4 +1,4 @@
-/** The jars of two versions take each other's place on a node, and any of it may be broken off. */
+/** Tests how the jars of two versions are swapped on a node, including interruptions at any point. */
 import assert from "node:assert/strict";
 import { zookeeperShell } from "../../../../plugins/zookeeper/shell.ts";
 import { nodeShell } from "../../../../src/node/shell.ts";
@@ -8,7 +8,7 @@ import { Host, type Ran } from "../../../unit/node/host.ts";
 class Node extends Host {
   readonly #server: Deno.ChildProcess;
 
-  /** `runs`: a folder from which the server has its jars. */
+  /** `runs` is the folder from which the running server has loaded its jars. */
   constructor(group = "/ours", runs = "lib") {
     super();
     const env = { CLASSPATH: `/etc/zookeeper:${this.path(runs)}/zookeeper-3.8.0.jar` };
@@ -21,7 +21,7 @@ class Node extends Host {
     });
   }
 
-  /** Runs a function with the words `UNIT CLASSPATH …`; packages come to the node without systemd. */
+  /** Runs shell text with ZooKeeper's functions. Install commands run directly, without systemd. */
   run(text: string): Promise<Ran> {
     return this.sh(`${nodeShell}\n${zookeeperShell}\nquorate_install() { sh -c "$3"; }\n${text}\n`);
   }
@@ -47,7 +47,9 @@ class Node extends Host {
   putBack(how = this.how("3.8.0")): Promise<Ran> {
     return this.run(`zk_put_back kv zk.service none ${how} '3.9.6 abc'`);
   }
-  /** 0: the server has run its new version since; 1: it has not restarted since the installation. */
+  /**
+   * Returns 0 if the server has run its new version, and 1 if it has not restarted since the installation.
+   */
   async age(): Promise<number> {
     const pid = this.#server.pid;
     return (await this.run(`zk_age kv ${pid} ${pid}`)).code;
@@ -90,7 +92,7 @@ Deno.test("a server that has restarted with the new version since the check keep
   assert.equal(code, 1);
   assert.match(err, /the server runs ZooKeeper 3\.9\.6, not 3\.8\.0 any more: the next run looks again/);
   assert.deepEqual([node.list("lib"), marks(node)], [["zookeeper-3.9.6.jar"], "former"]);
-  // It crashes while the version that it ran is installed again.
+  // The server crashes while its previous version is being reinstalled.
   const crashes = node.how("3.8.0").replace(/'$/, ` && : >${node.path("crashed")}'`);
   assert.match(
     (await node.settle("3.8.0", crashes)).err,
@@ -132,7 +134,7 @@ Deno.test("no jars are installed that the server would not run", async () => {
     /zk\.service runs \S+\/opt\/zookeeper\/zookeeper-3\.8\.0\.jar, and options\.classPath has \S+\/lib\/zoo/,
   );
   assert.deepEqual(node.list("lib"), ["zookeeper-3.8.0.jar"]);
-  // The same folder by another name.
+  // A symlink to the same folder.
   Deno.mkdirSync(node.path("opt"), { recursive: true });
   Deno.symlinkSync(node.path("lib"), node.path("opt/zookeeper"));
   well(await node.install());

@@ -1,4 +1,4 @@
-/** What authors test with, tested with the built-in playbook and with one of an author's own. */
+/** Tests the testing helpers for playbook authors, with a built-in playbook and a custom playbook. */
 import assert from "node:assert/strict";
 import { etcd, etcdPlaybook } from "quorate/plugins/etcd";
 import { zookeeper } from "quorate/plugins/zookeeper";
@@ -77,7 +77,8 @@ for (const [name, plugin, options = {}] of kinds) {
     assert.deepEqual(await went("n1", "n2", "n3", "n4"), ["repairCrashed n2"]);
     fleet.wipe("n1");
     assert.deepEqual(await went("n1", "n2", "n3", "n4"), ["repairWiped n1"]);
-    // In a static ensemble, the former server leaves by a change of its own.
+    // In a static ensemble, the replaced server is removed in a separate change, so check only the first
+    // change.
     assert.equal((await went("n1", "n2", "n5", "n4"))[0], "replace n3→n5");
     assert.deepEqual(await went("n1", "n2", "n5"), ["remove n4"]);
     assert.deepEqual([...fleet.members].sort(), ["n1", "n2", "n5"]);

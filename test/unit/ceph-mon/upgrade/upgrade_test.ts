@@ -1,4 +1,4 @@
-/** Which monitors come to another release of Ceph, by which steps, and what keeps them as they are. */
+/** Tests which monitors are upgraded to another Ceph release, by which steps, and what blocks an upgrade. */
 import assert from "node:assert/strict";
 import { cephMon } from "../../../../plugins/ceph-mon/mod.ts";
 import type { Observation, Policy } from "../../../../src/model/observation.ts";
@@ -55,7 +55,7 @@ function verdictOf(seen: Observation, version: string, policy: Policy = t.policy
   const judge = { upgrades: upgrades ?? assert.fail(), forbids, drift };
   return classify(input({ ...t, version, policy }, seen, { judge }));
 }
-/** What is done next on the way to a version. */
+/** Returns the next verdict for an upgrade from the versions in `running` to `version`. */
 const next = (running: string, version: string, n2: Node = {}) =>
   text(verdictOf(seenAs(running, n2), version));
 

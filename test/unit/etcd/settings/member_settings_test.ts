@@ -23,7 +23,7 @@ const host = (index: number): HostNode => ({
 const n3 = host(3);
 const nodes = [1, 2, 3].map(host);
 
-/** Peers use names in one network, and clients addresses in another. */
+/** The peers use names in one network, and the clients use addresses in another network. */
 const urls = (index: number): EtcdSettings => ({
   ETCD_LISTEN_PEER_URLS: `http://10.0.0.${index}:2380`,
   ETCD_LISTEN_CLIENT_URLS: `http://10.8.0.${index}:2379`,

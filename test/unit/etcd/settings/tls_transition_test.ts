@@ -17,7 +17,7 @@ import { options as plain, tls } from "../options.ts";
 const t = target("n1 n2 n3", "n1 n2 n3 n4");
 const wanted: EtcdOptions = { ...plain, tls };
 
-/** A cluster whose members take whatever drift asks for. */
+/** A cluster whose members apply every settings change that `drift` reports. */
 function running(options: EtcdOptions) {
   let seen = cluster(t, "n1 n2 n3");
   const set = (name: string, more: Record<string, string>, member: Partial<Member> = {}) => {

@@ -1,4 +1,4 @@
-/** The program that a node gets before it joins. */
+/** Tests which etcd binary is installed on a node before it joins. */
 import assert from "node:assert/strict";
 import { versionForBootstrap, versionForJoin } from "../../../../plugins/etcd/upgrade/version_to_install.ts";
 import { cluster, host, target } from "../../core_samples.ts";

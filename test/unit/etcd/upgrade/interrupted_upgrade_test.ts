@@ -1,4 +1,4 @@
-/** What the next run makes of an upgrade whose run ended early, or whose config was changed half way. */
+/** Tests how the next run handles an upgrade that was interrupted, or whose config was changed halfway. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { classify } from "../../../../src/classify/classify.ts";
@@ -23,7 +23,9 @@ interface Seen {
   readonly policy?: Partial<Policy>;
 }
 
-/** The verdict, and the steps of its change. Those that can put a former program back end with `!`. */
+/**
+ * Returns the verdict and the steps of its change. A step that can restore the previous binary ends with `!`.
+ */
 function next(version: string | undefined, { runs, has, told = {}, leader = "n1", policy }: Seen) {
   const service = etcd.bind({
     name: "kv",
@@ -58,7 +60,7 @@ function next(version: string | undefined, { runs, has, told = {}, leader = "n1"
   };
   const drift = (...[facts, node, member, all]: Parameters<typeof service.drift>) => {
     const { firstStart = {} } = service.drift(facts, node, member, all);
-    // Of the settings only what an upgrade left counts here.
+    // Ignore all settings drift except the marker that an upgrade leaves.
     return { settings: {}, firstStart: FORMER in firstStart ? { [FORMER]: firstStart[FORMER] ?? "" } : {} };
   };
   const { forbids, upgrades, exchanged } = service;

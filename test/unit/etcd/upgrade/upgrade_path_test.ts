@@ -1,4 +1,4 @@
-/** Which version each member comes to next. */
+/** Tests which version each member is upgraded to next. */
 import assert from "node:assert/strict";
 import { upgradesOf } from "../../../../plugins/etcd/upgrade/path.ts";
 import { cluster, target } from "../../core_samples.ts";
@@ -6,18 +6,21 @@ import { options } from "../options.ts";
 
 const t = target("n1 n2 n3");
 interface More {
-  /** Whether members may go back. */
+  /** Whether downgrades are allowed. */
   readonly back?: boolean;
-  /** Left out, those that stand in archives are release archives. */
+  /** The file suffix of the archives. @default "tar.gz" */
   readonly suffix?: string;
-  /** On n2, which program did not start there. */
+  /** The version and hash of a binary that failed to start on n2. */
   readonly failed?: string;
-  /** Of n1, n2 and n3, where it is not what they run. */
+  /** The installed versions of n1, n2 and n3, if they differ from the running versions. */
   readonly installed?: string;
   readonly archives?: string;
 }
 
-/** `way("3.5.33 3.5.33 3.6.17", "3.6")`: "n1 3.6.17, n2 3.6.17", or what the refusal is about. */
+/**
+ * Returns the next upgrades, or the reason for the refusal. For example, `way("3.5.33 3.5.33 3.6.17", "3.6")`
+ * returns "n1 3.6.17, n2 3.6.17".
+ */
 function way(
   running: string,
   wanted: string,

@@ -1,4 +1,4 @@
-/** What a person is told of the first apply is what its plan has. */
+/** The description of the first `apply` that `init` gives the operator must match the plan. */
 import assert from "node:assert/strict";
 import { etcd } from "../../../../plugins/etcd/mod.ts";
 import { firstApplyText } from "../../../../src/features/adopt/first_apply.ts";

@@ -56,7 +56,7 @@ function audit(
   const nodes = Object.fromEntries(
     Object.values(base.nodes).map((facts) => [facts.node, { ...facts, settings, notices }]),
   );
-  // The rows use nothing else of it.
+  // The audit rows use only the clock and `token`.
   const outside = { clock, token: () => "" } as Outside;
   return auditOf({
     run: {

@@ -23,7 +23,9 @@ export function host(number: number, answers: Answers): Gathered {
   };
 }
 
-/** The differences of n3. `before`: its answers when it was healthy. */
+/**
+ * Returns the differences between n3 and its peers. `before` has the answers of n3 from when it was healthy.
+ */
 export function differences(
   own: Answers,
   peer?: (number: number) => Answers,
@@ -52,7 +54,10 @@ export const journal = (...lines: readonly string[]): Answers => ({
 
 const ADDRESSES = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
-/** What stands out on the host at `address`, without a healthy peer or a record. */
+/**
+ * Returns the findings for the host at `address`, when there is no healthy peer or earlier record to compare
+ * with.
+ */
 export function findingsAlone(address: string, answers: Readonly<Record<string, string>>): readonly string[] {
   const node = { name: "own", host: address, address, labels: {} };
   const own = hostStateOf({

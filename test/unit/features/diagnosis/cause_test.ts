@@ -1,4 +1,4 @@
-/** The short cause of a first screen, from the answers of hosts. */
+/** Tests the short cause on the first screen of `status`, which is derived from the answers of hosts. */
 import assert from "node:assert/strict";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";
 import type { Observation } from "../../../../src/model/observation.ts";

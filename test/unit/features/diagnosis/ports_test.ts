@@ -1,4 +1,4 @@
-/** From the ports that refuse a peer, and the sockets of their members, to the cause and its advice. */
+/** Tests how refused peer ports and the members' listening sockets lead to a cause and its advice. */
 import assert from "node:assert/strict";
 import { withRequiredPorts } from "../../../../src/engine/facts/closed_ports.ts";
 import type { ServiceRun } from "../../../../src/engine/outside.ts";
@@ -12,7 +12,10 @@ const ELECTION_PORT = 3888;
 type State = PathCell["ports"][number]["state"];
 
 interface Case {
-  /** The state of the election port of n1, for n2. Its quorum port is closed, as on every member that does not lead. */
+  /**
+   * The state of the election port of n1, as seen from n2. Its quorum port is closed, as on every member that
+   * does not lead.
+   */
   readonly state: State;
   /** The listening sockets of n1, as the kernel lists them. */
   readonly sockets?: readonly string[];

@@ -1,4 +1,4 @@
-/** From the counters of three hosts to the cause on the first screen. */
+/** Tests how the counters of three hosts lead to the cause on the first screen. */
 import assert from "node:assert/strict";
 import type { ServiceRun } from "../../../../src/engine/outside.ts";
 import { readingOf } from "../../../../src/features/diagnosis/rates/reading.ts";
@@ -10,7 +10,7 @@ import { ink } from "../../../../src/report/lines.ts";
 import { ratesText } from "../../../../src/report/rates_text.ts";
 import { documentOf, nodes, runOf } from "./answers.ts";
 
-/** By section, its lines. `1>2` is a counter that is 1 before the interval, and 2 after it. */
+/** The lines of each section. `1>2` stands for a counter that is 1 before the interval, and 2 after it. */
 type Sections = Readonly<Record<string, string>>;
 type Hosts = Readonly<Record<string, Sections | "silent">>;
 

@@ -1,4 +1,7 @@
-/** The hosts that a diagnosis compares. One that does not answer in time costs only its own part, and the output says so. */
+/**
+ * Tests which hosts a diagnosis compares. A host that does not answer in time is left out, and the output
+ * says so.
+ */
 import assert from "node:assert/strict";
 import { unlistedText } from "../../../../src/cli/explain_node.ts";
 import { diagnosesOf } from "../../../../src/features/diagnosis/unhealthy.ts";

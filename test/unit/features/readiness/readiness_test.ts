@@ -27,7 +27,10 @@ const exited = (code: number, err = ""): Reply => ({
   stderr: new TextEncoder().encode(err),
 });
 
-/** `answer` gets the node, and the command of a test. */
+/**
+ * Returns a readiness run on a fake fleet. `answer` gets the node and the command of each test, and returns
+ * the reply.
+ */
 function runOf(
   { service, target }: Pick<ReadinessRun, "service" | "target">,
   answer: (node: string, test: string) => Reply = () => exited(0),
@@ -40,7 +43,8 @@ function runOf(
     holder: "",
     here: never,
     fleet: {
-      // It answers only the first test, as if the shell had exited there, so each of the others is sent again.
+      // The fake fleet answers only the first test of a batch, as if the shell had exited there. So each
+      // other test is sent again.
       run: (node, text) => Promise.resolve(answer(node, /^quorate_checking=.*\n(.*)/m.exec(text)?.[1] ?? "")),
       lock: never,
       fetch: never,

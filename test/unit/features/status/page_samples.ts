@@ -134,7 +134,7 @@ function paths(nodes: readonly string[]): PathMatrix {
   return { nodes, cells };
 }
 
-/** One service whose n3 is down, after that night. */
+/** A status page with one service, whose member n3 is down after the incidents of `night`. */
 export function troubledPage(said?: string): StatusPage {
   const locks = hostilePage.services[1];
   if (locks === undefined || "failed" in locks) throw new Error("the sample has no second service");
@@ -159,7 +159,10 @@ export function troubledPage(said?: string): StatusPage {
   };
 }
 
-/** That service last, behind others that are in sync. `service-7` has had the same night. */
+/**
+ * A status page with many services in sync, followed by the service of `troubledPage`. `service-7` has had
+ * the same incidents.
+ */
 export function fleetPage(services: number): StatusPage {
   const page = troubledPage();
   const others = Array.from({ length: services - 1 }, (_, index): CheckedService => (assessed({

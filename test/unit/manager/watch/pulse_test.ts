@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { Pulse } from "../../../../src/manager/watch/pulse.ts";
 
-/** Feeds a pulse with samples. Each number is the bytes that the member has read in one interval. */
+/** Feeds samples to a `Pulse`. Each number is how many bytes the member has read in one interval. */
 function member(pulse = new Pulse()) {
   let now = 0;
   let read = 0;

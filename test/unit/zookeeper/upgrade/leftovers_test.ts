@@ -1,4 +1,4 @@
-/** What an upgrade leaves on a node when its run ends early, and what the next run makes of it. */
+/** Tests what an interrupted upgrade leaves on a node, and how the next run handles it. */
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { ownSettings } from "../../../../plugins/zookeeper/settings/drift.ts";
@@ -20,7 +20,7 @@ const service = zookeeper.bind({
 });
 
 type Node = NonNullable<Over["nodes"]>[string];
-/** `running`: the versions of n1, n2 and n3; `-` is not healthy. */
+/** `running` has the versions of n1, n2 and n3, with `-` for an unhealthy server. */
 function next(
   running: string,
   n2: Node,

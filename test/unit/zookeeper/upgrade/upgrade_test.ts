@@ -1,4 +1,6 @@
-/** Which servers come to another version of ZooKeeper, by which steps, and what keeps them as they are. */
+/**
+ * Tests which servers are upgraded to another ZooKeeper version, by which steps, and what blocks an upgrade.
+ */
 import assert from "node:assert/strict";
 import { zookeeper } from "../../../../plugins/zookeeper/mod.ts";
 import { zookeeperOptions } from "../../../sim/subject.ts";

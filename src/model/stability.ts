@@ -8,7 +8,7 @@
 export interface Disturbance {
   readonly kind: "election" | "exit";
   readonly count: number;
-  /** The events happened between `sinceMs` and `untilMs`. The two times are equal if a log has given the exact time. */
+  /** The events happened between `sinceMs` and `atMs`. The two times are equal if a log has given the exact time. */
   readonly sinceMs: number;
   readonly atMs: number;
   /** The node whose member has exited. */

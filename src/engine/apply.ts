@@ -31,8 +31,8 @@ import { failedOnce, withoutAttempts, withoutFailures } from "./stored_memory.ts
 import { recordClients, reportClients } from "./client_review.ts";
 
 /**
- * Brings one service in line with its config, as far as is safe now. A problem on a node is an outcome, never an exception. When
- * `stop` aborts, the running step is finished and no other starts.
+ * Brings one service in line with its config, as far as is safe now. A problem on a node is returned as an outcome,
+ * never thrown. When `stop` aborts, the running step finishes, and no further step starts.
  */
 export function applyService(
   run: ServiceRun,
@@ -62,7 +62,8 @@ export async function runLoop(
     await observer.finish();
     const assessed = observer.assessEnd();
     if (assessed !== undefined) reportClients(state, assessed);
-    // Reports name the last change of a failed run as its cause. The retry of a failed join takes the snapshot.
+    // Skip the postponed snapshot after a failure, because reports name a failed run's last change as the cause. The
+    // retry of the failed join takes the snapshot instead.
     if (ending.outcome !== "failed") await takeOwedSnapshot(state);
     return { ...ending, changed: state.changed, assessed };
   } finally {
@@ -75,8 +76,9 @@ type Phase =
   /** Any change that the rules permit may follow. */
   | { readonly name: "converging" }
   /**
-   * The cluster has not been stable since the last change, so a voter that looks healthy may be about to fail. To take a
-   * second vote away could then cost the quorum. Only stopped members may be started before the cluster is stable (S7).
+   * The cluster has not been stable since the last change, so a voter that looks healthy may be about to fail. Stopping
+   * or removing a second voter could then cost the quorum. Only stopped members may be started before the cluster is
+   * stable (S7).
    */
   | { readonly name: "unstable" }
   /** A change has failed, and the quorum is lost. The loop starts stopped members, and then ends with that failure. */
@@ -136,7 +138,10 @@ class Loop {
     }
   }
 
-  /** A preparation takes its own locks, so the loop releases those that it holds. */
+  /**
+   * Runs preparatory changes, such as those of certificates. They take their own locks, so the loop first releases its
+   * locks.
+   */
   async #prepare(preparation: Preparation, seen: Observation): Promise<Next> {
     await this.state.unlock();
     this.state.grace.reset();
@@ -160,7 +165,7 @@ class Loop {
     const pauseMs = this.#shortWaits.nextPauseMs(refusals);
     if (pauseMs !== undefined) return await this.#pause(pauseMs);
 
-    // The run ends here, so it makes the further tests that complete its advice.
+    // The run ends with this refusal, so first test the network of the unhealthy members to complete the advice.
     const withBlockedPaths = await withCutOffMembers(this.state.run, seen, { kind: "refused", refusals });
     const revised = withBlockedPaths && this.observer.classify(withBlockedPaths);
     const final = revised?.kind === "refused" ? revised.refusals : refusals;
@@ -197,14 +202,18 @@ class Loop {
     if (disturbs(change) && !rebuildsAbsentMember(change) && this.#phase.name !== "restoringQuorum") {
       await this.#stabilize();
     }
-    // An operator's command has left the member without data. There may be no next run, so this one needs time for the repair.
+    // The requested rebuild has left the member without data. There may be no further run, so extend the deadline for
+    // this run to repair it.
     if (change.case === "rebuild" && change.requested) {
       end.deadlineAt = end.clock.now() + configured.target.policy.deadlineMs;
     }
     return "checkAgain";
   }
 
-  /** A lost quorum may be why the change has failed. If starting members brings it back, that must not wait for the next run. */
+  /**
+   * Handles a failed change. If the quorum is lost and starting members would restore it, this run starts them instead
+   * of leaving that to the next run.
+   */
   async #afterFailure(change: Change, failure: Failure, failed: Ending): Promise<Next> {
     const { end } = this.state;
     if (end.stop.aborted) return failed;
@@ -223,9 +232,9 @@ class Loop {
   }
 
   /**
-   * These members were started, and the quorum did not come back in time. Then it is lost, unless one more check shows that the
-   * cluster serves by now, or that other members can be started. This run starts those: the next one would begin with the same
-   * members again, and never report the loss.
+   * Handles a start of members that did not restore the quorum in time. The quorum then counts as lost, unless one more
+   * check shows that the cluster now serves, or that other members can be started. This run must start those other
+   * members: the next run would try the same members again, and never report the loss.
    */
   async #afterStartWithoutQuorum(started: readonly HostNode[], failed: Ending): Promise<Next> {
     const { state } = this;
@@ -244,12 +253,15 @@ class Loop {
     this.#phase = { name: isStable ? "converging" : "unstable" };
   }
 
-  /** Publishes the client addresses, and returns why that failed. An operator's request leaves this to the next ordinary run. */
+  /**
+   * Publishes the client addresses, and returns a refusal if that fails. An exclusive request, such as `restart`,
+   * leaves publishing to the next ordinary run.
+   */
   async #publish(seen: Observation): Promise<readonly Refusal[]> {
     const { run } = this.state;
     if (run.outside.publish === undefined || isExclusive(run.request)) return [];
     const refusal = await publish(run, seen);
-    // Publishing may have corrected the lists that the run would otherwise report.
+    // Publishing may have updated the clients' address lists, so record the clients again before they are reported.
     if (this.state.changed > 0 || run.afterRecovery) {
       await recordClients(this.state, seen, () => ({ kind: "steady" }));
     }
@@ -264,12 +276,18 @@ class Loop {
   }
 }
 
-/** Starting a stopped member takes no vote away. Every other change needs a stable cluster, and so does a report of success. */
+/**
+ * Whether the verdict must wait until the cluster is stable. That applies to a report of success, and to every change
+ * except the start of a stopped member, which cannot cost a vote.
+ */
 function needsStableCluster(verdict: Verdict): boolean {
   if (verdict.kind !== "change") return verdict.kind === "steady";
   return verdict.change.case !== "restart" && verdict.change.case !== "repairCrashed";
 }
 
-/** The member took no part in the cluster, so setting its data aside has disturbed no other member. */
+/**
+ * Whether the change rebuilds a member that was not taking part in the cluster. Setting its data aside disturbs no
+ * other member.
+ */
 const rebuildsAbsentMember = (change: Change): boolean =>
   change.case === "rebuild" && change.member.health === "unhealthy" && !takesPart(change.member);

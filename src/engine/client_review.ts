@@ -1,6 +1,6 @@
 /**
- * The clients during a run: it records them after each check, warns before a change strands one, and reports at its end those that
- * need an operator.
+ * Tracks the service's clients during a run. It records them after each check, warns before a change leaves a client
+ * with too few member addresses, and finally reports the clients that need an operator.
  *
  * @module
  */
@@ -19,7 +19,10 @@ import type { RunState } from "./run_state.ts";
 
 type Reviewing = Pick<RunState, "run" | "stored" | "emit" | "changed">;
 
-/** `classify` gives the verdict by the record as it was before this check. */
+/**
+ * Updates the stored record of the clients after a check. `classify` returns the verdict that is based on the record
+ * before this update.
+ */
 export async function recordClients(
   state: Reviewing,
   seen: Observation,
@@ -32,7 +35,7 @@ export async function recordClients(
   const { clients: record = checked } = survey === undefined
     ? {}
     : await withSurveyedClients(run, seen, stored.now, (node) => survey.connectsFrom.includes(node));
-  // The operator cannot have spoken for the clients that this run's own changes disconnect.
+  // The operator's statement that the clients are updated applies only until this run makes a change.
   const isUpdated = run.clientsUpdated && state.changed === 0;
   await stored.write(
     withRecord(stored.now, isUpdated ? afterUpdate(record, { target: run.target, seen }) : record),
@@ -40,8 +43,9 @@ export async function recordClients(
 }
 
 /**
- * No repair waits for a survey, and no change for an attempt to connect. A steady run makes a survey only for something new, or
- * while a client is reported.
+ * Decides whether to survey the hosts for their clients now, and which hosts also test a connection. A survey never
+ * delays a repair, and a connection test never delays a change. A steady run surveys only if something is new, or while
+ * a client problem is reported.
  */
 function dueSurvey(
   { run, changed }: Reviewing,
@@ -58,7 +62,8 @@ function dueSurvey(
   }
   if (verdict.kind !== "steady" && verdict.kind !== "refused") return undefined;
 
-  // A failing attempt takes seconds, in which the replacement of a dead member may become due.
+  // A failing connection test takes seconds, which could delay the replacement of a dead member. So it is not repeated
+  // while a voter is dead.
   const mayRepeat = !record.voters.some(({ isDead }) => isDead);
   const connectsFrom = Object.keys(seen.nodes).filter((node) => {
     const hasFailed = configOn(record, node)?.config?.result?.connects === "no";
@@ -85,7 +90,10 @@ export function warnOfStranding({ run, stored, emit }: Reviewing, change: Change
   emit({ event: "warned", text, ...!removesLiveVoter(change) && { unplanned: true } });
 }
 
-/** A steady run does not repeat this, because each warning goes into the journal. */
+/**
+ * Warns about the clients that need an operator. A steady run does not repeat the warnings, because each one is written
+ * to the journal.
+ */
 export function reportClients({ run, emit, changed }: Reviewing, { assessment }: Assessed): void {
   if (changed === 0 && !run.afterRecovery && !run.clientsUpdated) return;
   const { problems, warnings } = assessment;

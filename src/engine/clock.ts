@@ -5,7 +5,7 @@
  */
 
 export interface Clock {
-  /** Monotonic, in milliseconds. */
+  /** The monotonic clock, in milliseconds. */
   now(): number;
   /** The wall clock, milliseconds since 1970. */
   wall(): number;

@@ -1,6 +1,6 @@
 /**
- * Runs the hook `afterStart` for members whose own change could not run it: after a maintenance, a rebuild, a failure, or a run
- * that was interrupted.
+ * Enables drained members for clients again, by running the hook `afterStart` if their own change could not run it:
+ * after a maintenance, a rebuild, a failure, or a run that was interrupted.
  *
  * @module
  */
@@ -24,12 +24,15 @@ import { shortError } from "./steps/optional_step.ts";
 import { runSteps } from "./steps/runner.ts";
 
 export class DrainedMembers {
-  /** The nodes whose hook this class has run without success. The next run tries again. */
+  /** The nodes whose hook has failed in this run. The next run tries again. */
   readonly #tried = new Set<string>();
 
   constructor(readonly state: RunState) {}
 
-  /** Enables the members before a change may drain another one. Returns whether the nodes have to be checked again. */
+  /**
+   * Runs the outstanding `afterStart` hooks before a change that may drain another member. Returns whether the nodes
+   * have to be checked again.
+   */
   async enableBefore(change: Change, seen: Observation): Promise<boolean> {
     // A hook that hangs must not delay a repair.
     if (seen.members.some(({ health, maintenance }) => health !== "healthy" && !maintenance)) return false;
@@ -37,11 +40,14 @@ export class DrainedMembers {
     return await this.#enable(this.#due(seen).filter(({ node }) => node !== subject), seen);
   }
 
-  /** Enables the members that serve again, and names those that may still be drained. The outcome of the run stays. */
+  /**
+   * At the end of a run: runs `afterStart` for the members that serve again, and warns about those that may still be
+   * drained. It does not change the run's outcome.
+   */
   async finish({ outcome }: Ending): Promise<void> {
     const { view, end, request, emit } = this.state;
     if (outcome === "yielded" || this.#entries().length === 0) return;
-    // `--retry` repeats the hooks itself, and fails if one of them does.
+    // `--retry` repeats the hooks itself, and fails the run if a hook fails.
     if (!end.stop.aborted && request?.do !== "retry") await this.#enable(this.#due(view.newest), view.newest);
     for (const entry of this.#entries()) {
       if (this.#hasLeftForGood(entry, view.newest)) await storeHook(this.state, entry, undefined);
@@ -64,7 +70,10 @@ export class DrainedMembers {
     return this.#entries().filter(({ node }) => !this.#tried.has(node) && isBackInService(node, seen));
   }
 
-  /** The entry of a removed member stays while its node is in the config, so that the node is enabled if it joins again. */
+  /**
+   * Whether the entry can be dropped. The entry of a removed member is kept while its node is in the config, so that
+   * `afterStart` runs if the node joins again.
+   */
   #hasLeftForGood(entry: FailedHook, seen: Observation): boolean {
     const isInConfig = this.state.run.target.nodes.some(({ name }) => name === entry.node);
     return seen.state === "held" && !isInConfig && memberOfHook(entry, seen) === undefined;
@@ -74,7 +83,7 @@ export class DrainedMembers {
     if (entries.length === 0) return false;
     const { run, locks, view } = this.state;
     for (const { node } of entries) this.#tried.add(node);
-    // Another manager may have drained the member, and be about to stop it.
+    // Take the node locks first, because another manager may have drained the member and be about to stop it.
     if (await locks.majority(run.target, seen) !== undefined) return false;
     view.forget();
     for (const entry of entries) await this.#runHook(entry, await view.see("all"));
@@ -83,7 +92,10 @@ export class DrainedMembers {
     return true;
   }
 
-  /** The hook is no change of its own, so its failure becomes neither the outcome of the run nor the subject of its alert. */
+  /**
+   * Runs one `afterStart` hook. The hook is not a change, so its failure affects neither the run's outcome nor the
+   * subject of its alert.
+   */
   async #runHook(entry: FailedHook, seen: Observation): Promise<void> {
     const { state } = this;
     const { service, target } = state.run;

@@ -1,5 +1,6 @@
 /**
- * Distinguishes an election from a lost quorum. One check cannot: in both, the members run and report no leader.
+ * Distinguishes an election from a lost quorum. A single check cannot do that, because in both cases the members run
+ * and report no leader.
  *
  * @module
  */
@@ -16,16 +17,16 @@ import type { View } from "./facts/view.ts";
 import type { ServiceRun } from "./outside.ts";
 
 const DEFAULT_ELECTION_MS = 5_000;
-/** Clients that wait longer have an outage, whatever the service's settings allow. */
+/** The longest wait for an election. Any longer gap is an outage for clients, whatever the service's settings allow. */
 const LONGEST_ELECTION_MS = 30_000;
 const POLL_MS = 500;
 
 /** How long an election may take, by the settings of the slowest running member. */
 export function electionLimitMs({ service, target }: ServiceRun, seen: Observation): number {
   const running = Object.values(seen.nodes).filter(({ process }) => process === "yes");
-  // A setting that is no number gives NaN.
+  // A setting that is not a number gives NaN, and then the default applies.
   const limits = running.map(({ settings = {} }) => service.electionMs?.(settings) || DEFAULT_ELECTION_MS);
-  // The run needs the rest of its time for a repair.
+  // Wait at most a quarter of the deadline, so that the run still has time for a repair.
   return Math.min(Math.max(0, ...limits), LONGEST_ELECTION_MS, target.policy.deadlineMs / 4);
 }
 

@@ -15,7 +15,7 @@ import { runChange } from "./steps/change.ts";
 import { storedHooks, storeHook, storeHooks } from "./steps/hook_results.ts";
 import { failureText } from "./steps/runner.ts";
 
-/** Call it before the loop, so that it dismisses no failure that the operator has not seen. */
+/** Forgets the failed hooks. Call it before the loop, so that it dismisses no failure that the operator has not seen. */
 export async function dismissHooks(state: RunState): Promise<void> {
   const hooks = storedHooks(state);
   if (!await storeHooks(state, [])) return;
@@ -25,7 +25,7 @@ export async function dismissHooks(state: RunState): Promise<void> {
   }
 }
 
-/** Returns the end of the run. `ending` is that of its loop. */
+/** Runs the failed hooks again, and returns the final result of the run. `ending` is the result of the run's loop. */
 export async function retryHooks(state: RunState, ending: Ending): Promise<Ending> {
   const hooks = storedHooks(state);
   if (hooks.length === 0) return ending;
@@ -40,7 +40,10 @@ export async function retryHooks(state: RunState, ending: Ending): Promise<Endin
   return earlyEnd ?? (hasConverged ? { outcome: "converged" } : ending);
 }
 
-/** The steps come from the playbook as it is now, because the fix may have been there. Returns why they did not succeed. */
+/**
+ * Runs one failed hook again, with the steps of the current playbook, which may contain the fix. Returns the end of the
+ * run if the hook does not succeed.
+ */
 async function retryHook(state: RunState, call: HookCall): Promise<Ending | undefined> {
   const { service, target } = state.run;
   const name = hookText(call);
@@ -50,7 +53,7 @@ async function retryHook(state: RunState, call: HookCall): Promise<Ending | unde
   const seen = await state.view.see("all");
   if (seen.state !== "held") return { outcome: "unfinished", why: `the hook ${name} needs a quorum` };
 
-  // Its entry stays, so that a later run enables the member.
+  // The member is not back in service. Keep the hook's entry, so that a later run enables the member.
   if (call.hook === "afterStart" && !isBackInService(call.node, seen)) return undefined;
 
   const context = stepContext(target, seen);

@@ -21,11 +21,11 @@ import { checkReadOnly, inputOf } from "./read_only_check.ts";
 import { runChange } from "./steps/change.ts";
 import type { Execution } from "./steps/step_context.ts";
 
-/** What there is to delete. */
+/** The records of the cluster that `forget` would delete. */
 export interface Remains {
   /** Nodes with a latch of the cluster. */
   readonly nodes: readonly string[];
-  /** This manager remembers it. */
+  /** True if this manager's memory names the cluster. */
   readonly memory: boolean;
 }
 
@@ -44,7 +44,7 @@ export type Forgotten =
     readonly why: string;
   };
 
-/** `confirm` is asked once it is known what would be deleted. */
+/** Deletes the records of a destroyed cluster. `confirm` is called once it is known what would be deleted. */
 export async function forgetCluster(
   run: ServiceRun,
   clusterId: string,
@@ -102,7 +102,7 @@ function forgetChange({ service }: ServiceRun, seen: Observation, node: HostNode
   return hostChange(seen, node, { do: "forget", cluster, unit, process, dataDir });
 }
 
-/** Returns why the latch may still be there. */
+/** Deletes the latch on one node. Returns the error if the latch may still be there. */
 async function forgetOn(execution: Execution, node: HostNode, cluster: string): Promise<string | undefined> {
   const { service, target } = execution.run;
   const seen = execution.view.newest;

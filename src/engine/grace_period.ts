@@ -1,5 +1,6 @@
 /**
- * The time for which the loop waits out a condition that may pass, such as an election. After it, the condition is a refusal.
+ * The grace period: how long the loop waits for a temporary condition, such as an election, to end. After that, the
+ * condition is reported as a refusal.
  *
  * @module
  */
@@ -19,7 +20,7 @@ export class GracePeriod {
   #startedAt: number | undefined;
 
   constructor(readonly clock: Clock, { stabilizeMs, deadlineMs }: Policy) {
-    // It ends early enough for the same run to act on the result.
+    // The period lasts at most half the deadline, so that the same run can still act on the result.
     this.#usualMs = Math.min(Math.max(2 * stabilizeMs, SHORTEST_MS), deadlineMs / 2);
   }
 

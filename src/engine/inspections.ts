@@ -19,7 +19,7 @@ import { refuseWherever, testSettings } from "./facts/settings_preflight.ts";
 import type { ServiceRun } from "./outside.ts";
 import type { FailedPreflights } from "./steps/failed_preflight.ts";
 
-/** The change that is next, and the state in which it was chosen. */
+/** The next change, and the state in which it was chosen. */
 export interface NextChange {
   readonly run: ServiceRun;
   readonly change: Change;
@@ -37,7 +37,10 @@ export interface DataAndNetworkResult {
   readonly hasNewFindings: boolean;
 }
 
-/** What differs between the callers: each reuses other results, and only `apply` may open test ports on a node. */
+/**
+ * The parts of the inspections that differ between `apply` and a read-only check. They cache results differently, and
+ * only `apply` may open test ports on a node.
+ */
 export interface Inspector {
   /** Collects the excluded changes, so that the next classification chooses another one. */
   readonly unable: FailedPreflights;
@@ -50,7 +53,7 @@ export type InspectionResult =
   | { readonly kind: "passed" }
   /** The change is excluded, or the observation has new findings. Another change may be possible. */
   | { readonly kind: "classifyAgain"; readonly unmetNeeds?: Refusal }
-  /** No other change may take its place. */
+  /** The change is refused, and no other change may be made instead. */
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 type Inspect = (candidate: NextChange, inspector: Inspector) => InspectionResult | Promise<InspectionResult>;
@@ -58,7 +61,7 @@ type Inspect = (candidate: NextChange, inspector: Inspector) => InspectionResult
 const PASSED: InspectionResult = { kind: "passed" };
 const CLASSIFY_AGAIN: InspectionResult = { kind: "classifyAgain" };
 
-/** Makes all inspections, and returns the result of the first that the change does not pass. */
+/** Runs all inspections, and returns the result of the first one that the change fails. */
 export async function inspectChange(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   const result = await inspectPrerequisites(candidate, inspector);
   return result.kind === "passed" ? await inspectDataAndNetwork(candidate, inspector) : result;
@@ -72,7 +75,10 @@ const PREREQUISITES: readonly Inspect[] = [
   inspectSettings,
 ];
 
-/** These come first, so that a node which is not ready does not make the voters hash their data in every run. */
+/**
+ * Runs the cheap inspections. They come first, so that a node which is not ready does not make the voters hash their
+ * data in every run.
+ */
 export async function inspectPrerequisites(
   candidate: NextChange,
   inspector: Inspector,
@@ -107,7 +113,10 @@ async function inspectAddresses(
   return unable.note(change, refusal) ? CLASSIFY_AGAIN : { kind: "refused", refusal };
 }
 
-/** S12: a joining node must have all that it needs. If the operator's own steps may supply that, the test follows them. */
+/**
+ * S12: a joining node must meet all its requirements. If custom steps of the playbook may supply what it lacks, the
+ * test runs after those steps.
+ */
 async function inspectNeeds(candidate: NextChange, inspector: Inspector): Promise<InspectionResult> {
   if (afterOwnSteps(candidate.steps) !== undefined) return PASSED;
   const refusal = await inspector.testNeeds(candidate);
@@ -143,6 +152,9 @@ export async function inspectDataAndNetwork(
   return CLASSIFY_AGAIN;
 }
 
-/** S28: the operator's own steps may open the ports of a joining node, so its network is tested after them. */
+/**
+ * S28: whether the network of a joining node is tested only after the playbook's custom steps, which may open its
+ * ports.
+ */
 export const checksNetworkLate = (change: Change, steps: readonly Step[]): boolean =>
   joinersOf(change).length > 0 && mayOpenPorts(steps);

@@ -1,6 +1,6 @@
 /**
- * Runs the checks of an urgent join beside its steps. Each check ends before the first step that it protects;
- * docs/design/engine.md has the argument for each.
+ * Runs the checks of an urgent join in parallel with its steps. Each check ends before the first step that it protects.
+ * docs/design/engine.md explains why that is safe for each check.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { hasLargeDatabase } from "./facts/member_hashes.ts";
 import { checksNetworkLate, type InspectionResult, type NextChange } from "./inspections.ts";
 import type { EarlyEnd, ParallelChecks } from "./steps/step_context.ts";
 
-/** The node that these steps start with all its ports open, and that gets its vote only from a later step. */
+/** The node that these steps start as a learner with all its ports open, and that a later step promotes to a voter. */
 function promotedLearnerOf(steps: readonly Step[]): string | undefined {
   const [node] = steps.flatMap(({ effect }) => listeningLearnerOf(effect) ?? []);
   return steps.some(({ effect }) => effect.does === "promotes" && effect.node === node) ? node : undefined;
@@ -29,13 +29,14 @@ const hasHealthyVoter = ({ members }: Observation, node: string): boolean =>
   members.some((member) => member.node === node && member.role === "voter" && member.health === "healthy");
 
 /**
- * Whether the checks run beside the steps. A learner that fails a late check stays, and no second one may join (S8). So no other
- * node may be waiting to join. A planned change has time, and is refused before it touches anything.
+ * Whether the checks run in parallel with the steps. A learner that fails such a check stays in the cluster, and blocks
+ * every other join (S8), so no other node may be waiting to join. A planned change is not urgent, so its checks always
+ * run first.
  */
 export function overlapsChecks({ run, change, seen, steps }: NextChange): boolean {
-  // The preflight asks a member, and a member that hashes a large database does not answer.
+  // The preflight queries a member, and a member does not answer while it hashes a large database.
   if (hasLargeDatabase(seen)) return false;
-  // Only the full test of the network can excuse the blocked paths of a voter that is about to leave.
+  // If a voter is about to leave, its blocked paths may be acceptable, but only the full network test can decide that.
   const allVotersStay = voters(seen).every(({ node }) =>
     run.target.desired.some(({ name }) => name === node)
   );
@@ -54,18 +55,22 @@ export class JoinChecks implements ParallelChecks, AsyncDisposable {
   readonly #inspection: Promise<InspectionResult> | undefined;
   readonly #ports: LearnerPortTest | undefined;
 
-  /** `inspection`: the tests of the data and the network, if they are still running. They have then opened no test ports. */
+  /**
+   * `inspection` is the pending result of the data and network tests, if they are still running. In that case they have
+   * opened no test ports.
+   */
   constructor(
     { run, change, seen, steps }: NextChange,
     inspection: Promise<InspectionResult> | undefined,
     warn: (text: string) => void,
   ) {
     this.#inspection = inspection;
-    // An error is thrown where the result is awaited.
+    // Avoid an unhandled rejection. An error is thrown where the result is awaited.
     inspection?.catch(() => {});
     const learner = joinersOf(change).find(({ name }) => name === promotedLearnerOf(steps));
     if (learner === undefined) return;
-    // No test port is opened beside a running learner, and no run relies on the result of an earlier one.
+    // Test the learner's own ports if no test ports were used. That includes a resumed join: its running learner
+    // occupies the ports, and results of earlier runs are not reused.
     const isResumed = seen.nodes[learner.name]?.process !== "no";
     if (inspection !== undefined || isResumed) this.#ports = new LearnerPortTest(run, seen, learner, warn);
   }
@@ -74,7 +79,7 @@ export class JoinChecks implements ParallelChecks, AsyncDisposable {
     return this.#ports?.refusal;
   }
 
-  /** Waits for the checks that protect this step. Returns its end if it must not run. */
+  /** Waits for the checks that protect this step. Returns the step's result if a check forbids it. */
   async before(step: Step): Promise<EarlyEnd | undefined> {
     if (isPreflight(step)) return undefined;
     if (!await this.hasPassedInspection()) return { kind: "outdated" };
@@ -84,7 +89,10 @@ export class JoinChecks implements ParallelChecks, AsyncDisposable {
     return refusal && { kind: "refused", refusal };
   }
 
-  /** Waits for the tests of the data and the network. After a finding, the change has to be chosen again. */
+  /**
+   * Waits for the tests of the data and the network, and returns whether they passed. If not, the change has to be
+   * chosen again.
+   */
   async hasPassedInspection(): Promise<boolean> {
     const result = await this.#inspection;
     return result === undefined || result.kind === "passed";

@@ -18,7 +18,7 @@ export interface Leases {
 
 export type LeaseReply =
   | { readonly kind: "held"; readonly lease: Lease }
-  /** Another manager has it; `holder` is "host:pid since …". */
+  /** Another manager has the lease. `holder` is "host:pid since …". */
   | { readonly kind: "busy"; readonly holder: string }
   /** The store does not answer. */
   | { readonly kind: "refused"; readonly refusal: Refusal };
@@ -32,11 +32,11 @@ export type LeaseHold =
   | { readonly kind: "refused"; readonly refusal: Refusal };
 
 export interface Lease extends AsyncDisposable {
-  /** Grows each time that any manager takes the lease. Undefined if the run has only the node locks. */
+  /** A number that increases each time any manager takes the lease. Undefined if the run has only the node locks. */
   readonly token?: string | undefined;
   /** Why there is no token. */
   readonly without?: string | undefined;
-  /** Asks the store. Call it before each step that changes something. */
+  /** Asks the lease store whether this manager still holds the lease. Call it before each step that changes something. */
   holds(): Promise<LeaseHold>;
 }
 

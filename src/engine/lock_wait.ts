@@ -1,7 +1,8 @@
 /**
- * Waits for the turn of a run while another run holds the local lock, the lease or the node locks of its service.
+ * Makes a run wait while another run holds the local lock, the lease or the node locks of its service.
  *
- * The run is simply started again. A run that yields has changed nothing, so each attempt is as safe as a new run.
+ * The waiting run is simply started again. A run that yields has changed nothing, so each attempt is as safe as a new
+ * run.
  *
  * @module
  */
@@ -10,30 +11,39 @@ import type { Store } from "../model/store.ts";
 import { type ApplyResult, LOCAL_HOLDER } from "./run_lock.ts";
 import type { ServiceRun } from "./outside.ts";
 
-/** The run that is in the way. */
+/** The other run that holds a lock. */
 export interface OtherRun {
-  /** "host:pid since TIME". */
+  /** The process of the other run, as "host:pid since TIME". */
   readonly holder: string;
-  /** It holds the lock of this state directory. */
+  /** True if the other run holds the local lock of this state directory. */
   readonly local: boolean;
-  /** What it changes, such as "add n4"; "members" if that is not known. Undefined: it has only checked so far. */
+  /**
+   * What the other run is changing, such as "add n4", or "members" if that is unknown. Undefined if it has only checked
+   * the nodes so far.
+   */
   readonly changing: string | undefined;
 }
 
-/** How a run waits. */
+/** Decides how long a run waits for another run. */
 export interface Patience {
-  /** Whether to wait longer for this run. Asked before each further attempt. */
+  /** Whether to keep waiting for the other run. It is called before each further attempt. */
   waits(other: OtherRun, waitedMs: number): boolean;
-  /** The result for a run that stops waiting, as one sentence. Undefined: it leaves the work to the other run. */
+  /**
+   * The failure message for a run that stops waiting, as one sentence. Undefined if it simply leaves the work to the
+   * other run.
+   */
   why(other: OtherRun, waitedMs: number): string | undefined;
 }
 
-/** A check of a service with a dead host takes 10 s by default, and one that waits for an election 15 s more. */
+/**
+ * How long another run may need just to check the nodes. With a dead host a check takes 10 s by default, and waiting
+ * for an election adds 15 s.
+ */
 export const CHECK_MS = 30_000;
-/** An attempt at the local lock is one system call. Any other attempt connects to hosts. */
+/** The pause between attempts. Trying the local lock is one system call, but trying the other locks connects to hosts. */
 const POLL_MS = { local: 100, remote: 2_000 } as const;
 
-/** "add n4, by mgmt:4242 since …" */
+/** Describes the other run, for example "add n4, by mgmt:4242 since …". */
 export const otherRunText = ({ holder, changing }: OtherRun): string =>
   changing === undefined ? holder : `${changing}, by ${holder}`;
 
@@ -65,7 +75,7 @@ export async function inTurn(
   }
 }
 
-/** Makes one attempt. If it yields, the events of its end are not reported. */
+/** Makes one attempt. If the attempt yields to another run, its final events are not reported. */
 async function attemptQuietly(
   store: Store,
   attempt: Attempt,
@@ -91,7 +101,8 @@ async function attemptQuietly(
 }
 
 function otherRunOf(store: Store, holder: string, hasChecked: boolean): OtherRun {
-  // The lease is taken before the check. So a run that yields after its check has met node locks, which only a change takes.
+  // The lease is taken before the nodes are checked. So if this run yielded after its check, it met node locks, which
+  // means that the other run is making a change.
   if (holder !== LOCAL_HOLDER) return { local: false, holder, changing: hasChecked ? "members" : undefined };
   const note = store.holder?.();
   return { local: true, holder: note?.holder ?? holder, changing: note?.changing };

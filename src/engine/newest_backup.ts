@@ -8,7 +8,10 @@ import { lastSetAsideData } from "../classify/set_aside_way.ts";
 import type { Observation } from "../model/observation.ts";
 import type { ServiceRun } from "./outside.ts";
 
-/** The search contacts every copy target, so it is only made when all other data seems lost. */
+/**
+ * Finds the time of the newest backup. The search contacts every copy target, so it runs only if all other data seems
+ * lost.
+ */
 export async function newestBackupOf(
   run: ServiceRun,
   input: Input,

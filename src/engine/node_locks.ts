@@ -25,7 +25,10 @@ type LockReply =
 export interface Locks {
   /** Locks a majority of the nodes. Returns the obstacle, or undefined on success. */
   majority(target: Target, seen: Observation): Promise<Exclude<LockReply, { kind: "held" }> | undefined>;
-  /** From now on the locks of these nodes are enough; without any, a majority is needed again. Returns whether that is a change. */
+  /**
+   * From now on, requires only the locks of these nodes. `undefined` requires a majority again. Returns whether the
+   * requirement has changed.
+   */
   narrowTo(nodes: readonly string[] | undefined): boolean;
   /** The session that holds the lock on one node. It is opened if necessary. */
   on(node: string): Promise<LockReply>;
@@ -43,8 +46,8 @@ export interface Locks {
 const HEARD_MS = 2_000;
 
 /**
- * `every`: the nodes that must all be locked, in place of a majority. After a lost quorum no majority may be
- * reachable, so a recovery locks each node that is (S19).
+ * Creates the node locks of a run. `every` lists nodes that must all be locked, instead of a majority. After a lost
+ * quorum no majority may be reachable, so a recovery locks every reachable node (S19).
  *
  * Locks are named after the unit, because two configs may give the same service different names.
  */
@@ -53,11 +56,14 @@ export function nodeLocks(
   every?: readonly string[],
 ): Locks {
   let narrowedTo: readonly string[] | undefined;
-  // A node that must be locked in any case is a group of one.
+  // Each node that must be locked forms its own group, so that the group's majority is that node.
   const groupsOf = (target: Target, seen: Observation): readonly LockGroup[] =>
     (narrowedTo ?? every)?.map((name) => ({ name, nodes: [name], size: 1 })) ?? lockGroups(target, seen);
   const sessions = new Map<string, Session>();
-  /** Nodes whose lock was lost once: another manager may have held a majority since, so they count no more. */
+  /**
+   * The nodes whose lock was lost at some point. They no longer count, because another manager may have held a majority
+   * since.
+   */
   const onceLost = new Set<string>();
   const on = async (node: string): Promise<LockReply> => {
     const known = sessions.get(node);
@@ -137,7 +143,7 @@ function errorIn(reply: Reply): string {
 interface LockGroup {
   readonly name: string;
   readonly nodes: readonly string[];
-  /** Includes members that are on no node of the config, although they cannot be locked. */
+  /** The size of the group. It includes members that are on no node of the config, although they cannot be locked. */
   readonly size: number;
 }
 
@@ -184,7 +190,10 @@ const cannotLock = (node: string, why: string): Refusal => ({
   reason: { kind: "notLocked", node },
 });
 
-/** A node that is under `members:` without being a member may be one that a recovery has given up, so it is not asked back. */
+/**
+ * The refusal for unreachable nodes that must be locked. If none of them is a member, the advice is to replace them
+ * rather than bring them back, because a recovery may have given them up.
+ */
 function unreached(silent: readonly string[], seen: Observation, isMajority: boolean): Refusal | undefined {
   const [first] = silent;
   if (first === undefined) return undefined;

@@ -60,7 +60,10 @@ export class Observer {
     return seen;
   }
 
-  /** Returns the verdict, with spares in the place of the members that they replace. The run then aims at those nodes. */
+  /**
+   * Returns the verdict, with spares in place of the members that they replace. Those nodes become the run's desired
+   * nodes.
+   */
   classify(seen: Observation): Verdict {
     return this.#classify(seen).verdict;
   }
@@ -73,14 +76,14 @@ export class Observer {
     return this.#lastClassified;
   }
 
-  /** The observation, with all that this run has learned besides. */
+  /** The input for `classify`: the observation, and everything else that this run has learned. */
   inputFor(seen: Observation): Input {
     const { configured, stored, window, unable, request, grace, startedWithoutQuorum } = this.state;
     const input = inputOf(configured, seen, stored.now, !grace.isOver, window.removals);
     return { ...input, judge: unable.judge(input.judge), startedWithoutQuorum, request };
   }
 
-  /** Stores what was still being counted when the run ended. */
+  /** Stores the count of elections and exits that was still pending when the run ended. */
   async finish(): Promise<void> {
     const { stored } = this.state;
     await stored.write(await this.#counter.finish(stored.now));
@@ -100,8 +103,8 @@ export class Observer {
   }
 
   /**
-   * A silent host delays neither a change that is due without it, nor the end of a steady run. Any other verdict, and any
-   * reported problem, may come from its silence alone. In those cases, the check waits for the host.
+   * Checks the nodes. It does not wait for a silent host if a change is due anyway, or if the run is steady. It does
+   * wait before any other verdict or reported problem, because the host's silence alone could cause those.
    */
   async #checkNodes(): Promise<Observation> {
     const { view } = this.state;
@@ -115,7 +118,10 @@ export class Observer {
     }
   }
 
-  /** The loop itself waits if nothing else is due. Any other verdict would report an election as an outage at once. */
+  /**
+   * If the quorum seems lost, waits once for a possible election, so that it is not reported as an outage. That is
+   * unnecessary for the verdict `wait`, on which the loop waits anyway.
+   */
   async #afterElection(seen: Observation): Promise<Observation> {
     const { view, run, grace, end } = this.state;
     if (seen.state !== "lost" || this.#hasAwaitedElection) return seen;
@@ -159,7 +165,7 @@ export class Observer {
   }
 }
 
-/** The change concerns a member that is down, so it is no planned stop (S30). */
+/** Whether the verdict repairs a member that is down. Such a change is not a planned stop (S30). */
 function repairsDeadMember(verdict: Verdict): boolean {
   if (verdict.kind !== "change") return false;
   return "member" in verdict.change && verdict.change.member?.health === "unhealthy";

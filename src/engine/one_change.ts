@@ -41,7 +41,8 @@ import { warnOfStranding } from "./client_review.ts";
 type ChangeResult = "done" | "checkAgain" | (Ending & { readonly failure?: Failure });
 
 export async function makeChange(state: RunState, change: Change, seen: Observation): Promise<ChangeResult> {
-  // An impostor has no vote, and must also be fenced while the majority is down.
+  // A node that runs a separate cluster (an impostor) has no vote, and must be fenced even while the majority is down.
+  // So only its own lock is needed.
   const needsOneLock = change.case === "retire" && change.impostor && seen.state !== "held";
   const locked = await state.lock(seen, needsOneLock ? [change.node.name] : undefined);
   if (locked !== "locked") return locked;
@@ -86,7 +87,8 @@ function inspectorOf(state: RunState): Inspector {
     unable: state.unable,
     warn: (text) => state.emit({ event: "warned", text }),
     testNeeds: ({ run, change, seen }) => lackingFor(run, change, seen),
-    // A preflight that runs meanwhile would find the test ports in use.
+    // Open no test ports if the checks run in parallel with the steps, because a preflight would find those ports in
+    // use.
     testDataAndNetwork: (candidate, joiners) =>
       state.findings.inspect(candidate, joiners, !overlapsChecks(candidate)),
   };
@@ -106,7 +108,7 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
   const end = await execute(state, candidate);
   const hadActed = state.end.hasActed;
   state.end.hasActed ||= end.acted;
-  // An accepted risk covers one stop of its node.
+  // The operator's acceptance of a risk is valid for only one stop of the node.
   const touched = "node" in change && end.acted ? change.node : undefined;
   if (touched && state.run.accepted?.spendStopOf(touched.name)) state.view.invalidate();
   await state.stored.write(state.window.count(change, seen, end, state.stored.now));
@@ -120,14 +122,15 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
     case "yielded":
       return state.end.yielded(end.holder);
     case "interrupted":
-      // This counts as a try, or runs with a short deadline would kill the member again and again. The try is
-      // forgotten once the member is healthy.
+      // Count an interrupted restart as a try. Otherwise, runs with a short deadline would kill the member again and
+      // again. The try is forgotten once the member is healthy.
       if (change.case === "repairCrashed" && change.stalled && end.acted) {
         await state.stored.write(failedOnce(state.stored.now, change, state.run.outside.clock.wall()));
       }
       return { outcome: "unfinished", why: end.why };
     case "failed":
-      // Otherwise the next run would repeat a task, and interrupt its member again.
+      // Record the change as done although its hook failed. Otherwise the next run would repeat a task, and interrupt
+      // its member again.
       if (end.onlyHookFailed) {
         await recordSuccess(state, change, seen, steps);
         return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
@@ -135,7 +138,8 @@ async function carryOut(state: RunState, candidate: NextChange): Promise<ChangeR
       if (!await recordFailure(state, change, end.failure)) {
         return { outcome: "failed", why: failureText(end.failure), failure: end.failure };
       }
-      // The member is down, as it was. If its rebuild is refused, the run ends with that refusal, and nothing is unfinished.
+      // The failed start has changed nothing: the member is still down. So if its rebuild is refused, the run ends as
+      // refused, not as unfinished.
       state.end.hasActed = hadActed;
       return "checkAgain";
     case "done":
@@ -205,14 +209,17 @@ export const declaredEffects = (
     stored.write({ ...stored.now, undeclared: { ...finding, change: tryKey(change) } }),
 });
 
-/** What the tests of an unattended rebuild have found, if they have not allowed it. They come before all steps with an effect. */
+/**
+ * The finding of the damage tests, if they have refused an automatic rebuild. Those tests run before any step with an
+ * effect.
+ */
 function whyDamageIsUnproven(change: Change, end: ChangeEnd): string | undefined {
   if (!isUnattendedRebuild(change) || end.acted) return undefined;
   if (end.kind === "failed") return `a test did not finish: ${failureText(end.failure)}`;
   return end.kind === "refused" && end.refusal.rule === "S12" ? end.refusal.evidence : undefined;
 }
 
-/** The run continues, because the member may start on its data by now. */
+/** Records that the tests did not confirm the damage. The run continues, because the member may now start on its data. */
 async function recordUnproven(state: RunState, change: Change, finding: string): Promise<Next> {
   const { run, stored, unable, view } = state;
   const name = subjectOf(change);
@@ -224,7 +231,10 @@ async function recordUnproven(state: RunState, change: Change, finding: string):
   return "checkAgain";
 }
 
-/** Returns whether the run continues: a start that has failed may suggest that the data is damaged, and then a rebuild follows. */
+/**
+ * Records a failed change, and returns whether the run continues. It does if a failed start suggests damaged data,
+ * because a rebuild follows.
+ */
 async function recordFailure(
   { run, view, stored }: RunState,
   change: Change,
@@ -232,10 +242,11 @@ async function recordFailure(
 ): Promise<boolean> {
   const node = "node" in change ? change.node : undefined;
   view.invalidate();
-  // No next try is scheduled: an operator decides.
+  // A step with an undeclared effect is not retried automatically. An operator has to decide.
   if (failure.cause === "undeclaredEffect") return false;
   const facts = node && (await view.see("all")).nodes[node.name];
-  // A known obstacle costs no try. The next run refuses the change for it, and makes it as soon as the obstacle is gone.
+  // A failure on a full disk does not count as a try. The next runs refuse the change until there is space, and then
+  // make it without a back-off.
   if (noRoomFor(change, facts) === undefined) {
     await stored.write(failedOnce(stored.now, change, run.outside.clock.wall(), failure));
   }
@@ -256,7 +267,7 @@ async function recordSuccess(
   if (steps.some(({ effect }) => effect.does === "reboots")) {
     const { reboot: _, ...memory } = stored.now;
     await stored.write(memory);
-    // The reboot has ended the lock on that node.
+    // The reboot has released the lock on that node, so all locks must be taken again.
     await state.unlock();
   }
   if (fulfilsRebuild(request, change, seen)) state.request = undefined;

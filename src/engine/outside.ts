@@ -21,51 +21,66 @@ import type { Checks } from "./facts/node_checks.ts";
 
 export type { Clock };
 
-/** Notes on the nodes that say when a manager last saw a member return. Neither method fails. */
+/** Files on the nodes that record when a manager last saw a member come back after downtime. Neither method throws. */
 export interface ReturnNotes {
-  /** Notes on the node `on` that the member of `node` is no longer down. False if that has failed. */
+  /** Records on the node `on` that the member of `node` is no longer down. Returns false if the write has failed. */
   write(on: string, node: string): Promise<boolean>;
-  /** The age of that note in milliseconds; infinite if there is none, and undefined if it cannot be read. */
+  /**
+   * The age of the note about `node` on the node `on`, in milliseconds. Infinite if there is no note, and undefined if
+   * it cannot be read.
+   */
   ageMs(on: string, node: string): Promise<number | undefined>;
 }
 
 export interface Outside {
   readonly fleet: Fleet;
-  /** The node checks over that fleet, shared by all services of a run. */
+  /** The node checks that use `fleet`. All services of a run share them. */
   readonly checks: Checks;
   /** Runs a script on the management node itself, for steps that an operator adds there. */
   here(script: string, options: { readonly timeoutMs: number }): Promise<Reply>;
   readonly clock: Clock;
-  /** Sleeps beside other work. Left out where each sleep advances the clock; then nothing is checked while a command runs. */
+  /**
+   * Sleeps in the background while other work continues. A simulated clock that advances with each sleep omits it, and
+   * then no checks run during a command.
+   */
   readonly timer?: Clock["sleep"];
   readonly store: Store;
-  /** The lease of this service, where several managers share it; left out: this is the only manager. */
+  /** The lease of this service, if several managers share the service. Omitted if this is the only manager. */
   readonly leases?: Leases;
   readonly returns?: ReturnNotes;
   readonly failedHooks?: FailedHooks;
-  /** Gives clients the addresses of these members, and returns why that failed. Left out: the config has no `publish:`. */
+  /**
+   * Publishes the addresses of these members for clients, and returns the error if that fails. Omitted if the config
+   * has no `publish:`.
+   */
   publish?(members: readonly Member[]): Promise<string | undefined>;
   /** The size of the service's data on a node, for reports of progress. Undefined if it cannot be measured. */
   readonly dataBytes?: (node: string) => Promise<number | undefined>;
-  /** The same for the snapshots and temporary copies that Quorate has on a node. */
+  /** The size of the snapshots and temporary copies that Quorate has on a node. Undefined if it cannot be measured. */
   readonly copiedBytes?: (node: string) => Promise<number | undefined>;
-  /** Searches the management node and the copy targets. Left out: there can be no backups. */
+  /** Searches the management node and the copy targets for backups. Omitted if there can be no backups. */
   existingBackups?(): Promise<ExistingBackups>;
-  /** Runs lines of `ask` on a node, for questions about settings. Left out: the hosts are simulated, and have no answers. */
+  /** Runs `ask` lines (shell queries) about settings on a node. The simulator omits it. */
   ask?(service: Service, node: HostNode, text: string, timeoutMs: number): Promise<Asks | undefined>;
-  /** Gets each observation that the loop decides by. */
+  /** Called with each observation on which the loop bases a decision. */
   onObserved?(seen: Observation): void;
-  /** Gets each check of all members, also those during a change. `outage`: the quorum is proven lost. It must not throw. */
+  /**
+   * Called after each check of all members, even during a change. `outage` is set if the quorum is proven lost. It must
+   * not throw.
+   */
   onChecked?(seen: Observation, outage: Refusal | undefined): void;
-  /** Gets the elections and exits that were counted after the last check of a run. It must not throw. */
+  /** Called with the elections and exits that were counted after the last check of a run. It must not throw. */
   onLateDisturbances?(added: readonly Disturbance[]): void;
-  /** Gets what the other hosts have answered while a check waits for the `slow` ones. No decision may use it. */
+  /**
+   * Called with the answers so far, while a check still waits for the `slow` hosts. No decision may use this partial
+   * observation.
+   */
   onSlowHosts?(seen: Observation, slow: readonly string[]): void;
   /** Shows the state of a cluster without a leader, while a report waits up to `limitMs` for an election. It must not reject. */
   onElectionWait?(run: ServiceRun, seen: Observation, limitMs: number): Promise<void>;
   /** A fresh one-time token: 128 random bits in hex. */
   token(): string;
-  /** "host:pid", written into locks. */
+  /** Identifies this process in lock files, as "host:pid". */
   readonly holder: string;
 }
 
@@ -75,14 +90,14 @@ export interface ServiceRun {
   readonly target: Target;
   readonly outside: Outside;
   readonly request?: Request | undefined;
-  /** Only for a command with `--accept`. */
+  /** The risks that the operator has accepted. Only set for a command with `--accept`. */
   readonly accepted?: Acceptances | undefined;
   /** The operator says that the clients have the addresses of the desired members. */
   readonly clientsUpdated?: boolean | undefined;
-  /** The operator does not need the failed hooks any more. */
+  /** The operator has asked to forget the failed hooks instead of repeating them. */
   readonly dismissesHooks?: boolean | undefined;
   /** The run adds the other members to the cluster that its `recover` or `restore` has started. */
   readonly afterRecovery?: true;
-  /** With scheduled backups: reads their current state. */
+  /** Reads the current state of the backups. Only set if the config schedules backups. */
   backupStatus?(): BackupStatus;
 }

@@ -1,12 +1,13 @@
 /**
- * S18: after a recovery, each join leaves its snapshot to the next. If the last one is refused, the run takes it at its end.
+ * S18: after a recovery, each join postpones its snapshot to the next join. If the last join is refused, the run takes
+ * the postponed snapshot at its end.
  *
  * @module
  */
 import type { RunState } from "./run_state.ts";
 import { runChange } from "./steps/change.ts";
 
-/** A failure is reported by its step, and does not change how the run ends. */
+/** Takes the postponed snapshot, if there is one. Its step reports any failure, which does not change the run's outcome. */
 export async function takeOwedSnapshot(state: RunState): Promise<void> {
   const { owedSnapshot, view, end } = state;
   if (owedSnapshot.length === 0 || state.changed === 0 || end.isDue()) return;

@@ -30,7 +30,7 @@ export async function publish(
   };
 }
 
-/** Returns what is asked before each step of a change: clients get the new list before a healthy member stops. */
+/** Returns a check to run before each step of a change. It publishes the new address list before a healthy member stops. */
 export function publishingFirst(
   run: ServiceRun,
   view: View,

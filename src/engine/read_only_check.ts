@@ -37,7 +37,10 @@ import { zoneNotices } from "../rules/reports/zones.ts";
 import { holdText } from "../model/maintenance.ts";
 import { beginClientSurvey } from "./facts/client_survey.ts";
 
-/** The input of `classify` and `assess`. `mayWait`: a condition that may pass is still worth a wait. */
+/**
+ * Builds the input of `classify` and `assess`. `mayWait`: a temporary condition may still give the verdict `wait`
+ * instead of a refusal.
+ */
 export const inputOf = (
   { service, target, outside, request }: ServiceRun,
   seen: Observation,
@@ -60,7 +63,10 @@ export const inputOf = (
 /** One check of all nodes and of the network between the voters, with the inspections that the next change needs. */
 export const checkReadOnly = (run: ServiceRun): Promise<CheckResult> => check(run, { awaitsElection: true });
 
-/** The same for a caller that polls: an election may look like a lost quorum. */
+/**
+ * Like `checkReadOnly`, but for a caller that polls. It does not wait for an election, which may then look like a lost
+ * quorum.
+ */
 export const checkWithoutWaiting = (run: ServiceRun): Promise<CheckResult> =>
   check(run, { awaitsElection: false });
 
@@ -75,7 +81,7 @@ async function check(
   const settled = mayBeElection ? await afterElection(view, inputOf(run, first, stored, true)) : first;
   const observed = await withRollback(view, settled, stored);
   const { seen: checked } = await withStability(view, observed, stored);
-  // Restarts the counts of downtime that `apply` would restart.
+  // Like `apply`, reset the downtime of members that another manager has seen come back.
   const { memory: remembered, warnings } = run.target.spares === undefined
     ? { memory: stored, warnings: [] }
     : await readReturns(run, checked, stored, stored);
@@ -121,7 +127,7 @@ async function check(
 }
 
 interface Classified {
-  /** Its target has spares in the place of the members that they replace. */
+  /** The input of the classification. Its `target` has spares in place of the members that they replace. */
   readonly input: Input;
   readonly verdict: Verdict;
   readonly spareNotices: readonly Notice[];
@@ -161,7 +167,7 @@ async function classifyAndInspect(configured: ServiceRun, inspector: ReadOnlyIns
   }
 }
 
-/** Makes the further tests that complete the advice of a refusal, so that an operator can fix everything at once. */
+/** Runs the extra tests that complete the advice of a refusal, so that an operator can fix everything at once. */
 async function withFullAdvice(
   configured: ServiceRun,
   inspector: ReadOnlyInspector,
@@ -173,7 +179,8 @@ async function withFullAdvice(
   const revised = withBlockedPaths ? classifyWith(configured, inspector, withBlockedPaths) : classified;
   if (revised.verdict.kind !== "refused") return revised;
   const refusals = await withAllMissing(run, seen, revised.verdict.refusals, lacking);
-  // The inspections stop at an unmet need, but the survey has already tested the network of that node.
+  // The inspections stop at a node's first unmet requirement. But `survey` has already tested that node's network, so
+  // report that result too.
   const blocked = Object.keys(lacking).length > 0 && network?.refusal ? [network.refusal] : [];
   return { ...revised, verdict: { kind: "refused", refusals: withMore(refusals, blocked) } };
 }

@@ -1,5 +1,5 @@
 /**
- * Makes the inspections of a read-only check. It opens no port on a node, and makes each test at most once.
+ * Runs the inspections of a read-only check. It opens no port on a node, and makes each test at most once.
  *
  * @module
  */
@@ -27,11 +27,11 @@ import { FailedPreflights } from "./steps/failed_preflight.ts";
 export class ReadOnlyInspector implements Inspector {
   readonly unable = new FailedPreflights();
   readonly notices: Notice[] = [];
-  /** By node: what it lacks to join. */
+  /** By node: why the node cannot join yet. */
   lacking: Readonly<Record<string, Refusal>> = {};
   /** The newest test of the network. */
   network: NetworkFindings | undefined;
-  /** The names of the joining nodes in that test. */
+  /** The names of the joining nodes that the newest network test covered. */
   #testedJoiners = "";
   #data: Inspection | undefined;
 
@@ -47,7 +47,10 @@ export class ReadOnlyInspector implements Inspector {
     this.notices.push({ code: "tool", certainty: "unknown", text });
   }
 
-  /** The survey has covered every node that is going to join, but not a member that an operator asks to rebuild. */
+  /**
+   * Tests the requirements of the change's node. `survey` has already tested every node that will join, but not a
+   * member that an operator asks to rebuild.
+   */
   async testNeeds({ run, change, seen }: NextChange): Promise<Refusal | undefined> {
     return change.case === "rebuild" && change.requested ? await lackingFor(run, change, seen) : undefined;
   }
@@ -62,7 +65,7 @@ export class ReadOnlyInspector implements Inspector {
     const refusal = this.network?.refusal;
     if (refusal === undefined || joinersOf(change).length === 0) return { hasNewFindings };
     if (joiners.length > 0) return { refusal, hasNewFindings };
-    // The change has joining nodes, but the operator's own steps may still open their ports.
+    // This is only a warning, because custom steps of the playbook may still open the joining nodes' ports.
     const text = `${refusal.evidence}. \`apply\` checks this again after the steps of your playbook`;
     this.notices.push({ code: "network", certainty: "proven", text });
     return { hasNewFindings };
@@ -78,7 +81,7 @@ export class ReadOnlyInspector implements Inspector {
     if (Object.keys(findings).length > 0) this.seen = this.view.include(findings);
   }
 
-  /** Returns whether it has made a comparison. */
+  /** Compares the members' data if that is needed, and returns whether it did. */
   async #compareData(run: ServiceRun, change: Change | undefined): Promise<boolean> {
     const { seen, memory, view } = this;
     const isNeeded = isInDoubt(seen, memory) || (change !== undefined && needsComparison(change, seen));
@@ -87,7 +90,7 @@ export class ReadOnlyInspector implements Inspector {
     return true;
   }
 
-  /** Returns whether it has made a test. Every test covers the paths between the voters. */
+  /** Tests the network if that is needed, and returns whether it did. Every test covers the paths between the voters. */
   async #checkNetwork(run: ServiceRun, joiners: readonly HostNode[]): Promise<boolean> {
     const names = joiners.map((node) => node.name).join();
     const hasNewJoiners = joiners.length > 0 && names !== this.#testedJoiners;

@@ -39,7 +39,7 @@ import type { FromDisk } from "../playbook/survey/source.ts";
 import { nodesAhead } from "../playbook/survey/lost_writes.ts";
 import { loadDisks, type Loads } from "./recovery_loads.ts";
 
-/** Starts a new cluster, and adds the other members. A problem on a node is an outcome, never an exception. */
+/** Starts a new cluster, and adds the other members. A problem on a node is returned as an outcome, never thrown. */
 export async function runRecovery(
   run: ServiceRun,
   method: RecoveryMethod,
@@ -47,8 +47,8 @@ export async function runRecovery(
   stop: AbortSignal,
 ): Promise<ApplyResult> {
   const patience = patienceOf(run, method);
-  // A timer's run may yield silently. But an operator has asked for this one and must repeat it, so yielding is a
-  // failure.
+  // A scheduled run may silently yield to another run. An operator would have to repeat a recovery, so here yielding is
+  // a failure.
   const report = (event: Happening): void => {
     if (event.event === "yielded") return;
     emit(event.event === "runEnded" && event.outcome === "yielded" ? { ...event, outcome: "failed" } : event);
@@ -61,10 +61,13 @@ export async function runRecovery(
   return end.outcome === "yielded" ? { ...end, outcome: "failed" } : end;
 }
 
-/** The timer stops a run five minutes after `policy.deadline`, and gives its last step ten more. */
+/**
+ * How long a scheduled run can outlast `policy.deadline`. The timer stops it after five minutes, and gives its last
+ * step ten more.
+ */
 const OVERTIME_MS = 15 * 60_000;
 
-/** Waits for as long as a run of the timer can take. */
+/** Makes the recovery wait for another run for as long as a scheduled run can take. */
 function patienceOf({ target }: ServiceRun, { waiting }: RecoveryMethod): Patience {
   let reported = false;
   return {
@@ -114,10 +117,11 @@ class RecoveryRun {
   }
 
   async #addOtherMembers(): Promise<End> {
-    // The operator has asked for a whole cluster, but not for an upgrade or a task that waits for approval.
+    // A recovery approves all work that is needed to rebuild the cluster, but not upgrades or tasks.
     const kinds = workKinds.filter((kind) => kind !== "upgrade" && kind !== "tasks");
     const { policy } = this.run.target;
-    // A rollback needs `policy.paused`, which must not leave the new cluster with one member.
+    // Override `policy.paused`. The operator had to set it to roll the cluster back, and it would leave the new cluster
+    // with one member.
     const approved = policy.paused ? { ...policy, paused: false, allow: kinds } : approving(policy, kinds);
     const target = { ...this.run.target, policy: approved };
     const rest = await runLoop(
@@ -152,7 +156,8 @@ class RecoveryRun {
     try {
       if (obstacle?.kind === "refused") return this.#refused([obstacle.refusal]);
       if (obstacle?.kind === "busy") return { outcome: "failed", changed: 0, why: busy(obstacle.holder) };
-      // The operator may have taken long to answer, and other managers may have been at work.
+      // Check the proposal again, because the operator may have taken long to answer, and other managers may have been
+      // active.
       const recheck = (mayRankAgain = false) => this.#proposeAgain(shown, view, token, mayRankAgain);
       const now = await recheck();
       return isRefused(now) ? this.#refused(now) : await this.#carryOut(now, view, locks, recheck);
@@ -161,7 +166,7 @@ class RecoveryRun {
     }
   }
 
-  /** Returns the end of the run if the hosts that the operator has given up cannot be stored. */
+  /** Stores which hosts the operator has given up. Returns the end of the run if that fails. */
   async #recordSuccession({ succession }: Proposal): Promise<End | undefined> {
     try {
       if (succession !== undefined) await this.method.succession?.record(succession);
@@ -174,8 +179,9 @@ class RecoveryRun {
   }
 
   /**
-   * Makes the proposal again from new facts, and refuses if it is not the confirmed one. `mayRankAgain`: the service has just loaded
-   * the disks. If its results contradict the estimates, the proposal is revised for another confirmation.
+   * Recomputes the proposal from new facts, and refuses if it differs from the confirmed one. `mayRankAgain`: the
+   * service has just loaded the disks. If the results contradict the estimates, a revised proposal is returned for
+   * another confirmation.
    */
   async #proposeAgain(
     shown: Proposal,
@@ -188,7 +194,7 @@ class RecoveryRun {
     const now = await propose(this.run, this.method, view, token, false, this.#loads);
     if (isRefused(now)) return now;
     if (mayRankAgain && hasSameLogs(now) && contradicts(now, shown)) {
-      // Another node has to pass the tests of a first proposal.
+      // The revised proposal may choose another node, so run all the tests of a first proposal again.
       const revised = await propose(this.run, this.method, view, token, true, this.#loads);
       if (isRefused(revised)) return revised;
       return hasSameLogs(revised) ? { ...revised, isRevised: true } : [STATE_CHANGED];
@@ -197,7 +203,7 @@ class RecoveryRun {
     return identityOf(now) === identityOf(shown) && hasAllLocks ? now : [STATE_CHANGED];
   }
 
-  /** `#confirmLoss` rules out an election, so no other check has to wait for one. */
+  /** A view whose checks do not wait for an election, because `#confirmLoss` already rules one out. */
   #view(): View {
     const { service } = this.run;
     const quick = withoutElectionWait(service);
@@ -206,7 +212,10 @@ class RecoveryRun {
     return viewOf({ ...this.run, service: { ...service, check } });
   }
 
-  /** Takes the node locks. While another manager holds one of them this run holds none, so the two cannot block each other. */
+  /**
+   * Takes the node locks. If another manager holds one of them, this run releases all of its own while it waits, so the
+   * two cannot deadlock.
+   */
   async #lock(nodes: readonly string[], seen: Observation) {
     const { target, outside: { clock } } = this.run;
     const patience = patienceOf(this.run, this.method);
@@ -275,8 +284,8 @@ class RecoveryRun {
       case: change.case,
       subject: subjectOf(change),
     }, all);
-    // S19: a host that returns meanwhile may hold the old cluster's data, so all hosts are checked, also undesired
-    // ones.
+    // S19: a host that returns meanwhile may hold the old cluster's data, so all hosts are checked, including those
+    // that are not under `members:`.
     view.concern(target.nodes.map((node) => node.name));
     const execution = {
       run: this.run,
@@ -333,7 +342,7 @@ class RecoveryRun {
     return refusals.find((refusal) => refusal !== undefined);
   }
 
-  /** `advice` follows the text of a failure. */
+  /** Converts the result of the steps to the end of the run. `advice` is appended to the text of a failure. */
   #endOf(end: ChangeEnd, advice = ""): End | undefined {
     switch (end.kind) {
       case "done":
@@ -358,7 +367,10 @@ class RecoveryRun {
     }
   }
 
-  /** Stores the id of the new cluster. The latches forbid all that the memory does, so a failed write is no error. */
+  /**
+   * Stores the id of the new cluster in the manager's memory. A failed write is ignored, because the latches forbid
+   * everything that the memory would.
+   */
   async #remember(seen: Observation): Promise<void> {
     const { store, clock } = this.run.outside;
     try {
@@ -374,11 +386,14 @@ class RecoveryRun {
   }
 }
 
-/** A check may find a crashing member with or without a process. */
+/**
+ * Whether the member is in a crash loop, and so may have served between two crashes. A check may find it with or
+ * without a process.
+ */
 const mayHaveServed = (facts: NodeFacts | undefined): boolean =>
   facts !== undefined && hasFailed(facts) && facts.unit.active !== "failed";
 
-/** The steps run in several parts, but are reported as one list. */
+/** Renumbers the step in an event. The steps run in several batches, but are reported as one list. */
 function numbered(event: Happening, steps: readonly Step[]): Happening {
   if (!isOfStep(event)) return event;
   const { step } = event;
@@ -396,7 +411,7 @@ function afterFailedLoad(loads: Loads): string {
   }`;
 }
 
-/** The service's own results lead to another disk, or to a greater loss than the operator has confirmed. */
+/** Whether the results of loading the disks select another disk, or show a greater loss than the operator has confirmed. */
 function contradicts(now: Proposal, shown: Proposal): boolean {
   const confirmed = risksOf(shown);
   return now.begins.node.name !== shown.begins.node.name || lastIndexOf(now) < lastIndexOf(shown) ||
@@ -423,8 +438,8 @@ const STATE_CHANGED: Refusal = {
 };
 
 /**
- * Identifies what the operator has confirmed. A log cannot grow without a quorum, so a longer one shows that the old
- * cluster has served since.
+ * A key for what the operator has confirmed. It includes the ends of the logs: a log cannot grow without a quorum, so a
+ * longer log shows that the old cluster has served since.
  */
 const identityOf = ({ begins, logs }: Proposal): string =>
   [

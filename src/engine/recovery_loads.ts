@@ -9,10 +9,13 @@ import type { Service, Surveyed } from "../playbook/contract/plugin.ts";
 import { type ChangeEnd, runSteps } from "./steps/runner.ts";
 import type { Execution } from "./steps/step_context.ts";
 
-/** By node, the last line that its load has printed. Undefined: the load has failed. */
+/** By node: the last line of output from loading its disk, or undefined if the load has failed. */
 export type Loads = ReadonlyMap<string, string | undefined>;
 
-/** Runs the steps in parallel. Only the disk of `chosen` has to load; `end` says why the recovery cannot go on. */
+/**
+ * Loads the disks in parallel. Only the disk of `chosen` has to load successfully. `end` is set if the recovery cannot
+ * continue.
+ */
 export async function loadDisks(
   execution: Execution,
   steps: readonly LoadStep[],
@@ -39,7 +42,7 @@ export async function loadDisks(
 
 const lastLine = (text: string): string => text.slice(text.lastIndexOf("\n") + 1);
 
-/** The survey, with the service's own results in place of the estimates. */
+/** Returns the survey of the disks, with its estimates replaced by the results of loading them. */
 export const withLoads = (
   { survey }: Service,
   estimates: Readonly<Record<string, Surveyed>>,

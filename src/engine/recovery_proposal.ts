@@ -43,7 +43,10 @@ export interface Proposal {
   /** Where the survey estimates that the log of each disk ends, as `NODE=INDEX`. */
   readonly logs: readonly string[];
   readonly consequences: Consequences;
-  /** Left out: the hosts outside the config were not asked, as in an interrupted recovery that has decided already. */
+  /**
+   * How the new cluster relates to the old one. Omitted if the hosts outside the config were not checked, as when a
+   * recovery is resumed.
+   */
   readonly succession?: Lineage;
   /** The service has loaded the disks, and its results differ from what the operator has confirmed. */
   readonly isRevised?: true;
@@ -53,10 +56,13 @@ export interface Proposal {
   readonly certificateSteps: readonly PlannedStep[];
 }
 
-/** Knows the hosts of the old cluster that the config does not have. */
+/**
+ * Decides whether the new cluster replaces the old one or is a copy of it. It knows the old cluster's hosts that are
+ * not in the config.
+ */
 export interface SuccessionJudge {
   judge(seen: Observation): Promise<Lineage | Refusal>;
-  /** The operator's `--gone` as names of nodes, and of these voters. */
+  /** Resolves the operator's `--gone` arguments to names of nodes, or of the given voters. */
   goneNames(voters: readonly string[], succession?: Lineage): readonly string[];
   /** Stores which hosts the operator has given up. Throws the file system's error. */
   record(succession: Lineage): Promise<void>;
@@ -64,14 +70,14 @@ export interface SuccessionJudge {
 
 /** What differs between `recover` and `restore`, and how a run talks to the operator. */
 export interface RecoveryMethod {
-  /** `gone` replaces the operator's flags. */
+  /** Chooses the source of the new cluster, or refuses. `gone` overrides the operator's `--gone` arguments. */
   readonly judge: (
     seen: Observation,
     surveyed: Readonly<Record<string, Surveyed>>,
     gone?: readonly string[],
   ) => Begins | readonly Refusal[];
   readonly change: (begins: Begins, token: string) => Change;
-  /** Left out: the new cluster is a successor, and no host outside the config is known. */
+  /** If omitted, the new cluster replaces the old one, and no host outside the config is known. */
   readonly succession?: SuccessionJudge | undefined;
   /** The snapshot of a restore. */
   readonly snapshot?: SnapshotSight | undefined;
@@ -80,13 +86,13 @@ export interface RecoveryMethod {
     seen: Observation,
     on: Pick<Begins, "node" | "others">,
   ) => Promise<readonly Refusal[]>;
-  /** Left out: Quorate does not issue this service's certificates. */
+  /** Renews the certificates before the recovery. Omitted if Quorate does not issue this service's certificates. */
   readonly certificates?: {
-    /** The files that would be written, and why others cannot be. */
+    /** The certificate files that would be written, and the refusals for those that cannot be. */
     due(
       seen: Observation,
     ): Promise<Pick<Proposal, "certificates" | "certificateSteps"> & { refusals: readonly Refusal[] }>;
-    /** Writes them on the nodes that were reached. Returns the end of the run if that has failed. */
+    /** Writes the certificates on the nodes that were reached. Returns the end of the run if that fails. */
     install(
       seen: Observation,
       held: Held,
@@ -145,7 +151,8 @@ export async function propose(
   const surveyed = withLoads(run.service, estimates, loads);
   const { begins, succession } = await judgeWithSuccession(run, method, seen, surveyed);
   if (isRefused(begins)) {
-    // The refusal tells an operator who wants a rollback to stop the service. That must not be for a restore that then fails.
+    // If the cluster still serves, the refusal tells the operator to stop it. Report the other obstacles first, so that
+    // nobody stops a cluster for a restore that would then fail.
     const [node] = run.target.desired;
     const isHeld = begins[0]?.reason?.kind === "quorumHeld";
     if (!isHeld || node === undefined) return begins;
@@ -154,7 +161,8 @@ export async function propose(
   const change = withDisks(run, method.change(begins, token), begins, surveyed, loads);
   const { certificates = [], certificateSteps = [], refusals = [] } = await method.certificates?.due(seen) ??
     {};
-  // No rule for a recovery uses the stored memory, so an unreadable one must not hold it up.
+  // The rules for a recovery do not use the stored memory. Pass an empty memory, so that an unreadable file cannot
+  // block the recovery.
   const { consequences, objections: raised } = judgeNewCluster(
     inputOf(run, seen, { attempts: {} }, false),
     change,
@@ -185,14 +193,15 @@ export async function propose(
   };
 }
 
-/** Chooses the source of the new cluster, and marks that cluster if it is only a copy (S33). */
+/** Chooses the source of the new cluster, and marks the new cluster if it is only a copy (S33). */
 async function judgeWithSuccession(
   { target }: ServiceRun,
   method: RecoveryMethod,
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
 ): Promise<{ readonly begins: Begins | readonly Refusal[]; readonly succession?: Lineage }> {
-  // A cluster that serves on the nodes themselves is refused anyway.
+  // If the cluster still serves on the config's nodes, the recovery is refused anyway, so its other hosts need no
+  // check.
   if (method.succession === undefined || seen.state === "held") {
     return { begins: method.judge(seen, surveyed) };
   }
@@ -206,12 +215,13 @@ async function judgeWithSuccession(
     !isAbout(succession, name) || target.nodes.some((node) => node.name === name)
   );
   const former = withLineage(judged.former, succession);
-  // The text about the succession says what is known about the old cluster's hosts.
+  // Drop `votersUnknown`, because the description of `succession` already says what is known about the old cluster's
+  // hosts.
   const { votersUnknown: _, ...source } = { votersUnknown: undefined, ...judged };
   return { begins: { ...source, gone, former }, succession };
 }
 
-/** The text about the succession says what becomes of this host. */
+/** Whether the description of `succession` already says what happens to this host. */
 const isAbout = (succession: Lineage, name: string): boolean =>
   succession.kind === "copy" || succession.givenUp.some((host) => host.name === name);
 
@@ -240,7 +250,10 @@ function withDisks(
   };
 }
 
-/** Only the stored memory knows the clients. An unreadable one must not hold up a recovery. */
+/**
+ * Adds the clients that the recovery would leave with too few member addresses. Only the stored memory knows them, and
+ * an unreadable memory must not block a recovery.
+ */
 async function withStrandedClients(
   { service, target, outside }: ServiceRun,
   seen: Observation,
@@ -273,7 +286,10 @@ export async function findDatabases(
 const YOUNG_MS = 5_000;
 const MOST_CHECKS = 10;
 
-/** Only a process that has exited proves damage. So while systemd tries a member again, its disk looks usable for a moment. */
+/**
+ * Checks the nodes at a moment when no crashing member has just been restarted. Only an exited process proves damage,
+ * so a damaged disk looks usable right after systemd restarts its member.
+ */
 async function betweenRestarts({ outside: { clock } }: ServiceRun, view: NodeChecks): Promise<Observation> {
   for (let checks = 1;; checks++) {
     const seen = await view.observe();
@@ -306,7 +322,7 @@ function logsOf(
   );
 }
 
-/** Each reachable node reports on its disk, and on the unreachable hosts. */
+/** Asks each reachable node what its disk holds, and whether it can reach the hosts that Quorate cannot. */
 export async function survey(
   { service, target, outside }: ServiceRun,
   seen: Observation,

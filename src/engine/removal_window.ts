@@ -17,10 +17,10 @@ import type { ChangeEnd } from "./steps/runner.ts";
 
 export class RemovalWindow {
   removals: Removals | undefined;
-  /** This run has removed a voter, so it is limited as a whole, however long it takes. */
+  /** True once this run has removed a voter. The limit then applies to the rest of the run, however long it takes. */
   hasRemoved = false;
 
-  /** `sinceMs`: the wall clock at which the window began. */
+  /** `sinceMs` is the wall-clock time at which the window began. */
   constructor(readonly policy: Policy, private sinceMs: number) {}
 
   /** Continues the count of an earlier run while its window lasts. */
@@ -38,7 +38,10 @@ export class RemovalWindow {
     this.removals = { done: 0, votersAtStart: voters(seen).length };
   }
 
-  /** Counts removals that no replacement has made up for, and returns the new memory. A learner's eviction takes no vote away. */
+  /**
+   * Counts the removed voters that have not been replaced, and returns the new memory. Removing a learner does not
+   * count.
+   */
   count(change: Change, before: Observation, end: ChangeEnd, memory: Memory): Memory {
     if (this.removals === undefined || (end.kind === "done" && change.case !== "remove")) return memory;
     const votes = end.removed.filter((id) => memberById(before, id)?.role === "voter").length;

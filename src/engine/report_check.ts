@@ -1,6 +1,6 @@
 /**
- * The check behind `status`, `audit` and `init`. It waits for an election only as long as the members' logs leave one possible. No
- * change depends on this check, so `apply` and `recover` keep their own waits.
+ * The check behind `status`, `audit` and `init`. It waits for an election only while the members' logs show that one
+ * may still be in progress. No change depends on this check, so `apply` and `recover` keep their own waits.
  *
  * @module
  */
@@ -18,7 +18,10 @@ import { checkReadOnly, checkWithoutWaiting, inputOf } from "./read_only_check.t
 
 const POLL_MS = 500;
 
-/** `lostMs`: for how long earlier checks of this command have found no quorum. With `Infinity`, it never waits. */
+/**
+ * Checks a service for a report. `lostMs` is how long earlier checks of this command have found no quorum. With
+ * `Infinity`, it never waits for an election.
+ */
 export async function checkForReport(run: ServiceRun, lostMs = 0): Promise<CheckResult> {
   const quick = { ...run, service: withoutElectionWait(run.service) };
   const mayChange = ({ seen, memory }: CheckResult): boolean =>
@@ -58,7 +61,8 @@ async function leaderlessMs(
   const facts = seen.nodes[node.name];
   const ageMs = facts?.activity?.ageMs;
   if (facts === undefined || ageMs === undefined) return 0;
-  // Such a member reports to its supervisor once it has had a leader.
+  // A member tells its supervisor that it is ready once it has a leader. So if it is still starting, it has had no
+  // leader since its start.
   if (isStarting(facts)) return ageMs;
   const question = leaderlessQuestion(facts, service.elections);
   const asks = question === undefined ? undefined : await outside.checks.logs?.(service, node, question);

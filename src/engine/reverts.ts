@@ -1,6 +1,7 @@
 /**
- * Counts in the manager's memory how often a setting that Quorate has corrected is reverted (`rules/reverted_settings.ts`). A write that
- * had no effect is no revert: a check must have found the value in place in between.
+ * Counts in the manager's memory how often a setting that Quorate has corrected is reverted
+ * (`rules/reverted_settings.ts`). A revert counts only if a check has seen the written value first, so a write that had
+ * no effect does not count.
  *
  * @module
  */
@@ -13,9 +14,9 @@ import { differencesOn } from "../rules/reverted_settings.ts";
 type Judge = Pick<Service, "drift" | "writes">;
 
 /**
- * Records the values that a change is about to write, and counts a revert for each that was in place before.
- * `isRetry`: an operator has asked for the change, so the count begins again. Returns the same object if nothing
- * changed.
+ * Records the values that a change is about to write, and counts a revert for each value that an earlier check had
+ * already found in place. `isRetry`: an operator has asked for the change, so the count begins again. Returns the same
+ * object if nothing changed.
  */
 export function beforeWrite(
   memory: Memory,
@@ -25,7 +26,8 @@ export function beforeWrite(
   isRetry: boolean,
 ): Memory {
   const { written, ...rest } = memory;
-  // After a membership change, a setting that lists the members may need a former value again. That is no revert.
+  // After a membership change, a setting that lists the members may need a former value again. That does not count as a
+  // revert.
   if (["add", "remove", "replace"].includes(change.case)) return written === undefined ? memory : rest;
   if (change.case !== "repairConfig" && change.case !== "repairCrashed") return memory;
   const { name } = change.node;
@@ -44,7 +46,10 @@ export function beforeWrite(
   return { ...rest, written: { ...written, [name]: ofNode } };
 }
 
-/** After a check of the nodes: notes the values that are in place on healthy members. The same object if nothing changed. */
+/**
+ * After a check of the nodes: records which written values are in place on healthy members. Returns the same object if
+ * nothing changed.
+ */
 export function afterCheck(
   memory: Memory,
   judge: Judge,

@@ -22,14 +22,17 @@ export interface Preparation {
   isDue(seen: Observation): boolean;
   /** Returns the end of the run if it cannot go on. */
   carryOut(seen: Observation): Promise<Ending | undefined>;
-  /** What is in their way. It holds up no other change, but may be the cause of a refusal or of a lost quorum. */
+  /** The obstacles to these changes. They block no other change, but may be the cause of a refusal or of a lost quorum. */
   readonly refusals: readonly Refusal[];
 }
 
 export class RunEnd {
   /** A step has changed something, so an early end leaves the run unfinished. */
   hasActed = false;
-  /** By the newest check, the quorum is lost. Then the run ends with that outcome, whatever else has stopped it. */
+  /**
+   * Set if the newest check has found the quorum lost. The run then ends with that outcome, whatever else has stopped
+   * it.
+   */
   outage: Refusal | undefined;
   /** The refusals or the lost quorum that the run has reported as its end. */
   verdict: Verdict | undefined;
@@ -43,7 +46,7 @@ export class RunEnd {
     readonly preparation?: Preparation,
   ) {}
 
-  /** The run was asked to stop, or its deadline has passed. */
+  /** Whether the run has to end: it was asked to stop, or its deadline has passed. */
   isDue(): boolean {
     return this.stop.aborted || this.clock.now() > this.deadlineAt;
   }

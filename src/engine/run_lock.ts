@@ -20,14 +20,14 @@ export interface End extends ApplyResult {
   readonly assessed?: Assessed | undefined;
 }
 
-/** What a run that has begun holds. */
+/** The lease and the state of the local lock, which a run holds once it has begun. */
 export interface Held {
   readonly lease: Lease;
   /** Why the state directory cannot be written. The run then checks the nodes, but changes nothing. */
   readonly unwritten: string | undefined;
 }
 
-/** The holder that a run yields to if the local lock is taken. */
+/** The name that is reported as the holder if another process has the local lock. */
 export const LOCAL_HOLDER = "another process on this host";
 
 /** Runs `work` under the local lock and the lease. It yields if another run holds either. */

@@ -11,7 +11,7 @@ import type { ServiceRun } from "./outside.ts";
 export class RunMemory {
   now: Memory = { attempts: {} };
 
-  /** `unwritten`: why nothing can be recorded. */
+  /** `unwritten` is set if the state directory cannot be written, and gives the reason. */
   constructor(readonly store: ServiceRun["outside"]["store"], public unwritten: string | undefined) {}
 
   async read(): Promise<void> {
@@ -35,7 +35,10 @@ export class RunMemory {
   }
 }
 
-/** Quorate makes no change that it cannot record: the next run would not know what was tried, nor an operator what happened. */
+/**
+ * The refusal if the state directory cannot be written. Quorate makes no change that it cannot record, because neither
+ * the next run nor an operator would know what was tried.
+ */
 export const cannotRecord = (evidence: string): Refusal => ({
   rule: "state",
   evidence,

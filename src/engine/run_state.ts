@@ -1,6 +1,6 @@
 /**
- * What one run over a service holds from one change to the next: its view of the nodes, its locks, the count of removals (S9),
- * and what can only delay or forbid a change.
+ * The state that one run keeps between its changes: its view of the nodes, its locks, the count of removals (S9), and
+ * the findings that can delay or forbid a change.
  *
  * @module
  */
@@ -20,13 +20,13 @@ import { cannotRecord, RunMemory } from "./run_memory.ts";
 import { FailedPreflights } from "./steps/failed_preflight.ts";
 import type { Execution } from "./steps/step_context.ts";
 
-/** An older observation is repeated once the locks are held. */
+/** If the observation is older than this once the locks are held, the nodes are checked again. */
 const MAX_AGE_MS = 5_000;
 
 export class RunState {
   /** The configured service, with the nodes that are desired now. */
   run: ServiceRun;
-  /** A request to rebuild ends when the member's data is set aside. */
+  /** The operator's request. A request to rebuild is cleared once the member's data is set aside. */
   request: Request | undefined;
   /** The number of completed changes. */
   changed = 0;
@@ -57,7 +57,8 @@ export class RunState {
     this.run = configured;
     this.request = configured.request;
     this.emit = (event) => {
-      // An operator's request is refused without a quorum, and keeps the exit code of a refusal.
+      // An exclusive request, such as `restart`, does not track the outage. Without a quorum it ends with the exit code
+      // of a refusal.
       if (event.event === "observed" && !isExclusive(this.request)) {
         this.end.outage = outageAfter(this.end.outage, event);
       }
@@ -95,8 +96,9 @@ export class RunState {
     if (obstacle?.kind === "refused") return this.end.refused([obstacle.refusal]);
     if (obstacle?.kind === "busy") return this.end.yielded(obstacle.holder);
     this.#isLocked = true;
-    // An observation from before the locks may show another manager's unfinished work. Otherwise what is due stays due, and
-    // each step checks what it may touch. Only a proof that no cluster exists has to be made under the locks.
+    // If another manager held a lock since the observation, the nodes must be checked again, because it may have left
+    // unfinished work. Otherwise a recent observation is still valid, and each step checks its own nodes. Without a
+    // quorum, the check is always repeated under the locks, because it may have to prove that no cluster exists.
     const isQuiet = this.locks.quietSince(seen);
     if (!isQuiet) this.view.forget();
     const isCurrent = isQuiet && seen.state === "held" &&
@@ -104,7 +106,7 @@ export class RunState {
     return isCurrent ? "locked" : "checkAgain";
   }
 
-  /** The next change takes all locks again, like a new run. */
+  /** Releases the locks. The next change takes all of them again, like a new run. */
   async unlock(): Promise<void> {
     await this.locks.close();
     this.#isLocked = false;

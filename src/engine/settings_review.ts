@@ -1,8 +1,9 @@
 /**
- * Reports the settings of a member that a change has altered although its plan did not show that.
+ * Warns if a change has altered a member's settings in a way that its plan did not show.
  *
- * A member is often down by the time of its repair. So each process is asked once while it is healthy, and the answer is kept in the
- * manager's memory. A change notes there which members it starts, so the next run makes the comparison if this one is interrupted.
+ * A member is often down by the time of its repair. So each process is queried once while it is healthy, and its
+ * settings are kept in the manager's memory. A change also records there which members it starts, so that the next run
+ * can compare the settings if this run is interrupted.
  *
  * @module
  */
@@ -20,10 +21,13 @@ import type { RunState } from "./run_state.ts";
 
 type Reviewing = Pick<RunState, "run" | "stored" | "emit" | "request">;
 
-/** A younger process is asked once more when it has this age. */
+/** A process that was younger than this when it was queried is queried again once it reaches this age. */
 const SETTLED_MS = 60_000;
 
-/** Before the steps of a change: records the members that it starts as they are, and what its plan shows for them. */
+/**
+ * Before the steps of a change: records the current settings of the members that it will start, and the setting changes
+ * that its plan shows.
+ */
 export async function awaitSettings(
   state: Reviewing,
   change: Change,
@@ -64,7 +68,10 @@ function expectedChanges(
   return [...earlier, ...further];
 }
 
-/** After a check of the nodes. While work is pending, only members that an earlier change has started are asked. */
+/**
+ * Compares the settings of new processes after a check of the nodes. While work is pending, it queries only the members
+ * that an earlier change has started.
+ */
 export async function reviewSettings(state: Reviewing, seen: Observation, isBusy: boolean): Promise<void> {
   const { run: { service, target, outside }, stored } = state;
   await stored.write(afterCheck(stored.now, service, target, seen));
@@ -74,7 +81,10 @@ export async function reviewSettings(state: Reviewing, seen: Observation, isBusy
   if (!isBusy) await forgetMissedRestarts(state, seen);
 }
 
-/** If a member still has its old process, its change was refused before the restart. A later restart may be an operator's. */
+/**
+ * Stops expecting a restart of members that still have their old process, because their change was refused. A later
+ * restart may be an operator's.
+ */
 async function forgetMissedRestarts({ stored }: Reviewing, seen: Observation): Promise<void> {
   const records = stored.now.settings ?? {};
   const notRestarted = Object.entries(records).flatMap(([name, { awaited, ...record }]) =>
@@ -100,7 +110,7 @@ async function review(state: Reviewing, nodes: readonly HostNode[], seen: Observ
     const former = before[node];
     if (effective === undefined || activity === undefined) return [];
     const record = { run: activity.run, effective, ...isYoung(activity.ageMs) && { isEarly: true as const } };
-    // `run` identifies the process. This one was asked before, while it was still starting.
+    // `run` identifies the process. This process was already queried once, while it was still starting.
     if (former?.run === activity.run) {
       const { isEarly: _, ...kept } = former;
       return [[node, { ...kept, ...record }]];
@@ -127,7 +137,10 @@ function isDue(record: SettingsRecord | undefined, seen: Observation, node: stri
   return record?.run !== activity.run || (record.isEarly === true && !isYoung(activity.ageMs));
 }
 
-/** A process that an operator or the supervisor has started is recorded without a report. */
+/**
+ * The warning about a new process with unplanned settings. There is none if an operator or the supervisor has started
+ * the process.
+ */
 function reportOn(
   node: string,
   { awaited, effective: before }: SettingsRecord,

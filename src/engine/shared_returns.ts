@@ -1,7 +1,7 @@
 /**
- * Each manager counts a member's downtime from its own checks, so it may miss a return that another manager has seen. The manager
- * that sees a return notes it on the healthy members' nodes, and a count that began before such a note starts again. A note can
- * only delay a replacement, so it needs no lock.
+ * Shares between managers when a member came back after downtime. Each manager counts downtime from its own checks, so
+ * it may miss a short return. The manager that sees a return writes a note on the healthy members' nodes, and the other
+ * managers reset any count that began before that note. A note can only delay a replacement, so it needs no lock.
  *
  * @module
  */
@@ -10,15 +10,15 @@ import { paused } from "../rules/s23_paused.ts";
 import type { ServiceRun } from "./outside.ts";
 
 interface SharedReturns {
-  /** The counts that began before a note are restarted. */
+  /** The memory, in which the downtime counts that began before a note are reset. */
   readonly memory: Memory;
-  /** One for each note that no node could store or provide. */
+  /** A warning for each note that could not be written or read on any node. */
   readonly warnings: readonly string[];
 }
 
 /**
- * `before` and `after` are the memory before and after `seen` was counted. Notes each member whose count has ended, and reads the
- * notes of the others. No command runs unless a member was down.
+ * Writes a note for each member that has come back, and reads the notes about the members that are still down. `before`
+ * and `after` are the memory before and after `seen` was counted. No command runs unless a member was down.
  */
 export async function shareReturns(
   run: ServiceRun,
@@ -61,7 +61,7 @@ export async function readReturns(
   return { memory: restarted.length === 0 ? after : { ...after, down }, warnings };
 }
 
-/** Returns a warning for each of `nodes` whose return no host has stored. */
+/** Writes a note that each of `nodes` has come back. Returns a warning for each note that no host could store. */
 async function noteReturns(
   { target, outside: { returns } }: ServiceRun,
   seen: Observation,

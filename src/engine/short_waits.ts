@@ -1,6 +1,6 @@
 /**
- * The refusals that time alone lifts soon. A run waits for them, because the next run would come later. It checks the nodes
- * after each pause, so repairs continue meanwhile.
+ * Waits within a run for refusals that will expire soon, because the next run would come later. The run checks the
+ * nodes after each pause, so repairs continue meanwhile.
  *
  * @module
  */
@@ -36,7 +36,7 @@ export class ShortWaits {
     return wait.pauseMs;
   }
 
-  /** The backoff of a failed change ends within seconds. A run waits for that only once. */
+  /** Waits for the back-off of a failed change, if it ends within seconds. A run waits for that only once. */
   #forRetry(refusals: readonly Refusal[]): ShortWait | undefined {
     if (this.#begun.has("retry")) return undefined;
     const backoffs = refusals.flatMap(({ reason }) => reason?.kind === "triedJustNow" ? reason.waitMs : []);
@@ -45,14 +45,17 @@ export class ShortWaits {
     return { awaits: "retry", pauseMs };
   }
 
-  /** S9: the removals of an earlier run still count. This run's own removals count until it ends, so no wait lifts those. */
+  /**
+   * Waits until the removals of an earlier run no longer count (S9). This run's own removals count until it ends, so
+   * waiting does not help with those.
+   */
   #forRemovalWindow(refusals: readonly Refusal[]): ShortWait | undefined {
     if (this.state.window.hasRemoved || refusals.every(({ rule }) => rule !== "S9")) return undefined;
     const announcement = "the next removal waits for the end of policy.removalWindow (S9)";
     return { awaits: "removalWindow", pauseMs: POLL_MS, announcement };
   }
 
-  /** S6: a voter that has just recovered will count towards the quorum again before the deadline. */
+  /** Waits for a voter that has just recovered, if it will count towards the quorum again before the deadline (S6). */
   #forRecoveredVoter(refusals: readonly Refusal[]): ShortWait | undefined {
     const longestMs = Math.min(AFTER_ONE_MS, this.#timeLeftMs - POLL_MS);
     const refusal = refusals.find(({ reason }) =>

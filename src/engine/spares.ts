@@ -17,9 +17,15 @@ import { shareReturns } from "./shared_returns.ts";
 import { runChange } from "./steps/change.ts";
 import { failureText } from "./steps/runner.ts";
 
-/** A silent host is usually given up after this long, so a later replacement gains nothing. */
+/**
+ * The check of a silent host usually times out within this time, so acting early gains nothing for a replacement that
+ * is due later.
+ */
 const LONGEST_TIMEOUT_MS = 30_000;
-/** A count that does not advance, as with a clock that was set back, must not make the loop spin. */
+/**
+ * The minimum pause. It keeps the loop from spinning if the downtime count does not advance, as when the clock was set
+ * back.
+ */
 const LEAST_PAUSE_MS = 200;
 
 export class Spares {
@@ -28,7 +34,7 @@ export class Spares {
 
   constructor(readonly state: RunState) {}
 
-  /** `inputOf` is called only for a service with spares. */
+  /** Updates how long each member has been down. `inputOf` is called only for a service with spares. */
   async countDowntimes(inputOf: () => Input): Promise<void> {
     const { configured, stored, emit } = this.state;
     if (configured.target.spares === undefined) return;
@@ -95,14 +101,15 @@ export class Spares {
     const end = await runChange(state.execution, { case: "task", subject }, snapshot);
     await stored.write(afterPreparation(stored.now, outside.clock.wall(), target.policy));
     state.view.invalidate();
-    // After any other end, the replacement takes its own snapshot.
+    // If the snapshot was refused or interrupted, the run continues, and the replacement takes its own snapshot.
     return end.kind === "failed" ? { outcome: "failed", why: failureText(end.failure) } : "checkAgain";
   }
 }
 
 /**
- * S18: the steps that a snapshot from the wait for `policy.replaceAfter` makes unnecessary, if there are any. The evidence is the
- * snapshot file itself, which gets its name only after it has been verified.
+ * S18: the snapshot steps that a replacement can skip, because a snapshot was taken during the wait for
+ * `policy.replaceAfter`. The evidence is the snapshot file itself, which gets its final name only after it has been
+ * verified.
  */
 export async function reusedSnapshot(
   { run: { outside: { store, clock } }, stored: { now: memory } }: RunState,

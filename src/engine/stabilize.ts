@@ -8,7 +8,7 @@ import { WHOLE_CHECK_MS } from "./facts/view.ts";
 import { Monitor } from "./steps/monitor.ts";
 import type { Execution } from "./steps/step_context.ts";
 
-/** A cluster that does not become stable is classified again, because another change may be what it needs. */
+/** If the cluster is not stable after this time, it is classified again, because it may need another change. */
 const GIVE_UP_AFTER_MS = 15_000;
 
 /**

@@ -33,7 +33,7 @@ export function remember(memory: Memory, seen: Observation, wallMs: number): Mem
   const kept = Object.entries(memory.attempts).filter(([key, { count, lastMs }]) =>
     count === 0 ? joining.includes(key) && lastMs <= wallMs : !hasRecovered(seen, key)
   );
-  // The original of a copy may still serve.
+  // Do not record the original of a copied cluster as replaced, because it may still serve.
   const originals = originalClusters(seen.nodes);
   const replaced = [...formerClusters(seen.nodes)].filter((id) => !originals.includes(id));
   const former = [...new Set([...(memory.former ?? []), ...replaced])];
@@ -71,7 +71,10 @@ function hasRecovered(seen: Observation, key: string): boolean {
   return member?.role === "voter" && member.health === "healthy";
 }
 
-/** Forgets the failed tries, at an operator's request, and the provisioning that has not helped. A join keeps the time at which it began. */
+/**
+ * Forgets the failed tries, and the provisioning runs that have not helped, at an operator's request. The start time of
+ * a join is kept.
+ */
 export function withoutFailures({ undeclared: _, ...memory }: Memory): Memory {
   const joins = Object.entries(memory.attempts).filter(([, { count }]) => count === 0);
   const tasks = Object.entries(memory.done ?? {}).filter(([key]) => namedBy(key).task !== PROVISION);
@@ -94,7 +97,10 @@ export function failedOnce(memory: Memory, change: Change, wallMs: number, failu
   return { ...memory, attempts: { ...memory.attempts, [key]: tried } };
 }
 
-/** Counts a rebuild that its tests have not allowed, so that the next runs neither copy the data again nor forget the finding. */
+/**
+ * Records a rebuild whose tests have not confirmed the damage, so that the next runs neither copy the data again nor
+ * forget the finding.
+ */
 export function unprovenOnce(memory: Memory, change: Change, wallMs: number, finding: string): Memory {
   const key = tryKey(change);
   const count = (memory.attempts[key]?.count ?? 0) + 1;
@@ -117,9 +123,9 @@ export function joinTimeLeft(
   return since === undefined || since > wallMs ? timeoutMs : Math.max(1_000, timeoutMs - (wallMs - since));
 }
 
-/** A reboot that was sent longer ago belongs to an earlier round of its task. */
+/** A recorded reboot that is older than this is ignored, because it belongs to an earlier round of its task. */
 const REBOOT_MS = 86_400_000;
 
-/** The boot id at which an earlier run sent the reboot of this change. */
+/** The host's boot id at the time when an earlier run sent the reboot of this change. */
 export const bootBefore = ({ reboot }: Memory, change: Change, wallMs: number): string | undefined =>
   reboot?.change === tryKey(change) && Math.abs(wallMs - reboot.atMs) < REBOOT_MS ? reboot.boot : undefined;

@@ -10,7 +10,7 @@ import type { Refusal } from "../../model/refusal.ts";
 import { bootstrapDespiteBackups, startsEmptyCluster } from "../../rules/s01_backups.ts";
 import type { ServiceRun } from "../outside.ts";
 
-/** Why backups forbid this change, if they do. */
+/** The refusal if this change would create an empty cluster although backups exist (S1). */
 export async function backupsForbid(
   { target, outside, request }: ServiceRun,
   change: Change,
@@ -21,7 +21,10 @@ export async function backupsForbid(
   return bootstrapDespiteBackups(target.service, await outside.existingBackups(), despite);
 }
 
-/** A new management node has no record of the copies that forbid a bootstrap, so `status` takes their times from the targets. */
+/**
+ * The state of the backups, for `status`. If backups forbid a bootstrap, the times of the copies are read from the copy
+ * targets, because a new management node has no record of them.
+ */
 export async function backupStatusOf(run: ServiceRun, verdict: Verdict): Promise<BackupStatus | undefined> {
   const status = run.backupStatus?.();
   const isForbidden = verdict.kind === "refused" &&

@@ -6,10 +6,13 @@
 import type { Fleet, Reply } from "../../model/fleet.ts";
 import { quoteScript } from "../../playbook/dsl/render.ts";
 
-/** A line on standard error, with the exit code of the script before it. */
+/** Marks the line on standard error that ends one script's output and gives its exit code. */
 const SEPARATOR = "quorate-test-ended";
 
-/** Each script but the last runs in a subshell, so that its variables, its `exit` and its syntax errors affect no other. */
+/**
+ * Joins the scripts into one. Each script but the last runs in a subshell, so that its variables, its `exit` and its
+ * syntax errors do not affect the others.
+ */
 const joined = (scripts: readonly string[]): string =>
   scripts.map((text, index) =>
     index === scripts.length - 1
@@ -45,7 +48,8 @@ export async function runInTurn(
       replies.push(exited(Number(parts[index]), parts[index - 1] ?? ""));
     }
     if (reply.kind === "exited") replies.push(exited(reply.code, parts.at(-1) ?? ""));
-    // If earlier scripts have used some of the time, the interrupted one runs again.
+    // Stop if the batch has made no progress. Otherwise earlier scripts used part of the timeout, so the interrupted
+    // script runs again.
     else if (replies.length === before) break;
   }
   return replies;

@@ -1,6 +1,6 @@
 /**
- * Brings the record of the clients up to date. The node check shows who is connected. The state and the lists of a unit, and the test
- * of a client configuration, need a survey, which costs a round trip.
+ * Updates the record of the clients. The node check already shows who is connected. Reading a client unit's state and
+ * address list, and testing a client configuration, need a survey: an extra script that costs a round trip.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { placedOn } from "../../playbook/contract/placement.ts";
 import { canonicalIp, isLoopbackAddress } from "../../playbook/formats/ip_address.ts";
 import type { ServiceRun } from "../outside.ts";
 
-/** The bound on the clients without a unit that are read on one host. */
+/** The maximum number of client processes without a systemd unit that a survey reads on one host. */
 const MOST_PROCESSES = 20;
 
 const checkOf = (
@@ -35,20 +35,26 @@ const checkOf = (
   declaredUnitsFollow: service.clientConfig?.followsMembers,
 });
 
-/** Returns the same object if nothing has changed, so that a steady run writes nothing. */
+/**
+ * Puts the record of the clients into the memory. Returns the same object if nothing has changed, so that a steady run
+ * writes nothing.
+ */
 export const withRecord = (memory: Memory, clients: ClientRecord | undefined): Memory =>
   clients === undefined || JSON.stringify(clients) === JSON.stringify(memory.clients)
     ? memory
     : { ...memory, clients };
 
-/** The record after this check alone. */
+/** The record of the clients, updated from the node check alone, without a survey. */
 export const checkedClients = (
   run: ServiceRun,
   seen: Observation,
   memory: Memory,
 ): ClientRecord | undefined => trackClients(memory.clients, checkOf(run, seen));
 
-/** The memory after this check and a survey of the hosts. `connectsFrom` chooses those that test their client configuration. */
+/**
+ * Returns the memory with the clients updated from this check and from a survey of the hosts. `connectsFrom` selects
+ * the hosts that test their client configuration.
+ */
 export async function withSurveyedClients(
   run: ServiceRun,
   seen: Observation,
@@ -92,7 +98,8 @@ async function surveyHost(
   const programs = (facts.connections?.outgoing ?? []).flatMap(({ to, program, pid, isUnit }) =>
     isUnit || !pid || isLoopbackAddress(to) ? [] : [[clientName(program, node.name), pid] as const]
   );
-  // Of several processes with one name, the lowest pid stands for all, so that each survey reads the same one.
+  // If several processes have the same name, read the one with the lowest pid, so that every survey reads the same
+  // process.
   const pids = [...new Map(programs.sort(([, one], [, other]) => other - one))].slice(-MOST_PROCESSES);
   const newClient = newClientOn(service, node);
   const names = units.length + pids.length === 0 && newClient === undefined
@@ -124,8 +131,8 @@ export const hasReadableLists = (record: ClientRecord, seen: Observation): boole
   Object.keys(seen.nodes).some((node) => isConfigUntested(record, seen, node));
 
 /**
- * For a read-only check. Only a list on a managed host can change the verdict. Without one, `early` is ready at once, and the search
- * for failed units runs beside the other tests.
+ * Starts the survey of the clients for a read-only check. The verdict depends only on address lists on managed hosts.
+ * If there are none, `early` resolves at once, and the search for failed units runs in parallel with the other tests.
  */
 export async function beginClientSurvey(
   run: ServiceRun,

@@ -10,15 +10,15 @@ import type { PathCell } from "../../model/path_matrix.ts";
 import { portOf, readSockets } from "../../node/listening_sockets.ts";
 import type { ServiceRun } from "../outside.ts";
 
-/** A younger process may not have opened all its ports yet. */
+/** A process younger than this may not have opened all its ports yet. */
 const STARTING_MS = 10_000;
 
-/** Only a packet filter refuses a connection to a socket that listens. */
+/** If a connection to a listening socket is refused, the cause must be a packet filter. */
 const REJECTED = { state: "blocked", why: "refused, although the member listens" } as const;
 
 type Run = Pick<ServiceRun, "service" | "target" | "outside">;
 
-/** Adds to each closed port that its member should have open why it is closed. */
+/** Adds an explanation to each port that is closed although its member should have it open. */
 export async function withRequiredPorts(
   run: Run,
   seen: Observation,
@@ -32,7 +32,7 @@ export async function withRequiredPorts(
       port
     );
     const required = cell.ports.filter(({ port, use }) => use === "peer" && !leaderPorts?.includes(port));
-    // Several such ports are alternatives, as Ceph's two protocols are.
+    // If several ports are required, one open port is enough, as with Ceph's two protocols.
     if (required.length === 0 || required.some(({ state }) => state !== "closed")) return cell;
 
     const numbers = required.map(({ port }) => port);
@@ -52,7 +52,10 @@ export async function withRequiredPorts(
   }));
 }
 
-/** A member that still loads its data gives no answer about a leader. */
+/**
+ * Whether the member has finished starting. A member that is still loading its data does not answer whether it has a
+ * leader.
+ */
 function hasStarted(seen: Observation, node: string): boolean {
   if (memberOn(seen, node)?.health === "healthy") return true;
   const { view, activity } = seen.nodes[node] ?? {};
@@ -60,7 +63,7 @@ function hasStarted(seen: Observation, node: string): boolean {
   return answers && (activity?.ageMs ?? 0) >= STARTING_MS;
 }
 
-/** Undefined if no process runs, or its sockets cannot be read. */
+/** The sockets on which the member listens. Undefined if no process runs, or if its sockets cannot be read. */
 async function socketsOf(
   { service, outside }: Run,
   seen: Observation,

@@ -16,10 +16,10 @@ import type { PossibleCopy } from "../../model/node.ts";
 
 type Peers = Readonly<Record<string, Tri>>;
 
-/** What every observation of a run includes. */
+/** The findings of inspections, which are added to every observation of a run. */
 export type Included = Inspection & Pick<Observation, "unprovenPaths">;
 
-/** What S32 has found. */
+/** The findings about a rollback (S32). */
 export type HistoryFindings = Pick<Observation, "rollback" | "givenUp">;
 
 interface CachedObservation {
@@ -52,7 +52,10 @@ export class CurrentObservation {
     this.#last = this.#newest = undefined;
   }
 
-  /** Later observations only have to know that the service is unstable. They have counted nothing themselves. */
+  /**
+   * Makes later observations show whether the service is unstable. `added` is cleared, because those observations have
+   * counted no new disturbances.
+   */
   set stability(stability: Stability) {
     if (stability.unstable === undefined && this.#stability === undefined) return;
     this.#stability = stability.unstable && { ...stability, added: [] };
@@ -90,7 +93,10 @@ export class CurrentObservation {
     return seen;
   }
 
-  /** A new member may take over the id of a diverged one that was removed. It does not have that one's data. */
+  /**
+   * Drops removed members from the recorded divergence. A new member may reuse the id of a removed member, but does not
+   * have its data.
+   */
   #forgetRemoved(members: readonly Member[]): void {
     if (this.#inspection.divergence === undefined) return;
     const { divergence: found, ...rest } = this.#inspection;
@@ -116,7 +122,7 @@ export class CurrentObservation {
 
   #observe(known: readonly CachedCheck[], peers: Peers): Observation {
     const { service, target, accepted, request } = this.run;
-    // The order is the config's, because no verdict or message may depend on which node answered first.
+    // Sort the facts in config order, because no verdict or message may depend on which node answered first.
     const ordered = target.nodes.flatMap(({ name }) => known.filter((entry) => entry.facts.node === name));
     const facts = Object.fromEntries(ordered.map((entry) => [entry.facts.node, entry.facts]));
     const seen = observe(service, target.nodes, {

@@ -9,7 +9,10 @@ import { memberOn, type Observation } from "../../model/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { checkNetwork } from "./data_and_network_checks.ts";
 
-/** The observation with the blocked paths of the unhealthy members whose data the verdict advises to give up; undefined if there are none. */
+/**
+ * Tests the network of the unhealthy members whose data the verdict advises to discard. Returns the observation with
+ * their blocked paths, or undefined if no path is blocked.
+ */
 export async function withCutOffMembers(
   run: ServiceRun,
   seen: Observation,

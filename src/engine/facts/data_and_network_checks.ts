@@ -25,10 +25,13 @@ import type { PathResult } from "./port_probe.ts";
 import type { View } from "./view.ts";
 import type { WritePathQuery } from "./write_paths.ts";
 
-/** A compaction or an election between two answers makes them incomparable; another round usually works. */
+/**
+ * How often the hashes are requested. A compaction or an election between two answers makes them incomparable, and
+ * another round usually works.
+ */
 const ROUNDS = 3;
 const LARGE_ROUNDS = 2;
-/** No further hash is requested after this time, which leaves the change a part of the default `policy.deadline`. */
+/** No further hash is requested after this time, so that part of the default `policy.deadline` remains for the change. */
 const COMPARISON_MS = 240_000;
 
 /** The voters that serve and whose nodes can be asked. */
@@ -41,15 +44,15 @@ function serving({ target }: ServiceRun, seen: Observation): readonly ServingVot
   });
 }
 
-/** Names the voters that an inspection covers. When this changes, the inspection is made again. */
+/** A key that identifies the voters which an inspection covers. When the key changes, the inspection is repeated. */
 export const coverageOf = (run: ServiceRun, seen: Observation): string =>
   serving(run, seen).map(({ member }) => member.id).sort().join();
 
-/** What a comparison has found. */
+/** The result of comparing the members' data. */
 interface DataFindings extends Inspection {
   /** Every voter was compared, so the absence of a difference proves that there is none. */
   readonly complete?: true;
-  /** Names the members without a latch whose data is not proven to be the majority's. */
+  /** A warning about the members without a latch whose data is not proven equal to the majority's data. */
   readonly unproven?: Notice;
 }
 
@@ -68,7 +71,8 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
     const divergence = divergenceOf(seen.members, allRounds, hashes);
     const incomparable = hashed.filter(({ member }) => !isCompared(member.id, hashes));
     const doubtful = withUnprovenIdentity(asked, seen, hashes, divergence);
-    // Complete hashes that differ in their point of the history may share one in the next round.
+    // Hashes from different points of the history cannot be compared. If they cover all data, the next round may get
+    // them at the same point.
     const nextRoundMayProve = hashed.length > 0 && doubtful.length > 0 && divergence === undefined &&
       Object.values(hashes).every((prints) => prints.some(({ partial }) => partial === undefined));
     const findings: DataFindings = {
@@ -77,13 +81,14 @@ export async function compareData(run: ServiceRun, view: View, first: Observatio
       ...doubtful.length > 0 && { unproven: unproven(run, doubtful, hashes) },
     };
     const isConclusive = incomparable.length === 0 && !nextRoundMayProve;
-    // Each round pauses every member of a large database again.
+    // A large database gets fewer rounds, because computing a hash pauses the member.
     const isLastRound = round >= (hasLargeDatabase(first) ? LARGE_ROUNDS : ROUNDS) ||
       run.outside.clock.now() > until;
     if (isConclusive || isLastRound) return findings;
     view.invalidate();
     seen = await view.see("all");
-    // Without a member list, a further round would miss no voter, and count as complete.
+    // Stop if there is no member list. A further round would find no voter missing, and would wrongly count as
+    // complete.
     if (voters(seen).length === 0) return findings;
   }
 }
@@ -130,7 +135,7 @@ function unproven({ service }: ServiceRun, nodes: readonly string[], hashes: Fin
   };
 }
 
-/** The findings for a run that may write a first latch. */
+/** Adds the warning about unproven data to the notices, for a run that may write a node's first latch. */
 export const withIdentity = ({ unproven, ...found }: DataFindings): DataFindings =>
   unproven === undefined ? found : { ...found, notices: [...found.notices ?? [], unproven] };
 
@@ -140,19 +145,19 @@ const isCompared = (id: string, all: Fingerprints): boolean =>
     other !== id && prints.some(({ at }) => all[id]?.some((own) => own.at === at))
   );
 
-/** What the network means for the voters, and for the nodes that are about to join. */
+/** The result of the network test between the voters and the nodes that are about to join. */
 export interface NetworkFindings extends Inspection {
-  /** The blocked paths of the joiners too; `blocked` has only those between voters. */
+  /** All blocked paths, including those of joining nodes. `blocked` has only the paths between voters. */
   readonly all?: readonly BlockedPath[];
-  /** Why the joiners must not get a vote. */
+  /** Why the joining nodes must not become voters. */
   readonly refusal?: Refusal;
   readonly tested?: readonly TestedPath[];
   readonly unprovenPaths?: readonly Path[];
 }
 
 /**
- * Tests every port between any two of the voters and the joiners. `listen`: see `PathQuery`.
- * `beforeStop`: the paths between the voters have to be proven to carry large writes.
+ * Tests every port between any two of the voters and joining nodes. `listen`: see `PathQuery`. `beforeStop`: a planned
+ * stop follows, so the paths between the voters must be proven to carry large writes.
  */
 export async function checkNetwork(
   run: ServiceRun,
@@ -174,7 +179,7 @@ export async function checkNetwork(
     paths.length === 0
       ? { blocked: [], untested: [], outside: [] }
       : outside.checks.paths(service, { paths, joiners, listen, running }),
-    // The proof before a stop connects to the ports, so it waits until those that are blocked are known.
+    // The large-write test before a stop connects to the ports, so it runs later, once the blocked ports are known.
     beforeStop ? undefined : testWrites({ paths: peerPaths, toProve: [] }),
   ]);
   const leader = seen.members.find((member) => member.leader)?.node;
@@ -188,7 +193,8 @@ export async function checkNetwork(
   const { lossy = [], unproven = [] } =
     (beforeStop ? await testWrites({ paths: open, toProve: open.filter(isAmongVoters) }) : early) ?? {};
   const all = [...unconnected, ...lossy.filter(isOpen)];
-  // Large packets are lost whichever end has opened the connection, so nothing bridges such a path.
+  // A blocked path to or from the leader is `bridged` by a connection in the other direction. That does not help
+  // against the loss of large packets, which affects both directions.
   const blocked = all.filter(isAmongVoters)
     .map((path): BlockedPath =>
       !path.onlyLarge && (path.from === leader || path.to === leader) ? { ...path, bridged: true } : path
@@ -229,7 +235,10 @@ export function mergeFindings(older: Inspection, newer: Inspection): Inspection 
   };
 }
 
-/** Whether this check, or an earlier run, has found different data. Under load a check alone often cannot compare it. */
+/**
+ * Whether this check, or an earlier run, has found that the members' data differs. Under load, an ordinary check often
+ * cannot compare the data.
+ */
 export const isInDoubt = (seen: Observation, memory: Memory): boolean =>
   seen.state === "held" && (seen.divergence !== undefined || memory.diverged === true ||
     divergenceOf(seen.members, reportedIn(seen, true)) !== undefined);

@@ -17,8 +17,8 @@ import { cannotStart } from "../steps/failed_preflight.ts";
 
 const TIMEOUT_MS = 15_000;
 /**
- * The exit code of getent(1) for a name that it cannot resolve. Any other code proves nothing: a node may have no
- * getent.
+ * The exit code of getent(1) for a name that it cannot resolve. Any other code proves nothing: getent may not be
+ * installed.
  */
 const NOT_FOUND = 2;
 

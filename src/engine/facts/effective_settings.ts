@@ -1,5 +1,6 @@
 /**
- * Asks a running member what it works with: its sockets, and the settings that its plugin reads.
+ * Reads the settings that a running member actually uses: its listening sockets, and the values that its plugin can
+ * query.
  *
  * @module
  */
@@ -9,10 +10,10 @@ import type { EffectiveSettings } from "../../model/settings.ts";
 import { portOf, readSockets } from "../../node/listening_sockets.ts";
 import type { ServiceRun } from "../outside.ts";
 
-/** A report must not delay a repair for long. */
+/** The timeout is short, because this query serves only a report, and may delay a repair. */
 const TIMEOUT_MS = 5_000;
 
-/** Undefined if the process that `seen` shows gave no answer. */
+/** Queries the member's sockets and settings. Undefined if the process in `seen` gave no answer. */
 export async function readEffectiveSettings(
   { service, outside }: ServiceRun,
   node: HostNode,
@@ -31,8 +32,8 @@ export async function readEffectiveSettings(
   const ownPorts = service.ports?.(node).map(({ port }) => port) ?? [];
   const sockets = readSockets(asks.sockets, ownPorts);
   const values = effective?.read(asks);
-  // The ports of a leader come and go with elections.
-  // The other work of a shared process, such as a Kafka broker, opens its ports long after the member serves.
+  // Ignore ports that are not always open. A leader's ports open and close with elections, and the other role of a
+  // shared process, such as a Kafka broker, opens its ports long after the member serves.
   const isRelevant = (port: number): boolean =>
     !service.leaderPorts?.(node).includes(port) && (!facts?.sharesProcess || ownPorts.includes(port));
   return sockets && {

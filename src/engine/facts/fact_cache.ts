@@ -44,9 +44,9 @@ export interface CachedCheck {
 /** The effect of a step, with the result of its command. */
 export interface AppliedEffect {
   readonly effect: Effect;
-  /** Where its command ran. */
+  /** The node on which the step's command ran. */
   readonly on: string;
-  /** False: the command was sent, but it is unknown whether the effect has happened. */
+  /** False if the command was sent, but it is unknown whether it took effect. */
   readonly succeeded: boolean;
   /** The command succeeds only after it has verified its effect on the node. */
   readonly proven?: boolean;
@@ -56,13 +56,16 @@ export interface AppliedEffect {
 
 type Patch = Partial<NodeFacts>;
 
-/** An epoch before all others. It marks a host that counts as unreachable, but has answered since. */
+/**
+ * An epoch before all real epochs. It forces a new check of a host that is cached as unreachable, but has answered
+ * since.
+ */
 const OUTDATED = -1;
 
 export class FactCache {
   readonly #known = new Map<string, CachedCheck>();
   #epoch = 0;
-  /** The epoch of the last event that other members notice. */
+  /** The epoch of the last event that can affect the health of other members. */
   #lastNoticed = 0;
   /** The epoch of the last event that may have changed the member list. */
   #lastListChange = 0;
@@ -74,14 +77,14 @@ export class FactCache {
   /** By node: the facts that commands have proven. They override the result of a check that began earlier. */
   readonly #patches = new Map<string, readonly { readonly at: number; readonly patch: Patch }[]>();
   #proofs = 0;
-  /** By node without a member: when commands proved that nothing runs there and that it has no data. */
+  /** For each node without a member: when commands proved that it runs no process and has no data. */
   readonly #emptied = new Map<string, number>();
   /** The member list in the reply to the last membership change. */
   #record:
     | { readonly on: string; readonly members: readonly RecordedMember[]; at: number; epoch: number }
     | undefined;
 
-  /** Grows with each update of the cache, so that an observation can be reused until then. */
+  /** Increases with each update of the cache, so that an observation can be reused until the next update. */
   #version = 0;
 
   /** `joinsAs`: a voter joins as soon as it runs, but a learner only after Quorate has registered it. */
@@ -145,8 +148,9 @@ export class FactCache {
   }
 
   #updateHostFacts(host: string, effect: Effect, isProven: boolean, seen: Observation): void {
-    // The disk of a current member is always checked again before a decision depends on it. So is the disk of an impostor,
-    // because only a check that follows the fence reports whose data it holds.
+    // The disk of a current member is always checked again before a decision depends on it. So is the disk of an
+    // impostor (a node that runs a separate cluster), because only a check that follows the fence reports whose data it
+    // holds.
     const needsNoCheck = isProven && putsAway(effect) && memberOn(seen, effect.node) === undefined &&
       seen.nodes[effect.node]?.impostor === undefined;
     if (!needsNoCheck || !this.#applyProof(effect, seen)) {
@@ -182,12 +186,12 @@ export class FactCache {
     return (facts) => {
       const before = this.#known.get(node);
       if (before !== undefined && before.epoch > epoch) {
-        // A newer result exists. If that says "unreachable", this answer contradicts it, but is too old to replace it.
-        // So the node has to be checked again.
+        // A newer result is already cached. If that result says "unreachable", this answer contradicts it, but is too
+        // old to replace it. So the node has to be checked again.
         if (facts.reached && !before.facts.reached) this.#known.set(node, { ...before, epoch: OUTDATED });
         return;
       }
-      // What commands have proven meanwhile is newer than what the check may have read.
+      // Reapply what commands have proven since the check began, because that is newer than what the check read.
       this.#version++;
       const newer = (this.#patches.get(node) ?? []).filter((one) => one.at > proofs).map((one) => one.patch);
       this.#known.set(node, {
@@ -276,10 +280,16 @@ export class FactCache {
   }
 }
 
-/** A host that the last check did not reach has unknown facts, whatever a command has proven. */
+/**
+ * Whether the node is known to be fenced. If the last check did not reach the host, that is unknown, whatever a command
+ * has proven.
+ */
 const isFenced = (facts: NodeFacts | undefined): boolean => facts?.reached === true && facts.fenced === "yes";
 
-/** A voter that ran, or that systemd was about to start, may have joined right before it was stopped. */
+/**
+ * Whether a process may be running, or systemd is about to start one. Such a voter may have joined right before it was
+ * stopped.
+ */
 const mayRun = (facts: NodeFacts | undefined): boolean =>
   facts !== undefined && (facts.process !== "no" || facts.unit.active === "activating");
 
@@ -319,7 +329,7 @@ function isNoticed(effect: Effect, seen: Observation): boolean {
 const mayBeActive = (member: Member | undefined): boolean =>
   member !== undefined && (member.health !== "unhealthy" || member.leader || takesPart(member));
 
-/** The facts of a host whose answer is no longer waited for. */
+/** The placeholder facts for a host that the run has stopped waiting for. */
 export const stillSilent = (node: HostNode): NodeFacts =>
   unreached(node, {
     kind: "unreachable",

@@ -25,12 +25,15 @@ import {
 import type { View } from "./view.ts";
 
 export class Findings {
-  /** Which voters the last comparison covered, and which nodes the last network check. */
+  /** Keys for the voters that the last data comparison covered, and for the nodes that the last network test covered. */
   #comparedVoters: string | undefined;
   #testedNetwork: string | undefined;
   #found: Inspection = {};
   #unprovenPaths: Observation["unprovenPaths"];
-  /** Which voters were last found without a difference. It outlasts changes, so that the first latches share one comparison. */
+  /**
+   * The voters whose data was last found to be equal. It is kept across changes, so that writing the first latches
+   * needs only one comparison.
+   */
   #equalVoters: string | undefined;
 
   constructor(

@@ -1,6 +1,7 @@
 /**
- * Tests all that a node needs to join, before the first write to it (S12). The readiness checks run the same tests on
- * spares. A test without an answer holds up no join: the steps find the rest.
+ * Tests everything that a node needs to join, before Quorate writes anything to it (S12). The readiness checks run the
+ * same tests on spares. A test without an answer does not block the join, because the steps will find any remaining
+ * problem.
  *
  * @module
  */
@@ -20,7 +21,7 @@ import { tryNeeds } from "./need_tests.ts";
 import { testsFor } from "../../playbook/contract/node_tests.ts";
 import { releaseNeeds } from "../../plan/joiner_release.ts";
 
-/** What every node needs to join, and what its plugin adds. */
+/** The requirements for a joining node: those of every service, and those that the plugin adds. */
 export const joinNeeds = (service: Service, node: HostNode, seen: Observation): readonly Need[] => [
   {
     id: "marks",
@@ -43,7 +44,7 @@ const isNeededBy = ({ case: kind }: Change) => ({ neededFor, atBootstrap }: Need
     ? atBootstrap === true
     : neededFor.includes(kind === "add" || kind === "replace" ? "replace" : "repair");
 
-/** One refusal with all that the node lacks for this change. */
+/** One refusal that lists everything the node lacks for this change. */
 async function lackingOn(
   run: ServiceRun,
   change: Change,
@@ -51,7 +52,8 @@ async function lackingOn(
   node: HostNode,
 ): Promise<Refusal | undefined> {
   const facts = seen.nodes[node.name];
-  // Simulated hosts have no answers, and the rules report a node that cannot be tested.
+  // Skip the tests on simulated hosts, which cannot answer them, and on a node that is unreachable or has no root
+  // login, which the rules report.
   if (run.outside.ask === undefined || !facts?.reached || facts.notRoot) return undefined;
   const needs = joinNeeds(run.service, node, seen).filter(isNeededBy(change));
   const failed = (await tryNeeds(run, seen, node, needs)).flatMap(({ result: one, refusal }) =>
@@ -71,7 +73,7 @@ async function lackingOn(
   };
 }
 
-/** The refusal of the first node of this change that lacks something. */
+/** The refusal for the first node in this change that does not meet its requirements. */
 export async function lackingFor(
   run: ServiceRun,
   change: Change,
@@ -81,14 +83,17 @@ export async function lackingFor(
   return found.find((one) => one !== undefined);
 }
 
-/** The operator's own steps may supply what a node lacks. Returns the step after them, before which the needs are tested instead. */
+/**
+ * The step before which a joining node's requirements are tested, if custom steps of the playbook come first. Those
+ * steps may supply what the node lacks. Undefined if there are no such steps.
+ */
 export function afterOwnSteps(steps: readonly Step[]): Step | undefined {
   const start = steps.findIndex(({ effect }) => needsNetwork(effect));
   const last = steps.findLastIndex(({ custom, action }, at) => at < start && custom && isActing(action));
   return last < 0 ? undefined : steps[last + 1];
 }
 
-/** The change in which a desired node is going to join, if it is. */
+/** The change with which this desired node will join the cluster. Undefined if it will not join. */
 function joinOf({ target }: ServiceRun, seen: Observation, node: HostNode): Change | undefined {
   if (seen.state === "never-formed") return { case: "bootstrap", nodes: target.desired, token: "" };
   if (seen.state !== "held") return undefined;
@@ -100,7 +105,10 @@ function joinOf({ target }: ServiceRun, seen: Observation, node: HostNode): Chan
     : undefined;
 }
 
-/** By node: what the desired nodes that are going to join lack, unless the operator's own steps may supply it. */
+/**
+ * By node: the unmet requirements of the desired nodes that will join. It omits nodes for which custom steps may supply
+ * what is missing.
+ */
 export async function lackingNodes(
   run: ServiceRun,
   seen: Observation,
@@ -118,8 +126,9 @@ export async function lackingNodes(
 }
 
 /**
- * The rules stop at the first obstacle. If that concerns a joining node, this adds the rest: the plugin's objection,
- * for example to a release, and the failed needs of all such nodes. `lacking`: the result of `lackingNodes`, if it is known.
+ * Completes the refusals for a joining node, because the rules report only the first obstacle. It adds the plugin's
+ * objection, for example to a version, and the unmet requirements of all joining nodes. `lacking` is the result of
+ * `lackingNodes`, if the caller has it.
  */
 export async function withAllMissing(
   run: ServiceRun,
@@ -132,7 +141,7 @@ export async function withAllMissing(
   if (named.length === 0) return refusals;
   const objections = named.flatMap((node) => {
     const change = joinOf(run, seen, node);
-    // Without the binary, the plugin can only object that its release is unknown.
+    // If the binary is missing, the plugin could only object that its version is unknown, which adds nothing.
     if (change === undefined || seen.nodes[node.name]?.installed === undefined) return [];
     return eachOf(run.service.forbids(change, seen)).map(plain)
       .filter(({ reason }) => reason?.kind === "unsupported" && reason.node === node.name);

@@ -20,21 +20,21 @@ import { mayHaveData } from "../../rules/s32_rollback.ts";
 import { rollbackInLogs } from "./log_search.ts";
 import type { View } from "./view.ts";
 
-/** A check has no position if the leader changes during it. */
+/** How often the position is read. A check yields no position if the leader changes during it. */
 const READING_TRIES = 3;
 
-/** By node: the rollback that it proves. */
+/** By node: the rollback that the node's disk or latch proves. */
 type Proofs = ReadonlyMap<string, Rollback>;
 
 interface Result {
-  /** The same object if nothing has to be written. */
+  /** The updated record. It is the same object as the stored record if nothing has to be written. */
   readonly record: PositionRecord | undefined;
-  /** The nodes whose later history an operator has given up. */
+  /** The nodes whose later history an operator has discarded by accepting a rollback. */
   readonly givenUp: readonly string[];
 }
 
 export class LaterHistoryFinder {
-  /** By stored position: the result of its search in the logs. Each is searched only once in a run. */
+  /** Caches the result of searching the members' logs for each stored position, so that a run searches for it only once. */
   readonly #searches = new Map<string, ReturnType<typeof rollbackInLogs>>();
 
   constructor(readonly view: View) {}
@@ -59,18 +59,23 @@ export class LaterHistoryFinder {
 
   #historiesToCompare(seen: Observation, memory: Memory): readonly StoredHistory[] {
     const { service, target, outside: { clock } } = this.view.run;
-    // The nodes of a read-only service get no mark, so an acceptance could not end the finding.
+    // A read-only service is skipped: Quorate cannot write the mark `accepted` on its nodes, so an operator could never
+    // clear the finding.
     if (seen.state !== "held" || target.policy.readOnly !== undefined) return [];
     if (clusterObjections({ target, seen, memory, judge: service, wallMs: clock.wall() }).length > 0) {
       return [];
     }
-    // The counters of a member with wrong data may be too high. S27 already keeps that data.
+    // The counters of a member with diverged data may be too high, so they prove no rollback. S27 already protects that
+    // data.
     const isDiverged = memory.diverged === true || seen.divergence !== undefined;
     return storedHistories(seen, service.newIds?.(seen) === "always")
       .filter(({ source }) => source === "latch" || !isDiverged);
   }
 
-  /** A node may have been read after the cluster. So a contradiction counts only if a later reading of the cluster repeats it. */
+  /**
+   * Finds the nodes whose stored history is ahead of the cluster's position. A node may have been read later than the
+   * cluster, so a finding counts only if a new reading of the cluster confirms it.
+   */
   async #provenByReading(stored: readonly StoredHistory[], seen: Observation): Promise<Proofs> {
     const { clock } = this.view.run.outside;
     const first = readPosition(seen, () => true)?.highest ?? {};
@@ -93,7 +98,10 @@ export class LaterHistoryFinder {
     return proofs;
   }
 
-  /** A search costs a command on each voter, so it is only made for data that Quorate might start or set aside. */
+  /**
+   * Finds the nodes whose stored position is missing from the members' logs. A search costs a command on each voter, so
+   * it covers only data that Quorate might start or set aside.
+   */
   async #provenByLogs(stored: readonly StoredHistory[], seen: Observation): Promise<Proofs> {
     const reading = readPosition(seen, () => true);
     if (reading === undefined) return new Map();

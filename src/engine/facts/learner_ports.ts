@@ -13,7 +13,7 @@ import type { ServiceRun } from "../outside.ts";
 import { pathsBetween } from "./network_paths.ts";
 import type { PathResult } from "./port_probe.ts";
 
-/** etcd opens its ports within about this time. Each further pause is twice as long. */
+/** The pause before the first test. etcd opens its ports within about this time. Each further pause is twice as long. */
 const FIRST_PAUSE_MS = 400;
 
 export class LearnerPortTest {
@@ -37,14 +37,17 @@ export class LearnerPortTest {
     this.#paths = pathsBetween(run.service, ends).filter(({ to }) => to === learner.name);
   }
 
-  /** The learner is about to start. */
+  /** Starts the repeated test in the background. Call it when the learner is about to start. */
   begin(): void {
     this.#background ??= this.#repeat();
-    // `cancel` throws an error of the test.
+    // Avoid an unhandled rejection. `cancel` rethrows any error of the background test.
     this.#background.catch(() => {});
   }
 
-  /** The learner is in sync, so one more test is final. */
+  /**
+   * Runs a final test if there is no result yet. Call it when the learner is in sync, because its ports must be open by
+   * then.
+   */
   async finish(): Promise<void> {
     await this.cancel();
     if (this.#isConclusive) return;
@@ -59,7 +62,7 @@ export class LearnerPortTest {
     }
   }
 
-  /** Waits for the test that is running, and begins no other. */
+  /** Waits for the running test, and starts no further test. */
   async cancel(): Promise<void> {
     this.#repetitions.abort();
     await this.#background;
@@ -72,7 +75,8 @@ export class LearnerPortTest {
       await this.run.outside.clock.sleep(pauseMs, signal);
       if (signal.aborted) return;
       const { blocked, closed = [], untested } = await this.#test();
-      // The copy may saturate the link, and a port may open during a test. So only a repeated rejection counts before the end.
+      // Copying the data may saturate the link, and a port may open during a test. So until the learner is in sync, a
+      // path counts as blocked only if it is refused twice in a row.
       const rejected = blocked.filter(({ why }) => why === "refused");
       const areAllOpen = closed.length === 0 && untested.length === 0 && blocked.length === 0;
       if (areAllOpen || (wasRejected && rejected.length > 0)) this.#conclude(rejected);

@@ -9,7 +9,11 @@ import type { View } from "./view.ts";
 
 const LOG_SEARCH_MS = 20_000;
 
-/** A counter may have passed its recorded value in another history. One damaged log must not outvote those that have the value. */
+/**
+ * Searches the voters' logs for the recorded position, and returns the rollback if they lack it. Comparing counters is
+ * not enough, because a counter may have passed its recorded value after a rollback. One damaged log must not outweigh
+ * the logs that have the position.
+ */
 export async function rollbackInLogs(
   view: View,
   { position, atMs }: Pick<PositionRecord, "position" | "atMs">,

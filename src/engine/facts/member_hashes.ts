@@ -19,7 +19,10 @@ const LARGE_BYTES = 1_000_000_000;
 export const hasLargeDatabase = ({ nodes }: Observation): boolean =>
   Object.values(nodes).some(({ view }) => (view?.database?.bytes ?? 0) >= LARGE_BYTES);
 
-/** A member whose turn would begin after `until`, by the monotonic clock, is not asked. */
+/**
+ * Requests the hashes of the members' data. A member is not asked if its turn would begin after `until` (monotonic
+ * clock).
+ */
 export async function fetchHashes(
   { service, outside }: ServiceRun,
   seen: Observation,
@@ -30,7 +33,7 @@ export async function fetchHashes(
     [member.id, await outside.checks.fingerprints(service, node, seen)] as const;
   if (!hasLargeDatabase(seen)) return Object.fromEntries(await Promise.all(asked.map(ask)));
   const entries: (readonly [string, readonly Fingerprint[]])[] = [];
-  // A new member copies the leader's data, so the time must not run out before the leader's turn.
+  // Ask the leader first, before the time runs out, because a new member copies the leader's data.
   const leaderFirst = asked.toSorted((a, b) => Number(b.member.leader) - Number(a.member.leader));
   for (const voter of leaderFirst) {
     if (outside.clock.now() <= until) entries.push(await ask(voter));

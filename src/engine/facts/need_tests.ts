@@ -1,6 +1,6 @@
 /**
- * Tests needs on a node. Each test is sent like the command of a step, with the same functions, PATH and credentials, so it fails
- * where that step would fail.
+ * Tests whether a node meets its requirements (`Need`). Each test is sent like the command of a step, with the same
+ * functions, PATH and credentials, so it fails where that step would fail.
  *
  * @module
  */
@@ -24,7 +24,7 @@ const TIMEOUT_MS = 20_000;
 /** The exit code of `timeout`. */
 const TIMED_OUT = 124;
 
-/** The results alone, which may be stored. */
+/** Like `tryNeeds`, but returns only the results, which may be stored. */
 export const testNeeds = async (...args: Parameters<typeof tryNeeds>): Promise<readonly ReadinessResult[]> =>
   (await tryNeeds(...args)).map(({ result }) => result);
 
@@ -38,7 +38,7 @@ export async function tryNeeds(
   const { service } = run;
   const { name, unit, dataDir } = placedOn(service, node);
   const tests = needs.flatMap((need) => {
-    // The `prelude` of a plugin for 0.3.0 recognizes a test by the first variable.
+    // The `prelude` of a plugin written for release 0.3.0 recognizes a test by `quorate_checking=yes` at the start.
     const command =
       sh`quorate_checking=yes service=${name} node=${node.name} unit=${unit} dir=${dataDir}\n${need.test}`;
     const text = filledIn(command, seen, run);

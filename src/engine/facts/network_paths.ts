@@ -32,13 +32,13 @@ export const pathsBetween = (
     )
   );
 
-/** The same, but if the plugin declares no ports, they are taken from the member list. */
+/** Like `pathsBetween`, but takes the ports from the member list if the plugin declares none. */
 export const declaredOrRecordedPaths = (
   service: Pick<Service, "ports" | "claims">,
   ends: readonly End[],
 ): readonly Path[] => pathsBetween(service.ports ? service : { ports: () => [], claims: () => false }, ends);
 
-/** The others connect to a member's recorded endpoint, whatever the config says. */
+/** The ports to test on one node. Peers connect to a member's endpoint in the member list, whatever the config says. */
 function portsOf(
   service: Pick<Service, "ports" | "claims">,
   { node, member }: End,
@@ -60,7 +60,10 @@ function portsOf(
   );
 }
 
-/** A running member that is not in a quorum connects to the addresses in its own list, which may differ from all others. */
+/**
+ * Uses the addresses in a member's own list for a running member that is not in a quorum. It connects to those
+ * addresses, which may differ from every other member's list.
+ */
 export function atListedAddresses(
   service: Pick<Service, "listedAt">,
   seen: Observation,
@@ -107,7 +110,7 @@ export const resultsOf = (
     return { ...path, state: untested.includes(path.from) ? "unknown" : "open" };
   });
 
-/** A member with several recorded hosts is reached if one of them is. */
+/** Drops the blocked paths to a member that is reachable at another of its recorded addresses. */
 export function withoutAlternatives(
   paths: readonly Path[],
   blocked: readonly BlockedPath[],
@@ -119,7 +122,10 @@ export function withoutAlternatives(
   return blocked.filter((failed) => !paths.some((other) => joinsSameNodes(failed, other) && isOpen(other)));
 }
 
-/** Reports the voters whose recorded endpoint is not their node's, unless `apply` is going to correct that. */
+/**
+ * Reports the voters whose endpoint in the member list differs from their node's address, unless `apply` will correct
+ * it.
+ */
 export function wrongEndpoints(
   service: Pick<Service, "claims" | "drift">,
   nodes: readonly HostNode[],

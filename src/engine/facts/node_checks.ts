@@ -24,12 +24,12 @@ import { type PathQuery, type PathResult, testPaths } from "./port_probe.ts";
 import { testWritePaths, type WritePathQuery, type WritePaths } from "./write_paths.ts";
 import { type Reading, StableReadings } from "./stable_reading.ts";
 
-/** A repair may be waiting. */
+/** Reading logs has a short timeout, because a repair may be waiting. */
 const LOGS_TIMEOUT_MS = 4_000;
 const PEERS_TIMEOUT_MS = 12_000;
-/** The end of a log is found by reading the whole of its last file, which may be gigabytes. */
+/** Surveying a disk has a long timeout, because it reads the whole last log file, which may be gigabytes. */
 const SURVEY_TIMEOUT_MS = 300_000;
-/** How long a check waits for a node that did not answer the last one. After that, its facts are unknown (S24). */
+/** How long a check waits for a node that did not answer the previous check. After that, its facts are unknown (S24). */
 const GRACE_MS = 500;
 /** A check that failed this recently is not repeated. */
 const JUST_NOW_MS = 1_000;
@@ -38,17 +38,24 @@ const JUST_NOW_MS = 1_000;
  * fleet gets no extra load.
  */
 const LATE_MS = 200;
-/** One check finds the name of a member, and one reads it. Another run may rename it in between. */
+/**
+ * How often a check is repeated to find a member's name. One check finds the name and the next reads the member, and
+ * another run may rename it in between.
+ */
 const NAME_TRIES = 3;
 
 export interface Checks {
-  /** `fullTimeout`: a node that did not answer last time is waited for as long as any other one. */
+  /** Checks one node. `fullTimeout`: wait for the full timeout, even if the node did not answer the previous check. */
   check(service: Service, node: HostNode, fullTimeout?: boolean): Promise<NodeFacts>;
-  /** Most nodes have answered within `tookMs`. Resolves when the rest are late, or when `cancel` aborts. */
+  /**
+   * Resolves when the remaining nodes count as late, given that most nodes answered within `tookMs`. It also resolves
+   * when `cancel` aborts.
+   */
   late(tookMs: number, cancel: AbortSignal): Promise<void>;
   /**
-   * S4: asks healthy members whether they get an answer from members whose own nodes could not be checked. A "no"
-   * takes seconds, so it is reused. But a member may be removed because of it (S5), so it is at most `maxAgeMs` old.
+   * S4: asks healthy members whether they get an answer from members whose own nodes could not be checked. The answer
+   * "no" takes seconds, so it is cached. It can lead to the removal of a member (S5), so it is reused for at most
+   * `maxAgeMs`.
    */
   peers(
     service: Service,
@@ -56,7 +63,10 @@ export interface Checks {
     from: readonly HostNode[],
     maxAgeMs: number,
   ): Promise<Readonly<Record<string, Tri>>>;
-  /** S19: what a node's disk holds, and whether the node reaches the `silent` hosts. Undefined if it gives no answer. */
+  /**
+   * Reads what a node's disk holds, and whether the node reaches the `silent` hosts (S19). Undefined if the node gives
+   * no answer.
+   */
   survey(
     service: Service,
     node: HostNode,
@@ -67,9 +77,12 @@ export interface Checks {
   fingerprints(service: Service, node: HostNode, seen: Observation): Promise<readonly Fingerprint[]>;
   /** Tests TCP connections between nodes (S28). */
   paths(service: Service, query: PathQuery): Promise<PathResult>;
-  /** Tests whether paths carry large writes (S28). Left out: the network is simulated, and its packets have no size. */
+  /** Tests whether paths carry large writes (S28). The simulator omits it, because its packets have no size. */
   writePaths?(service: Service, query: WritePathQuery): Promise<WritePaths>;
-  /** Runs lines of `ask` that read logs. Left out: the hosts are simulated, and have none. */
+  /**
+   * Runs `ask` lines (shell queries, as in the node check) that read logs. The simulator omits it, because its hosts
+   * have no logs.
+   */
   logs?(service: Service, node: HostNode, question: string, timeoutMs?: number): Promise<Asks | undefined>;
 }
 
@@ -88,13 +101,13 @@ interface Silent {
 
 interface PeerReport {
   readonly at: number;
-  /** The peers that all got no answer from the member. Undefined if it was not reported as dead. */
+  /** The peers that all failed to reach the member. Undefined if the member was not reported as dead. */
   readonly deadFor?: readonly string[];
 }
 
-/** The nodes that this process has checked. A fleet outlasts the passes of `watch`. */
+/** The nodes that this process has checked, by fleet. `watch` keeps the same fleet across its passes. */
 const checkedNodes = new WeakMap<Fleet, Set<string>>();
-/** The nodes for which `laterCheckScript` was not enough. */
+/** The nodes that need the full check script, because `laterCheckScript` was not enough for them. */
 const fullyCheckedNodes = new WeakMap<Fleet, Set<string>>();
 
 /** The checks of real hosts. The simulator has its own implementation. */
@@ -111,8 +124,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
   };
 
   /**
-   * Only the first check of a node is short, because a steady run needs no other. A later one may be the first to see a fault, and
-   * a second round trip would delay the repair.
+   * Sends one check script. Only a node's first check uses the short script, because a steady run needs no second
+   * check. A later check may be the first to see a fault, and repeating it with the full script would delay the repair.
    */
   const send = async (node: HostNode, services: readonly Service[]): Promise<Answer> => {
     const short = checked.has(node.name) ? undefined : shortCheckScript(services, node);
@@ -130,11 +143,11 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     return answer;
   };
 
-  /** By service and member: the last answer about it. Questions may overlap, and may go to different peers. */
+  /** By service and member: what its peers last reported about it. Queries may overlap, and may go to different peers. */
   const peerReports = new Map<string, PeerReport>();
   /**
-   * Waits for a definite result from a silent node. The failure of an earlier attempt is current, but its facts would
-   * be old, so after a success the check is repeated.
+   * Waits for a definite result from a node that failed its last check. If an earlier attempt fails, that failure is
+   * the result. If it succeeds, the check is repeated, because the attempt's facts would be old.
    */
   const awaitSilentNode = async (
     node: HostNode,
@@ -158,7 +171,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
     const known = silent.get(node.name);
     if (known === undefined) return await send(node, services);
     if (fullTimeout) return await awaitSilentNode(node, services, known);
-    // An earlier attempt is still waiting. Its facts will be old, so only the next check over its connection counts.
+    // An earlier attempt is still pending, so report the last failure. That attempt's facts will be too old to use, but
+    // the next check can use its connection.
     if (known.attempt !== undefined) return known.last;
     known.attempt = send(node, services);
     const cancel = new AbortController();
@@ -188,7 +202,10 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
       asks: () => readAsks(reply.stdout, service),
     };
   };
-  /** A renamed member has another unit and directory, so the check that finds its name has read the wrong ones. */
+  /**
+   * Checks a member that may have been renamed. It then has another unit and directory, so the check that discovers the
+   * new name has read the wrong ones, and is repeated.
+   */
   const checkByName = async (service: Service, node: HostNode, fullTimeout: boolean): Promise<Reading> => {
     if (service.renaming === undefined) return await checkOnce(service, node, fullTimeout);
     for (let tries = 0; tries < NAME_TRIES; tries++) {
@@ -215,7 +232,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
         `${service.name} ${node.name}`,
         () => checkByName(service, node, fullTimeout),
       );
-      // A question to the peers may outlast the member's restart. Its "no" must not be reused once the member has served.
+      // The member serves, so discard any report that it is dead. A query to its peers may have begun before the member
+      // restarted.
       if (facts.view?.linearizable === "yes" && facts.view.identity !== undefined) {
         peerReports.set(reportKey(service, facts.view.identity.memberId), { at: clock.now() });
       }
@@ -241,7 +259,8 @@ export function nodeChecks(fleet: Fleet, clock: Clock): Checks {
         if (!toAsk.includes(member)) return [member.id, "no"];
         const answer = combineAnswers(reports.map((report) => report[member.id] ?? "unknown"));
         const last = peerReports.get(key(member));
-        // A timeout takes seconds, so another question may have had a different answer meanwhile.
+        // This "no" took seconds to time out. Do not cache it if another query has had a different answer in the
+        // meantime.
         const isOverruled = last !== undefined && last.deadFor === undefined && last.at > askedAt;
         if (answer !== "no") peerReports.set(key(member), { at: clock.now() });
         else if (!isOverruled) peerReports.set(key(member), { at: clock.now(), deadFor: names });
@@ -277,7 +296,7 @@ const reportKey = (service: Service, memberId: string): string => `${service.nam
 
 const needsFullCheck = (reply: Reply): boolean => reply.kind === "exited" && reply.code === NEEDS_FULL_CHECK;
 
-/** Runs lines of `ask` on a node. Undefined if it gives no answer. */
+/** Runs `ask` lines (shell queries, as in the node check) on a node. Undefined if the node gives no answer. */
 export async function askOn(fleet: Fleet, service: Service, node: HostNode, text: string, timeoutMs: number) {
   const reply = await fleet.run(node.name, askScript(placedOn(service, node), text), {
     timeoutMs,

@@ -13,7 +13,7 @@ import { lastingProblems, manageable } from "../../rules/reports/refused_writes_
 
 type Observed = Extract<Happening, { readonly event: "observed" }>;
 
-/** `ms`: how long the check took. */
+/** Builds the `observed` event. `ms` is how long the check took. */
 export function observedEvent(
   seen: Observation,
   verdict: Verdict["kind"],

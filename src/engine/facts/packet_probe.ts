@@ -21,13 +21,15 @@ const withProbes = (service: Service): Service => ({
   shell: `${service.shell}\n${packetsShell}`,
 });
 
-/** The rounds in which only the small packet must be answered, after the first such round. */
+/** How many further rounds must confirm a loss, in which the small packet is answered and the full-size packet is not. */
 const CONFIRMING_ROUNDS = 2;
 
 /**
- * A working path costs one packet. A loss is tested again with the size that TCP would use: it agrees on the lower MTU of the two
- * ends, so different MTUs alone are no fault. Some firewalls drop only large pings, so TCP to a peer port of `paths` decides
- * about a loss that only ping has seen.
+ * Tests full-size packets between these pairs of nodes. A working path costs one packet.
+ *
+ * A loss is tested again with the size that TCP would use. TCP agrees on the lower MTU of the two ends, so different
+ * MTUs alone are not a fault. Some firewalls drop only large pings, so a loss that only ping has seen is verified over
+ * TCP, on a peer port from `paths`.
  */
 export async function testPackets(
   fleet: Fleet,
@@ -76,7 +78,10 @@ export async function testPackets(
 const isSamePair = (first: Pair, second: Pair): boolean =>
   first.from === second.from && first.to === second.to && first.address === second.address;
 
-/** One loss outweighs any success: offloading can carry a long TCP write over a link that drops a single full-size packet. */
+/**
+ * Combines the results for one path. One loss outweighs any success, because segmentation offload can carry a long TCP
+ * write over a link that drops a single full-size packet.
+ */
 export const combinedResult = (results: readonly PacketResult[]): PacketResult =>
   (["lost", "ok"] as const).find((result) => results.includes(result)) ?? "unknown";
 

@@ -1,5 +1,5 @@
 /**
- * Measures the paths between all members, also those that are down. Only diagnoses and `status` need them.
+ * Tests the network paths between all members, including members that are down. Only diagnoses and `status` need this.
  *
  * @module
  */
@@ -13,8 +13,8 @@ import { atListedAddresses, declaredOrRecordedPaths, isSamePath, resultsOf } fro
 import { type ProbedPair, testPackets } from "./packet_probe.ts";
 
 /**
- * Takes one round trip if all paths work, and about two seconds if one is silent. The connections in `known` are not tried again.
- * Undefined: there are fewer than two members.
+ * Tests all paths. That takes one round trip if they work, and about two seconds if one does not answer. The
+ * connections in `known` are not tried again. Undefined if there are fewer than two members.
  */
 export async function measurePaths(
   { service, target, outside }: Pick<ServiceRun, "service" | "target" | "outside">,
@@ -54,7 +54,7 @@ export async function measurePaths(
   return { nodes, cells: await withRequiredPorts({ service, target, outside }, seen, cells) };
 }
 
-/** The nodes of the members, and the desired nodes that have none. */
+/** The nodes of the members, and the desired nodes that have no member yet. */
 const endsOf = (target: ServiceRun["target"], seen: Observation) =>
   target.nodes.flatMap((node) => {
     const member = memberOn(seen, node.name);
@@ -67,7 +67,10 @@ export const peerPathsOf = ({ service, target }: ServiceRun, seen: Observation):
   atListedAddresses(service, seen, declaredOrRecordedPaths(service, endsOf(target, seen)))
     .filter(({ use }) => use === "peer");
 
-/** Of a member's recorded hosts, the first one that is known to be reached, or else the first. */
+/**
+ * The address of `to` to test: the first of its recorded hosts that is known to be reachable, or else its first
+ * recorded host.
+ */
 function addressOf(
   from: string,
   to: string,
@@ -81,8 +84,8 @@ function addressOf(
 }
 
 /**
- * What the other nodes resolve a name to, if this node's answer is wrong. `own` are the addresses of the target's host. If no node
- * resolves the name to one of them, as behind NAT, the majority decides.
+ * The address to which the other nodes resolve a name, if this node resolves it wrongly. `own` are the addresses of the
+ * named host. If no node resolves the name to one of them, as behind NAT, the majority decides.
  */
 export function expectedAddress(
   { from, to, address, resolved }: ProbedPair,

@@ -1,15 +1,19 @@
 /**
- * Keeps the evidence against a silent member current. The other members report it as dead only after a timeout, and that answer
- * expires before a replacement has taken its next decision. So the next question is sent as soon as the last one has ended.
+ * Keeps the peers' report that a member is dead up to date. The peers give that report only after a timeout, and it
+ * would expire before the next decision of a replacement. So the next query is sent as soon as the last one has ended.
  *
- * This only fills the cache of `Checks.peers`. Every decision still gets its answer from there, with its own limit on the age (S5).
+ * This only fills the cache of `Checks.peers`. Every decision still gets its answer from there, with its own limit on
+ * the age (S5).
  *
  * @module
  */
 import type { Clock } from "../outside.ts";
 import type { Checks } from "./node_checks.ts";
 
-/** A faster answer is cheap to ask for again, and its renewal would be a busy loop. */
+/**
+ * Only answers that took at least this long are renewed. A faster answer is cheap to ask for again, and renewing it
+ * would be a busy loop.
+ */
 const SLOW_MS = 1_000;
 /** The renewals end when no decision has needed the answer for this long. */
 const UNUSED_MS = 6_000;
@@ -21,7 +25,10 @@ interface Renewal {
   pending?: Promise<unknown>;
 }
 
-/** The same checks, for a manager that may replace members. */
+/**
+ * Wraps `checks` so that slow answers of `peers` are renewed in the background. It is for a manager that may replace
+ * members.
+ */
 export function withPeerRenewal(checks: Checks, clock: Pick<Clock, "now">): Checks {
   const renewals = new Map<string, Renewal>();
 
@@ -44,14 +51,14 @@ export function withPeerRenewal(checks: Checks, clock: Pick<Clock, "now">): Chec
     const known = renewals.get(key);
     if (known !== undefined) {
       known.neededAt = clock.now();
-      // The question in progress ends sooner than a new one would.
+      // If the cached answer is too old, wait for the running query, which ends sooner than a new one would.
       if (clock.now() - known.answeredAt >= maxAgeMs) await known.pending;
     }
     const { answers, hasTimedOut } = await ask(maxAgeMs);
     if (hasTimedOut && !renewals.has(key)) {
       const renewal = { neededAt: clock.now(), answeredAt: clock.now() };
       renewals.set(key, renewal);
-      // A plugin that throws does so again when a decision asks.
+      // Ignore errors here. If the plugin throws, it will throw again when a decision needs the answer.
       void renew(renewal).catch(() => {}).finally(() => renewals.delete(key));
     }
     return answers;

@@ -12,16 +12,19 @@ import { readAsks } from "../../node/parse.ts";
 import type { Asks, Service } from "../../playbook/contract/plugin.ts";
 import { quote } from "../../playbook/dsl/render.ts";
 
-/** What to test. */
+/** The paths to test, and how to test them. */
 export interface PathQuery {
   readonly paths: readonly Path[];
   /** Nodes that are about to join. */
   readonly joiners: readonly HostNode[];
   /** Whether the joiners may listen on their free ports for the test. Only a run that holds the locks allows it. */
   readonly listen: boolean;
-  /** Joiners whose service may be running. It exits if it finds a listener on a port that it has not opened yet. */
+  /**
+   * Joining nodes whose service may be running. They get no test listener, because the service exits if it finds one of
+   * its ports in use.
+   */
   readonly running?: readonly string[];
-  /** Makes only the first attempt. No safety rule may use such a result. */
+  /** Tries each connection only once. No safety rule may use such a result. */
   readonly once?: true;
 }
 
@@ -69,7 +72,7 @@ export async function testPaths(fleet: Fleet, service: Service, query: PathQuery
 
 type Ask = (node: string, lines: readonly string[]) => Promise<Asks>;
 
-/** Runs lines of `ask` on a node. A node that does not answer has no results. */
+/** Returns a function that runs `ask` lines (shell queries) on a node. A node that does not answer has no results. */
 export const askerOf = (fleet: Fleet, service: Service): Ask => async (node, lines) => {
   const reply = await fleet.run(node, askScript(service, lines.join("\n")), {
     timeoutMs: TIMEOUT_MS,
@@ -94,7 +97,7 @@ async function attempt(
     const why = results[index];
     return why === undefined || why === "open" ? [] : [{ ...path, why }];
   });
-  // A refusal proves a firewall only if a process listens on the port.
+  // A refused connection proves a firewall only if a process listens on the port.
   const refused = failed.filter((path) => path.why === "refused");
   const accepts = await onEach(
     ask,
@@ -131,7 +134,10 @@ export async function onEach<P extends Pick<Path, "from" | "to">>(
   });
 }
 
-/** Asks one voter for its subnets and for the addresses of all nodes. */
+/**
+ * Finds the joining nodes that are outside the voters' subnet, by asking one voter for its subnets and for the
+ * addresses of all nodes.
+ */
 async function outsideSubnet(ask: Ask, { paths, joiners }: PathQuery): Promise<PathResult["outside"]> {
   const voters = [...new Map(paths.map((path) => [path.to, path.configured ?? path.address]))]
     .filter(([name]) => joiners.every((node) => node.name !== name));

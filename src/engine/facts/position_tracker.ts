@@ -26,18 +26,24 @@ const SEARCH_RETRIES = 5;
 interface Tracked {
   /** The observation with its rollback, if there is one. */
   readonly seen: Observation;
-  /** The stored object, if nothing has to be written. */
+  /** The updated record. It is the same object as the stored record if nothing has to be written. */
   readonly record: PositionRecord | undefined;
 }
 
-/** For a single check that stores nothing. `memory` must have been read before it began: another run may record a later position. */
+/**
+ * Adds any rollback to the observation of a single check, and stores nothing. `memory` must have been read before that
+ * check began, because another run may record a later position.
+ */
 export const withRollback = async (view: View, seen: Observation, memory: Memory): Promise<Observation> =>
   (await new PositionTracker(view).track(seen, memory)).seen;
 
 export class PositionTracker {
-  /** When this run last recorded a position, by the monotonic clock. Cached facts from before that may be behind it. */
+  /**
+   * When this run last recorded a position, by the monotonic clock. Facts that were cached before then may show an
+   * earlier position.
+   */
   #recordedAt = -Infinity;
-  /** A search that has failed is left to the next run, so that it delays a repair only once. */
+  /** Set after a log search has failed. Only the next run repeats the search, so that it delays a repair only once. */
   #isSearchPostponed = false;
 
   readonly #finder: LaterHistoryFinder;
@@ -69,7 +75,8 @@ export class PositionTracker {
     const isInDoubt = clusterObjections({ target, seen, memory, judge: service, wallMs }).length > 0;
     if (isInDoubt && clusterId !== stored?.clusterId && !wasRestoredByHand(seen.nodes)) return stored;
 
-    // The nodes of a read-only service get no mark.
+    // Quorate writes no mark on the nodes of a read-only service, so there `accept-rollback` resets the manager's
+    // record directly.
     const isAcceptedHere = request?.do === "acceptRollback" && target.policy.readOnly !== undefined;
     const startsOver = stored === undefined || isAcceptedHere || isSuperseded(stored, seen);
     const earlierIds = stored && withClusterId(stored, clusterId).earlierIds;
@@ -89,7 +96,8 @@ export class PositionTracker {
     const { failedSearches = 0, ...next } = withClusterId(record, clusterId);
     const inLogs = await rollbackInLogs(this.view, record, reading, wallMs);
     if (typeof inLogs === "object") return { ...next, rollback: inLogs };
-    // Hosts that have just booted from an image are slow, and a later position would hide their rollback for good.
+    // Keep the recorded position, and search again in the next run. Hosts that have just booted from an image are slow
+    // to answer, and recording a later position would hide their rollback permanently.
     if (inLogs === "unanswered" && failedSearches < SEARCH_RETRIES) {
       this.#isSearchPostponed = true;
       return { ...record, failedSearches: failedSearches + 1 };

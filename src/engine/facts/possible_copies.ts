@@ -15,7 +15,7 @@ import { quote } from "../../playbook/dsl/render.ts";
 import { canonicalIp } from "../../playbook/formats/ip_address.ts";
 import type { Asks } from "../../playbook/contract/plugin.ts";
 
-/** A test of a silent address waits for two timeouts, so its result is reused for this long. */
+/** Testing an address that does not answer takes two timeouts, so the result is reused for this long. */
 const RESULT_MS = 30_000;
 const ADDRESSES_TIMEOUT_MS = 5_000;
 
@@ -27,7 +27,7 @@ export class CopyFinder {
 
   constructor(readonly run: ServiceRun) {}
 
-  /** Whether any data has moved, or an earlier finding may have ended. */
+  /** Whether `find` has anything to do: some data has moved, or an earlier finding may no longer apply. */
   hasWork(seen: Observation): boolean {
     const { service, target } = this.run;
     return this.#results.size > 0 || movedData(service, target.nodes, seen).length > 0;
@@ -58,13 +58,14 @@ export class CopyFinder {
 
   async #test(seen: Observation, moved: MovedData): Promise<Result> {
     if (isOnOwnHost(moved) || await this.#leadsToOwnHost(seen, moved)) return "ownHost";
-    // Without a quorum, another machine is not started whatever the test shows, and an outage must not wait for it.
+    // Skip the test, so that it does not prolong the outage. Without a quorum, Quorate does not start the data on
+    // another machine, whatever the result.
     if (seen.state !== "held" && moved.machine === "other") return "untested";
     if (this.#isTakenByOtherNode(seen, moved)) return "silent";
     return await testRecordedAddress(this.run, seen, moved.node, this.#endpointsOf(moved));
   }
 
-  /** The node has a recorded address, or one that a recorded name resolves to. */
+  /** Whether the node has one of the member's recorded addresses, or an address to which a recorded name resolves. */
   async #leadsToOwnHost(seen: Observation, moved: MovedData): Promise<boolean> {
     const { service, target, outside } = this.run;
     const ask = (node: HostNode, question: string): Promise<Asks | undefined> | undefined =>
@@ -81,7 +82,10 @@ export class CopyFinder {
     return (readHostAddresses({ ...own, ...resolved }).addresses?.named.length ?? 0) > 0;
   }
 
-  /** Another node of the config has the recorded address now, and its check shows that it is not this member. */
+  /**
+   * Whether another node of the config now has the recorded address, and its check shows that it does not run this
+   * member.
+   */
   #isTakenByOtherNode(seen: Observation, { recordedHosts, identity }: MovedData): boolean {
     return this.run.target.nodes.some(({ name, address }) => {
       const facts = seen.nodes[name];

@@ -10,10 +10,13 @@ import type { Observation } from "../../model/observation.ts";
 import type { ServiceRun } from "../outside.ts";
 import { resultsOf } from "./network_paths.ts";
 
-/** Three nodes include a healthy voter, if there is one, and a node beside the one in question. */
+/** The test runs from at most this many nodes: the node in question, and then healthy members or other desired nodes. */
 const MOST_SOURCES = 3;
 
-/** `near` is a node of the config, whose own address the recorded one is not. A member without endpoints is `silent`. */
+/**
+ * Tests whether anything answers at `peerUrls`. `near` is the first node to test from, and must not have that address
+ * itself. The result is `silent` if the URLs contain no usable endpoint.
+ */
 export async function testRecordedAddress(
   { service, target, outside }: ServiceRun,
   seen: Observation,

@@ -1,6 +1,6 @@
 /**
- * Checks nodes in parallel, and asks the other members about nodes that answer late. A host that they report as dead is
- * not waited for, but its answer still counts if it arrives.
+ * Checks nodes in parallel, and asks the other members about nodes that answer late. If they report a node's member as
+ * dead, the check stops waiting for that node, but still uses its answer if one arrives.
  *
  * @module
  */
@@ -26,7 +26,7 @@ interface RefreshOptions {
   readonly fullTimeout?: boolean;
 }
 
-/** The members about which one refresh may ask their peers, and the answers so far by member id. */
+/** The members about which one refresh may ask the healthy voters, and the answers so far, by member id. */
 interface PeerQuestion {
   readonly concerns: (member: Member) => boolean;
   readonly maxAgeMs: number;
@@ -35,7 +35,7 @@ interface PeerQuestion {
 
 /** A check of a node that is in progress. */
 interface PendingCheck {
-  /** The epoch of the cache in which it began. */
+  /** The epoch of the cache in which the check began. */
   readonly epoch: number;
   readonly fullTimeout: boolean;
   readonly done: Promise<void>;
@@ -48,7 +48,7 @@ export class Refresher {
 
   constructor(readonly run: ServiceRun, readonly current: CurrentObservation) {}
 
-  /** These nodes of the config. */
+  /** The nodes of the config that have these names. */
   hosts(names: Iterable<string>): readonly HostNode[] {
     const asked = new Set(names);
     return this.run.target.nodes.filter((node) => asked.has(node.name));
@@ -59,7 +59,10 @@ export class Refresher {
     return { names: [...this.#silent.keys()], answered: Promise.all(this.#silent.values()) };
   }
 
-  /** Checks these nodes in parallel. If a minority is slow, the other members are asked about it meanwhile. */
+  /**
+   * Checks these nodes in parallel. If a minority of them is slow, the other members are asked about the slow nodes
+   * meanwhile.
+   */
   async refresh(
     nodes: readonly HostNode[],
     { maxAgeMs, strangers = true, skipDeadHosts = false, fullTimeout = false }: RefreshOptions,
@@ -91,10 +94,11 @@ export class Refresher {
       if (skipDeadHosts && await Promise.race([allAnswered.then(() => false), provenDead])) {
         this.hosts(waiting).forEach((node) => this.#stopWaitingFor(node));
       } else {
-        // An error of the question is thrown only if its answer is needed.
+        // Avoid an unhandled rejection. An error of this query is thrown only where its answer is awaited.
         provenDead.catch(() => {});
         await allAnswered;
-        // A "no" takes a timeout, and adds nothing if the late nodes have shown the health of their members.
+        // The peers need a full timeout to answer "no", so wait for them only if the late nodes have not shown their
+        // members' health.
         if (this.#needsPeers(question)) await asked;
       }
     }
@@ -124,7 +128,10 @@ export class Refresher {
     return seen.state !== "held" || toAskPeers(seen).some(concerns);
   }
 
-  /** In a busy cluster, no two checks show the same index. A member lags only if it does not reach what the leader had earlier. */
+  /**
+   * Checks the members that seem to lag behind the leader again. In a busy cluster the index changes between any two
+   * checks, so a member lags only if it does not reach the leader's earlier index.
+   */
   async #recheckLagging(): Promise<void> {
     if (!this.current.cache.current.some(({ facts }) => facts.view?.storageProof === "index")) return;
     for (const pauseMs of LAG_PAUSES_MS) {
@@ -138,11 +145,12 @@ export class Refresher {
   }
 
   async #check(node: HostNode): Promise<void> {
-    // Its earlier check is still waiting for an answer.
+    // The node's earlier check is still waiting for an answer.
     if (this.#silent.has(node.name)) return this.current.cache.beginCheck(node.name)(stillSilent(node));
     const givenUp = this.#isGivenUp(node.name);
     const done = this.#startCheck(node);
-    // No step waits for this host. It may be back, though, so a verdict about the whole cluster does wait.
+    // Steps do not wait for a host whose member is reported dead. A verdict about the whole cluster does wait later,
+    // because the host may be back.
     if (givenUp) this.#stopWaitingFor(node);
     else await done;
   }
@@ -169,7 +177,10 @@ export class Refresher {
     return done;
   }
 
-  /** S4: the host was unreachable before, and the peers report its member as dead. Each refresh asks them again. */
+  /**
+   * Whether to stop waiting for this host: it was unreachable before, and the peers report its member as dead (S4).
+   * Each refresh asks the peers again.
+   */
   #isGivenUp(name: string): boolean {
     const { cache } = this.current;
     if (cache.reached(name) !== false || !cache.knowsHost(name, Infinity)) return false;
@@ -179,7 +190,7 @@ export class Refresher {
       this.current.peers[member.id] === "no";
   }
 
-  /** S4, S5: each of these nodes has a member, and no member in the quorum gets an answer from it. */
+  /** Whether each of these nodes has a member that no member in the quorum gets an answer from (S4, S5). */
   #areDead(nodes: ReadonlySet<string>, question: PeerQuestion): boolean {
     const seen = this.current.without(nodes, Object.fromEntries(question.answers));
     return seen.state === "held" &&
@@ -195,7 +206,10 @@ export class Refresher {
     this.current.cache.beginCheck(name)(stillSilent(node));
   }
 
-  /** For some services, one node reads the member list for all. If that node is silent, another one reads it. */
+  /**
+   * Builds an observation without the `silent` nodes. For some services one node reads the member list for all, so if
+   * that node is silent, another node reads the list.
+   */
   async #observeWithout(silent: ReadonlySet<string>): Promise<Observation> {
     const seen = this.current.without(silent, {});
     if (seen.state === "held") return seen;

@@ -12,7 +12,10 @@ import { votesByItself, type Written } from "../../playbook/dsl/effect_traits.ts
 import type { FactName, Probe } from "../../playbook/dsl/probe.ts";
 import type { Where } from "../../playbook/dsl/where.ts";
 
-/** All nodes that are involved in the change; or the listed ones, and one voter that reads the member list. */
+/**
+ * What a query depends on: all nodes that are involved in the change, or only the listed nodes and one voter that reads
+ * the member list.
+ */
 export type Scope = "all" | {
   /** The nodes whose members' health is needed. A step on any node can make that stale. */
   readonly service: readonly string[];
@@ -25,7 +28,7 @@ export type Scope = "all" | {
 /** Only the member list is needed. */
 const MEMBER_LIST = { service: [], host: [], files: [] } as const;
 
-/** The voters that do not lead. */
+/** The scope that covers the health of all voters except the leader. */
 export const followers = (seen: Observation): Scope => ({
   ...MEMBER_LIST,
   service: seen.members.flatMap((member) =>
@@ -87,8 +90,8 @@ function scopeOfFact(fact: FactName, of: Subject, seen: Observation): Scope {
       // If the member is on no node of the config, only the other members know its health.
       return node === undefined ? "all" : { ...MEMBER_LIST, service: [node] };
     case "caughtUp": {
-      // Both indexes must come from the same check. If the leader's node is unreachable, the other voters stand in
-      // (`observe.ts`).
+      // The learner's index and the leader's index must come from the same check. If the leader's node is unreachable,
+      // the other voters' indexes are used (`observe.ts`).
       const voters = seen.members.filter((member) =>
         member.role === "voter" && seen.nodes[member.node ?? ""]?.reached === true
       );

@@ -1,6 +1,7 @@
 /**
- * Asks the service about the free-form settings of the config before a change writes them. A setting that the service ignores would
- * restart every member for nothing. If the service rejects a value, the refusal names the config, not the node.
+ * Tests the config's free-form settings with the service before a change writes them. A setting that the service
+ * ignores would restart every member for nothing. If the service rejects a value, the refusal blames the config, not
+ * the node.
  *
  * @module
  */
@@ -52,7 +53,10 @@ function writtenBy(
   });
 }
 
-/** Before the first step. A repair is not delayed for this, and a node may join with a setting that does nothing. */
+/**
+ * Tests the settings before the first step of a change. The test never delays a repair, and an ignored setting does not
+ * block a join.
+ */
 export async function testSettings(
   run: ServiceRun,
   change: Change,
@@ -133,7 +137,7 @@ const withoutSecrets = (text: string, settings: Settings): string =>
     text,
   );
 
-/** It names no node, so it is reported once for all members. */
+/** A refusal that blames these keys of the config. It names no node, so it is reported once for all members. */
 const inConfig = (keys: readonly string[], evidence: string, unblock: string): Refusal => ({
   rule: "S12",
   evidence,
@@ -143,8 +147,8 @@ const inConfig = (keys: readonly string[], evidence: string, unblock: string): R
 });
 
 /**
- * After a node has refused to start the service: the refusal that names the config, if that is the cause. A running member proves it
- * by passing the same test without the new settings.
+ * After a failed preflight on a node: returns a refusal that blames the config's settings, if they are the cause. That
+ * is proven if a running member passes the same test without the new settings.
  */
 export async function causeInConfig(
   run: ServiceRun,
@@ -176,7 +180,7 @@ async function causeAmong(
   const test = (to: Settings): string =>
     renderCommand(restartPreflightCommand(placed, node, seen, { settings: to }), () => "");
   const others = Object.fromEntries(Object.entries(change.settings).filter(([key]) => !(key in settings)));
-  // Without a test start, the settings were not the reason.
+  // If the preflight is the same with and without the new settings, they cannot be the cause.
   if (test(others) === test(change.settings)) return undefined;
   const reply = await run.outside.fleet.run(node.name, preambleFor(test(others), placed) + test(others), {
     timeoutMs: TIMEOUT_MS,

@@ -23,15 +23,18 @@ interface WithStability {
 }
 
 interface Situation {
-  /** This run has changed something. */
+  /** True if this run has changed something. */
   readonly isWorking: boolean;
-  /** A change is due that does not depend on the count (S30). It does not wait for the logs. */
+  /**
+   * Whether a change is due that does not depend on the number of elections and exits (S30). Such a change does not
+   * wait for the logs to be read.
+   */
   isUrgent(): boolean;
 }
 
-/** Counts after each check of one run. */
+/** Counts the elections and exits after each check of one run. */
 export class StabilityCounter {
-  /** The count of an earlier check, whose logs are read beside a repair. */
+  /** The pending count of an earlier check, whose logs are being read in parallel with a repair. */
   #postponed: Promise<Counted> | undefined;
 
   constructor(readonly view: View) {}
@@ -39,7 +42,7 @@ export class StabilityCounter {
   async count(seen: Observation, memory: Memory, situation: Situation): Promise<WithStability> {
     const { run } = this.view;
     const { isWorking, isUrgent } = situation;
-    // The check that follows the locks still precedes the repair.
+    // The urgent repair has not begun yet, as in the check after taking the locks, so keep postponing the count.
     if (this.#postponed !== undefined && !isWorking && isUrgent()) return this.#asStored(seen, memory);
     const earlier = await this.#takePostponed();
     const stored = earlier?.counters ?? memory.counters;
@@ -49,7 +52,7 @@ export class StabilityCounter {
     const logs = sinceMs === undefined ? undefined : readLogs(run, seen, sinceMs, wallMs);
     if (logs !== undefined && earlier === undefined && isUrgent()) {
       this.#postponed = logs.then((logged) => countDisturbances(check, logged));
-      // Its error is thrown where the result is taken.
+      // Avoid an unhandled rejection. An error is thrown where the count is awaited.
       this.#postponed.catch(() => {});
       return this.#asStored(seen, memory);
     }
@@ -58,14 +61,17 @@ export class StabilityCounter {
     return this.#include(seen, { ...counted.stability, added }, withCounters(memory, counted));
   }
 
-  /** At the end of a run: adds a postponed count that no later check has taken. */
+  /** At the end of a run: adds a postponed count to the memory, unless a later check has already done so. */
   async finish(memory: Memory): Promise<Memory> {
     const counted = await this.#takePostponed();
     if (counted !== undefined) this.view.run.outside.onLateDisturbances?.(counted.stability.added);
     return withCounters(memory, counted);
   }
 
-  /** Until the postponed count is taken, a service that was unstable stays so. */
+  /**
+   * Uses the stability from the stored memory, so that an unstable service stays unstable until the postponed count is
+   * ready.
+   */
   #asStored(seen: Observation, memory: Memory): WithStability {
     const wallMs = this.view.run.outside.clock.wall();
     return this.#include(seen, stabilityOf(memory.counters?.recent ?? [], [], wallMs), memory);

@@ -1,7 +1,8 @@
 /**
- * Repeats a node check that finds the data in doubt. A check is not atomic: one that overlaps with a deletion sees a part of the
- * files, or loses the directory between two questions. That looks like damage, or like a disk that is not mounted. A check
- * during which the process exits has neither its answers nor its last error.
+ * Repeats a node check whose result about the data is doubtful, because a check is not atomic. If it overlaps with a
+ * deletion, it sees only some of the files, or the directory disappears between two queries. That looks like damage, or
+ * like an unmounted disk. If the process exits during a check, the check has neither the member's answers nor its last
+ * error.
  *
  * @module
  */
@@ -14,12 +15,12 @@ const MOST_REPEATS = 10;
 
 export interface Reading {
   readonly facts: NodeFacts;
-  /** Decodes the answers behind the facts. */
+  /** Decodes the raw answers from which the facts were derived. */
   asks(): Asks | undefined;
 }
 
 export class StableReadings {
-  /** The last doubtful reading by key, so that a lasting fault is repeated only once. */
+  /** The last doubtful reading for each key, so that a lasting fault causes only one extra check. */
   readonly #last = new Map<string, string | undefined>();
 
   constructor(readonly clock: Pick<Clock, "sleep">) {}
@@ -39,7 +40,7 @@ export class StableReadings {
   }
 }
 
-/** Only a member that does not serve needs its answers decoded again. */
+/** Whether the process exited during the check. The raw answers are decoded only for a member that does not serve. */
 const hasMissedExit = ({ facts, asks }: Reading): boolean =>
   facts.process === "yes" && facts.view?.local !== "yes" && asks()?.exited !== undefined;
 

@@ -28,13 +28,13 @@ import { CopyFinder } from "./possible_copies.ts";
 
 /** Facts that are older than this are read again before a decision. */
 const FRESH_MS = 5_000;
-/** The same limit before a step that cannot be undone. */
+/** The maximum age of facts before a step that cannot be undone. */
 export const JUST_NOW_MS = 2_000;
 /** A check that ended this recently is not repeated. */
 const AT_ONCE_MS = 100;
 /**
  * S24: an answer may be unknown for this long, as during an election, before the change stops. On a busy fleet one
- * check can take that long, so there is also a least number of checks.
+ * check can take that long, so there is also a minimum number of checks.
  */
 const UNKNOWN_PATIENCE_MS = 8_000;
 const UNKNOWN_CHECKS = 3;
@@ -42,7 +42,7 @@ const ANSWER_TIMEOUT_MS = 15_000;
 const POLL_MS = 100;
 const POLL_GROWTH = 1.3;
 const LONGEST_POLL_MS = 1_000;
-/** A long wait pauses for this share of its time instead, until the next check of all nodes is due. */
+/** A long wait pauses for this fraction of the time waited so far, but only until the next check of all nodes is due. */
 const LONG_WAIT_SHARE = 0.1;
 /** Whatever a run waits for, it checks the whole service at this interval. */
 export const WHOLE_CHECK_MS = 3_000;
@@ -68,9 +68,9 @@ export class View {
   }
 
   /**
-   * Checks every host of the config whose facts are stale. If members name different leaders, it checks again: an
-   * election ends, but two clusters stay. `skipDeadHosts`: a silent host counts as unreachable as soon as all members in the
-   * quorum report its member as dead.
+   * Checks every host of the config whose facts are stale. If members name different leaders, it checks again, because
+   * that is temporary in an election, but permanent with two clusters. `skipDeadHosts`: a silent host counts as
+   * unreachable as soon as all members in the quorum report its member as dead.
    */
   async observe(skipDeadHosts = false): Promise<Observation> {
     let seen = await this.#observeOnce(skipDeadHosts);
@@ -115,7 +115,7 @@ export class View {
     const before = this.#current.now;
     if (!this.#copyFinder.hasWork(before)) return before;
     this.#current.copies = await this.#copyFinder.find(before);
-    // A member that has turned out to be on none of the nodes has no health yet.
+    // The test may have shown that a member is on none of the nodes. Only its peers can then report its health.
     await this.#refresher.askAboutStrangers(JUST_NOW_MS);
     return this.#current.now;
   }
@@ -127,8 +127,8 @@ export class View {
   }
 
   /**
-   * Waits for the hosts that an earlier check has left out, and returns the full observation. Undefined if there are
-   * none. `fullTimeout`: the run will end with this result, so unreachable hosts are tried once more.
+   * Waits for the hosts that an earlier check has skipped, and returns the full observation. Undefined if none was
+   * skipped. `fullTimeout`: the run will end with this result, so unreachable hosts are tried once more.
    */
   awaited(fullTimeout = false): Promise<Observation> | undefined {
     const { names, answered } = this.#refresher.skipped;
@@ -155,8 +155,9 @@ export class View {
     if (scope === "all") return await this.#seeAll([], maxAgeMs, alsoWritten);
     const named = [...scope.service, ...scope.host, ...scope.files.map(({ node }) => node)];
     const reader = this.#chooseReader(scope.service);
-    // Before the first quorum of this run there is no member list to read, and a host alone knows its processes and data. So a node
-    // can start without a check of the nodes that wait for it. If a quorum was seen and is gone, all nodes are checked.
+    // Before this run has seen a quorum, there is no member list to read, and a host's processes and data need only
+    // that host. So a node can be started without checking the other nodes. If a quorum was seen and is now gone, all
+    // nodes are checked.
     const needsNoList = this.#current.lastMembers === undefined && scope.service.length === 0 &&
       named.length > 0;
     if (reader === undefined && !needsNoList) return await this.#seeAll(named, maxAgeMs, alsoWritten);
@@ -170,7 +171,8 @@ export class View {
     await this.#refresher.refresh(this.#refresher.hosts(stale), { maxAgeMs, strangers: false });
     const seen = this.#current.now;
     if (reader === undefined) return seen;
-    // S2: the reader may have lost the quorum, or have been removed. Its list then proves nothing.
+    // S2: the member that read the list may have lost the quorum, or may have been removed. Its list then proves
+    // nothing.
     const view = seen.nodes[reader]?.view;
     const isTrusted = view !== undefined && hasTrustedList(view) && seen.state === "held" &&
       seen.conflicts.length === 0;
@@ -193,14 +195,17 @@ export class View {
       await this.#refresher.refresh(stale, { maxAgeMs });
     }
     const seen = this.#current.now;
-    // A step in another lane may have made some of the facts obsolete meanwhile.
+    // A step that runs in parallel may have made some of the facts stale meanwhile.
     if (isNew && this.#votingNodes().every((node) => node in seen.nodes)) {
       for (const listener of this.#listeners) listener(seen, clock.now() - startedAt);
     }
     return seen;
   }
 
-  /** Until the result is disposed, `listener` gets each check of all members that `see` makes, and its duration. */
+  /**
+   * Calls `listener` with each check of all members that `see` makes, and with its duration, until the returned value
+   * is disposed.
+   */
   onWholeCheck(listener: (seen: Observation, ms: number) => void): Disposable {
     this.#listeners.add(listener);
     return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
@@ -216,7 +221,8 @@ export class View {
     const node = memberById(this.newest, member)?.node;
     // If its host is silent, the only evidence comes from the other members, so all of them are checked again.
     if (node === undefined || this.#cache.reached(node) !== true) return this.invalidate();
-    // A slow host may have read long before it answered.
+    // Check the host again unless its facts are very recent. A slow host may have read its facts long before its answer
+    // arrived.
     if (!this.#cache.hasAnswered(node, AT_ONCE_MS) || this.#cache.age(node) > JUST_NOW_MS) {
       this.#cache.recheck(node);
     }
@@ -241,23 +247,23 @@ export class View {
     this.invalidate();
   }
 
-  /** Every observation includes these findings, until others replace them. Returns the current one. */
+  /** Adds these findings to every later observation, until other findings replace them. Returns the current observation. */
   include(inspection: Included): Observation {
     this.#current.inspection = inspection;
     return this.#current.now;
   }
 
-  /** Every observation shows whether the service is unstable, as of this count. */
+  /** Makes every later observation show whether the service is unstable, according to this count. */
   includeStability(stability: Stability): void {
     this.#current.stability = stability;
   }
 
-  /** Every observation shows these findings of S32, and no others. */
+  /** Replaces the findings about a rollback (S32) in every later observation. */
   includeHistory(history: HistoryFindings): void {
     this.#current.history = history;
   }
 
-  /** When the check began that has given the cached facts of this node, by the monotonic clock. */
+  /** When the check that produced this node's cached facts began, on the monotonic clock. */
   checkBeganAt(node: string): number {
     return this.#cache.known.find(({ facts }) => facts.node === node)?.at ?? -Infinity;
   }
@@ -308,7 +314,7 @@ export class View {
         const untilWholeCheckMs = wholeCheckAt + WHOLE_CHECK_MS - clock.now();
         const longPauseMs = Math.min((clock.now() - startedAt) * LONG_WAIT_SHARE, untilWholeCheckMs);
         await clock.sleep(Math.max(pauseMs, Math.ceil(longPauseMs)));
-        // Checks load the very members that are waited for.
+        // Poll less and less often, because checks put load on the members that the step waits for.
         pauseMs = Math.min(pauseMs * POLL_GROWTH, LONGEST_POLL_MS);
       }
 

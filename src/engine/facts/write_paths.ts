@@ -12,11 +12,14 @@ import { combinedResult, type PacketResult, testPackets, testSegments } from "./
 export interface WritePathQuery {
   /** Paths to peer ports. */
   readonly paths: readonly Path[];
-  /** Those that a planned stop may rely on. They get a test over TCP even if nothing suggests a loss. */
+  /** The paths that a planned stop may rely on. They are tested over TCP even if nothing suggests a loss. */
   readonly toProve: readonly Path[];
 }
 
-/** Each list has at most one path from one node to another. */
+/**
+ * The paths that lose large packets, and those without a result. Each list has at most one path for each ordered pair
+ * of nodes.
+ */
 export interface WritePaths {
   readonly lossy: readonly BlockedPath[];
   readonly unproven: readonly Path[];
@@ -27,13 +30,16 @@ export type PathTest = readonly [Path, PacketResult];
 const pairOf = ({ from, to }: Path): string => `${from} ${to}`;
 const routeOf = (path: Path): string => `${pairOf(path)} ${path.address}`;
 
-/** UDP and ICMP disturb no service, but many firewalls drop them, and a fault may affect only TCP. */
+/**
+ * Tests the paths with UDP and ICMP first, which disturb no service. It also uses TCP, because many firewalls drop
+ * those protocols, and a fault may affect only TCP.
+ */
 export async function testWritePaths(
   fleet: Fleet,
   service: Service,
   { paths, toProve }: WritePathQuery,
 ): Promise<WritePaths> {
-  // The first path of each route stands for all its ports.
+  // Test only the first path between each pair of nodes, because the result applies to all ports.
   const routes = [...new Map(paths.toReversed().map((path) => [routeOf(path), path])).values()].reverse();
   const probed = await testPackets(fleet, service, routes, paths);
   const tests = routes.map((path, index): PathTest => [path, probed[index]?.fullSize.state ?? "unknown"]);
@@ -42,7 +48,8 @@ export async function testWritePaths(
     const results = await testSegments(fleet, service, due);
     tests.push(...due.map((path, index): PathTest => [path, results[index] ?? "unknown"]));
   };
-  // A plugin that declares no ports may not expect connections, so it gets them only if nothing else has answered.
+  // If the plugin declares no ports, its service may not expect test connections. So use TCP only where UDP and ICMP
+  // gave no result.
   await sendSegments(service.ports === undefined ? ["unknown"] : ["unknown", "ok"]);
   // Paths that still have no result get a second attempt.
   await sendSegments(["unknown"]);
@@ -54,7 +61,7 @@ function resultOfRoute(path: Path, tests: readonly PathTest[]): PacketResult {
   return combinedResult(results);
 }
 
-/** A member with several addresses needs only one that works. */
+/** Summarizes the results of the tests. A member with several addresses needs only one address that works. */
 export function writePathsOf(tests: readonly PathTest[], toProve: readonly Path[]): WritePaths {
   const lossy: BlockedPath[] = [];
   const unproven: Path[] = [];

@@ -8,12 +8,12 @@ import { type Step, titleOf } from "../../playbook/dsl/step.ts";
 import { type ChangeEnd, runSteps } from "./runner.ts";
 import type { Execution } from "./step_context.ts";
 
-/** How events name a change. `cures`: the alarm that it ends. */
+/** How events name a change. `cures` is the alarm that the change clears. */
 interface Named extends NamedChange {
   readonly cures?: string;
 }
 
-/** Returns the function that reports the completion. */
+/** Reports the start of a change, and returns a function that reports its completion. */
 export function reportStart(
   { run: { outside: { clock } }, emit }: Pick<Execution, "run" | "emit">,
   change: Named,

@@ -17,7 +17,8 @@ import { lastLines } from "./step_context.ts";
 export function failureOf(command: InputCommand, reply: Reply, output: string): Failure {
   const { on, text } = reply.of ?? command;
   const origin = { on, command: text, cause: reply.kind };
-  // An error of the management node's own disk is the whole reason, and alerts have no room for further output.
+  // If the management node's own disk has failed, report only that error, because alerts have no room for further
+  // output.
   if (reply.kind === "exited" && reply.here !== undefined && output !== "") {
     return { ...origin, what: output, next: reply.here };
   }
@@ -52,7 +53,10 @@ export function outputOf(reply: Reply): string {
   return lastLines(reply.stdout, reply.stderr);
 }
 
-/** A failed start prints the end of the service's log. Its fatal line is enough, and long lines are shortened. */
+/**
+ * Shortens a command's output. For a failed start, which prints the end of the service's log, it keeps only the fatal
+ * line. Long lines are cut.
+ */
 export function excerptOf(service: Service, effect: Effect, output: string): string {
   if (effect.does !== "starts" && effect.does !== "restarts") return output;
   const fatal = service.fatalLine?.(output)?.line;

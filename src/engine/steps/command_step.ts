@@ -46,7 +46,7 @@ type AttemptEnd = StepEnd | "tryAgain";
 
 /** The sessions that hold the locks of the nodes on which a step runs. */
 interface Sessions {
-  /** Undefined: the step runs on the management node. */
+  /** The session on the step's own node. Undefined if the step runs on the management node. */
   readonly own: Session | undefined;
   readonly alongside: readonly (readonly [Session, InputCommand])[];
 }
@@ -120,13 +120,17 @@ class CommandStep {
   }
 
   #onAlreadyDone(why: string): StepEnd {
-    // An earlier attempt has done it, although its reply did not say so.
+    // The guard shows that the work is done. If this step has sent its command before, it succeeded although the reply
+    // did not say so.
     if (this.#sent !== undefined) return this.#done();
     this.execution.emit({ event: "stepSkipped", step: this.name, why });
     return { kind: "skipped", why };
   }
 
-  /** S24: facts are unknown during an election. A step that expects one waits for its end. */
+  /**
+   * Handles a refusal by the rules. Facts are unknown during an election (S24), so a step that expects an election
+   * waits for it to end.
+   */
   async #onRefused(end: Extract<StepEnd, { kind: "refused" }>): Promise<AttemptEnd> {
     const { retry, effect } = this.step;
     const awaitsElection = end.refusal.rule === "S24" && retry?.unserved === true &&
@@ -215,11 +219,13 @@ class CommandStep {
     const output = outputOf(reply);
     const failure = failureOf(sent, reply, excerptOf(service, effect, output));
     const failed: StepEnd = { kind: "failed", failure };
-    // The members may serve again by now, and must not all be interrupted a second time.
+    // Do not retry a step that affects all members at once. They may be serving again, and must not all be interrupted
+    // a second time.
     if (isJoint(effect)) return failed;
-    // A second installation would delete the former files, which the failed one has restored.
+    // Do not retry: a second installation would delete the former certificate files, which the failed attempt has
+    // restored.
     if (writesCertificates(effect)) return failed;
-    // Provisioning has had its whole time limit, and no repair runs meanwhile.
+    // Do not retry: provisioning has already had its full time limit, and it blocks all repairs while it runs.
     if (effect.does === "provisions") return { kind: "failed", failure: provisionFailure(service, failure) };
     if (reply.kind === "lost" || reply.kind === "timedOut") {
       return await this.#afterLostReply(sent.on, reply, failed);
@@ -227,21 +233,22 @@ class CommandStep {
 
     if (retry === undefined || this.#elapsedMs > retry.forMs) return failed;
     if (retry.when !== undefined && !output.includes(retry.when)) return failed;
-    // A run that has to end leaves the retry to the next run. A failure would undo the whole change.
+    // If the run has to end, leave the retry to the next run. Reporting a failure instead would undo the whole change.
     const early = earlyEnd(execution);
     if (early !== undefined) return early;
     execution.emit({ event: "stepWaiting", step: this.name, why: output.split("\n").at(-1) ?? "" });
     return await this.#retryAfter(retry.everyMs);
   }
 
-  /** S13: it is unknown whether the command has run. The guard of the next attempt finds that out. */
+  /** Handles a lost reply. It is unknown whether the command has run, so the guard of the next attempt decides (S13). */
   async #afterLostReply(on: string, reply: Reply, failed: StepEnd): Promise<AttemptEnd> {
     const { view, run: { service, target, outside } } = this.execution;
     // A command that hung until its timeout is repeated at most once.
     this.#lostReplies += reply.kind === "lost" ? 1 : LOST_TRIES - 1;
     if (this.#lostReplies >= LOST_TRIES) {
       if (this.step.effect.does !== "starts") return failed;
-      // The start may still succeed, but a failure would remove the joining member.
+      // Report an interruption, not a failure. The start may still succeed, and a failure would remove the joining
+      // member.
       const { unit } = placedAt(service, target.nodes, on);
       return { kind: "interrupted", why: `Quorate cannot check on ${on} whether ${unit} is up` };
     }
@@ -252,7 +259,7 @@ class CommandStep {
     return "tryAgain";
   }
 
-  /** Work on a host in maintenance is never repeated. */
+  /** Ends a step that has sent a reboot or an operator's command. Such work is never repeated. */
   #afterHostWork(sent: SentCommand, reply: Reply, isReboot: boolean): StepEnd {
     if (reply.kind !== "timedOut" && maybeRebooting(reply)) return this.#done();
     // The output of an operator's command is printed separately, and is not journaled.
@@ -277,7 +284,10 @@ class CommandStep {
     return "tryAgain";
   }
 
-  /** Reports the success. Only a test or a certificate has a result in its output; other steps show their notes. */
+  /**
+   * Reports that the step has succeeded. `output` is shown only for tests and certificates, whose result it contains.
+   * Other steps show their `notes`.
+   */
   #done(output = "", notes?: string): StepEnd {
     const { execution, step } = this;
     const ms = this.#elapsedMs;
@@ -299,7 +309,10 @@ class CommandStep {
   }
 }
 
-/** Returns the end of the step if one of its nodes cannot be locked. */
+/**
+ * Opens the sessions that hold the locks of the step's nodes. Returns the step's result instead if a node cannot be
+ * locked.
+ */
 async function openSessions(execution: Execution, ready: Ready): Promise<Sessions | StepEnd> {
   const own = ready.on === "management" ? undefined : await sessionOn(execution, ready.on);
   if (own !== undefined && "kind" in own) return own;
@@ -330,7 +343,10 @@ function appliedEffectOf(
   return { effect, on, succeeded: true, proven: proves && !mayPrune(run, view.newest, effect), record };
 }
 
-/** So much data may be set aside now that some is due for pruning. Only a check shows that. */
+/**
+ * Whether this effect may leave more set-aside directories than `policy.backup.keep`. The node must then be checked to
+ * see whether pruning is due.
+ */
 function mayPrune(
   { target: { policy: { backup } } }: ServiceRun,
   seen: Observation,
@@ -340,7 +356,7 @@ function mayPrune(
     (seen.nodes[effect.node]?.aside.length ?? Infinity) >= backup.keep;
 }
 
-/** What a command reports of its own decisions, in lines that begin with `note: `. */
+/** Extracts the lines that begin with `note: `, in which a command reports its own decisions. */
 const notesIn = (reply: Reply): string | undefined =>
   reply.kind === "exited"
     ? new TextDecoder().decode(reply.stdout).match(/(?<=^note: ).+/gm)?.join("\n")

@@ -12,7 +12,7 @@ import type { SnapshotFile } from "../../model/store.ts";
 import { reasonOf } from "../../state/state_error.ts";
 import type { Progress } from "./progress.ts";
 
-/** Keeps the file only if the checksums match, and then deletes it on the node. */
+/** Downloads the file, keeps it only if the checksums match, and then deletes it on the node. */
 export async function fetchFile(
   { target, outside }: ServiceRun,
   session: Session,

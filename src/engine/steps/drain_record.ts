@@ -19,7 +19,7 @@ export class DrainRecord {
 
   constructor(readonly execution: Execution, readonly steps: readonly Step[]) {}
 
-  /** Returns why a step of one of the two hooks must not run now. */
+  /** Called before each step of `beforeStop` and `afterStart`. Returns why the step must not run now, if it must not. */
   async before(step: Step): Promise<StepCheckResult> {
     const { hook } = step;
     if (hook?.hook === "afterStart") return await this.#beforeEnabling(hook.node);
@@ -46,7 +46,10 @@ export class DrainRecord {
     if (isLastStep) await storeHook(this.execution, hook, undefined);
   }
 
-  /** Clients must not be sent to a member that does not serve. The hook stays in the record, and runs later. */
+  /**
+   * Postpones `afterStart` while the member does not serve, because clients must not be sent to it. The hook stays in
+   * the record, and runs later.
+   */
   async #beforeEnabling(node: string): Promise<StepCheckResult> {
     const { view } = this.execution;
     view.invalidate();
@@ -59,7 +62,10 @@ export class DrainRecord {
     };
   }
 
-  /** If `afterStart` keeps failing, a rolling restart would drain one member after the other, until clients reach none. */
+  /**
+   * Refuses to drain a member while another one is still drained. Otherwise, if `afterStart` kept failing, a rolling
+   * restart would drain every member.
+   */
   #otherIsDrained({ id }: Step, node: string): Refusal | undefined {
     const { run: { target }, view: { newest: seen } } = this.execution;
     // Clients lose nothing if a member that does not serve is drained.
@@ -76,7 +82,10 @@ export class DrainRecord {
     };
   }
 
-  /** Returns a refusal if the entry cannot be written, because no later run would then enable the member. */
+  /**
+   * Records that the member is about to be drained. Returns a refusal if that cannot be written, because no later run
+   * would then enable the member.
+   */
   async #recordDrain({ id }: Step, node: string): Promise<Refusal | undefined> {
     const { run: { service, target }, view } = this.execution;
     const call: HookCall = { hook: "afterStart", node };

@@ -12,13 +12,13 @@ import type { Execution, StepEnd } from "./step_context.ts";
 export interface SentCommand {
   readonly on: string;
   readonly text: string;
-  /** The observation by which the rules have allowed it. */
+  /** The observation on which the rules have allowed the command. */
   readonly before: Observation;
 }
 
 /**
- * Returns the failure of a step that has changed something else. It checks the commands that change the members or the leader, and
- * those of custom steps and tasks.
+ * Returns a failure if the step has had an effect that it did not declare. It checks commands that change the members
+ * or the leader, and the commands of custom steps and tasks.
  */
 export async function checkEffect(
   { run, view, declared }: Execution,
@@ -32,7 +32,8 @@ export async function checkEffect(
   const mayDoAnything = step.custom || step.hook !== undefined ||
     (declared.isTask && effect.does === "nothing" && effect.tries === undefined);
   if (!mayDoAnything && scope !== "members" && scope !== "leader") return undefined;
-  // The cache assumes that a step has only its declared effect, so it would hide any other.
+  // Discard the cached facts. The cache assumes that a step has only its declared effect, so it would hide any other
+  // effect.
   if (mayDoAnything) view.invalidate();
   const after = await view.see(mayDoAnything ? "all" : { service: [], host: [], files: [] });
   // Only systemd distinguishes a stop from a crash.

@@ -1,5 +1,5 @@
 /**
- * Handles a failed preflight: a node that cannot start the service refuses to become a member (S12).
+ * Handles a failed preflight: a node that cannot start the service must not become a member (S12).
  *
  * @module
  */
@@ -11,9 +11,9 @@ import type { Refusal } from "../../model/refusal.ts";
 import { preflightNodeOf } from "../../playbook/dsl/effect.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 
-/** A preflight that refuses ends its standard error with three lines: this one, the evidence, and the advice. */
+/** A preflight that refuses ends its standard error with three lines: this marker, the evidence, and the advice. */
 export const REFUSES = "quorate-refuses";
-/** The line before it, if a setting has to be removed. */
+/** Matches the optional line before the marker `quorate-refuses`, which names a setting that has to be removed. */
 const REMOVE = /^quorate-remove (\S+)$/;
 
 /** The refusal in the reply of a preflight, if it has one. A refusal does not count as a failed try of the change. */
@@ -30,7 +30,7 @@ export function preflightRefusal({ effect }: Step, reply: Reply): Refusal | unde
     : { ...refusal, preconditions: [{ kind: "hostSetting", node, setting, value: null }] };
 }
 
-/** What a test says that it could not find out: the lines of `quorate_warn`. */
+/** The warnings that a preflight has printed with `quorate_warn`, about what it could not test. */
 export const warningsOf = ({ effect }: Step, output = ""): readonly string[] =>
   preflightNodeOf(effect) === undefined ? [] : output.match(/(?<=^warning: ).+/gm) ?? [];
 
@@ -44,8 +44,8 @@ export const cannotStart = (node: string, evidence: string, unblock: string): Re
 });
 
 /**
- * Nodes that have failed their preflight in this run. They are not asked again, and no member is removed for them. Changes that
- * do not need them go on.
+ * The nodes that have failed their preflight in this run. They are not tested again, and no member is removed to make
+ * room for them. Changes that do not need these nodes continue.
  */
 export class FailedPreflights {
   readonly #nodes = new Map<string, Refusal>();
@@ -59,19 +59,19 @@ export class FailedPreflights {
     return true;
   }
 
-  /** The change is not tried again in this run, because this node cannot join. */
+  /** Excludes the change for the rest of this run, because this node cannot join. */
   refuse(change: Change, node: string, refusal: Refusal): void {
     this.#changes.set(tryKey(change), refusal);
     if (change.case === "add" || change.case === "replace") this.#nodes.set(node, refusal);
   }
 
-  /** The node has been provisioned, so all tests are made again. */
+  /** Forgets a node's failures after it has been provisioned, so that all its tests run again. */
   forget(node: string): void {
     this.#nodes.delete(node);
     for (const kind of ["add", "repairWiped"] as const) this.#changes.delete(caseKey(kind, node));
   }
 
-  /** The judge, with these refusals added. */
+  /** Wraps the plugin's `judge`, so that it also reports the recorded refusals. */
   judge(judge: Judge): Judge {
     return {
       ...judge,

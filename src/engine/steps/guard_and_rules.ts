@@ -29,9 +29,12 @@ import { earlyEnd, type Execution, type StepEnd } from "./step_context.ts";
 import { foreignHost } from "../../rules/s33_own_hosts.ts";
 
 export const VERIFY_MS = 10_000;
-/** After a member has stopped, the others may not serve for this long. Ceph's monitors wait 10 s for it, and elect for 5 s. */
+/**
+ * How long the other members may not serve after a member has stopped. Ceph's monitors wait 10 s for the stopped
+ * member, and then elect for 5 s.
+ */
 const ELECTION_MS = 45_000;
-/** How long a transient refusal is retried. Two checks can time out within it. */
+/** How long a transient refusal is retried. It is long enough for two checks to time out. */
 const RECHECK_MS = 30_000;
 const STRAY_PROCESS_CHECKS = 4;
 
@@ -55,8 +58,9 @@ export async function guarded(execution: Execution, step: Step): Promise<Guarded
 }
 
 /**
- * A check that ran during a preflight may have taken the test process for the service, and the node would then stay fenced. So the
- * guard is evaluated again. A process outside the unit may be another short test, and has to be seen several times.
+ * Confirms that a process really runs on the node. A check during a preflight may have mistaken the test process for
+ * the service, and the node would then stay fenced. A process outside the unit may be another short test, so it has to
+ * be seen several times.
  */
 async function confirmProcess({ view }: Execution, probe: Probe, node: string): Promise<Tri> {
   for (let checks = 0; checks < STRAY_PROCESS_CHECKS; checks++) {
@@ -156,8 +160,8 @@ export async function prepare(execution: Execution, step: Step, action: Acting):
 }
 
 /**
- * Whether the effect needs confirmed locks and the newest facts. That includes a restart: it takes a vote away for a while, and
- * two managers that each take one away would cost the quorum.
+ * Whether the effect needs confirmed locks and the newest facts. That includes a restart, because two managers that
+ * each restart a voter could cost the quorum.
  */
 const isCritical = (effect: Effect): boolean =>
   irreversible(effect) || changesMembership(effect) || interrupts(effect);
@@ -173,9 +177,13 @@ async function observeFor(execution: Execution, { effect, on }: Step): Promise<O
   return await view.see(scope, isCritical(effect) ? JUST_NOW_MS : undefined);
 }
 
-/** Facts that contradict each other prove nothing (S2, S3), and votes can be counted only while a quorum is seen (S24). */
+/**
+ * Objects if the observation cannot justify this effect. Contradictory facts prove nothing (S2, S3), and votes can be
+ * counted only while a quorum is seen (S24).
+ */
 function doubtAbout(seen: Observation, effect: Effect): Objection | undefined {
-  // Forgetting a cluster is what ends a conflict between its latches and another cluster. A test cluster is cleaned up in any state.
+  // Two effects ignore conflicts: `forgets` is what resolves a conflict between old latches and another cluster, and
+  // `tests` must clean up a test cluster in any state.
   const conflict = effect.does === "forgets" || effect.does === "tests" ? undefined : seen.conflicts[0];
   return conflict ?? forbidsWithoutQuorum(seen, effect);
 }
@@ -201,7 +209,10 @@ function cannotResolve({ id }: Step, on: string | undefined): Refusal {
   };
 }
 
-/** Undefined while a late value does not exist. */
+/**
+ * The step's commands, with their late values (such as a member id) filled in. Undefined while such a value does not
+ * exist.
+ */
 function commandsOf(
   { run, values }: Execution,
   action: Acting,
@@ -219,12 +230,15 @@ function commandsOf(
     : { text, filled, alongside };
 }
 
-/** S10: an operator may have removed the last member that the config keeps since the change was chosen. */
+/**
+ * S10: whether this removal would now leave none of the members that the config keeps. An operator may have removed the
+ * last of them since the change was chosen.
+ */
 const lostKeptMember = ({ keptMember, run }: Execution, effect: Effect, seen: Observation): boolean =>
   keptMember === true && effect.does === "removes" && seen.state === "held" &&
   keepsNobody(run.target, seen) !== undefined;
 
-/** S4: a member that was dead when the change was chosen may have restarted since. */
+/** S4: whether the member that was dead when the change was chosen has come back since. */
 const deadMemberIsBack = ({ dead }: Execution, effect: Effect, seen: Observation): boolean =>
   effect.does === "removes" && effect.member === dead && seen.state === "held" &&
   memberById(seen, dead)?.health === "healthy";

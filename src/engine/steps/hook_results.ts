@@ -14,13 +14,19 @@ import type { Execution, StepEnd } from "./step_context.ts";
 export const hasSucceeded = (end: StepEnd | undefined): boolean =>
   end?.kind === "done" || (end?.kind === "skipped" && !end.unfinished);
 
-/** Whether only hooks that follow the change itself remain. `ends` has the steps that have begun. */
+/**
+ * Whether the change itself is complete, and only the hooks after it remain. `ends` has the results of the steps that
+ * have begun.
+ */
 export const isChangeComplete = (steps: readonly Step[], ends: ReadonlyMap<Step, StepEnd>): boolean =>
   steps.every((step) => followsChange(step) || ["done", "skipped"].includes(ends.get(step)?.kind ?? ""));
 
 export const followsChange = ({ hook }: Step): boolean => hook !== undefined && hook.hook !== "beforeStop";
 
-/** `before` is the observation at the start of the change. drain_record.ts records `afterStart`. */
+/**
+ * Records the hooks that the change has not completed. `before` is the observation at its start. `afterStart` is
+ * recorded in drain_record.ts instead.
+ */
 export async function recordHooks(
   execution: Execution,
   steps: readonly Step[],
@@ -43,7 +49,10 @@ export async function recordHooks(
   }
 }
 
-/** A replacement may end between its join and its removal. The change that completes it has only the other hook. */
+/**
+ * Whether the join or removal that this hook reports has taken place. A replacement may be interrupted between the two,
+ * and the change that completes it runs only the remaining hook.
+ */
 function hasHappened(call: HookCall, before: Observation, now: Observation): boolean {
   if (now.state !== "held" || call.hook === "afterChange") return false;
   const former = memberOfHook(call, before);
@@ -62,7 +71,7 @@ export function resultText(end: StepEnd | undefined): string {
 
 type Reporting = Pick<Execution, "run" | "emit">;
 
-/** An unusable record must not stop a run, so it counts as empty after a warning. */
+/** Reads the failed hooks. If the record is unusable, it warns and returns an empty list, so that the run continues. */
 export function storedHooks({ run, emit }: Reporting): readonly FailedHook[] {
   try {
     return run.outside.failedHooks?.read() ?? [];
@@ -72,7 +81,10 @@ export function storedHooks({ run, emit }: Reporting): readonly FailedHook[] {
   }
 }
 
-/** Records why a hook has not succeeded. Without a reason, the hook is no longer outstanding. Returns whether that is stored. */
+/**
+ * Records why a hook has not succeeded, or deletes its entry if `why` is undefined. Returns whether the write has
+ * succeeded.
+ */
 export async function storeHook(
   reporting: Reporting,
   call: HookCall,

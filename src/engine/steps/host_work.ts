@@ -23,12 +23,15 @@ import type { End } from "../run_lock.ts";
 import { runChange } from "./change.ts";
 import { failureText } from "./runner.ts";
 
-/** `reply`: the host's answer to the work itself. Undefined if that was not sent. */
+/**
+ * The result of work on a host. `reply` is the host's answer to the reboot or command, and is undefined if that was not
+ * sent.
+ */
 export type HostWorkEnd = End & { readonly reply?: Reply | undefined };
 
 /**
- * `isLast`: this is the last service on the host, so it sends the work. The others run only the steps that their
- * playbooks put before it.
+ * Runs a reboot or an operator's command for one service. `isLast`: this is the last service on the host, so it sends
+ * the command. The other services run only the steps that their playbooks put before that command.
  */
 export async function runHostWork(
   run: ServiceRun,
@@ -44,7 +47,8 @@ export async function runHostWork(
   const all = stepsFor(service, target, change, context);
   const workIndex = all.findIndex(({ effect }) => effect.does === "maintains");
   const steps = isLast || workIndex < 0 ? all : all.slice(0, workIndex);
-  // The work affects every service on the host, also one that sends no step.
+  // Check the rules for every service on the host, because the work also affects the services that do not send the
+  // command.
   const input = inputOf(run, seen, { attempts: {} }, false);
   const [objection] = objectionsToRunning({ ...input, path: "hostWork" }, change);
   const refusal = objection ?? needsLocks(steps, node.name) ?? badOrder(steps, false);

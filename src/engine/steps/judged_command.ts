@@ -11,7 +11,10 @@ import { REFUSES } from "./failed_preflight.ts";
 import { filledIn, script } from "./command_text.ts";
 import type { Execution } from "./step_context.ts";
 
-/** Facts can be much longer than messages. Kafka describes a million partitions in 90 MB of hex. */
+/**
+ * The output limit for a command that fetches facts. It is high, because Kafka describes a million partitions in 90 MB
+ * of hex.
+ */
 const MAX_OUTPUT = 128 * 1024 ** 2;
 
 /** Sends `first`, and each further command that the plugin asks for. All of them together have the step's timeout. */
@@ -43,7 +46,7 @@ export async function runJudged(
   return { kind: "timedOut", stdout: new Uint8Array(), stderr: new Uint8Array() };
 }
 
-/** The reply of a command that has reached this result on its node, so that the step ends in the same ways. */
+/** Converts the plugin's judgement to the reply of a command, so that the step ends like any other. */
 function replyFor(judgement: Exclude<Judgement, { readonly is: "open" }>): Reply {
   switch (judgement.is) {
     case "passed":
@@ -53,7 +56,7 @@ function replyFor(judgement: Exclude<Judgement, { readonly is: "open" }>): Reply
     case "failed":
       return exited(1, "", judgement.why);
     default:
-      // A custom plugin may run without a compiler.
+      // A custom plugin may not have been type-checked, so it can return anything.
       return exited(1, "", "the plugin's `judge` has returned no judgement");
   }
 }

@@ -1,9 +1,9 @@
 /**
- * Keeps checking the whole service while a run waits, and reports what it finds. A wait that polls ends as soon as the service is
- * worse than before. A command cannot be ended safely, so a lost quorum is repaired beside it.
- *
- * That repair only starts stopped members on their own data, and only on nodes that the change does not act on. A unit with
- * `Restart=always` may do the same at any time, so every rule already allows for it.
+ * Keeps checking the whole service while a run waits, and reports what it finds. A wait that polls ends as soon as the
+ * service is worse than before. A command cannot be ended safely, so a lost quorum is repaired while the command is
+ * still running.
+ *  That repair only starts stopped members on their own data, and only on nodes that the change does not act on. A unit
+ * with `Restart=always` may do the same at any time, so every rule already allows for it.
  *
  * @module
  */
@@ -50,7 +50,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
   readonly #starts: Promise<void>[] = [];
   readonly #ended = new AbortController();
   readonly #listener: Disposable;
-  /** Counts the events that make a check in progress obsolete. */
+  /** Increases with each event that makes a running check obsolete. */
   #generation = 0;
   #checkedAt: number;
   #reported: { readonly at: number; readonly key: string };
@@ -60,7 +60,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
   /** An exception of the background work. It is thrown when the monitor is disposed. */
   #defect: { readonly error: unknown } | undefined;
 
-  /** `memory` can only forbid a start (S4). */
+  /** `memory` is used only to forbid starts, never to permit them (S4). */
   constructor(
     readonly execution: Monitored,
     readonly memory: Memory,
@@ -107,7 +107,10 @@ export class Monitor implements Monitoring, AsyncDisposable {
     if (this.#defect !== undefined) throw this.#defect.error;
   }
 
-  /** It has a view of its own, so that no step sees its facts discarded. */
+  /**
+   * Checks the service in the background while commands run. It uses a separate view, so that it never invalidates the
+   * facts that a step relies on.
+   */
   async #checkBesideCommands(): Promise<void> {
     const { run } = this.execution;
     const { timer } = run.outside;
@@ -115,7 +118,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     if (timer === undefined) return;
     const view = viewOf(run);
     while (true) {
-      // A wait that polls checks sooner than this, and then no other check is needed.
+      // A step that polls checks the service more often than this, and then the background check is skipped.
       await timer(this.#checkedAt + WHOLE_CHECK_MS + 500 - this.#now, signal);
       if (signal.aborted) return;
       if (this.#now - this.#checkedAt <= WHOLE_CHECK_MS) continue;
@@ -152,8 +155,8 @@ export class Monitor implements Monitoring, AsyncDisposable {
     const mayBePlannedElection = fault === undefined && now - (this.#lostSince ?? now) < ELECTION_GRACE_MS;
     const outage = verdict === undefined || mayBePlannedElection ? undefined : outageOf(seen, verdict);
 
-    // If the quorum is lost although all other members run, the change is the likely cause. Only its undo helps, and that
-    // follows a failure. So the wait continues until it fails.
+    // If the quorum is lost although all other members run, the change is the likely cause. Only undoing it helps, and
+    // an undo follows only a failure. So let the wait continue until it fails.
     const needsUndo = decline?.mayBeOwnFault && !hasQuorum && stopped.length === 0 &&
       this.steps.some(({ undo }) => undo);
     const consequence = outage === undefined ? "" : ", and the quorum is lost";
@@ -174,13 +177,19 @@ export class Monitor implements Monitoring, AsyncDisposable {
     );
   }
 
-  /** The run knew of this stop when it chose its change: it starts that member itself, or has tried to. */
+  /**
+   * Whether the run already knew that this member was stopped when it chose its change. The run then starts that member
+   * itself, or has tried to.
+   */
   #isKnownStop(node: string): boolean {
     const { state, nodes } = this.#baseline.seen;
     return nodes[node]?.process === "no" && (state !== "held" || this.#isPlanned(node));
   }
 
-  /** A wait that polls ends at once, and then the loop starts the members. So this acts only if the steps go on. */
+  /**
+   * Starts these members in the background if the quorum has needed them for a while. That happens only during a
+   * command, because a polling wait ends at once, and the loop then starts them.
+   */
   #startBeside(nodes: readonly HostNode[], seen: Observation): void {
     if (nodes.length === 0) {
       this.#neededSince = undefined;
@@ -198,7 +207,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     if (!isUrgent && sinceMs < (key === this.#reported.key ? REPEAT_MS : WHOLE_CHECK_MS)) return;
     this.#reported = { at: this.#now, key };
     const event = observedEvent(seen, "change", ms, outage);
-    // A run reports its refusals only when no change is left, and that may take many runs.
+    // Warn about these voters now. A run reports its refusals only when no change is left, and that may take many runs.
     const silent = voters(seen).filter(({ node = "", health, maintenance }) =>
       health === "unhealthy" && !maintenance && seen.nodes[node]?.reached === false &&
       !this.#isPlanned(node) &&
@@ -210,7 +219,7 @@ export class Monitor implements Monitoring, AsyncDisposable {
     this.execution.emit({ ...event, troubles });
   }
 
-  /** A step of the change acts on the member of this node. */
+  /** Whether a step of the change acts on the member of this node. */
   #isPlanned(node: string): boolean {
     return this.steps.some(({ effect }) =>
       !quiet(effect) && nodesOf(effect, this.#baseline.seen).includes(node)

@@ -9,12 +9,13 @@ import { shortened } from "../../node/last_error.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Execution, Skipped, StepEnd } from "./step_context.ts";
 
-/** The end of an optional step in place of its failure or refusal. Undefined if `end` stays as it is. */
+/** Converts the failure or refusal of an optional step to a skip. Undefined if the step's result stays as it is. */
 export function excused(step: Step, end: StepEnd): Skipped | undefined {
   if (!step.optional) return undefined;
-  // A step is refused if its node cannot be reached. The rules judge the next step separately.
+  // An optional step may be refused, for example if its node is unreachable. Skipping it is safe, because the rules
+  // judge the next step separately.
   if (end.kind === "refused") return { kind: "skipped", why: end.refusal.evidence, unfinished: true };
-  // S13: a step that has changed the cluster is no step without an effect.
+  // S13: an undeclared effect is never excused, because the step has changed the cluster.
   if (end.kind !== "failed" || end.failure.cause === "undeclaredEffect") return undefined;
   return { kind: "skipped", why: shortError(end.failure), unfinished: true };
 }

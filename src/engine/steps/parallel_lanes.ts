@@ -1,9 +1,8 @@
 /**
  * Decides which steps of a change run in parallel. The list of steps is always a valid sequential order; a playbook
- * assigns lanes to steps that need not wait for each other.
- *
- * At most one lane may affect votes, because the quorum is projected for one effect at a time (S6). If several lanes do,
- * all steps run in list order.
+ * assigns steps to lanes, which are sequences that need not wait for each other.
+ *  At most one lane may affect votes, because the quorum is projected for one effect at a time (S6). If several lanes
+ * do, all steps run in list order.
  *
  * @module
  */
@@ -39,11 +38,14 @@ function runsBeside(earlier: Step, later: Step): boolean {
   return baseId(earlier.id) === baseId(later.id) && sideBySide(earlier.effect) && sideBySide(later.effect);
 }
 
-/** The lanes of a stage, each in the order of the list. */
+/**
+ * Splits a stage into lanes: sequences of steps that run in parallel with each other. Each lane keeps the order of the
+ * step list.
+ */
 export function lanesOf(stage: readonly NamedStep[], seen: Observation): readonly (readonly NamedStep[])[] {
   const lanes = new Map<string, NamedStep[]>();
   for (const one of stage) {
-    // A step without a lane gets one of its own.
+    // A step that names no lane gets a lane of its own.
     const lane = one.step.lane ?? ` ${one.step.id}`;
     lanes.set(lane, [...lanes.get(lane) ?? [], one]);
   }

@@ -49,6 +49,6 @@ export async function withInput(
   if (reply.kind === "timedOut" || reply.code !== 0) {
     return { ...reply, stdout: new Uint8Array(), of: source };
   }
-  // printf is a part of the shell, so that no process has the text among its arguments.
+  // printf is a shell builtin, so the data appears in no process's arguments.
   return `printf %s ${reply.stdout.toBase64()} | base64 -d | {\n${body}\n}\n`;
 }

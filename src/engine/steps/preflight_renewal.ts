@@ -10,10 +10,13 @@ import { runCommandStep } from "./command_step.ts";
 import type { NamedStep } from "./parallel_lanes.ts";
 import type { Execution, StepEnd } from "./step_context.ts";
 
-/** An older preflight is repeated. That takes half a second, and few changes are slow enough to need it. */
+/** A preflight older than this is repeated. That takes half a second, and few changes are slow enough to need it. */
 const MAX_AGE_MS = 5_000;
 
-/** After a preflight the rules are checked again. If that always takes long, the last result counts, however old it is. */
+/**
+ * The maximum number of repeats. The rules are checked again after each preflight, and if that is always slow, the last
+ * result counts regardless of its age.
+ */
 const RENEWALS = 3;
 
 export class PreflightRenewal {
@@ -21,18 +24,19 @@ export class PreflightRenewal {
 
   constructor(readonly execution: Execution) {}
 
-  /** A step has succeeded. */
+  /** Records a step that has succeeded, if it is a preflight. */
   done(named: NamedStep): void {
     const { effect } = named.step;
     const node = effect.does === "nothing" && effect.once ? undefined : preflightNodeOf(effect);
     if (node !== undefined) this.#passed.set(node, { preflight: named, at: this.#now() });
-    // From then on the member itself shows whether it starts.
+    // Once the learner is registered, its real start shows whether the service works, so the preflight is no longer
+    // renewed.
     if (effect.does === "registersLearner") this.#passed.delete(effect.node);
   }
 
   /**
-   * Returns what is called right before each attempt of a step. If a preflight is too old for the step, that repeats all of
-   * them, and returns the end of one that did not pass.
+   * Returns a function to call right before each attempt of a step. If any preflight is too old, that function repeats
+   * all preflights, and returns the result of one that did not pass.
    */
   renewal({ does }: Effect): () => Promise<StepEnd | undefined> {
     let renewals = 0;
@@ -41,21 +45,24 @@ export class PreflightRenewal {
       if (does !== "removes" && does !== "registersLearner") return undefined;
       const passed = [...this.#passed.values()];
       const ageMs = Math.max(0, ...passed.map(({ at }) => this.#now() - at));
-      // Another round would take as long as the last. If it ended the run, every later run would end the same way.
+      // Stop renewing if another round, as slow as the last, would pass the deadline. Every later run would end the
+      // same way.
       const isLast = renewals === RENEWALS ||
         (renewals > 0 && this.#now() + 2 * ageMs > this.execution.deadlineAt);
       const startedAt = this.#now();
       if (ageMs <= MAX_AGE_MS || startedAt <= currentUntil || isLast) return undefined;
       renewals++;
-      // Each is on another node. Repeated one after the other, they would make each other stale.
+      // The preflights are on different nodes, so repeat them in parallel. In sequence, they would make each other
+      // stale.
       const ends = await Promise.all(passed.map(({ preflight }) => this.#repeat(preflight)));
-      // A slow round counts for as long as it took: the first tests of the next one would be as old at its end.
+      // A slow round stays valid for as long as it took, because the first results of another round would be just as
+      // old by its end.
       currentUntil = this.#now() + (this.#now() - startedAt);
       return ends.find((end) => end?.kind === "failed") ?? ends.find((end) => end !== undefined);
     };
   }
 
-  /** Returns how the preflight ended, unless it passed. */
+  /** Repeats one preflight. Returns its result, or undefined if it passed. */
   async #repeat(preflight: NamedStep): Promise<StepEnd | undefined> {
     const { action } = preflight.step;
     if (!isActing(action)) return undefined;

@@ -7,24 +7,24 @@ import type { StepName } from "../../model/event.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import type { Execution } from "./step_context.ts";
 
-/** Gets the bytes so far, and the total if it is known. */
+/** Called with the bytes copied so far, and the total if it is known. */
 export type Progress = (bytes: number, totalBytes: number | undefined) => void;
 
 const REPORT_MS = 1_000;
 const MEASURE_MS = 2_000;
-/** A command that copies all data has at least this time limit. */
+/** A command with at least this timeout is assumed to copy all data, so its progress is reported. */
 const COPY_TIMEOUT_MS = 600_000;
-/** Less than this may be a mark or a log. */
+/** Growth below this size is not reported as a copy, because it may be only a mark or a log file. */
 const LEAST_COPY_BYTES = 1_000_000;
 
-/** Reports at most once a second, with the average rate since its first call. */
+/** Returns a function that reports progress at most once a second, with the average rate since its first call. */
 export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step: StepName): Progress {
   const { clock } = run.outside;
   let first: { readonly at: number; readonly bytes: number } | undefined;
   let reportedAt = -Infinity;
   return (bytes, totalBytes) => {
     const now = clock.now();
-    // A transfer that is repeated starts again.
+    // Measure the rate from the start again if the transfer has restarted.
     if (first === undefined || bytes < first.bytes) first = { at: now, bytes };
     if (now - Math.max(first.at, reportedAt) < REPORT_MS) return;
     reportedAt = now;
@@ -39,7 +39,10 @@ export function progressOf({ run, emit }: Pick<Execution, "run" | "emit">, step:
   };
 }
 
-/** Until it is disposed, reports the size of the data on a node that joins. The total is the size of the leader's database. */
+/**
+ * Reports the size of the data on a joining node, until the returned value is disposed. The total is the size of the
+ * leader's database.
+ */
 export function followCatchUp(execution: Execution, step: StepName, node: string): Disposable | undefined {
   const { clock, dataBytes } = execution.run.outside;
   const report = progressOf(execution, step);
@@ -49,8 +52,8 @@ export function followCatchUp(execution: Execution, step: StepName, node: string
 }
 
 /**
- * Until it is disposed, reports how much a snapshot, a test or a replay has written on its node. Such a step may make several
- * copies and delete them again, so the growth is added up, and the total is unknown.
+ * Reports how much a snapshot, a test or a replay has written on its node, until the returned value is disposed. Such a
+ * step may make several copies and delete them again, so the growth is added up, and the total is unknown.
  */
 export function followCopies(
   execution: Pick<Execution, "run" | "emit">,

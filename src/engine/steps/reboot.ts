@@ -12,15 +12,21 @@ import { Waiting } from "./waiting.ts";
 
 const POLL_MS = 1_000;
 
-/** The command with its mark, which stays unless the command fails. A shutdown may end the shell with a signal. */
+/**
+ * Wraps the reboot command so that it first creates the mark in /run. The mark is removed only if the command fails,
+ * and not if the shutdown kills the shell with a signal.
+ */
 export const withRebootMark = (text: string): string =>
   `mkdir -p /run/quorate && : >${REBOOT_MARK} || exit\n(\n${text}\n) || { code=$?; [ $code -gt 128 ] || rm -f ${REBOOT_MARK}; exit $code; }`;
 
-/** The reboot itself may have cut the answer off. */
+/** Whether the host may be rebooting after this reply. The reboot itself may have cut the answer off. */
 export const maybeRebooting = (reply: Reply): boolean =>
   reply.kind !== "unreachable" && (reply.kind !== "exited" || reply.code === 0 || reply.code > 128);
 
-/** Whether an earlier run has sent the reboot of this change, or any run one that is still pending. */
+/**
+ * Whether the reboot was already sent: by an earlier run for this change, or by any run if that reboot is still
+ * pending.
+ */
 export function wasSent({ view, reboot }: Execution, node: string): boolean {
   const { boot, rebootPending } = view.newest.nodes[node] ?? {};
   return rebootPending === true || (reboot?.before !== undefined && reboot.before !== boot);

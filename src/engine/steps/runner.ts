@@ -33,8 +33,8 @@ import { undo } from "./undo.ts";
 import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 
 /**
- * A member that votes, but cannot follow the winner, can spoil elections for minutes. Only an operator can end that, with the
- * diagnosis that follows the run, so the wait is short.
+ * How long to wait for writes to return after an undo. A voter that cannot follow the elected leader can disrupt
+ * elections for minutes. Only an operator can fix that, using the diagnosis after the run, so the wait is short.
  */
 const WRITES_RETURN_MS = 2 * ELECTION_GRACE_MS;
 
@@ -61,7 +61,7 @@ export async function runSteps(given: Execution, steps: readonly Step[]): Promis
   return end;
 }
 
-/** How far the parallel lanes of one stage have come. */
+/** The progress of one stage: a group of steps that run in parallel. */
 interface Stage {
   readonly begun: Step[];
   /** The begun steps of each lane that has failed. Other lanes are not undone, so the next run continues from their result. */
@@ -104,13 +104,13 @@ class Runner {
       const checked = await this.#checkBefore(named);
       if (checked === "skipped") continue;
       stage.earlyEnd ??= checked;
-      // The checks may have taken minutes.
+      // Test again whether the stage has ended, because the checks before the step may have taken minutes.
       if (this.#hasEnded(stage)) return;
       begun.push(named.step);
       stage.begun.push(named.step);
       const end = await this.#runAndRecord(named);
       if (end.kind === "failed") {
-        // A failure has to be undone, so it replaces any other end of the stage.
+        // A failure takes precedence over any other result of the stage, because it has to be undone.
         stage.earlyEnd = end;
         stage.inFailedLanes.push(...begun);
       } else if (end.kind !== "done" && end.kind !== "skipped") {
@@ -128,7 +128,7 @@ class Runner {
     return stage.earlyEnd !== undefined;
   }
 
-  /** Makes the checks of `src/plan/additions.ts`, until one of them keeps the step from running. */
+  /** Runs the checks of `src/plan/additions.ts` before a step, and returns the result of the first check that stops it. */
   async #checkBefore({ step, name }: NamedStep): Promise<EarlyEnd | "skipped" | undefined> {
     const checks: StepChecks = { ...this.execution.stepChecks, drainRecord: () => this.#drains.before(step) };
     for (const check of STEP_CHECKS) {
@@ -154,7 +154,8 @@ class Runner {
     using _progress = this.#joiner !== undefined && (joins || action.do === "wait")
       ? followCatchUp(execution, named.name, this.#joiner)
       : followCopies(execution, named.name, named.step);
-    // A command without a declared effect may still change what the wait after it asks for.
+    // A command without a declared effect may still change the condition that the following wait tests, so discard the
+    // cached facts.
     if (action.do === "wait" && isPlainCommand(steps[position - 1])) execution.view.invalidate();
 
     const end = await runStep(execution, named, steps[position + 1], this.#preflights);
@@ -173,7 +174,8 @@ class Runner {
 
   async #endEarly(stage: Stage, earlyEnd: EarlyEnd): Promise<ChangeEnd> {
     await this.#undo(stage, earlyEnd);
-    // A rule that refuses because of a new fault must not end the run that can repair that fault.
+    // If a new fault has caused the refusal, classify again instead of ending the run, because this run may be able to
+    // repair that fault.
     const end = earlyEnd.kind === "refused" ? outdated(this.execution) ?? earlyEnd : earlyEnd;
     if (end.kind === "outdated" && end.why !== undefined) {
       const begun = [...this.#completed, ...stage.begun];
@@ -185,28 +187,34 @@ class Runner {
     return { ...end, acted: this.#acted, removed: this.#removed, ...onlyHookFailed && { onlyHookFailed } };
   }
 
-  /** A failure undoes all steps. An interruption undoes only those that still await the step that confirms them (`undo.until`). */
+  /**
+   * Undoes the steps of an unfinished change. A failure undoes all steps. An interruption undoes only those whose
+   * confirming step (`undo.until`) has not completed.
+   */
   async #undo(stage: Stage, end: EarlyEnd): Promise<void> {
     const { execution } = this;
     const confirms = (steps: readonly Step[], step: Step): boolean =>
       steps.some(({ id }) => id === step.undo?.until);
     const all = [...this.#completed, ...stage.inFailedLanes];
     let undoable = all.filter((step) => !confirms(this.#completed, step));
-    // The stage was to confirm that the cluster serves without a stopped member, and it does not.
+    // The stage should have confirmed that the cluster serves without a stopped member, but the quorum is lost.
     const isOutage = undoable.some((step) => confirms(stage.begun, step)) &&
       execution.view.newest.state !== "held";
 
     if (end.kind === "failed") {
-      // The undo of a join may use the command that has just hit the wrong member.
+      // After an undeclared effect, do not undo membership changes. The undo of a join may use the same command that
+      // has just affected the wrong member.
       if (end.failure.cause === "undeclaredEffect") {
         undoable = undoable.filter(({ effect }) => !changesMembership(effect));
       }
-      // The member has returned, or the change is complete. A failure of these hooks is no reason to roll that back.
+      // These hooks run after the member is back, or after the change is complete. Their failure is no reason to undo
+      // the change.
       const failedHook = stage.inFailedLanes.at(-1)?.hook?.hook;
       if (failedHook === "afterStart" || failedHook === "afterChange") {
         undoable = undoable.filter(({ hook }) => hook?.hook === failedHook);
       }
-      // A stalled learner may still catch up, so only a new binary is rolled back.
+      // A stalled learner may still catch up, so its join is not undone. Only the installation of a new binary is
+      // rolled back.
       if (end.failure.stalled) undoable = undoable.filter(rollsBack);
       await undo(execution, undoable, isOutage ? WRITES_RETURN_MS : undefined);
     } else if (end.kind === "outdated" || end.kind === "interrupted") {
@@ -225,7 +233,7 @@ const interruptionText = (why: string, hooks: readonly Step[]): string =>
       hooks.map((step) => step.id).join(", ")
     }`);
 
-/** Keeps checking the service during the change with these steps, until it is disposed. */
+/** Starts a monitor that keeps checking the service while these steps run, until it is disposed. */
 export const monitorOf = (execution: Execution, steps: readonly Step[]): Monitor | undefined =>
   execution.monitored &&
   new Monitor(execution, execution.monitored, steps, (nodes, seen) => startBeside(execution, nodes, seen));
@@ -256,7 +264,10 @@ async function startBeside(
 const isPlainCommand = (step: Step | undefined): boolean =>
   step?.action.do === "run" && step.effect.does === "nothing";
 
-/** Each run takes its own snapshot before members change. If that uses most of the time, no run ever gets further. */
+/**
+ * The advice to raise `policy.deadline` if the snapshot took most of it. Each run takes its own snapshot before it
+ * changes members, so no run would ever get further.
+ */
 const deadlineAdvice = ({ stop, run: { target } }: Execution, downloadMs: number): string =>
   !stop.aborted && 2 * downloadMs > target.policy.deadlineMs
     ? `, and the snapshot took ${Math.round(downloadMs / 1000)} s of that time: raise policy.deadline`

@@ -24,7 +24,7 @@ import { quote } from "../../playbook/dsl/render.ts";
 export const NOT_AFTER_MS = 10_000;
 
 interface Delivery {
-  /** Undefined: the command runs on the management node. */
+  /** The session that holds the node's lock. Undefined if the command runs on the management node. */
   readonly session: Session | undefined;
   readonly text: string;
   /** The command on another node whose output is this command's input. */
@@ -32,14 +32,18 @@ interface Delivery {
   readonly progress: Progress;
 }
 
-/** The roster and the history are variables, so that a custom step which calls `quorate_latch` writes them too. */
+/**
+ * Prefixes a command that writes a latch with the latch's roster and history. They are passed as shell variables, so
+ * that a custom step which calls `quorate_latch` writes them too.
+ */
 function withLatchLines(command: string, node: string, seen: Observation, wallMs: number): string {
   if (!command.includes("quorate_roster") || seen.state !== "held") return command;
   const roster = rosterOf(seen);
   const rosterLine = roster.length === 0 ? "" : `quorate_roster=${quote(JSON.stringify(roster))}\n`;
-  // A change also writes the latches of stopped voters. A new history would say that this one may start.
+  // A change also writes the latches of stopped voters. Do not update the history of one that must not start, because a
+  // current history would permit its start.
   if (whyHistoryForbidsStart(seen, node) !== undefined) return rosterLine + command;
-  // An old reading was committed too, so its age does not matter.
+  // Accept a position of any age, because an old position was committed too.
   const reading = seen.conflicts.length === 0 ? readPosition(seen, () => true) : undefined;
   const history = historyOf(seen, reading?.lowest ?? {}, wallMs);
   return `${rosterLine}quorate_history=${quote(JSON.stringify(history))}\n${command}`;
@@ -58,7 +62,7 @@ export async function send(
   if (action.do === "put") return await putFile(run, session, action, timeoutMs, progress);
   if (action.command.judged !== undefined) return await runJudged(execution, step, session, action.command);
 
-  // The time that another node takes to supply the input counts, because the facts age meanwhile.
+  // Set the deadline before fetching the step's input from another node, because the facts age during that time too.
   const latestStart = run.outside.clock.now() + NOT_AFTER_MS;
   const command = withLatchLines(
     script(text, run, session.node),

@@ -14,7 +14,7 @@ import { script } from "./command_text.ts";
 import { type Execution, leaseForbids, sessionOn, type StepEnd, whyStopped } from "./step_context.ts";
 import { rollsBack, Waiting } from "./waiting.ts";
 
-/** EX_TEMPFAIL of sysexits.h. Neither systemctl nor `timeout` exits with this code. */
+/** The exit code for "still starting": EX_TEMPFAIL of sysexits.h. Neither systemctl nor `timeout` exits with this code. */
 const STILL_STARTING = 75;
 const PAUSE_MS = 300;
 /** After this many lost replies in a row, the start is left to the next run. */
@@ -26,7 +26,7 @@ export const isStillStarting = (reply: Reply): boolean =>
 interface Sent {
   readonly on: string;
   readonly text: string;
-  /** By the monotonic clock. */
+  /** When the start was sent, on the monotonic clock. */
   readonly sentAt: number;
   readonly first: Reply;
 }
@@ -48,7 +48,7 @@ export async function untilStarted(
     return { reply };
   }
   const { unit } = placedAt(run.service, run.target.nodes, on);
-  // The former process may take a while to exit. How long it had stalled says nothing about this restart.
+  // A restart ignores the stalls recorded so far. They belong to the former process, which may take a while to exit.
   const knownStalls = step.effect.does === "restarts" ? {} : execution.knownStalls;
   const waiting = new Waiting({ ...execution, knownStalls }, name, `${unit} is still starting`);
   waiting.report();
@@ -61,7 +61,8 @@ export async function untilStarted(
     view.invalidate();
     const end = waiting.judge(await view.see("all"), [on]);
     if (end !== undefined) return { reply, end };
-    // A binary that can be rolled back has no more time than this, even if its unit allows more.
+    // If the step can be rolled back to the former binary, its start gets at most `policy.joinTimeout`, even if the
+    // unit allows more.
     const { joinTimeoutMs } = run.target.policy;
     if (rollsBack(step) && clock.now() - sentAt > joinTimeoutMs) {
       const failure: Failure = {

@@ -17,17 +17,17 @@ import type { Step } from "../../playbook/dsl/step.ts";
 
 /** What steps need of the monitor in monitor.ts. */
 export interface Monitoring {
-  /** Why a wait has to end, by the newest check. */
+  /** Set if the newest check shows that the service has become worse: the reason why a wait has to end. */
   readonly worse: string | undefined;
-  /** A step sends its command to these nodes now. The result is disposed when the command has ended. */
+  /** Tells the monitor that a step is sending its command to these nodes. Dispose the result when the command has ended. */
   runs(effect: Effect, on: readonly string[]): Disposable;
-  /** A wait has seen the cluster settle, so the members that the steps have restarted are watched again. */
+  /** Tells the monitor that the cluster has settled, so that it watches the restarted members again. */
   settled(seen: Observation): void;
 }
 
-/** Checks that run beside the steps; see join_checks.ts. */
+/** Checks that run in parallel with the steps; see join_checks.ts. */
 export interface ParallelChecks {
-  /** What a check has found so far. It ends a wait. */
+  /** The refusal that a check has found so far, if any. It ends any waiting step. */
   readonly refusal: Refusal | undefined;
 }
 
@@ -44,22 +44,34 @@ export interface Execution {
   readonly lease: Lease;
   readonly emit: (event: Happening) => void;
   readonly stop: AbortSignal;
-  /** By the monotonic clock. */
+  /** The deadline of the run, on the monotonic clock. */
   readonly deadlineAt: number;
   /** The id of the member that the change removes as dead. If it returns, the change is chosen again. */
   readonly dead?: string | undefined;
-  /** The config asks for this removal or replacement, and satisfied S10 when the change was chosen. */
+  /**
+   * True if the config asks for this removal or replacement, and it kept at least one current member when the change
+   * was chosen (S10).
+   */
   readonly keptMember?: boolean;
   /** The members that made no progress before the change, with times by the monotonic clock. */
   readonly knownStalls?: Memory["stalled"];
-  /** For how long a wait accepts that its member makes no progress. */
+  /** How long a waiting step tolerates a member that makes no progress. */
   readonly stallLimitMs?: number;
-  /** The manager's memory, if the whole service is to be checked during waits. Left out where other runs can repair it meanwhile. */
+  /**
+   * The manager's memory. Setting it makes the run monitor the whole service during waits. It is omitted where other
+   * runs can repair the service meanwhile.
+   */
   readonly monitored?: Memory | undefined;
   readonly monitor?: Monitoring | undefined;
-  /** `before`: the boot id at which an earlier run sent the reboot of this change. `note` stores it for the next run. */
+  /**
+   * `before` is the host's boot id when an earlier run sent the reboot of this change. `note` stores a boot id for the
+   * next run.
+   */
   readonly reboot?: { readonly before: string | undefined; note(boot: string): Promise<void> };
-  /** The effects of all steps, if commands are compared with them (S13). `onViolation` stores a finding for the next runs. */
+  /**
+   * The declared effects of all steps, with which each command's result is compared (S13). `onViolation` stores a
+   * mismatch for the next runs.
+   */
   readonly declared?: {
     readonly effects: readonly Effect[];
     readonly isTask: boolean;
@@ -83,7 +95,7 @@ export function whyInterrupted({ stop, run, deadlineAt }: Execution): string | u
   return run.outside.clock.now() > deadlineAt ? "policy.deadline has passed" : undefined;
 }
 
-/** Ends a wait if the service has become worse meanwhile. */
+/** The result that ends a waiting step if the service has become worse meanwhile. Undefined otherwise. */
 export const outdated = ({ monitor }: Execution): Extract<StepEnd, { kind: "outdated" }> | undefined =>
   monitor?.worse === undefined ? undefined : { kind: "outdated", why: monitor.worse };
 
@@ -97,7 +109,7 @@ export function earlyEnd(execution: Execution): StepEnd | undefined {
 export interface Skipped {
   readonly kind: "skipped";
   readonly why: string;
-  /** Its work is not done: the step is optional and has failed, or it is postponed. */
+  /** The step's work is not done: the step is optional and has failed, or it is postponed. */
   readonly unfinished?: true;
   readonly isPostponed?: true;
 }
@@ -108,7 +120,10 @@ export type StepEnd =
   | Skipped
   /** The reason for the change no longer holds, or the service has become worse (`why`). The next check names the next change. */
   | { readonly kind: "outdated"; readonly why?: string }
-  /** `sent`: an earlier try has asked for a change of the members, which may take effect although it failed. */
+  /**
+   * A rule has refused the step. `sent`: an earlier attempt has requested a membership change, which may still take
+   * effect although the attempt failed.
+   */
   | { readonly kind: "refused"; readonly refusal: Refusal; readonly sent?: true }
   | { readonly kind: "yielded"; readonly holder: string }
   /** Interrupted by SIGTERM or the deadline. The next run continues the change. */
@@ -121,7 +136,10 @@ export type EarlyEnd = Exclude<StepEnd, { readonly kind: "done" | "skipped" }>;
 /** A disconnected session of this manager may hold its lock for this long, while its last command finishes. */
 const OWN_LOCK_MS = 20_000;
 
-/** The session that holds the lock on a node. A lock that our own lost session still holds is waited for. */
+/**
+ * The session that holds the lock on a node. If this manager's own disconnected session still holds the lock, it waits
+ * for the release.
+ */
 export async function sessionOn(
   execution: Execution,
   node: string,

@@ -15,7 +15,10 @@ import { nodeLocks } from "../node_locks.ts";
 import type { ServiceRun } from "../outside.ts";
 import { runChange } from "./change.ts";
 
-/** A check holds this lock from start to end, so a reservation without it is that of an interrupted check. */
+/**
+ * Takes the lock that `quorate check --on` holds from start to end. If a host is reserved but this lock is free, that
+ * check was interrupted.
+ */
 export const lockForTests = (fleet: Fleet, node: string): Promise<SessionReply> =>
   fleet.lock(node, "/run/quorate/check.lock");
 

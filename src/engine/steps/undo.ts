@@ -18,7 +18,7 @@ import { changesMembership } from "../../playbook/dsl/effect_traits.ts";
 import { checkEffect, type SentCommand } from "./effect_check.ts";
 import { foreignHost } from "../../rules/s33_own_hosts.ts";
 
-/** An undo may have to reinstall a binary, and first wait for another installation. */
+/** The timeout of an undo. It may have to wait for another installation, and then reinstall a binary. */
 const UNDO_MS = 900_000;
 
 /**
@@ -54,7 +54,10 @@ export async function undo(execution: Execution, tried: readonly Step[], outageM
   }
 }
 
-/** A stop has ended the writes. That its member runs again does not prove that the outage is over. */
+/**
+ * After a planned stop has interrupted the writes, waits for them to return, and describes the result. Restarting the
+ * stopped member does not prove that the outage is over.
+ */
 async function whetherWritesReturn({ run, view, stop }: Execution, limitMs: number): Promise<string> {
   const { clock } = run.outside;
   const startedAt = clock.now();
@@ -94,7 +97,7 @@ async function undoStep(execution: Execution, step: Step, reversal: Undo): Promi
       notAfterMs: NOT_AFTER_MS,
     });
     execution.view.invalidate();
-    // The undo of a join removes a member, so it can hit the wrong one.
+    // Check the effect of the undo too. Undoing a join removes a member, and could remove the wrong one.
     const undoing = { ...step, title: `undo: ${titleOf(step)}` };
     const undeclared = changesMembership(step.effect)
       ? await checkEffect(execution, undoing, prepared)
@@ -113,7 +116,7 @@ async function prepareUndo(
 ): Promise<SentCommand | UndoResult | undefined> {
   const alive = await execution.locks.alive();
   const isDue = await isStillDue(execution, reversal);
-  // While the members' lists differ, one that lacks the learner does not prove that it is gone.
+  // While the members' lists differ, a list without the learner does not prove that the learner is gone.
   const isDisputed = step.effect.does === "registersLearner" &&
     execution.view.newest.conflicts.some((refusal) => refusal.rule === "S2");
   if (isDue === "no" && !isDisputed) return undefined;
@@ -132,9 +135,11 @@ async function prepareUndo(
 }
 
 /**
- * One check answers whether the undo is still due, and what its command is: between two, a learner may have become a voter.
- * The undo of a planned stop follows a wait that has just checked. Each further check would prolong the outage, and to start a
- * running unit changes nothing.
+ * Whether the undo is still needed. The same check must also supply its command, because a learner may become a voter
+ * between two checks.
+ *
+ * The undo of a planned stop makes no new check. It follows a wait that has just checked, a further check would prolong
+ * the outage, and starting a running unit is harmless.
  */
 async function isStillDue({ view }: Execution, reversal: Undo): Promise<Tri> {
   if (reversal.until !== undefined && reversal.effect.does === "starts") return "yes";

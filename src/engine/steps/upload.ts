@@ -41,7 +41,7 @@ export async function putFile(
       for (let offset = CHUNK_BYTES; offset < file.size; offset += CHUNK_BYTES) {
         const chunk = await next;
         next = chunkAt(offset);
-        // An error is thrown when the chunk is awaited.
+        // Avoid an unhandled rejection. An error is thrown when the chunk is awaited.
         next.catch(() => {});
         yield chunk;
       }

@@ -20,7 +20,7 @@ import { Waiting } from "./waiting.ts";
 const EXITED_MS = 5_000;
 const ELECTION_POLL_MS = 500;
 
-/** `next` is the step after this one. */
+/** Runs a step that waits, requires a condition, or refuses. `next` is the step after this one. */
 export async function runWaitStep(
   execution: Execution,
   step: Step,
@@ -87,11 +87,12 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   let allRunningAt = startedAt;
   let checkStartedAt = startedAt;
 
-  /** Gets each check in which the condition is not true yet. Returns the end of the step if it must not wait any longer. */
+  /** Called with each check in which the condition is not true yet. Returns the step's result if it must stop waiting. */
   const judge = (seen: Observation): StepEnd | undefined => {
     const pending = pendingNodes(until, seen);
     const subjects = subjectsOf(until);
-    // Nothing is known about what a playbook's own condition depends on, so only its timeout ends such a wait.
+    // Only the members that the condition names must make progress. A playbook's custom condition names none, so such a
+    // wait runs until its timeout.
     const early = waiting.judge(seen, pending, pending.filter((node) => subjects.includes(node)));
     if (early?.kind === "outdated" || execution.stop.aborted) return early;
 
@@ -101,7 +102,8 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
     const limitMs = awaitsOnlySlowStart(until, seen)
       ? Math.max(step.timeoutMs, target.policy.joinTimeoutMs)
       : step.timeoutMs;
-    // A slow check may report the state during an election, so only one that began after the limit undoes a stop.
+    // A slow check may report the state during an election. So a planned stop is undone only if a check that began
+    // after the time limit still fails.
     const isOverdue = (confirmsStop(until) ? checkStartedAt : clock.now()) - startedAt > limitMs;
     checkStartedAt = clock.now();
 
@@ -118,7 +120,7 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
 
   execution.emit({ event: "stepStarted", step: name, on: "everywhere" });
   let end: StepEnd | undefined;
-  // The first check usually brings the result, and then the next step needs no check of its own.
+  // Make the first check cover all nodes. It usually ends the wait, and the next step can then reuse its facts.
   const seen = await execution.view.until(until, (_, seen) => (end = judge(seen)) !== undefined, "all");
   if (end !== undefined) return end;
   if (seen !== undefined && until.ask === "settled") execution.monitor?.settled(seen);
@@ -126,7 +128,10 @@ async function waitFor(execution: Execution, step: Step, until: Probe, name: Ste
   return { kind: "done" };
 }
 
-/** A wait for a committed write follows a planned stop, and confirms that the cluster serves without that member. */
+/**
+ * Whether this is the wait for a committed write after a planned stop, which confirms that the cluster serves without
+ * the stopped member.
+ */
 const confirmsStop = (until: Probe): boolean => until.ask === "quorum" && until.writes === true;
 
 function serviceExited({ run }: Execution, on: string, { nodes }: Observation): StepEnd {
@@ -197,8 +202,8 @@ function subjectsOf(probe: Probe): readonly string[] {
 
 /**
  * Whether the wait is only for a member that was started and runs. It may load its data, or copy the leader's, for a
- * long time. If systemd counts any process as started, this is the only sign of a slow start. A member with an expired
- * certificate is excluded, because it would never be seen to serve.
+ * long time. If the unit counts as started as soon as its process runs, this is the only sign of a slow start. A member
+ * with an expired certificate is excluded, because it would never be seen to serve.
  */
 function awaitsOnlySlowStart(until: Probe, seen: Observation): boolean {
   if (until.ask !== "settled") return false;
@@ -210,7 +215,7 @@ function awaitsOnlySlowStart(until: Probe, seen: Observation): boolean {
     started.every((node) => seen.nodes[node]?.process !== "no" && !hasExpired(seen.nodes[node]));
 }
 
-/** So many restarts by the supervisor during one wait are a crash loop. */
+/** This many restarts by the supervisor during one wait count as a crash loop. */
 const LOOP_RESTARTS = 3;
 
 /** Finds a node whose service keeps exiting. With Restart=always its unit never fails, and it may even look healthy for a moment. */
@@ -235,7 +240,10 @@ function exitedNode(until: Probe, seen: Observation): string | undefined {
   });
 }
 
-/** The nodes whose service has to run for a probe to become true: also those whose members were healthy before the change. */
+/**
+ * The nodes whose service has to run for a probe to become true. That includes the nodes whose members were healthy
+ * before the change.
+ */
 function requiredNodes(probe: Probe, seen: Observation): readonly string[] {
   if (probe.ask === "all" || probe.ask === "any") {
     return probe.probes.flatMap((part) => requiredNodes(part, seen));

@@ -17,9 +17,12 @@ import type { Refusal } from "../../model/refusal.ts";
 import type { Step } from "../../playbook/dsl/step.ts";
 import { type Execution, outdated, type StepEnd, whyInterrupted } from "./step_context.ts";
 
-/** A member that has just started may be idle during an election, however short `policy.restartAfter` is. */
+/**
+ * The minimum time without progress before a member counts as stalled. A member that has just started may be idle
+ * during an election, however short `policy.restartAfter` is.
+ */
 const LEAST_STALL_MS = 30_000;
-/** Applies if `policy.restartAfter` is off. */
+/** The time without progress before a member counts as stalled, if `policy.restartAfter` is off. */
 const DEFAULT_STALL_MS = 60_000;
 /** A wait reports what it sees at most this often. */
 const REPORT_MS = 10_000;
@@ -28,7 +31,10 @@ const REPORT_MS = 10_000;
 export const rollsBack = ({ undo }: Step): boolean =>
   undo?.effect.does === "restarts" || undo?.effect.does === "starts";
 
-/** For how long a member may make no progress. A rollback is a restart, so it needs `policy.restartAfter`. */
+/**
+ * How long a member may make no progress before the step fails. Rolling back a binary restarts the member, so such a
+ * change depends on `policy.restartAfter`.
+ */
 export function stallLimitMs({ restartAfterMs }: Policy, steps: readonly Step[]): number {
   if (restartAfterMs !== undefined) return Math.max(restartAfterMs, LEAST_STALL_MS);
   return steps.some(rollsBack) ? Infinity : DEFAULT_STALL_MS;
@@ -49,24 +55,26 @@ export class Waiting {
 
   /** `why` follows the word "waiting:", as in "until n4 is in sync". */
   constructor(readonly execution: Execution, readonly name: StepName, readonly why: string) {
-    // Without the stalls of earlier checks, runs with a near deadline would never report the member.
+    // Continue from the stalls that earlier runs have recorded. Otherwise, runs with a short deadline would never
+    // report the member.
     this.#stalls = new Map(Object.entries(execution.knownStalls ?? {}));
   }
 
-  /** Reports the wait, and again when `lastSeen` has changed in more than its numbers. */
+  /** Reports the wait. It reports again only if `lastSeen` has changed in more than its numbers. */
   report(): void {
     const now = this.execution.run.outside.clock.now();
     const words = this.lastSeen.replaceAll(/\d+/g, "");
     const before = this.#reported;
     if (before !== undefined && (now - before.at < REPORT_MS || before.words === words)) return;
-    // Most waits end within seconds, and their first check says nothing of use.
+    // The first report omits what was seen, because most waits end within seconds, and their first check shows nothing
+    // useful.
     this.#reported = { at: now, words: before === undefined ? "" : words };
     this.execution.emit({ event: "stepWaiting", step: this.name, why: before ? this.#text : this.why });
   }
 
   /**
-   * Judges a check that has not brought the result. `pending`: the nodes that the step waits for. Only those in `working` have to
-   * make progress. Returns the end of the step, if it must not wait any longer.
+   * Judges a check in which the awaited condition is still not true. `pending`: the nodes that the step waits for. Only
+   * those in `working` have to make progress. Returns the end of the step, if it must not wait any longer.
    */
   judge(seen: Observation, pending: readonly string[], working = pending): StepEnd | undefined {
     const { execution } = this;

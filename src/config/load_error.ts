@@ -14,7 +14,7 @@ const errorPlace = ({ path, line, message }: ConfigProblem): string =>
 export const loadRefusal = (subject: string, error: ConfigProblem): Refusal => ({
   rule: "config",
   evidence: `${subject} does not load, so Quorate changes and repairs nothing (${errorPlace(error)})`,
-  unblock: "run `quorate validate`, and correct the file; the next run reads it again",
+  unblock: "correct the error that `quorate validate` shows; the next run reads the file again",
   remedies: [{ do: "quorate", args: ["validate"] }],
 });
 

@@ -33,7 +33,9 @@ export function withObstacles(
     kind: "refused",
     refusals: [...obstacles, ...verdict.kind === "refused" ? verdict.refusals : []],
   };
-  const assessment = { ...assessVerdict(input, refused), standing, warnings: present.warnings };
+  // No spare replaces a member while the obstacle lasts.
+  const warnings = present.warnings.filter(({ code }) => code !== "spare");
+  const assessment = { ...assessVerdict(input, refused), standing, warnings };
   const kept = verdict.kind === "steady" ? verdict : refused;
   return { ...checked, verdict: kept, assessment: { ...assessment, verdict: kept } };
 }

@@ -4,9 +4,11 @@
  * @module
  */
 import { resolve } from "node:path";
+import { assess } from "../classify/assess.ts";
 import { playbookRefusal } from "../config/load_error.ts";
 import type { ServiceRun } from "../engine/outside.ts";
 import { withoutBackupTask } from "../features/backup/shown_in_plan.ts";
+import { inputOf } from "../engine/read_only_check.ts";
 import { cannotRecord } from "../engine/run_memory.ts";
 import type { ManagementNode, ProtectedRun } from "../features/protection_sources.ts";
 import { installedFor, localMachine } from "../features/schedule/protection.ts";
@@ -14,6 +16,7 @@ import type { Assessment, Warning } from "../model/assessment.ts";
 import type { CheckResult } from "../model/plan.ts";
 import { spanText } from "../model/protection.ts";
 import { isRefusal, keyOf, needsOperator, type Refusal } from "../model/refusal.ts";
+import { BACKUP } from "../playbook/standard/backup.ts";
 import { stampOf } from "../state/file_stamp.ts";
 import { type JournalRun, readJournal } from "../state/journal_reader.ts";
 import { servicePaths, statePaths } from "../state/paths.ts";
@@ -27,6 +30,15 @@ export const asRunSeesIt = (run: ServiceRun): ServiceRun => ({
   service: withoutBackupTask(run.service),
 });
 
+/** `plan` keeps a due backup among its changes, but its advice for a problem is what a run would give. */
+function withProblemsBeforeBackup(run: ServiceRun, checked: CheckResult): CheckResult {
+  const { verdict, seen, memory, assessment } = checked;
+  const isBackup = verdict.kind === "change" && verdict.change.case === "task" &&
+    verdict.change.task === BACKUP;
+  if (!isBackup || !assessment?.problems.length) return checked;
+  return { ...checked, assessment: assess(inputOf(asRunSeesIt(run), seen, memory, false)) };
+}
+
 /** `dir` is the state directory of this command. */
 export async function asScheduled<Checked extends CheckResult>(
   run: ProtectedRun,
@@ -38,7 +50,11 @@ export async function asScheduled<Checked extends CheckResult>(
   const scheduledDir = installed && `${machine.root}${installed.asked.state}`;
   const result = {
     ...checked,
-    ...withObstacles(run, checked, await obstaclesTo(run, [dir, scheduledDir ?? dir])),
+    ...withObstacles(
+      run,
+      withProblemsBeforeBackup(run, checked),
+      await obstaclesTo(run, [dir, scheduledDir ?? dir]),
+    ),
   };
   if (scheduledDir === undefined) return result;
   const { assessment } = result;

@@ -54,6 +54,7 @@ furtherTest("status and plan report what blocks the next run", async (test) => {
       console.log(out);
       assert.equal(code, 3, err);
       assert.match(out, full);
+      assert.doesNotMatch(out, /replaces it in/);
     };
     await reportsFullDisk("status", "--check");
     await lab.must("n2", "systemctl stop etcd");
@@ -84,7 +85,7 @@ furtherTest("status and plan report what blocks the next run", async (test) => {
       return /replaces it in/.test(await site.prints(config, 0, "status"));
     }, LIMIT_MS);
     editConfig(config, (service) => service.policy.backup = { every: "1m", dir: `${lab.dir}/no-backup-yet` });
-    assert.match(await prints(0, "plan"), /backup/);
+    assert.match(await prints(0, "plan"), /Next +Nothing to do: the spare n4 replaces it in[^]*task backup/);
     assert.match(await prints(0, "status"), /Next +Nothing to do: the spare n4 replaces it in/);
     assert.match(
       await prints(0, "status -o html"),

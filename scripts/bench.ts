@@ -1,14 +1,18 @@
 /**
- * Benchmarks on real hosts of this machine: `deno task bench [NAME…] [--rounds N]`. Nothing is asserted: the table says
- * what is within its budget, and what is over. A peer is always measured in the same run, in turns with Quorate, so that
- * a busy machine is as busy for both; even so, read the load beside the numbers.
+ * Runs benchmarks on test hosts on this machine: `deno task bench [NAME…] [--rounds N]`. Nothing is asserted;
+ * the table shows which results are within their budget. A program that Quorate is compared with is measured
+ * in the same run, alternating with Quorate, so that load affects both equally. Even so, read the load
+ * average beside the numbers.
  *
- * - `--against DIR` names the source of another version. `steady`, `operations`, `diagnosis`, `recover` and `check-cost` measure it
- *   as well, `release` in place of the last release, and `timeline` alone.
- * - `--service`, `--size` and `--kind` select the rows of `repair`; each takes a list with commas. `--timelines` prints where the time
- *   of each repair goes.
- * - `--size` also sets the megabytes of `backup` and `recover`. `--hosts` and `--kind` set the size and the faults of `scale`.
- * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the temporary directory.
+ * - `--against DIR` names the source of another version. `steady`, `operations`, `diagnosis`, `recover` and
+ * `check-cost` measure both versions. `release` uses it instead of the last release, and `timeline` measures
+ * only that version.
+ * - `--service`, `--size` and `--kind` select the rows of `repair`. Each takes a comma-separated list.
+ * `--timelines` prints where the time of each repair goes.
+ * - `--size` also sets the megabytes for `backup` and `recover`. `--hosts` and `--kind` set the size and the
+ * faults for `scale`.
+ * - `large` takes `--service`, and a list for `--size`: megabytes of etcd, or znodes. It needs 60 GB in the
+ * temporary directory.
  *
  * @module
  */
@@ -33,7 +37,7 @@ interface Options {
 }
 type Bench = (options: Options) => Promise<readonly Row[]>;
 
-/** By name; what one of them needs is imported only for that one. */
+/** The benchmarks by name. Each imports its modules only when it runs. */
 const benches: Readonly<Record<string, Bench>> = {
   "release": async ({ rounds, against }) =>
     await (await import("../bench/release.ts")).release(rounds, against),
@@ -112,7 +116,7 @@ if (typeof largeSelection === "string") refuse(largeSelection);
 const kinds = (isSelected("scale") ? values.kind : undefined)?.split(",").map((kind): Kind =>
   kind === "killed" || kind === "wiped" ? kind : refuse("for scale, --kind takes any of killed,wiped")
 );
-// Another tree is read by a process that may stand elsewhere.
+// Make the path absolute, because the process that reads it may have another working directory.
 const against = values.against === undefined ? undefined : resolve(values.against);
 
 await warm();
@@ -130,7 +134,7 @@ for (const [name, bench] of Object.entries(benches)) {
     largeSelection,
     hasTimelines: values.timelines,
   }).catch((error: Error) => {
-    // A benchmark that lacks something says so in a plain `Error`. Any other kind is a fault, and keeps its stack.
+    // A plain `Error` reports a missing prerequisite. Any other class is a bug, so its stack is printed.
     console.error(`${name} has failed: ${error.constructor === Error ? error.message : error.stack}`);
     Deno.exitCode = 1;
     return [];

@@ -35,7 +35,8 @@ if (stranger !== undefined) {
   console.error(`There is no --arch ${stranger}: name some of ${machines.map((m) => m.name).join(", ")}`);
   Deno.exit(64);
 }
-// Only the file for this machine can be tested, so it is built first, and decides the kind of the other.
+// Only this machine's executable can be tested. So it is built first, and its result decides whether the
+// other is self-extracting too.
 const wanted = machines.filter((m) => values.arch?.includes(m.name) ?? true)
   .toSorted((a, b) => Number(isHere(b)) - Number(isHere(a)));
 if (values.release && !wanted.some(isHere)) {
@@ -57,10 +58,13 @@ try {
   await Deno.remove(code, { recursive: true });
 }
 
-/** Builds one executable, with `deno compile` unless `fallback` says why not. Returns why the file is self-extracting, if it is. */
+/**
+ * Builds one executable. It uses `deno compile`, unless `fallback` gives a reason not to. If the result is
+ * self-extracting, returns the reason.
+ */
 async function make(machine: Machine, fallback: string | undefined): Promise<string | undefined> {
   const path = `${values.out}/quorate-${version}-linux-${machine.name}`;
-  // Never a half-written file under the name of a whole one.
+  // Write to a temporary name, so that the final name never refers to a partial file.
   const part = `${path}.part`;
   await using cleanup = new AsyncDisposableStack();
   cleanup.defer(() => rm(part, { force: true }));
@@ -90,7 +94,7 @@ function hasDpkg(): Promise<boolean> {
   return must(["dpkg-deb", "--version"]).then(() => true, () => false);
 }
 
-/** Why it could not be had. */
+/** Builds the executable with `deno compile`. Returns the reason if that fails. */
 async function byDeno(machine: Machine, path: string): Promise<string | undefined> {
   const why = await standalone(path, code, machine);
   if (why !== undefined) return `deno compile could not: ${why}`;
@@ -104,7 +108,7 @@ async function byDeno(machine: Machine, path: string): Promise<string | undefine
   })`;
 }
 
-/** As git knows it; what is not committed is told. */
+/** Returns the current commit, with the suffix `+changes` if there are uncommitted changes. */
 async function commit(): Promise<string> {
   try {
     return (await must(["git", "-C", root, "describe", "--always", "--dirty=+changes", "--exclude=*"]))

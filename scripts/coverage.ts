@@ -13,7 +13,7 @@ const deno = Deno.execPath();
 const names = Deno.args.length > 0 ? Deno.args : ["pure", "local"];
 const profiles = Deno.makeTempDirSync({ prefix: "quorate-coverage-" });
 globalThis.addEventListener("unload", () => Deno.removeSync(profiles, { recursive: true }));
-// The runner gets the same signal, and this process ends after it.
+// The test runner also gets SIGINT. Ignore the signal here, so that this process exits after the runner.
 Deno.addSignalListener("SIGINT", () => {});
 
 const code = await attached(["env", `DENO_COVERAGE_DIR=${profiles}`, deno, "task", "-q", "test", ...names]);

@@ -78,7 +78,8 @@ function simulated(): Stage {
 await using stage = Deno.args.includes("--simulated") ? simulated() : await real() ?? simulated();
 await play(stage, print);
 
-// Outside the hosts' folder, which is deleted with them. The demo runs as root, and a browser does not.
+// Write the page outside the hosts' folder, which is deleted with the hosts. The demo runs as root, but the
+// user's browser does not.
 const html = await stage.page();
 const page = await Deno.makeTempFile({ prefix: "quorate-demo-", suffix: ".html" });
 await Deno.writeTextFile(page, html, { mode: 0o644 });

@@ -15,7 +15,7 @@ import { withRuleKinds } from "./docs/rule_kinds.ts";
 
 const inDocs = (name: string): URL => new URL(`../docs/${name}`, import.meta.url);
 
-/** The pages as they should be, by their names in docs/. */
+/** Returns the expected text of each generated page, by its file name in docs/. */
 export async function pages(): Promise<Readonly<Record<string, string>>> {
   return {
     "advisories.md": await formatted(advisoriesPage()),

@@ -23,7 +23,7 @@ if (![seeds, jobs].every((n) => Number.isInteger(n) && n > 0)) {
   console.error("Say how many seeds to play at most, and on how many processes: deno task mutants 300 2");
   Deno.exit(64);
 }
-/** Bugs in a playbook have to be found by the simulator. */
+/** The maximum number of seeds for a bug in a playbook, which only the simulator can catch. */
 const MOST_SEEDS = 10_000;
 
 const before = readDetections();
@@ -54,7 +54,10 @@ console.log(`${noticed.size - missed} bugs noticed, ${missed} not, ${minutes} mi
 reportFigures({ "bugs caught": noticed.size - missed });
 Deno.exit(missed === 0 ? 0 : 1);
 
-/** Several at a time, each in a copy of the source; each name with who noticed it. */
+/**
+ * Tests the planted bugs in parallel, each in a copy of the source. Returns the name of each bug, with the
+ * check that caught it.
+ */
 async function each<T extends Mutant>(
   list: readonly T[],
   notice: (copy: Copy, one: T) => Promise<Detection | undefined>,
@@ -65,7 +68,7 @@ async function each<T extends Mutant>(
     using copy = new Copy();
     for (let one = left.shift(); one !== undefined; one = left.shift()) {
       const mutant = one;
-      // One that cannot be played has been noticed by nobody, and stops no other.
+      // A bug whose test throws counts as not caught, and the other bugs are still tested.
       const by = await copy.with(mutant, () => notice(copy, mutant)).catch((error) =>
         void console.error(error)
       );
@@ -84,7 +87,10 @@ async function bySeeds(copy: Copy, mutant: Mutant, most = MOST_SEEDS): Promise<D
   return seed === undefined ? undefined : { by: "simulator", seed, finding: invariant };
 }
 
-/** Tries first what caught the bug last time: all seeds cost a minute for each bug that the simulator does not catch. */
+/**
+ * Runs the check that caught the bug last time first, because all seeds take a minute for each bug that the
+ * simulator does not catch.
+ */
 async function byAnybody(copy: Copy, mutant: RuleMutant): Promise<Detection | undefined> {
   const by = before[mutant.name]?.by;
   let again;

@@ -7,5 +7,6 @@ set -- run -q -A -c "$package/deno.json" "$package/src/main.ts" "$@"
 for deno in "$package/node_modules/.bin/deno" "${package%/node_modules/*}/node_modules/.bin/deno"; do
   if [ -x "$deno" ]; then exec "$deno" "$@"; fi
 done
-# A folder is only linked, without what it depends on.
+# When npm installs from a local folder, it only links the folder and installs no dependencies. Get Deno through npx
+# then.
 exec npx -y --prefer-offline deno@2.9.5 "$@"

@@ -33,7 +33,7 @@ await provide({
 await using lab = await labUp({ name: "pictures", hosts: 4, etcd: "3.5" });
 const { home, bash } = await operatorShell(lab);
 
-/** Runs under a host name of its own, because the status page shows that name. */
+/** Wraps a script so that it runs under the host name `mgmt`, because the status page shows that name. */
 const shell = (script: string): string[] => ["unshare", "--uts", ...bash, "-ec", `hostname mgmt; ${script}`];
 const run = (script: string): Promise<string> => lab.mustExec(shell(script), { timeoutMs: 600_000 });
 

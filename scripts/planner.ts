@@ -1,9 +1,13 @@
 /**
- * The planner check over a large range, on several processes: `deno task planner [JOBS] [all|advice|all-advice|blind] [--service NAME]`, NAME being
- * etcd, zookeeper, static or ceph-mon. `all` is every kind of each of up to three recorded and three desired nodes, which takes hours.
- * `advice` follows the remedies of each refusal instead, and `all-advice` does so for three members of every kind, which takes hours.
- * `blind` hides facts from Quorate, and judges its statements.
- * The first situation that is wrong is told as a short story and ends the script with 1.
+ * Runs the planner check over a large range of cases, on several processes: `deno task planner [JOBS]
+ * [all|advice|all-advice|blind] [--service NAME]`. NAME is etcd, zookeeper, static or ceph-mon.
+ *
+ * - `all` checks every kind of node, for up to three recorded and three desired nodes. It takes hours.
+ * - `advice` follows the remedies of each refusal instead.
+ * - `all-advice` does that for three members of every kind. It takes hours.
+ * - `blind` hides facts from Quorate, and checks its statements.
+ *
+ * The script prints the steps of the first failing case, and exits with 1.
  *
  * @module
  */

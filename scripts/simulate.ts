@@ -1,9 +1,12 @@
 /**
- * Plays a range of seeds on several processes and prints a summary: `deno task sim FIRST LAST [JOBS]
- * [--service passwords|pods|zookeeper|static|pausing|worst|disks|tls|adopted|ceph-mon|kafka-kraft] [--lost recover|restore] [--bystander]`.
- * With `--lost` a majority of the hosts is lost, and a person runs that command. With `--bystander` a second cluster has the same
- * service name. The first seed that violates an invariant is printed with the end of its timeline, and
- * ends the script with 1.
+ * Plays a range of simulator seeds on several processes, and prints a summary:
+ *
+ * `deno task sim FIRST LAST [JOBS] [--service NAME] [--lost recover|restore] [--bystander]`
+ *
+ * NAME is passwords, pods, zookeeper, static, pausing, worst, disks, tls, adopted, ceph-mon or kafka-kraft.
+ * With `--lost`, a majority of the hosts is lost, and an operator runs that command. With `--bystander`, a
+ * second cluster has the same service name. If a seed violates an invariant, the script prints the end of its
+ * timeline and exits with 1.
  *
  * @module
  */

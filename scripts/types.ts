@@ -33,7 +33,7 @@ await provideDeclarations();
 for (const [name, files] of Object.entries(PROGRAMS)) {
   const project = `${folder}/${name}.json`;
   Deno.writeTextFileSync(project, JSON.stringify(projectOf(files)));
-  // Further checkers would repeat much of the first one's work.
+  // Use one type checker, because additional checkers would repeat much of its work.
   const code = await attached([...tsc, "--project", project, "--checkers", "1"]);
   if (code !== 0) Deno.exit(code);
 }
@@ -45,7 +45,7 @@ async function provideDeclarations(): Promise<void> {
   Deno.writeTextFileSync(`${folder}/deno.d.ts`, `${runtime}\n${TEXT_IMPORTS}\n`);
 }
 
-/** Gives a folder its `node_modules`, and returns the path of its config. */
+/** Installs `node_modules` in a folder, and returns the path of the folder's deno.json. */
 async function install(place: string, imports: Readonly<Record<string, string>>): Promise<string> {
   const path = `${place}/deno.json`;
   Deno.mkdirSync(place, { recursive: true });

@@ -1,13 +1,14 @@
 /**
- * Fills Deno's cache with what the executable imports. With a lock file Deno 2.9 asks the npm registry at every start
- * for packages that it has never resolved itself, and says so on standard error; resolving them once, without the
- * lock file, ends that. What runs is what the lock file says all the same.
+ * Fills Deno's cache with the packages that the executable imports. With a lock file, Deno 2.9 queries the
+ * npm registry at every start for packages that it has never resolved, and reports that on standard error.
+ * Resolving them once without the lock file stops these queries. The versions that run are still those in the
+ * lock file.
  *
  * @module
  */
 import { fileURLToPath } from "node:url";
 
-/** Throws with what Deno said when the packages cannot be had. */
+/** Fills the cache. Throws with Deno's output if the packages cannot be downloaded. */
 export async function warm(): Promise<void> {
   const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
   const { success, stderr } = await new Deno.Command(Deno.execPath(), {

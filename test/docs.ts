@@ -1,7 +1,7 @@
-/** The pages in docs/ as something that can be typed. */
+/** Extracts the shell commands from the pages in docs/, so that tests can run them. */
 
 export interface Snippet {
-  /** The nearest heading above it. */
+  /** The nearest heading above the block. */
   readonly heading: string;
   readonly text: string;
 }

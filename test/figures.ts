@@ -7,7 +7,10 @@
 /** Each name is a plural noun, because it is printed after its count. */
 export type Figures = Readonly<Record<string, number>>;
 
-/** The variable in which the runner names a file. Each report is one line of JSON in it. */
+/**
+ * The environment variable in which the test runner passes a file name. Each report is appended to that file
+ * as one line of JSON.
+ */
 export const FIGURES_FILE = "QUORATE_TEST_FIGURES";
 
 /** Adds these counts to those of the running test. Does nothing outside the runner. */

@@ -1,6 +1,7 @@
 /**
- * Why Quorate may call an operator beside a healthy majority. Each kind of refusal is listed with the harm that acting could do,
- * so a new kind does not compile without one. The events of the simulator and of `explore` name the harms that they may cause.
+ * Lists when Quorate may ask for an operator although a majority is healthy. Each kind of refusal is mapped
+ * to the harm that acting could do, so a new kind does not compile without a harm. The events of the
+ * simulator and of `explore` declare which harms they may cause.
  *
  * @module
  */
@@ -24,9 +25,9 @@ export type Harm =
   | "clients"
   | "manager";
 
-/** A later run continues, so this never justifies a call. */
+/** Marks a transient refusal. A later run continues, so it never justifies asking for an operator. */
 const PASSES = undefined;
-/** It arises only without a quorum, or answers an operator's own command. */
+/** Marks a refusal that arises only without a quorum, or in response to an operator's own command. */
 const NOT_A_CALL = undefined;
 
 const HARMS: Readonly<Record<ReasonKind, readonly [Harm, why: string] | undefined>> = {
@@ -147,7 +148,7 @@ export const harmOf = ({ reason }: Refusal): Harm | undefined => reason && HARMS
 /** While one member waits for an operator, other work is held up for these harms. */
 const CONSEQUENCES: readonly Harm[] = ["quorum", "serviceLimit", "failedChange"];
 
-/** The refusals that call an operator for none of the `expected` harms. */
+/** Returns the refusals that ask for an operator although none of the `expected` harms applies. */
 export function needlessAmong(refusals: readonly Refusal[], expected: readonly Harm[]): readonly Refusal[] {
   const isFor = (harms: readonly Harm[], call: Refusal): boolean =>
     harms.some((harm) => harm === harmOf(call));

@@ -1,5 +1,6 @@
 /**
- * Tests that not every user or run can have. Such a test is ignored, and its name says what it needs, so the runner can report that.
+ * Helpers for tests that need something special, such as root. If the need is not met, the test is ignored,
+ * and its name states the need so that the runner can report it.
  *
  * @module
  */

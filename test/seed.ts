@@ -1,5 +1,6 @@
 /**
- * The seed of everything that a test draws. It is fixed, so that a commit passes or fails for its source. The search sets another.
+ * The seed of all random values in tests. It is fixed, so that the result of a test depends only on the
+ * source. A search for new failures sets another seed.
  *
  * @module
  */

@@ -1,6 +1,6 @@
 /**
- * Quorate and its libraries as a few files of JavaScript: one for what every start needs, the others for what a command
- * imports when it runs.
+ * Bundles Quorate and its libraries into a few JavaScript files. One file has the code that every start
+ * needs, and the others are imported by the commands that use them.
  *
  * @module
  */
@@ -12,12 +12,15 @@ import { must } from "./process.ts";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
 
-/** Always the same place, since the paths of packages stand in the bundle, and one commit is to give the same bytes. */
+/**
+ * The path is fixed because package paths appear in the bundle, and the same commit must produce the same
+ * bytes.
+ */
 const packages = `${root}node_modules/.cache/quorate/packages`;
 
 /**
- * Writes the bundle into a folder; `main.js` is where it starts. Returns the names of its files. Without `hasTypes`, it is built
- * in a fifth of the time, and `quorate types` fails.
+ * Writes the bundle into a folder, with `main.js` as the entry point. Returns the file names. Without
+ * `hasTypes`, the build takes a fifth of the time, but `quorate types` fails.
  */
 export async function bundle(folder: string, commit: string, hasTypes = true): Promise<readonly string[]> {
   const { imports } = JSON.parse(await Deno.readTextFile(`${root}deno.json`));
@@ -30,7 +33,7 @@ export async function bundle(folder: string, commit: string, hasTypes = true): P
       outdir: folder,
       bundle: true,
       splitting: true,
-      // Every start reads this text. Names stay, for stack traces.
+      // Minify, because every start parses this code. Identifiers are kept, for stack traces.
       minifyWhitespace: true,
       minifySyntax: true,
       format: "esm",
@@ -45,8 +48,8 @@ export async function bundle(folder: string, commit: string, hasTypes = true): P
         __dirname: "import.meta.dirname",
         __filename: "import.meta.filename",
       },
-      // Packages in CommonJS require what the runtime has built in, and nothing else is left to require. Importing
-      // node:module for it would cost every start 30 ms.
+      // After bundling, CommonJS packages `require` only built-in modules. Importing node:module for that
+      // would add 30 ms to every start.
       banner: { js: "const require = (name) => process.getBuiltinModule(name);" },
       plugins: [withoutNative, sshClient, builtIn, authorLibrary(hasTypes), etcdProtocol],
     });
@@ -58,7 +61,7 @@ export async function bundle(folder: string, commit: string, hasTypes = true): P
   }
 }
 
-/** The packages that the lock file names, as a folder that esbuild can look into. */
+/** Installs the packages of the lock file into a folder in which esbuild can resolve them. */
 async function install(): Promise<void> {
   await Deno.mkdir(packages, { recursive: true });
   for (const name of ["deno.json", "deno.lock"]) await Deno.copyFile(`${root}${name}`, `${packages}/${name}`);
@@ -66,7 +69,7 @@ async function install(): Promise<void> {
   await must([Deno.execPath(), ...args], { cwd: packages });
 }
 
-/** ssh2 tries native addons and does without them: they cannot be part of one file. */
+/** Leaves out native addons, which cannot be bundled. ssh2 tries to load them, and works without them. */
 const withoutNative: esbuild.Plugin = {
   name: "without-native",
   setup(build) {
@@ -78,8 +81,9 @@ const withoutNative: esbuild.Plugin = {
 };
 
 /**
- * Of node-ssh and ssh2 this program uses the client, its agent and its key parser. Their servers, file transfers, HTTP agents
- * and compression would cost each start a tenth of its CPU, most of it for modules of the runtime.
+ * Bundles only the client, the agent and the key parser of node-ssh and ssh2. Their servers, file transfers,
+ * HTTP agents and compression would add a tenth to the CPU time of each start, mostly for loading runtime
+ * modules.
  */
 const sshClient: esbuild.Plugin = {
   name: "ssh-client",
@@ -98,7 +102,7 @@ const sshClient: esbuild.Plugin = {
       ({ path, importer }) =>
         /\/(node-ssh|ssh2)\/lib\//.test(importer) ? { path, namespace: "unused" } : undefined,
     );
-    // ssh2 asks for the class of zlib's handles when it is loaded.
+    // ssh2 looks up the class of zlib's handles when it is loaded, so the stub must provide a handle.
     build.onLoad({ filter: /.*/, namespace: "unused" }, () => ({
       contents: "exports.constants = {}; exports.createInflate = () => ({ _handle: {} });",
     }));
@@ -106,7 +110,7 @@ const sshClient: esbuild.Plugin = {
 };
 const UNUSED_BY_SSH = /^(child_process|fs|zlib|is-stream|make-dir|sb-promise-queue|sb-scandir|shell-escape)$/;
 
-/** Deno knows what Node has built in by its full name only. */
+/** Adds the prefix `node:` to imports of Node's built-in modules, because Deno requires it. */
 const builtIn: esbuild.Plugin = {
   name: "built-in",
   setup(build) {
@@ -117,7 +121,10 @@ const builtIn: esbuild.Plugin = {
   },
 };
 
-/** etcd3 reads its protocol from files beside it: a bundle holds what is in them. */
+/**
+ * etcd3 reads its protocol definitions from files in its package, so their contents are inlined into the
+ * bundle.
+ */
 const etcdProtocol: esbuild.Plugin = {
   name: "etcd-protocol",
   setup(build) {
@@ -138,7 +145,10 @@ interface ProtocolRoot {
   loadSync(path: string, options: { readonly keepCase: boolean }): { toJSON(): unknown };
 }
 
-/** What `quorate types` writes is made of the sources, which an executable does not have: it carries the files. */
+/**
+ * `quorate types` generates its files from the sources. An executable has no sources, so the files are
+ * generated now and embedded.
+ */
 const authorLibrary = (hasTypes: boolean): esbuild.Plugin => ({
   name: "author-library",
   setup(build) {

@@ -19,7 +19,7 @@ if [ "$1" = remove ]; then
 fi
 `;
 
-/** Writes `quorate_VERSION_ARCH.deb` into a folder, and gives its path. */
+/** Writes `quorate_VERSION_ARCH.deb` into a folder, and returns its path. */
 export async function debianPackage(
   executable: string,
   machine: Machine,
@@ -33,7 +33,7 @@ export async function debianPackage(
     await Deno.mkdir(dirname(`${tree}/${name}`), { recursive: true });
     await Deno.writeTextFile(`${tree}/${name}`, text, { mode });
   };
-  // The sources say it for every architecture.
+  // Run Quorate from source, because the executable may be for another architecture.
   const said = (...args: readonly string[]): Promise<string> =>
     must([Deno.execPath(), "run", "-q", "-A", "-c", `${root}deno.json`, `${root}src/main.ts`, ...args]);
   try {
@@ -44,7 +44,7 @@ export async function debianPackage(
     await put("usr/share/zsh/vendor-completions/_quorate", await said("completion", "zsh"));
     await put("usr/share/fish/vendor_completions.d/quorate.fish", await said("completion", "fish"));
     await put("usr/share/doc/quorate/copyright", await Deno.readTextFile(`${root}LICENSE`));
-    // In the layout of the repository, so that the links between the pages work.
+    // Keep the layout of the repository, so that the links between the pages work.
     await must(["cp", "-R", ...DOCS.map((name) => `${root}${name}`), `${tree}/usr/share/doc/quorate`]);
     await must(["chmod", "-R", "u=rwX,go=rX", `${tree}/usr/share/doc/quorate`]);
     await put("DEBIAN/prerm", REMOVE, 0o755);
@@ -52,7 +52,7 @@ export async function debianPackage(
     await Deno.mkdir(`${tree}/usr/bin`);
     await Deno.copyFile(executable, `${tree}/usr/bin/quorate`);
     await Deno.chmod(`${tree}/usr/bin/quorate`, 0o755);
-    // The runtime in the executable is compressed already.
+    // The package is not compressed, because the runtime in the executable already is.
     const dated = `SOURCE_DATE_EPOCH=${await committed()}`;
     await must(["env", dated, "dpkg-deb", "--root-owner-group", "-Znone", "--build", tree, path]);
     return path;

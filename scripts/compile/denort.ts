@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { must } from "./process.ts";
 import { DENO, type Machine } from "./runtime.ts";
 
-/** Why the runtime that `deno compile` would use cannot be checked. */
+/** Returns the reason why the runtime that `deno compile` would use cannot be verified, if there is one. */
 export function whyUnpinned(machine: Machine): string | undefined {
   if (machine.denortSha256 === undefined) return "scripts/compile/runtime.ts has no checksum of denort";
   if (Deno.env.has("DENORT_BIN")) return "DENORT_BIN replaces the pinned denort";

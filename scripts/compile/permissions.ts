@@ -1,12 +1,15 @@
 /**
- * What the executable may do on the management node. Whoever runs Quorate there is root on the nodes, so this holds no
- * playbook back that means harm; it ends what goes wrong by mistake, in a dependency as well. `src/main.ts` gives up
- * the right to write where a command does not need it.
+ * The Deno permissions of the executable on the management node. They do not stop a malicious playbook,
+ * because anyone who runs Quorate there is root on the nodes. They limit the damage of a mistake, including
+ * one in a dependency. `src/main.ts` gives up the write permission for commands that do not need it.
  *
  * @module
  */
 
-/** Variables that are read. An `${NAME}` in ssh_config stays as it is for others. */
+/**
+ * The environment variables that Quorate may read. In ssh_config, `${NAME}` is left unexpanded for any other
+ * variable.
+ */
 const ENVIRONMENT = [
   "AWS_*",
   "DYLD_*",
@@ -26,7 +29,8 @@ const ENVIRONMENT = [
   "VISUAL",
   "WATCHDOG_USEC",
   "XDG_*",
-  // Asked for by the libraries: yaml, ssh2's semver, stricli, and etcd3's gRPC (which is told to use no proxy).
+  // These variables are read by libraries: yaml, ssh2's semver, stricli, and etcd3's gRPC (which is
+  // configured to use no proxy).
   "GRPC_*",
   "LOG_STREAM",
   "LOG_TOKENS",
@@ -34,27 +38,33 @@ const ENVIRONMENT = [
   "STRICLI_*",
 ];
 
-/** Flags of `deno run` and `deno compile`: configs, keys and backups may lie anywhere, and hosts have any address. */
+/**
+ * The permission flags of `deno run` and `deno compile`. Paths and addresses are unrestricted, because
+ * configs, keys, backups and hosts can be anywhere.
+ */
 export const permissions: readonly string[] = [
   "--allow-read",
   "--allow-write",
   "--allow-net",
-  // `ssh` connects where the built-in client cannot, and tells what Match blocks mean. `timeout` runs the steps of a
-  // playbook on the management node, `systemctl` for a schedule, the command that alerts are given to, the editor of
-  // `quorate edit`, the ProxyCommand of ssh_config, and the processes of `ssh` that hold a connection.
+  // `ssh` connects where the built-in client cannot, and evaluates Match blocks. All other programs run under
+  // `timeout`: playbook steps on the management node, `systemctl` for a schedule, the alert command, the
+  // editor of `quorate edit`, a ProxyCommand, and the `ssh` processes that hold a connection.
   "--allow-run=ssh,timeout",
   "--allow-sys=hostname,homedir,uid,gid,userInfo,statfs",
   `--allow-env=${ENVIRONMENT.join(",")}`,
 ];
 
 /**
- * What dies young is collected in 8 MB at a time instead of 16: over 200 hosts that takes a tenth off the peak of memory,
- * and costs no CPU that could be measured, as 4 MB do.
+ * Limits V8's young generation to 8 MB instead of 16 MB. With 200 hosts, that lowers peak memory by a tenth.
+ * It has no measurable CPU cost, whereas 4 MB has.
  */
 const YOUNG = "--max-semi-space-size=8";
 export const heap = `--v8-flags=${YOUNG}`;
 
-/** What makes Deno run this program and nothing else: no config, no package, no question, no word of its own. */
+/**
+ * The flags that isolate Deno from its surroundings: no config file, no packages, no prompts, and no messages
+ * of its own.
+ */
 export const sealed: readonly string[] = [
   "--quiet",
   "--no-prompt",
@@ -62,7 +72,8 @@ export const sealed: readonly string[] = [
   "--no-lock",
   "--no-npm",
   "--no-remote",
-  // Deno keeps the code that was compiled when a file was loaded. Without `--no-lazy` that is a small part of it, and each
-  // start compiles the rest again: a sixth of its CPU. The first start, which compiles all, takes half a second longer.
+  // Deno caches only the code that was compiled while a file was loaded. Without `--no-lazy` that is a small
+  // part, and each start spends a sixth of its CPU time compiling the rest. With the flag, the first start
+  // takes half a second longer.
   `--v8-flags=${YOUNG},--no-lazy`,
 ];

@@ -1,4 +1,4 @@
-/** Runs a program to its end; throws with what it said when it fails. Gives its standard output. */
+/** Runs a program, and returns its standard output. If the program fails, throws an error with its output. */
 export async function must(
   [program = "", ...args]: readonly string[],
   options: { readonly cwd?: string; readonly env?: Readonly<Record<string, string>> } = {},

@@ -1,5 +1,5 @@
 /**
- * The Deno runtime as npm has it, for each architecture.
+ * The Deno runtime for each architecture, as published on npm.
  *
  * @module
  */
@@ -7,21 +7,26 @@ import { createHash } from "node:crypto";
 import { basename } from "node:path";
 import { must } from "./process.ts";
 
-/** An architecture that there is an executable for. */
+/** An architecture for which an executable is built. */
 export interface Machine {
-  /** In the executable's file name. */
+  /** The name of the architecture in the executable's file name. */
   readonly name: "x86_64" | "arm64";
-  /** As `uname -m` says it. */
+  /** The output of `uname -m`. */
   readonly uname: string;
-  /** `e_machine` in the head of an ELF file. */
+  /** The value of `e_machine` in an ELF header. */
   readonly elf: number;
   readonly target: string;
-  /** Where glibc's loader is: what the runtime asks for. */
+  /** The path of glibc's dynamic loader, which the runtime needs. */
   readonly loader: string;
   readonly npm: string;
-  /** Of npm's archive, as the registry tells it too: a release must not change by itself. */
+  /**
+   * The pinned integrity hash of npm's archive, in the registry's format, so that a release cannot change
+   * unnoticed.
+   */
   readonly integrity: string;
-  /** Of `denort-TARGET.zip` in Deno's release. Without it, a release cannot use `deno compile`. */
+  /**
+   * The SHA-256 of `denort-TARGET.zip` in Deno's release. Without it, a release cannot use `deno compile`.
+   */
   readonly denortSha256?: string;
 }
 
@@ -52,12 +57,16 @@ export const machines: readonly Machine[] = [
 
 export const isHere = (machine: Machine): boolean => machine.target === Deno.build.target;
 
-/** npm's archive of the runtime, kept in `folder` for the next time; throws where it is not the one that is pinned. */
+/**
+ * Downloads npm's archive of the runtime, caches it in `folder`, and returns its path. Throws if its hash is
+ * not the pinned one.
+ */
 export async function npmRuntime(machine: Machine, folder: string): Promise<string> {
   const path = `${folder}/${machine.npm.replace("@", "").replace("/", "-")}-${DENO}.tgz`;
   if (await isPinned(path, machine)) return path;
   await Deno.mkdir(folder, { recursive: true });
-  // Others may fetch it at the same time: each to a folder of its own, and the whole file is moved.
+  // Other builds may download at the same time, so each uses its own folder and then renames the complete
+  // file.
   const part = await Deno.makeTempDir({ dir: folder });
   try {
     const spec = `${machine.npm}@${DENO}`;

@@ -1,5 +1,6 @@
 /**
- * One file that unpacks itself: the shell lines of `stub.sh`, the bundle, and npm's archive of the runtime as it is.
+ * Builds the self-extracting executable, which consists of the script `stub.sh`, the bundle, and npm's
+ * unmodified archive of the runtime.
  *
  * @module
  */
@@ -14,7 +15,7 @@ export interface Parts {
   readonly machine: Machine;
   /** A folder with the bundle's files. */
   readonly bundle: string;
-  /** npm's archive. */
+  /** The path of npm's archive of the runtime. */
   readonly runtime: string;
 }
 
@@ -30,7 +31,8 @@ export async function selfExtracting(path: string, parts: Parts): Promise<void> 
     version,
     machine: machine.uname,
     loader: machine.loader,
-    // Of all that is unpacked, so that two builds of one version keep apart.
+    // The key includes a hash of the contents, so that two builds of one version unpack into different
+    // folders.
     key: `${version}-${sum.slice(0, 16)}`,
     pieces: String(names.length),
     flags: [...sealed, ...permissions].map(quoted).join(" "),
@@ -38,13 +40,13 @@ export async function selfExtracting(path: string, parts: Parts): Promise<void> 
     sum,
   });
   await Deno.writeFile(path, concat([head, payload]), { mode: 0o755 });
-  // The mode of a file that was there stays, and a umask takes bits away.
+  // Set the mode explicitly, because an existing file keeps its mode, and the umask clears bits.
   await Deno.chmod(path, 0o755);
 }
 
 /**
- * Of these files a copy beside them whose files are read when they are asked for. Deno reads at each start whatever an
- * import of a literal may come to ask for, and that are all files, of which a command needs a third; ten milliseconds of 40.
+ * Copies the bundle's files to a subfolder, and hides the paths of their dynamic imports from Deno. Otherwise
+ * Deno reads every file at each start, although a command needs only a third of them. That costs 10 ms of 40.
  */
 export async function lazily(folder: string, names: readonly string[]): Promise<string> {
   const copy = await Deno.makeTempDir({ dir: folder, prefix: "lazy-" });
@@ -59,7 +61,10 @@ export async function lazily(folder: string, names: readonly string[]): Promise<
   return copy;
 }
 
-/** The shell lines, which tell how long they and the whole file are. */
+/**
+ * Returns the shell script at the start of the executable. The script contains its own length, so it is
+ * rendered until that length is stable.
+ */
 function headOf(payload: number, values: Readonly<Record<string, string>>): Uint8Array {
   let begin = 0;
   for (;;) {
@@ -73,7 +78,7 @@ function headOf(payload: number, values: Readonly<Record<string, string>>): Uint
 
 const quoted = (word: string): string => /^[\w=,./-]+$/.test(word) ? word : `'${word}'`;
 
-/** A gzip'ed tar without names of users and times. */
+/** Returns a gzipped tar archive without user names and timestamps. */
 async function archive(folder: string, names: readonly string[]): Promise<Uint8Array> {
   const file = await Deno.makeTempFile({ prefix: "quorate-", suffix: ".tar.gz" });
   try {

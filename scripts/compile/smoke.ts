@@ -1,11 +1,14 @@
 /**
- * What every executable must do, of either kind, before it is given away.
+ * The smoke test that every executable must pass before a release, whether it is compiled or self-extracting.
  *
  * @module
  */
 import { dirname } from "node:path";
 
-/** An operator's own playbook: TypeScript that is more than types, another file, a module of Node, a changed case. */
+/**
+ * A custom playbook that uses non-erasable TypeScript syntax, imports another file and a Node module, and
+ * changes a case.
+ */
 const PLAYBOOK = {
   "playbook.ts": `import { hostname } from "node:os";
 import { extend, management, nothing, run, sh, step } from "quorate";
@@ -24,7 +27,10 @@ export default extend(etcdPlaybook, { add: { after: { promote: (f) => [tell(f.no
   "broken.ts": 'import left from "npm:left-pad";\nexport default left;\n',
 };
 
-/** Runs the file as a stranger to this machine's settings; gives what is wrong with it, undefined where nothing is. */
+/**
+ * Runs the executable in an empty environment. Returns a description of the first failure, or undefined if it
+ * passes.
+ */
 export async function smoke(path: string, version: string): Promise<string | undefined> {
   const home = await Deno.makeTempDir({ prefix: "quorate-smoke-" });
   const config = `${home}/quorate.yaml`;
@@ -51,11 +57,11 @@ export async function smoke(path: string, version: string): Promise<string | und
     [["validate", "-c", broken], 78, /^$/, /broken\.ts:1:18: error: npm:left-pad cannot be imported/],
     [["check", `${home}/playbook.ts`], 0, / \+ tell on this host/, /playbook\.ts passed .*sh -n\)/s],
     [["types", `${home}/author`], 0, /^/, /^/],
-    // Nobody answers there: the whole way to SSH and back.
+    // No host answers, but this exercises the whole SSH code path.
     [["status", "-c", config, "-o", "json"], 0, /"reachable": false/, /^/],
     // The page loads the library for its time axis.
     [["status", "-c", config, "-o", "html"], 0, /^<!doctype html>/, /^/],
-    // The library that asks an etcd for leases, and its protocol, are in it.
+    // This proves that the etcd client for leases, and its protocol definitions, are in the bundle.
     [["apply", "-c", `${home}/locked.yaml`, "--state", `${home}/state`], 3, /^$/, / S20 .*ECONNREFUSED/],
     [["plan", "--no-such-flag"], 64, /^$/, /no-such-flag/],
     [["validate", "-c", `${home}/none.yaml`], 78, /^$/, /none\.yaml/],
@@ -77,7 +83,10 @@ export async function smoke(path: string, version: string): Promise<string | und
   }
 }
 
-/** Hosts of this machine on a port where nobody listens, instead of a stranger's; and a playbook, and a broken one. */
+/**
+ * Points the config at a closed port on loopback, so that no real host is contacted. Also adds a working
+ * playbook and a broken playbook.
+ */
 async function rewrite(config: string, broken: string): Promise<void> {
   const written = (await Deno.readTextFile(config))
     .replaceAll(/10\.0\.0\.1(\d)/g, "127.0.0.$1")

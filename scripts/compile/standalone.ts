@@ -1,13 +1,17 @@
 /**
- * `deno compile`: one file that is the runtime and holds the bundle. It needs a runtime of its own, `denort`, which Deno
- * takes from `DENORT_BIN`, from its cache, or from its download site; npm has none.
+ * Builds the executable with `deno compile`: one file with the runtime and the bundle. That needs a special
+ * runtime, `denort`, which Deno takes from `DENORT_BIN`, from its cache, or from its download site. npm does
+ * not have it.
  *
  * @module
  */
 import { heap, permissions } from "./permissions.ts";
 import type { Machine } from "./runtime.ts";
 
-/** Writes the executable, or says why there is none. What it wrote may be no Quorate yet: `DENORT_BIN` can be anything. */
+/**
+ * Writes the executable, or returns the reason why it could not. The result still needs a smoke test, because
+ * `DENORT_BIN` can name any file.
+ */
 export async function standalone(
   path: string,
   bundle: string,
@@ -44,7 +48,7 @@ export async function standalone(
   return `the runtime that it was given is for another machine (ELF ${elf}, not ${machine.elf})`;
 }
 
-/** The innermost causes are the ones that tell; a stack tells nothing. */
+/** Extracts the innermost causes from Deno's error output, and drops the stack trace. */
 function reasonOf(said: string): string {
   const lines = said.split(/\n\s*Stack backtrace/, 1)[0]?.split("\n") ?? [];
   const causes = lines.map((line) => line.replace(/^\s*\d+:\s*/, "").trim()).filter((line) => line !== "");

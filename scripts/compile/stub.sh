@@ -1,13 +1,14 @@
 #!/bin/sh
-# Quorate @version@ for Linux on @machine@. This file is a program: these lines, then its own code, then the Deno
-# runtime as npm publishes it. At its first start it unpacks itself into a folder of yours, after that it starts what
-# lies there. docs/install.md tells the rest.
+# Quorate @version@ for Linux on @machine@. This file consists of this script, Quorate's code, and the Deno runtime as
+# npm publishes it. The first start unpacks it into a folder that you own, and later starts run the unpacked copy. See
+# docs/install.md.
 set -u
 
 key=@key@ pieces=@pieces@
 case $0 in /*) exe=$0 ;; *) exe=$PWD/${0#./} ;; esac
 
-# --- Where it may lie, one folder a line. What another user could rename is left out: $HOME of a sudo, say.
+# --- The candidate cache folders, one on each line. Folders that another user could rename are left out, such as the
+# caller's $HOME under sudo.
 newline='
 '
 places=
@@ -28,10 +29,10 @@ else
   fi
 fi
 
-# A folder that another user made, or a link to anywhere, is never used.
+# Succeeds if this user owns the path and it is not a symlink. No other folder is ever used.
 mine() { [ -O "$1" ] && [ ! -L "$1" ]; }
 
-# Whether $folder holds this build, and all of it: programs that tidy temporary folders take single files.
+# Succeeds if $folder holds a complete copy of this build. Cleaners of temporary folders can delete single files.
 ready() {
   home=$folder/$key
   # On a file system that is mounted noexec, -x is false.
@@ -41,7 +42,8 @@ ready() {
   [ $count = $pieces ]
 }
 
-# With fewer permissions than -A, without the operator's own settings of Deno, and without a look for a newer Deno.
+# Starts the unpacked Quorate with restricted permissions, without the operator's Deno settings, and without Deno's
+# update check.
 start() {
   unset NODE_OPTIONS DENO_V8_FLAGS DENO_CERT DENO_CONDITIONS DENO_PERMISSION_BROKER_PATH OTEL_DENO
   export DENO_DIR="$home/deno-dir" DENO_NO_UPDATE_CHECK=1 QUORATE_EXE="$exe"
@@ -55,7 +57,7 @@ while [ -n "$rest" ]; do
   if ready; then start "$@"; fi
 done
 
-# --- Nothing above starts another program. From here on: the first start.
+# --- The lines above run no helper program. The lines below run only at the first start.
 size=@size@ begin=@begin@ code=@code@ sum=@sum@
 
 fail() {
@@ -76,7 +78,7 @@ actual=$(($(wc -c <"$exe")))
 [ $actual = $size ] || damaged "it has $actual bytes, and was built with $size"
 case $(payload | sha256sum) in "$sum "*) ;; *) damaged "its content is not what was built" ;; esac
 
-# Unpacks into $folder, or prints why it cannot. To be run in a shell of its own: umask, lock and traps end with it.
+# Unpacks into $folder, or prints why it cannot. Run it in a subshell, so that its umask, lock and traps end with it.
 unpack() {
   umask 077
   mkdir -p "$folder" 2>&1 || exit 1
@@ -84,7 +86,7 @@ unpack() {
   case $(stat -c %A "$folder") in
     ?????w????* | ????????w?*) echo "others may write there: chmod go-w '$folder'"; exit 1 ;;
   esac
-  # The first one unpacks, and who starts at the same time waits for it; where flock is missing, each does.
+  # The first process unpacks, and concurrent processes wait for it. Without flock, each process unpacks its own copy.
   exec 2>/dev/null 9>"$folder/lock" || exit 1
   if command -v flock >/dev/null; then flock 9; fi
   if ready; then exit 0; fi
@@ -100,12 +102,12 @@ unpack() {
     : >"$new/quorate-last-start" && sync "$new"/* || { echo "there is no room for 110 MB"; exit 1; }
   chmod 700 "$new/deno"
   said=$("$new/deno" --version 2>&1) || { echo "the runtime does not start there: $said"; exit 1; }
-  # What lies there already is another start's, or has lost a file since it was unpacked. One that is whole stays: who has
-  # put it there may be about to start it.
+  # An existing copy is either from a concurrent start, or has lost a file since it was unpacked. A complete copy is
+  # kept, because another process may be about to start it.
   mv -T "$new" "$folder/$key" || ready ||
     { mv -T "$folder/$key" "$part/former" && mv -T "$new" "$folder/$key"; } || ready ||
     { echo "it cannot be renamed there"; exit 1; }
-  # Others' leavings: of starts that were killed, and builds that nobody has started for a week.
+  # Delete the leftovers of killed starts, and builds that have not been started for a week.
   find "$folder" -maxdepth 1 -name 'part.??????' -mmin +60 -exec rm -rf {} +
   find "$folder" -mindepth 2 -maxdepth 2 -name quorate-last-start -mtime +6 | while IFS= read -r old; do
     rm -rf "${old%/*}"

@@ -1,12 +1,15 @@
 /**
- * The config of the demo, as a file has it.
+ * Renders the config file of the demo.
  *
  * @module
  */
 import { stringify } from "yaml";
 import type { Wish } from "./stage.ts";
 
-/** `ssh` is what the config says of SSH, `addressOf` where a host is, `service` what kind of service it is. */
+/**
+ * Returns the config text. `ssh` is its SSH section, `addressOf` gives each host's address, and `service`
+ * selects the kind of service.
+ */
 export const configText = (
   { nodes, members }: Wish,
   ssh: object,

@@ -1,5 +1,6 @@
 /**
- * The demo on real hosts of this machine: the tool as a process, over SSH, and the service's own client as the witness.
+ * The demo on test hosts. Quorate runs as a real process over SSH, and the service's own client verifies the
+ * results.
  *
  * @module
  */
@@ -47,10 +48,10 @@ export async function realStage(
   }
 }
 
-/** All that does not depend on which service it is. */
+/** The part of the demo that is the same for all services. */
 abstract class Real {
   readonly #config: string;
-  /** As the config has it, all but its members. */
+  /** The service's entry in the config, without `members`. */
   protected abstract readonly service: object;
   protected abstract readonly driver: Driver;
   #writer: Writer | undefined;

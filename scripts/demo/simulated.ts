@@ -37,7 +37,9 @@ await loadPlugins();
 const SEED = 1;
 const LONGEST_MS = 3_600_000;
 const WRITE_EVERY_MS = 20;
-/** On a terminal so much virtual time passes in one pause, so that the steps can be seen. */
+/**
+ * On a terminal, each pause advances the virtual time by this much, so that the viewer can follow the steps.
+ */
 const SLICE_MS = 100;
 const PAUSE_MS = 15;
 
@@ -113,7 +115,10 @@ class Simulated implements Stage {
     return { service: withoutInput(this.#bound.service), target, outside: run.outside() };
   }
 
-  /** Lets virtual time pass until the promise is settled; at once, or so that a person can follow. */
+  /**
+   * Advances the virtual time until the promise settles. With `paced`, it advances slowly enough for a viewer
+   * to follow.
+   */
   async #passing<T>(promise: Promise<T>, paced = false): Promise<T> {
     const { time } = this.#world;
     const end = { over: false };
@@ -184,7 +189,7 @@ class Simulated implements Stage {
     }
   }
 
-  /** The simulated client asks any member that runs. */
+  /** Starts the simulated client, which writes through any running member. */
   async write(): Promise<string> {
     const world = this.#world;
     this.#writing = true;
@@ -252,7 +257,8 @@ class Simulated implements Stage {
     return Promise.resolve({
       acknowledged: world.writes,
       failed: this.#failed,
-      // A log holds all entries before the newest one, too.
+      // Only the newest acknowledged entry is checked, because a log that has it also has all earlier
+      // entries.
       lost: safe ? [] : [`index ${world.acknowledged?.index ?? 0}`],
       stallMs: this.#stallMs,
     });

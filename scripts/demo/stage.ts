@@ -1,11 +1,11 @@
 /**
- * Where the demo is played: real hosts, or simulated ones. Both show the same story.
+ * The interface to the hosts of the demo, which are either real or simulated.
  *
  * @module
  */
 import type { WriteSummary } from "../../test/drivers/writer.ts";
 
-/** What the config names. */
+/** The nodes and members that the config should list. */
 export interface Wish {
   readonly nodes: readonly string[];
   readonly members: readonly string[];
@@ -14,7 +14,10 @@ export interface Wish {
 export interface Stage extends AsyncDisposable {
   /** All hosts: n1 to n6. */
   readonly hosts: readonly string[];
-  /** How a new member begins, what has to happen to one that lost its disk, and what became of writes that failed. */
+  /**
+   * Service-specific phrases for the narration: how a new member joins, how a wiped member is repaired, and
+   * what became of failed writes.
+   */
   readonly words: { readonly join: string; readonly wiped: string; readonly failed: string };
   /** Writes the config. */
   desire(wish: Wish): void;
@@ -24,21 +27,24 @@ export interface Stage extends AsyncDisposable {
   apply(): Promise<void>;
   /** `quorate apply` as a timer runs it; throws unless it changes nothing and prints nothing. */
   rest(): Promise<void>;
-  /** `quorate status`, which prints its tables itself. */
+  /** Runs `quorate status`, which prints its tables. */
   status(): Promise<void>;
   /** The output of `quorate status -o html`. */
   page(): Promise<string>;
-  /** From now on a client writes to one of these hosts, to the next one when a write fails; says what it does. */
+  /**
+   * Starts a client that writes to one of these hosts, and moves to the next host after a failed write.
+   * Returns a description of the client.
+   */
   write(hosts: readonly string[]): Promise<string>;
-  /** Waits until the client's writes are acknowledged, if there is one. */
+  /** If a client is running, waits until its writes are acknowledged. */
   goesOn(): Promise<void>;
-  /** Kills the member's process until it stays down; says how that went. */
+  /** Kills the member's process until it stays down, and returns a description of what happened. */
   kill(host: string): Promise<string>;
-  /** The member's process exits, and its data is gone. */
+  /** Stops the member's process, and deletes its data. */
   reinstall(host: string): Promise<void>;
-  /** The host loses its power and its network, for good. */
+  /** Powers the host off permanently. */
   powerOff(host: string): Promise<void>;
-  /** A witness of the members that is not Quorate. */
+  /** Returns the member list as the service itself reports it, independently of Quorate. */
   witness(host: string): Promise<string>;
   /** Stops the client, and checks that this host has every acknowledged write. */
   judge(host: string): Promise<WriteSummary>;
@@ -48,7 +54,7 @@ export interface Stage extends AsyncDisposable {
 export const kinds = ["etcd", "zookeeper", "ceph-mon"] as const;
 export type Kind = typeof kinds[number];
 
-/** How the config calls each service, and what it says of it besides its members. */
+/** Returns the service's entry in the config, without `members`. */
 export const serviceOf = (kind: Kind, options: object = {}): object =>
   ({
     "etcd": { metadata: { plugin: "etcd", options } },

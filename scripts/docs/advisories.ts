@@ -1,5 +1,5 @@
 /**
- * docs/advisories.md, made of the lists that the plugins judge by.
+ * Generates docs/advisories.md from the plugins' lists of known bugs.
  *
  * @module
  */
@@ -18,7 +18,7 @@ const how: Readonly<Record<Fault["how"], string>> = {
 const ranges = ({ affected }: Fault): string =>
   affected.map(([from, fixed]) => {
     const [major = 0, minor = 0, patch = 0] = fixed.split(".").map(Number);
-    // Where a whole minor version is affected, the first version of the next one is the first without.
+    // If the first fixed version ends in .0, the whole previous minor version is affected.
     if (patch === 0) {
       const last = `${major}.${minor - 1}`;
       return from === `${last}.0` ? `all of ${last}` : `all of ${from.slice(0, -2)} to ${last}`;
@@ -27,7 +27,10 @@ const ranges = ({ affected }: Fault): string =>
     return last === from ? from : `${from} to ${last}`;
   }).join(", ");
 
-/** The versions to have, those that get no fixes any more, and the list. */
+/**
+ * Returns one service's section: the recommended versions, the unmaintained versions, and the list of known
+ * bugs.
+ */
 function partOf(faults: KnownFaults): readonly string[] {
   const minors = versionsIn(faults.all.flatMap((a) => a.affected.map(([from]) => from)))
     .filter((v) => faults.ended[`${v[0]}.${v[1]}`] === undefined).map((v) => versionText([v[0], v[1], 0]));

@@ -18,7 +18,10 @@ const table = (heading: string, rows: readonly HelpRow[]): string =>
     "\n",
   );
 
-/** The usage shows the formats, and the introduction explains the flag once. */
+/**
+ * Matches the standard `-o` flag. It needs no row, because the usage line shows the formats and the
+ * introduction explains the flag.
+ */
 const isPlainOutput = ([name, meaning]: HelpRow): boolean =>
   name.startsWith("-o,") && meaning === "The output format [default: text]";
 

@@ -1,5 +1,5 @@
 /**
- * docs/config.md, made of the very schema that reads the file.
+ * Generates docs/config.md from the schema that validates the config.
  *
  * @module
  */
@@ -49,7 +49,10 @@ export function configPage(): string {
   ].join("\n\n");
 }
 
-/** Options that are the same as an earlier plugin's are only named. */
+/**
+ * Returns the table of one part of the config. An option that an earlier plugin also has is only named, not
+ * described again.
+ */
 function table({ plugin, keys }: Part, index: number, parts: readonly Part[]): string {
   const firstWith = (key: Part["keys"][number]): string | undefined =>
     parts.slice(0, index).find((part) => part.keys.some((other) => line(other) === line(key)))?.plugin;

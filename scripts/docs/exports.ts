@@ -5,7 +5,10 @@
  */
 import { code, row } from "./markdown.ts";
 
-/** The rules and reports use these. They are exported only because a release has exported them. */
+/**
+ * Internal helpers of the rules and reports. They are still exported only because an earlier release exported
+ * them.
+ */
 export const INTERNAL: readonly string[] = [
   ...["changesMembership", "changesRecord", "effectTraits", "hostOf", "interrupts", "irreversible"],
   ...["keepsMarks", "putsAway", "quiet", "sideBySide", "touchesVotes", "preflightNodeOf", "votesByItself"],
@@ -13,7 +16,7 @@ export const INTERNAL: readonly string[] = [
   ...["probeText", "quorumText", "titleOf", "transferText", "whereText", "withInputText"],
 ];
 
-/** All that most authors need. */
+/** The exports that most authors need, by purpose. */
 const FIRST: readonly (readonly [purpose: string, names: readonly string[]])[] = [
   ["write a [plugin](plugins.md)", ["raftService", "sh"]],
   ["add a step to a [playbook](playbooks.md)", [

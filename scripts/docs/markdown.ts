@@ -4,7 +4,7 @@ export const row = (...cells: readonly string[]): string =>
 
 export const code = (text: string): string => `\`${text}\``;
 
-/** Text as the formatter leaves it, so that what is made and what is kept can be compared. */
+/** Formats Markdown with `deno fmt`, so that generated pages can be compared with the committed pages. */
 export async function formatted(markdown: string): Promise<string> {
   const child = new Deno.Command(Deno.execPath(), {
     args: ["fmt", "--line-width=110", "--ext=md", "-"],

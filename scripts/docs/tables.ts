@@ -22,7 +22,7 @@ export interface BuiltInTable {
   readonly phases: object;
 }
 
-/** By the names of `quorate playbook`. */
+/** The tables, by the playbook names that `quorate playbook` accepts. */
 export const builtInTables: Readonly<Record<string, BuiltInTable>> = {
   "etcd": { playbook: etcd, phases: etcdPhases },
   "etcd-kubeadm": { playbook: kubeadm, phases: kubeadmPhases },

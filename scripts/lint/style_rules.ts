@@ -13,7 +13,7 @@ const noNestedTernary: Deno.lint.Rule = {
   create: (context) => ({
     ConditionalExpression(node): void {
       const isConditional = (part: Deno.lint.Node): boolean => part.type === "ConditionalExpression";
-      // A chain is reported once, at its beginning.
+      // Report a chain of conditional expressions only once, at its outermost expression.
       if (isConditional(node.parent)) return;
       if (![node.test, node.consequent, node.alternate].some(isConditional)) return;
       context.report({ node, message: "Nested ternary", hint: "Use early returns, or a table." });
@@ -50,7 +50,7 @@ const wholeParameterNames: Deno.lint.Rule = {
   },
 };
 
-/** Empty for a parameter that is destructured. */
+/** Returns the name of a parameter, or "" if the parameter is destructured. */
 function nameOf(parameter: Deno.lint.Node | Deno.lint.Parameter): string {
   if (parameter.type === "AssignmentPattern") return nameOf(parameter.left);
   if (parameter.type === "RestElement") return nameOf(parameter.argument);

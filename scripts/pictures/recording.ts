@@ -9,7 +9,7 @@ import { escaped, svg } from "./svg.ts";
 export const COLUMNS = 90;
 export const ROWS = 24;
 
-/** What a program wrote, and how long the terminal then stayed unchanged. */
+/** A piece of a program's output, and how long the terminal then stayed unchanged. */
 export interface Output {
   readonly text: string;
   readonly ms: number;
@@ -18,7 +18,7 @@ export interface Output {
 const CELL_WIDTH = 8.4;
 const LINE_HEIGHT = 19;
 const PADDING = 14;
-/** By ANSI colour number. */
+/** The palette, indexed by ANSI colour number. */
 const COLOURS = ["#8b949e", "#ff7b72", "#56d364", "#e3b341", "#79c0ff", "#d2a8ff", "#56d4dd", "#e6edf3"];
 
 /** One line of the screen. Each run of one style has its own position, so a fallback font cannot shift the columns. */

@@ -1,5 +1,5 @@
 /**
- * What the SVG pictures share.
+ * Helpers that all SVG pictures use.
  *
  * @module
  */
@@ -8,7 +8,7 @@ export const escaped = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
 
 export interface Picture {
-  /** For screen readers. */
+  /** The title for screen readers. */
   readonly title: string;
   readonly width: number;
   readonly height: number;

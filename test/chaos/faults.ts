@@ -1,8 +1,9 @@
 /**
- * What chance does to hosts, and how it is taken back. What only Quorate or an operator mends has no cure here.
+ * Random faults on hosts, and how each is removed. A fault that only Quorate or an operator can repair has no
+ * removal here.
  *
- * Clocks that jump and links that are slow or lossy are not among it: hosts that are containers share one clock, and the
- * kernels that this runs on have no netem. The simulator has clocks that jump, and answers that get lost.
+ * Clock jumps and slow or lossy links are not included, because the hosts are containers that share one
+ * clock, and the test machines' kernels have no netem. The simulator covers clock jumps and lost replies.
  *
  * @module
  */
@@ -13,9 +14,9 @@ import { DATA } from "../lab/kit.ts";
 export interface Fault {
   readonly kind: Kind;
   readonly host: string;
-  /** The other end, where only a path is cut. */
+  /** The host at the other end, for a fault that cuts only one network path. */
   readonly other: string;
-  /** How long until it is taken back. */
+  /** How long the fault lasts. */
   readonly forMs: number;
 }
 
@@ -36,10 +37,13 @@ const weights = [
 ] as const;
 export type Kind = typeof weights[number][1];
 
-/** The data of the host goes with it. */
+/** Whether this kind of fault destroys the host's data. */
 export const loses = (kind: Kind): boolean => kind === "data wiped" || kind === "disk lost";
 
-/** Draws a fault; the leader is hit more often than others. `whole`: a good moment to lose data, and there are few. */
+/**
+ * Draws a random fault, which hits the leader more often than other members. Pass `whole` if the cluster can
+ * afford to lose data now. Such moments are rare, so data loss is then drawn more often.
+ */
 export function draw(
   random: Random,
   hosts: readonly string[],

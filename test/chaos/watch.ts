@@ -29,7 +29,7 @@ if (!(minutes >= 3) || !Number.isSafeInteger(seed)) {
 
 const PAUSE_MS = 25_000;
 const HEAL_MS = 300_000;
-/** Longer than any fault of `draw`, and than a boot after it. */
+/** Longer than any fault from `draw` lasts, including the boot after it. */
 const REPLACE_AFTER = "60s";
 
 await warm();
@@ -40,7 +40,7 @@ const config = await site.config(["n1", "n2", "n3"], { policy });
 editConfig(config, (service) => service.spares = ["n4"]);
 await site.apply(config);
 await using writer = await site.driver.writer();
-// The runtime's flags decide how far its heap grows, so this is the program that the executable runs.
+// Run Quorate with the same runtime flags as the executable, because they decide how far the heap grows.
 const program = await shippedOf(fileURLToPath(new URL("../..", import.meta.url)), `${lab.dir}/quorate`);
 const flags = ["--state", site.state, "--every", "20s", "--listen", "9463", "-o", "json"];
 await using watch = lab.spawn([...program, "watch", "-c", config, ...flags]);

@@ -1,5 +1,6 @@
 /**
- * The driver of Ceph monitors. It asks with Ceph's tools on the hosts, and asks and writes with librados in clients/ceph.py.
+ * The test driver for Ceph monitors. It queries them with Ceph's tools on the hosts, and with librados in
+ * clients/ceph.py, which also writes.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import { ceph, keysIn, mustBeInQuorum, nameOn, quorumOf, withHostNames } from ".
 import type { Running } from "../../lab/mod.ts";
 import { type Answer, clientFile, Driver, hostsRunning, type Judge, type Serving } from "./driver.ts";
 
-/** Debian's own Python has its packages. */
+/** Use Debian's own Python, because Ceph's Python packages are installed for it. */
 const CLIENT = ["/usr/bin/python3", "-B", clientFile("ceph.py")];
 
 interface MonitorMap {
@@ -17,7 +18,10 @@ interface MonitorMap {
   readonly mons: readonly { readonly name: string }[];
 }
 
-/** A recovery keeps the fsid, and creates another first map. */
+/**
+ * A recovery keeps the fsid but creates a new first monitor map, so the map's creation time is part of the
+ * cluster's identity.
+ */
 const clusterOf = ({ fsid, created }: MonitorMap): string => `${fsid} of ${created}`;
 
 export class CephDriver extends Driver implements Judge {
@@ -31,7 +35,7 @@ export class CephDriver extends Driver implements Judge {
     return this.#names.get(host) ?? host;
   }
 
-  /** The user and the key of clients/ceph.py. */
+  /** Returns the user and the key with which clients/ceph.py logs in. */
   protected async login(member: string): Promise<readonly [user: string, key: string]> {
     const { code, stdout, stderr } = await ceph(
       this.lab,

@@ -18,7 +18,7 @@ const FIRST_WRITE_MS = 300_000;
 export const clientFile = (name: string): string =>
   fileURLToPath(new URL(`./clients/${name}`, import.meta.url));
 
-/** An address as a URL has it. */
+/** Puts an IPv6 address in brackets, for use in a URL. */
 export const bracketed = (address: string): string => address.includes(":") ? `[${address}]` : address;
 
 export interface Ran {
@@ -29,7 +29,7 @@ export interface Ran {
 
 /** What a member that serves reports about its cluster. */
 export interface Answer {
-  /** Differs between two clusters, if the service has such an id. */
+  /** An id that distinguishes this cluster from others, if the service has such an id. */
   readonly cluster?: string;
   readonly leads: boolean;
   readonly members: readonly { readonly host: string; readonly voter: boolean }[];
@@ -43,22 +43,22 @@ export interface Serving {
 
 /** How clients reach a cluster. */
 export interface Access {
-  /** Starts the long-lived clients. @default on the management side */
+  /** Starts the long-lived client processes. @default they run on the management node */
   readonly spawn?: Lab["spawn"];
   /** The address or name by which the members know a host. @default its address in the lab */
   readonly address?: ((host: string) => string) | undefined;
 }
 
-/** What the conformance suite asks of any service. */
+/** The operations that the conformance suite needs from the driver of any service. */
 export interface Judge {
-  /** Exactly these hosts are the members of one cluster. All are voters, and each serves. */
+  /** Asserts that exactly these hosts are the members of one cluster, and that all are serving voters. */
   mustBe(hosts: readonly string[]): Promise<unknown>;
-  /** Undefined during an election. */
+  /** Returns the host of the leader, or undefined during an election. */
   findLeader(among: readonly string[]): Promise<string | undefined>;
   running(): Promise<readonly Serving[]>;
   /** Writes one key through this host's member, and returns whether that was acknowledged. */
   note(host: string, key: string): Promise<boolean>;
-  /** The keys of `note`, by a linearizable read through this host's member. */
+  /** Returns the keys that `note` has written, by a linearizable read through this host's member. */
   noted(host: string): Promise<ReadonlySet<string>>;
 }
 
@@ -92,10 +92,13 @@ export abstract class Driver<ServiceAccess extends Access = Access> implements K
     return this.access.address?.(host) ?? this.lab.address(host);
   }
 
-  /** Undefined unless the host's member serves with a quorum now. Never throws, and takes a few seconds at most. */
+  /**
+   * Queries the host's member. Returns undefined unless it serves with a quorum. Never throws, and takes a
+   * few seconds at most.
+   */
   abstract ask(host: string): Promise<Answer | undefined>;
   abstract keys(host: string): Promise<ReadonlySet<string> | undefined>;
-  /** Writes about so many KiB through this host's member. Failed writes are ignored. */
+  /** Writes about `kib` KiB through this host's member. Failed writes are ignored. */
   abstract load(host: string, kib: number): Promise<void>;
   protected abstract startWriter(pauseMs: number, member: string): Running | Promise<Running>;
   protected abstract readNotes(host: string): Promise<Iterable<string> | undefined>;

@@ -1,5 +1,5 @@
 /**
- * The driver of etcd. It asks with `etcdctl`, and writes with clients/etcd.ts.
+ * The test driver for etcd. It queries with `etcdctl`, and writes with clients/etcd.ts.
  *
  * @module
  */
@@ -42,7 +42,7 @@ const parseMembers = (list: string): readonly Listed[] =>
 
 const peerAddress = ({ peerUrl }: Listed): string => peerUrl.replace(/^.*\/\/\[?|\]?:\d+$/g, "");
 
-/** The ids are too large for `JSON.parse`. */
+/** Extracts an id with a regular expression, because etcd's 64-bit ids are too large for `JSON.parse`. */
 const idIn = (json: string, field: string): string | undefined =>
   new RegExp(`"${field}":(\\d+)`).exec(json)?.[1];
 
@@ -80,7 +80,7 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
     return parseMembers(await this.must(host, "member list"));
   }
 
-  /** It needs no quorum. */
+  /** Returns the cluster id of the host's member, and whether it leads. This query needs no quorum. */
   async #status(host: string): Promise<{ readonly cluster: string; readonly leads: boolean } | undefined> {
     const json = await this.attempt(host, "endpoint status -w json") ?? "";
     const cluster = idIn(json, "cluster_id");
@@ -125,7 +125,7 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
   }
 
   running(): Promise<readonly Serving[]> {
-    // The states leave out a zombie.
+    // The process states after `-r` exclude zombies.
     return hostsRunning(
       this.lab,
       "-x -r R,S,D,T,t etcd",
@@ -142,7 +142,7 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
     return listed?.matchAll(/^noted\/(.+)$/gm).map(([, key = ""]) => key);
   }
 
-  /** A key counts only with its right value, which is its number. */
+  /** Returns the writer's keys. A key counts only if it has the right value, which is the key's number. */
   async keys(host: string): Promise<ReadonlySet<string> | undefined> {
     const listed = await this.attempt(host, "get writer/ --prefix --command-timeout=10s");
     return listed === undefined ? undefined : new Set(listed.match(/^writer\/(\d+)(?=\n\1$)/gm));
@@ -156,7 +156,10 @@ export class EtcdDriver extends Driver<EtcdAccess> implements Judge {
     }
   }
 
-  /** The variables of clients/etcd.ts, and more flags of Deno. By default it has the first host's files of lab/tls.ts. */
+  /**
+   * Returns the environment variables and additional Deno flags for clients/etcd.ts. By default, the client
+   * uses the first host's certificates from lab/tls.ts.
+   */
   protected writerSettings(): {
     readonly env: Record<string, string>;
     readonly denoFlags?: readonly string[];

@@ -1,5 +1,6 @@
 /**
- * The driver of Kafka. It asks and writes with clients/kafka.py. A key is a change of the metadata.
+ * The test driver for Kafka. It queries and writes with clients/kafka.py. Each key is written as a change of
+ * the cluster metadata.
  *
  * @module
  */
@@ -21,15 +22,18 @@ import { Writer } from "./writer.ts";
 export interface KafkaAccess extends Access {
   /** The directory of the metadata log. */
   readonly data: string;
-  /** The node id of n1. The other hosts follow it. @default 1 */
+  /** The node id of n1. The other hosts have the following ids. @default 1 */
   readonly firstNodeId?: number;
   /** The variables of the long-lived clients, as `NAME=VALUE`. */
   readonly env?: readonly string[];
-  /** A further write that each note needs to count as acknowledged. */
+  /** An additional write that must succeed before a `note` counts as acknowledged. */
   readonly beforeNote?: (host: string, key: string) => Promise<boolean>;
 }
 
-/** A broker that has lost the controllers registers again, and a partition gets a new leader. */
+/**
+ * Enough time for a broker that has lost the controllers to register again, and for a partition to get a new
+ * leader.
+ */
 const PATIENCE_MS = 180_000;
 const REPLICATION_MS = 90_000;
 
@@ -38,7 +42,7 @@ export class KafkaDriver extends Driver<KafkaAccess> implements Judge {
   /** A new leader of a partition may hide its newest records for a moment. */
   override readonly lagMs = PATIENCE_MS;
   readonly #client = ["env", ...this.access.env ?? [], "/usr/bin/python3", "-IS", clientFile("kafka.py")];
-  /** The client cannot list keys, so it asks for each one that may exist. */
+  /** All keys that `note` has tried to write. The client cannot list keys, so it asks for each of these. */
   readonly #notes: string[] = [];
   #writer: Running | undefined;
 
@@ -65,7 +69,7 @@ export class KafkaDriver extends Driver<KafkaAccess> implements Judge {
     return text === undefined ? undefined : JSON.parse(text);
   }
 
-  /** A value of meta.properties. */
+  /** Returns the value of a key in the host's meta.properties. */
   meta(host: string, key: string): Promise<string> {
     return this.lab.must(host, `sed -n 's/^${key}=//p' ${this.access.data}/meta.properties`);
   }
@@ -93,7 +97,10 @@ export class KafkaDriver extends Driver<KafkaAccess> implements Judge {
     };
   }
 
-  /** Writes a new key, waits until these hosts have it, and returns it. They apply the log in order, so they have caught up. */
+  /**
+   * Writes a new key, waits until these hosts have it, and returns the key. Hosts apply the log in order, so
+   * they have then caught up.
+   */
   async replicate(hosts: readonly string[]): Promise<string> {
     const key = crypto.randomUUID();
     await until("a write is acknowledged", () => this.note(hosts[0] ?? "", key), REPLICATION_MS);
@@ -119,7 +126,7 @@ export class KafkaDriver extends Driver<KafkaAccess> implements Judge {
     this.#notes.push(key);
     const isPrepared = await this.access.beforeNote?.(host, key) ?? true;
     if (isPrepared && await this.command(host, `put ${key}`) !== undefined) return true;
-    // Callers try again at once, and an election takes seconds.
+    // Pause before returning, because callers retry at once and an election takes seconds.
     return await sleep(500, false);
   }
 

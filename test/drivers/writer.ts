@@ -62,7 +62,10 @@ export class Writer implements AsyncDisposable {
     return Math.max(0, ...times.map((at, i) => at > since ? at - (times[i - 1] ?? at) : 0));
   }
 
-  /** Fails unless `read` returns every write that is acknowledged by now. `place` is for the message. */
+  /**
+   * Fails unless `read` returns every write that is acknowledged so far. `place` names the source in the
+   * error message.
+   */
   async mustBeKept(place: string, read: () => Promise<Iterable<string> | undefined>): Promise<void> {
     const acknowledged = this.writes().map(({ key }) => key);
     assert.notEqual(acknowledged.length, 0, "no write was acknowledged");

@@ -1,5 +1,5 @@
 /**
- * The driver of ZooKeeper. It asks and writes with ZooKeeper's Java library, in clients/Client.java.
+ * The test driver for ZooKeeper. It queries and writes with ZooKeeper's Java library, in clients/Client.java.
  *
  * @module
  */
@@ -30,7 +30,7 @@ export interface ZooKeeperAccess extends Access {
 /** An entry of a server list. */
 interface Server {
   readonly address: string;
-  /** Such as "2888:3888". */
+  /** The quorum port and the election port, such as "2888:3888". */
   readonly ports: string;
   readonly voter: boolean;
 }
@@ -38,7 +38,7 @@ interface Server {
 /** A server that has just started accepts sessions within this time. */
 const SESSION_MS = 10_000;
 
-/** Java does not abbreviate IPv6 addresses. */
+/** Abbreviates an IPv6 address, which Java prints in full. */
 const normalized = (address: string): string => URL.parse(`http://${address}`)?.hostname ?? address;
 
 const parseServers = (list: string): readonly Server[] =>
@@ -101,7 +101,10 @@ export class ZooKeeperDriver extends Driver<ZooKeeperAccess> implements Judge {
     return { leads: /^Mode: (leader|standalone)/.test(description), members };
   }
 
-  /** `ports`: those that every entry must have. */
+  /**
+   * Asserts that exactly these hosts are the servers. If `ports` is given, every entry of the list must have
+   * those ports.
+   */
   async mustBe(hosts: readonly string[], ports?: string): Promise<void> {
     for (const host of hosts) {
       let description: string | undefined;
@@ -121,7 +124,7 @@ export class ZooKeeperDriver extends Driver<ZooKeeperAccess> implements Judge {
     }
   }
 
-  /** It needs the plaintext client port 2181. */
+  /** Returns the host of the leader. This needs the plaintext client port 2181. */
   async findLeader(among: readonly string[]): Promise<string | undefined> {
     for (const host of among) if (await zkMode(this.lab, host) === "leader") return host;
   }

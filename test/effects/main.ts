@@ -1,6 +1,6 @@
 /**
- * `deno run -A main.ts CONFIG STATE MOST`: makes at most so many changes over SSH as `quorate apply` does, and compares each command with its
- * effect. It prints the result as one line of JSON.
+ * `deno run -A main.ts CONFIG STATE MOST` makes at most MOST changes over SSH, as `quorate apply` does, and
+ * compares each command with its declared effect. It prints the result as one line of JSON.
  *
  * @module
  */
@@ -19,7 +19,8 @@ assert.ok(config, `${path} is no config`);
 await using composed = compose(config.services.map((service) => ({ config, service })), state);
 log(
   JSON.stringify(
-    // The writer of the scenarios knows every host, or follows the members (S31).
+    // Confirm that the clients are updated (S31), because the scenarios' writer knows every host or follows
+    // the member list.
     await watchChanges(
       Number(most),
       () => ({ ...composed.runs()[0] ?? assert.fail(`${path} has no service`), clientsUpdated: true }),

@@ -18,7 +18,7 @@ import type { Happening } from "../../src/model/event.ts";
 import { planChange } from "../../src/plan/steps.ts";
 import type { Effect } from "../../src/playbook/dsl/effect.ts";
 
-/** What a step can declare: a test of all cases sees each of them. */
+/** Every effect that a step can declare. A test of all cases must see each of them. */
 export const everyEffect: readonly Effect["does"][] = [
   "configures",
   "fences",
@@ -60,7 +60,7 @@ async function watchChange(run: Watchable): Promise<WatchedChange | undefined> {
   let why = "";
   const emit = (happening: Happening): void => {
     run.follow?.(happening);
-    // The next change would be another one's.
+    // Stop after one change, so that each change is checked in a run of its own.
     if (happening.event === "changeDone") stop.abort();
     if (happening.event === "stepFailed") {
       why += `${happening.step.id}: ${happening.failure.what} ${happening.failure.output ?? ""}\n`;

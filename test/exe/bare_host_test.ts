@@ -1,6 +1,6 @@
 /**
- * The executable alone on a host that has nothing but what Debian cannot be without, installed as docs/install.md says:
- * from there it bootstraps three nodes, with a playbook beside it, and speaks to nobody but their sshd.
+ * Installs the executable on a minimal Debian host, as docs/install.md describes. From there it bootstraps
+ * three nodes with a custom playbook, and must connect to nothing except their sshd.
  */
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
@@ -14,8 +14,9 @@ import { shellOf } from "../docs.ts";
 import { here, root, scratch } from "./kit.ts";
 
 /**
- * Of the programs of the machine, which hosts see, it keeps those of Debian's required packages, and what the lab needs
- * of a host to boot: what debootstrap makes as `minbase`, without its 55 seconds. The bare host's own tools tell so.
+ * A script that hides all of the machine's programs from the host, except those of Debian's required packages
+ * and those that the lab needs to boot a host. The result matches debootstrap's `minbase`, which would take
+ * 55 seconds to build.
  */
 const STRIP = `
   dpkg-query -W -f '\${Package} \${Priority} \${Essential}\\n' |
@@ -28,7 +29,10 @@ const STRIP = `
   for gone in deno node npm npx python3 curl wget ssh scp; do ! command -v $gone || exit 1; done
   [ -z "$(find / -xdev \\( -name 'deno*' -o -name 'node_modules' -o -name 'denort*' \\) ! -path '/proc/*' | tee /dev/stderr)" ]`;
 
-/** What leaves the host, by where it goes; a connection is counted at its first packet. */
+/**
+ * nftables rules that count the host's outgoing connections by destination. Each connection is counted at its
+ * first packet.
+ */
 const COUNT = `table inet seen {
   counter nodes {}
   counter others {}
@@ -42,7 +46,7 @@ const COUNT = `table inet seen {
   }
 }`;
 
-/** A step on the management node itself, where all members are healthy for the first time. */
+/** A playbook with a step on the management node, which runs at the end of the bootstrap. */
 const PLAYBOOK = `import { extend, management, nothing, run, sh, step } from "quorate";
 import { etcdPlaybook } from "quorate/plugins/etcd";
 
@@ -88,7 +92,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
       page.replaceAll("linux-x86_64", `linux-${here().name}`)
     ),
   );
-  /** Types a snippet of the page, and gives what is printed. */
+  /** Runs a shell block of the page, and returns its output. */
   const type = (heading: string, nth = 0): Promise<string> => {
     const snippet = page.filter((one) => one.heading === heading)[nth];
     assert.ok(snippet !== undefined, `docs/install.md has no snippet ${nth} under ${heading}`);
@@ -222,7 +226,7 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
     assert.match(await type("Upgrade"), /^quorate [\s\S]* in sync, nothing to do/);
     const seen = await counted();
     assert.deepEqual([seen["others"], seen["local"]], [0, 0], "connections to others than sshd of the nodes");
-    // Four looks and two applies that change something, at the least.
+    // At least four checks and two applies have each connected to the three nodes.
     assert.ok((seen["nodes"] ?? 0) >= 18, `only ${seen["nodes"]} connections to sshd of the nodes`);
     await type("Remove");
     const left = await lab.must(MGMT, "find / -xdev -name '*quorate*' ! -path '/proc/*' ! -path '/root/*'");
@@ -239,11 +243,11 @@ Deno.test("the executable installs itself on a bare host, and manages a cluster 
 
 const text = (written: string): Uint8Array => new TextEncoder().encode(written);
 
-/** The machine's own `nft`, in the bare host's network. */
+/** Runs the test machine's `nft` in the network namespace of the bare host. */
 const nft = (args: readonly string[], stdin = ""): Promise<string> =>
   must(["ip", "netns", "exec", placeOf(LAB).netns(MGMT), "nft", ...args], { stdin });
 
-/** Packets by the counter's name. */
+/** Returns the packet count of each counter, by name. */
 async function counted(): Promise<Readonly<Record<string, number>>> {
   const { nftables } = JSON.parse(await nft(["-j", "list", "counters", "table", "inet", "seen"]));
   return Object.fromEntries(

@@ -1,5 +1,6 @@
 /**
- * `deno task compile`: which kind it makes, and why; checksums; the file for the other machine.
+ * Tests `deno task compile`: which kind of executable it builds and why, the checksums, and the file for the
+ * other architecture.
  */
 import assert from "node:assert/strict";
 import { whyUnpinned } from "../../scripts/compile/denort.ts";
@@ -18,7 +19,7 @@ async function compile(out: string, args: readonly string[], env: Readonly<Recor
   return { code, out: new TextDecoder().decode(stdout), err: new TextDecoder().decode(stderr) };
 }
 
-/** The files for both machines, as a run that was not told of any runtime makes them. */
+/** Builds the executables for both architectures once, without a runtime for `deno compile`. */
 const both = (() => {
   let made: Promise<{ readonly folder: string; readonly out: string }> | undefined;
   return () =>

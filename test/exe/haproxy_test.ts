@@ -16,7 +16,10 @@ const STATES =
   "echo show stat | socat - /run/haproxy/admin.sock | awk -F, '$2 ~ /^n/ && $18 ~ /DRAIN|MAINT/ { print $2 }'";
 const CLIENT = "while :; do curl -fsS -m 30 -o /dev/null localhost:12379/version && echo ok; sleep 0.1; done";
 
-/** It has no health checks and no retries, so only the hooks keep a client away from a stopped member. */
+/**
+ * The HAProxy config has no health checks and no retries, so only the hooks keep a client away from a stopped
+ * member.
+ */
 const balancerConfig = (site: Site): string => `
 listen etcd
   bind 127.0.0.1:12379
@@ -102,7 +105,7 @@ releaseTest(
     assert.equal(await manager(STATES), "n1");
     assert.equal(await manager("sort -u /root/client"), "ok");
 
-    // The client does notice a member that stops without a drain.
+    // As a control, show that the client notices a member that stops without a drain.
     await lab.kill("n2");
     await lab.awaits(MANAGER, "grep -qv '^ok$' /root/client");
     await manager("systemctl stop client haproxy");

@@ -1,5 +1,6 @@
 /**
- * What tests of the executable share: one that is built for this machine, and a place of its own for each start.
+ * Helpers for the tests of the executable: builds for this machine, and an isolated environment for each
+ * start.
  *
  * @module
  */
@@ -31,8 +32,8 @@ export function here(): Machine {
 }
 
 /**
- * A self-extracting file with little in it, for tests that unpack it often: what stands for the runtime tells only that it was
- * started, and with what.
+ * Builds a small self-extracting file, for tests that unpack it often. Its fake runtime only prints its
+ * arguments.
  */
 export async function buildLight(folder: string, change: Partial<Machine> = {}): Promise<string> {
   Deno.mkdirSync(`${folder}/package`, { recursive: true });
@@ -45,13 +46,16 @@ export async function buildLight(folder: string, change: Partial<Machine> = {}):
   return path;
 }
 
-/** Runs a command of the bundle. It has the authors' library ready, and does not spend seconds on the types of the whole source. */
+/**
+ * Runs a command from the bundle. The bundle has the authors' library prebuilt, which saves the seconds that
+ * generating it from source takes.
+ */
 export async function runBundle(cwd: string, ...args: readonly string[]): Promise<Ran> {
   const start = ["run", "-qA", "--no-config", `${builtBundle()}/main.js`];
   return await run(Deno.execPath(), { args: [...start, ...args], cwd, env: { HOME: cwd } });
 }
 
-/** Runs a program with nothing in its environment but what is given. */
+/** Runs a program with only the given environment variables. */
 export async function run(program: string, { args = [], env = {}, cwd }: Start = {}): Promise<Ran> {
   const { code, stdout, stderr } = await new Deno.Command(program, {
     args: [...args],
@@ -64,8 +68,8 @@ export async function run(program: string, { args = [], env = {}, cwd }: Start =
 }
 
 /**
- * Runs sh lines as root in a mount namespace of its own, where /var/cache and /var/tmp are empty. `as UID …` starts a
- * program as somebody who has no other right.
+ * Runs a script as root in a new mount namespace, where /var/cache and /var/tmp are empty. In the script, `as
+ * UID …` runs a program as that user, without supplementary groups.
  */
 export const apart = (script: string, env: Readonly<Record<string, string>>): Promise<Ran> =>
   run("unshare", {
@@ -82,7 +86,7 @@ export const apart = (script: string, env: Readonly<Record<string, string>>): Pr
     env,
   });
 
-/** A folder for the time of a test file, that everybody may look into. */
+/** Creates a world-readable folder that lasts until the test file ends. */
 export function scratch(): string {
   const folder = Deno.makeTempDirSync({ prefix: "quorate-exe-" });
   Deno.chmodSync(folder, 0o755);
@@ -90,17 +94,20 @@ export function scratch(): string {
   return folder;
 }
 
-/** It ended before it started anything, with this said. */
+/**
+ * Asserts that the executable exited with 1 before it started Quorate, and that its error matches these
+ * patterns.
+ */
 export function mustRefuse({ code, out, err }: Ran, ...said: readonly RegExp[]): void {
   assert.deepEqual([code, out], [1, ""], err);
   for (const one of said) assert.match(err, one);
 }
 
-/** The builds that lie in a cache. */
+/** Lists the unpacked builds in a cache folder. */
 export const builds = (cache: string): readonly string[] | undefined =>
   listed(cache)?.filter((name) => name !== "lock");
 
-/** Files and folders of a folder, sorted; undefined where it is not there. */
+/** Returns the sorted entries of a folder, or undefined if the folder does not exist. */
 export function listed(folder: string): readonly string[] | undefined {
   try {
     return [...Deno.readDirSync(folder)].map((entry) => entry.name).sort();

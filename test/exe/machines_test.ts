@@ -62,7 +62,8 @@ furtherTest(
     const reach = async (title: string, members: readonly string[]): Promise<void> => {
       const isReached = await context.step(title, async () => {
         await configure(members);
-        // Each round of `wait` checks all services, which would take the few cores of the test from the repairs.
+        // Poll only every 15 s. Each `quorate wait` checks all services, which takes CPU time from the
+        // repairs.
         const wait =
           `for round in $(seq 24); do sleep 15; quorate wait -c ${CONFIG} --timeout 1s && exit; done`;
         await lab.must(MANAGER, `${wait}; quorate journal >&2; exit 1`, { timeoutMs: 900_000 });

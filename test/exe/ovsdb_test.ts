@@ -1,5 +1,5 @@
 /**
- * The plugin of the guide, with the executable and Debian's OVN. `ovn-nbctl` is the judge.
+ * Tests the plugin from the guide with the executable and Debian's OVN. `ovn-nbctl` verifies the results.
  *
  * @module
  */
@@ -46,7 +46,7 @@ async function authorAt(home: string, lab: Lab): Promise<Quorate> {
   };
 }
 
-/** Exactly these hosts are the members, and each has exactly these switches. */
+/** Asserts that exactly these hosts are the members, and that each has exactly these switches. */
 async function mustHave(lab: Lab, members: readonly string[], switches: readonly string[]): Promise<void> {
   const addresses = lab.hosts.filter(({ name }) => members.includes(name)).map(({ address }) => address);
   for (const host of members) {
@@ -58,7 +58,7 @@ async function mustHave(lab: Lab, members: readonly string[], switches: readonly
 furtherTest(
   "the OVSDB example adopts a cluster that was built by hand, repairs it, and recovers it",
   async () => {
-    // Without that capability, `explain` cannot read the packet filter of a host that has nft.
+    // Without `netAdmin`, `explain` cannot read the packet filter of a host that has nft.
     await using lab = await labUp({ name: "short-ovsdb", hosts: 4, netAdmin: true });
     const home = scratch();
     const quorate = await authorAt(home, lab);

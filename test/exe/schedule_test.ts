@@ -1,7 +1,7 @@
 /**
- * A management node whose timer is made by `quorate schedule`, on a path that needs quoting: members that are killed are
- * repaired by the timer alone, of systemd and of cron; people are told once of an incident and once of its end; and
- * nothing stays of it. docs/unattended.md is what is typed.
+ * Tests the timers that `quorate schedule` installs, by running the commands of docs/unattended.md with a
+ * config path that needs quoting. The systemd timer and cron must each repair killed members unattended. Each
+ * incident must be alerted once when it begins and once when it ends, and the removal must leave no files.
  */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
@@ -29,7 +29,7 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
   await using _hook = await webhook(lab, told);
   await prepare(lab, exe);
   const page = shellOf(await Deno.readTextFile(`${root}docs/unattended.md`));
-  /** Types a snippet of the page with more words behind its first line; gives what is printed. */
+  /** Runs a shell block of the page, with `more` appended to its first line. Returns the output. */
   const type = (heading: string, more = ""): Promise<string> => {
     const snippet = page.find((one) => one.heading === heading);
     assert.ok(snippet !== undefined, `docs/unattended.md has no snippet under ${heading}`);
@@ -126,7 +126,10 @@ Deno.test("the timer repairs a killed member, sends one alert, and uninstalls cl
   });
 });
 
-/** A management node of its own, with a cluster of its own: a full minute is waited for while the rest goes on. */
+/**
+ * Tests cron on a separate management node and cluster, so that the wait for a full minute overlaps with the
+ * other steps.
+ */
 async function byCron(lab: Lab): Promise<void> {
   const on = (script: string): Promise<string> => lab.must(CRON, script, { timeoutMs: 120_000 });
   const install = `quorate schedule install --with cron -c ${SHELL_CONFIG}`;
@@ -165,7 +168,10 @@ async function byCron(lab: Lab): Promise<void> {
   assert.match(await on("quorate journal"), /converged .* restart n4$/m);
 }
 
-/** With a state directory in which nothing more fits, a run reports the lost quorum and changes nothing; with room it repairs. */
+/**
+ * With a full state directory, a run reports the lost quorum and changes nothing. Once there is space, it
+ * repairs the cluster.
+ */
 async function fullDisk(lab: Lab): Promise<void> {
   const apply = `quorate apply --state /mnt/state -c ${SHELL_CONFIG}`;
   await lab.must(
@@ -186,7 +192,7 @@ async function fullDisk(lab: Lab): Promise<void> {
   await up(lab, "n4");
 }
 
-/** What a schedule could leave behind. */
+/** Lists the files that a schedule could leave behind on the host. */
 const files = async (lab: Lab, host: string): Promise<readonly string[]> =>
   (await lab.must(
     host,
@@ -206,10 +212,13 @@ async function kill(lab: Lab, node: string): Promise<void> {
   await until(`etcd is down on ${node}`, async () => !await isActive(lab, node));
 }
 
-/** The executable, a key, a config and a program that writes down what it is told, on both management nodes. */
+/**
+ * Installs the executable, a key, a config, and an alert command that logs its input, on both management
+ * nodes.
+ */
 async function prepare(lab: Lab, exe: string): Promise<void> {
   const nodes = lab.hosts.filter((h) => h.name !== MGMT && h.name !== CRON);
-  // systemd itself would start again what is killed.
+  // Disable systemd's own restarts, so that only Quorate restarts a killed member.
   const alone = "mkdir -p /etc/systemd/system/etcd.service.d; " +
     "printf '[Service]\\nRestart=no\\n' >/etc/systemd/system/etcd.service.d/alone.conf; systemctl daemon-reload";
   await Promise.all(nodes.map((n) => lab.must(n.name, alone)));
@@ -245,7 +254,7 @@ async function prepare(lab: Lab, exe: string): Promise<void> {
   }
 }
 
-/** A receiver on the management side of the lab's network, to which a process of the host has a way. */
+/** Starts a webhook receiver on the management side of the lab's network, where the hosts can reach it. */
 async function webhook(lab: Lab, told: Message[]): Promise<AsyncDisposable> {
   const script = `Deno.serve({ port: 8999, onListen: () => console.log("listening") }, async (request) => {
     console.log(JSON.stringify({ path: new URL(request.url).pathname, body: await request.json() }));

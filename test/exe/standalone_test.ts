@@ -1,8 +1,9 @@
 /**
- * Quorate as `deno compile -A src/main.ts` and `npm install` give it.
+ * Tests Quorate as built by `deno compile -A src/main.ts`, and as installed by `npm install`.
  *
- * Deno's runtime for executables is a separate download, so these tests use a stand-in: Deno itself, with only the files that
- * `deno compile` has embedded, and with `Deno.build.standalone` set. The workflow's job `compile` starts the real one.
+ * Deno's runtime for executables is a separate download, so these tests use a stand-in: Deno itself, with
+ * only the files that `deno compile` has embedded, and with `Deno.build.standalone` set. The workflow's job
+ * `compile` tests the real runtime.
  */
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";

@@ -1,5 +1,5 @@
 /**
- * The self-extracting file as it is given away: first starts, later ones, many at once, damaged ones.
+ * Tests the released self-extracting file: first starts, later starts, concurrent starts, and damaged files.
  */
 import assert from "node:assert/strict";
 import { builtExecutable } from "../../lab/executable.ts";
@@ -24,7 +24,7 @@ const cache = fresh();
 Deno.test("the executable unpacks at its first start, and runs no helper program at later starts", async () => {
   mustWork(await start(cache));
   assert.equal(builds(cache)?.length, 1);
-  // Whatever a shell would have to find is not there any more.
+  // With a useless PATH, the start would fail if it needed any helper program.
   mustWork(await start(cache, { env: { PATH: "/nowhere" } }));
 });
 

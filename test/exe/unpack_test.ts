@@ -1,6 +1,4 @@
-/**
- * Where the self-extracting file unpacks itself, when it does not, and what it says then.
- */
+/** Tests where the self-extracting file unpacks itself, when it refuses to, and its error messages. */
 import assert from "node:assert/strict";
 import { apart, buildLight, builds, listed, mustRefuse, type Ran, run, scratch, type Start } from "./kit.ts";
 import { mountTest, rootTest } from "../needs.ts";
@@ -80,7 +78,7 @@ rootTest(
       mustWork(await start(cache));
       const [name = ""] = builds(cache) ?? [];
       Deno.chownSync(`${cache}/${name}`, 61234, 61234);
-      // It is put out of the way, and unpacked anew.
+      // The existing copy is moved away, and the executable unpacks itself again.
       mustWork(await start(cache));
       assert.equal(Deno.statSync(`${cache}/${name}`).uid, Deno.uid());
     });
@@ -146,7 +144,7 @@ mountTest("if no folder is usable, the error names each and a fix", async () => 
   const script = `mount -t tmpfs -o ro none /var/tmp
     unset QUORATE_CACHE; mount -t tmpfs -o ro none /var/cache; mount --bind /var/tmp /tmp 2>/dev/null
     "$EXE" --version`;
-  // /tmp goes, and what lies there with it: the file has to lie elsewhere.
+  // The test hides /tmp, so the executable must be stored somewhere else.
   const elsewhere = Deno.makeTempDirSync({ dir: "/run", prefix: "quorate-exe-" });
   try {
     Deno.copyFileSync(exe, `${elsewhere}/quorate`);
@@ -189,7 +187,7 @@ Deno.test("unpacking deletes only the builds that have not been started for a we
   const left = builds(cache) ?? [];
   assert.deepEqual(left.slice(1), ["0.0.2-young", "others"]);
   assert.match(left[0] ?? "", /^0\.0\.0-test-/);
-  // A start is what keeps a build.
+  // Each start refreshes a timestamp, which keeps the build from being deleted.
   const used = `${cache}/${left[0]}/quorate-last-start`;
   Deno.utimeSync(used, days(30), days(30));
   mustWork(await start(cache));

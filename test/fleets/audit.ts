@@ -10,7 +10,7 @@ import { sh } from "../../lab/process.ts";
 import type { Audit } from "../../src/model/audit.ts";
 import { type Theirs, THREE } from "../lab/adopt_kit.ts";
 
-/** What a login, systemd or a container runtime writes. */
+/** Matches the files that a login, systemd or a container runtime writes. */
 const OF_THE_SYSTEM =
   /^\/(var\/log|var\/lib\/(containers|systemd)|run\/(log|systemd\/(?!system\/)[^/]+|user|utmp|motd\.dynamic|containers|libpod|lock))\b/;
 
@@ -27,7 +27,10 @@ async function filesOn(lab: Lab, host: string): Promise<readonly string[]> {
   );
 }
 
-/** `busy` matches the files that the service writes. `more` is what the operator types besides. Returns the names of the traps. */
+/**
+ * Runs the audit, checks that it changed no files, and returns the names of the traps found. `busy` matches
+ * the files that the service itself writes, and `more` has additional arguments.
+ */
 export async function auditUntouched(
   site: Theirs,
   busy: RegExp,

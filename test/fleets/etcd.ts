@@ -14,11 +14,16 @@ export interface EtcdFleet extends Fleet {
   readonly etcd: EtcdVersion;
   /** A member's name. @default "@NAME@" */
   readonly member?: string;
-  /** With TLS: what `etcdctl` needs to be let in. Certificates lie in `/etc/etcd/tls` (lab/tls.ts). */
+  /**
+   * For a set-up with TLS, the flags that `etcdctl` needs to connect. The certificates are in `/etc/etcd/tls`
+   * (see lab/tls.ts).
+   */
   readonly tls?: string;
-  /** The scheme of peer URLs. @default that of the clients */
+  /** The scheme of the peer URLs. @default the scheme of the client URLs */
   readonly peers?: string;
-  /** The client port and the peer port of the first three hosts. Others get those of the config. */
+  /**
+   * The client port and the peer port of the first three hosts. Other hosts get the ports from the config.
+   */
   readonly ports?: readonly [string, string];
 }
 

@@ -1,8 +1,8 @@
 /**
- * What a folder of the gallery holds, and how it comes to lie on hosts.
+ * Reads the folder of a set-up in test/fleets, and installs its files on the hosts.
  *
- * In files, and in texts of `fleet.yaml`, `@NAME@` is the host's name, `@NUMBER@` the number in it, `@ADDRESS@` its address, and
- * `@ADDRESS1@` that of the first host.
+ * In those files and in `fleet.yaml`, `@NAME@` stands for the host's name, `@NUMBER@` for the number in that
+ * name, `@ADDRESS@` for its address, and `@ADDRESS1@` for the address of the first host.
  *
  * @module
  */
@@ -11,51 +11,54 @@ import type { Runtime } from "../../lab/containers.ts";
 import type { Lab } from "../../lab/mod.ts";
 import type { Adoption, Theirs } from "../lab/adopt_kit.ts";
 
-/** What `fleet.yaml` says of any service. */
+/** The keys of `fleet.yaml` that all services share. */
 export interface Fleet {
-  /** Whose way it is, for a person. */
+  /** A description of the tool or guide that this set-up imitates. */
   readonly way: string;
-  /** The unit and the data directory, with `@NAME@` where they are called after their host. */
+  /** The name of the unit. Like the data directory, it may contain `@NAME@`. */
   readonly unit: string;
   readonly dataDir: string;
-  /** Where others find a host. @default "@ADDRESS@" */
+  /** The address or name by which the other members reach a host. @default "@ADDRESS@" */
   readonly at?: string;
   /** Shell text that runs on the management side first. */
   readonly network?: string;
   /** Shell text that runs on each host before its files are written. */
   readonly prepare?: string;
-  /** The same on each host after `init`, which asked for it. */
+  /** Shell text that runs on each host after `init`, to follow the advice of `init`. */
   readonly noted?: string;
   /** The service runs in a container of this runtime, and the hosts do not have its binaries (lab/containers.ts). */
   readonly container?: Runtime;
-  /** Shell text that lets a member crash, and waits until it has. @default its unit is killed and stopped */
+  /** Shell text that crashes a member, and waits until it is down. @default its unit is killed and stopped */
   readonly crash?: string;
   /** The value of a variable that etcd must get, and that no command line may show. */
   readonly secret?: string;
-  /** What `audit --from` finds before the adoption, in alphabetical order. Left out: it is not compared. */
+  /**
+   * The traps that `audit --from` must find before the adoption, in alphabetical order. If omitted, the traps
+   * are not compared.
+   */
   readonly traps?: readonly string[];
-  /** Quorate can only observe it, for a reason that matches this expression. */
+  /** If set, Quorate can only observe the cluster, for a reason that matches this regular expression. */
   readonly readOnly?: string;
-  /** Quorate refuses to change its members. Its life ends with that refusal and a backup. */
+  /** Quorate refuses to change the members of this set-up. The test ends with that refusal and a backup. */
   readonly fixedMembers?: boolean;
-  /** Its life ends with a backup, a recovery and a restore. */
+  /** The test ends with a backup, a recovery and a restore. */
   readonly disasters?: boolean;
 }
 
 /** A cluster that waits to be started on the first three of five hosts. */
 export interface SetUp {
   readonly site: Theirs;
-  /** Starts it, and writes what must be there at the end. */
+  /** Starts the cluster, and writes the data that must still exist at the end of the test. */
   readonly begin: () => Promise<void>;
-  /** What the first plan and its apply do. */
+  /** The expected result of the first `plan` and `apply`. */
   readonly adoption: Adoption;
-  /** What the person changes in the config afterwards, because `init` asked for it. */
+  /** Edits the config as `init` has advised. */
   readonly follow?: () => Promise<void>;
 }
 
 export const folder = new URL("./", import.meta.url);
 
-/** The `fleet.yaml` of this folder. The files are ours, so their shape is not validated. */
+/** Reads the `fleet.yaml` of a set-up. These files are part of the tests, so their shape is not validated. */
 export function readFleet(name: string): ReturnType<typeof parse> {
   return parse(Deno.readTextFileSync(new URL(`${name}/fleet.yaml`, folder)));
 }
@@ -73,29 +76,35 @@ function filesOf(name: string, under = "root"): readonly (readonly [path: string
   );
 }
 
-/** `text` as it is on a host. */
+/** Replaces the placeholders in `text` with the values for this host. */
 export function filled(text: string, host: string, lab: Lab): string {
   return text.replaceAll("@NAME@", host).replaceAll("@NUMBER@", host.slice(1))
     .replaceAll("@ADDRESS@", lab.address(host))
     .replace(/@ADDRESS(\d)@/g, (_, number) => lab.address(`n${number}`));
 }
 
-/** Runs shell text on the management side, in the person's folder. */
+/** Runs shell text on the management node, in the operator's folder. */
 async function managed(lab: Lab, script: string): Promise<void> {
   const { code, stderr } = await lab.exec(["env", "-C", lab.dir, "sh", "-ec", script]);
   if (code !== 0) throw new Error(`${script}: ${stderr}`);
 }
 
-/** The hosts see each other, and SSH finds them, where the set-up has them. */
+/**
+ * Sets up the network of the set-up, so that the hosts reach each other and SSH reaches them at their
+ * addresses.
+ */
 export async function connect(site: Theirs, { network = ":" }: Fleet): Promise<void> {
   const { lab } = site;
   await managed(lab, network);
-  // A login by another name sees the same key there.
+  // Add each host's other address to known_hosts, because the host key is the same.
   const names = lab.hosts.map(({ name }) => `sed -i 's/^${name},/&${site.address(name)},/' known_hosts`);
   await managed(lab, names.join("\n"));
 }
 
-/** Writes a set-up's files to each host; the data directory is its `owner`'s. `more`: what else a text is filled with. */
+/**
+ * Writes a set-up's files to each host, and gives the data directory to `owner`. `more` fills in additional
+ * placeholders.
+ */
 export async function write(
   lab: Lab,
   name: string,

@@ -1,6 +1,6 @@
 /**
- * Set-ups of Kafka. Their life is shorter than that of the other services, because each JVM is expensive: they are audited and
- * adopted, and survive a wiped controller. In their files, `@CLUSTER@` is the cluster id.
+ * Set-ups of Kafka. Each JVM is expensive, so their test is shorter than for other services: an audit, an
+ * adoption, and the repair of a wiped controller. In their files, `@CLUSTER@` stands for the cluster id.
  *
  * @module
  */
@@ -22,15 +22,21 @@ export interface KafkaFleet extends Fleet {
   readonly topics?: string;
   /** Shell text that runs on each host after its files are written. */
   readonly written?: string;
-  /** The flags with which each host is formatted once; `@VOTERS@` lists the founders. Left out: the unit formats. */
+  /**
+   * The flags with which each host is formatted once. `@VOTERS@` stands for the initial voters. If omitted,
+   * the unit formats the disk.
+   */
   readonly format?: string;
   readonly static?: boolean;
-  /** The properties of a client of its brokers. With them, topics are created, and the nodes are restarted and maintained. */
+  /**
+   * The properties of a client for the brokers. If set, the test also creates topics, and restarts and
+   * maintains the nodes.
+   */
   readonly client?: string;
   readonly autoJoin?: boolean;
   /** At the end a fourth host joins, which has Kafka and its properties, but no unit. */
   readonly grows?: boolean;
-  /** Expressions for what `init` must say. */
+  /** Regular expressions that the output of `init` must match. */
   readonly notes?: readonly string[];
 }
 
@@ -39,7 +45,10 @@ const LAYOUTS = {
   confluent: { scripts: "/usr '' share/java/kafka", storage: "/usr/bin/kafka-storage" },
 };
 const CLUSTER = "theirOwnKafkaClusterAA";
-/** A busy machine must not cause elections, and a broker gets a small heap. */
+/**
+ * Settings for a busy test machine: a long fetch timeout prevents elections, and a small cleaner buffer fits
+ * a small heap.
+ */
 const PATIENT = "controller.quorum.fetch.timeout.ms=8000\nlog.cleaner.dedupe.buffer.size=4194304\n";
 
 class TheirKafka extends Theirs {
@@ -58,7 +67,10 @@ class TheirKafka extends Theirs {
   protected override async members(host: string): Promise<string> {
     return (await this.driver.voters(host)).join();
   }
-  /** A new write and all earlier ones reach these hosts, and as many voters are listed. */
+  /**
+   * Asserts that a new write and all earlier writes reach these hosts, and that the number of voters equals
+   * the number of hosts.
+   */
   async serves(...hosts: readonly string[]): Promise<void> {
     const { driver } = this;
     const keys = this.#keys;
@@ -106,7 +118,10 @@ async function build(name: string, site: TheirKafka): Promise<void> {
 
 type Step = (title: string, run: () => Promise<void>) => Promise<unknown>;
 
-/** For combined nodes of a static quorum, whose unit formats. */
+/**
+ * Tests stops of combined broker and controller nodes in a static quorum, whose unit formats the disk at each
+ * start.
+ */
 async function stopsOf(site: TheirKafka, step: Step): Promise<void> {
   const { lab, plugin, fleet: { unit, config, dataDir, client } } = site;
   const topics = (flags: string) =>
@@ -141,7 +156,7 @@ async function stopsOf(site: TheirKafka, step: Step): Promise<void> {
   });
   await step("a wiped voter does not start, and returns as advised", async () => {
     await lab.must("n2", `systemctl stop ${unit} && find ${dataDir}/ -mindepth 1 -delete`);
-    // That formats the disk, before the start guard stops it.
+    // The unit formats the disk before the start guard stops the start.
     assert.notEqual((await lab.on("n2", `systemctl start ${unit}`)).code, 0);
     await lab.must("n2", `systemctl stop ${unit}`);
     const { err } = await site.exits(3, "apply");

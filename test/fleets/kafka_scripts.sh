@@ -1,5 +1,6 @@
-# HOME SUFFIX JARS: moves the lab's Kafka to HOME, and gives it scripts that behave as the released ones do. They find the jars relative to
-# themselves, use JAVA_HOME, and know -daemon. The script for stopping signals every Kafka on the host.
+# HOME SUFFIX JARS: moves the lab's Kafka to HOME, and installs scripts that behave like those of a Kafka release.
+# They find the jars relative to themselves, use JAVA_HOME, and accept -daemon. The stop script signals every Kafka
+# process on the host.
 set -eu
 home=$1 suffix=$2 jars=$3
 rm /usr/local/bin/kafka-*

@@ -1,6 +1,7 @@
 /**
- * The same life for each set-up of the gallery: built without Quorate, taken over, then all that happens to a cluster. A folder
- * here is a set-up: `fleet.yaml` says whose way it is, `root` holds the files as they lie on each host (files.ts).
+ * Runs the same lifecycle test on each set-up: the cluster is built without Quorate, adopted, and then
+ * repaired and changed. Each folder here is a set-up. Its `fleet.yaml` describes it, and `root` has the files
+ * for each host (see files.ts).
  *
  * @module
  */
@@ -19,10 +20,10 @@ import { setUpZooKeeper, type ZooKeeperFleet } from "./zookeeper.ts";
 export const fleets: readonly string[] = [...Deno.readDirSync(folder)].filter((e) =>
   e.isDirectory && exists(new URL(`${e.name}/fleet.yaml`, folder).pathname)
 ).map((e) => e.name)
-  // It has a task of its own, because it needs programs from conda-forge.
+  // The kubeadm set-up has a task of its own, because it needs programs from conda-forge.
   .filter((name) => name !== "kubeadm").sort();
 
-/** The whole life of one set-up, or up to the day on which its members change. */
+/** Runs the lifecycle test of one set-up. If `whole` is false, it stops before the membership changes. */
 export async function live(
   name: string,
   step: (title: string, run: () => Promise<void>) => Promise<unknown>,

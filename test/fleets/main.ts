@@ -1,6 +1,6 @@
 /**
- * `deno task fleets [--audit] [NAME…]`: clusters as people set them up, each through its whole life on real hosts. With `--audit`,
- * only the audit before the adoption.
+ * `deno task fleets [--audit] [NAME…]` runs the lifecycle test on real hosts, for clusters that are set up in
+ * common real-world ways. With `--audit`, it runs only the audit before the adoption.
  */
 import { fleets, live } from "./life.ts";
 

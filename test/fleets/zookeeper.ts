@@ -17,19 +17,25 @@ import { connect, filled, type Fleet, type SetUp, write } from "./files.ts";
 
 export interface ZooKeeperFleet extends Fleet {
   readonly zookeeper: ZooKeeperVersion;
-  /** Whom the data belongs to. @default "zookeeper" */
+  /** The owner of the data. @default "zookeeper" */
   readonly user?: string;
-  /** What the person names at `init` besides, as `NAME=VALUE`. */
+  /** Additional options that the operator passes to `init`, as `NAME=VALUE`. */
   readonly options?: readonly string[];
-  /** What the person puts under `settings:` after `init`, which asked for it. */
+  /** The settings that the operator adds under `settings:`, as `init` advises. */
   readonly settings?: Readonly<Record<string, string>>;
   /** @default 2181 */
   readonly clientPort?: number;
-  /** Clients need TLS: a PEM file with key, certificate and CA, which `prepare` and `network` make. */
+  /**
+   * If clients need TLS: a PEM file with the key, the certificate and the CA. `prepare` and `network` create
+   * it.
+   */
   readonly clientPem?: string;
-  /** Clients must log in: a JAAS file, which `network` makes. */
+  /** If clients must log in: a JAAS file, which `network` creates. */
   readonly clientJaas?: string;
-  /** Certificates lie in `/etc/etcd/tls` of the hosts, and in `tls` of the person's folder (lab/tls.ts). */
+  /**
+   * If true, certificates are installed in `/etc/etcd/tls` on the hosts, and in `tls` in the operator's
+   * folder (see lab/tls.ts).
+   */
   readonly tls?: boolean;
   /** A further package of Debian, which is unpacked on the hosts. */
   readonly package?: string;

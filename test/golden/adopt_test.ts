@@ -1,7 +1,7 @@
 /**
- * Each folder of `adopt/` holds an `input.yaml`, what hosts answered and what the record says, and a `config.txt`: the
- * config that `init --from` would write, and the problems. `UPDATE_GOLDEN=1 deno task test:unit` writes those
- * anew: read the difference before you commit it.
+ * Each folder in `adopt/` has an `input.yaml`, with the hosts' answers and the member list, and a
+ * `config.txt`, with the config that `init --from` would write and the problems that it reports.
+ * `UPDATE_GOLDEN=1 deno task test:unit` rewrites each config.txt; review the diff before you commit it.
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
@@ -17,15 +17,16 @@ import type { Asked, Asks } from "../../src/playbook/contract/plugin.ts";
 await loadPlugins();
 
 interface Input {
-  /** etcd unless told. */
+  /** @default "etcd" */
   readonly plugin?: string;
   readonly from?: readonly string[];
   readonly options?: Wishes;
   readonly hosts: Readonly<Record<string, HostInput>>;
 }
 /**
- * Answers by their names, of process 77 where they are of one; a number is an exit code with nothing said. All of its
- * variables are in the environment file, unless `names` says otherwise.
+ * One host's input. `asks` has the probe's answers by name, and answers about a process refer to pid 77. A
+ * number stands for an exit code without output. All variables of the process are in the environment file,
+ * unless `names` lists others.
  */
 interface HostInput {
   readonly host?: string;
@@ -110,7 +111,7 @@ function hostOf(
 const folder = new URL("./adopt/", import.meta.url);
 for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.name ? -1 : 1)) {
   Deno.test(`the adoption of ${name} matches its golden file`, () => {
-    // The file is ours: its shape is the interface above.
+    // The file is part of the tests, so its shape is not validated.
     const input: Input = parse(Deno.readTextFileSync(new URL(`${name}/input.yaml`, folder)), { merge: true });
     const plugin = plugins.find((p) => p.name === (input.plugin ?? "etcd"));
     const adopt: Discovery | undefined = plugin?.adopt && discoveryOf(plugin.adopt);

@@ -1,6 +1,7 @@
 /**
- * Each folder of `plan/` holds an `input.yaml`, what is desired and what is seen, and a `plan.txt`, what follows from
- * it. `UPDATE_GOLDEN=1 deno task test:unit` writes the plans anew: read the difference before you commit it.
+ * Each folder in `plan/` has an `input.yaml`, with the desired and the observed state, and a `plan.txt`, with
+ * the resulting plan. `UPDATE_GOLDEN=1 deno task test:unit` rewrites the plans; review the diff before you
+ * commit it.
  */
 import assert from "node:assert/strict";
 import { parse } from "yaml";
@@ -21,9 +22,9 @@ import { recount } from "../../src/playbook/projection.ts";
 await loadPlugins();
 
 interface Input {
-  /** etcd unless told. */
+  /** @default "etcd" */
   readonly plugin?: string;
-  /** All hosts; those of `desired` and `recorded` unless told. */
+  /** All hosts. @default the hosts in `desired` and `recorded` */
   readonly hosts?: readonly string[];
   readonly desired: readonly string[];
   readonly version?: string;
@@ -53,7 +54,7 @@ for (const { name } of [...Deno.readDirSync(folder)].sort((a, b) => a.name < b.n
   });
 }
 
-/** The file is ours: its shape is the interface above. */
+/** The file is part of the tests, so its shape is not validated. */
 const read = (text: string): Input => parse(text, { merge: true });
 
 function planned(input: Input): ShownPlan {

@@ -12,7 +12,10 @@ import type { Case } from "./kinds.ts";
 import { limits } from "./limits.ts";
 import { Operator } from "./operator.ts";
 
-/** `ends` counts the cases that serve, that need remedies for it, that have no copy, and each limit. */
+/**
+ * Checks the advice in each case. In the result, `ends` counts the cases that serve, that serve after
+ * remedies, that have no copy of the data, and that reach each limit.
+ */
 export function checkAdvice(all: Iterable<Case>, every: number, from: number, habits: Habits): Checked {
   const ends = new Map<string, number>();
   let cases = 0;
@@ -33,7 +36,7 @@ export function checkAdvice(all: Iterable<Case>, every: number, from: number, ha
   return { cases, ends, wrong: undefined };
 }
 
-/** How the first remedies end, or the story of what is wrong. */
+/** The result of following the first remedies, or a description of the failure. */
 interface Walked {
   readonly end: string;
   readonly story?: readonly string[];
@@ -42,7 +45,9 @@ interface Walked {
 const answerOf = ({ refusals, serves }: Operator): string =>
   JSON.stringify([serves, refusals.map((r) => [keyOf(r), r.remedies, preconditionsOf(r)])]);
 
-/** Follows every sequence of remedies. `isFirst`: `path` has only first remedies. */
+/**
+ * Follows every sequence of remedies. `isFirst` is true if `path` has only the first remedy of each refusal.
+ */
 function walk(
   operator: Operator,
   path: readonly Remedy[],
@@ -85,7 +90,10 @@ function walk(
   return { end };
 }
 
-/** Undefined for a dead end. At a limit, the preconditions must lead on. */
+/**
+ * Classifies how a case has ended, or returns undefined for a dead end. At a documented limit, meeting the
+ * preconditions must change Quorate's answer.
+ */
 function endOf(operator: Operator): string | undefined {
   const { world, refusals } = operator;
   if (operator.serves) return "serve after remedies";

@@ -1,6 +1,7 @@
 /**
- * Judges what Quorate states, advises and does in small worlds of which it sees only a part. The faults of the view and the judge are
- * those of the simulator (`test/sim/blind`); here they are enumerated instead of drawn.
+ * Checks Quorate's statements, advice and actions in small model clusters of which it sees only a part. It
+ * uses the simulator's view faults and checks (`test/sim/blind`), but enumerates the faults instead of
+ * drawing them at random.
  */
 import { classify } from "../../src/classify/classify.ts";
 import type { Surveyed } from "../../src/playbook/contract/plugin.ts";
@@ -45,7 +46,10 @@ const kindOf = ([name, spot]: State, blindness: Blindness): Kind => ({
   member: { voter: true, named: true, inSync: true },
 });
 
-/** No fault, and each single one. For the other sources, all failures give the same facts. */
+/**
+ * No view fault, and each single view fault. Only the login has several kinds of failure, because for the
+ * other sources all failures give the same facts.
+ */
 const singleFaults: readonly Blindness[] = [
   {},
   ...failures.map((login) => ({ login })),
@@ -59,7 +63,7 @@ function* withSingleFaults(states: readonly State[], sizes: readonly number[]): 
   );
   for (const size of sizes) {
     for (const recorded of choices(kinds, size)) {
-      // A majority has stored each acknowledged write.
+      // Only a minority can be behind, because a majority has stored each acknowledged write.
       const behind = recorded.filter(({ spot }) => spot("").behind).length;
       if (2 * behind < size) yield { recorded, kept: size, coming: [] };
     }

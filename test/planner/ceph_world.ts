@@ -1,4 +1,7 @@
-/** Ceph's monitors, small enough to enumerate: a new one is in the record as soon as it has started beside a quorum. */
+/**
+ * A small model of Ceph monitors. A new monitor is in the member list as soon as it starts while the others
+ * have a quorum.
+ */
 import type { Effect } from "../../mod.ts";
 import type { Judge } from "../../src/classify/input.ts";
 import type { NodeFacts } from "../../src/model/node.ts";
@@ -13,7 +16,7 @@ export class CephWorld extends SmallWorld {
     return { ...super.judge, drift: () => ({ settings: {} }), joinsAs: "voter" };
   }
 
-  /** Nothing else on these hosts belongs to a storage cluster. */
+  /** These hosts have no other traces of a Ceph cluster. */
   override told(): Partial<NodeFacts> {
     return { details: { trace: "" } };
   }
@@ -24,7 +27,10 @@ export class CephWorld extends SmallWorld {
     return super.happens(effect, texts);
   }
 
-  /** A store that has never been in a quorum holds nothing, whosever it was to be. */
+  /**
+   * Discards a store that has never been in a quorum. Such a store holds no data, whichever monitor it was
+   * created for.
+   */
   #discard(node: string): string | undefined {
     if (this.spot(node).process) return `${node} still runs`;
     this.change(node, { data: undefined, blank: false });
@@ -36,9 +42,9 @@ export class CephWorld extends SmallWorld {
     if (!reached) return `${node} cannot be reached, and is started`;
     if (held) return `a person's word on ${node} is not respected`;
     if (data !== undefined || fenced || process) return `${node} was not made ready`;
-    // It ends, and nobody has heard of it.
+    // The monitor exits before the others have heard of it.
     if (!starts) return undefined;
-    // Without a quorum it looks for one for ever.
+    // Without a quorum, the new monitor keeps searching for the others.
     if (!this.held) {
       this.change(node, { process: true, serves: false });
       return undefined;
@@ -52,7 +58,7 @@ export class CephWorld extends SmallWorld {
     if (hurt !== undefined && this.margin < margin) {
       return `safety is spent while ${hurt.node} is out of order`;
     }
-    // A lone voter has no other way to a second one.
+    // A single voter is exempt, because it has no other way to get a second voter.
     return voters.length > 1 && 2 * others <= this.voters.length
       ? `${node} joins beside ${hurt?.node}, and the quorum is lost if it fails`
       : undefined;

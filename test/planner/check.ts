@@ -1,4 +1,7 @@
-/** Judges every case of a range: what costs the quorum, or is refused for ever, comes out as a short story. */
+/**
+ * Checks every case of a range. A case that loses the quorum, or that is refused forever, is reported with
+ * the steps that led there.
+ */
 import type { Target } from "../../src/model/observation.ts";
 import { target as targetOf } from "../unit/core_samples.ts";
 import { follow, reasonsOf, safeAction } from "./follow.ts";
@@ -12,13 +15,13 @@ import { StaticWorld } from "./static_world.ts";
 
 export interface Checked {
   readonly cases: number;
-  /** How they ended: steady, refused, quorumLost. */
+  /** The number of cases with each outcome: steady, refused or quorumLost. */
   readonly ends: ReadonlyMap<string, number>;
-  /** The first that is wrong. */
+  /** The description of the first failing case. */
   readonly wrong: string | undefined;
 }
 
-/** The world of a case. */
+/** Builds the model cluster of a case. */
 export function worldOf(testCase: Case, habits: Habits): SmallWorld {
   const { recorded, kept, coming, beside } = testCase;
   const old = recorded.map((_, i) => `n${i + 1}`);
@@ -45,7 +48,7 @@ export function worldOf(testCase: Case, habits: Habits): SmallWorld {
     ),
     ...coming.map((kind, index) => {
       const spot = kind.spot("");
-      // A member of a bootstrap that has begun.
+      // The data `b` marks a member of an unfinished bootstrap. Give each such node its own id.
       return [`n${index + 6}`, spot.data === "b" ? { ...spot, data: `bn${index + 6}` } : spot] as const;
     }),
     ...(beside === undefined ? [] : [[BESIDE, beside.spot(besideId)] as const]),
@@ -58,7 +61,10 @@ export function worldOf(testCase: Case, habits: Habits): SmallWorld {
   return world;
 }
 
-/** No cluster comes to be like that: its list has two that have not joined, or nobody holds its data any more. */
+/**
+ * Whether a real cluster can reach this case. It cannot if two listed members have not joined yet, or if no
+ * voter has its data.
+ */
 const canBe = (
   { recorded, coming, beside }: Case,
   { defaults, leavesIds, tries, joinsByStart }: Habits,
@@ -70,7 +76,7 @@ const canBe = (
   recorded.filter((k) => k.member?.voter === false || k.member?.named === false).length <= 1 &&
   (recorded.length === 0 || recorded.some((k) => k.member?.voter === true && k.spot("own").data === "own"));
 
-/** One in `every` of the cases that can be, each with its world. */
+/** Yields one in `every` of the possible cases, each with its model cluster. */
 export function* possibleWorlds(
   all: Iterable<Case>,
   every: number,
@@ -113,7 +119,7 @@ function wrongEnd(world: SmallWorld, end: ReturnType<typeof follow>): string | u
       ? undefined
       : `it ends steady with ${is || "nobody"}, and ${wanted} are desired`;
   }
-  // What contradicts itself is for a person to judge: the identities on the nodes have to be told apart by hand.
+  // Conflicting identities on the nodes need an operator, so that refusal is justified.
   if (end.seen.conflicts.length > 0) return undefined;
   const safe = safeAction(world, end);
   return safe === undefined

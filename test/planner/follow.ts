@@ -1,4 +1,4 @@
-/** Follows what the shipped core decides in a small world to its end, as the engine would. */
+/** Applies Quorate's real decisions to a small model cluster until they end, as the engine would. */
 import { classify } from "../../src/classify/classify.ts";
 import { type Change, subjectOf, type Verdict } from "../../src/model/change.ts";
 import { memberById, type Memory, type Observation, type Target } from "../../src/model/observation.ts";
@@ -18,11 +18,11 @@ import { Retries } from "./retries.ts";
 import type { Outcome, SmallWorld } from "./small_world.ts";
 import type { Recorded } from "./spot.ts";
 
-/** A run ends after so many changes, and the story after so many runs. */
+/** The maximum number of changes in a run, and of runs in a case. */
 const MOST_CHANGES = 24;
 const MOST_RUNS = 48;
 const SAME_CHANGE_LIMIT = 3;
-/** Longer than any backoff, and than a join is waited for. */
+/** The time between two runs. It is longer than any backoff, and than the join timeout. */
 const BETWEEN_MS = 10_000_000;
 /** The run after a failure comes within any backoff, so that it shows what Quorate does and reports meanwhile. */
 const SOON_MS = 1_000;
@@ -31,15 +31,21 @@ export interface End {
   readonly story: readonly string[];
   readonly verdict: Verdict;
   readonly seen: Observation;
-  /** What must not happen, and did. */
+  /** The invariant that was violated, if any. */
   readonly wrong: string | undefined;
-  /** What the runs remember: tries in vain are no refusal of something safe. */
+  /**
+   * The manager's memory after the last run. A change that was tried and failed does not count as a refusal
+   * of a safe action.
+   */
   readonly memory: Memory;
 }
 
 type Ended = Outcome | { readonly kind: "refused"; readonly refusal: Refusal };
 
-/** Runs until nothing is left to do, or the same refusal comes twice. A failing change is retried between these two. */
+/**
+ * Runs until nothing is left to do, or the same refusal comes twice. A failing change is retried between the
+ * two refusals.
+ */
 export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
   let request = asked;
   world.requested = asked?.node;
@@ -80,7 +86,7 @@ export function follow(world: SmallWorld, asked?: Request<"rebuild">): End {
       }
       const key = `${change.case} ${subjectOf(change)}`;
       completed.set(key, (completed.get(key) ?? 0) + 1);
-      // What is completed again and again and yet is due has failed.
+      // A change that keeps completing but is still due counts as failed.
       const again = ended.kind === "done" && (completed.get(key) ?? 0) >= SAME_CHANGE_LIMIT;
       if (ended.kind === "failed" || again) {
         memory = failedOnce(memory, change, wallMs);
@@ -117,7 +123,7 @@ export function refusalsOf(verdict: Verdict): readonly Refusal[] {
 const withoutTries = (refusal: Refusal): string =>
   refusal.reason?.kind === "triedInVain" ? refusal.reason.change : keyOf(refusal);
 
-/** For a person who reads the story. */
+/** Formats the refusals of a verdict for the failure report. */
 export const reasonsOf = (verdict: Verdict): readonly string[] =>
   refusalsOf(verdict).map((r) => `${r.rule} ${r.evidence}`);
 
@@ -222,10 +228,14 @@ const unknown = (step: string): Ended => ({
   },
 });
 
-/** Something that could be done without any risk, by arithmetic on what is known alone. */
+/**
+ * Returns an action that Quorate could have taken without any risk, judging only by the facts that it can
+ * know.
+ */
 export function safeAction(world: SmallWorld, { seen, memory }: End): string | undefined {
   const { target } = world;
-  // Nobody wrote down whose the service is, and it is on few of the desired nodes: it may be anybody's (S1).
+  // S1: if no latch identifies the cluster, and it runs on at most half of the desired nodes, it may be
+  // someone else's cluster.
   const latched = world.record.some((member) => {
     const s = world.spot(member.node);
     return s.reached && s.marks && s.latch === member.id;
@@ -269,7 +279,7 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     const left = world.voters.filter((m) => m.id !== gone);
     return left.filter(well).length - (Math.floor(left.length / 2) + 1);
   };
-  // S12: a member keeps its seat until the node that is to take it can start.
+  // S12: a member is not removed until its replacement node can start.
   const keepsSeats = target.desired.some(({ name }) =>
     !spot(name).starts && world.record.every((m) => m.node !== name)
   );
@@ -293,7 +303,8 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     ) {
       return `repair ${m.node}`;
     }
-    // Where only learners can be asked it is known that a quorum is held, and not by whom.
+    // If only learners answer, Quorate knows that a quorum exists but not which voters form it. So a healthy
+    // voter is required.
     if (!m.voter && !wanted(m.node) && world.voters.some(well) && world.canLeave(m)) return `evict ${m.node}`;
     const promoted = without(m).concat({ ...m, voter: true });
     if (
@@ -312,7 +323,7 @@ export function safeAction(world: SmallWorld, { seen, memory }: End): string | u
     return `bring the list to ${world.late.map((m) => m.node).join(", ")}`;
   }
   if (!calm || fit === undefined) return undefined;
-  // One that comes in another's place is not begun with if that one could not go then.
+  // A replacement is not started if the old member could not be removed afterwards.
   const joined = [...world.record, world.joining(fit.name)];
   const leaving = world.record.filter((m) => !wanted(m.node));
   // S6: a running voter only goes if a majority of the rest shows a stored write on its own node.

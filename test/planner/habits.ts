@@ -1,4 +1,7 @@
-/** What members do by themselves, which differs with the service, and how its record names them. */
+/**
+ * The behaviour that differs between services: what members do automatically, and how the member list names
+ * them.
+ */
 import { cephMon } from "../../plugins/ceph-mon/mod.ts";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { peerUrl } from "../../plugins/etcd/options.ts";
@@ -12,26 +15,29 @@ import { cephOptions, etcdOptions, zookeeperOptions } from "../sim/subject.ts";
 export interface Habits {
   readonly bind: (target: Target) => Service;
   readonly peerUrl: (node: HostNode) => string;
-  /** The record knows who has run: it has a name only then. */
+  /** The member list has a member's name only after that member has run. */
   readonly namesLate: boolean;
-  /** A leader hands over before it is touched. */
+  /** A leader transfers leadership before it is changed. */
   readonly handsOver: boolean;
-  /** Who was removed runs on, takes part no more, and serves all the same. */
+  /** A removed member keeps running and serving clients, but no longer votes. */
   readonly runsOn: boolean;
-  /** Who has lost its data may be started empty under its id, and the others bring it up to date. */
+  /**
+   * A member that has lost its data can start empty under its old id, and the other members bring it up to
+   * date.
+   */
   readonly returnsEmpty: boolean;
   /** Learners serve linearizable reads. */
   readonly learnersServe: boolean;
-  /** Who starts on a disk that was wiped leaves its ids there, and nothing else. */
+  /** A member that starts on a wiped disk writes only its ids there. */
   readonly leavesIds: boolean;
-  /** A package starts a default of its own, which nobody has ever written to. */
+  /** The package starts a default instance, which has never received a write. */
   readonly defaults: boolean;
-  /** A node sees whether it can start before a member gives its seat up for it. */
+  /** A new node runs a preflight before the member that it replaces is removed. */
   readonly tries: boolean;
   readonly program: string;
-  /** Each member goes by a list of its own, and ids are small numbers that may be taken over. */
+  /** Each member uses its own server list, and ids are small numbers that can be reused. */
   readonly lists: boolean;
-  /** A new member votes by its start alone: nobody is a learner. */
+  /** A new member becomes a voter as soon as it starts. There are no learners. */
   readonly joinsByStart: boolean;
 }
 
@@ -80,7 +86,7 @@ export const cephHabits: Habits = {
   runsOn: false,
   returnsEmpty: true,
   learnersServe: false,
-  // A store that was made for it, and has never been in a quorum.
+  // For Ceph, such a disk has a store that was created for the monitor and has never been in a quorum.
   leavesIds: true,
   defaults: false,
   tries: true,
@@ -89,7 +95,7 @@ export const cephHabits: Habits = {
   joinsByStart: true,
 };
 
-/** By the name of the plugin; `static` is ZooKeeper's other way. */
+/** The behaviours by plugin name. `static` is ZooKeeper with static server lists. */
 export const habits = {
   etcd: etcdHabits,
   zookeeper: zookeeperHabits,

@@ -1,22 +1,28 @@
-/** Changes of a list that were broken off: some servers have the new one, some the old one, and some both. */
+/**
+ * Generates interrupted changes of a static server list: some servers have the new list, some the old list,
+ * and some both.
+ */
 import type { Case, Kind } from "./kinds.ts";
 import type { Found, List, Lists } from "./lists.ts";
 import { nothing, type Recorded, type Spot } from "./spot.ts";
 
-/** `written`: in its file, and its process goes by the one before. */
+/**
+ * Which list a server has. With `written`, the new list is in its file, but its process still uses the old
+ * list.
+ */
 export type State = "new" | "written" | "before";
 
 export interface Halfway {
   /**
-   * What the record says since: that one has come, that one has taken the id of another over, or that one has left. Who has
-   * left, and whose id was taken over, is the host beside them.
+   * The change that the member list already shows: a server has joined, has taken over another server's id,
+   * or has left. The server that left, or whose id was taken over, is on the case's `beside` host.
    */
   readonly change: "came" | "tookOver" | "left";
-  /** Which of the recorded ones that is; -1: who has left is none of them. */
+  /** The index of the changed server among the recorded members, or -1 for a server that has left. */
   readonly who: number;
-  /** Of the recorded ones. */
+  /** The list state of each recorded member. */
   readonly lists: readonly State[];
-  /** Which of the recorded ones leads; -1: who has left. */
+  /** The index of the leader among the recorded members, or -1 if the server that has left still leads. */
   readonly leads: number;
   readonly noted: boolean;
 }
@@ -41,7 +47,7 @@ const formers: readonly Kind[] = [
 
 type Change = Pick<Halfway, "change" | "who"> & { readonly beside?: Kind };
 
-/** All lists that servers of such cases may have, and whoever of them may lead. */
+/** Yields each case with every possible combination of server lists and leader. */
 export function* halfways(all: Iterable<Case>): Generator<Case> {
   for (const c of all) {
     for (const { beside, ...change } of changesOf(c)) {
@@ -58,7 +64,10 @@ export function* halfways(all: Iterable<Case>): Generator<Case> {
   }
 }
 
-/** No list differs, whoever leads; and those that others built, where `/quorate` has no list yet. */
+/**
+ * Yields cases in which all lists agree, with every leader. They include ensembles built without Quorate,
+ * where `/quorate` has no list yet.
+ */
 export function* atRest(all: Iterable<Case>): Generator<Case> {
   for (const c of all) {
     const lists = c.recorded.map((): State => "new");
@@ -70,7 +79,10 @@ export function* atRest(all: Iterable<Case>): Generator<Case> {
   }
 }
 
-/** Nobody is registered before a change of the list is through, unless an id is taken over. */
+/**
+ * Returns the interrupted changes that can have led to a case. A learner appears only in an id takeover,
+ * because otherwise no server is registered until a list change is complete.
+ */
 function changesOf(testCase: Case): readonly Change[] {
   const joins = testCase.recorded.findIndex((k) => k.member?.voter === false);
   if (joins >= 0) {
@@ -86,11 +98,14 @@ function changesOf(testCase: Case): readonly Change[] {
     ...leavers.map((beside) => ({ change: "left", who: -1, beside }) as const),
   ];
 }
-/** Of those that are alike it is the first. */
+/** Whether this member is the first of a run of members of the same kind. */
 const isFirst = ({ recorded, kept }: Case, index: number): boolean =>
   index === 0 || index === kept || recorded[index] !== recorded[index - 1];
 
-/** Nobody votes yet who is to take an id over: then all have the list before. */
+/**
+ * Whether the server that takes over an id does not vote yet. In that case, all servers still have the old
+ * list.
+ */
 const alike = ({ recorded }: Case, { change, who }: Change): boolean =>
   change === "tookOver" && recorded[who]?.member?.voter === false;
 
@@ -104,7 +119,7 @@ function* listings(testCase: Case, who: number, before: boolean, at: number): Ge
   for (const state of own) {
     if (state === "written" && !runs) continue;
     for (const rest of listings(testCase, who, before, at + 1)) {
-      // Of those that are alike the order does not matter.
+      // The order of members of the same kind does not matter, so yield only sorted combinations.
       const next = rest[0];
       const sorted = next === undefined || isFirst(testCase, at + 1) || at === who || at + 1 === who ||
         states.indexOf(state) <= states.indexOf(next);
@@ -125,11 +140,11 @@ function leaders(testCase: Case, lists: readonly State[], beside?: Kind): readon
   return [...(able.length === 0 ? [0] : able), ...(beside?.spot("x").process ? [-1] : [])];
 }
 
-// ---- what that makes of a world -----------------------------------------------------------------------------------
+// ---- the model cluster of such a case ----
 
 export const BESIDE = "n12";
 
-/** How the servers are found, and the id of the host beside them. */
+/** Returns the initial state of the servers, and the server id of the case's `beside` host. */
 export function foundOf(
   { halfway, beside }: Case,
   record: readonly Recorded[],
@@ -168,7 +183,7 @@ export function foundOf(
   };
 }
 
-/** Who has just come is latched last. */
+/** Removes the latch of a member that has just joined, because a join writes that latch last. */
 export const latchedAs = ({ halfway, beside }: Case, index: number, spot: Spot): Spot =>
   halfway?.who === index && (beside !== undefined || halfway.lists.some((s) => s !== "new"))
     ? { ...spot, latch: undefined }

@@ -1,4 +1,7 @@
-/** Prints what the planner check finds as one line of JSON: for copies of the source in which a bug was planted. */
+/**
+ * Prints the result of the planner check as one line of JSON. It runs in copies of the source that have a
+ * planted bug.
+ */
 import { check } from "./check.ts";
 import { habits } from "./habits.ts";
 import { rangesOf } from "./ranges.ts";

@@ -1,8 +1,8 @@
-/** What a node may look like: every combination that can be, of its role, its health, its data, and what can be known. */
+/** The kinds of node: every possible combination of role, health, data, and which facts Quorate can see. */
 import type { Halfway } from "./halfway.ts";
 import { nothing, type Recorded, type Spot } from "./spot.ts";
 
-/** A kind of node; `id` is its member's, where it has one. */
+/** A kind of node. `id` is the id of the node's member, if it has a member. */
 export interface Kind {
   readonly name: string;
   readonly spot: (id: string) => Spot;
@@ -32,7 +32,7 @@ const states: readonly Part[] = [
   ["has its disk not mounted", (id) => ({ ...own(id), mounted: false })],
   ["was stopped by a person", (id) => ({ ...own(id), held: true })],
 ];
-/** What is not known of a node; where all is, the first one. */
+/** The ways in which facts about a node can be missing. In the first entry, all facts are known. */
 const knowledge: readonly Part[] = [
   ["", () => ({})],
   [", and the others tell of it what SSH cannot", () => ({ reached: false })],
@@ -54,7 +54,7 @@ const combined = (all: readonly Part[], member: Partial<Recorded>, role: string)
       member,
     }))
   );
-  // What is not known makes no difference where there is nothing to know.
+  // Drop duplicates: hiding a fact makes no difference if the node has no such fact.
   const seen = new Set<string>();
   return kinds.filter((kind) => {
     const s = kind.spot("x");
@@ -74,7 +74,7 @@ const combined = (all: readonly Part[], member: Partial<Recorded>, role: string)
 const pick = (names: readonly string[]): readonly Part[] => states.filter(([name]) => names.includes(name));
 const learnerStates = ["is healthy", "has crashed", "was wiped", "has damaged data"];
 
-/** Of a member of the record; the first one is in order. */
+/** The kinds of recorded member. The first kind is healthy. */
 export const memberKinds: readonly Kind[] = [
   ...combined(states, { voter: true, named: true, inSync: true }, ""),
   ...combined(pick(learnerStates), { voter: false, named: true, inSync: true }, "is a learner in sync that "),
@@ -98,7 +98,7 @@ export const memberKinds: readonly Kind[] = [
 const former = "92";
 const plain = (name: string, over: Partial<Spot>): Kind => ({ name, spot: () => ({ ...nothing, ...over }) });
 
-/** Of a node that is not recorded; the first one is in order. */
+/** The kinds of node that is not a member yet. The first kind has no fault. */
 export const comingKinds: readonly Kind[] = [
   plain("is empty", {}),
   plain("is empty, and cannot be reached", { reached: false }),
@@ -134,7 +134,7 @@ export const comingKinds: readonly Kind[] = [
   plain("was wiped, and has a former latch", { latch: former }),
 ];
 
-/** Of a desired node of a bootstrap that has begun. */
+/** The kinds of desired node in an unfinished bootstrap. */
 export const begunKinds: readonly Kind[] = [
   ...comingKinds,
   plain("has the intent", { intent: true }),
@@ -153,16 +153,19 @@ export const begunKinds: readonly Kind[] = [
 
 export interface Case {
   readonly recorded: readonly Kind[];
-  /** So many of the recorded ones, the first of them, are desired as well. */
+  /** How many of the recorded nodes, counted from the first, are also desired. */
   readonly kept: number;
   readonly coming: readonly Kind[];
-  /** A host of the config that is neither. */
+  /** A host in the config that is neither recorded nor desired. */
   readonly beside?: Kind;
-  /** Lists of servers that differ: a change of them was broken off. */
+  /** An interrupted change of the server lists, after which the lists differ. */
   readonly halfway?: Halfway;
 }
 
-/** Of nodes that are alike the order does not matter: only sorted choices are made. */
+/**
+ * Yields all choices of `count` items. The order of nodes does not matter, so only sorted choices are
+ * yielded.
+ */
 export function* choices<T>(list: readonly T[], count: number, from = 0): Generator<readonly T[]> {
   if (count === 0) return yield [];
   for (let at = from; at < list.length; at++) {
@@ -170,7 +173,7 @@ export function* choices<T>(list: readonly T[], count: number, from = 0): Genera
   }
 }
 
-/** At most `odd` nodes are of another kind than the first, which is in order. */
+/** Yields choices of `count` nodes, of which at most `odd` differ from the first, healthy kind. */
 function* few(list: readonly Kind[], count: number, odd: number) {
   for (let others = 0; others <= Math.min(odd, count); others++) {
     for (const kinds of choices(list.slice(1), others)) {
@@ -180,7 +183,7 @@ function* few(list: readonly Kind[], count: number, odd: number) {
   }
 }
 
-/** Up to `most` recorded and `most` desired nodes, of which at most `odd` are out of order. */
+/** Yields cases with up to `most` recorded and `most` desired nodes, of which at most `odd` have a fault. */
 export function* cases(sizes: readonly number[], most: number, odd: number): Generator<Case> {
   for (const size of sizes) {
     for (let kept = 0; kept <= size; kept++) {
@@ -197,7 +200,7 @@ export function* cases(sizes: readonly number[], most: number, odd: number): Gen
   }
 }
 
-/** Nobody is recorded: up to `most` desired nodes, and one host beside them. */
+/** Yields cases without a cluster: up to `most` desired nodes, and one other host. */
 export function* beginnings(most: number, odd: number): Generator<Case> {
   for (let come = 1; come <= most; come++) {
     for (const coming of few(begunKinds, come, odd)) {

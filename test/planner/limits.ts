@@ -10,7 +10,7 @@ import type { Spot } from "./spot.ts";
 export interface Limit {
   readonly name: string;
   readonly applies: (world: SmallWorld) => boolean;
-  /** The refusal has to name one of these. */
+  /** The refusal must name one of these preconditions. */
   readonly names: readonly Precondition["kind"][];
 }
 

@@ -1,28 +1,31 @@
-/** What follows from lists of servers alone: who can lead, which lists share a quorum, who can be spared for a restart. */
+/**
+ * Arithmetic on server lists: which server can lead, which lists have overlapping quorums, and which server
+ * can be restarted.
+ */
 
-/** Whose votes are counted: by id, the node where that is. */
+/** A server list: the node of each voter, by server id. */
 export type List = ReadonlyMap<string, string>;
 
-/** What a server goes by, and what its file says. */
+/** The list that a server runs with, and the list in its file. */
 export interface Lists {
   readonly running: List;
   readonly written: List;
 }
 
-/** How a static ensemble is found. */
+/** The initial state of a static ensemble. */
 export interface Found {
-  /** By node; of the others both are the record. */
+  /** The lists of each node. For a node that is omitted, both lists equal the recorded list. */
   readonly lists: ReadonlyMap<string, Lists>;
-  /** The voters that the latches name; of those that are not here, the record's. */
+  /** The voters that each node's latch names. For a node that is omitted, they are the recorded voters. */
   readonly latched: ReadonlyMap<string, readonly string[]>;
   readonly aside: ReadonlyMap<string, readonly string[]>;
   /** The node that leads, if it can. */
   readonly leads?: string;
-  /** `/quorate` has a list. */
+  /** Whether `/quorate` has a server list. */
   readonly noted: boolean;
 }
 
-/** One that runs. */
+/** A running server. */
 export interface Server {
   readonly id: string;
   readonly node: string;
@@ -41,7 +44,10 @@ export const idsOf = (servers: Iterable<Server>): ReadonlySet<string> =>
 export const same = (first: List, second: List): boolean =>
   first.size === second.size && [...first].every(([id, node]) => second.get(id) === node);
 
-/** Who follows this leader: its list has the leader at that address, and it finds a majority by its list among them. */
+/**
+ * Returns the servers that follow this leader. A server follows if its list has the leader at that address,
+ * and the group is a majority of its list.
+ */
 export function groupOf(leader: Server, servers: readonly Server[]): readonly Server[] {
   let group = servers.filter((s) => s.list.get(leader.id) === leader.node);
   for (let before = -1; before !== group.length;) {
@@ -52,7 +58,10 @@ export function groupOf(leader: Server, servers: readonly Server[]): readonly Se
   return group.some((s) => s.node === leader.node) ? group : [];
 }
 
-/** The servers once they go by this list, who leads last; undefined where the others miss one while it restarts. */
+/**
+ * Returns the servers after a rolling restart with the list `next`, with the leader last. Returns undefined
+ * if a restart would lose the quorum.
+ */
 export function rolled(
   servers: readonly Server[],
   next: List,
@@ -70,7 +79,7 @@ export function rolled(
   return now;
 }
 
-/** What is wrong with the lists that are in use, or undefined. */
+/** Returns why the running lists are unsafe, or undefined if they are safe. */
 export function unsafe(
   processes: readonly Server[],
   recorded: List,
@@ -80,7 +89,7 @@ export function unsafe(
     const twin = processes.slice(at + 1).find((b) => b.id === a.id);
     if (twin !== undefined) return `${a.node} and ${twin.node} both run as server ${a.id}`;
   }
-  // Who is in nobody's list but its own is followed by nobody.
+  // Ignore a server that is only in its own list, because no other server can follow it.
   const inUse = processes.filter((process) =>
     process.list.get(process.id) === process.node &&
     (recorded.get(process.id) === process.node ||

@@ -12,10 +12,10 @@ import { type End, follow, refusalsOf } from "./follow.ts";
 import type { SmallWorld } from "./small_world.ts";
 
 export class Operator {
-  /** The last command, and what it has answered. */
+  /** The last command that the operator has run. */
   command: readonly string[] = [];
   refusals: readonly Refusal[] = [];
-  /** What must not happen, and did. */
+  /** The invariant that was violated, if any. */
   wrong: string | undefined;
   #isRecovered = false;
   #end: End;
@@ -29,7 +29,7 @@ export class Operator {
     return this.#isRecovered || this.world.held;
   }
 
-  /** All that advice can change. */
+  /** A summary of all state that following advice can change. */
   get state(): string {
     const { spots, record, target: { desired, policy } } = this.world;
     return JSON.stringify([
@@ -111,7 +111,7 @@ export class Operator {
   }
 
   #run(words: readonly string[]): void {
-    // A dry run that shows a plan is an invitation to the real command.
+    // If a dry run shows a plan, the operator runs the real command.
     this.command = words.filter((word) => word !== "--dry-run");
     const [name, , node = ""] = this.command;
     if (name === "recover") this.#recover();
@@ -173,7 +173,7 @@ export class Operator {
     const begins = judgeRecovery(world.target, seen, this.#survey(), wishes);
     this.refusals = "kind" in begins ? cannotBeginOn(begins.node, seen) : begins;
     if (!("kind" in begins) || this.refusals.length > 0) return;
-    // Whoever declares a host gone has switched it off.
+    // An operator who declares a host gone has also switched it off.
     for (const node of gone) world.change(node, { process: false });
     for (const { name } of begins.others) world.change(name, { process: false, fenced: true });
     world.change(begins.node.name, { process: false });

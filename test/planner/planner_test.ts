@@ -1,7 +1,8 @@
 /**
- * Recorded and desired nodes of every kind, whatever holds of them and whatever of it can be known, with a quorum and
- * without, and static ensembles whose servers go by lists that differ: each plan is followed to its end in a small world.
- * The default run checks the part of each range that the seed selects; `deno task planner` checks all of them, and more.
+ * Checks the planner on every kind of recorded and desired node, with and without a quorum, and on static
+ * ensembles whose lists differ. Each plan is followed to its end in a small model cluster. The default run
+ * checks the part of each range that the seed selects. `deno task planner` checks the complete ranges, and
+ * larger ones.
  */
 import assert from "node:assert/strict";
 import { runSeed } from "../seed.ts";

@@ -1,4 +1,6 @@
-/** Which cases are checked: a small range with every change of the code, all of them when asked for. */
+/**
+ * The ranges of cases for the planner check: small ranges for every test run, and complete ranges on request.
+ */
 import { atRest, halfways } from "./halfway.ts";
 import type { Habits } from "./habits.ts";
 import { beginnings, type Case, cases, choices, type Kind, memberKinds } from "./kinds.ts";
@@ -6,7 +8,7 @@ import { beginnings, type Case, cases, choices, type Kind, memberKinds } from ".
 export interface Range {
   readonly name: string;
   readonly cases: () => Iterable<Case>;
-  /** Of how many situations a test checks one. @default 1 */
+  /** A test checks one in this many cases. @default 1 */
   readonly sample?: number;
 }
 
@@ -36,7 +38,10 @@ const large: readonly Range[] = [
   },
 ];
 
-/** Of static ensembles: what differs from others is which lists are worked with. A bootstrap is that of any ZooKeeper. */
+/**
+ * The ranges for static ensembles, which vary the running lists. Bootstraps are left out, because they are
+ * the same as for a dynamic ensemble.
+ */
 const smallLists: readonly Range[] = [
   {
     name: "3 recorded nodes with one list, up to 3 desired ones, one out of order",
@@ -86,7 +91,7 @@ function* everyKind(size: number): Generator<Case> {
   for (const recorded of choices(memberKinds, size)) yield { recorded, kept: size, coming: [] };
 }
 
-/** The check sees all of this node, or its host is switched off. */
+/** Whether Quorate can see all facts of this node, or its host is switched off. */
 function isPlain({ spot, name }: Kind): boolean {
   const s = spot("x");
   return s.reached
@@ -107,7 +112,7 @@ export const adviceRanges = (habits: Habits): readonly Range[] => [
   ...withChangingMembers(habits),
 ];
 
-/** The part of them that can be checked completely in minutes, and all pairs of members. */
+/** The advice ranges that can be checked completely in minutes, including all pairs of members. */
 export const shortAdviceRanges = (habits: Habits): readonly Range[] => [
   { name: "2 members of every kind", cases: () => everyKind(2) },
   { name: "3 members, one of every kind and two fully seen or switched off", cases: () => mostlyPlain(3) },
@@ -129,11 +134,14 @@ const withChangingMembers = ({ lists }: Habits): readonly Range[] => [
   ],
 ];
 
-/** Of monitors that join by their start: what they share with others was checked there. */
+/**
+ * Samples the ranges five times more sparsely. This is used for Ceph monitors, whose shared logic the other
+ * services' ranges cover.
+ */
 const someOf = (ranges: readonly Range[]): readonly Range[] =>
   ranges.map((range) => ({ ...range, sample: 5 * (range.sample ?? 1) }));
 
-/** What is checked of a service. */
+/** Returns the ranges to check for a service. */
 export const rangesOf = ({ lists, joinsByStart }: Habits): Ranges =>
   lists
     ? { small: smallLists, large: largeLists, all: allLists }

@@ -1,6 +1,7 @@
 /**
- * Judges the retries of changes that keep failing, with a count of its own. A change may be retried for ever, but only
- * rarely, after it was reported to an operator, and without lowering the margin.
+ * Checks the retries of changes that keep failing, with a count that is independent of Quorate's. A change
+ * may be retried forever, but only rarely, only after it was reported to an operator, and without lowering
+ * the fault tolerance.
  */
 import type { Change } from "../../src/model/change.ts";
 import { tryKey } from "../../src/model/change_key.ts";
@@ -17,10 +18,13 @@ interface Failures {
 export class Retries {
   readonly #failures = new Map<string, Failures>();
 
-  /** `limit`: after so many failures, a change counts as one that keeps failing. */
+  /** A change counts as persistently failing after `limit` failures. */
   constructor(readonly limit: number) {}
 
-  /** Counts a failed try, and returns what was wrong with it. `spent`: by how much it has lowered the margin at worst. */
+  /**
+   * Counts a failed attempt, and returns a description if the attempt was not allowed. `spent` is by how much
+   * it lowered the fault tolerance at worst.
+   */
   failed(change: Change, wallMs: number, spent: number): string | undefined {
     const key = tryKey(change);
     const { count = 0, lastMs = 0, isReported = false } = this.#failures.get(key) ?? {};

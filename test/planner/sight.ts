@@ -1,4 +1,6 @@
-/** What can be seen of a small world: the answers of its nodes, put together by the shipped `observe`. */
+/**
+ * Builds the observation of a small model cluster, by passing the facts of its nodes to the real `observe`.
+ */
 import type { HostNode, Latch, NodeFacts } from "../../src/model/node.ts";
 import type { Observation } from "../../src/model/observation.ts";
 import type { Tri } from "../../src/model/tri.ts";

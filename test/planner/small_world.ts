@@ -1,7 +1,7 @@
 /**
- * A cluster as it is, small enough to enumerate: what runs where, whose data lies where, who is recorded; and what of
- * that can be known. Effects change what is so; what is seen follows from it (`sight.ts`). The arithmetic and the invariants
- * are done here once more, without the rules' help.
+ * A model of a cluster that is small enough to enumerate: its processes, its data, its member list, and which
+ * of those Quorate can see. Effects change the model, and `sight.ts` derives the observation from it. The
+ * quorum arithmetic and the invariants are implemented again here, independently of the rules.
  */
 import type { Effect } from "../../mod.ts";
 import type { NodeFacts, RecordedMember } from "../../src/model/node.ts";
@@ -14,7 +14,7 @@ import { etcdHabits, type Habits } from "./habits.ts";
 import { look } from "./sight.ts";
 import { nothing, type Recorded, type Spot } from "./spot.ts";
 
-/** What became of an effect: `wrong` is what must never happen. */
+/** The result of an effect. `wrong` means that an invariant was violated. */
 export type Outcome =
   | { readonly kind: "done" }
   | { readonly kind: "failed"; readonly why: string }
@@ -46,7 +46,7 @@ export class SmallWorld {
   change(node: string, over: Partial<Spot>): void {
     this.spots.set(node, { ...this.spot(node), ...over });
   }
-  /** It runs as the member that the record means, and hears the others. */
+  /** Whether the member's process runs with the recorded identity, and can reach the other members. */
   up(member: Recorded): boolean {
     const s = this.spot(member.node);
     return s.process && s.serves && s.data === member.id;
@@ -74,48 +74,53 @@ export class SmallWorld {
     return now;
   }
 
-  /** The members could be these, as far as that takes restarts. */
+  /** Whether the cluster could change to these members, as far as the necessary restarts are concerned. */
   canRoll(_next: readonly Recorded[]): boolean {
     return true;
   }
-  /** It may be taken out of the record. */
+  /** Whether the member may be removed from the member list. */
   canLeave(_m: Recorded): boolean {
     return true;
   }
-  /** As whom a node would join. */
+  /** Returns the member entry with which the node would join. */
   joining(node: string): Recorded {
     return { id: "", node, voter: true, named: true, inSync: true };
   }
-  /** Who serves, and not by what is recorded. */
+  /** The serving members whose running list differs from the recorded list. */
   get late(): readonly Recorded[] {
     return [];
   }
-  /** What is wrong with how they are found: no cluster comes to be like that. */
+  /**
+   * Why the initial state is unsafe, if it is. No real cluster reaches such a state, so the case is skipped.
+   */
   get unsafe(): string | undefined {
     return undefined;
   }
 
-  /** An unmounted disk of which nothing was ever written down looks like none, to anybody. */
+  /**
+   * Whether each unmounted data disk has left a trace, such as a latch. Without a trace, nobody could
+   * distinguish it from no data.
+   */
   leavesTraces(): boolean {
     return [...this.spots.values()].every((s) =>
       s.mounted || s.data === undefined || s.latch !== undefined || s.started
     );
   }
-  /** A bootstrap that had begun may have come about already. */
+  /** Forms the cluster if enough members of an unfinished bootstrap already run. */
   begin(): void {
     this.#form();
   }
 
-  // ---- what is seen, where services differ --------------------------------------------------------------------------
+  // ---- the observed facts that differ between services ----
 
   look(): Observation {
     return look(this);
   }
-  /** Its process takes part, so that what it serves is the truth. */
+  /** Whether the node's process is part of the quorum, so that its answers are current. */
   follows(node: string): boolean {
     return this.held && this.spot(node).serves;
   }
-  /** Whom the process on a node takes for the leader. */
+  /** The id of the leader, according to the process on a node. */
   leaderBy(_node: string): string | undefined {
     return this.leader?.id;
   }
@@ -135,7 +140,7 @@ export class SmallWorld {
   votersLatched(_node: string): readonly string[] {
     return this.voters.map((m) => m.node);
   }
-  /** What a node tells beside that. */
+  /** Additional service-specific facts that the node reports. */
   told(_node: string): Partial<NodeFacts> {
     return {};
   }
@@ -148,9 +153,9 @@ export class SmallWorld {
     };
   }
 
-  // ---- what effects do ---------------------------------------------------------------------------------------------
+  // ---- the results of effects ----
 
-  /** The late values of a command, by their keys; undefined where one of them does not exist. */
+  /** Returns the late values of a command by key, or undefined if one of the values does not exist. */
   texts(_command: Command, _seen: Observation): ReadonlyMap<string, string> | undefined {
     return new Map();
   }
@@ -167,7 +172,7 @@ export class SmallWorld {
     return what === undefined ? { kind: "done" } : { kind: "wrong", what };
   }
 
-  /** What is wrong with an effect, or undefined. */
+  /** Applies an effect to the model. Returns the violated invariant, or undefined. */
   protected happens(effect: Effect, _texts: ReadonlyMap<string, string>): string | undefined {
     const node = "node" in effect ? effect.node : "";
     const s = this.spot(node);
@@ -285,11 +290,11 @@ export class SmallWorld {
       return undefined;
     }
     if (s.blank) return `${node} starts as itself, and has lost what it knew`;
-    // It exits where a member that has run has lost its data: the step fails, and costs nothing.
+    // A member that has run before exits if its data is lost or damaged. The step fails, but does no harm.
     if (s.data === undefined || s.damaged) return undefined;
     this.change(node, { process: true });
     this.#form();
-    // A learner that runs again comes into sync.
+    // A learner that is started again catches up.
     if (own !== undefined && this.held && this.up(own)) this.member(own.id, { named: true, inSync: true });
     return undefined;
   }
@@ -297,7 +302,7 @@ export class SmallWorld {
     return this.spot(this.leader?.node ?? "").cluster;
   }
 
-  /** A bootstrap comes about once a majority of its members runs. */
+  /** Completes a bootstrap once a majority of its members runs. */
   #form(): void {
     const names = this.target.desired.map((n) => n.name);
     const run = names.filter((n) => this.spot(n).cluster === "boot" && this.spot(n).process);
@@ -314,7 +319,7 @@ export class SmallWorld {
     }
   }
 
-  /** The member stays, and so does its latch. */
+  /** Rebuilds a member's data. The member stays in the list, and keeps its latch. */
   #rebuild(node: string): string | undefined {
     const s = this.spot(node);
     if (s.process) return `${node} still runs`;

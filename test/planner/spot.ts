@@ -1,21 +1,21 @@
-/** One node of the small world, and one member of its record. */
+/** The types for one node of the small model cluster, and for one entry of its member list. */
 import { clusterId } from "../unit/core_samples.ts";
 import type { Blindness } from "../sim/blind/blindness.ts";
 
-/** What is so on one node, and how much of it can be known. */
+/** The true state of one node, and which parts of it Quorate can see. */
 export interface Spot {
   readonly process: boolean;
-  /** A process that takes part; one that does not has lost its network, say. */
+  /** The process takes part in the cluster. If false, it may have lost its network, for example. */
   readonly serves: boolean;
-  /** It still takes somebody for the leader. */
+  /** The process still reports a leader, although it is cut off. */
   readonly deceived: boolean;
-  /** It was started with other settings than the config's. */
+  /** The process was started with settings that differ from the config. */
   readonly drifted: boolean;
-  /** Whose data lies there. */
+  /** The id of the member whose data is stored on the node. */
   readonly data: string | undefined;
   readonly cluster: string;
   readonly pristine: boolean;
-  /** Started on a disk that was wiped: nothing but the ids is there. */
+  /** The member was started on a wiped disk, which now has only its ids. */
   readonly blank: boolean;
   /** The service cannot use its data, and its error proves that. */
   readonly damaged: boolean;
@@ -23,14 +23,15 @@ export interface Spot {
   readonly intent: boolean;
   readonly started: boolean;
   readonly fenced: boolean;
-  /** A person stopped and masked the unit. */
+  /** An operator has stopped and masked the unit. */
   readonly held: boolean;
   /** An operator has enabled or disabled the unit. */
   readonly enabled?: boolean;
   readonly lacks: boolean;
-  /** Its service comes up when it is started. A certificate that cannot be read keeps it from that, say. */
+  /** The service comes up when it is started. An unreadable certificate, for example, would prevent that. */
   readonly starts: boolean;
-  // What can be known: over SSH, by the other members, of the disk, of processes, of its marks, by its own service.
+  // The next fields say which sources of facts work: SSH, the other members, the disk, the process list, the
+  // marks, and the service itself.
   readonly reached: boolean;
   readonly told: boolean;
   readonly readable: boolean;
@@ -40,7 +41,7 @@ export interface Spot {
   readonly answers: boolean;
   /** Further facts that Quorate does not get. */
   readonly blindness?: Blindness;
-  /** Its log lacks acknowledged writes. */
+  /** The member's log lacks acknowledged writes. */
   readonly behind?: boolean;
 }
 export const nothing: Spot = {
@@ -73,7 +74,7 @@ export interface Recorded {
   readonly id: string;
   readonly node: string;
   readonly voter: boolean;
-  /** It has run once: the record knows its name. */
+  /** The member has run at least once, so the member list has its name. */
   readonly named: boolean;
   readonly inSync: boolean;
 }

@@ -1,7 +1,7 @@
 /**
- * A static ensemble, small enough to enumerate: each server goes by the list that its file had when it was started, and what
- * they all should have stands in `/quorate`, which is the record. Who leads, who follows and what a quorum is follows from
- * the lists that are in use.
+ * A small model of a static ensemble. Each server uses the list that was in its file when it started. The
+ * recorded list, which all servers should have, is in `/quorate`. The leader, its followers and the quorum
+ * are derived from the running lists.
  */
 import { readName, readServers } from "../../plugins/zookeeper/check/member_list.ts";
 import { listText } from "../../plugins/zookeeper/static/server_list.ts";
@@ -35,7 +35,7 @@ export class StaticWorld extends SmallWorld {
   readonly #aside: Map<string, readonly string[]>;
   readonly #due = new Set<string>();
   #leads: string | undefined;
-  /** Worked out once for as long as nothing changes. */
+  /** The current leader and its followers, cached until the model changes. */
   #known: { readonly reign: Reign | undefined } | undefined;
   #noted: boolean;
   #highest = 95;
@@ -49,7 +49,7 @@ export class StaticWorld extends SmallWorld {
     found: Found,
   ) {
     super(target, spots, record, habits);
-    // What was installed anew has no zoo.cfg.
+    // A reinstalled host has no zoo.cfg.
     const configured = [...spots].filter(([, s]) => s.data !== undefined || s.latch !== undefined);
     const own = (node: string): List => this.listOf(record.filter((m) => m.voter || m.node === node));
     this.#written = new Map(configured.map(([n]) => [n, found.lists.get(n)?.written ?? own(n)]));
@@ -68,9 +68,9 @@ export class StaticWorld extends SmallWorld {
     return this.listOf(this.voters);
   }
 
-  // ---- who serves --------------------------------------------------------------------------------------------------
+  // ---- the serving servers ----
 
-  /** Whoever runs, also one that hears nobody. */
+  /** All running servers, including those that cannot reach any other server. */
   get #processes(): readonly Server[] {
     return [...this.spots].flatMap(([node, s]) => {
       const list = this.#running.get(node);
@@ -82,7 +82,7 @@ export class StaticWorld extends SmallWorld {
   get #servers(): readonly Server[] {
     return this.#processes.filter((s) => this.spot(s.node).serves);
   }
-  /** Who leads, and all who follow: as long as they can, those who do already. */
+  /** The leader and its followers. The current leader stays for as long as it has a quorum. */
   get #reign(): Reign | undefined {
     if (this.#known !== undefined) return this.#known.reign;
     const able = this.#servers.map((leader) => ({ leader, group: groupOf(leader, this.#servers) }))
@@ -121,25 +121,31 @@ export class StaticWorld extends SmallWorld {
     return !s.fenced && (s.process || s.data !== undefined || s.latch !== undefined);
   }
 
-  /** All can be restarted one after the other, to go by this list in the end; who joins is in sync by then. */
+  /**
+   * Whether a rolling restart can bring all servers to this list. A joining server is assumed to be in sync
+   * by then.
+   */
   override canRoll(next: readonly Recorded[]): boolean {
-    // A list that is not told is no proof, nor is the vote of one that nobody can see.
+    // Only servers that Quorate can see count, and each of them must report its list.
     const known = this.#serving.filter((s) =>
       this.spot(s.node).reached || this.record.some((m) => m.id === s.id && m.node === s.node)
     );
     if (known.some((s) => !this.#tells(this.spot(s.node)))) return false;
-    // Nor is it seen that one leads which is no member and cannot be asked.
+    // The leader must be visible too. An unreachable leader that is not a member is invisible.
     const leads = this.leader?.node;
     if (known.every((s) => s.node !== leads)) return false;
     if (known.some((s) => this.#maySplit(s.list))) return false;
-    // What was broken off is finished first, unless there is a place in it to take over.
+    // An interrupted list change is finished first, unless it has left a vacant id that can be taken over.
     const now = this.#vacant === undefined ? rolled(known, this.recorded, leads) : known;
     const list = this.listOf(next);
     const come = next.filter((m) => !this.record.some((r) => r.id === m.id && r.node === m.node));
     return now !== undefined &&
       rolled([...now, ...come.map((m): Server => ({ ...m, list }))], list, leads) !== undefined;
   }
-  /** This list and the recorded one have disjoint majorities, unless a former member is stopped, which its host cannot show. */
+  /**
+   * Whether this list and the recorded list may have disjoint majorities, because a former member cannot be
+   * shown to be stopped.
+   */
   #maySplit(list: List): boolean {
     const { recorded } = this;
     const needed = ({ size }: List) => Math.floor(size / 2) + 1;
@@ -149,7 +155,7 @@ export class StaticWorld extends SmallWorld {
   #tells(spot: Spot): boolean {
     return spot.answers && spot.scanned;
   }
-  /** An id that is counted, and that nobody can vote as any more. */
+  /** An id that is still in the running lists, but under which no server can vote any more. */
   get #vacant(): string | undefined {
     const counted = this.#serving.flatMap((s) => [...s.list]).filter(([id]) =>
       this.record.every((m) => m.id !== id)
@@ -159,7 +165,7 @@ export class StaticWorld extends SmallWorld {
       one === id && this.spot(node).fenced && this.spot(node).reached && this.#aside.get(node)?.includes(id)
     );
     const left = [...this.spots.values()].some((s) => s.data === id);
-    // Where a host is not seen, the data of one that took it over before may lie.
+    // A host that Quorate cannot inspect may hold data from an earlier takeover of the id.
     const seen = this.target.nodes.every(({ name }) => {
       const { reached, readable, mounted } = this.spot(name);
       return this.record.some((m) => m.node === name) || (reached && readable && mounted);
@@ -169,7 +175,10 @@ export class StaticWorld extends SmallWorld {
   override joining(node: string): Recorded {
     return { ...super.joining(node), id: this.#vacant ?? "new" };
   }
-  /** Not who may have another list than the rest, or has an id that they count. */
+  /**
+   * A member cannot leave while the running lists may differ, or while the other servers need its id for
+   * their quorum.
+   */
   override canLeave(member: Recorded): boolean {
     if (!member.voter) {
       const others = this.#serving.filter((s) => s.node !== member.node);
@@ -189,7 +198,7 @@ export class StaticWorld extends SmallWorld {
     });
   }
 
-  // ---- what is seen ------------------------------------------------------------------------------------------------
+  // ---- the observed facts ----
 
   override leaderBy(node: string): string | undefined {
     const leader = this.leader;
@@ -260,7 +269,7 @@ export class StaticWorld extends SmallWorld {
     return texts;
   }
 
-  // ---- what effects do ---------------------------------------------------------------------------------------------
+  // ---- the results of effects ----
 
   override apply(effect: Effect, texts: ReadonlyMap<string, string>): Outcome {
     const why = effect.does === "restarts" ? this.#keeps(effect.node, texts) : undefined;
@@ -282,12 +291,12 @@ export class StaticWorld extends SmallWorld {
       case "starts":
         if (!this.follows(effect.node) || !this.spot(effect.node).answers) {
           this.#reads(effect.node);
-          // One that runs is started anew.
+          // A server that is already running is restarted, so no further restart is due.
           if (this.spot(effect.node).process) this.#due.delete(effect.node);
         }
         return super.happens(effect, texts);
       case "fences":
-        // What its vote was worth is told by the lists.
+        // The quorum is not checked here, because the running lists decide whether the vote was needed.
         this.change(effect.node, { process: false, fenced: true });
         return undefined;
       case "latches":
@@ -326,7 +335,7 @@ export class StaticWorld extends SmallWorld {
   #listIn(text: string): List {
     return new Map(this.#parse(text.split(" ")).filter((m) => m.voter).map((m) => [m.id, m.node]));
   }
-  /** `/quorate` holds this from now on. */
+  /** Writes this text to `/quorate`. */
   #note(text: string): void {
     const name = readName(text);
     this.record = this.#parse(name?.servers ?? []).map((member) => ({
@@ -339,7 +348,10 @@ export class StaticWorld extends SmallWorld {
     this.#writes++;
     this.#noted = true;
   }
-  /** Only what is written beside a server that knows who it is makes a restart due. */
+  /**
+   * Writes a list to the node's file. That makes a restart due, unless the command also gives the server its
+   * identity.
+   */
   #write(node: string, texts: ReadonlyMap<string, string>): void {
     const text = texts.get(`servers:${node}`) ?? texts.get(`led:${node}`);
     if (text !== undefined) this.#written.set(node, this.#listIn(text));
@@ -351,7 +363,10 @@ export class StaticWorld extends SmallWorld {
     if (list !== undefined) this.#running.set(node, list);
     this.#known = undefined;
   }
-  /** Why the node itself does not restart its server: only there it may be seen who leads. */
+  /**
+   * Returns why the node's own check would refuse to restart its server. Only the node may be able to see
+   * which server leads.
+   */
   #keeps(node: string, texts: ReadonlyMap<string, string>): string | undefined {
     if (!this.spot(node).process) return `${node} was stopped`;
     const { leader } = this;
@@ -359,15 +374,20 @@ export class StaticWorld extends SmallWorld {
     if (text === undefined || leader === undefined || !this.follows(node)) return undefined;
     const next = this.#listIn(text);
     if (next.get(leader.id) !== leader.node) return `${leader.node} leads and is no member`;
-    // What can be seen from here has to be known before: a restart that costs the quorum is wrong then.
+    // If Quorate can see all servers, it must foresee the problem. A restart that costs the quorum is then a
+    // violation.
     const seen = this.#serving.every((s) => this.spot(s.node).reached && this.#tells(this.spot(s.node)));
     const others = this.#serving.filter((s) => s.node !== node);
     const lists = [next, ...others.filter((s) => next.has(s.id)).map((s) => s.list)];
-    // `zk_alike`: a leader restarts only after the others have the list. Who leads after an election cannot be planned.
+    // As in `zk_alike`, a leader restarts only after the others have the list. A plan cannot predict the
+    // winner of an election.
     if (leader.node === node && !lists.every((list) => same(list, next))) return `${node} leads`;
     return seen || lists.every((list) => majority(list, idsOf(others))) ? undefined : `${node} is not spared`;
   }
-  /** With a list that it is to have whoever it is; without one just who leads, until another does. */
+  /**
+   * Restarts a server. A step with a new list restarts any server. A step without a list restarts the server
+   * only if it leads.
+   */
   #restart(node: string, effect: Effect, texts: ReadonlyMap<string, string>): string | undefined {
     const reloads = texts.has(`servers:${node}`);
     if (!reloads && this.leader?.node !== node) return undefined;

@@ -1,4 +1,7 @@
-/** Hosts that say anything: what is made of it is a config that the loader takes, with that and nothing else in it. */
+/**
+ * Whatever the hosts answer, adoption produces a config that the loader accepts, and that contains those
+ * answers and nothing else.
+ */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { parse } from "yaml";
@@ -71,7 +74,7 @@ const zooCfg = fc.array(
 const MAIN = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 const commandLine = fc.tuple(fc.array(text, { maxLength: 3 }), mostly(8, ["/lib/*"], text))
   .map(([flags, classes]) => `--\njava\n${flags.map((f) => `-D${f}\n`).join("")}-cp\n${classes}\n${MAIN}\n`);
-/** Mostly the same on all hosts: else there is nothing that one config could say. */
+/** The answers are mostly the same on all hosts, because otherwise no single config could describe them. */
 const zookeeperHost = fc.record({
   token: answer(fc.oneof(fc.constant(" 0f".repeat(16)), text)),
   java: answer(text.map((t) => `/${t}\n`)),
@@ -144,7 +147,7 @@ function testAdoption(
         configs++;
         const { config, problems } = parseConfig(one, "quorate.yaml", { ...configFormat, plugins: [plugin] });
         const wrong = problems.filter((p) => p.severity === "error");
-        // Each word is one that a config takes; what clashes is for a person to sort out.
+        // Each single value is valid. A conflict between values is left for an operator to resolve.
         if (wrong.some((p) => /have the same address|has two options that conflict/.test(p.message))) {
           continue;
         }

@@ -11,7 +11,7 @@ const valid = ["quorate.yaml", "tls.yaml", "fleet.yaml"].map((name) =>
   Deno.readTextFileSync(new URL(name, examples))
 );
 
-/** Reads and renders; every position must be in the text. */
+/** Parses a config and renders its problems. Every reported position must be inside the text. */
 function problemsOf(text: string): readonly string[] {
   const { config, problems } = parseConfig(text, "q.yaml", configFormat);
   const lines = text.split("\n");
@@ -49,7 +49,8 @@ Deno.test("the config reader never crashes if a piece is deleted, inserted or mo
 
 Deno.test("a valid config with one key misspelt is an error with a place in the file", () => {
   const keys = valid.flatMap((text) =>
-    // Names of nodes, services, labels and variables are free; keys of the form are these.
+    // Match only the schema's own keys, because the names of nodes, services, labels and variables are
+    // arbitrary.
     [...text.matchAll(
       /\b(version|ssh|nodes|services|host|address|labels|plugin|members|options|policy|user|become|jump|identityFiles|knownHosts|connectTimeout|ctlEnv|tls|ca|cert|key|peerCa|peerCert|peerKey|env|unit|dataDir|envFile|clientPort|peerPort|stabilize|deadAfter|backup|dir|keep|port): ?/g,
     )]

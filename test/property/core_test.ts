@@ -1,4 +1,6 @@
-/** Whatever is seen: classify never throws, says the same twice, and proposes nothing that a rule forbids. */
+/**
+ * For any observation, `classify` never throws, is deterministic, and proposes nothing that a rule forbids.
+ */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { classify } from "../../src/classify/classify.ts";
@@ -32,7 +34,7 @@ const identity: fc.Arbitrary<Identity> = fc.record({
   clusterId: cluster,
   memberId: fc.constantFrom(...memberIds),
 });
-/** Most of the time a node is what it should be: purely random ones would only ever be conflicts. */
+/** Draws the usual value most of the time, because purely random nodes would nearly always be in conflict. */
 const mostly = <T>(usual: T, other: fc.Arbitrary<T>) =>
   fc.oneof({ weight: 5, arbitrary: fc.constant(usual) }, { weight: 1, arbitrary: other });
 
@@ -251,7 +253,10 @@ holds(
   },
 );
 
-/** The observations that the membership effects of a change lead through, what waits for being in sync fulfilled. */
+/**
+ * Returns the observation after each membership effect of a change, assuming that every wait for a member to
+ * sync succeeds.
+ */
 function path(seen: Observation, change: Change): readonly Observation[] {
   const removed = (observation: Observation, id: string) =>
     project(observation, { does: "removes", member: id });
@@ -292,7 +297,7 @@ holds(
     const hurt = voters(situation.seen).some((m) => m.health !== "healthy" && m.id !== touched);
     let before = situation.seen.quorum;
     for (const after of path(situation.seen, change)) {
-      // Who has no vote takes none away.
+      // Removing a learner does not affect the quorum.
       if (change.case === "remove" && change.member.role === "learner") continue;
       assert.ok(after.quorum.margin >= 0, `${change.case}: margin ${after.quorum.margin}`);
       if (hurt) {

@@ -1,4 +1,7 @@
-/** However a unit passes flags, no variable of the same setting is in force in the file that a step has written. */
+/**
+ * After a step has written the environment file, no active variable in it duplicates a flag, however the unit
+ * passes that flag.
+ */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { readEnvFile } from "../../plugins/etcd/settings/envfile.ts";
@@ -10,7 +13,7 @@ import { Host } from "../unit/node/host.ts";
 const keys = ["ETCD_NAME", "ETCD_INITIAL_CLUSTER_STATE", "ETCD_QUOTA_BACKEND_BYTES", "ETCD_LISTEN_PEER_URLS"];
 const pair = fc.tuple(fc.constantFrom(...keys), fc.constantFrom("1", "new", "http://a:1"));
 const pairs = fc.uniqueArray(pair, { selector: ([key]) => key, maxLength: 4 });
-/** Where a flag stands, and how it is written. */
+/** The places from which a unit can pass a flag. */
 const places = ["command", "file", "environment", "script"] as const;
 const flags = fc.uniqueArray(
   fc.tuple(pair, fc.constantFrom(...places), fc.constantFrom("--", "-"), fc.constantFrom("=", " ")),

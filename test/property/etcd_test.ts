@@ -1,4 +1,7 @@
-/** What etcd and its files say, torn, damaged or huge: nobody becomes a member, or is left out of a list, by that. */
+/**
+ * Truncated, damaged or huge answers and files of etcd never add a member to a list, or drop a member from
+ * it.
+ */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { diskIdShell } from "../../plugins/etcd/check/disk_identity.ts";
@@ -89,7 +92,7 @@ const phrases = [
   "etcdserver: ",
 ];
 const piece = fc.constantFrom(...syntax, ...phrases, "\u00e9", "\ufffd", "\u202e");
-/** As much as the check of a node keeps of an answer, of one thing again and again, or of two. */
+/** An answer of the maximum size that the node check keeps, made by repeating one or two pieces. */
 const huge = fc.tuple(piece, piece, fc.boolean()).map(([a, b, mixed]) =>
   mixed ? `${a}${b}`.repeat(LIMIT / (a.length + b.length)) : a.repeat(LIMIT / a.length - 1) + b
 );
@@ -125,7 +128,7 @@ Deno.test("any JSON is either parsed with exact integers or rejected", () => {
     }
     const read = parseJson(text);
     assert.ok(read !== undefined);
-    // As texts, for which -0 is 0 and the order of keys counts.
+    // Compare as JSON text, in which -0 equals 0 and the order of keys matters.
     assert.equal(JSON.stringify(bare(read)), JSON.stringify(plain));
   });
 });
@@ -138,7 +141,8 @@ Deno.test("any text is read as an environment file, in which the last assignment
   ], (parts, value) => {
     const text = parts.join("");
     for (const key of Object.keys(readEnvFile(text))) assert.match(key, /^[A-Za-z_][A-Za-z0-9_]*$/);
-    // A quote or a line that is left open goes on; closed, whatever stood before changes nothing.
+    // An open quote or a trailing backslash continues on the next line. Once it is closed, the earlier text
+    // must not affect later lines.
     const closed = `${text}\n'\n"\n`;
     const open = readEnvFile(`${closed}ETCD_LAST=${value}\n`).ETCD_LAST;
     const again = readEnvFile(`${closed}ETCD_LAST=other\nETCD_LAST=${value}\n`).ETCD_LAST;
@@ -169,7 +173,7 @@ Deno.test("a damaged etcd log yields its ids or is unknown, and never counts as 
   for (const [i, bytes] of samples.entries()) {
     host.write(`d${i}/member/wal/0000000000000000-0000000000000000.wal`, bytes);
   }
-  // In one shell, each in a subshell, as the check of a node runs it.
+  // Run all samples in one shell, each in a subshell as in the node check.
   const { code, out, err } = await host.sh(
     `${diskIdShell}\ni=0; while [ $i -lt ${samples.length} ]; do
       said=$(etcd_disk_id ${host.path("d$i")} 2>/dev/null); echo "$? $said"; i=$((i + 1))
@@ -185,7 +189,7 @@ Deno.test("a damaged etcd log yields its ids or is unknown, and never counts as 
       /^(3 ?|0 [1-9a-f][0-9a-f]{0,15} [1-9a-f][0-9a-f]{0,15}( pristine| pristine unwritten)?)$/,
       story(),
     );
-    // A few bytes of a log prove nothing about all of it.
+    // The first bytes of a log cannot prove that the whole log has no writes.
     assert.doesNotMatch(line, /unwritten/, story());
   }
   assert.ok(lines.some((line) => line.startsWith("0 ")) && lines.some((line) => line.startsWith("3")));

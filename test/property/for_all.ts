@@ -3,7 +3,7 @@ import fc from "../fast_check.ts";
 
 type Arbitraries<Values> = { [K in keyof Values]: fc.Arbitrary<Values[K]> };
 
-/** Runs `check` on so many draws. It fails by throwing. */
+/** Runs `check` on `numRuns` random inputs. `check` fails by throwing. */
 export function forAll<Values extends [unknown, ...unknown[]]>(
   numRuns: number,
   arbitraries: [...Arbitraries<Values>],
@@ -12,6 +12,6 @@ export function forAll<Values extends [unknown, ...unknown[]]>(
   fc.assert(fc.property<Values>(...arbitraries, check), { numRuns });
 }
 
-/** Draws `usual` so many times as often as `odd`. */
+/** Draws a value from `usual` `weight` times as often as a value from `odd`. */
 export const mostly = <T>(weight: number, usual: readonly T[], odd: fc.Arbitrary<T>): fc.Arbitrary<T> =>
   fc.oneof({ weight, arbitrary: fc.constantFrom(...usual) }, { weight: 1, arbitrary: odd });

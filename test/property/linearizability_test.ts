@@ -4,8 +4,8 @@ import { type Does, judge, type Operation, type Value } from "../explore/linear.
 import { forAll } from "./for_all.ts";
 
 /**
- * Every order of every choice of what was not answered, one after the other: nothing is clever here. An order holds if
- * nothing stands before what was answered before it was asked.
+ * The reference implementation: it tries every order of the operations, with every subset of the unanswered
+ * operations. An order is valid if no operation precedes another that had finished before it began.
  */
 function bruteForce(history: readonly Operation[]): boolean {
   const answered = history.filter((op) => op.end !== null);
@@ -70,7 +70,10 @@ Deno.test("the linearizability checker agrees with brute force on tiny histories
   assert.ok(good > 100 && bad > 100, `${good} good ones, ${bad} bad ones`);
 });
 
-/** What clients see of a register that does one thing at a time, each thing somewhere between its start and its end. */
+/**
+ * Generates linearizable histories, in which each operation takes effect atomically between its start and its
+ * end.
+ */
 const real: fc.Arbitrary<readonly Operation[]> = fc.array(
   fc.record({
     before: fc.nat(30),

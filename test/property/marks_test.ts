@@ -1,4 +1,4 @@
-/** What Quorate left on a node, torn or written over by others: nothing is made of it that was not there. */
+/** Parsing a truncated or overwritten mark never yields information that the mark did not contain. */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { readFence, readIntent, readLatch, readStarted } from "../../src/node/marks.ts";

@@ -13,7 +13,7 @@ import { Host, n1, service } from "../unit/node/host.ts";
 import { options } from "../unit/etcd/options.ts";
 import { forAll } from "./for_all.ts";
 
-// Only for the paths, and for one run: it is gone when the tests begin.
+// This host only supplies paths, and is used for one run of the check. It is deleted before the tests begin.
 await using host = new Host();
 const etcd: Service = service(host, {
   shell: etcdShell,
@@ -24,7 +24,7 @@ const real = (await host.sh(checkScript([etcd], n1))).bytes;
 const clock = { sentMs: 0, receivedMs: 0 };
 const read = (bytes: Uint8Array): NodeFacts => readCheck(bytes, etcd, n1, clock);
 
-/** What a rule could take for proof that there is nothing. */
+/** Returns the facts that a rule could take as proof that something is absent. */
 const proofs = (facts: NodeFacts): readonly string[] => [
   ...(facts.process === "no" ? ["process"] : []),
   ...(facts.data.state === "empty" || facts.data.state === "pristine" ? ["data"] : []),
@@ -152,7 +152,7 @@ Deno.test("a value goes through an environment file and comes back as it was", a
         const read = readEnvFile(host.read("etc/keys"));
         assert.deepEqual(values.map((_, i) => read[`K${i}`]), values);
         if (was.includes("OTHER")) assert.equal(read.OTHER, "1");
-        // Again: nothing differs, so nothing is written.
+        // Run the command again. Nothing differs now, so the file must not be rewritten.
         const { ino } = Deno.statSync(host.path("etc/keys"));
         await host.sh(`${shellFor(command, "")}\n${command}\n`);
         const escapes = values.some((v) => /["'\\$`]/.test(v));

@@ -1,4 +1,6 @@
-/** What `plan` shows is what `apply` does when nothing else happens: on simulated fleets of many kinds, by seed. */
+/**
+ * On many simulated fleets, `apply` runs exactly the steps that `plan` has shown, if nothing else happens.
+ */
 import assert from "node:assert/strict";
 import { etcd } from "../../plugins/etcd/mod.ts";
 import { zookeeper } from "../../plugins/zookeeper/mod.ts";
@@ -35,14 +37,14 @@ const zookeeperFleet = (
   return { ...subject, withSetting: zookeeper.bind({ name, nodes, options }) };
 };
 
-/** Chance decides who is elected, and with that which of several members comes last. */
+/** Elections are random, and they decide which member comes last. So compare without order. */
 const unordered = (list: readonly string[]): readonly string[] => list.toSorted();
-/** A value that does not exist when the plan is made, or that is drawn anew by each run. */
+/** Whether a command has a value that is unknown when the plan is made, or that each run generates again. */
 const isOpen = (command: string): boolean => / <|=<|'<|token=|_TOKEN=|zk_name|zk_configure/.test(command);
 
 /**
- * What differs between a plan and its run. `electing`: the service elects by itself, so that after a first restart the
- * order of the next ones is chance.
+ * Returns the first difference between a plan and its run. `electing` means that the service cannot transfer
+ * leadership, so the order of restarts after the first is random.
  */
 function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean): string | undefined {
   const restart = planned.findIndex((d) => d.change.startsWith("restart "));
@@ -54,7 +56,8 @@ function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean):
       return `change ${i + 1}: ${will?.change ?? "nothing"} is planned, ${did?.change ?? "nothing"} runs`;
     }
     const order = electing && i > 0 ? unordered : (list: readonly string[]) => list;
-    // Whether an operator has assigned higher ids than `/quorate` knows shows only once the first latch has created that znode.
+    // The step `keep-ids` may be missing from the plan. Whether it is needed shows only after the first latch
+    // has created `/quorate`.
     const isForeseen = (id: string): boolean => id !== "keep-ids" || will.steps.includes(id) || !isNaming;
     const [wanted, done] = [order(will.steps).join(" "), order(did.steps.filter(isForeseen)).join(" ")];
     if (wanted !== done) return `${will.change}: planned ${wanted}; ran ${done}`;
@@ -64,7 +67,8 @@ function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean):
     if (command !== undefined) return command;
   }
   if (restart >= 0) {
-    // Who leads a cluster that was started again is chance, and what a stopped service was not asked is not known.
+    // After a restart of the whole cluster, compare only the kinds of change. The new leader is random, and
+    // the plan could not query the stopped service.
     const rest = (list: readonly Did[]) => list.slice(certain).map((d) => d.change.split(" ")[0] ?? "");
     const left = rest(ran);
     for (const kind of rest(planned)) {
@@ -81,7 +85,10 @@ function difference({ plan, planned, ran, refusals }: Ahead, electing: boolean):
     : `the plan ends with ${rules(plan.refusals) || "nothing"}, the run with ${rules(refusals) || "nothing"}`;
 }
 
-/** Steps for a leader that is to go, of a service that elects by itself. */
+/**
+ * Matches the steps that make a leader step down in a service without leadership transfer. They depend on
+ * random elections.
+ */
 const isChance = (id: string): boolean => id.startsWith("yield:");
 
 function otherCommand(will: Did, did: Did): string | undefined {
@@ -119,7 +126,7 @@ for (const { name, fleet, electing } of fleets) {
       const differs = difference(ahead, electing);
       assert.equal(differs, undefined, `seed ${seed}: ${ahead.story.join("; ")}\n${differs}`);
     }
-    // The seeds are worth something.
+    // The seeds must cover all of these cases.
     const expected = "add bootstrap remove repairConfig repairCrashed repairWiped restart".split(" ");
     assert.deepEqual(expected.filter((c) => !cases.has(c)), []);
   });

@@ -1,4 +1,7 @@
-/** What a node says goes to an operator's terminal: it must not move the cursor, nor look like lines of our own. */
+/**
+ * Text from a node is printed on the operator's terminal. It must not move the cursor, or look like Quorate's
+ * own output.
+ */
 import assert from "node:assert/strict";
 import fc from "../fast_check.ts";
 import { cut, ink, plainText, widthOf } from "../../src/report/lines.ts";

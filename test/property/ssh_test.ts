@@ -10,7 +10,7 @@ import { forAll } from "./for_all.ts";
 
 const KEY = "AAAAC3NzaC1lZDI1NTE5AAAAIAEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEB";
 
-/** Text that is nearly of a format: its own words in any order, among anything else. */
+/** Generates text that almost has a format: the format's keywords in any order, mixed with random strings. */
 const nearly = (...words: readonly string[]) =>
   fc.array(fc.oneof(fc.constantFrom(...words), fc.string(), fc.string({ unit: "binary" })), { maxLength: 40 })
     .map((parts) => parts.join(""));
@@ -63,7 +63,7 @@ Deno.test("SSH host patterns match like the equivalent regular expression", () =
 
 const TAG = "0123456789abcdef0123456789abcdef";
 
-/** The answer in two streams that arrive in pieces of this size. */
+/** Feeds stdout and stderr to an `AnswerReader` in pieces of this size. */
 function readInPieces(stdout: Buffer, stderr: Buffer, size: number, limit: number) {
   const reader = new AnswerReader(TAG, limit);
   for (let at = 0; at < stdout.length; at += size) reader.stdout(stdout.subarray(at, at + size));
@@ -101,7 +101,7 @@ Deno.test("a script's answer is complete or reported as too long, and keeps its 
         kept || answer.tooLong,
         `${answer.stdout.length} of ${out}, ${answer.stderr.length} of ${err}`,
       );
-      // What it keeps is bounded by the limit and one piece.
+      // The reader keeps at most the limit plus one piece.
       assert.ok(answer.stdout.length <= limit + size + 128 && answer.stderr.length <= limit + size + 128);
     }),
     { numRuns: 300 },

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the stores of relay_test.ts with the keytool of Java 17. Their key protects nothing.
+# Creates the key stores of relay_test.ts with the keytool of Java 17. The key is only for tests.
 set -e
 cd "$(dirname "$0")"
 rm -f own.jks ca.jks

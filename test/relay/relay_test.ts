@@ -71,13 +71,13 @@ Deno.test("TLS needs the passwords of both JKS stores, a trusted certificate and
   assert.deepEqual(kafka.requests, [REQUEST, REQUEST]);
 });
 
-/** The name has both characters that SCRAM escapes. */
+/** The user name contains both characters that SCRAM must escape. */
 const USER = "no=de,1";
 const PASSWORD = "the secret";
 
 interface ServerFaults {
   readonly iterations?: number;
-  /** In place of the client's nonce. */
+  /** A nonce that the server sends instead of the client's nonce. */
   readonly nonce?: string;
   /** The server accepts any proof, and signs with another password. */
   readonly isImpostor?: boolean;
@@ -143,7 +143,8 @@ for (const [bits, other] of [[256, 512], [512, 256]] as const) {
 }
 
 Deno.test("SCRAM sends no request to a server that does not prove the password", async () => {
-  // The number of messages. A weak or replayed challenge gets no proof.
+  // Each fault has the expected number of requests. The client sends no proof for a weak or replayed
+  // challenge.
   const faults = [[{ isImpostor: true }, 3], [{ iterations: 4095 }, 2], [{ nonce: "old" }, 2]] as const;
   for (const [fault, messages] of faults) {
     await using kafka = scramServer(256, fault);

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { builtIn, command, fleetOf, keygen, type Sshd, timeoutMs, troubleWith, USER } from "./sshd.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
 
-/** What a fresh fleet meets with these known_hosts lines. */
+/** Returns the connection error that a new fleet gets with these known_hosts lines, if any. */
 async function meets(sshd: Sshd, lines: readonly string[]): Promise<Trouble | undefined> {
   const file = `${sshd.directory}/known`;
   await Deno.writeTextFile(file, lines.map((line) => `${line}\n`).join(""));

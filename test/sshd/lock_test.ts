@@ -20,7 +20,7 @@ async function take(fleet: Fleet, sshd: Sshd): Promise<Session> {
   return taken.session;
 }
 
-/** Whether the lock is free, by flock itself. */
+/** Whether the lock is free, according to `flock`. */
 async function isFree(sshd: Sshd): Promise<boolean> {
   const { success } = await new Deno.Command("flock", { args: ["-n", lockIn(sshd), "true"] }).output();
   return success;
@@ -211,7 +211,7 @@ bothClients.test("under a lock, a check gets a shell that was started in advance
       try {
         return Deno.readTextFileSync(`/proc/${pid}/comm`) === "sh\n";
       } catch {
-        return false; // it has exited
+        return false; // the process has exited
       }
     });
   const usesWaitingShell = async () => shells().includes(await shellOfCheck(fleet));

@@ -14,7 +14,7 @@ import {
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 
-/** What a fresh fleet meets with these settings. */
+/** Returns the connection error that a new fleet gets with these settings, if any. */
 const meets = (sshd: Sshd, settings: SshSettings, around: Partial<LocalEnvironment> = {}) =>
   troubleWith(sshd, { passphrase: () => undefined, ...settings }, {
     surroundings: { ...bare(sshd.directory), ...around },

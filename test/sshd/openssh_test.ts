@@ -1,4 +1,4 @@
-/** What only the system's `ssh` can do, and which of the two clients is taken. */
+/** Tests the features that only the system's `ssh` has, and which of the two SSH clients Quorate chooses. */
 import assert from "node:assert/strict";
 import { type LocalEnvironment, readSurroundings } from "../../src/ssh/config/endpoint.ts";
 import {
@@ -25,10 +25,12 @@ import type { SshFleetOptions } from "../../src/ssh/fleet.ts";
 import type { SshSettings } from "../../src/ssh/config/settings.ts";
 import type { Reply, Trouble } from "../../src/model/fleet.ts";
 
-/** A management node of its own: a home with an ssh_config that both clients read. */
+/** An isolated management node: a home folder with an ssh_config that both clients read. */
 interface Manager {
   readonly home: string;
-  /** Runs `true` on a host by a fresh fleet. `why`: what `-v` tells. */
+  /**
+   * Runs `true` on a host through a new fleet. In the result, `why` has the messages that `-v` would print.
+   */
   tries(host: string, ssh?: SshSettings): Promise<{ readonly reply: Reply; readonly why: readonly string[] }>;
   fleet(host: string, ssh?: SshSettings, options?: SshFleetOptions): ReturnType<typeof fleetOf>;
 }
@@ -56,7 +58,10 @@ function troubleOf(reply: Reply): Trouble {
   return reply.trouble;
 }
 
-/** A login key with a certificate of a CA that the server trusts; the server knows no key by itself. */
+/**
+ * Creates a login key with a certificate from a CA that the server trusts. The key itself is not in
+ * authorized_keys.
+ */
 async function certified(sshd: Sshd, path: string, ...validity: readonly string[]): Promise<void> {
   await keygen(path, "ed25519");
   await command("ssh-keygen", [
@@ -70,7 +75,7 @@ const userCa = {
   before: (directory: string) => keygen(`${directory}/user-ca`, "ed25519"),
 };
 
-/** How the host is reached: ssh_config's lines for `db`. */
+/** Returns the ssh_config lines for the host `db`. */
 const db = (sshd: Sshd, ...more: readonly string[]): string =>
   ["Host db", "HostName 127.0.0.1", `Port ${sshd.port}`, `User ${USER}`, ...more].join("\n  ") + "\n";
 
@@ -86,7 +91,8 @@ builtIn.test(
     const without = troubleOf((await ours.tries("db", { client: "built-in" })).reply);
     assert.equal(without.code, "authRefused");
 
-    // It ends during a run: the connection stays, a new one is refused.
+    // The certificate expires during a run. The open connection keeps working, and a new connection is
+    // refused.
     await using fleet = ours.fleet("db");
     assert.equal((await fleet.run("n", "true", { timeoutMs })).kind, "exited");
     await Deno.remove(`${key}-cert.pub`);
@@ -179,7 +185,8 @@ Deno.test("one known_hosts line for a host CA accepts every host, including a re
   await sshd.reload();
   assert.equal((await ours.tries("db")).reply.kind, "exited");
 
-  // The key of before the reinstallation is known, too: the built-in client refuses, and the CA decides.
+  // known_hosts also has the host's key from before its reinstallation. The built-in client refuses the new
+  // key, but OpenSSH accepts it through the CA.
   await keygen(`${sshd.directory}/former`, "ed25519");
   const [type, blob] = (await Deno.readTextFile(`${sshd.directory}/former.pub`)).split(" ");
   await Deno.writeTextFile(known, `[127.0.0.1]:${sshd.port} ${type} ${blob}\n`, { append: true });
@@ -338,7 +345,7 @@ const commandOf = (pid: number): string => {
   }
 };
 
-/** Where these processes have their sockets. */
+/** Returns the folder that holds the control sockets of these processes. */
 const folderOf = (processes: readonly number[]): string =>
   processes.map((pid) => / -M -S (\S+)\/\d+ /.exec(commandOf(pid))?.[1]).find(Boolean) ?? "";
 

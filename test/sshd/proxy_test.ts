@@ -22,10 +22,13 @@ import type { SshOptions } from "../../src/ssh/config/ssh_config.ts";
 import type { LocalEnvironment } from "../../src/ssh/config/endpoint.ts";
 import type { Trouble } from "../../src/model/fleet.ts";
 
-/** Copies both ways. As some versions of nc, it does not end when its input does. */
+/**
+ * A ProxyCommand that copies data in both directions. Like some versions of nc, it does not exit when its
+ * input ends.
+ */
 const RELAY = `bash -c 'exec 3<>/dev/tcp/"$0"/"$1" 4<&0; cat <&4 >&3 & exec cat <&3' %h %p`;
 
-/** What all processes of a server's ProxyCommand have in their environment. */
+/** The environment variable that marks all processes of a server's ProxyCommand. */
 const markOf = (sshd: Sshd) => `QUORATE_TEST_PROXY=${sshd.directory}`;
 const marked = (sshd: Sshd, command: string) => `env ${markOf(sshd)} ${command}`;
 
@@ -34,13 +37,15 @@ const around = (sshd: Sshd, options: Readonly<Record<string, SshOptions>>): Loca
   options: (host) => Promise.resolve(options[host] ?? {}),
 });
 
-/** A fleet whose node \`n\` is behind a ProxyCommand. */
+/** A fleet whose node `n` is behind a ProxyCommand. */
 const behind = (sshd: Sshd, command: string, settings: SshSettings = {}) =>
   sshd.fleet(settings, {
     surroundings: around(sshd, { "127.0.0.1": { proxycommand: [marked(sshd, command)] } }),
   });
 
-/** Why a node cannot be reached through a command, of which nothing may be left. */
+/**
+ * Returns the error of a connection through this ProxyCommand, and asserts that none of its processes remain.
+ */
 async function meets(sshd: Sshd, command: string, settings: SshSettings = {}): Promise<Trouble> {
   await using fleet = behind(sshd, command, settings);
   const reply = await fleet.run("n", "true", { timeoutMs });

@@ -17,7 +17,7 @@ import {
 import type { Fleet } from "../../src/model/fleet.ts";
 import { within } from "../../lab/process.ts";
 
-/** A limit that cannot be what ends a wait. */
+/** A timeout so long that it never expires during a test. */
 const NEVER_MS = 3_600_000;
 
 bothClients.test("a script's exit code and streams come back as they are", async ({ fleet }) => {
@@ -258,7 +258,10 @@ bothClients.test("scripts that wait, announced or not, do not hold up other scri
   for (const reply of await Promise.all(waiting)) assert.equal(exited(reply).code, 0);
 });
 
-/** A way to a server that first does something else with a connection. */
+/**
+ * Starts a TCP proxy to the server. `first` is called for each connection, and returns true if it has handled
+ * the connection itself.
+ */
 async function doorTo(
   sshd: Sshd,
   first: (from: Socket, came: number) => boolean,
@@ -285,7 +288,7 @@ async function doorTo(
   return opened;
 }
 
-// As with MaxStartups, which turns them away at random.
+// sshd's MaxStartups also rejects connections at random.
 bothClients.test("a server that turns the first connections away is tried again", async ({ sshd }) => {
   await using door = await doorTo(sshd, (from, came) => came <= 2 && from.destroy().destroyed);
   await using fleet = sshd.fleet(door.ssh);

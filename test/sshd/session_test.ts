@@ -42,7 +42,8 @@ bothClients.test(
     await using open = await connected(client, sshd);
     const { connection } = open;
     const become = () => runScript(connection, "echo ran", timeoutMs, { become: true, maxOutput: 1_000 });
-    // While it is written no other process may start: that one would hold the file open, and nobody could run it yet.
+    // Write synchronously. A process that started meanwhile would inherit the open file, and running the
+    // script would fail with ETXTBSY.
     const sudo = (body: string) =>
       Deno.writeTextFileSync(`${bin}/sudo`, `#!/bin/sh\n${body}\n`, { mode: 0o755 });
 
@@ -66,7 +67,7 @@ bothClients.test("a command that ends before its input is written leaves the con
   await using open = await connected(client, sshd);
   const { connection } = open;
   const early = await connection.exec("exit 3", { stdout() {}, stderr() {} }, timeoutMs);
-  await new Promise((resolve) => setTimeout(resolve, 300)); // it has ended meanwhile
+  await new Promise((resolve) => setTimeout(resolve, 300)); // let the command exit
   early.write(new Uint8Array(10));
   early.end();
   assert.deepEqual(await early.ended, { kind: "exited", code: 3 });

@@ -15,7 +15,7 @@ export type KeyType = "ed25519" | "ecdsa" | "rsa";
 
 export type Client = "built-in" | "openssh";
 
-/** For everything that is expected to finish. Only a failing test waits this long. */
+/** The timeout for everything that is expected to finish. Only a failing test waits this long. */
 export const timeoutMs = 60_000;
 
 /** A server of the test's own, and a fleet whose node `n` is that server. The fleet connects on first use. */
@@ -60,20 +60,20 @@ export interface Sshd extends AsyncDisposable {
   readonly knownHosts: string;
   /** `[127.0.0.1]:PORT TYPE KEY` of one host key. */
   hostKeyLine(type: KeyType): Promise<string>;
-  /** The settings that reach it. */
+  /** The SSH settings that connect to this server. */
   readonly ssh: SshSettings;
   /** A fleet whose node `n` is this server. */
   fleet(settings?: SshSettings, options?: SshFleetOptions): Fleet & AsyncDisposable;
-  /** Has it read its files again. */
+  /** Makes the server read its config and key files again. */
   reload(): Promise<void>;
   /** The processes that serve one connection each. */
   sessions(): number[];
-  /** Sends a signal to these processes; SIGKILL by default. */
+  /** Sends a signal to the processes in `sessions()`. The default is SIGKILL. */
   signalSessions(signal?: Deno.Signal): void;
   stop(): Promise<void>;
 }
 
-/** Nothing of the machine's own SSH files or agent. */
+/** A local environment that uses none of the machine's own SSH files, and no agent. */
 export const bare = (home: string): LocalEnvironment => ({
   home,
   localUser: USER,
@@ -86,7 +86,7 @@ export async function startSshd(
     readonly client?: Client;
     readonly hostKeys?: readonly KeyType[];
     readonly config?: (directory: string) => readonly string[];
-    /** Makes files that the server reads at its start; the host keys are there. */
+    /** Creates files that the server reads at its start. The host keys already exist when it is called. */
     readonly before?: (directory: string) => Promise<void>;
   } = {},
 ): Promise<Sshd> {
@@ -106,7 +106,7 @@ export async function startSshd(
       `ListenAddress 127.0.0.1:${port}`,
       ...hostKeys.map((type) => `HostKey ${directory}/host_${type}`),
       `AuthorizedKeysFile ${directory}/login.pub ${directory}/authorized`,
-      "KexAlgorithms curve25519-sha256", // the default of `ssh` costs each side 0.1 s
+      "KexAlgorithms curve25519-sha256", // the default algorithm costs each side 0.1 s
       "PidFile none",
       "StrictModes no",
       "UsePAM no",
@@ -148,7 +148,7 @@ export async function startSshd(
   const stop = () =>
     stopped ??= (async () => {
       for (const pid of [server.pid, ...descendants(server.pid)]) kill(pid, "SIGKILL");
-      // Whatever was started over one of our servers has this HOME.
+      // Every process that was started through this server has this HOME.
       for (const pid of processesWith(`HOME=${directory}`)) kill(pid, "SIGKILL");
       await server.status;
       await Deno.remove(directory, { recursive: true });
@@ -193,7 +193,7 @@ export async function sharedLogin(first: Sshd, ...others: readonly Sshd[]): Prom
   return { ...ssh, knownHosts: [known] };
 }
 
-/** Why a new fleet cannot run a command on the server; undefined if it can. */
+/** Returns the reason why a new fleet cannot run a command on the server, or undefined if it can. */
 export async function troubleWith(
   sshd: Sshd,
   settings: SshSettings,
@@ -205,7 +205,7 @@ export async function troubleWith(
   return reply.kind === "unreachable" ? reply.trouble : undefined;
 }
 
-/** Starts manager.ts, and waits until it holds the lock. `options`: those of its ssh_config. */
+/** Starts manager.ts, and waits until it holds the lock. `options` are the options of its ssh_config. */
 export async function startManager(sshd: Sshd, env = {}, options = {}): Promise<Deno.ChildProcess> {
   const { ssh, directory: home } = sshd;
   const manager = new Deno.Command(Deno.execPath(), {
@@ -229,7 +229,7 @@ export async function startAgent(sshd: Sshd, keys: readonly string[]) {
   for (const key of keys) await command("ssh-add", ["-q", key], { SSH_AUTH_SOCK: socket });
   return {
     socket,
-    /** Has it show no keys any more. */
+    /** Locks the agent, so that it no longer lists its keys. */
     async lock() {
       const askpass = `${sshd.directory}/askpass`;
       await Deno.writeTextFile(askpass, "#!/bin/sh\necho secret\n", { mode: 0o755 });
@@ -257,7 +257,7 @@ export function fleetOf(
 
 export async function keygen(path: string, type: KeyType, ...more: readonly string[]): Promise<void> {
   const passphrase = more.includes("-N") ? ["-a", "1"] : ["-N", ""];
-  const size = type === "rsa" ? ["-b", "2048"] : []; // the default takes a second
+  const size = type === "rsa" ? ["-b", "2048"] : []; // the default key size takes a second
   await command("ssh-keygen", ["-q", "-t", type, ...size, "-f", path, ...passphrase, ...more]);
 }
 
@@ -268,7 +268,7 @@ export async function command(name: string, args: readonly string[], env = {}): 
   return new TextDecoder().decode(stdout);
 }
 
-/** Waits for a condition; a test that waits in vain fails with its words. */
+/** Waits for a condition. After the deadline, it fails with `what` in the message. */
 export async function until(
   what: string,
   condition: () => boolean | Promise<boolean>,
@@ -285,7 +285,7 @@ export function kill(pid: number, signal: Deno.Signal): void {
   try {
     Deno.kill(pid, signal);
   } catch {
-    // It is gone already.
+    // The process has already exited.
   }
 }
 
@@ -298,7 +298,7 @@ export function processesWith(variable: string): number[] {
     try {
       return Deno.readTextFileSync(`/proc/${pid}/environ`).split("\0").includes(variable);
     } catch {
-      return false; // it ended meanwhile
+      return false; // the process has exited meanwhile
     }
   });
 }
@@ -308,7 +308,7 @@ export function children(parent: number): number[] {
     try {
       return Deno.readTextFileSync(`/proc/${parent}/task/${task}/children`).split(" ").map(Number);
     } catch {
-      return []; // it ended meanwhile
+      return []; // the process has exited meanwhile
     }
   }).filter((pid) => pid > 0 && !isZombie(pid));
 }
@@ -359,7 +359,7 @@ function greets(port: number): Promise<boolean> {
   });
 }
 
-/** How a script ended that did. */
+/** Asserts that the script has exited, and returns its exit code and its output as text. */
 export function exited(reply: Reply): { code: number; stdout: string; stderr: string } {
   assert.ok(reply.kind === "exited", JSON.stringify(reply));
   return { code: reply.code, stdout: text(reply.stdout), stderr: text(reply.stderr) };

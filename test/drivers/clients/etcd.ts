@@ -10,7 +10,10 @@
 import type { Operation } from "../../explore/linear.ts";
 
 const REGISTER_PAUSE_MS = 400;
-/** The first tries are short, to get past a dead host. Later ones wait for a slow disk or a busy machine. */
+/**
+ * The timeouts of a call. The first attempts are short, to get past a dead host. Later attempts allow for a
+ * slow disk or a busy machine.
+ */
 const ANSWER_MS = { first: 1_000, later: 4_000 };
 
 const [pauseMs, ...urls] = Deno.args;
@@ -34,7 +37,7 @@ function message(texts: readonly string[]): Uint8Array<ArrayBuffer> {
   return new Uint8Array([0, 0, 0, 0, bytes.length, ...bytes]);
 }
 
-/** The bytes of a field. etcd's answers have only varints and fields with a length. */
+/** Returns the bytes of a protobuf field. etcd's answers contain only varints and length-delimited fields. */
 function field(bytes: Uint8Array, number: number): Uint8Array | undefined {
   let at = 0;
   const varint = (): number => {
@@ -53,7 +56,10 @@ function field(bytes: Uint8Array, number: number): Uint8Array | undefined {
   }
 }
 
-/** The answer, or undefined after any error. A failed call has no message, and its connection is not used again. */
+/**
+ * Makes a gRPC call. Returns the response, or undefined after any error. The connection of a failed call is
+ * not reused.
+ */
 async function call(url: string, method: string, texts: readonly string[], ms: number) {
   const session = sessions.get(url) ?? { client: connect() };
   sessions.set(url, session);
@@ -67,7 +73,8 @@ async function call(url: string, method: string, texts: readonly string[], ms: n
       },
       body: message(texts),
       client: session.client,
-      // A login is a write too, so it has its own time: both together would make a slow cluster look stopped.
+      // Each call has its own timeout. A login is a write too, and one timeout for both calls would make a
+      // slow cluster look stopped.
       signal: AbortSignal.timeout(ms),
     });
     const bytes = (await answer.bytes()).subarray(5);
@@ -110,7 +117,7 @@ async function useRegister(): Promise<never> {
   for (let turn = 0;; turn++, await sleep(REGISTER_PAUSE_MS)) {
     const start = performance.now();
     const url = urlAt(turn);
-    // Five has no common divisor with the number of hosts, so each host gets writes too.
+    // Every fifth operation is a write. Five is coprime with the number of hosts, so every host gets writes.
     if (turn % 5 === 0) {
       const answer = await call(url, "KV/Put", ["register", `${turn}`], ANSWER_MS.first);
       record({ start, end: answer === undefined ? null : performance.now(), does: { put: `${turn}` } });

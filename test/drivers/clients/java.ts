@@ -13,8 +13,9 @@ export const CHEAP_JVM = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfD
 const SOURCE = fileURLToPath(new URL("./Client.java", import.meta.url));
 
 /**
- * Once for each source and Java; prints the folder. The JRE has the compiler, but not `javac`. `classes.jsa` is an archive for
- * class-data sharing with the JDK's classes that a server loads. It has none of ZooKeeper's, so it fits every class path.
+ * A script that compiles the client once for each source and Java version, and prints the output folder. The
+ * JRE has the compiler module, but not `javac`. `classes.jsa` is a class-data sharing archive of the JDK
+ * classes that a server loads. It has no ZooKeeper classes, so it works with every class path.
  */
 const BUILD =
   `to=$1-$({ cat $2; stat -L -c '%s %Y' /usr/lib/jvm/default-java/lib/modules; } | sha256sum | cut -c 1-16)

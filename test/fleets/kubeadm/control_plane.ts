@@ -49,7 +49,9 @@ export class ControlPlane {
     await this.lab.must(host, `set -e\n${lines.join("\n")}`, KUBEADM);
   }
 
-  /** The first node, the API server, and what `kubeadm join` reads from that. */
+  /**
+   * Sets up the first node, the API server, and the objects that `kubeadm join` reads from the API server.
+   */
   async init(host: string): Promise<void> {
     const { lab } = this;
     await this.phases(host, "certs all", "kubeconfig admin", "kubeconfig super-admin", "etcd local");
@@ -80,7 +82,10 @@ export class ControlPlane {
     await this.phases(host, ...certs.map((name) => `certs ${name}`));
   }
 
-  /** Runs etcd's phase of `kubeadm join --control-plane`; undefined if it succeeds, and else its log. */
+  /**
+   * Runs etcd's phase of `kubeadm join --control-plane`. Returns undefined on success, and the log on
+   * failure.
+   */
   async join(host: string, address = this.address(host), seconds = 240): Promise<string | undefined> {
     const { code, stderr } = await this.lab.on(
       host,
@@ -90,7 +95,7 @@ export class ControlPlane {
     return code === 0 ? undefined : stderr;
   }
 
-  /** The member on this host is ready, by the probe of its pod. */
+  /** Whether the member on this host passes the readiness probe of its pod. */
   async serves(host: string): Promise<boolean> {
     return (await this.lab.on(host, "curl -fsm 3 http://127.0.0.1:2381/readyz")).code === 0;
   }
@@ -153,7 +158,10 @@ export class ControlPlane {
     return (await this.#request(OBJECTS))?.match(/(?<="name": ?")witness-[\d-]+/g)?.toSorted();
   }
 
-  /** The API server lists every acknowledged object, and each of these members has it on its own disk. */
+  /**
+   * Asserts that the API server lists every acknowledged object, and that each of these members has those
+   * objects on its own disk.
+   */
   async mustHoldAll(hosts: readonly string[]): Promise<void> {
     await this.write();
     let listed: readonly string[] | undefined;

@@ -1,6 +1,6 @@
 /**
- * `apply` is killed at each step of a static pod's repair. Each run continues what the one before has left, and is killed in the
- * first step at which no run was killed yet.
+ * Kills `apply` at each step of a static pod's repair. Each run continues from where the previous run was
+ * killed, and is killed in the first step that has not been interrupted yet.
  *
  * @module
  */
@@ -16,9 +16,11 @@ const SLOW = ["fence", "seal", "start", "start-existing", "restart"];
 /** The longest time without a new step. */
 const IDLE_MS = 240_000;
 
-/** Returns the step in which the run was killed; undefined if it has ended before a new one. */
+/**
+ * Returns the step in which the run was killed, or undefined if the run ended without reaching a new step.
+ */
 async function killInNewStep(site: KubeadmSite, killed: readonly string[]): Promise<string | undefined> {
-  // A manager without a memory does not back off after the interrupted tries.
+  // Use a new state directory, so that Quorate does not back off after the interrupted attempts.
   const running = site.start("apply", "-v", "--state", `state-${crypto.randomUUID()}`);
   let isOver = false;
   running.exited.then(() => isOver = true);
@@ -35,7 +37,7 @@ async function killInNewStep(site: KubeadmSite, killed: readonly string[]): Prom
 
 async function killEverywhere(site: KubeadmSite, expected: readonly string[]): Promise<void> {
   const killed: string[] = [];
-  // A run does nothing while the last command of the killed one holds its lock.
+  // Keep trying, because a run does nothing while the last command of the killed run still holds the lock.
   for (let limit = Date.now() + IDLE_MS; Date.now() < limit;) {
     const step = await killInNewStep(site, killed);
     if (step !== undefined) {

@@ -8,7 +8,7 @@ import { ONE_AT_A_TIME } from "../../../lab/later.ts";
 import { exists } from "../../../lab/place.ts";
 import { sh } from "../../../lab/process.ts";
 
-/** As in root/etc/kubeadm.yaml. */
+/** These versions must match root/etc/kubeadm.yaml. */
 const [KUBERNETES, ETCD_IMAGE] = ["1.34.3", "lab.invalid/etcd:3.5.30-0"];
 
 const BUILD = `${ONE_AT_A_TIME}

@@ -1,5 +1,5 @@
 /**
- * What a container has written never runs on its host.
+ * Checks that Quorate never runs a file on the host that a container has written.
  *
  * @module
  */

@@ -1,5 +1,5 @@
 /**
- * The operator of a kubeadm cluster who uses Quorate, and what happens to its hosts.
+ * Helpers that act as the operator of a kubeadm cluster, and that inject faults on its hosts.
  *
  * @module
  */
@@ -25,7 +25,9 @@ export class KubeadmSite extends Theirs {
     return this.plane.etcdctl(host, "member list");
   }
 
-  /** Also: each manifest is sealed and has kubeadm's own probes, and no other host runs an etcd. */
+  /**
+   * Also asserts that each manifest is sealed and has kubeadm's own probes, and that no other host runs etcd.
+   */
   override async mustBe(...hosts: readonly string[]): Promise<void> {
     for (const host of hosts) {
       await until(`${host} serves`, () => this.plane.serves(host), 120_000);
@@ -44,7 +46,7 @@ export class KubeadmSite extends Theirs {
     await this.plane.mustHoldAll(hosts);
   }
 
-  /** Runs the tool, and expects this exit code and this text. */
+  /** Runs Quorate, and asserts this exit code and this text in its output. */
   async says(code: number, text: RegExp, ...args: readonly string[]): Promise<Ran> {
     const ran = await this.quorate(...args);
     assert.equal(ran.code, code, `quorate ${args.join(" ")}:\n${ran.err}\n${ran.out}`);
@@ -101,7 +103,10 @@ export class KubeadmSite extends Theirs {
     );
   }
 
-  /** With `unsealed`, kubeadm first writes the manifest as `kubeadm upgrade` does: with the node alone, as a new cluster. */
+  /**
+   * Deletes the member's data. With `unsealed`, kubeadm first rewrites the manifest as `kubeadm upgrade`
+   * does: as a new cluster of only this node.
+   */
   wipe(host: string, { unsealed = false } = {}): Promise<void> {
     const rewrite = "kubeadm init phase etcd local --config /etc/kubeadm.yaml";
     return this.whileStopped(host, `rm -rf /var/lib/etcd/member; ${unsealed ? rewrite : ":"}`);

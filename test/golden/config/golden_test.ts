@@ -3,7 +3,7 @@ import { parseConfig } from "../../../src/config/read.ts";
 import { renderProblem } from "../../../src/config/error_text.ts";
 import { configFormat } from "../../files/config/plugins.ts";
 
-// Not `.yaml`: the formatter would mend what is wrong on purpose.
+// The inputs do not end in `.yaml`, because the formatter would fix their deliberate mistakes.
 const here = new URL("./", import.meta.url);
 const cases = [...Deno.readDirSync(here)].filter((entry) => entry.isDirectory).map((entry) => entry.name)
   .sort();

@@ -1,6 +1,6 @@
 /**
- * Lets an objection pass that protects only availability, once an operator has accepted it. A rule calls this for each such
- * objection and then goes on with its other tests, so an accepted objection hides no other.
+ * Lets an operator override an objection that protects only availability. A rule calls this for each such objection and
+ * then continues with its other tests, so an accepted objection never hides another objection.
  *
  * @module
  */
@@ -20,15 +20,16 @@ export function unlessAccepted<R extends Refusal>(
 }
 
 /**
- * The state in which an objection was raised. An acceptance does not cover other voters or further faults. Members are named by
- * their nodes, because a planned member has no id yet.
+ * The voters and faults at the time of an objection. An acceptance is valid only for the same voters and no further
+ * faults. Members are identified by their nodes, because a planned member has no id yet.
  */
 function circumstances(
   seen: Observation,
   { reason }: Refusal,
   subject: string,
 ): Pick<Risk, "voters" | "faults"> {
-  // S29 objects to stopping units that depend on a member. That stop can follow its removal, so the voters may differ by then.
+  // S29 objects to stopping units that depend on a member. That stop may follow the member's removal, so the voters are
+  // not compared.
   if (reason?.kind === "stopsDependents") return { voters: [], faults: reason.units };
   const named = voters(seen).map(({ node, id, health }) => ({ name: node ?? id, health }));
   const faults = [
@@ -40,6 +41,6 @@ function circumstances(
   return { voters: named.map(({ name }) => name).sort(), faults };
 }
 
-/** The operator has accepted that the stop of this node ends the writes. */
+/** Whether the operator has accepted that stopping this node interrupts all writes. */
 export const isOutageAccepted = (seen: Observation, node: string): boolean =>
   seen.accepted?.some(({ name, of }) => name === "outage" && of === node) === true;

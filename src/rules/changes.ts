@@ -1,8 +1,7 @@
 /**
  * Judges a whole change before its first step, by predicting the effects that add or remove votes (S6, S7, S8, S27).
- *
- * The step runner judges the same effects again before each step. Judging them here first means that a change which cannot
- * finish takes no snapshot, moves no leader, and does not hold up another change that would help.
+ *  The step runner judges the same effects again before each step. Judging them here first means that a change which
+ * cannot finish takes no snapshot, moves no leader, and does not block another change that would help.
  *
  * @module
  */
@@ -28,7 +27,8 @@ export function forbidsChange(
 ): Objection | undefined {
   const divergence = whileDiverged(seen, change);
   const objections = eachOf(firstForbiddenEffect(seen, change, joinsAs));
-  // A diverged member counts as unhealthy, so the rules of the quorum would only repeat that objection.
+  // A diverged member counts as unhealthy, so an objection of the quorum rules would only repeat the objection about
+  // its data.
   const isRepeated = ({ reason }: Refusal): boolean =>
     divergence !== undefined && (reason?.kind === "marginAtRisk" || reason?.kind === "quorumAtRisk");
   return allObjections([divergence, ...objections.filter((objection) => !isRepeated(objection))]);
@@ -56,7 +56,10 @@ function firstForbiddenEffect(seen: Observation, change: Change, joinsAs: JoinsA
 const changesVersion = (change: Change): change is Change & { readonly case: "upgrade" | "downgrade" } =>
   change.case === "upgrade" || change.case === "downgrade";
 
-/** A restart in a cluster of one or two voters gets its own advice. A change of the version never offers `--accept`. */
+/**
+ * Adapts the objection to one effect so that it describes the whole change. A restart in a cluster of one or two voters
+ * gets its own advice, and an upgrade or downgrade never offers `--accept`.
+ */
 function forWholeChange(seen: Observation, change: Change, { risk, ...objection }: Objection): Objection {
   const isRestart = change.case === "repairConfig" || change.case === "task" || changesVersion(change);
   const specific = objection.rule === "S6" && isRestart ? restartStopsService(seen, change) : undefined;
@@ -103,7 +106,7 @@ function effectsOnVotes(seen: Observation, change: Change, joinsAs: JoinsAs): re
         : [];
     case "repairCrashed":
       return change.stalled ? [{ does: "pauses", node: change.node.name, elects: true }] : [];
-    // These take no vote away, or there is no quorum to keep.
+    // These cases stop no voter, or happen when there is no quorum to protect.
     case "bootstrap":
     case "restart":
     case "retire":
@@ -133,6 +136,9 @@ const leaves = (
   member: { readonly id: string },
 ): readonly Effect[] => [movesLeaderFrom(member), removes(member)];
 
-/** A joint restart may interrupt the service, so `s06_joint_restart.ts` judges it instead. */
+/**
+ * Applies the quorum rules to a change. A joint restart of all members may interrupt the service, so
+ * `s06_joint_restart.ts` judges it instead.
+ */
 export const endangersQuorum = ({ seen, judge, jointly }: RuleInput, change: Change): Objection | undefined =>
   jointly === undefined ? forbidsChange(seen, change, judge.joinsAs) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Checks that the steps of a copied playbook still complete their case. A phase is easily deleted from a copy, and `order.ts`
- * judges only the steps that are present.
+ * Checks that the steps of a customized playbook still make the whole change. It is easy to delete a phase from a
+ * copied playbook by mistake, and `order.ts` judges only the steps that are present.
  *
  * @module
  */

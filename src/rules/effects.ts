@@ -62,7 +62,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
     case "updatesPeerUrl":
       return quorumObjections(seen, effect, `recording ${effect.peerUrl}`, memberById(seen, effect.member));
     case "fences": {
-      // Fencing a node whose member still counts is stopping a voter.
+      // Fencing the node of a working voter is judged like stopping that voter.
       const member = memberOn(seen, effect.node);
       const votes = member?.role === "voter" &&
         (takesPart(member) || member.maintenance);
@@ -84,7 +84,7 @@ export function forbidsEffect(seen: Observation, effect: Effect): Objection | un
       return stillExists(seen, effect.cluster);
     case "prunes":
       return forbidsPrune(seen, effect.node, effect.paths);
-    // These take no vote away. A leadership transfer is the service's own, and keeps the quorum.
+    // These effects stop no voter. A leadership transfer is done by the service itself, and keeps the quorum.
     case "nothing":
     case "intends":
     case "configures":
@@ -105,7 +105,8 @@ type EffectThat<Does extends Effect["does"]> = Effect & { readonly does: Does };
 function forbidsStart(seen: Observation, effect: EffectThat<"starts">): Objection | undefined {
   const secondCluster = effect.as === "new" ? newBesideLatched(seen, effect.node) : undefined;
   if (secondCluster !== undefined) return secondCluster;
-  // Without learners, the second voter always costs the quorum until it runs. There is no other way to grow, so that is allowed.
+  // In a service without learners, adding the second voter always loses the quorum until that voter runs. That is
+  // allowed, because there is no other way to grow.
   if (!votesByItself(effect) || voters(seen).length <= 1) return undefined;
   return quorumObjections(seen, effect, `starting a new voter on ${effect.node}`, undefined);
 }
@@ -133,7 +134,10 @@ function forbidsInterruption(
   return member === undefined || effect.elects ? undefined : leaderLast(seen, member);
 }
 
-/** The compiler rejects a call for any known case or effect. A playbook that was not type-checked may still give another. */
+/**
+ * The refusal for an unknown case or effect. The type `never` makes the compiler check that all known ones are handled,
+ * but a playbook that was not type-checked can still supply another.
+ */
 export const unsupportedByRules = (what: never): Refusal => ({
   rule: "playbook",
   evidence: `no safety rule covers ${JSON.stringify(what)}`,

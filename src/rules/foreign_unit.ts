@@ -1,5 +1,6 @@
 /**
- * Quorate guards, fences, starts and stops only a unit that is the service's own. Any other unit may be sshd's.
+ * Quorate guards, fences, starts and stops a unit only if it belongs to the service. A wrongly configured unit could be
+ * anything, even sshd.
  *
  * @module
  */
@@ -39,7 +40,10 @@ function foreignUnit(facts: NodeFacts | undefined): Refusal | undefined {
   };
 }
 
-/** The nodes whose unit a change may touch. A recurring task is left to its steps, which test the unit before a stop. */
+/**
+ * The nodes whose unit a change may touch. A recurring task is not included, because its own steps test the unit before
+ * a stop.
+ */
 function nodesTouchedBy(change: Change): readonly (HostNode | undefined)[] {
   switch (change.case) {
     case "prune":
@@ -81,7 +85,7 @@ function strayGuard({ node, strayGuards }: NodeFacts): Refusal | undefined {
   };
 }
 
-/** These problems exist even if no change is due. */
+/** Reports the nodes whose configured unit does not belong to the service, even if no change is due. */
 export function foreignUnitProblems({ nodes, members }: Observation): readonly Refusal[] {
   return [
     ...Object.values(nodes).flatMap((facts) => strayGuard(facts) ?? []),

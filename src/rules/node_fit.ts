@@ -1,5 +1,6 @@
 /**
- * What a node needs before Quorate acts on it: SSH, root, its programs, a usable disk, and no operator's hold on its unit.
+ * What a node needs before Quorate acts on it: SSH, root, its programs, a usable disk, and a unit that no operator has
+ * taken out of service.
  *
  * @module
  */
@@ -16,7 +17,10 @@ const readOnlyAdvice = (node: string): string =>
   `${findCause(node)}, and remount the disk read-write. ` +
   "If the disk is broken, mount an empty one in its place; `quorate status` then prints the next step";
 
-/** Every reason why nothing can be done on this node, or undefined. Without root, the check proves nothing else. */
+/**
+ * All reasons why Quorate cannot act on this node, or undefined. Without root, only that is reported, because the other
+ * results of the check are unreliable.
+ */
 export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined): Refusal | undefined {
   if (facts === undefined || !facts.reached) {
     return {
@@ -51,7 +55,7 @@ export function unfit(node: Pick<HostNode, "name">, facts: NodeFacts | undefined
   ]);
 }
 
-/** The check had all that it needs on this node, so what it reports about data and processes counts. */
+/** Whether the check had root and all its tools on this node, so that its results about data and processes are reliable. */
 export const isFullyChecked = (facts: NodeFacts): boolean =>
   facts.reached && !facts.notRoot && facts.missing.length === 0;
 
@@ -76,8 +80,9 @@ export function full({ name }: Pick<HostNode, "name">, facts: NodeFacts | undefi
 }
 
 /**
- * Why a change cannot write what it has to on its own node. This is a refusal, not a failed try, so the change is made as soon as
- * there is room. A removal does not wait for the old host, and a start writes no mark.
+ * Refuses a change if its node has no space for the files that it writes. A refusal does not count as a failed try, so
+ * the change is made as soon as there is space. Removals and starts are exempt: a removal does not depend on the old
+ * host, and a start writes no mark.
  */
 export function noRoomFor(change: Change, facts: NodeFacts | undefined): Refusal | undefined {
   if (facts === undefined || !("node" in change) || change.node === undefined || change.case === "remove") {
@@ -120,8 +125,9 @@ export function diskFault({ node, disk }: NodeFacts): WriteFault | undefined {
 }
 
 /**
- * Refuses a node that an operator has taken out of service, by maintenance or by masking its unit. A fence never masks a unit,
- * so a mask is always an operator's. With `stopped`, a disabled unit counts too, unless Quorate has disabled it.
+ * Refuses a node that an operator has taken out of service, by maintenance or by masking its unit. Quorate's fence
+ * never masks a unit, so only an operator can have masked it. With `stopped`, a disabled unit counts too, unless
+ * Quorate has disabled it.
  */
 export function heldByPerson(
   { name }: Pick<HostNode, "name">,
@@ -169,7 +175,10 @@ function disabledUnit(node: string, { unit, latch }: NodeFacts): Refusal {
   };
 }
 
-/** The operator works on this node. Its member counts as down, which is no proof that it is dead, or that its data may go. */
+/**
+ * Refuses a node that is in maintenance. Its member counts as down, but that does not prove that it is dead, or that
+ * its data may be discarded.
+ */
 export const inMaintenance = (node: string, facts: NodeFacts | undefined): Refusal | undefined =>
   facts?.hold && {
     rule: "masked",

@@ -8,7 +8,7 @@ import { type Effect, preflightNodeOf } from "../playbook/dsl/effect.ts";
 import { changesMembership, votesByItself } from "../playbook/dsl/effect_traits.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 
-/** A step that breaks one of these rules. */
+/** A step that breaks one of the ordering rules. */
 interface Misplaced {
   readonly rule: Refusal["rule"];
   readonly step: Step;
@@ -16,12 +16,12 @@ interface Misplaced {
   readonly unblock: string;
 }
 
-/** A step, and its place among the others. */
+/** A step, and its position among the other steps. */
 interface Position {
   readonly step: Step;
   /** The steps that are listed before it, including those that run in parallel with it. */
   readonly listedBefore: readonly Step[];
-  /** The steps that are certain to have finished when it starts, and all others. */
+  /** The steps that are certain to have finished when this step starts. `pending` has all other steps. */
   readonly finished: readonly Step[];
   readonly pending: readonly Step[];
 }
@@ -51,7 +51,10 @@ export function misplaced(steps: readonly Step[], backup: boolean): Misplaced | 
   return undefined;
 }
 
-/** Consecutive steps that have lanes form a group. Its lanes run in parallel, and the steps of one lane run in order. */
+/**
+ * Works out which steps precede a step. Consecutive steps that have lanes form a group, in which the lanes run in
+ * parallel and the steps of each lane run in order.
+ */
 function positionOf(step: Step, index: number, steps: readonly Step[]): Position {
   const listedBefore = steps.slice(0, index);
   const groupStart = step.lane === undefined
@@ -74,7 +77,10 @@ function duplicateId({ step, listedBefore }: Position): Violation {
   return { rule: "playbook", what: "an earlier step has the same id", unblock: "give each step its own id" };
 }
 
-/** A member that is registered but cannot start counts against the quorum. So its node is prepared first. */
+/**
+ * Objects if a member is registered before its node is prepared, because a registered member that cannot start counts
+ * against the quorum.
+ */
 function unpreparedJoin({ step: { effect }, finished }: Position): Violation {
   if (effect.does !== "registersLearner" && !votesByItself(effect)) return undefined;
   if (hasEffect(finished, "unfences", effect.node) || hasEffect(finished, "configures", effect.node)) {
@@ -87,7 +93,7 @@ function unpreparedJoin({ step: { effect }, finished }: Position): Violation {
   };
 }
 
-/** A voter that does not run yet counts against the quorum. */
+/** Objects if a member is promoted before it is started, because a voter that does not run counts against the quorum. */
 function earlyPromotion({ step: { effect }, pending }: Position): Violation {
   if (effect.does !== "promotes" || !hasJoin(pending, effect.node)) return undefined;
   return {
@@ -97,7 +103,7 @@ function earlyPromotion({ step: { effect }, pending }: Position): Violation {
   };
 }
 
-/** No member may be removed for a new node before that node has shown that it can start. */
+/** Objects if a member is removed before the new node has passed its preflight, which shows that it can start. */
 function latePreflight({ step, listedBefore }: Position): Violation {
   const node = preflightNodeOf(step.effect);
   if (node === undefined || !listedBefore.some(({ effect }) => changesMembership(effect))) return undefined;
@@ -108,7 +114,7 @@ function latePreflight({ step, listedBefore }: Position): Violation {
   };
 }
 
-/** Data is moved only after its process has stopped, and cannot start again. */
+/** Objects if data is moved before its node is fenced, so that the process has stopped and cannot start again. */
 function missingFence({ step: { effect }, finished }: Position): Violation {
   if (effect.does !== "setsAside" && effect.does !== "succeeds") return undefined;
   if (hasEffect(finished, "fences", effect.node)) return undefined;
@@ -119,10 +125,10 @@ function missingFence({ step: { effect }, finished }: Position): Violation {
   };
 }
 
-/** A leaving member keeps its data until it has been removed, because the quorum may still need it. */
+/** Objects if a leaving member's data is set aside before its removal, because the quorum may still need that data. */
 function earlySetAside({ step: { effect }, pending }: Position): Violation {
   if (effect.does !== "setsAside" || effect.rebuilds) return undefined;
-  // A node that joins again in this change has lost its data, and only the remains are set aside.
+  // A node that joins again in this change has already lost its data, so setting the leftovers aside early is safe.
   if (hasJoin(pending, effect.node)) return undefined;
   const isStillMember = pending.some(({ effect: later }) =>
     later.does === "removes" && later.member === effect.whose
@@ -135,7 +141,10 @@ function earlySetAside({ step: { effect }, pending }: Position): Violation {
   };
 }
 
-/** The playbook must list the snapshot first. `s18_snapshot.ts` may then postpone or reuse it. */
+/**
+ * Objects unless the playbook lists the snapshot before the membership change. `s18_snapshot.ts` may later postpone or
+ * reuse that snapshot.
+ */
 function missingSnapshot({ step, listedBefore, finished }: Position): Violation {
   if (!changesMembership(step.effect)) return undefined;
   const download = listedBefore.find(({ action }) => action.do === "fetch");

@@ -1,5 +1,6 @@
 /**
- * S16 for the config's `provision` command: it may do anything to its node, so that node must be fenced and have no vote in use.
+ * S16 for the config's `provision` command. The command may do anything to its node, so the node must be fenced, and
+ * must not have a working voter.
  *
  * @module
  */

@@ -13,12 +13,12 @@ import type { Refusal } from "../model/refusal.ts";
 import { quorate, type Remedy } from "../model/remedy.ts";
 import { PROVISION } from "../model/request.ts";
 
-/** Tries the failed changes again at once. */
+/** The remedy that retries the failed changes at once. */
 export const RETRY: Remedy = quorate("apply", "--retry");
 
 /** The delay after the quick tries are used up: 10, 20, 40, then 60 minutes. */
 function slowBackoffMs(kind: Case | undefined, triesOverLimit: number): number {
-  // This work can wait, and each try interrupts a healthy member. So it is tried once a day.
+  // Upgrades, downgrades and tasks can wait, and each try interrupts a healthy member. So they are tried once a day.
   if (kind === "upgrade" || kind === "downgrade" || kind === "task") return 86_400_000;
   return Math.min(600_000 * 2 ** triesOverLimit, 3_600_000);
 }
@@ -38,7 +38,7 @@ export function retryBackoff(
   if (failures === undefined) return undefined;
   const elapsedMs = wallMs - failures.lastMs;
   const { case: keyCase, subject, task } = namedBy(key);
-  // A join waits for its provisioning.
+  // Provisioning uses the back-off of a join, because a join depends on it.
   const kind = task === PROVISION ? "add" : keyCase;
   const delayMs = failures.count >= limit
     ? slowBackoffMs(kind, failures.count - limit)
@@ -61,7 +61,7 @@ export function retryBackoff(
   };
 }
 
-/** The error with which a change has failed last. The next try is due, but is not likely to succeed. */
+/** Reports the last error of a change whose next try is due. That try is likely to fail in the same way. */
 export function failedBefore({ attempts }: Memory, key: string): Refusal | undefined {
   const failures = attempts[key];
   return failures?.error === undefined ? undefined : failedJustNow(key, failures, 0);

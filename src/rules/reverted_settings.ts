@@ -1,6 +1,6 @@
 /**
- * Ends a fight with another tool over a setting (S8). Each round of it may restart the member twice, so Quorate does not write a
- * value again that has been reverted twice.
+ * Stops Quorate and another tool from overwriting each other's value of a setting forever (S8). Each round may restart
+ * the member twice, so Quorate stops writing a value that has been reverted twice.
  *
  * @module
  */
@@ -20,7 +20,7 @@ interface Difference {
   readonly found: string | undefined;
 }
 
-/** What differs on the node of a member. Undefined if its settings were not read. */
+/** The settings on a member's node that differ from the config. Undefined if its settings were not read. */
 export function differencesOn(
   judge: Pick<Service, "drift">,
   { node, member }: Pick<Change & { case: "repairConfig" }, "node" | "member">,

@@ -44,37 +44,46 @@ export interface RuleInput {
   /** The wall clock, in milliseconds since 1970. */
   readonly wallMs: number;
   readonly request?: Request | undefined;
-  /** Default: `recovery` for a recovery or a restore, and `loop` for any other change. */
+  /**
+   * The part of Quorate that makes the change. Defaults to `recovery` for a recovery or a restore, and to `loop`
+   * otherwise.
+   */
   readonly path?: ChangePath;
   /** Set if members with expired certificates are restarted at the same time. */
   readonly jointly?: JointRestart | undefined;
 }
 
-/** A rule applies on every path, unless it has one of these fields. */
+/** Limits a rule to some of the paths that make changes. Without either field, the rule applies on every path. */
 export interface RuleScope {
   readonly only?: readonly ChangePath[];
   readonly except?: readonly ChangePath[];
 }
 
-/** `cluster`: is this cluster really the service? `pause`: has the operator suspended its changes? */
+/**
+ * A rule about the whole service. `cluster`: is this cluster really the service? `pause`: has the operator suspended
+ * its changes?
+ */
 interface ServiceRule extends RuleScope {
   readonly about: "cluster" | "pause";
   readonly check: (input: RuleInput) => Objection | undefined;
 }
 
-/** `node`: can Quorate run commands on the node? `start`: can a member also be started there? */
+/** A rule about one node. `node`: can Quorate run commands on the node? `start`: can a member also be started there? */
 interface NodeRule {
   readonly about: "node" | "start";
   readonly check: (node: Pick<HostNode, "name">, facts: NodeFacts | undefined) => Refusal | undefined;
 }
 
-/** `change`: is the change safe? `policy`: may a safe change be made now? */
+/** A rule about one change. `change`: is the change safe? `policy`: may a safe change be made now? */
 export interface ChangeRule extends RuleScope {
   readonly about: "change" | "policy";
   readonly check: (input: RuleInput, change: Change) => Objection | undefined;
-  /** If this rule objects, the later ones are not asked, because their advice would not help. */
+  /** If this rule objects, the later rules are not evaluated, because their advice would not help. */
   readonly isFinal?: true;
-  /** An operator may pass its objections with `--accept`. `ruleKinds` must list this risk for the objection's `rule`. */
+  /**
+   * An operator may override this rule's objections with `--accept`. `ruleKinds` must list this risk for the
+   * objection's `rule`.
+   */
   readonly risk?: RiskName;
 }
 

@@ -27,7 +27,8 @@ import { removesLastAddress } from "./clients/s31_last_address.ts";
 import { usesPossibleCopy } from "./s03_possible_copy.ts";
 
 export const rules: Rule[] = [
-  // `recover` and `forget` resolve such doubts, and have their own proofs. Work on a host touches no data.
+  // `recover` and `forget` resolve doubts about the cluster's identity, and have their own proofs. Work on a host
+  // touches no data.
   { about: "cluster", check: unclearCluster, except: ["recovery", "forget", "hostWork"] },
   // For the loop, `endangersQuorum` includes S27, and permits the changes that discard diverged data.
   { about: "cluster", check: noAgreedData, only: ["backup"] },
@@ -36,7 +37,7 @@ export const rules: Rule[] = [
   { about: "start", check: full },
   { about: "start", check: (node, facts) => facts && heldByPerson(node, facts, "masked") },
 
-  // A read-only service gets its backups, and does not block the reboot of a host that it does not use.
+  // A read-only service still gets its backups, and does not block the reboot of a host that it does not use.
   { about: "change", check: ({ target }) => readOnly(target), isFinal: true, except: ["backup", "hostWork"] },
   { about: "change", check: afterUndeclaredEffect, isFinal: true, only: ["loop"] },
   { about: "change", check: discardsAfterRollback, isFinal: true, only: ["loop"] },
@@ -46,12 +47,12 @@ export const rules: Rule[] = [
   { about: "change", check: forbidsHostWork, only: ["hostWork"] },
   { about: "change", check: ({ judge }, change) => judge.refused?.(change) },
   { about: "change", check: pluginObjection },
-  // The other paths take no vote away, or have no quorum to keep.
+  // The other paths stop no voter, or run when there is no quorum to protect.
   { about: "change", check: endangersQuorum, only: ["loop", "expiredRestart"] },
-  // The prepared data of an interrupted recovery may itself have filled the disk.
+  // A recovery is exempt, because the prepared data of an interrupted recovery may itself have filled the disk.
   { about: "change", check: lacksRoom, except: ["recovery"] },
   { about: "change", check: revertedTwice },
-  // This rule refuses restarts beside an expired certificate, so it must not hold up their renewal.
+  // This rule refuses restarts while a certificate has expired, so it must not apply to the renewal of certificates.
   { about: "change", check: mightNotReturn, only: ["loop"] },
 
   { about: "policy", check: notAllowed, only: ["loop", "certificates"] },

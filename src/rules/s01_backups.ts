@@ -1,9 +1,9 @@
 /**
- * S1: backups prove that a service has existed. After all hosts and the management node were reinstalled, they are the only trace.
- * A bootstrap would then give the clients an empty cluster, so it needs an operator's confirmation. A place that cannot be listed
- * may have backups.
- *
- * The confirmation names the newest backup. So a command that was left in a script does not confirm the next total loss.
+ * S1: backups prove that a service has existed. After all hosts and the management node were reinstalled, they are the
+ * only trace. A bootstrap would then give the clients an empty cluster, so it needs an operator's confirmation. A
+ * backup location that cannot be listed counts as having backups.
+ *  The confirmation names the newest backup. So a command that was left in a script does not confirm the next total
+ * loss.
  *
  * @module
  */
@@ -13,14 +13,20 @@ import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 
-/** A bootstrap that has started a member has passed this rule, and is finished by any run. */
+/**
+ * Whether this change creates a new, empty cluster. A bootstrap that has already started a member has passed this rule,
+ * so any run may finish it.
+ */
 export const startsEmptyCluster = (change: Change, { state, nodes }: Observation): boolean =>
   change.case === "bootstrap" && state !== "held" &&
   Object.values(nodes).every((facts) =>
     typeof facts.intent === "string" || typeof facts.started === "string"
   );
 
-/** Why no empty cluster may be formed. `confirmed`: what the operator has typed. */
+/**
+ * Refuses to create an empty cluster while backups exist, unless `confirmed`, the text that the operator has typed,
+ * matches.
+ */
 export function bootstrapDespiteBackups(
   service: string,
   existing: ExistingBackups,

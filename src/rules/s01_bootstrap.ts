@@ -25,7 +25,7 @@ const bootstrapRefusal = <const R extends Reason>(
   unblock: string,
 ) => ({ rule: "S1", evidence, unblock, reason } as const);
 
-/** Every reason why this service must not be bootstrapped now; none means that it was proven never to have existed. */
+/** All reasons why this service must not be bootstrapped now. An empty list proves that the cluster has never existed. */
 export function bootstrapObjections(
   target: Target,
   seen: Observation,
@@ -76,7 +76,10 @@ export function bootstrapObjections(
   }];
 }
 
-/** If only the latches of a cluster are left, its members cannot be started. It can only be restored or forgotten. */
+/**
+ * Adds the advice for a cluster of which only the latches are left. Its members cannot be started, so it can only be
+ * restored or forgotten.
+ */
 function withAdviceForLostData(
   target: Target,
   seen: Observation,
@@ -98,7 +101,7 @@ function withAdviceForLostData(
   };
 }
 
-/** Why this host does not prove that the cluster is absent. */
+/** The signs on this host that the cluster exists, or the reason why the host cannot prove its absence. */
 function tracesOn(
   service: string,
   node: HostNode,
@@ -140,7 +143,8 @@ function tracesOn(
       `make the data directory readable, mount its disk, or name the same directory in the options and in the service's own settings on ${node.name}`,
     )];
   }
-  // Quorate marks a node before it starts the node in a bootstrap. Data beside both marks belongs to that bootstrap.
+  // Quorate writes the marks `intent` and `started` before it starts a node in a bootstrap. So if a node has both, its
+  // data belongs to that bootstrap.
   const isOwnBootstrap = facts.intent !== "none" && isStarted(facts);
   const hasData = facts.data.state === "present" || facts.data.state === "blank";
   if (facts.data.state === "damaged" || (hasData && !isOwnBootstrap)) return [holdsData(node.name, facts)];
@@ -207,8 +211,8 @@ export function unrelatedCluster(target: Target, seen: Observation): readonly Re
 }
 
 /**
- * Some of `names` have served a linearizable read, so they can be queried and have a quorum. But without a latch, and without their
- * cluster id and member list, nothing shows that their cluster is this service.
+ * The refusal if some of `names` have served a linearizable read, but no latch, cluster id or member list shows that
+ * their cluster is this service.
  */
 export function unidentifiedCluster(
   { service }: Target,
@@ -226,13 +230,13 @@ export function unidentifiedCluster(
     }. ` +
       "Otherwise correct the hosts under `nodes:`",
   );
-  // The usual way out of this reason is to stop the service, but this one may have clients.
+  // Replace the default precondition, which is to stop the service, because this cluster may have clients.
   return { ...refusal, preconditions: [{ kind: "serviceWorks", node }] };
 }
 
 /**
- * A voter that starts as `new` on an empty disk either forms a second cluster, or votes without its former log. So once a cluster
- * has latches, only a node with the intent of an unfinished bootstrap may start like that.
+ * Refuses to start a voter as `new` once the cluster has latches, unless its node has the intent of an unfinished
+ * bootstrap. On an empty disk, such a voter would form a second cluster, or vote without its former log.
  */
 export function newBesideLatched(seen: Observation, node: string): Refusal | undefined {
   const latched = Object.entries(seen.nodes).find(([, facts]) => typeof facts.latch !== "string");
@@ -248,7 +252,10 @@ export function newBesideLatched(seen: Observation, node: string): Refusal | und
 }
 
 interface Resumption {
-  /** A node that has never started starts as `new`. The others start on their own data. */
+  /**
+   * The nodes that the bootstrap may start. A node that has never started starts as `new`, and the others start on
+   * their own data.
+   */
   readonly startable: readonly HostNode[];
   readonly token: string | undefined;
   readonly refusals: readonly Refusal[];
@@ -261,7 +268,8 @@ interface Resumption {
  */
 export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   const desired = target.desired.map((node) => ({ node, facts: seen.nodes[node.name] }));
-  // An intent on a node that is not desired and has never started is left from an abandoned attempt.
+  // Ignore the intent on a node that is not desired and has never started, because it is left over from an abandoned
+  // attempt.
   const intents = target.nodes
     .filter((node) =>
       target.desired.some((wanted) => wanted.name === node.name) || isStarted(seen.nodes[node.name])
@@ -291,7 +299,8 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
     (facts.started === "none" || facts.data.state === "present")
   ).map(({ node }) => node);
   const { needed } = quorumOf(desired.length, 0);
-  // Data that only a logged error calls damaged may be intact. `tracesOn` refuses because of it, and advises a start.
+  // Do not count data as wiped if only a logged error suggests damage, because it may be intact. `tracesOn` refuses in
+  // that case, and advises a start.
   const wiped = desired.filter(({ node, facts }) => !startable.includes(node) && !facts?.data.suspected).map((
     { node },
   ) => node.name);
@@ -299,7 +308,8 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   const holders = desired.filter(({ facts }) => isStarted(facts) && facts?.data.state === "present").map((
     { node },
   ) => node.name);
-  // If members were removed since, fewer are enough than the intent says.
+  // Also offer to start the nodes that still have data. If members were removed since the bootstrap, the quorum is
+  // smaller than the intent says.
   const orStart = holders.length === 0
     ? ""
     : `. Otherwise delete nothing on any node, and start the service on ${holders.join(", ")}: ` +
@@ -314,7 +324,10 @@ export function resumeBootstrap(target: Target, seen: Observation): Resumption {
   ));
 }
 
-/** A bootstrap must finish with the members that it began with, because another member list gives another cluster id. */
+/**
+ * Refuses if the config's members have changed during an unfinished bootstrap, because another member list would give
+ * another cluster id.
+ */
 export function changedBootstrapMembers(target: Target, intent: Intent | undefined): Refusal | undefined {
   const wanted = target.desired.map(({ name }) => name).sort();
   const begun = (intent?.members ?? []).toSorted();

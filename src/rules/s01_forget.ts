@@ -12,7 +12,7 @@ import { eachOf, type Refusal } from "../model/refusal.ts";
 import { readOnly } from "./s23_paused.ts";
 
 interface Forgetting {
-  /** Nodes whose latch is of this cluster, in config order. */
+  /** The nodes that have a latch of this cluster, in config order. */
   readonly nodes: readonly string[];
   /** If there is any refusal, no latch is deleted. */
   readonly refusals: readonly Refusal[];

@@ -1,9 +1,8 @@
 /**
- * S3: identities must be proven. The cluster id and member id of the running service, of the data on disk, of the latch and
- * of the peer URL must agree. A member that is believed to be another one gets removed or wiped by mistake, and with
- * it the last copy of acknowledged data.
- *
- * Source: kubespray#11482 (a node's name taken for its identity).
+ * S3: identities must be proven. The cluster id and member id of the running service, of the data on disk, of the latch
+ * and of the peer URL must agree. If one member is mistaken for another, it may be removed or wiped, and it may have
+ * the last copy of acknowledged data.
+ *  Source: kubespray#11482 (a node's name taken for its identity).
  *
  * @module
  */
@@ -15,7 +14,7 @@ import type { Reason } from "../model/reason.ts";
 import type { Refusal } from "../model/refusal.ts";
 import type { Service } from "../playbook/contract/plugin.ts";
 
-/** Two clusters that both serve: changing either would be a guess. */
+/** Refuses if two different clusters serve, because choosing either one would be a guess. */
 export function twoClusters(
   trustedViews: readonly (readonly [string, ServiceView])[],
   nodes: readonly NodeFacts[] = [],
@@ -41,8 +40,9 @@ export function twoClusters(
 }
 
 /**
- * A member serves with the cluster's id, and has never heard of a member whose data or latch is on another node. etcd derives ids
- * from addresses, so a first node that starts on an empty disk gets its former ones. The other nodes would pass for removed.
+ * Refuses if a member serves with the cluster's id, but has never listed the other members whose data or latches are on
+ * other nodes. etcd derives ids from addresses, so a first node that starts on an empty disk gets its former ids. The
+ * other members would then look as if they had been removed.
  */
 export function sameIdsOtherData(
   trustedViews: readonly (readonly [string, ServiceView])[],
@@ -55,7 +55,7 @@ export function sameIdsOtherData(
     const holders = nodes.filter((facts) =>
       facts.node !== name && [facts.data.identity, facts.latch].some(isOtherMember)
     );
-    // The other nodes may be unreachable.
+    // Also use the voters in this node's own latch, because the other nodes may be unreachable.
     const latch = nodes.find((facts) => facts.node === name)?.latch;
     const latched =
       typeof latch === "object" && latch.clusterId === identity?.clusterId && latch.voters.length > 1
@@ -93,7 +93,10 @@ const unprovenRemoval = (node: string, others: readonly string[]): Refusal => ({
   reason: { kind: "unreadable", node, what: "data" },
 });
 
-/** One member id on two nodes: a copied data directory, an address that moved, or one machine that is listed twice. */
+/**
+ * The refusal if two nodes have the same member id. The cause is a copied data directory, an address that has moved, or
+ * one machine that is listed twice.
+ */
 export const twoNodesOneMember = (member: RecordedMember, nodes: readonly string[]): Refusal => ({
   rule: "S3",
   evidence: `member ${member.id}` +
@@ -137,7 +140,10 @@ export function selfContradiction(facts: NodeFacts): readonly Refusal[] {
 const isSameIdentity = (first: Identity, second: Identity): boolean =>
   first.clusterId === second.clusterId && first.memberId === second.memberId;
 
-/** Each source is a description, such as "the latch", followed by the identity that it has. */
+/**
+ * The refusal if two sources on one node name different identities. Each source is given as a description, such as "the
+ * latch", followed by its identity.
+ */
 function twoIdentities(
   node: string,
   firstSource: string,
@@ -202,7 +208,8 @@ export function foreignData(
   const latchAdvice = dataOrLatch(node, nodes, former);
   const nodesWith = (id: string): string =>
     [...new Set(traces.filter((trace) => trace.cluster === id).map((trace) => trace.node))].join(", ");
-  // A stray cluster of one member serves while the real one has no quorum. So does a member that was restored by hand.
+  // The serving cluster may not be the real one. A stray cluster of one member, or a member that was restored by hand,
+  // can serve while the real cluster has no quorum.
   const isInDoubt = own !== undefined && traces.some((trace) => trace.cluster === own) &&
     likeliestCluster(nodes, [cluster, own]) !== own;
   if (latchAdvice === undefined && isInDoubt) {
@@ -227,7 +234,10 @@ export function foreignData(
   }];
 }
 
-/** Data with another cluster id that has never been part of any cluster. `unjoined`: all nodes with such data. */
+/**
+ * The refusal for data that has another cluster id, but has never been part of any cluster. `unjoined` lists all nodes
+ * with such data.
+ */
 function unjoinedData(
   reason: Reason & { readonly kind: "foreignData" },
   unjoined: readonly string[],
@@ -239,7 +249,8 @@ function unjoinedData(
   const discardOn = (names: readonly string[]): string =>
     `unless another service needs that data, ${movingDataAside(names.join(", "))}`;
   if (voters.includes(node)) {
-    // Without a latch, nothing proves to `apply` that a member's empty directory is on the right disk.
+    // The advice needs `quorate rebuild`, because without a latch `apply` cannot know that a member's empty directory
+    // is on the right disk.
     const rebuild = `quorate rebuild ${service} ${node}`;
     const unblock = `${findCause(node)}, and remove it. Then, ${discardOn([node])}, and run \`${rebuild}\``;
     return { rule: "S3", evidence, unblock, reason };
@@ -252,7 +263,7 @@ function unjoinedData(
   };
 }
 
-/** The node has the ids of a member, but nothing to serve, and no latch says that it ever had. */
+/** Whether the node has the ids of a member that has never joined a cluster, and no latch says otherwise. */
 const isUnjoined = (facts: NodeFacts): boolean =>
   facts.latch === "none" && (facts.view?.neverJoined === true || facts.data.state === "blank");
 
@@ -269,7 +280,7 @@ function conflictingIds({ reason }: Refusal): readonly (string | undefined)[] {
   return reason?.kind === "twoClusters" ? reason.clusters : [];
 }
 
-/** The clusters of a node's data and of its latch, if they differ and neither was given up. */
+/** The cluster ids of a node's data and of its latch, if they differ and a recovery has replaced neither. */
 function dataAndLatchIds({ view, data, latch }: NodeFacts, former: ReadonlySet<string>) {
   const identity = view?.identity ?? data.identity;
   if (typeof identity === "string" || typeof latch === "string") return undefined;

@@ -1,9 +1,8 @@
 /**
- * S3: members that follow different leaders are different clusters until proven otherwise. An equal cluster id proves nothing: it
- * is copied with the data, and a ZooKeeper ensemble that others built has none.
- *
- * One check may also span an election. But a member that has served a linearizable read after an election knows the new leader. So
- * two leaders that stay the same through three checks in a row do not belong to one cluster.
+ * S3: members that follow different leaders are different clusters until proven otherwise. An equal cluster id proves
+ * nothing: it is copied with the data, and a ZooKeeper ensemble that Quorate did not create has none.
+ *  One check may also span an election. But a member that has served a linearizable read after an election knows the
+ * new leader. So two leaders that stay the same through three checks in a row do not belong to one cluster.
  *
  * @module
  */
@@ -11,7 +10,10 @@ import { movingDataAside } from "../model/manual_work.ts";
 import type { ServiceView } from "../model/node.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** A member may report its leader before it serves the read. So only the third check is certain to show an election. */
+/**
+ * How many checks must show the same two leaders. A member may report its leader before it serves the read, so only the
+ * third check is certain to reflect an election.
+ */
 export const LEADER_CHECKS = 3;
 
 type TrustedViews = readonly (readonly [node: string, view: ServiceView])[];

@@ -22,7 +22,8 @@ export function namesake(target: Target, seen: Observation): readonly Refusal[] 
     return [];
   });
   const [first] = mismatches;
-  // If any node has data in the configured directory, the service is this one, and only a disk has moved.
+  // If any node has data in the configured directory, the latches belong to this service, and its data has only been
+  // moved.
   const hasOwnData = target.desired.some(({ name }) => typeof seen.nodes[name]?.data.identity === "object");
   if (first === undefined || hasOwnData) return [];
   return [{

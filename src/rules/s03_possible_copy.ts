@@ -85,7 +85,8 @@ export function usesPossibleCopy({ seen }: RuleInput, change: Change): Refusal |
       return refusalOn(change.node);
     case "rebuild":
     case "repairWiped":
-      // These changes count the member as down, and some services give its id to the node again.
+      // These changes treat the member as down, and some services give the node the same id again. So refuse them while
+      // the original still answers.
       return seen.nodes[change.node.name]?.possibleCopy?.original === "answers"
         ? refusalOn(change.node)
         : undefined;
@@ -94,7 +95,7 @@ export function usesPossibleCopy({ seen }: RuleInput, change: Change): Refusal |
   }
 }
 
-/** The same for one step of any playbook. */
+/** Forbids a single step, of any playbook, that would start data which may be a copy. */
 export function startsPossibleCopy(seen: Observation, effect: Effect): Refusal | undefined {
   if (effect.does === "updatesPeerUrl") {
     return mayBeCopy(seen, seen.nodes[memberById(seen, effect.member)?.node ?? ""]);
@@ -104,14 +105,15 @@ export function startsPossibleCopy(seen: Observation, effect: Effect): Refusal |
 }
 
 /**
- * A copy that runs can connect to the original's cluster, and report that cluster's quorum. Its report must not permit a change of
- * that cluster. Behind NAT, a member's own machine may answer at the recorded address, so it stays a member.
+ * Whether this node runs a copy of a member. Such a copy can connect to the original's cluster and report that
+ * cluster's quorum, so its report must not permit any change. A member on its own machine is no copy, even if it
+ * answers at the recorded address through NAT.
  */
 export const isRunningCopy = ({ possibleCopy, view }: NodeFacts): boolean =>
   possibleCopy !== undefined && view?.identity !== undefined &&
   (possibleCopy.machine === "other" || possibleCopy.original === "silent");
 
-/** The conflicts of copies that run beside their originals, or that are the only nodes which serve. */
+/** The conflicts for copies that run at the same time as their originals, or that are the only nodes which serve. */
 export function runningCopies(nodes: readonly NodeFacts[]): readonly Refusal[] {
   const serving = nodes.filter(({ view }) => serves(view));
   const onlyCopiesServe = serving.every(({ possibleCopy }) => possibleCopy !== undefined);
@@ -125,7 +127,8 @@ export function runningCopies(nodes: readonly NodeFacts[]): readonly Refusal[] {
       evidence: `${copyText(node, possibleCopy)}. It runs with that member's id`,
       reason: { kind: "possibleCopy", node, member: possibleCopy.memberId },
     } as const;
-    // The recorded address may lead to this very process, and to stop all such members would end the quorum.
+    // The recorded address may lead to this same process, as with NAT. Do not simply advise a stop, because stopping
+    // all such members would lose the quorum.
     if (possibleCopy.machine !== "other" && possibleCopy.original !== "silent") {
       return [{
         ...problem,

@@ -16,7 +16,10 @@ import type { Unproven } from "../model/proof.ts";
 import type { Tri } from "../model/tri.ts";
 import { diskFault } from "./node_fit.ts";
 
-/** Judges one member by its own node where that could be asked, otherwise by its peers' answer. `answer` is undefined until they are asked. */
+/**
+ * Decides the health of one member: from its own node if that could be checked, and otherwise from its peers' answer.
+ * `answer` is undefined until the peers are asked.
+ */
 export function healthOf(
   member: RecordedMember,
   facts: NodeFacts | undefined,
@@ -32,24 +35,30 @@ export function healthOf(
   }
   // A missing process proves something only on the member's own node. A matching address does not identify that node.
   if (facts?.reached === true && facts.process === "no" && isItsNode(member, facts)) return "unhealthy";
-  // Between two crashes, a process may follow the leader for a moment. Its peers would vouch for it.
+  // A member in a crash loop is unhealthy, although it may follow the leader for a moment, and its peers would then
+  // report it as healthy.
   if (facts?.activity?.crashLoop !== undefined && isItsNode(member, facts)) return "unhealthy";
   // A server that does not serve may not report its id. If its peers cannot tell either, its failed read decides.
   const failsWithoutId = view?.linearizable === "no" && view.identity === undefined;
   if (answer === "unknown" && failsWithoutId && facts && isItsNode(member, facts)) return "unhealthy";
-  // The peers are asked with the same config and credentials, so their failure is no second piece of evidence.
+  // The peers are queried with the same config and credentials that failed on this node, so their failure is not
+  // independent evidence.
   if (peers === "no" && view?.toQuery !== undefined && view.leaderless !== "yes") return "unknown";
   return asHealth(peers);
 }
 
-/** Why a voter that answers does not count. Its disk comes first: while that is full, no restart helps. */
+/**
+ * Why a voter that answers still does not count. A fault of its disk is reported first, because no restart helps while
+ * the disk is full.
+ */
 export function writeFaultOf(
   member: RecordedMember,
   facts: NodeFacts | undefined,
   views: readonly ServiceView[],
 ): WriteFault | undefined {
   if (member.role !== "voter") return undefined;
-  // A member on a full disk may fail its own node's query, and answer its peers a moment later.
+  // Use the node's disk facts even if its member did not report an id. A member on a full disk may fail that query, and
+  // answer its peers a moment later.
   const isOwn = facts !== undefined && (facts.view?.identity?.memberId ?? member.id) === member.id;
   const ownFault = isOwn ? faultOnOwnNode(member, facts) : undefined;
   return ownFault ?? views.find((view) => view.writeFaults?.[member.id])?.writeFaults?.[member.id];
@@ -64,8 +73,8 @@ function faultOnOwnNode({ id }: RecordedMember, facts: NodeFacts): WriteFault | 
 const STORES_NOTHING: WriteFault = { why: "it answers clients, but stores no write" };
 
 /**
- * What a healthy voter has not proven on its own node; undefined if it counts. The other members see only that it answers. The check
- * itself makes a write, so an idle cluster gives the proof too.
+ * The evidence that a healthy voter still lacks from its own node. Undefined if it counts for the margin. Its peers see
+ * only that it answers. The check makes a write of its own, so the proof also works in an idle cluster.
  */
 export function unprovenOf(
   member: RecordedMember,
@@ -75,7 +84,8 @@ export function unprovenOf(
   if (facts?.reached !== true) {
     return { lacks: "check", why: facts?.trouble?.detail ?? "its node was not checked" };
   }
-  // Open files stay writable, as after a recursive `chown`. An election needs a new file in ZooKeeper and in Kafka.
+  // Open files stay writable after a recursive `chown`, so the member still serves. But in ZooKeeper and Kafka, an
+  // election has to create a new file.
   if (facts.unwritable !== undefined) {
     return { lacks: "newFile", why: `cannot write its data in ${facts.unwritable}` };
   }
@@ -87,14 +97,20 @@ export function unprovenOf(
   return { lacks: "write", why };
 }
 
-/** A member that was only checked a moment before the leader is checked again (src/engine/facts/refresh.ts). */
+/**
+ * Marks a member as unproven if it is behind the leader. If it only seems to lag because it was checked a moment before
+ * the leader, src/engine/facts/refresh.ts checks it again.
+ */
 function lagOf({ storageProof, index }: ServiceView, leader: ServiceView | undefined): Unproven | undefined {
   if (storageProof !== "index" || index === undefined || leader?.index === undefined) return undefined;
   if (index >= leader.index) return undefined;
   return { lacks: "write", why: `it stays behind the leader, at index ${index} of ${leader.index}` };
 }
 
-/** The node's data or latch has the member's id. A member that has never started has only its address. */
+/**
+ * Whether this is the member's own node: its data or latch has the member's id. A member that has never started can be
+ * matched only by its address.
+ */
 const isItsNode = (member: RecordedMember, facts: NodeFacts): boolean =>
   [facts.data.identity, facts.latch].some((identity) =>
     typeof identity !== "string" && identity.memberId === member.id
@@ -112,5 +128,5 @@ function showsStoredWrite({ id }: RecordedMember, view: ServiceView): boolean {
   return view.identity !== undefined || view.linearizable === "yes";
 }
 
-/** S4: a member of unknown health is not dead. */
+/** Whether the member is proven to be down. A member of unknown health does not count as dead (S4). */
 export const isDead = (member: Member): boolean => member.health === "unhealthy";

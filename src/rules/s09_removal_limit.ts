@@ -12,7 +12,10 @@ import type { Refusal } from "../model/refusal.ts";
 
 export const removalCap = (votersAtStart: number): number => Math.max(1, Math.floor((votersAtStart - 1) / 2));
 
-/** The removals of an earlier run, while their window lasts. A clock that was set back ends the window. */
+/**
+ * The removals of an earlier run, while they still count under `policy.removalWindow`. They stop counting if the clock
+ * was set back.
+ */
 export function inWindow({ removals }: Memory, policy: Policy, wallMs: number): Memory["removals"] {
   const ageMs = wallMs - (removals?.sinceMs ?? -Infinity);
   return ageMs >= 0 && ageMs < (policy.removalWindowMs ?? 0) ? removals : undefined;

@@ -24,7 +24,8 @@ function stoppedBy(change: Change): HostNode | undefined {
     case "downgrade":
       return change.node;
     case "task":
-      // An operator may take out a member that no longer counts, for example to replace its full disk.
+      // Skip the preflight if an operator stops a member that is already unhealthy, for example to replace its full
+      // disk.
       if (change.requested?.do === "stop" && change.member.health === "unhealthy") return undefined;
       return change.disturbs ? change.node : undefined;
     case "repairCrashed":
@@ -65,7 +66,7 @@ export function restartPreflightRefusal(
   });
   const fullDisk = full(node, seen.nodes[node.name]);
   if (fullDisk !== undefined) return fullDisk;
-  // No risk may be accepted for a change of the version.
+  // An upgrade or downgrade cannot be forced with `--accept`.
   if (isVersionChange) return expired[0];
   const about = { name: "noRejoin", step: "stop", of: node.name } as const;
   return expired.flatMap((refusal) => unlessAccepted(seen, refusal, about) ?? [])[0];

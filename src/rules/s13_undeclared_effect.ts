@@ -37,7 +37,10 @@ export function undeclaredChanges(
   return [...new Set(changed), ...added];
 }
 
-/** A wrong removal may have ended the quorum. Then the lists of the single members count, if they were complete before. */
+/**
+ * The member lists to compare after a step. A wrong removal may have lost the quorum. In that case each member's own
+ * list is used, if it was complete before the step.
+ */
 function listsAfter(before: Observation, after: Observation): readonly (readonly RecordedMember[])[] {
   if (after.state === "held") return after.clusterId === before.clusterId ? [after.members] : [];
   return voters(before).flatMap(({ node = "" }) => {
@@ -53,7 +56,8 @@ function listsAfter(before: Observation, after: Observation): readonly (readonly
 function changeOf(voter: Member, list: readonly RecordedMember[], effect: Effect): string | undefined {
   const isAtSameUrl = ({ peerUrls }: RecordedMember): boolean =>
     peerUrls.some((url) => voter.peerUrls.includes(url));
-  // With a static member list, a part of the id may be known only while the member answers.
+  // Fall back to the peer URL, because with a static member list, part of the id may be known only while the member
+  // answers.
   const now = list.find(({ id }) => id === voter.id) ?? list.find(isAtSameUrl);
   if (now === undefined) return `${nameOf(voter)} left the member list`;
   if (now.role !== "voter") return `${nameOf(voter)} lost its vote`;
@@ -61,7 +65,10 @@ function changeOf(voter: Member, list: readonly RecordedMember[], effect: Effect
   return `${nameOf(voter)} got the address ${now.peerUrls.join(", ")}`;
 }
 
-/** In a service without learners, a started member may become a voter at any time, so only these two effects are compared. */
+/**
+ * The voters that the step has added without declaring it. Only `promotes` and `registersLearner` are checked, because
+ * in a service without learners a started member may become a voter at any time.
+ */
 function newVoters(before: Observation, after: Observation, effect: Effect): readonly Member[] {
   if (after.state !== "held" || (effect.does !== "promotes" && effect.does !== "registersLearner")) return [];
   const promoted = effect.does === "promotes" ? memberOn(before, effect.node)?.id : undefined;
@@ -69,8 +76,8 @@ function newVoters(before: Observation, after: Observation, effect: Effect): rea
 }
 
 /**
- * Names the member on the node of a command, if it was stopped although no step of the change acts on its process. After a
- * crash, a systemd unit is `failed` or `activating`.
+ * Reports the member on the command's node if it was stopped, although no step of the change acts on its process. A
+ * crash is not reported, because it leaves a systemd unit `failed` or `activating`.
  */
 export function undeclaredStop(
   before: Observation,
@@ -108,7 +115,10 @@ export function undeclaredEffect({ seen, memory: { undeclared }, request }: Situ
   };
 }
 
-/** Refuses most changes, because they may use the same faulty command, or set aside the data of a wrongly removed member. */
+/**
+ * Refuses most changes after an undeclared effect, because they may use the same faulty command, or set aside the data
+ * of a wrongly removed member.
+ */
 export function afterUndeclaredEffect(situation: Situation, change: Change): Refusal | undefined {
   const refusal = undeclaredEffect(situation);
   const { memory, request } = situation;
@@ -116,10 +126,13 @@ export function afterUndeclaredEffect(situation: Situation, change: Change): Ref
   return mayContinue(change, request) ? undefined : refusal;
 }
 
-/** Starts, backups, the fence of a second cluster, and an operator's own requests stay possible. */
+/**
+ * Whether a change is still allowed after an undeclared effect. Starts, backups, the fence of a second cluster, and an
+ * operator's own requests are.
+ */
 function mayContinue(change: Change, request: Request | undefined): boolean {
   if (change.case === "restart" || change.case === "repairCrashed") return true;
-  // A second cluster takes writes that are lost later.
+  // Fencing a second cluster cannot wait, because it accepts writes that are lost later.
   if (change.case === "retire") return change.impostor !== undefined;
   if (change.case !== "task") return false;
   if (change.task === EXPIRY_TASK || change.task === "backup") return true;

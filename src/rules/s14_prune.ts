@@ -37,7 +37,7 @@ export function forbidsPrune(seen: Observation, node: string, paths: readonly st
   const aside = seen.nodes[node]?.aside ?? [];
   for (const path of paths) {
     const directory = aside.find((other) => other.path === path);
-    if (directory === undefined) continue; // It has already been deleted.
+    if (directory === undefined) continue; // The directory has already been deleted.
     if (newerThan(directory, aside.filter((other) => !paths.includes(other.path))).length === 0) {
       return refuse(`${path} on ${node} is that node's newest data of cluster ${directory.clusterId}`, path);
     }

@@ -12,18 +12,19 @@ import { pointOf } from "../node/mount_proof.ts";
 export function originalOf(seen: Observation, node: string): Member | undefined {
   const clone = seen.nodes[node];
   if (seen.state !== "held" || seen.divergence !== undefined) return undefined;
-  // A clone that runs may be casting a vote on which the quorum depends.
+  // A running clone may be casting a vote on which the quorum depends.
   if (clone?.process !== "no" || memberOn(seen, node) !== undefined) return undefined;
-  // Quorate never sets the topics of a broker aside.
+  // The process has another role, such as a Kafka broker, and Quorate never sets a broker's topics aside.
   if (clone.sharesProcess) return undefined;
 
   const { latch, data: { state, identity } } = clone;
   if (state !== "present" || typeof identity !== "object" || identity.clusterId !== seen.clusterId) {
     return undefined;
   }
-  // Without the latch, an operator has copied only the data, perhaps to move the member by hand.
+  // If the latch was not cloned too, an operator has copied only the data, perhaps to move the member by hand.
   if (typeof latch !== "object" || latch.clusterId !== seen.clusterId) return undefined;
-  // An installer may have written the clone's own id beside the data, as ZooKeeper's myid.
+  // The data's member id may differ from the latch, because an installer may have written the clone's own id, as in
+  // ZooKeeper's myid. It must not be the id of another member.
   const isOfOtherMember = identity.memberId !== latch.memberId &&
     memberById(seen, identity.memberId) !== undefined;
   if (isOfOtherMember) return undefined;
@@ -35,7 +36,10 @@ export function originalOf(seen: Observation, node: string): Member | undefined 
   return hasOwnStorage(clone, original) ? member : undefined;
 }
 
-/** Two nodes may be one machine, or may mount the same shared disk. The rename would then hit the original's data. */
+/**
+ * Whether the clone's storage is separate from the original's. If the two nodes are one machine, or mount the same
+ * shared disk, the rename would affect the original's data.
+ */
 function hasOwnStorage({ machine }: NodeFacts, original: NodeFacts): boolean {
   if (machine?.id === undefined || original.machine?.id === undefined) return false;
   return machine.id !== original.machine.id && machine.disks.every(({ mount }) => pointOf(mount) === "/");

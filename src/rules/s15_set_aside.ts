@@ -63,7 +63,8 @@ export function forbidsSetAside(seen: Observation, node: string): Refusal | unde
     return undefined;
   }
   if (originalOf(seen, node) !== undefined) return undefined;
-  // An id that is a name may be in use again in the cluster that has replaced this one.
+  // Data of a replaced cluster may be set aside even if its member id is in use: an id that is a name can be reused in
+  // the new cluster.
   if (wasReplaced && seen.state === "held" && clusterId !== seen.clusterId) return undefined;
   if (seen.members.some((member) => member.id === memberId)) {
     const stays = refuse(
@@ -95,7 +96,7 @@ export function forbidsRebuild(seen: Observation, node: string, member: string):
   const facts = seen.nodes[node];
   const { state, identity, unreadable } = facts?.data ?? {};
   if (facts?.process !== "no" || (state === "unknown" && !unreadable)) return forbidsSetAside(seen, node);
-  // During an election the cluster's id is unknown.
+  // Compare the cluster ids only while the quorum is held, because the cluster's id is unknown during an election.
   const isForeign = typeof identity === "object" && seen.state === "held" &&
     identity.clusterId !== seen.clusterId;
   if (typeof identity === "object" && (identity.memberId !== member || isForeign)) {

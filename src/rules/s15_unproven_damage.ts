@@ -8,7 +8,7 @@ import type { Refusal } from "../model/refusal.ts";
 import { quorate } from "../model/remedy.ts";
 import { RETRY } from "./retry_backoff.ts";
 
-/** `finding`: why the tests have not allowed the rebuild. */
+/** The refusal to rebuild a member automatically. `finding` says why the tests have not confirmed the damage. */
 export const dataStays = (service: string, node: string, finding: string, error?: string): Refusal => ({
   rule: "S15",
   evidence: `${node} fails with an error that suggests damaged ` +

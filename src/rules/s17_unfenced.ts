@@ -21,7 +21,10 @@ export function cannotFence(member: Member, removeUnfenced: boolean): Refusal | 
   };
 }
 
-/** The same for a member whose host this manager remembers. `why`: a sentence from `src/classify/replaced_line.ts`. */
+/**
+ * Refuses to remove a member whose host was deleted from the config, if that edit does not count as a replacement.
+ * `why` is a sentence from `src/classify/replaced_line.ts`.
+ */
 export const notReplaced = (member: Member, why: string): Refusal => ({
   rule: "S17",
   evidence: `the config no longer has the host of member ${member.id} (${member.name}, ` +

@@ -15,7 +15,7 @@ import type { HostNode } from "../model/node.ts";
 import type { Memory, Observation } from "../model/observation.ts";
 import type { Step } from "../playbook/dsl/step.ts";
 
-/** An older snapshot is not reused. */
+/** A snapshot older than this is not reused. */
 const RECENT_MS = 3_600_000;
 
 /** The two steps that take and download the snapshot; none if the playbook does that in another way. */
@@ -24,11 +24,12 @@ export function snapshotStepsIn(steps: readonly Step[]): readonly Step[] {
   const pair = index < 0 ? [] : steps.slice(index, index + 2);
   const isStandard = pair[1]?.id === "fetch-snapshot" && pair[1].action.do === "fetch" &&
     pair.every(({ effect }) => effect.does === "nothing");
-  // An operator's steps may rely on the snapshot, for example to copy it to another site before a member is removed.
+  // Leave the snapshot in place if custom steps follow it. They may rely on it, for example to copy it to another site
+  // before a member is removed.
   return isStandard && !steps.slice(Math.max(0, index - 1)).some(({ custom }) => custom) ? pair : [];
 }
 
-/** The steps in the order in which they run. Pure. */
+/** Returns the steps in the order in which they run, with the snapshot moved to the end if that is allowed. Pure. */
 export function inRunOrder(steps: readonly Step[], change: Change, seen: Observation): readonly Step[] {
   const snapshot = snapshotStepsIn(steps);
   const wiped = change.case === "repairWiped" ? change.member.id : undefined;
@@ -39,7 +40,7 @@ export function inRunOrder(steps: readonly Step[], change: Change, seen: Observa
   return postponed(steps, snapshot);
 }
 
-/** The same for the changes that follow a `recover` or `restore` in its run. */
+/** Like `inRunOrder`, for the changes that follow a `recover` or `restore` in the same run. */
 export function inOrderAfterRecovery(
   steps: readonly Step[],
   change: Change,
@@ -61,21 +62,24 @@ export function inOrderAfterRecovery(
     : postponed(steps, snapshot);
 }
 
-/** The hook `afterChange` stays last, so that its failure cannot prevent the snapshot. */
+/**
+ * Moves the snapshot to the end. The hook `afterChange` still comes last, so that its failure cannot prevent the
+ * snapshot.
+ */
 const postponed = (steps: readonly Step[], snapshot: readonly Step[]): readonly Step[] => [
   ...steps.filter((step) => !snapshot.includes(step) && step.hook?.hook !== "afterChange"),
   ...snapshot.map(({ lane: _, ...step }) => step),
   ...steps.filter((step) => step.hook?.hook === "afterChange"),
 ];
 
-/** Without these steps, the lanes before and after them would run in parallel. */
+/** Whether the snapshot steps separate two groups of lanes, which would run in parallel if the snapshot were moved. */
 function separatesLanes(steps: readonly Step[], snapshot: readonly Step[]): boolean {
   const index = steps.findIndex((step) => snapshot.includes(step));
   return snapshot.some((step) => step.lane === undefined) && steps[index - 1]?.lane !== undefined &&
     steps[index + 2]?.lane !== undefined;
 }
 
-/** Whether a snapshot of `takenMs` can serve as the snapshot of this change. Times are of the wall clock. */
+/** Whether a snapshot that was taken at `takenMs` can be reused for this change. Both times are wall-clock times. */
 export function isReusable(takenMs: number, change: Change, memory: Memory, wallMs: number): boolean {
   const down = change.case === "replace" && change.dead ? memory.down?.[change.member.node ?? ""] : undefined;
   return takenMs >= (down?.sinceMs ?? Infinity) && takenMs <= wallMs && wallMs - takenMs <= RECENT_MS;

@@ -16,7 +16,10 @@ import type { RuleInput } from "./rule.ts";
 
 type Situation = Pick<RuleInput, "target" | "seen" | "memory" | "path">;
 
-/** A change is permitted if all kinds of one of these lists are. The first list is the one to recommend. */
+/**
+ * Alternative sets of kinds of work. A change is permitted if the policy allows every kind in one set. The first set is
+ * the one to recommend.
+ */
 type Alternatives = readonly (readonly WorkKind[])[];
 const ALWAYS_ALLOWED: Alternatives = [[]];
 
@@ -38,7 +41,10 @@ export function notAllowed(situation: Situation, change: Change): Refusal | unde
   return withheld(target, kinds, `run the task ${title}`);
 }
 
-/** The refusal of work that needs these kinds. `args`: the command that approves it, if that is not `apply`. */
+/**
+ * The refusal of work that needs these kinds in `policy.allow`. `args` is the command that approves the work, if that
+ * is not `apply`.
+ */
 function withheld(
   { service, policy }: Target,
   kinds: readonly WorkKind[],
@@ -96,12 +102,13 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
       ];
     case "retire":
     case "prune":
-      // A second cluster takes writes that are lost later, so any permission covers its fence.
+      // A second cluster accepts writes that are lost later, so any entry in `policy.allow` permits fencing it.
       if (change.case === "retire" && change.impostor) return anyOf("rejoin", ...workKinds);
-      // Both finish what a removal began.
+      // `retire` and `prune` both finish what a removal began.
       return anyOf("remove", "rejoin", "spare");
     case "repairConfig":
-      // Latches restart nothing, and no wiped member is repaired without them.
+      // Any entry in `policy.allow` permits writing a latch: it restarts nothing, and a wiped member cannot be repaired
+      // without it.
       return change.latchOnly ? anyOf("settings", ...workKinds) : anyOf("settings");
     case "upgrade":
     case "downgrade":
@@ -118,7 +125,7 @@ function kindsOf({ target, seen, memory }: Situation, change: Change): Alternati
 function kindsOfTask({ task, requested }: Changes["task"]): Alternatives {
   if (requested?.do === "provision") return anyOf("provision");
   if (requested?.do === "rename") return anyOf("add", "rejoin");
-  // Whatever has permitted the guard also permits its removal.
+  // Any entry in `policy.allow` that permits installing the start guard also permits removing it.
   if (requested?.do === "unguard") return anyOf("settings", ...workKinds);
   if (task === EXPIRY_TASK) return anyOf("restart", "reboot");
   // An operator's request approves everything, so only the stop before an unattended reboot gets here without approval.

@@ -10,7 +10,7 @@ import { CHANGING_MEMBERS } from "../model/manual_work.ts";
 import type { Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** A read-only service counts as paused. */
+/** The refusal while the service is paused. A read-only service counts as paused. */
 export function paused(target: Target): Refusal | undefined {
   if (target.policy.readOnly !== undefined) return readOnly(target);
   if (!target.policy.paused) return undefined;
@@ -23,7 +23,7 @@ export function paused(target: Target): Refusal | undefined {
   };
 }
 
-/** Unlike a pause, it also refuses an operator's requests and a recovery. */
+/** The refusal for a read-only service. Unlike a pause, it also applies to an operator's requests and to a recovery. */
 export const readOnly = ({ service, policy }: Target): Refusal | undefined =>
   policy.readOnly === undefined ? undefined : {
     rule: "S23",
@@ -57,7 +57,10 @@ export function pausedBefore(
   };
 }
 
-/** Without `pause:` a run goes on to the version of the config, past further points of no return. */
+/**
+ * The advice to set `version:` to an intermediate version. Once `pause:` is removed, a run would otherwise continue to
+ * the config's version, through further irreversible upgrades.
+ */
 function pinVersionAdvice(to: string, version: string): string {
   const minorVersion = to.split(".").slice(0, 2).join(".");
   return `${version}.`.startsWith(`${minorVersion}.`) ? "" : `set \`version:\` to "${minorVersion}" and `;

@@ -22,13 +22,16 @@ function reportsNoLeader(view: ServiceView | undefined): boolean {
 }
 
 /**
- * The supervisor has just restarted the process repeatedly, and it gives no answer at all. One that rejects Quorate's query may serve
- * its clients between two crashes.
+ * Whether the supervisor keeps restarting the process, and the process gives no answer at all. A process that rejects
+ * Quorate's query does not count, because it may serve its clients between two crashes.
  */
 const onlyCrashes = (facts: NodeFacts): boolean =>
   facts.activity?.crashLoop !== undefined && !reportsLeader(facts) && facts.view?.toQuery === undefined;
 
-/** The service runs on this node, or may, and has not reported that it has no leader. A package's unused default is no member. */
+/**
+ * Whether the service runs or may run on this node, and has not reported that it has no leader. The unused default
+ * instance of a package does not count.
+ */
 export function isUnqueried(facts: NodeFacts): boolean {
   const { reached, process, view, data, unit } = facts;
   if (!reached || view?.pristine === "yes" || data.state === "pristine" || onlyCrashes(facts)) return false;
@@ -38,28 +41,29 @@ export function isUnqueried(facts: NodeFacts): boolean {
   return !reportsNoLeader(view);
 }
 
-/** A signal has stopped the process. A tracer does that too, but then the member still answers. */
+/** Whether a signal has suspended the process. A tracer also suspends it, but then the member still answers. */
 export const isFrozen = ({ activity, view }: NodeFacts): boolean =>
   activity?.stopped === true && view?.local !== "yes";
 
-/** The member says that it has no leader, or it has not yet reported to its supervisor that it is ready. */
+/** Whether the member reports that it has no leader, or has not yet told its supervisor that it is ready. */
 const awaitsLeader = (facts: NodeFacts): boolean =>
   reportsNoLeader(facts.view) ||
   (isStarting(facts) && facts.view?.local !== "yes" && facts.view?.leaderless !== "no");
 
-/** The member on this reachable node may be serving clients now. */
+/** Whether the member on this reachable node may be serving clients now. */
 const mayServe = (facts: NodeFacts): boolean =>
   isUnqueried(facts) && !isFrozen(facts) && !awaitsLeader(facts);
 
-/** The host gives no sign of life. One that rejects the login, or whose check is late, is up. */
+/** Whether the host gives no sign of life. A host that rejects the login, or whose check is merely late, is up. */
 const isSilent = (facts: NodeFacts | undefined): boolean =>
   facts?.heard !== true && (facts?.trouble?.code ?? "unreachable") === "unreachable";
 
 /**
- * The voters that may be serving. Unreachable voters count, unless all of them are silent and a running voter finds no leader.
- *
- * That witness may itself be cut off, so it is ignored if any voter is up and may be serving. A partition can still hide all serving
- * members from both the witness and Quorate. So a new cluster also needs the operator to declare them gone (S19).
+ * The voters that may be serving. Unreachable voters count, unless all of them are silent and a running voter finds no
+ * leader.
+ *  That running voter may itself be cut off, so its report is ignored if any voter is up and may be serving. A
+ * partition can still hide all serving members from both that voter and Quorate. So a new cluster also needs the
+ * operator to declare them gone (S19).
  */
 function possiblyServing(nodes: Observation["nodes"], voters: readonly string[]): readonly string[] {
   const possible = voters.filter((voter) => !nodes[voter]?.reached || mayServe(nodes[voter]));
@@ -68,7 +72,10 @@ function possiblyServing(nodes: Observation["nodes"], voters: readonly string[])
   return hasWitness && areSilent ? [] : possible;
 }
 
-/** Without a list of the voters, a node that shows no member may be a spare, so it does not count against a majority. */
+/**
+ * The nodes that may form a majority if no list of the voters is known. A node without a member may be a spare, so it
+ * does not count against a majority.
+ */
 function majorityWithoutList(nodes: Observation["nodes"]): readonly string[] {
   const possible = possiblyServing(nodes, Object.keys(nodes));
   const notServing = Object.values(nodes).filter((facts) =>
@@ -77,7 +84,7 @@ function majorityWithoutList(nodes: Observation["nodes"]): readonly string[] {
   return possible.length > notServing.length ? possible : [];
 }
 
-/** The node has the data or the process of a member. */
+/** Whether the node has the data or the process of a member. */
 export const hasMember = ({ data, view }: NodeFacts): boolean =>
   ["present", "blank", "damaged"].includes(data.state) || (view !== undefined && view.pristine !== "yes");
 
@@ -91,15 +98,15 @@ export function possibleQuorum(
 ): readonly string[] {
   const running = Object.values(nodes).filter(mayServe);
   const runningNames = running.map(({ node }) => node);
-  // A node that is still joining has no cluster of its own, but it may have got its vote already.
+  // A node that is still joining has no cluster of its own, but it may already be a voter.
   const joiners = running.filter(({ joining, latch, data }) =>
     joining || (latch === "none" && data.state === "empty")
   )
     .map(({ node }) => node);
   const lists = voterLists.filter((voters) => voters.length > 0)
     .flatMap((voters) => [voters, [...new Set([...voters, ...joiners])]]);
-  // A survivor names its leader for seconds after the majority has stopped, and its reads time out. So only a leader whose test
-  // was rejected outweighs the lists.
+  // A surviving member still names its leader for seconds after the majority has stopped, and its reads time out. So a
+  // reported leader overrides the voter lists only if Quorate's read was rejected, not if it timed out.
   const hasUntestedLeader = running.some(({ view }) =>
     (view?.local === "yes" || view?.leaderless === "no") && view.linearizable === "unknown" &&
     view.toQuery !== undefined
@@ -108,7 +115,8 @@ export function possibleQuorum(
     const possible = possiblyServing(nodes, voters);
     return possible.length >= quorumOf(voters.length, 0).needed ? possible : [];
   });
-  // An operator may have changed the members since the lists were written.
+  // A member may be running that no list names, because an operator may have changed the members since the lists were
+  // written.
   const hasUnlisted = runningNames.some((node) =>
     !lists.flat().includes(node) && (lists.length === 0 || !nodes[node]?.sharesProcess)
   );
@@ -125,7 +133,7 @@ function answerOf(facts: NodeFacts): string {
   return facts.view?.trouble ?? (facts.view?.local === "yes" ? "it names a leader" : "no answer");
 }
 
-/** What came from these nodes instead of an answer: "n1, n2 (user name is empty)". */
+/** Formats the errors that these nodes returned instead of an answer, for example "n1, n2 (user name is empty)". */
 export const answersText = (nodes: readonly NodeFacts[]): string =>
   [...Map.groupBy(nodes, answerOf)].map(([answer, same]) => `${namesOf(same)} (${answer})`).join(", ");
 

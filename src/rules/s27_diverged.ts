@@ -88,7 +88,7 @@ function minorityDiffers(seen: Observation, minority: readonly string[], compari
   };
 }
 
-/** The change records the identity of a member whose data Quorate has not put there. */
+/** Whether the change writes the first latch of a member whose data Quorate did not create. */
 export const isFirstLatch = (change: Change, seen: Observation): boolean =>
   change.case === "repairConfig" && change.latchOnly && seen.nodes[change.node.name]?.latch === "none";
 
@@ -103,12 +103,15 @@ export function whileDiverged(seen: Observation, change: Change): Refusal | unde
   return isHarmless || discardsItsData ? undefined : diverged(seen);
 }
 
-/** A new member gets the leader's data through this effect. */
+/** Whether this effect makes a new member copy the leader's data. */
 export const copiesData = (effect: Effect): boolean =>
   effect.does === "registersLearner" || effect.does === "promotes" ||
   (effect.does === "starts" && effect.as === "existing");
 
-/** Refuses a change as a whole if its steps let a member join while a diverged one still leads. It would stop halfway in every run. */
+/**
+ * Refuses the whole change if its steps let a member join while a diverged member still leads. Such a change would stop
+ * halfway in every run.
+ */
 export function joinsTooEarly(seen: Observation, effects: readonly Effect[]): Refusal | undefined {
   const leader = seen.members.find((member) => member.leader && member.diverged);
   if (leader === undefined) return undefined;
@@ -128,9 +131,11 @@ export function copiesDiverged(seen: Observation): Refusal | undefined {
 }
 
 /**
- * Whether the members' data is compared by its hashes before this change: it drops a copy, makes a new one, adopts one, or takes a snapshot.
- * A dead member is no exception. Its successor copies the leader's data, and two such copies of three are a majority.
- * An upgrade takes its snapshot at the beginning. Later the members run different versions, whose hashes need not agree.
+ * Whether the members' data must be compared by hashes before this change. That is the case if it drops a copy of the
+ * data, makes a new copy, adopts one, or takes a snapshot.
+ *
+ * It includes replacing a dead member: the new member copies the leader's data, and two bad copies out of three are a
+ * majority. An upgrade is compared only at its beginning, because the hashes of different versions need not agree.
  */
 export const needsComparison = (change: Change, seen: Observation): boolean =>
   caseTraits(change.case).renewsData || isFirstLatch(change, seen) ||
@@ -138,6 +143,6 @@ export const needsComparison = (change: Change, seen: Observation): boolean =>
   ((change.case === "upgrade" || change.case === "downgrade") &&
     voters(seen).every((member) => member.version === change.from));
 
-/** If no majority has the same data, no member's copy is known to be the service's. */
+/** Refuses if no majority has the same data, because then no member's copy is known to be the right one. */
 export const noAgreedData = ({ seen }: RuleInput): Refusal | undefined =>
   seen.divergence?.minority.length === 0 ? diverged(seen) : undefined;

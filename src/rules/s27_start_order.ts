@@ -19,8 +19,8 @@ interface StartOrder {
 }
 
 /**
- * Keeps fewer than `needed` voters running without the newest log. Undefined if all of `startable` may start at once. `tried`: the
- * nodes of earlier starts that have failed.
+ * Chooses which voters start first, so that the voters without the newest log cannot form a majority on their own.
+ * Undefined if all of `startable` may start at once. `tried` lists the nodes whose earlier starts have failed.
  */
 export function startOrder(
   voters: readonly NodeFacts[],
@@ -32,7 +32,8 @@ export function startOrder(
   // The voters that are behind must stay one short of a majority, or they could elect a leader among themselves.
   const running = behind.filter((voter) => voter.process !== "no");
   const allowedStarts = Math.max(needed - 1 - running.length, 0);
-  // Those starts go to the voters that are most likely to run. A failed start by Quorate counts more than a failed unit.
+  // Among the voters that are behind, start those that are most likely to run. A failed start by Quorate weighs more
+  // than a failed unit.
   const failureScore = (voter: NodeFacts): number =>
     2 * Number(tried.includes(voter.node)) + Number(hasFailed(voter));
   const waiting = behind.filter((voter) => voter.process === "no" && startable.includes(voter.node))
@@ -70,7 +71,10 @@ function ifPeerIsBroken(running: readonly NodeFacts[]): string {
 const clusterOf = ({ data: { identity } }: NodeFacts): string | undefined =>
   typeof identity === "string" ? undefined : identity.clusterId;
 
-/** The history of `other` ends before the newest log of `holder` begins. Positions of different clusters cannot be compared. */
+/**
+ * Whether the history of `other` ends before the newest log of `holder` begins. Positions of different clusters cannot
+ * be compared.
+ */
 const lacksLogOf = (holder: NodeFacts, other: NodeFacts): boolean =>
   holder.newestLog !== undefined && other.newestLog !== undefined &&
   clusterOf(holder) === clusterOf(other) && holder.newestLog.first > other.newestLog.last;

@@ -17,14 +17,17 @@ import type { Effect } from "../playbook/dsl/effect.ts";
 import { changesMembership, interrupts } from "../playbook/dsl/effect_traits.ts";
 import { isActing, type Step } from "../playbook/dsl/step.ts";
 
-/** The network must have been checked before a step with this effect. */
+/** Whether the network must be tested before a step with this effect. */
 export const needsNetwork = (effect: Effect): boolean =>
   changesMembership(effect) || effect.does === "starts";
 
-/** A step of the operator's own runs before the network matters. It may open the ports, so the check has to follow it. */
+/**
+ * Whether a custom step runs before the first step that needs the network. It may open the ports, so the network test
+ * has to follow it.
+ */
 export function mayOpenPorts(steps: readonly Step[]): boolean {
   const firstUse = steps.findIndex(({ effect }) => needsNetwork(effect));
-  // If no step needs the network, as in a rebuild, there is no later moment for the check.
+  // If no step needs the network, as in a rebuild, the test cannot be postponed to a later step.
   if (firstUse < 0) return false;
   return steps.slice(0, firstUse).some(({ custom, action }) => custom === true && isActing(action));
 }
@@ -33,14 +36,14 @@ export function mayOpenPorts(steps: readonly Step[]): boolean {
 export function joinersOf(change: Change): readonly HostNode[] {
   if (change.case === "bootstrap") return change.nodes;
   const joins = change.case === "add" || change.case === "replace" || change.case === "repairWiped" ||
-    // A member that may still work gives up its data only if it can join again.
+    // A rebuild of a working member counts as a join, so that it gives up its data only if it can join again.
     (change.case === "rebuild" && change.member.health !== "unhealthy");
   return joins ? [change.node] : [];
 }
 
 /**
- * Refuses a join over blocked paths. `staying` are the desired members. A voter that is about to leave does not count if other
- * voters have the same trouble with it: replacing it solves that problem.
+ * Refuses a join over blocked paths. `staying` are the desired members. A blocked path to a voter that is about to
+ * leave is ignored if other voters cannot reach it either, because replacing that voter solves the problem.
  */
 export function joinBlocked(
   blocked: readonly BlockedPath[],
@@ -62,8 +65,8 @@ export const blockedPathsRefusal = (blocked: readonly BlockedPath[], what: strin
   refusalFor(blocked.filter((path) => path.use === "peer"), `${what} would put the quorum at risk`);
 
 /**
- * A follower may still use a connection from before the leader's recorded endpoint changed. After a stop it would need that
- * endpoint (seen on Kafka 4.4.0).
+ * Refuses to stop a follower that cannot reach the leader's endpoint in the member list. It may still be using a
+ * connection from before that endpoint changed, and could not reconnect after a stop (seen on Kafka 4.4.0).
  */
 export function cannotFindLeader(
   { blocked = [], members }: Observation,
@@ -90,8 +93,9 @@ export function stopsVoter(seen: Observation, effect: Effect): boolean {
 }
 
 /**
- * Followers send each other no writes, so a healthy cluster proves nothing about the paths that it needs after an election.
- * `during`: the cluster without the vote of the stopped member.
+ * Refuses a stop after which the quorum would depend on a path that is not proven to carry large writes. Followers send
+ * each other no writes, so a healthy cluster does not test the paths that it needs after an election. `during` is the
+ * cluster without the stopped member.
  */
 export function reliesOnUnprovenPath(during: Observation, what: string): Refusal | undefined {
   const { members, blocked = [], unprovenPaths = [] } = during;

@@ -12,7 +12,7 @@ import { CERTIFICATES } from "../playbook/certificates.ts";
 import { waitShare } from "./quorum/s06_recent_outage.ts";
 import type { RuleInput } from "./rule.ts";
 
-/** The problem of an unstable service. Without a quorum, the service has a worse one. */
+/** Reports that the service is unstable. Undefined without a quorum, because the outage is then the worse problem. */
 export function unstable({ stability, state, members }: Observation): Refusal | undefined {
   const evidence = instabilityText(stability);
   if (stability?.unstable === undefined || evidence === undefined || state !== "held") return undefined;
@@ -62,9 +62,10 @@ function isPlannedStop(change: Change): boolean {
     case "repairConfig":
       return !change.mayStop && !change.repairs;
     case "task": {
-      // Instability may outlast the old certificates, and their expiry would cost the quorum. The quorum rules still apply.
+      // Certificate renewals do not wait: the instability may outlast the old certificates, whose expiry would lose the
+      // quorum. The quorum rules still apply.
       if (change.task === CERTIFICATES) return false;
-      // A transfer of the leadership may be the remedy, and the end of a maintenance brings a vote back.
+      // A leadership transfer may fix the instability, and ending a maintenance restores a voter, so neither waits.
       const { requested, cures } = change;
       return requested === undefined
         ? cures === undefined

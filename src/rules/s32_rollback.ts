@@ -47,7 +47,10 @@ function laterDataAdvice({ rollback, service }: Observation): string {
     `disable the service on the other members, and run \`quorate recover ${service} --from ${source}\`. `;
 }
 
-/** The same while the cluster serves. It is then the first problem; otherwise the outage is. */
+/**
+ * The rollback as a problem, but only while the cluster serves. It is then the most urgent problem. Without a quorum,
+ * the outage is more urgent.
+ */
 export const servesOldData = (seen: Observation): readonly Refusal[] =>
   seen.state === "held" ? [rolledBack(seen) ?? []].flat() : [];
 
@@ -65,7 +68,10 @@ export function whyHistoryForbidsStart({ rollback, givenUp }: Observation, node:
     : undefined;
 }
 
-/** Forbids a change that starts a member on a later history. The service would discard its writes, or mix the two histories. */
+/**
+ * Forbids starting a member whose data is ahead of the rolled-back cluster. The service would discard its writes, or
+ * mix the two histories.
+ */
 function startsLaterHistory(seen: Observation, change: Change): Refusal | undefined {
   const node = startedBy(change);
   const evidence = node && whyHistoryForbidsStart(seen, node.name);
@@ -104,10 +110,10 @@ function discardsData(change: Change, seen: Observation): boolean {
       return hasData(change.node.name);
     case "remove":
     case "replace":
-      // A learner has only what the present leader has sent it.
+      // A learner's data may be discarded, because it has only what the current leader has sent it.
       return change.member.role !== "learner" && hasData(change.member.node);
     case "retire": {
-      // A second cluster would take writes, so its fence cannot wait.
+      // Fencing an impostor or a replaced cluster cannot wait, because a second cluster would accept writes.
       const identity = seen.nodes[change.node.name]?.data.identity;
       const isReplaced = typeof identity === "object" && formerClusters(seen.nodes).has(identity.clusterId);
       return !change.impostor && !isReplaced && hasData(change.node.name);
@@ -117,11 +123,14 @@ function discardsData(change: Change, seen: Observation): boolean {
   }
 }
 
-/** No step touches the data of an unreachable node. */
+/**
+ * Whether the node may have data that a step could discard. An unreachable node does not count, because no step touches
+ * its data.
+ */
 export const mayHaveData = (facts: NodeFacts | undefined): boolean =>
   facts?.reached === true && ["present", "damaged", "unknown"].includes(facts.data.state);
 
-/** The data on a node that the serving cluster does not use. */
+/** The locations of the data on a node that the serving cluster does not use. */
 function placesOn(facts: NodeFacts, seen: Observation): readonly string[] {
   const { node, latch, data, aside } = facts;
   const member = memberOn(seen, node);

@@ -9,7 +9,10 @@ import type { HostNode } from "../model/node.ts";
 import type { Observation, Target } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** The step runner asks this before it sends any command. `places`: names of nodes, or `management`. */
+/**
+ * Refuses a command on a host that this run may not change. The step runner calls it before sending any command.
+ * `places` has names of nodes, or `management`.
+ */
 export const foreignHost = (
   target: Target,
   seen: Observation,

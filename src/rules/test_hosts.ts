@@ -6,12 +6,16 @@
 import type { Observation } from "../model/observation.ts";
 import type { Refusal } from "../model/refusal.ts";
 
-/** The name of the service that such a check creates. Its shell functions have the same name in their paths. */
+/**
+ * The name of the service that `quorate check --on` creates. The same name is hard-coded in the paths of its shell
+ * functions.
+ */
 export const TEST_SERVICE = "quorate-check";
 
 /**
- * No quorum rule applies to a test cluster, because its faults are meant to cost the quorum. Each such command also verifies on its
- * node that the check has found the host empty, and has reserved it.
+ * Refuses to cause faults in any service but the test service. No quorum rule applies to a test cluster, because its
+ * faults are meant to lose the quorum. Each such command also verifies on its node that `check --on` has found the host
+ * empty, and has reserved it.
  */
 export function testsOnlyTestService({ service }: Observation, node: string): Refusal | undefined {
   if (service === TEST_SERVICE) return undefined;

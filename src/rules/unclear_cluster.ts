@@ -9,7 +9,10 @@ import type { RuleInput } from "./rule.ts";
 import { unrelatedCluster } from "./s01_bootstrap.ts";
 import { namesake } from "./s03_namesake.ts";
 
-/** The refusals of the first rule that doubts it. Nothing may be changed on any node while there is one. */
+/**
+ * The refusals of the first rule that doubts the cluster's identity. While there is one, nothing may be changed on any
+ * node.
+ */
 export function unclearCluster({ target, seen, memory }: RuleInput): Objection | undefined {
   return allObjections(seen.conflicts) ?? replacedClusterIsBack(seen, memory) ??
     allObjections(unrelatedCluster(target, seen)) ?? allObjections(namesake(target, seen));

@@ -1,5 +1,5 @@
 /**
- * Compares the lists with which clients start with the members.
+ * Compares the clients' address lists with the current members.
  *
  * @module
  */
@@ -15,11 +15,14 @@ import type { RuleInput } from "../rule.ts";
 export type ObservedTarget = Pick<RuleInput, "target" | "seen">;
 type Addresses = ClientRecord["addresses"];
 
-/** The distinct hosts among these that another host can connect to. */
+/** Removes the duplicates and the loopback addresses, which other hosts cannot connect to. */
 export const remoteHosts = (hosts: readonly string[]): readonly string[] =>
   [...new Set(hosts.filter((host) => !isLoopbackAddress(host)).map(canonicalHost))].sort();
 
-/** What was seen while the node had another address may belong to another machine. */
+/**
+ * The IP addresses that this node was seen to use. They are ignored if the node's configured address has changed since,
+ * because they may belong to another machine.
+ */
 export function seenAddressesOf({ name, address }: HostNode, addresses: Addresses): readonly string[] {
   const known = addresses[name] ?? [];
   return known.includes(canonicalHost(address)) ? known : [];
@@ -28,7 +31,10 @@ export function seenAddressesOf({ name, address }: HostNode, addresses: Addresse
 export const hostsOfNode = (node: HostNode, addresses: Addresses): readonly string[] =>
   remoteHosts([node.address, node.host, ...seenAddressesOf(node, addresses)]);
 
-/** The hosts by which clients are assumed to know these members. A name that is only for SSH may pass to another machine. */
+/**
+ * The host names and addresses by which clients are assumed to know these members. A name that is used only for SSH is
+ * left out, because it may be reassigned to another machine.
+ */
 export function assumedHosts(
   members: readonly VoterAddress[],
   { nodes }: ObservedTarget["target"],
@@ -43,7 +49,10 @@ const addressOfNode = (node: HostNode, addresses: Addresses): VoterAddress => ({
   hosts: hostsOfNode(node, addresses),
 });
 
-/** A desired node as a voter. It has all hosts of the voter that is at its address now. */
+/**
+ * The addresses that a desired node will have as a voter. If a voter is already at the node's address, these are all
+ * that voter's addresses.
+ */
 export function desiredAddress(
   node: HostNode,
   { voters, addresses }: Pick<ClientRecord, "voters" | "addresses">,
@@ -63,24 +72,30 @@ export function addressOf(
   const recorded = [...member.clientUrls, ...member.peerUrls].flatMap((url) => endpointIn(url)?.host ?? []);
   const ofNode = node === undefined ? [] : hostsOfNode(node, addresses);
   const ofMember = remoteHosts(recorded);
-  // The node's name may stand for a new machine by now.
+  // If the node runs no member and has none of the member's addresses, its name may now refer to a new machine.
   const isElsewhere = seen.nodes[member.node ?? ""]?.process === "no" && ofMember.length > 0 &&
     ofMember.every((host) => canonicalIp(host) !== undefined && !ofNode.includes(host));
   return { name: memberText(member), hosts: isElsewhere ? ofMember : remoteHosts([...ofMember, ...ofNode]) };
 }
 
-/** A client that has left for its own reasons needs no address. A unit whose list was read will start again. */
+/**
+ * Whether this client still needs a working address list. A client that has disconnected for its own reasons does not.
+ * A unit whose list was read does, because it will start again.
+ */
 export function needsAddress({ connectedTo, isMissing, list, config, running, unit }: Client): boolean {
   if (config !== undefined) return !config.isIgnored && !list.isLocal && list.hosts.length > 0;
   const isRunningUnit = unit !== undefined && running !== undefined;
   return connectedTo.length > 0 || isMissing === true || list.origin === "read" || isRunningUnit;
 }
 
-/** One address is enough only if the cluster has no other. */
+/** Whether a client's list names too few members. One member is enough only if the cluster has no other voter. */
 export const isTooShort = ({ members }: ListedMembers, voterCount: number): boolean =>
   members.length < Math.min(2, voterCount);
 
-/** The client addresses of the desired members, on one line. A node that has not joined gets the form of a member's address. */
+/**
+ * The client addresses of the desired members, on one line. For a node that has not joined yet, the address is modelled
+ * on that of an existing member.
+ */
 export function desiredEndpoints(
   { target, seen, judge }: Pick<RuleInput, "target" | "seen" | "judge">,
 ): string | undefined {

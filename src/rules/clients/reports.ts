@@ -1,6 +1,6 @@
 /**
- * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. Only an outage, the
- * removal of a member or a failed attempt to connect is an occasion for an alert.
+ * Reports the clients that have failed, have not reconnected, or would not find the cluster at their next start. An
+ * alert is sent only after an outage, the removal of a member, or a failed connection test.
  *
  * @module
  */
@@ -21,18 +21,27 @@ import { namesText, strandedText, updateAdvice, updatedCommand } from "../../mod
 
 type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
 
-/** Without a quorum, no client can connect. */
+/** The record of the clients. Undefined without a quorum, because no client can connect then. */
 const recordOf = ({ seen, memory }: State): ClientRecord | undefined =>
   seen.state === "held" ? memory.clients : undefined;
 
-/** The problems that send an alert. A unit that has failed at another time may have its own reasons. */
+/**
+ * The client problems that send an alert. A failed unit counts only if it has not reconnected since an outage or a
+ * removal, because any other failure may be unrelated.
+ */
 export const clientProblems = (state: State): readonly Refusal[] =>
   problemsWith(state, ({ isMissing }) => isMissing === true);
 
-/** The problems on the first screen. Without a history, as in `audit --from`, nothing shows why a unit has failed. */
+/**
+ * The client problems that a report shows on its first screen. They include every failed unit, because without a stored
+ * history, as in `audit --from`, its cause is unknown.
+ */
 export const shownClientProblems = (state: State): readonly Refusal[] => problemsWith(state, () => true);
 
-/** The lists come first, because a failed unit may need its new list to start. */
+/**
+ * Collects the client problems. Outdated address lists come first, because a failed unit may need its new list to
+ * start.
+ */
 function problemsWith(state: State, failureCounts: (client: Client) => boolean): readonly Refusal[] {
   const record = recordOf(state);
   if (record === undefined) return [];
@@ -64,29 +73,40 @@ export function clientWarnings(state: State, problems: readonly Problem[]): read
   }));
 }
 
-/** What a process is only assumed to know is a lower bound. It is worth a report only if nothing is left of it. */
+/**
+ * The address list to report for a client. An assumed list of a running process is only a lower bound, so it is
+ * reported only if it names no member any more. Otherwise the list for the next start is reported.
+ */
 function reportedList(client: Client, voters: ClientRecord["voters"]): ListedMembers {
   const listed = listedMembers(client, voters);
   const isLowerBound = listed.isRunning && listed.origin === "assumed" && listed.members.length > 0;
   return isLowerBound ? listedAtNextStart(client, voters) : listed;
 }
 
-/** A list that has always had one member is the operator's choice. */
+/**
+ * Whether the client's list has lost members, and now has too few. A list that has always named only one member is the
+ * operator's choice.
+ */
 export function hasOutdatedList(client: Client, { voters }: ClientRecord): boolean {
   const listed = reportedList(client, voters);
   const connects = client.config?.result?.connects;
-  // A failure has its own report. A list that works without any member names a proxy, or another cluster.
+  // A failed connection test is reported separately. A list that works although it names no member points to a proxy,
+  // or to another cluster.
   if (connects === "no" || (connects === "yes" && listed.members.length === 0)) return false;
   if (!needsAddress(client) || !isTooShort(listed, voters.length)) return false;
   return listed.members.length < client.mostListed ||
     (listed.members.length === 0 && listed.origin === "read");
 }
 
-/** A list that has never had a member may name a proxy. A client that was seen only briefly may never return. */
+/**
+ * Whether to report that this client's list is outdated. A list that has never named a member may point to a proxy, and
+ * a client that was seen only briefly may never return.
+ */
 function isStranded(client: Client, record: ClientRecord): boolean {
   if (!hasOutdatedList(client, record) || client.mostListed === 0) return false;
   if (client.list.origin !== "read" && !client.isRegular && !(client.unit && client.running)) return false;
-  // Its connection refutes the assumed list, or it follows the members.
+  // The client is connected, and knows a newer member. So either the assumed list is wrong, or the client discovers new
+  // members.
   if (client.knowsNewerMember && client.connectedTo.length > 0) return false;
   return client.lostDeadMember === true || listedMembers(client, record.voters).members.length === 0;
 }
@@ -110,7 +130,7 @@ function outdatedLists(
     }, and may not find the cluster${when}`,
     certainty: isProven ? "proven" : "probable",
     unblock: updateAdvice(state.target.service, { stranded, ...endpoints !== undefined && { endpoints } }),
-    // The names are left out, so that the alert is not repeated for each client that is updated.
+    // The reason omits the clients' names, so that updating one client does not trigger a new alert for the others.
     reason: { kind: "clientStranded" },
     preconditions: [{ kind: "changedByHand", what: "clientList" }],
   }];

@@ -1,6 +1,7 @@
 /**
- * S31: no change strands a client without a warning. A client starts from a written list, and its process keeps that list unless it
- * follows the members. If no address of the list is a member any more, the client fails at once, or at its next start.
+ * S31: no change leaves a client without a working address unless the operator is warned. A client starts with a fixed
+ * list of addresses, and its process keeps that list unless it discovers new members. If no listed address belongs to a
+ * member any more, the client fails at once, or at its next start.
  *
  * @module
  */
@@ -29,13 +30,19 @@ type Removal = Extract<Change, { readonly case: "remove" | "replace" }>;
 const removesVoter = (change: Change): change is Removal =>
   (change.case === "remove" || change.case === "replace") && change.member.role === "voter";
 
-/** The address of a dead member is of no use to a client, so its removal never waits for one. */
+/**
+ * Whether the change removes a voter that is not dead. A dead member's address is useless to clients, so its removal
+ * never waits for them.
+ */
 export const removesLiveVoter = (change: Change): change is Removal =>
   removesVoter(change) && !isDead(change.member);
 
 type State = Pick<RuleInput, "target" | "seen" | "memory" | "judge">;
 
-/** The voters that a change takes away, those of them that join again, and all that it ends with. */
+/**
+ * How a change affects the voters: those that are `leaving`, those of them that are `returning` later, and all voters
+ * `after` the change.
+ */
 interface Transition {
   readonly leaving: readonly VoterAddress[];
   readonly returning: readonly VoterAddress[];
@@ -64,7 +71,10 @@ function transitionOf(state: State, { addresses }: ClientRecord, change: Removal
   return { leaving: [leaving], returning, after: [...after.values()] };
 }
 
-/** Each client that is left with too few members, with the shortest of its lists that loses one. */
+/**
+ * The clients that the change leaves with too few members. Each comes with its shortest address list that loses a
+ * member.
+ */
 function affectedBy(
   { clients }: ClientRecord,
   { leaving, returning, after }: Transition,
@@ -88,14 +98,14 @@ function strandingOf(state: State, affected: readonly Affected[]): Stranding | u
   return { stranded, ...endpoints !== undefined && { endpoints } };
 }
 
-/** The clients that the change leaves with one member or none. Undefined if there are none. */
+/** The clients whose address lists would name at most one member after the change. Undefined if there are none. */
 export function strandedBy(state: State, change: Change): Stranding | undefined {
   const record = state.memory.clients;
   if (record === undefined || !removesVoter(change)) return undefined;
   return strandingOf(state, affectedBy(record, transitionOf(state, record, change)));
 }
 
-/** The same for a recovery or a restore, after which only the desired nodes join. */
+/** Like `strandedBy`, for a recovery or a restore, after which only the desired nodes join. */
 export function strandedByRecovery(state: State): Stranding | undefined {
   const record = state.memory.clients;
   if (record === undefined) return undefined;
@@ -103,12 +113,15 @@ export function strandedByRecovery(state: State): Stranding | undefined {
   return strandingOf(state, affectedBy(record, { leaving: record.voters, returning: after, after }));
 }
 
-/** Without a unit or a file, only a lasting client counts, and only while nothing contradicts its list. */
+/**
+ * Whether this client blocks the removal, because it would have no address left. If its list was not read from a unit
+ * or a file, only a regular client counts, and only while nothing contradicts its assumed list.
+ */
 function blocksRemoval({ client, listed }: Affected, wallMs: number): boolean {
   if (listed.members.length > 0) return false;
   if (client.list.origin === "read" || (listed.isRunning && client.unit !== undefined)) return true;
   const isPresent = client.connectedTo.length > 0 || wallMs - client.sinceMs < RECONNECT_MS;
-  // A client of localhost, such as kubeadm's API server, leaves with its member.
+  // A client that connects to localhost, such as kubeadm's API server, is retired together with the member on its host.
   if (!client.isRegular || !isPresent || client.list.isLocal) return false;
   return listed.isRunning === true || !client.knowsNewerMember;
 }

@@ -23,8 +23,8 @@ import { reliesOnUntested } from "./s06_untested_voters.ts";
 type TargetedEffect = Extract<Effect, { readonly node: string } | { readonly member: string }>;
 
 /**
- * `action`: the step in words, such as `restarting n1`. `touched`: the member that it acts on. There are no objections while
- * there is no quorum to keep, as in a bootstrap.
+ * The objections of all quorum rules to one step. `action` is the step in words, such as `restarting n1`, and `touched`
+ * is the member that it acts on. There are no objections while there is no quorum to protect, as in a bootstrap.
  */
 export function quorumObjections(
   seen: Observation,
@@ -35,8 +35,8 @@ export function quorumObjections(
   if (seen.state !== "held") return undefined;
   const isStop = interrupts(effect);
   const subject = { step: isStop ? "stop" : effect.does, of: touched?.node ?? targetOf(effect) };
-  // A stopped member keeps its data and its vote, so a start ends the outage. Any other step may lose the quorum for good.
-  // So an operator may accept a lower margin for any step, but the other risks only for a stop.
+  // A stopped member keeps its data and its vote, so starting it ends an outage. Any other step may lose the quorum
+  // permanently. So an operator may accept a lower margin for any step, but the other risks only for a stop.
   const withRisk = (name: RiskName, objection: Objection | undefined): Objection | undefined =>
     isStop || name === "lowerMargin" ? unlessAccepted(seen, objection, { name, ...subject }) : objection;
 
@@ -50,7 +50,8 @@ export function quorumObjections(
     withRisk("doubtfulVoter", rebootPending(seen, action, touched?.id)),
     otherToolRuns(seen, action),
   ];
-  // Doubts about single votes matter only if there are enough votes, and if the step takes one away.
+  // The remaining rules question whether individual voters are reliable. They matter only if there are enough voters,
+  // and if the step stops or removes one.
   if (tooFewVotes !== undefined || effect.does === "promotes") return allObjections(objections);
 
   const meanwhile = during(seen, effect);
@@ -62,7 +63,10 @@ export function quorumObjections(
   return allObjections(objections);
 }
 
-/** A member of unknown health cannot be replaced as a dead one (S4), and only the plugin's author can change that. */
+/**
+ * Adds the advice to implement `askPeers` if the plugin lacks it. Without it a member's health stays unknown, so the
+ * member cannot be replaced as dead (S4).
+ */
 function withMissingFunction({ members }: Observation, refusal: Refusal): Refusal {
   const unasked = members.filter(({ needsAskPeers }) => needsAskPeers).map(memberText).join(", ");
   if (unasked === "") return refusal;
@@ -86,7 +90,10 @@ function countVotes(
   return quorumOrMarginLoss(seen, during(seen, effect), about, touched === undefined ? [] : [touched.id]);
 }
 
-/** If the step would be safe without the blocked paths, the refusal names those. Advice to repair members would not help. */
+/**
+ * If the step would be safe without the blocked network paths, returns a refusal that names those paths. Advice to
+ * repair members would not help.
+ */
 function blamedOnNetwork(
   seen: Observation,
   effect: TargetedEffect,

@@ -8,7 +8,7 @@ import { NO_VISIBLE_QUORUM } from "../effects.ts";
 import type { RuleInput } from "../rule.ts";
 import { forbidsJointRestart } from "./s06_joint_restart.ts";
 
-/** Only a joint restart is possible without a quorum. */
+/** Refuses to restart members one at a time without a quorum. Only a joint restart is possible then. */
 export function forbidsExpiredRestart({ seen, jointly }: RuleInput): Refusal | undefined {
   if (jointly !== undefined) return forbidsJointRestart(seen, jointly);
   return seen.state === "held" ? undefined : NO_VISIBLE_QUORUM;

@@ -12,7 +12,10 @@ import { inMaintenance } from "../node_fit.ts";
 import { diverged } from "../s27_diverged.ts";
 import { rebootPending } from "./s06_pending_reboot.ts";
 
-/** `valid`: the nodes that have valid certificates after the restart. */
+/**
+ * Refuses a joint restart after which no majority could serve. `valid` lists the nodes that have valid certificates
+ * after the restart.
+ */
 export function forbidsJointRestart(
   seen: Observation,
   { valid, desired }: JointRestart,
@@ -24,7 +27,7 @@ export function forbidsJointRestart(
   return isMajority(seen, desired, reached) ? undefined : tooFewValid(reached);
 }
 
-/** A cluster that still serves is not interrupted during a maintenance. */
+/** Refuses to interrupt a cluster that still serves while one of its voters is in maintenance. */
 function voterInMaintenance(seen: Observation): Refusal | undefined {
   if (seen.state !== "held") return undefined;
   const node = voters(seen).find((member) => member.maintenance)?.node;

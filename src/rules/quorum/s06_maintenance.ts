@@ -23,7 +23,10 @@ export function notInMaintenance(seen: Observation, node: string): Refusal | und
   };
 }
 
-/** S20: such work holds no lock, so a step that a playbook adds to it must not affect the service. */
+/**
+ * Refuses a custom step that would affect the service during a reboot or an operator's command, because that work holds
+ * no lock (S20).
+ */
 export function needsLocks(steps: readonly Step[], node: string): Refusal | undefined {
   const step = steps.find(({ effect }) =>
     effect.does !== "nothing" && !(effect.does === "maintains" && effect.node === node)

@@ -1,13 +1,13 @@
 /**
- * S6 while another tool runs on a node, such as kubeadm: it may restart a healthy member at any moment. The check repeats before each
- * step that takes or gives a vote, because the tool may start in the middle of a change.
+ * S6 while another tool runs on a node, such as kubeadm: it may restart a healthy member at any moment. The check
+ * repeats before each step that adds, removes or stops a voter, because the tool may start in the middle of a change.
  *
  * @module
  */
 import type { Observation } from "../../model/observation.ts";
 import type { Refusal } from "../../model/refusal.ts";
 
-/** `what`: the step, such as `restarting n1`. */
+/** Refuses a step while another tool runs on a node. `what` is the step, such as `restarting n1`. */
 export function otherToolRuns(seen: Observation, what: string): Refusal | undefined {
   const facts = Object.values(seen.nodes).find(({ otherTool }) => otherTool !== undefined);
   return facts && {

@@ -1,6 +1,6 @@
 /**
- * S6 while a reboot is pending: the member on that host is healthy now, and may be gone at any moment. So no other vote is
- * taken or given until the host has rebooted.
+ * S6 while a reboot is pending: the member on that host is healthy now, and may be gone at any moment. So no other
+ * voter is added, removed or stopped until the host has rebooted.
  *
  * @module
  */
@@ -10,7 +10,10 @@ import type { Refusal } from "../../model/refusal.ts";
 /** This file exists while a reboot is pending. It is in /run, so the reboot deletes it. */
 export const REBOOT_MARK = "/run/quorate/rebooting";
 
-/** `what`: the step, such as `restarting n1`; `touched`: the id of its member. */
+/**
+ * Refuses a step while another member's reboot is pending. `what` is the step, such as `restarting n1`, and `touched`
+ * is the id of its member.
+ */
 export function rebootPending(
   seen: Observation,
   what: string,

@@ -30,14 +30,14 @@ const AFTER_SEVERAL_MS = 300_000;
 /** The default of `policy.stabilize`. */
 const STABILIZE_MS = 5_000;
 
-/** A shorter `policy.stabilize` shortens the waits after a fault in proportion. */
+/** The factor by which a shorter `policy.stabilize` shortens the waits after a fault. */
 export const waitShare = ({ stabilizeMs }: Pick<Policy, "stabilizeMs">): number =>
   Math.min(1, stabilizeMs / STABILIZE_MS);
 
-/** A process that is younger does not serve because it has just been started. */
+/** A process younger than this is assumed to be still starting, which explains why it does not serve. */
 const STARTING_MS = 20_000;
 
-/** The past of a service, and the wall clock. */
+/** The current observation, the stored memory of earlier outages, and the wall-clock time. */
 type History = Pick<RuleInput, "seen" | "memory" | "wallMs"> & {
   readonly target: { readonly policy: Pick<Policy, "stabilizeMs"> };
 };
@@ -46,7 +46,7 @@ type History = Pick<RuleInput, "seen" | "memory" | "wallMs"> & {
 const probationMs = ({ target }: History, count: number): number =>
   (count > 1 ? AFTER_SEVERAL_MS : AFTER_ONE_MS) * waitShare(target.policy);
 
-/** A process that is stopped or starting explains why its member is down. */
+/** Whether a member is down for an unknown reason. A stopped or starting process is a known reason. */
 const isUnexplained = (member: Member, facts: NodeFacts | undefined): boolean =>
   member.health === "unhealthy" && !takesPart(member) && facts !== undefined &&
   (!facts.reached || facts.activity?.crashLoop !== undefined || (facts.activity?.ageMs ?? 0) >= STARTING_MS);
@@ -109,7 +109,7 @@ function historyText({ count, healthyMs }: Recovered): string {
   return `${failures}, and has been healthy for only ${seconds(healthyMs)}`;
 }
 
-/** The voter that may be working, and whose vote this change takes away without another in its place. */
+/** The voter that this change stops or removes without a replacement, unless it is known to be down already. */
 function stoppedBy(change: Change): Member | undefined {
   switch (change.case) {
     case "repairConfig":
@@ -139,8 +139,8 @@ export function reliesOnRecoveredVoter(history: History, change: Change): Refusa
   const votersAfter = change.case === "remove" ? allVoters.length - 1 : allVoters.length;
   const missing = quorumOf(votersAfter, 0).needed - reliable;
   if (missing <= 0) return undefined;
-  // The quorum needs `missing` of the doubtful voters, so the change waits for the last of those. If there are too few
-  // voters even with them, the count of the votes refuses the change.
+  // The quorum needs `missing` of the recently recovered voters, so the change waits until that many count again. If
+  // there are too few voters even with them, the margin rule refuses the change instead.
   const voter = doubtful[missing - 1];
   if (voter === undefined) return undefined;
   const refusal: Refusal = {
@@ -157,7 +157,10 @@ export function reliesOnRecoveredVoter(history: History, change: Change): Refusa
   return isStop ? unlessAccepted(history.seen, refusal, about) : refusal;
 }
 
-/** The observation for reports. A voter that keeps failing has not proven itself by one good check. */
+/**
+ * The observation for reports, in which a voter that keeps failing is marked as unproven. One good check does not show
+ * that it is stable.
+ */
 export function withFlapping(history: History): Observation {
   const { seen } = history;
   const flapping = recovered(history).filter(({ count }) => count > 1);

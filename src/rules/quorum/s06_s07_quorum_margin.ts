@@ -17,14 +17,17 @@ import type { Precondition } from "../../model/precondition.ts";
 import { quorumText } from "../../model/quorum.ts";
 import { adviceOf, type Refusal } from "../../model/refusal.ts";
 
-/** What a step does, and to which node or member: as text, and as data. */
+/** Describes a step and its node or member, both as text and as data. */
 interface About {
   readonly text: string;
   readonly step: string;
   readonly of: string;
 }
 
-/** Judges the step from `before` to `after`; `touched` are member ids that the step is about. */
+/**
+ * Judges the step from the state `before` to the state `after`. `touched` has the ids of the members that the step acts
+ * on.
+ */
 export function quorumOrMarginLoss(
   before: Observation,
   after: Observation,
@@ -47,7 +50,7 @@ export function quorumOrMarginLoss(
         voters: before.quorum.voters,
         healthy: before.quorum.healthy,
       },
-      // If all other voters are healthy, only a further member helps.
+      // If all other voters are healthy, there is nothing to repair, and only adding a member helps.
       ...adviceOf([], repairs) ?? { preconditions: [{ kind: "freeNode" }] },
     };
   }
@@ -72,7 +75,7 @@ const otherUnhealthyVoters = (seen: Observation, touched: readonly string[]): re
 const namesOf = (members: readonly Member[]): string => members.map(memberText).join(", ");
 
 interface MarginLoss {
-  /** The unhealthy voters that the step is not about. */
+  /** The unhealthy voters, other than those that the step acts on. */
   readonly unhealthy: readonly Member[];
   readonly from: number;
   readonly to: number;
@@ -89,9 +92,9 @@ function marginLoss(
   const unhealthy = otherUnhealthyVoters(before, touched);
   if (unhealthy.length === 0) return undefined;
 
-  // The margin counts only healthy voters, but the step may take away a vote that still works. A member of unknown health may
-  // vote, and so may one that runs with a fault such as a full disk. The second kind counts only while another voter is
-  // silent, because two voters with such faults must not block each other's repair.
+  // The margin counts only healthy voters, but the step may remove a vote that still works. A member of unknown health
+  // may still vote, and so may a running member with a fault such as a full disk. A member with such a fault counts
+  // only while another voter is down, so that two faulty voters do not block each other's repair.
   const isOneSilent = unhealthy.some((member) => !takesPart(member));
   const mayVote = (member: Member): boolean =>
     member.health === "unknown" || (isOneSilent && member.writeFault?.fix !== undefined);
@@ -100,8 +103,8 @@ function marginLoss(
   const proven = { from: before.quorum.margin + uncountedVotes, to: after.quorum.margin };
   if (proven.to < proven.from) return { unhealthy, ...proven, isCertain: uncountedVotes === 0 };
 
-  // A voter behind a blocked path may still vote over the connections that it opens, and an unproven voter may be sound.
-  // So the step must not lower the best possible margin either.
+  // A voter behind a blocked path may still vote over the connections that it opens, and an unproven voter may be
+  // healthy. So the step must not lower the best possible margin either.
   const possible = { from: bestMargin(before) + uncountedVotes, to: bestMargin(after) };
   return possible.to < possible.from ? { unhealthy, ...possible, isCertain: false } : undefined;
 }

@@ -1,8 +1,8 @@
 /**
- * S6 for a planned stop: the quorum that remains must consist of voters that were tested on their own nodes. The other members
- * only see that a voter answers, which it also does on a full or hanging disk, because they commit its writes for it.
- *
- * Source: https://github.com/soabase/exhibitor/issues/131
+ * S6 for a planned stop: the quorum that remains must consist of voters that were tested on their own nodes. The other
+ * members only see that a voter answers. It does that even on a full or hanging disk, because the others commit its
+ * writes.
+ *  Source: https://github.com/soabase/exhibitor/issues/131
  *
  * @module
  */
@@ -13,7 +13,10 @@ import { type Member, type Observation, voters } from "../../model/observation.t
 import type { Unproven } from "../../model/proof.ts";
 import type { Objection, Refusal } from "../../model/refusal.ts";
 
-/** `during`: the moment without the vote of `stopped`; `what`: the step, such as `restarting n1`. */
+/**
+ * Refuses a stop after which the quorum would depend on an unproven voter. `during` is the state while the member
+ * `stopped` is down, and `what` is the step, such as `restarting n1`.
+ */
 export function reliesOnUntested(
   before: Observation,
   during: Observation,
@@ -33,11 +36,11 @@ export function reliesOnUntested(
     unproven.some(({ id }) => id === member.id) ? { ...member, health: "unknown" } : member
   );
   if (quorumOver(members, during.blocked).margin >= 0) return undefined;
-  // On a busy host, the next check usually succeeds.
+  // Mark the objection as temporary, because on a busy host the next check usually succeeds.
   return { ...first.refusal, evidence: `${what} ${first.refusal.evidence}`, passes: true };
 }
 
-/** Stopping a member that acknowledges no writes takes nothing from the quorum. */
+/** Whether the member may be acknowledging writes. If not, stopping it does not weaken the quorum. */
 const mayCarryWrites = (member: Member, seen: Observation): boolean =>
   member.role === "voter" &&
   (member.health !== "unhealthy" ||

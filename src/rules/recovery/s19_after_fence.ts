@@ -1,6 +1,6 @@
 /**
- * S19: a member that keeps crashing has not reported that it has no leader, so it may have stored writes until it was fenced. The
- * choice of the disk counts only if it is still right afterwards.
+ * S19: a member that keeps crashing has not reported that it has no leader, so it may have stored writes until it was
+ * fenced. So the choice of the newest disk is verified again after the fence.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import type { FromDisk } from "../../playbook/survey/source.ts";
 import { isAhead } from "../../playbook/survey/survivors.ts";
 
-/** `now`: the disk of `node`, read after the fence. */
+/** Refuses if the disk of `node` is now ahead of the chosen disk. `now` is that disk as it was read after the fence. */
 export function overtakenDisk(
   { node: chosen, survivors }: Pick<FromDisk, "node" | "survivors">,
   node: string,
@@ -18,7 +18,8 @@ export function overtakenDisk(
   const logOn = (name: string) => survivors.find((survivor) => survivor.node.name === name)?.log;
   const before = logOn(node);
   const chosenLog = logOn(chosen.name);
-  // A disk that was unusable stays so, and the chosen disk keeps whatever it has gained.
+  // Skip a disk that was unusable, because it stays unusable, and the chosen disk, because any writes that it has
+  // gained are kept.
   if (before === undefined || chosenLog === undefined || node === chosen.name) return undefined;
   const log = now?.log;
   if (typeof log === "object" && !(isAhead(log, before) && isAhead(log, chosenLog))) return undefined;

@@ -7,7 +7,7 @@ import type { Observation, Target } from "../../model/observation.ts";
 import { nodeOfMember } from "./s19_stored_member_list.ts";
 
 interface FurtherVoter {
-  /** Its node, or else its member id. */
+  /** The voter's node, or else its member id. */
   readonly name: string;
   readonly why: string;
 }
@@ -33,7 +33,7 @@ export function furtherVoters(
     .filter(({ node }) => node === undefined || !nodes.includes(node));
   // The lists differ from the latches by more than additions, so nothing can be concluded.
   if (size + further.length !== agreed.length) return [];
-  // A node with data may have joined just now, and votes.
+  // Conclude nothing if one of the additional voters has data: it may have joined just now, and can vote.
   if (further.some(({ node = "" }) => seen.nodes[node]?.data.state === "present")) return [];
   const witnesses = running.map(({ node }) => node).join(", ");
   return further.map(({ member, node }) => {

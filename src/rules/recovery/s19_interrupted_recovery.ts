@@ -15,9 +15,9 @@ export interface Decided extends NewClusterSource {
 }
 
 /**
- * Finds a recovery that was interrupted after it had committed: a latch says that the node's cluster replaces others, and the
- * prepared data is still beside the data directory. Prepared data disappears only by being moved into place. So if there is none,
- * the recovery was finished, and its data was lost later.
+ * Finds a recovery that was interrupted after it had committed to its new cluster: a latch says that the node's cluster
+ * replaces others, and the prepared data is still beside the data directory. Prepared data disappears only by being
+ * moved into place. So if there is none, the recovery was finished, and its data was lost later.
  */
 export function interruptedRecovery(
   target: Target,
@@ -37,7 +37,10 @@ export function interruptedRecovery(
   return undefined;
 }
 
-/** The nodes that were chosen to start a cluster whose data is on no disk. Prepared data must never replace data in place. */
+/**
+ * The nodes that a recovery has chosen to start a new cluster, if no data directory has that cluster's data yet.
+ * Prepared data must never overwrite data that is already in place.
+ */
 function successors(target: Target, seen: Observation) {
   const former = formerClusters(seen.nodes);
   const clustersOnDisk = new Set(
@@ -54,7 +57,10 @@ function successors(target: Target, seen: Observation) {
   });
 }
 
-/** A restore would delete prepared data, so it must be proven that there is none. */
+/**
+ * Refuses a restore unless it is proven that no node has the prepared data of an interrupted recovery, which the
+ * restore would delete.
+ */
 export function preparedDataUnknown(
   target: Target,
   seen: Observation,

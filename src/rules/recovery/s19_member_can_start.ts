@@ -1,6 +1,6 @@
 /**
- * S19: whether a member can rejoin a quorum with the data on its node. `apply` and `recover` use the same function, so that
- * neither refers the operator to the other for something that the other refuses.
+ * S19: whether a member can rejoin a quorum with the data on its node. `apply` and `recover` use the same function, so
+ * that neither command recommends the other for a case that the other would refuse.
  *
  * @module
  */
@@ -62,7 +62,7 @@ function withoutData({ node, data, joining, latch }: NodeFacts): string {
         ? `the member on ${node} exited before it had joined`
         : `the data on ${node} has no Raft history. Either the disk was wiped, or the data was restored and never started`;
     case "empty":
-      // Only a latch proves that the member has ever run there.
+      // Say "lost" only if a latch proves that the member has run on this node.
       return typeof latch === "string" ? `${node} has no data` : `${node} has lost its data`;
     default:
       return `the data on ${node} cannot be checked: ${data.why ?? "it could not be read"}`;
@@ -70,8 +70,8 @@ function withoutData({ node, data, joining, latch }: NodeFacts): string {
 }
 
 /**
- * This node was fenced so that another node could start a new cluster. Only the latch of that node shows whether it did. Until
- * that latch can be read, a start here could create a second cluster.
+ * Why this node must not start if a recovery has fenced it. Only the latch on the recovery's node shows whether a new
+ * cluster was started. Until that latch can be read, a start here could create a second cluster.
  */
 function mayHaveBeenReplaced(seen: Observation, { node, fenced, decider }: NodeFacts): string | undefined {
   if (fenced === "no" || decider === undefined) return undefined;

@@ -18,7 +18,10 @@ export interface MemberDatabase {
   readonly revision: bigint;
   /** `NODE:/PATH`, as `restore --snapshot` takes it. */
   readonly file: string;
-  /** The arguments that show a recovery from this disk, if that can replay the log into the database. */
+  /**
+   * The arguments for a dry run of `recover` from this disk. Only set if a recovery can replay the log into the
+   * database.
+   */
   readonly recovery?: readonly string[];
 }
 
@@ -39,11 +42,14 @@ export function memberDatabases(
   }).toSorted((a, b) => Number(b.revision - a.revision));
 }
 
-/** The arguments that show a restore. They keep the hosts that the operator has declared gone. */
+/** The arguments for a dry run of `restore`. They repeat the operator's `--gone` hosts. */
 export const restoreArgs = (service: string, gone: readonly string[], file?: string): readonly string[] =>
   commandWords("restore", service, { snapshot: file, gone, dryRun: true });
 
-/** Refuses a recovery that would lose writes which a database has. `best`: the most advanced disk that a member can start from. */
+/**
+ * Refuses a recovery that would lose writes which the database of a damaged member still has. `best` is the most
+ * advanced disk that a member can start from.
+ */
 export function behindDatabase(
   seen: Observation,
   surveyed: Readonly<Record<string, Surveyed>>,
@@ -94,7 +100,10 @@ export function olderThan(snapshot: DefaultSnapshot, database: MemberDatabase): 
   };
 }
 
-/** A way that keeps the log comes before one that drops it. `snapshot`: what the operator can restore instead. */
+/**
+ * The refusal that recommends `recover`, which keeps the writes in the member's log, over `restore`, which drops them.
+ * `snapshot` is what the operator can restore instead.
+ */
 export const logIsUsable = (node: string, recovery: readonly string[], snapshot: string): Refusal => ({
   rule: "S19",
   evidence: `${node} cannot start, but its data can be rebuilt from its log, which a restore would drop`,

@@ -31,7 +31,7 @@ export function clustersSeen(seen: Observation, excluded?: string): readonly str
     .sort((a, b) => Number(replaced.has(a)) - Number(replaced.has(b)));
 }
 
-/** If the config names a wrong directory, no data is found, although the disks are intact and no host is gone. */
+/** Refuses if the config seems to name the wrong data directory. No data is found then, although the disks are intact. */
 export function wrongDataDirectory(target: Target, seen: Observation): readonly Refusal[] | undefined {
   const found = namesake(target, seen);
   return found.length > 0 ? found : undefined;
@@ -48,7 +48,8 @@ export const othersOf = (target: Target, seen: Observation, node: HostNode): rea
 export function cannotBeginOn(node: HostNode, seen: Observation): readonly Refusal[] {
   const facts = seen.nodes[node.name];
   if (facts?.reached !== true) return distinct([unfit(node, facts)]);
-  // A maintenance ends with its cluster. Without a majority of the hosts, nothing else can end it.
+  // Ignore any maintenance of the node, which ends with the old cluster. Without a majority of the hosts, there is no
+  // other way to end it.
   const { hold: _, ...withoutMaintenance } = facts;
   const toFence = Object.values(seen.nodes).filter((other) =>
     other === facts || (other.reached && holdsSomething(other))

@@ -1,6 +1,6 @@
 /**
- * S19: finds a node whose disk has no vote, although the node is a member's. For example, the disk was formatted again, and the
- * member list still has the id of the former disk.
+ * S19: finds a member's node whose data cannot vote. For example, the disk was formatted again, and the member list
+ * still has the id of the former disk.
  *
  * @module
  */
@@ -33,6 +33,6 @@ export function notAVoter({ nodes }: Observation, node: string, size: number): s
     `member list on ${newest.map((facts) => facts.node).join(", ")} are ${voters}`;
 }
 
-/** A learner counts, because a stored list may lack its promotion. */
+/** The voters in the node's member list. Learners count too, because a stored list may not show their promotion yet. */
 const votersOn = ({ storedMembers, view }: NodeFacts): readonly RecordedMember[] =>
   (view?.members ?? storedMembers ?? []).filter(({ role }) => role !== "observer");

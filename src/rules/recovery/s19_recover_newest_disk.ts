@@ -33,7 +33,7 @@ import { startsOf, testByStartText, toTestByStart } from "./s19_suspected_damage
 
 export type Recovery = FromDisk | Decided;
 
-/** What a recovery is decided from. */
+/** The facts on which the decision about a recovery is based. */
 interface RecoveryFacts {
   readonly target: Target;
   readonly seen: Observation;
@@ -81,7 +81,7 @@ function withLaterObjections(
       ...unknownHosts.filter(({ reason }) => reason?.kind !== "unreadable"),
     ];
   }
-  // These hosts may be serving, so nothing may be concluded or advised as if their data were lost.
+  // These hosts may be serving, so do not continue as if their data were lost.
   if (seen.state === "unknown") return unknownHosts;
   const gone = [...wishes.gone, ...toDeclareGone(unknownHosts)];
   if (gone.length === wishes.gone.length) return distinct(unknownHosts);
@@ -91,7 +91,10 @@ function withLaterObjections(
   return distinct([...needless, ...unknownHosts, ...afterwards]);
 }
 
-/** `hasStoredMembers`: the member list comes from the newest disk. */
+/**
+ * Chooses the disk from which the new cluster starts, or refuses. `hasStoredMembers`: the member list comes from the
+ * newest disk.
+ */
 function chooseDisk(facts: RecoveryFacts, hasStoredMembers: boolean): FromDisk | readonly Refusal[] {
   const { target, seen, surveyed, wishes, withoutData } = facts;
   // With `--gone`, the operator gives up a damaged disk although its log could be replayed.
@@ -146,7 +149,8 @@ function recoveryFrom(
     return isSameCluster && typeof log === "object" && isAhead(log, chosen.log);
   });
   const later = wasReplaced ? { is: "certain" } as const : mayBeReplaced(seen, chosen);
-  // The hosts of the later cluster may still return, so the new cluster must replace that one too.
+  // If this manager remembers a later cluster, the new cluster must replace that one too, because its hosts may still
+  // return.
   const remembered = wishes.known?.clusterId;
   const hasSuccessor = wasReplaced && remembered !== undefined && !formerClusters(seen.nodes).has(remembered);
   return {
@@ -165,7 +169,7 @@ function recoveryFrom(
   };
 }
 
-/** Older data is the last resort while these nodes may have a usable disk. */
+/** Adds the advice to test the disks of these nodes first. They may be usable, and older data is the last resort. */
 function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusal {
   if (suspects.length === 0) return refusal;
   return {
@@ -178,7 +182,7 @@ function withTestFirst(refusal: Refusal, suspects: readonly NodeFacts[]): Refusa
   };
 }
 
-/** No disk has the current data. Offers the older sources, among which only an operator may choose. */
+/** The refusal if no disk has the current data. It lists the older sources, and leaves the choice to the operator. */
 function noData(
   { service }: Target,
   replaced: readonly Survivor[],
@@ -193,7 +197,8 @@ function noData(
       `it ends at revision ${database.revision}, and lacks the writes that are only in the ` +
       `log. See \`quorate ${fromDatabase?.join(" ")}\``;
   const snapshot = "start from a snapshot: `quorate restore`";
-  // Only `restore` knows the snapshots. It refuses its default if the database is newer.
+  // Offer the default snapshot first, because only `restore` knows the snapshots. It refuses that default if the
+  // database is newer.
   const restores = [
     quorate(...restoreArgs(service, gone)),
     ...fromDatabase ? [quorate(...fromDatabase)] : [],

@@ -23,7 +23,7 @@ import { cannotRun } from "./s19_member_can_start.ts";
 import type { RecoveryOptions } from "./s19_new_cluster.ts";
 import { notAVoter } from "./s19_not_a_voter.ts";
 
-/** The arguments that show a recovery from this disk. They keep the hosts that the operator has declared gone. */
+/** The arguments for a dry run of `recover` from this node's disk. They repeat the operator's `--gone` hosts. */
 export const recoverFrom = (
   service: string,
   node: string | undefined,
@@ -40,7 +40,7 @@ export function recoveryNotNeeded(
   { from, gone, known }: RecoveryOptions,
   isStored: boolean,
 ): Refusal | undefined {
-  // Different histories have no newest disk, so the operator has to name one.
+  // If the disks hold different histories, none of them is the newest, so the operator has to choose one.
   const divergence = divergedOnDisk(seen, survivors.map(({ node }) => node.name));
   if (divergence !== undefined && from === undefined) return divergence;
 
@@ -63,7 +63,8 @@ export function recoveryNotNeeded(
   // `apply` would refuse to start members with different histories.
   if (divergedOnDisk(seen, able.map(({ node }) => node)) !== undefined) return divergence;
 
-  // A start is not always remembered: its run may have been interrupted, or another manager's. But it leaves its error on the host.
+  // Use the error on the host as well as the memory. A failed start may not be in this manager's memory, if its run was
+  // interrupted or belonged to another manager.
   const untried = able.filter((facts) =>
     !hasFailed(facts) || (failedStarts.length === 0 && ownErrorOf(facts) === undefined)
   );
@@ -77,7 +78,7 @@ export function recoveryNotNeeded(
   return renewFirst(seen, majority) ?? repairFirst(seen, majority, survivors, newest, gone);
 }
 
-/** A list of voters of which enough for a quorum have usable data. */
+/** A list of voters, of which a majority still has usable data. */
 interface Majority {
   readonly voters: readonly string[];
   readonly needed: number;
@@ -94,12 +95,13 @@ function usableDisks(
   const damaged = survivors.filter(({ replayable }) => replayable).map(({ node }) => node.name);
   return survivors.flatMap(({ node }) => seen.nodes[node.name] ?? []).filter((facts) => {
     if (facts.data.state !== "present") return false;
-    // No `apply` starts a possible copy (S3), unless only a test of its recorded address is missing.
+    // `apply` never starts data that may be a copy (S3). Such a disk counts only if it is on the member's own machine,
+    // and nothing is known to answer at the recorded address.
     const copy = facts.possibleCopy;
     if (copy !== undefined && (copy.machine !== "same" || copy.original === "answers")) return false;
-    // The survey has tested the data, whether or not the check has caught the member's error.
+    // The survey has found this data damaged, even if the node check has missed the member's error.
     if (damaged.includes(facts.node) && hasFailed(facts)) return false;
-    // The host has lost the member's address, and the member has already failed to return without it.
+    // The host no longer has the member's address, and a start without that address has not brought the member back.
     if (hasMoved(facts) && (facts.process !== "no" || hasFailed(facts))) return false;
     // Only a latch still names this member, and it has exited again after a start: an operator has removed it.
     const isRemoved = !votersOf(seen).includes(facts.node) && facts.process === "no" &&
@@ -121,7 +123,8 @@ function majorityWithData(
       voters.includes(node) && (process !== "yes" || notAVoter(seen, node, voters.length) === undefined)
     );
     if (voters.length === 0 || holders.length < needed) continue;
-    // A shorter list may date from before the cluster grew. It counts until all its members run and find no leader.
+    // A shorter list of voters may date from before the cluster grew. It is considered possible until all its members
+    // run and still find no leader.
     const mayBeCurrent = voters.length === allVoters.length ||
       holders.some(({ process }) => process !== "yes");
     if (mayBeCurrent) return { voters, needed, holders };
@@ -129,7 +132,7 @@ function majorityWithData(
   return undefined;
 }
 
-/** The refusal, without its advice. */
+/** The refusal that enough members have their data, without its advice. */
 function enoughData(
   seen: Observation,
   { voters, needed, holders }: Majority,
@@ -177,7 +180,8 @@ function repairFirst(
     (hasObstacle
       ? `correct that, and run \`quorate apply ${seen.service}\``
       : `they run and find no leader, so ${findCause(newest)}`);
-  // The newest disk may be the one on which the service cannot start.
+  // The disk to suggest for `--from`. Avoid a suspect disk, because the newest one may be the disk on which the service
+  // cannot start.
   const fallback = (survivors.find((survivor) => !isSuspect(seen, survivor)) ?? survivors[1])?.node.name ??
     newest;
   const orFallback = fallback === newest ? "" : `; if its data is unusable, use \`--from ${fallback}\``;

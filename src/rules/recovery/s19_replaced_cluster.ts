@@ -11,7 +11,7 @@ import { quorate } from "../../model/remedy.ts";
 import { clusterIdsOn } from "../../model/cluster_ids.ts";
 import { stoppedOn } from "./s19_split_brain.ts";
 
-/** This manager knows that the visible cluster was replaced, and no host of its successor can be reached. */
+/** Refuses if this manager knows that the visible cluster was replaced, and no host of the new cluster can be reached. */
 export function replacedClusterIsBack(
   seen: Observation,
   { clusterId, former = [] }: Memory,
@@ -38,6 +38,6 @@ export function replacedClusterIsBack(
     reason: { kind: "givenUpIsBack", cluster, own: clusterId, nodes },
   } as const;
   if (seen.state !== "held") return { ...refusal, remedies: [quorate("recover", seen.service, "--dry-run")] };
-  // `recover` refuses while the old cluster serves.
+  // The operator has to stop the old cluster first, because `recover` refuses while it serves.
   return { ...refusal, preconditions: stoppedOn(seen.members.flatMap(({ node }) => node ?? [])) };
 }

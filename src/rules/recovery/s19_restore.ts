@@ -32,7 +32,7 @@ export interface Restore extends NewClusterSource {
   readonly revisions?: readonly bigint[];
   /** The node that has the prepared data of an interrupted recovery. */
   readonly ready?: HostNode;
-  /** Only the config says which members the old cluster had. */
+  /** Set if the old cluster's voters are unknown, so the config is the only source for them. */
   readonly votersUnknown?: true;
 }
 
@@ -55,7 +55,7 @@ export function judgeRestore(
     : namedNode(target, seen, wishes.from);
   if (!("name" in node)) return node;
   const survivors = survivorsOf(target, seen, surveyed).current;
-  // With usable data, a restore is a rollback, and its prompt names `recover`.
+  // If a disk is still usable, the restore is a rollback, and its confirmation prompt points to `recover`.
   const isRollback = survivors.some(({ node }) => seen.nodes[node.name]?.data.state !== "damaged");
   const database = isRollback ? undefined : memberDatabases(seen, surveyed, wishes.gone)[0];
   const newerDatabase = byDefault && database && olderThan(byDefault, database);
@@ -74,13 +74,14 @@ export function judgeRestore(
     survivors,
     others: othersOf(target, seen, node),
     gone: wishes.gone,
-    // The hosts that are gone may return with a cluster that only this manager remembers.
+    // Include the clusters that only this manager remembers, because the hosts that are gone may return with one of
+    // them.
     former: [...new Set([...clustersSeen(seen), ...remembered])],
     ...(votersOf(seen).length === 0 && remembered.length === 0 ? { votersUnknown: true } : {}),
   };
 }
 
-/** Prefers a node whose certificates have not expired. */
+/** The first desired node that can start the new cluster. It prefers a node whose certificates have not expired. */
 function firstUsableNode(target: Target, seen: Observation): HostNode | readonly Refusal[] {
   const wrongDirectory = wrongDataDirectory(target, seen);
   if (wrongDirectory !== undefined) return wrongDirectory;

@@ -1,5 +1,6 @@
 /**
- * S19: a new cluster never replaces an old cluster that may serve on hosts outside the config, nor takes a member from it.
+ * S19: a new cluster never replaces an old cluster that may serve on hosts outside the config, and never takes a member
+ * away from that cluster.
  *
  * @module
  */
@@ -17,7 +18,10 @@ export function servesOutside({ clusterId, ownHosts }: OldCluster, answering: re
   };
 }
 
-/** The operator believes that these hosts are gone, and so expects a successor. */
+/**
+ * The refusal if hosts that the operator has declared gone still answer. The operator expects to replace the old
+ * cluster, which may still be serving there.
+ */
 export function goneButServes({ clusterId }: OldCluster, answering: readonly OldHost[]): Refusal {
   return {
     rule: "S19",

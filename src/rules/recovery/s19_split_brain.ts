@@ -20,7 +20,7 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { holdsLog } from "../../playbook/survey/survivors.ts";
 import { stopText, unqueriedMembers } from "./s19_unqueried.ts";
 
-/** The host may have data or a process of the service. */
+/** Whether the host may have data or a process of the service. */
 export const holdsSomething = (facts: NodeFacts): boolean =>
   (facts.data.state !== "empty" && facts.data.state !== "pristine") || facts.process !== "no" ||
   facts.view !== undefined;
@@ -88,7 +88,10 @@ export function stoppedOn(
   return [stopped(first), ...others.map(stopped)];
 }
 
-/** A latch names a successor of this cluster, but no other member has joined that successor, and no disk has its data. */
+/**
+ * Whether a latch names a successor of this cluster that never started: no other member has joined it, and no disk has
+ * its data.
+ */
 function hasOnlyUnstartedSuccessor({ nodes }: Observation, id: string): boolean {
   const successors = Object.values(nodes).flatMap(({ latch, data }) =>
     typeof latch === "object" && latch.former?.includes(id) ? [{ latch, data }] : []
@@ -124,7 +127,7 @@ export function unaccounted(
   }));
   const unlistedVoters = voters.filter((name) => !configured.has(name) && !gone.includes(name)).map(
     (name): Refusal => {
-      // A member that has never started has no name.
+      // A member that has never started has no name, so identify it by its peer URL.
       const url = seen.members.find(({ id }) => id === name)?.peerUrls[0];
       return withGoneRemedy(
         name,
@@ -159,7 +162,7 @@ const withGoneRemedy = (node: string, refusal: Refusal): Refusal => ({
   remedies: [{ do: "again", args: ["--gone", node] }],
 });
 
-/** An unreachable host is accounted for if the operator has declared it gone, and nothing shows that it is up. */
+/** Refuses because of an unreachable host, unless the operator has declared it gone and nothing shows that it is up. */
 function unreachableHost(
   node: string,
   facts: NodeFacts | undefined,
@@ -207,7 +210,7 @@ function unreachableHost(
   });
 }
 
-/** A reachable host may be declared gone only if it has neither usable data nor a running member. */
+/** Refuses if a reachable host was declared gone although it has usable data or a running member. */
 function wronglyDeclaredGone(facts: NodeFacts, disk: Surveyed | undefined): Refusal | undefined {
   const { node } = facts;
   const hasData = holdsLog(facts, disk);
@@ -221,7 +224,10 @@ function wronglyDeclaredGone(facts: NodeFacts, disk: Surveyed | undefined): Refu
   };
 }
 
-/** An unreadable latch may name a later cluster, and an unreadable log may be the newest. */
+/**
+ * Refuses because of a host whose latch or log cannot be read. The latch may name a later cluster, and the log may be
+ * the newest.
+ */
 function unreadableHost(
   facts: NodeFacts,
   disk: Surveyed | undefined,
@@ -246,7 +252,7 @@ function unreadableHost(
     unblock: `make it readable; or, if it is lost for good, ${stopFirst}add --gone ${node}`,
     reason: { kind: "unreadable", node, what: "data" },
   };
-  // Without a list of the processes, nothing would prove that a stop has worked.
+  // The processes cannot be listed, so Quorate could not verify that stopping the service has worked.
   if (facts.process === "unknown") {
     return { ...refusal, preconditions: [{ kind: "readable", node, what: "processes" }] };
   }

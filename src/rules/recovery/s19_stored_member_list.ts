@@ -10,8 +10,8 @@ import type { Surveyed } from "../../playbook/contract/plugin.ts";
 import { type RememberedCluster, survivorsOf } from "../../playbook/survey/survivors.ts";
 
 /**
- * Without a quorum the latches name the voters, but an operator may have changed the members since they were written. The list
- * in the newest data is at least as new.
+ * Returns the observation with the member list from the newest disk. Without a quorum the voters normally come from the
+ * latches, but an operator may have changed the members since those were written.
  */
 export function withStoredMembers(
   target: Target,
@@ -31,8 +31,8 @@ export function withStoredMembers(
     caughtUp: "no",
     version: undefined,
   }));
-  // A member that matches no node may be on an unreachable one. The latches name such nodes, so they are preferred unless the
-  // stored list is longer.
+  // A member that matches no node may be on an unreachable node. The latches name such nodes, so keep their list unless
+  // the stored list is longer.
   const isUnclear = members.some((member) => member.node === undefined) &&
     members.length <= votersOf(seen).length &&
     Object.values(seen.nodes).some((facts) => !facts.reached);
@@ -53,6 +53,6 @@ export function nodeOfMember(
   return byId?.node ?? byName?.name ?? byAddress?.name;
 }
 
-/** Whether a peer URL, in the form of any service, has this host. */
+/** Whether a peer URL contains this host. It accepts the URL formats of all services. */
 const isAt = (url: string, address: string): boolean =>
   url.includes(`[${address}]`) || url.split(/[/:]/).includes(address);

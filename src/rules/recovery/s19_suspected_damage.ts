@@ -1,6 +1,7 @@
 /**
- * S19: data that only an error in a log calls damaged. A fault of the host, such as a limit on file size, can cause the same error.
- * No new cluster starts from such a disk, but a start of its member shows whether the data is usable.
+ * S19: handles data whose damage is suspected only because of an error in a log. A fault of the host, such as a limit
+ * on file size, can cause the same error. No new cluster starts from such a disk, but starting its member shows whether
+ * the data is usable.
  *
  * @module
  */
@@ -48,8 +49,9 @@ export function testByStartText(suspects: readonly NodeFacts[]): string {
 }
 
 /**
- * Intact data must not fail this test: the fix may be in the unit, and the failed starts may have used up its limit. Without a quorum
- * a start may never end, so the command does not wait.
+ * The commands with which an operator starts the member as a test. They reload the unit, which may contain the fix, and
+ * reset its start limit, so that intact data does not fail. They do not wait, because without a quorum a start may
+ * never finish.
  */
 const startText = ({ unit: { name } }: NodeFacts): string =>
   name === undefined

@@ -1,6 +1,7 @@
 /**
- * S19: a new cluster needs proof that each member of the old one does not serve. Its process is not running, only crashes, or
- * reports that it has no leader. No flag replaces that proof, because the recovery would stop a cluster that may be healthy.
+ * S19: a new cluster needs proof that each member of the old one does not serve. The proof is that its process is not
+ * running, keeps crashing, or reports that it has no leader. No flag replaces that proof, because the recovery would
+ * stop a cluster that may be healthy.
  *
  * @module
  */
@@ -10,7 +11,10 @@ import type { Refusal } from "../../model/refusal.ts";
 import { systemctl } from "../../model/unit_command.ts";
 import { answersText, isUnqueried, toListProcesses, toQueryText } from "../s24_unknown_quorum.ts";
 
-/** The nodes that lack this proof. A process that only does other work, such as a broker, needs none. */
+/**
+ * The nodes whose member is not proven to have stopped serving. A process that only has another role, such as a Kafka
+ * broker, needs no such proof.
+ */
 export function unqueriedIn({ nodes, members }: Observation): readonly NodeFacts[] {
   const hosts = Object.values(nodes);
   const listed = [
@@ -22,7 +26,7 @@ export function unqueriedIn({ nodes, members }: Observation): readonly NodeFacts
   return hosts.filter((facts) => isUnqueried(facts) && !isBystander(facts));
 }
 
-/** The unit is disabled too, so that no run of the timer starts it again. */
+/** The advice to stop these members. It also disables their units, so that no scheduled run starts them again. */
 export function stopText(running: readonly NodeFacts[]): string {
   const commands = running.map(({ unit }) =>
     unit.stopCommand ? `\`${unit.stopCommand}\`` : systemctl("disable --now", unit)
@@ -36,7 +40,7 @@ export function unqueriedMembers(seen: Observation): Refusal | undefined {
   const running = unqueriedIn(seen);
   if (running.length === 0) return undefined;
   const withoutProcessList = running.find(({ process }) => process === "unknown")?.node;
-  // Nothing would prove that a stop has worked.
+  // The processes cannot be listed, so Quorate could not verify that stopping the service has worked.
   if (withoutProcessList !== undefined) {
     return {
       rule: "S24",

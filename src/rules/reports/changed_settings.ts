@@ -1,5 +1,6 @@
 /**
- * Compares what a member runs with after a change with what it ran with before, and reports what the plan did not show.
+ * Compares a member's settings after a change with its settings before, and reports the differences that the plan did
+ * not show.
  *
  * @module
  */
@@ -37,12 +38,15 @@ function changedValues(
   return settingChanges(before, after, new Set(Object.keys({ ...before, ...after })));
 }
 
-/** A plan that restores a lost file shows its settings as new. That does not explain a change from a former value. */
+/**
+ * Whether a planned change of a setting accounts for an actual one. A plan that restores a lost file shows its settings
+ * as new, which does not account for a change from a former value.
+ */
 const explains = (planned: SettingChange, actual: SettingChange): boolean =>
   planned.key === actual.key &&
   (planned.from !== undefined || actual.from === undefined || planned.secret === true);
 
-/** The numbers in the planned changes, apart from those of a lost file. Any of them may be a port. */
+/** The numbers in the planned setting changes, any of which may be a port. The settings of a restored file are left out. */
 function numbersIn(shown: readonly SettingChange[], { values }: EffectiveSettings): ReadonlySet<string> {
   const complete = shown.filter(({ key, from }) =>
     from !== undefined || (values !== undefined && !(key in values))
@@ -50,7 +54,7 @@ function numbersIn(shown: readonly SettingChange[], { values }: EffectiveSetting
   return new Set(complete.flatMap(({ from, to }) => `${from} ${to}`.match(/\d+/g) ?? []));
 }
 
-/** The change of an address counts as planned if the plan showed its port. */
+/** Describes the changed addresses. A change counts as planned, and is left out, if the plan showed its port. */
 function changedAddresses(
   label: string,
   before: readonly string[],
@@ -71,7 +75,7 @@ export function widerThanPeers(
   const wider = own.sockets.filter((socket) =>
     isWildcard(socket) && peers.every(({ sockets }) =>
       !sockets.includes(socket) &&
-      // Members may have different ports.
+      // Also compare the number of wildcard sockets, because members may use different ports.
       sockets.filter(isWildcard).length < own.sockets.filter(isWildcard).length
     )
   );

@@ -1,6 +1,6 @@
 /**
- * S3: reports members that serve although their data is not where their latch says. Such a member may have started empty under its
- * former id.
+ * S3: reports members that serve although their data is not where their latch records it. Such a member may have
+ * started empty under its former id.
  *
  * @module
  */
@@ -19,7 +19,8 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
     found,
     ({ used, latched }) => `${used}, but Quorate has recorded that the data is in ${latched}`,
   );
-  // A majority may have begun another history, which a member with the former data must not join.
+  // If a majority uses the wrong directory, it may have begun a new history, which a member with the former data must
+  // not join.
   const wayBack = nodes.length >= seen.quorum.needed
     ? "the cluster may have lost its data: stop all members, correct the directory in their settings, and run `quorate apply`. " +
       "That discards the writes since the change"
@@ -39,7 +40,10 @@ export function servesOtherDirectory(seen: Observation): Refusal | undefined {
   };
 }
 
-/** A member can use deleted or hidden files until it stops. */
+/**
+ * Reports members that serve from files which were deleted, or hidden by a mount. They can use those files only until
+ * they stop.
+ */
 export function servesWithoutData({ nodes, service }: Observation): readonly Refusal[] {
   return Object.values(nodes).flatMap(({ node, misplaced }): readonly Refusal[] => {
     if (misplaced === undefined || misplaced.used !== undefined) return [];

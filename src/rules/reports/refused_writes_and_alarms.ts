@@ -57,7 +57,10 @@ export function refusesWrites(seen: Observation): readonly Refusal[] {
   }));
 }
 
-/** The fault may also be in the probe, so this does not prove an outage. */
+/**
+ * Reports that the test write has failed on every member. The fault may be in the test itself, so this does not prove
+ * an outage.
+ */
 function noWriteCommits(seen: Observation): Refusal | undefined {
   const failed = seen.state === "held" ? failedWriteProbes(seen) : [];
   if (failed.length === 0) return undefined;
@@ -91,7 +94,10 @@ export const manageable = (seen: Observation): Readonly<Record<string, boolean>>
     Object.values(seen.nodes).map((facts) => [facts.node, unfit({ name: facts.node }, facts) === undefined]),
   );
 
-/** If no host answers, the likely cause is the network of the management node. Any answer, even a rejected login, rules that out. */
+/**
+ * Reports that no host answers, which points to the network of the management node. Any answer, even a rejected login,
+ * rules that out.
+ */
 export function reachesNobody(target: Target, seen: Observation): Refusal | undefined {
   const hosts = target.nodes.map((node) => seen.nodes[node.name]);
   const areAllSilent = hosts.every((facts) =>

@@ -7,7 +7,7 @@ import type { HostNode, Notice } from "../../model/node.ts";
 import { type Observation, type Target, voters } from "../../model/observation.ts";
 import { quorumOf } from "../../model/quorum.ts";
 
-/** The zones without which these voters are no majority. */
+/** The zones whose loss would leave these voters without a majority. */
 function fatalZones(nodes: readonly (HostNode | undefined)[]): readonly string[] {
   const zones = nodes.flatMap((node) => node?.labels["zone"] ?? []);
   return [...new Set(zones)].sort().filter((zone) =>
